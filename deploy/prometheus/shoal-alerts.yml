@@ -182,6 +182,14 @@ groups:
           summary: The controller doesn't answer
           description: "Services keep running, and leases last for days. Changes, logs and stats wait."
 
+      - alert: ShoalControllerOnHold
+        expr: shoal_controller_on_hold == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "The controller on {{ $labels.instance }} changes nothing until an operator decides"
+          description: "Services keep running. Run shoal status to see why."
+
       - alert: ShoalAgentLinkDown
         expr: shoal_agent_link_up == 0
         for: 10m

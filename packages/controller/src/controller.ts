@@ -216,6 +216,7 @@ async function openCore(
   };
   const metrics = createMetrics({ ...state, store, membership, logs, stats, traffic, alerts });
   const dispatcher = createDispatcher({
+    holds: state.holds,
     parts,
     store,
     logger,

@@ -22,6 +22,7 @@ import { Manifests } from './manifests/manifests.js';
 import { Revisions } from './manifests/revisions.js';
 import { DrainRequests } from './nodes/drain-requests.js';
 import { EventBus } from './nodes/event-bus.js';
+import type { Holds } from './nodes/holds.js';
 import { Nodes } from './nodes/nodes.js';
 import { Targets } from './nodes/targets.js';
 import { readClocks } from './rollout/clock.js';
@@ -61,6 +62,7 @@ export interface ControllerState {
   readonly targets: Targets;
   readonly drains: DrainRequests;
   readonly nodes: Nodes;
+  readonly holds: Holds;
   readonly license: LicenseKeeper;
   readonly leases: Leases;
   readonly growth: GrowthGate;
@@ -121,9 +123,11 @@ export async function openState(parts: StateComponents): Promise<ControllerState
   if (vault.problem !== undefined) logger.error({ err: vault.problem }, "secrets can't be decrypted or set");
   const nodes = new Nodes({ store, targets, drains, manifests, vault, membership, events, logger, now });
   await nodes.start();
+  const { holds } = nodes;
   const { license, leases, growth } = await openClusterLicense({ ...parts, nodes, events });
   const tokens = new Tokens(store, { id: cluster.id, caFingerprint: cluster.authority.fingerprint }, now);
   const gossipKeys = new GossipKeys({
+    holds,
     keyStore: parts.keyStore,
     encrypted: config.gossip.encrypt,
     membership,
@@ -149,6 +153,7 @@ export async function openState(parts: StateComponents): Promise<ControllerState
     logger,
   });
   const driver = new RolloutDriver({
+    holds,
     rollouts,
     revisions,
     manifests,
@@ -221,6 +226,7 @@ export async function openState(parts: StateComponents): Promise<ControllerState
     targets,
     drains,
     nodes,
+    holds,
     license,
     leases,
     growth,

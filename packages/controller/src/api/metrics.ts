@@ -8,6 +8,7 @@ import type { Leases } from '../license/leases.js';
 import type { LicenseKeeper } from '../license/license-keeper.js';
 import type { OfferCount } from '../manifests/offered-document.js';
 import { firstEnds } from '../nodes/certificate-ends.js';
+import type { Holds } from '../nodes/holds.js';
 import { driftsOf } from '../nodes/node-view.js';
 import type { Nodes } from '../nodes/nodes.js';
 import type { OperationObservation } from '../operations/dispatcher.js';
@@ -23,6 +24,8 @@ import { addGauge, addTotal } from './metric-kinds.js';
 export interface MetricsComponents {
   readonly store: Pick<Store, 'revision'>;
   readonly nodes: Pick<Nodes, 'views'> & { readonly offers: Pick<Nodes['offers'], 'counts'> };
+  /** Default: never on hold. */
+  readonly holds?: Holds;
   readonly rollouts: Pick<Rollouts, 'list'>;
   readonly gossipKeys: Pick<GossipKeys, 'view'>;
   readonly license: Pick<LicenseKeeper, 'view'>;
@@ -212,6 +215,12 @@ export function createMetrics(components: MetricsComponents): Metrics {
   addGossipKeyMetrics(registry, components);
   addLicenseMetrics(registry, components);
   addCertificateMetrics(registry, components);
+  addGauge(
+    registry,
+    'shoal_controller_on_hold',
+    '1 while the controller changes nothing on any node, else 0.',
+    () => Number(components.holds?.isHeld ?? false),
+  );
   addAlertMetrics(registry, components);
   let streams = () => 0;
   addGauge(registry, 'shoal_event_streams', 'Open server-sent event streams.', () => streams());

@@ -4,6 +4,7 @@ import { auditWrite } from '../audit/audit.js';
 import type { Membership } from '../cluster/membership.js';
 import { controllerName } from '../cluster/node-record.js';
 import type { EventBus } from '../nodes/event-bus.js';
+import type { Holds } from '../nodes/holds.js';
 import type { Nodes } from '../nodes/nodes.js';
 import { SerialQueue } from '../store/serial-queue.js';
 import type { Write } from '../store/store.js';
@@ -42,6 +43,8 @@ export interface GossipKeysComponents {
   readonly membership: Pick<Membership, 'keyState' | 'useKeys'>;
   readonly nodes: Pick<Nodes, 'keyHolders' | 'keyHolder' | 'sessions' | 'onChange' | 'view' | 'record'>;
   readonly events: EventBus;
+  /** Default: never on hold. */
+  readonly holds?: Holds;
   readonly logger: Logger;
   readonly now: () => number;
   readonly settleMs?: number;
@@ -78,6 +81,11 @@ export class GossipKeys {
     if (!this.#parts.encrypted) return;
     this.#parts.nodes.onChange((name) => {
       if (this.#changes.isNew(name, this.#parts.nodes.keyHolder(name))) this.#wakeIn(gatherMs);
+    });
+    this.#parts.holds?.onReleased(() => {
+      // Agents that connected during the hold got no keys.
+      this.#sent = '';
+      this.#wakeIn(0);
     });
     this.#published = JSON.stringify(this.view());
     const forget = () => this.#put(forgetUndoneRemovals(this.#ring, this.#observe()));
@@ -260,7 +268,7 @@ export class GossipKeys {
   async #settle(): Promise<void> {
     this.#sendKeys();
     for (;;) {
-      if (this.#stopped) return;
+      if (this.#stopped || this.#parts.holds?.isHeld) return;
       const seen = this.#observe();
       const options = { settleMs: this.#settleMs, newKey: () => this.#newKey() };
       const next = advance(this.#ring, seen, options);
@@ -296,7 +304,7 @@ export class GossipKeys {
   #sendKeys(): void {
     const { membership, nodes } = this.#parts;
     const names = namesOf(this.#ring);
-    if (names === this.#sent) return;
+    if (names === this.#sent || this.#parts.holds?.isHeld) return;
     const keys = this.current();
     membership.useKeys(keys);
     for (const session of nodes.sessions()) session.gossipKeys(keys);

@@ -215,8 +215,9 @@ class ControlLink implements SessionListener {
       gossipSeeds: [...gossipSeeds(this.#call.getHost())],
       reportIntervalS,
     };
-    this.#session.welcome(welcome, gossipKeys(), lease);
-    this.#session.drain(drains.get(this.#node));
+    const { isHeld } = nodes.holds;
+    this.#session.welcome(welcome, isHeld ? [] : gossipKeys(), lease);
+    if (!isHeld) this.#session.drain(drains.get(this.#node));
     logger.info(
       { node: this.#node, agentVersion: hello.agentVersion, peer: this.#call.getPeer() },
       'agent connected',

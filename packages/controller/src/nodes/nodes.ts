@@ -16,6 +16,7 @@ import type { Vault } from '../vault/vault.js';
 import { Copies, type LinkedAgent } from './copies.js';
 import type { DrainRequests } from './drain-requests.js';
 import type { EventBus } from './event-bus.js';
+import { Holds } from './holds.js';
 import type { KeyHolder } from './key-holder.js';
 import { type Entry, newEntry } from './node-entry.js';
 import { nodeView } from './node-view.js';
@@ -60,11 +61,16 @@ export class Nodes {
   readonly #listeners: ((node: string) => void)[] = [];
   readonly offers: Offers;
   readonly copies: Copies = new Copies(() => this.#monotonic());
+  readonly holds: Holds = new Holds();
   #timers: readonly NodeJS.Timeout[] = [];
 
   constructor(parts: NodesComponents) {
     this.#parts = parts;
     this.offers = new Offers(parts);
+    this.holds.onReleased(() => {
+      for (const { node } of this.sessions()) this.drainChanged(node);
+      void this.repeatOffers();
+    });
   }
 
   /** Reads the stored nodes and starts to follow the gossip. */
@@ -250,7 +256,7 @@ export class Nodes {
   /** Offers the node its manifest if it needs it. Errors are logged, so that other nodes still get theirs. */
   reconcile(name: string): void {
     const entry = this.#entries.get(name);
-    if (entry === undefined) return;
+    if (entry === undefined || this.holds.isHeld) return;
     try {
       this.offers.reconcile(entry);
     } catch (error) {
@@ -281,7 +287,7 @@ export class Nodes {
 
   /** Call this after changing a node's drain request. */
   drainChanged(name: string): void {
-    this.#entries.get(name)?.session?.drain(this.#parts.drains.get(name));
+    if (!this.holds.isHeld) this.#entries.get(name)?.session?.drain(this.#parts.drains.get(name));
     this.#changed(name);
   }
 

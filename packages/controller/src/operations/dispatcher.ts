@@ -1,6 +1,7 @@
 import { didYouMean, type Logger, type Role, ShoalError } from '@shoal/common';
 import type { Actor } from '../audit/actor.js';
 import { type AuditLog, createAuditLog, outcomeOf } from '../audit/audit.js';
+import type { Holds } from '../nodes/holds.js';
 import type { Store } from '../store/store.js';
 import type { ChangeRequest } from '../timeline/request-events.js';
 import type { AnyOperation, OperationContext } from './definition.js';
@@ -25,6 +26,8 @@ export interface OperationObservation {
 export interface DispatcherComponents {
   readonly parts: OperationParts;
   readonly store: Store;
+  /** Default: never on hold. */
+  readonly holds?: Holds;
   readonly logger: Logger;
   /** Wall clock, ms since the epoch. */
   readonly now: () => number;
@@ -149,7 +152,7 @@ async function callRow(
   row: AnyOperation,
   input: unknown,
   context: OperationContext,
-  components: Pick<DispatcherComponents, 'now' | 'requested'>,
+  components: Pick<DispatcherComponents, 'now' | 'requested' | 'holds'>,
 ): Promise<unknown> {
   if (row.stream) throw new ShoalError('internal', `${row.name} returns a stream`);
   if (!changes(row) || row.audit === undefined) {
@@ -171,7 +174,7 @@ async function callAudited(
   row: ChangingRow & { readonly audit: NonNullable<ChangingRow['audit']> },
   input: unknown,
   context: OperationContext,
-  { now, requested }: Pick<DispatcherComponents, 'now' | 'requested'>,
+  { now, requested, holds }: Pick<DispatcherComponents, 'now' | 'requested' | 'holds'>,
 ): Promise<unknown> {
   const { actor, audit } = context;
   const record = (outcome: string, recorded: unknown, id?: string) =>
@@ -193,6 +196,7 @@ async function callAudited(
   const id = own === undefined ? await record('started', recorded) : undefined;
   requested?.({ operation: row.name, input: recorded, actor });
   try {
+    holds?.check(row.name);
     const output = await row.run(input as never, context);
     if (own === undefined || !own(output as never)) await record('ok', recorded, id);
     return output;

@@ -9,6 +9,7 @@ import type { Actor } from '../audit/actor.js';
 import { auditWrite } from '../audit/audit.js';
 import type { Manifests } from '../manifests/manifests.js';
 import type { Revisions } from '../manifests/revisions.js';
+import type { Holds } from '../nodes/holds.js';
 import type { Nodes } from '../nodes/nodes.js';
 import type { Targets } from '../nodes/targets.js';
 import type { SerialQueue } from '../store/serial-queue.js';
@@ -34,6 +35,8 @@ export interface DriverComponents {
   readonly nodes: Pick<Nodes, 'places' | 'place' | 'measured' | 'observe' | 'onChange'>;
   /** The driver runs in it, so that commits, observations and removals never overlap. */
   readonly queue: SerialQueue;
+  /** Default: never on hold. */
+  readonly holds?: Holds;
   readonly logger: Logger;
   /** Reads both clocks of the host. */
   readonly clocks: () => ClockReading;
@@ -58,6 +61,7 @@ export class RolloutDriver {
   readonly #parts: DriverComponents;
   readonly #wakeUp: WakeUp;
   #stopped = false;
+  #wasHeld = false;
   /** Nodes that changed since they were last checked. */
   #dirty = new Set<string>();
   #change: ChangeSummary | undefined;
@@ -78,6 +82,10 @@ export class RolloutDriver {
     await manifests.prepare(rollouts.head.active);
     for (const { name } of nodes.places()) this.#dirty.add(name);
     nodes.onChange((name) => this.#changed(name));
+    this.#parts.holds?.onReleased(() => {
+      this.#wasHeld = true;
+      this.#wakeUp.now();
+    });
     rollouts.onCommit(() => this.#wakeUp.now());
     this.#wakeUp.now();
   }
@@ -143,8 +151,11 @@ export class RolloutDriver {
   /** Returns the time spent on observing nodes, ms. */
   async #turn(): Promise<number> {
     this.#lookedMs = 0;
-    if (this.#stopped) return 0;
+    if (this.#stopped || this.#parts.holds?.isHeld) return 0;
     try {
+      // Nodes got no offers during the hold, so that time doesn't count against them.
+      if (this.#wasHeld) await this.#resume();
+      this.#wasHeld = false;
       await this.#settle();
     } catch (error) {
       this.#parts.logger.error({ err: error }, 'rollout not advanced; trying again');

@@ -12,6 +12,7 @@ import type { LicenseKeeper } from '../license/license-keeper.js';
 import { type RefusedRequests, refusedNotices, refusedRequests } from '../license/refused-requests.js';
 import { certificateNotices } from '../nodes/certificate-ends.js';
 import { type DrainRequests, drainNotices } from '../nodes/drain-requests.js';
+import type { Holds } from '../nodes/holds.js';
 import type { Nodes } from '../nodes/nodes.js';
 import { attentionNotice } from '../rollout/notice.js';
 import type { Rollouts } from '../rollout/rollouts.js';
@@ -26,6 +27,7 @@ export interface StatusComponents {
   readonly startedAt: number;
   readonly license: Pick<LicenseKeeper, 'view'>;
   readonly nodes: Pick<Nodes, 'views' | 'copies'>;
+  readonly holds: Pick<Holds, 'notices'>;
   readonly drains: Pick<DrainRequests, 'all'>;
   readonly rollouts: Pick<Rollouts, 'newest' | 'head'>;
   readonly gossipKeys: Pick<GossipKeys, 'view'>;
@@ -74,6 +76,7 @@ export class ClusterStatus {
     const rollout = rollouts.newest === undefined ? undefined : attentionNotice(rollouts.newest, at);
     const active = alerts.notices();
     return [
+      ...this.#parts.holds.notices(),
       ...active,
       ...nodes.copies.notices(),
       ...views.flatMap((view) => nodeNotices(view, at)).filter((notice) => !isAmong(active, notice)),

@@ -71,6 +71,7 @@ export const controllerReasons = {
   'blueprint-version-taken': 'already_exists',
   'blueprint-not-uploaded': 'failed_precondition',
   'blueprint-in-use': 'failed_precondition',
+  'controller-on-hold': 'failed_precondition',
   'rollout-none': 'not_found',
   'rollout-unknown': 'not_found',
   'rollout-not-newest': 'conflict',

@@ -1,0 +1,60 @@
+import { type Notice, noticeText, ShoalError } from '@shoal/common';
+
+/** Groups of operations that never change a node. */
+const harmless = ['alert.', 'backup.', 'token.'];
+
+/** A reason why this controller must not change any node. */
+export interface Hold {
+  /** What is wrong and what to do. Its code identifies the hold. */
+  readonly notice: Notice;
+  /** Operations that stay possible, such as those that end the hold. */
+  readonly allows: readonly string[];
+}
+
+/**
+ * While there is a hold, nodes get no manifests, drains or gossip keys, rollouts and key rotations wait, and
+ * operations that change something are refused. Reports, logs and stats still arrive. Holds aren't stored:
+ * their owners set them again after a restart.
+ */
+export class Holds {
+  readonly #byCode = new Map<string, Hold>();
+  readonly #listeners: (() => void)[] = [];
+
+  get isHeld(): boolean {
+    return this.#byCode.size > 0;
+  }
+
+  /** Adds a hold, or replaces the one with the same code. */
+  set(hold: Hold): void {
+    this.#byCode.set(hold.notice.code, hold);
+  }
+
+  /** Ends the hold with this code, if there is one. */
+  release(code: string): void {
+    if (!this.#byCode.delete(code) || this.isHeld) return;
+    for (const listener of this.#listeners) listener();
+  }
+
+  /** Called when the last hold has ended. Listeners must not throw. */
+  onReleased(listener: () => void): void {
+    this.#listeners.push(listener);
+  }
+
+  notices(): Notice[] {
+    return [...this.#byCode.values()].map(({ notice }) => notice);
+  }
+
+  /**
+   * Checks an operation that changes something. It is enough that one hold allows it, so that two holds can
+   * be ended one after the other.
+   * @throws ShoalError `failed_precondition`
+   */
+  check(operation: string): void {
+    const holds = [...this.#byCode.values()];
+    const [first] = holds;
+    if (first === undefined || harmless.some((group) => operation.startsWith(group))) return;
+    if (holds.some(({ allows }) => allows.includes(operation))) return;
+    const { text, actions } = first.notice;
+    throw new ShoalError('controller-on-hold', text, { hint: noticeText({ text: '', actions }) });
+  }
+}
