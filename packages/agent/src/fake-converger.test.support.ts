@@ -53,6 +53,10 @@ export class FakeConverger implements Converger {
     this.listener.reportChanged();
   }
 
+  inForce(): ReturnType<Converger['inForce']> {
+    return { services: [], manifest: null };
+  }
+
   observed(): readonly ObservedService[] {
     return this.observing;
   }

@@ -10,6 +10,7 @@ import { addEventsCommand } from './commands/events.js';
 import { addGossipKeyCommands } from './commands/gossip-key.js';
 import { addLicenseCommands } from './commands/license.js';
 import { addLogsCommand } from './commands/logs.js';
+import { addMaintenanceCommands } from './commands/maintenance.js';
 import { addMembersCommand } from './commands/members.js';
 import { addNodeCommands } from './commands/node.js';
 import { addRevisionCommands } from './commands/revision.js';
@@ -70,6 +71,7 @@ export function createProgram(): Command {
   addBlueprintCommands(program);
   addRevisionCommands(program);
   addRolloutCommands(program);
+  addMaintenanceCommands(program);
   addDriftCommand(program);
   addEventsCommand(program);
   addLogsCommand(program);

@@ -70,6 +70,7 @@ export * from './log/logger.js';
 export * from './manifest/change-ranks.js';
 export * from './manifest/check-spec.js';
 export * from './manifest/compile-manifest.js';
+export type * from './manifest/host-task.js';
 export type * from './manifest/manifest.js';
 export * from './manifest/manifest-content.js';
 export * from './manifest/manifest-delta.js';

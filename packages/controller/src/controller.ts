@@ -185,6 +185,7 @@ async function openCore(
     now,
   });
   stops.add('timeline', () => timeline.stop());
+  state.maintenance.onEvent((event) => timeline.add(event));
   const alerts = new Alerts({
     ...state,
     settings: config.alerts,

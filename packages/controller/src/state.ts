@@ -18,6 +18,7 @@ import { openClusterLicense } from './license/cluster-license.js';
 import type { GrowthGate } from './license/growth-gate.js';
 import type { Leases } from './license/leases.js';
 import type { LicenseKeeper } from './license/license-keeper.js';
+import { Maintenance } from './maintenance/maintenance.js';
 import { Manifests } from './manifests/manifests.js';
 import { Revisions } from './manifests/revisions.js';
 import { DrainRequests } from './nodes/drain-requests.js';
@@ -73,6 +74,7 @@ export interface ControllerState {
   readonly stepEvents: StepEvents;
   readonly rollouts: Rollouts;
   readonly driver: RolloutDriver;
+  readonly maintenance: Maintenance;
   readonly planner: SpecPlanner;
   readonly specChanges: SpecChanges;
   readonly nodeChanges: NodeChanges;
@@ -150,8 +152,10 @@ export async function openState(parts: StateComponents): Promise<ControllerState
     stepEvents,
     events,
     queue,
+    checkStart: () => maintenance.checkNoRun(),
     logger,
   });
+  const maintenance: Maintenance = new Maintenance({ ...parts, nodes, drains, rollouts, manifests, queue });
   const driver = new RolloutDriver({
     holds,
     rollouts,
@@ -217,6 +221,7 @@ export async function openState(parts: StateComponents): Promise<ControllerState
     logger,
   });
   await driver.start();
+  await maintenance.open();
   gossipKeys.start();
   await tokens.prune();
   return {
@@ -237,6 +242,7 @@ export async function openState(parts: StateComponents): Promise<ControllerState
     stepEvents,
     rollouts,
     driver,
+    maintenance,
     planner,
     specChanges,
     nodeChanges,
@@ -244,6 +250,7 @@ export async function openState(parts: StateComponents): Promise<ControllerState
     vault,
     secrets,
     stop: async () => {
+      await maintenance.stop();
       await driver.stop();
       await gossipKeys.stop();
       await stepEvents.stop();

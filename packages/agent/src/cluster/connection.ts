@@ -2,13 +2,17 @@ import { randomUUID } from 'node:crypto';
 import { type Hello, type NodeReport, Parts, version } from '@shoal/common';
 import { CertificateRenewal } from '../enrol/renew.js';
 import type { NodeIdentity } from '../enrol/stored-identity.js';
+import { systemClock } from '../host/clock.js';
 import { leaseReport, longestWait, receiveLease, whyNoManifests } from '../lease/lease-contact.js';
 import type { LeaseAction } from '../lease/lease-keeper.js';
 import { createShippers } from '../link/create-shippers.js';
 import { ControllerLink } from '../link/link.js';
+import { ServiceChecks } from '../maintenance/service-checks.js';
+import { TaskRunner } from '../maintenance/task-runner.js';
 import { KeyChanges } from '../membership/key-changes.js';
 import { Presence } from '../membership/presence.js';
 import type { ClusterOptions } from './options.js';
+import { taskHandlers } from './task-handlers.js';
 
 /**
  * The connection of an enrolled node to its cluster: the gossip with other nodes, and the link to the
@@ -19,6 +23,7 @@ export class Connection {
   readonly #options: ClusterOptions;
   readonly #presence: Presence;
   readonly #keyChanges: KeyChanges;
+  readonly #tasks: TaskRunner;
   readonly #shippers: ReturnType<typeof createShippers>;
   /** Distinguishes this host from a copy with the same identity. */
   readonly #instanceId = randomUUID();
@@ -51,6 +56,7 @@ export class Connection {
       use: (keys) => membership.useKeys(keys),
       changed: () => this.link.reportChanged(),
     });
+    this.#tasks = this.#createTasks();
     this.#shippers = createShippers(this.link, telemetry.spools, logger);
     const renewal = new CertificateRenewal({
       controller: cluster.controller,
@@ -68,6 +74,7 @@ export class Connection {
     this.#parts.add('link', () => this.link.stop());
     for (const shipper of this.#shippers) this.#parts.add('shipper', () => shipper.stop());
     this.#parts.add('certificate renewal', () => renewal.stop());
+    this.#parts.add('tasks', () => this.#tasks.stop());
     this.link.start();
     renewal.start();
   }
@@ -114,6 +121,7 @@ export class Connection {
       leased: (document) => void receiveLease(lease, document, identity.enrolled, logger),
       gossipKeys: (keys) => this.#keyChanges.take(keys),
       liveTraffic: ({ everyMs, forMs }) => telemetry.live(everyMs, forMs),
+      task: (task) => this.#tasks.receive(task, identity.enrolled),
       seeds: (seeds) => {
         membership.addSeeds(seeds);
         void identity.saveSeeds(seeds);
@@ -121,6 +129,18 @@ export class Connection {
       removed,
       copied: () => this.#presence.copy(true),
       connected: (isOpen) => this.#connected(isOpen),
+    });
+  }
+
+  #createTasks(): TaskRunner {
+    const { config, logger, converger, telemetry, secrets } = this.#options;
+    return new TaskRunner({
+      dataDir: config.dataDir,
+      logger,
+      handlers: taskHandlers(this.#options, () => this.link.client),
+      checks: new ServiceChecks({ converger, traffic: telemetry.traffic, clock: systemClock }),
+      redact: (text) => secrets.redactor.text(text),
+      changed: () => this.link.reportChanged(),
     });
   }
 
@@ -143,6 +163,7 @@ export class Connection {
       ...converger.report(),
       gossipKeys: keys === null ? null : { primary: keys.primary, held: [...keys.held] },
       lease: leaseReport(lease),
+      tasks: this.#tasks.report(),
     };
   }
 

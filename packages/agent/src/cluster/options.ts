@@ -6,6 +6,7 @@ import type { Backoff } from '../host/backoff.js';
 import type { LeaseKeeper } from '../lease/lease-keeper.js';
 import type { Membership } from '../membership/membership.js';
 import type { Telemetry } from '../observe/telemetry.js';
+import type { SecretStore } from '../secrets/secret-store.js';
 
 /** What a node needs to take part in its cluster. */
 export interface ClusterOptions {
@@ -17,6 +18,7 @@ export interface ClusterOptions {
   readonly membership: Membership;
   readonly converger: Converger;
   readonly telemetry: Telemetry;
+  readonly secrets: Pick<SecretStore, 'redactor'>;
   /** Facts about this host. */
   readonly facts: Readonly<Record<string, string>>;
   /** Waits between attempts to reach the controller. */

@@ -3,7 +3,7 @@ import type { Grant } from '../lease/lease-states.js';
 import type { BackendPorts } from '../membership/offline-backends.js';
 import type { ObservedService } from '../observe/observed-service.js';
 import type { SecretValue } from '../secrets/secret-store.js';
-import type { Failure } from './state.js';
+import type { ConvergeState, Failure } from './state.js';
 
 /**
  * What templates know about the host and the cluster, besides the service's parameters (docs/blueprints.md).
@@ -74,6 +74,8 @@ export interface Converger {
   repair(service: string): Promise<RepairOutcome>;
   /** The full report of the present state, `full: true`. */
   report(): NodeReport;
+  /** What runs on this host. */
+  inForce(): Pick<ConvergeState, 'services' | 'manifest'>;
   observed(): readonly ObservedService[];
   /** Services that load balancers shouldn't use, for the gossip; `*` alone: all services of this node. */
   draining(): readonly string[];

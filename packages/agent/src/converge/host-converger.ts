@@ -115,6 +115,10 @@ export class HostConverger implements Converger {
     return this.#parts.reporter.report();
   }
 
+  inForce(): ReturnType<Converger['inForce']> {
+    return this.#parts.host.state.current;
+  }
+
   observed(): readonly ObservedService[] {
     return observedServices(this.#parts.host.state.current.services);
   }

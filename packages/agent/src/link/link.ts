@@ -48,6 +48,8 @@ export interface LinkOptions {
   gossipKeys(keys: readonly Buffer[]): void;
   /** Somebody is looking at this node's traffic. Default: ignored. */
   liveTraffic?(request: LiveTraffic__Output): void;
+  /** The maintenance that this node should do; null: none. Default: ignored. */
+  task?(task: SignedDocument__Output | null): void;
   seeds(seeds: readonly string[]): void;
   /** The controller removed the node from the cluster. */
   removed(): void;
@@ -235,6 +237,7 @@ export class ControllerLink {
     if (message.liveTraffic !== null) this.#options.liveTraffic?.(message.liveTraffic);
     if (message.lease !== null) this.#options.leased(message.lease);
     if (message.drain !== null) void converger.drain(message.drain.services);
+    if (message.taskOrder !== null) this.#options.task?.(message.taskOrder.task);
     if (message.offer !== null) this.#offers.receive(message.offer, identity);
     if (message.check !== null)
       void this.#answer(answerCheck(message.check, identity, converger), (result) =>

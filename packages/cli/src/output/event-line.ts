@@ -13,6 +13,7 @@ export const eventKinds: readonly EventKind[] = Object.keys({
   license: true,
   login: true,
   'login-failed': true,
+  maintenance: true,
   'node-crashed': true,
   'node-unreachable': true,
   'node-joined': true,

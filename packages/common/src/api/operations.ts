@@ -6,6 +6,7 @@ import type { DriftOperations } from './operations/drift-operations.js';
 import type { EventOperations } from './operations/event-operations.js';
 import type { GossipKeyOperations } from './operations/gossip-key-operations.js';
 import type { LicenseOperations } from './operations/license-operations.js';
+import type { MaintenanceOperations } from './operations/maintenance-operations.js';
 import type { RolloutOperations } from './operations/rollout-operations.js';
 import type { SecretOperations } from './operations/secret-operations.js';
 import type { TelemetryOperations } from './operations/telemetry-operations.js';
@@ -20,6 +21,7 @@ export type {
   EventOperations,
   GossipKeyOperations,
   LicenseOperations,
+  MaintenanceOperations,
   RolloutOperations,
   SecretOperations,
   TelemetryOperations,
@@ -41,6 +43,7 @@ export interface OperationTypes
     ChangeOperations,
     SecretOperations,
     RolloutOperations,
+    MaintenanceOperations,
     BlueprintOperations,
     TelemetryOperations,
     TrafficOperations,

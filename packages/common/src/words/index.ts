@@ -8,4 +8,5 @@ export * from './capitalized.js';
 export * from './drained-words.js';
 export * from './latency-text.js';
 export * from './listed.js';
+export * from './maintenance-words.js';
 export * from './rollout-words.js';

@@ -6,7 +6,10 @@ import { visibleText } from '../lib/names.js';
 export const eventTopics = {
   all: { name: 'All', kinds: [] },
   alerts: { name: 'Alerts', kinds: ['alert', 'alert-resolved'] },
-  changes: { name: 'Changes', kinds: ['rollout', 'rollout-ended', 'change-rejected', 'drift'] },
+  changes: {
+    name: 'Changes',
+    kinds: ['rollout', 'rollout-ended', 'change-rejected', 'drift', 'maintenance'],
+  },
   nodes: {
     name: 'Nodes',
     kinds: [

@@ -30,6 +30,7 @@ interface DrainRequest {
 export class DrainRequests {
   readonly #store: Store;
   readonly #byNode = new Map<string, DrainRequest>();
+  #inMaintenance: ReadonlySet<string> = new Set();
 
   constructor(store: Store) {
     this.#store = store;
@@ -42,7 +43,18 @@ export class DrainRequests {
 
   /** The services to drain on the node, sorted; `*`: all. */
   get(node: string): readonly string[] {
+    if (this.#inMaintenance.has(node)) return [everyService];
     return this.#byNode.get(node)?.services ?? [];
+  }
+
+  /**
+   * Drains exactly these nodes for maintenance, which leaves the operators' requests as they are. Returns the
+   * nodes for which that is a change.
+   */
+  forMaintenance(nodes: readonly string[]): string[] {
+    const before = this.#inMaintenance;
+    this.#inMaintenance = new Set(nodes);
+    return [...before, ...nodes].filter((node) => before.has(node) !== this.#inMaintenance.has(node));
   }
 
   /** All drain requests, by node. */

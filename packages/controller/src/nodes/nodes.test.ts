@@ -53,6 +53,7 @@ const report: NodeReport__Output = {
   lease: null,
   retry: null,
   certificates: null,
+  tasks: null,
 };
 interface World {
   /** Messages sent to the last connections. */

@@ -28,6 +28,7 @@ const empty: NodeReport__Output = {
   lease: null,
   retry: null,
   certificates: null,
+  tasks: null,
 };
 const web = {
   service: 'web',

@@ -9,6 +9,7 @@ import type {
   ServiceStatusView,
   StepFailure__Output,
 } from '@shoal/common';
+import { type TaskReport, tasksOf } from './task-report.js';
 
 /** A node's state as last reported by its agent. Times are ms since the epoch. */
 export interface MeasuredState {
@@ -43,6 +44,8 @@ export interface MeasuredState {
   readonly retry?: RetryView;
   /** Absent: the agent doesn't report them. */
   readonly certificates?: readonly ServiceCertificateView[];
+  /** Absent: the agent can't do maintenance. */
+  readonly tasks?: TaskReport;
 }
 
 const states: Readonly<Record<string, MeasuredState['state']>> = {
@@ -166,6 +169,7 @@ export function mergeReport(known: MeasuredState | null, report: NodeReport__Out
       lease: leaseOf(report),
       ...retryOf(report),
       ...certificatesOf(report),
+      ...tasksOf(report),
     };
   }
   const hasRunning = report.runningHash !== '';
@@ -175,6 +179,8 @@ export function mergeReport(known: MeasuredState | null, report: NodeReport__Out
   return {
     ...dealtWith,
     ...retry,
+    ...(known.tasks === undefined ? {} : { tasks: known.tasks }),
+    ...tasksOf(report),
     ...(certificates === undefined ? {} : { certificates }),
     runningHash: hasRunning ? report.runningHash : known.runningHash,
     runningRevision: hasRunning ? report.runningRevision : known.runningRevision,
@@ -195,7 +201,7 @@ export function isSettled(state: MeasuredState): boolean {
 }
 
 /** Whether no service of the node is known to be unhealthy. */
-export function isHealthy(measured: MeasuredState | null): boolean {
+export function isHealthy(measured: Pick<MeasuredState, 'services'> | null): boolean {
   return !(measured?.services ?? []).some(
     ({ health, process }) => health === 'unhealthy' || process === 'failed',
   );

@@ -60,6 +60,7 @@ const report: NodeReport__Output = {
   lease: null,
   retry: null,
   certificates: null,
+  tasks: null,
 };
 const message = (sequence: number, part: Partial<AgentMessage__Output> = {}): AgentMessage__Output => ({
   sequence,

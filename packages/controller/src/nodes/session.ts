@@ -164,6 +164,11 @@ export class Session {
     this.#outbox.put({ drain: { services: [...services] } });
   }
 
+  /** Sends the node's maintenance task; null withdraws it. */
+  task(task: SignedDocument | null): void {
+    this.#outbox.put({ taskOrder: { task } });
+  }
+
   /** Asks the agent for a sample every `everyMs` during the next `forMs`. */
   liveTraffic(everyMs: number, forMs: number): void {
     this.#outbox.put({ liveTraffic: { everyMs, forMs } });

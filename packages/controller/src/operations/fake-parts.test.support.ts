@@ -1,6 +1,7 @@
 import type { ClusterEvent, EventView, LogLine, MemberView } from '@shoal/common';
 import { ShoalError } from '@shoal/common';
 import { BoundedQueue } from '../store/bounded-queue.js';
+import { fakeMaintenance } from './fake-maintenance.test.support.js';
 import { fakeTraffic } from './fake-traffic.test.support.js';
 import {
   blueprint,
@@ -355,6 +356,7 @@ export function createFakeParts(): FakeParts {
     ...fakeBlueprints(note),
     ...fakeTelemetry(note, followers),
     ...fakeTraffic(note),
+    ...fakeMaintenance,
     ...fakeTimeline(note),
     events: { subscribe: (signal) => queueIn(queues, signal) },
     alerts: { test: async () => [{ receiver: 'webhook chat.example.com', error: null }] },

@@ -7,6 +7,7 @@ import type { Membership } from '../cluster/membership.js';
 import type { Tokens } from '../enrol/tokens.js';
 import type { GossipKeys } from '../gossip-keys/gossip-keys.js';
 import type { LicenseKeeper } from '../license/license-keeper.js';
+import type { Maintenance } from '../maintenance/maintenance.js';
 import type { Revisions } from '../manifests/revisions.js';
 import type { EventBus } from '../nodes/event-bus.js';
 import type { LiveTraffic } from '../nodes/live-traffic.js';
@@ -42,6 +43,7 @@ export interface OperationParts {
   readonly revisions: Pick<Revisions, 'list' | 'get' | 'diff'>;
   readonly rollouts: Pick<Rollouts, 'get' | 'list'>;
   readonly driver: Pick<RolloutDriver, 'request'>;
+  readonly maintenance: Pick<Maintenance, 'get' | 'abort'>;
   /** Absent: traffic isn't stored. */
   readonly canary?: Pick<CanaryComparison, 'of'>;
   readonly logs: Pick<LogStorage, 'search' | 'follow'>;

@@ -9,6 +9,7 @@ import { eventOperations } from './event-operations.js';
 import { operationSchemas } from './generated/schemas.js';
 import { gossipKeyOperations } from './gossip-key-operations.js';
 import { licenseOperations } from './license-operations.js';
+import { maintenanceOperations } from './maintenance-operations.js';
 import { rolloutOperations } from './rollout-operations.js';
 import { secretOperations } from './secret-operations.js';
 import { telemetryOperations } from './telemetry-operations.js';
@@ -29,6 +30,7 @@ export const operationTable: OperationTable = {
   ...changeOperations,
   ...secretOperations,
   ...rolloutOperations,
+  ...maintenanceOperations,
   ...blueprintOperations,
   ...telemetryOperations,
   ...trafficOperations,

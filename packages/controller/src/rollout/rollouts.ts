@@ -1,4 +1,4 @@
-import { type Logger, type RolloutView, ShoalError, type StepEventView } from '@shoal/common';
+import { isRolloutEnded, type Logger, type RolloutView, ShoalError, type StepEventView } from '@shoal/common';
 import type { Manifests } from '../manifests/manifests.js';
 import type { Head, Revisions } from '../manifests/revisions.js';
 import type { EventBus } from '../nodes/event-bus.js';
@@ -24,6 +24,8 @@ export interface RolloutsComponents {
   readonly events: Pick<EventBus, 'publish'>;
   /** Changes and reads of rollouts run here. `commit`, `put` and `setTargets` must be called within it. */
   readonly queue: SerialQueue;
+  /** Throws if no rollout may start now. Default: one always may. */
+  readonly checkStart?: () => void;
   readonly logger: Logger;
 }
 
@@ -83,6 +85,7 @@ export class Rollouts {
    */
   async commit(begun: RolloutState, head: Stored<Head>, writes: readonly Write[]): Promise<void> {
     const { store, events } = this.#parts;
+    this.#parts.checkStart?.();
     const running = this.#newest;
     const { state: superseded, carried } =
       running === undefined ? { state: undefined, carried: {} } : supersede(running.value, begun.startedAt);
@@ -130,6 +133,7 @@ export class Rollouts {
     const present = this.#newest;
     if (present === undefined) throw noRollout(state.revision);
     const before = present.value;
+    if (isRolloutEnded(before.status) && !isRolloutEnded(state.status)) this.#parts.checkStart?.();
     const succeeds = state.status === 'succeeded' && before.status !== 'succeeded';
     const head: Head = succeeds ? { ...this.#head, active: state.revision } : this.#head;
     const result = await store.transact({

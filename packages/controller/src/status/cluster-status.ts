@@ -10,6 +10,7 @@ import type { Alerts } from '../alerts/alerts.js';
 import type { GossipKeys } from '../gossip-keys/gossip-keys.js';
 import type { LicenseKeeper } from '../license/license-keeper.js';
 import { type RefusedRequests, refusedNotices, refusedRequests } from '../license/refused-requests.js';
+import type { Maintenance } from '../maintenance/maintenance.js';
 import { certificateNotices } from '../nodes/certificate-ends.js';
 import { type DrainRequests, drainNotices } from '../nodes/drain-requests.js';
 import type { Holds } from '../nodes/holds.js';
@@ -30,6 +31,7 @@ export interface StatusComponents {
   readonly holds: Pick<Holds, 'notices'>;
   readonly drains: Pick<DrainRequests, 'all'>;
   readonly rollouts: Pick<Rollouts, 'newest' | 'head'>;
+  readonly maintenance: Pick<Maintenance, 'notices'>;
   readonly gossipKeys: Pick<GossipKeys, 'view'>;
   readonly vault: Pick<Vault, 'problem'>;
   readonly stats: Pick<StatStorage, 'query' | 'latest'>;
@@ -82,6 +84,7 @@ export class ClusterStatus {
       ...views.flatMap((view) => nodeNotices(view, at)).filter((notice) => !isAmong(active, notice)),
       ...certificateNotices(views, at),
       ...(rollout === undefined ? [] : [rollout]),
+      ...this.#parts.maintenance.notices(),
       ...refusedNotices(refusals, views),
       ...drainNotices(views),
       ...rotationNotices(gossipKeys.view(), at),

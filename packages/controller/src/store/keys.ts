@@ -40,6 +40,8 @@ export const keys = {
   rollout: (revision: number): string => `rollouts/${numberKey(revision)}`,
   rolloutNodes: (revision: number): string => `rollout-nodes/${numberKey(revision)}/`,
   rolloutEvents: (revision: number): string => `rollout-events/${numberKey(revision)}/`,
+  maintenanceRuns: 'maintenance/',
+  maintenanceRun: (id: number): string => `maintenance/${numberKey(id)}`,
   timeline: 'timeline/',
   timelineEvent: (id: string): string => `timeline/${id}`,
   timelineNodes: 'timeline-nodes/',

@@ -13,6 +13,7 @@ export type EventKind =
   | 'license'
   | 'login'
   | 'login-failed'
+  | 'maintenance'
   | 'node-crashed'
   | 'node-joined'
   | 'node-left'

@@ -19,6 +19,8 @@ export const cliReasons = {
   'rollout-aborted': 'conflict',
   'rollout-superseded': 'conflict',
   'dry-run-refused': 'step_failed',
+  'maintenance-failed': 'step_failed',
+  'maintenance-aborted': 'failed_precondition',
   'drain-incomplete': 'unavailable',
   'gossip-key-rotation-aborted': 'failed_precondition',
   'watch-interrupted': 'unavailable',

@@ -42,6 +42,8 @@ import type { StatSample as _shoal_v1_StatSample, StatSample__Output as _shoal_v
 import type { StepDifference as _shoal_v1_StepDifference, StepDifference__Output as _shoal_v1_StepDifference__Output } from './shoal/v1/StepDifference.js';
 import type { StepEvent as _shoal_v1_StepEvent, StepEvent__Output as _shoal_v1_StepEvent__Output } from './shoal/v1/StepEvent.js';
 import type { StepFailure as _shoal_v1_StepFailure, StepFailure__Output as _shoal_v1_StepFailure__Output } from './shoal/v1/StepFailure.js';
+import type { TaskOrder as _shoal_v1_TaskOrder, TaskOrder__Output as _shoal_v1_TaskOrder__Output } from './shoal/v1/TaskOrder.js';
+import type { Tasks as _shoal_v1_Tasks, Tasks__Output as _shoal_v1_Tasks__Output } from './shoal/v1/Tasks.js';
 import type { TrafficCounts as _shoal_v1_TrafficCounts, TrafficCounts__Output as _shoal_v1_TrafficCounts__Output } from './shoal/v1/TrafficCounts.js';
 import type { TrafficSlot as _shoal_v1_TrafficSlot, TrafficSlot__Output as _shoal_v1_TrafficSlot__Output } from './shoal/v1/TrafficSlot.js';
 import type { Welcome as _shoal_v1_Welcome, Welcome__Output as _shoal_v1_Welcome__Output } from './shoal/v1/Welcome.js';
@@ -106,6 +108,8 @@ export interface ProtoGrpcType {
       StepDifference: MessageTypeDefinition<_shoal_v1_StepDifference, _shoal_v1_StepDifference__Output>
       StepEvent: MessageTypeDefinition<_shoal_v1_StepEvent, _shoal_v1_StepEvent__Output>
       StepFailure: MessageTypeDefinition<_shoal_v1_StepFailure, _shoal_v1_StepFailure__Output>
+      TaskOrder: MessageTypeDefinition<_shoal_v1_TaskOrder, _shoal_v1_TaskOrder__Output>
+      Tasks: MessageTypeDefinition<_shoal_v1_Tasks, _shoal_v1_Tasks__Output>
       TrafficCounts: MessageTypeDefinition<_shoal_v1_TrafficCounts, _shoal_v1_TrafficCounts__Output>
       TrafficSlot: MessageTypeDefinition<_shoal_v1_TrafficSlot, _shoal_v1_TrafficSlot__Output>
       Welcome: MessageTypeDefinition<_shoal_v1_Welcome, _shoal_v1_Welcome__Output>

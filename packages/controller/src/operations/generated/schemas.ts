@@ -1763,6 +1763,105 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     ],
     additionalProperties: false,
   },
+  MaintenanceRun: {
+    description: 'Work that is done on one host after another.',
+    type: 'object',
+    properties: {
+      id: { type: 'integer' },
+      kind: {
+        type: 'string',
+        enum: ['system-update', 'upgrade'],
+        description: "`system-update`: the hosts' packages; `upgrade`: Shoal's agents.",
+      },
+      title: { type: 'string', description: 'For people: `Security updates`.' },
+      params: {
+        type: 'object',
+        additionalProperties: { type: 'string' },
+        description: 'Settings that depend on `kind`.',
+      },
+      status: {
+        type: 'string',
+        enum: ['running', 'stopping', 'undoing', 'succeeded', 'failed', 'aborted'],
+        description:
+          '`stopping`: after a failure or an abort, the nodes in progress finish; `undoing`: changed nodes are rolled back; `succeeded`: no node failed, but some may have been skipped.',
+      },
+      cause: { type: 'string', description: 'Why it failed or was aborted; empty otherwise.' },
+      by: { type: 'string' },
+      batch: { type: 'integer', description: 'How many nodes are changed at once, after the first one.' },
+      startedAt: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+      endedAt: {
+        anyOf: [
+          { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+          { type: 'null' },
+        ],
+      },
+      nodes: {
+        type: 'array',
+        items: { $ref: '#/components/schemas/MaintenanceNode' },
+        description: 'In the order in which they are changed.',
+      },
+    },
+    required: [
+      'id',
+      'kind',
+      'title',
+      'params',
+      'status',
+      'cause',
+      'by',
+      'batch',
+      'startedAt',
+      'endedAt',
+      'nodes',
+    ],
+    additionalProperties: false,
+  },
+  MaintenanceNode: {
+    description: 'A node in a maintenance run.',
+    type: 'object',
+    properties: {
+      node: { type: 'string' },
+      status: {
+        type: 'string',
+        enum: [
+          'pending',
+          'preparing',
+          'working',
+          'checking',
+          'done',
+          'unchanged',
+          'skipped',
+          'failed',
+          'undone',
+        ],
+        description:
+          '`preparing`: nothing is interrupted yet; `working`: the host is being changed; `checking`: it gets requests again, and its traffic is watched; `unchanged`: there was nothing to do; `skipped`: it was left out; `undone`: it was rolled back.',
+      },
+      agentVersion: { type: 'string', description: 'The version of its agent when the run started.' },
+      message: {
+        type: 'string',
+        description: 'What it is doing or waiting for, its result, or why it failed or was skipped.',
+      },
+      output: {
+        type: 'string',
+        description: 'The last lines of its commands, while it is in progress and after a failure.',
+      },
+      startedAt: {
+        anyOf: [
+          { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+          { type: 'null' },
+        ],
+      },
+      endedAt: {
+        anyOf: [
+          { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+          { type: 'null' },
+        ],
+      },
+    },
+    required: ['node', 'status', 'agentVersion', 'message', 'output', 'startedAt', 'endedAt'],
+    additionalProperties: false,
+  },
   BlueprintList: {
     description: 'All blueprints that specs can use, and the errors in others.',
     type: 'object',
@@ -2188,6 +2287,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
           'license',
           'login',
           'login-failed',
+          'maintenance',
           'node-crashed',
           'node-joined',
           'node-left',
@@ -2996,6 +3096,35 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
     },
     output: { $ref: '#/components/schemas/Rollout' },
   },
+  'maintenance.get': {
+    description: '`run` is null if there has never been one. The last 20 runs are kept.',
+    input: {
+      type: 'object',
+      properties: { id: { type: 'integer', description: 'Default: the newest run.', minimum: 1 } },
+      additionalProperties: false,
+    },
+    output: {
+      type: 'object',
+      properties: { run: { anyOf: [{ $ref: '#/components/schemas/MaintenanceRun' }, { type: 'null' }] } },
+      required: ['run'],
+      additionalProperties: false,
+    },
+  },
+  'maintenance.abort': {
+    description: 'The nodes in progress finish, and no others start. Nothing is rolled back.',
+    input: {
+      type: 'object',
+      properties: {
+        now: {
+          type: 'boolean',
+          description: "Don't wait for the nodes in progress; those that are drained stay drained.",
+          default: false,
+        },
+      },
+      additionalProperties: false,
+    },
+    output: { $ref: '#/components/schemas/MaintenanceRun' },
+  },
   'blueprint.list': {
     input: {
       type: 'object',
@@ -3280,6 +3409,7 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
               'license',
               'login',
               'login-failed',
+              'maintenance',
               'node-crashed',
               'node-joined',
               'node-left',
@@ -3345,6 +3475,7 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
               'license',
               'login',
               'login-failed',
+              'maintenance',
               'node-crashed',
               'node-joined',
               'node-left',

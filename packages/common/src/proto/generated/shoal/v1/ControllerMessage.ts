@@ -8,6 +8,7 @@ import type { MembersRequest as _shoal_v1_MembersRequest, MembersRequest__Output
 import type { Drain as _shoal_v1_Drain, Drain__Output as _shoal_v1_Drain__Output } from '../../shoal/v1/Drain.js';
 import type { RepairRequest as _shoal_v1_RepairRequest, RepairRequest__Output as _shoal_v1_RepairRequest__Output } from '../../shoal/v1/RepairRequest.js';
 import type { LiveTraffic as _shoal_v1_LiveTraffic, LiveTraffic__Output as _shoal_v1_LiveTraffic__Output } from '../../shoal/v1/LiveTraffic.js';
+import type { TaskOrder as _shoal_v1_TaskOrder, TaskOrder__Output as _shoal_v1_TaskOrder__Output } from '../../shoal/v1/TaskOrder.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface ControllerMessage {
@@ -54,6 +55,10 @@ export interface ControllerMessage {
    * Somebody is looking at the node's traffic.
    */
   'liveTraffic'?: (_shoal_v1_LiveTraffic | null);
+  /**
+   * The maintenance that the node should do; sent for each stage, and again on each connection.
+   */
+  'taskOrder'?: (_shoal_v1_TaskOrder | null);
 }
 
 export interface ControllerMessage__Output {
@@ -100,4 +105,8 @@ export interface ControllerMessage__Output {
    * Somebody is looking at the node's traffic.
    */
   'liveTraffic': (_shoal_v1_LiveTraffic__Output | null);
+  /**
+   * The maintenance that the node should do; sent for each stage, and again on each connection.
+   */
+  'taskOrder': (_shoal_v1_TaskOrder__Output | null);
 }

@@ -8,6 +8,7 @@ import type { Drifts as _shoal_v1_Drifts, Drifts__Output as _shoal_v1_Drifts__Ou
 import type { LeaseStatus as _shoal_v1_LeaseStatus, LeaseStatus__Output as _shoal_v1_LeaseStatus__Output } from '../../shoal/v1/LeaseStatus.js';
 import type { Retry as _shoal_v1_Retry, Retry__Output as _shoal_v1_Retry__Output } from '../../shoal/v1/Retry.js';
 import type { Certificates as _shoal_v1_Certificates, Certificates__Output as _shoal_v1_Certificates__Output } from '../../shoal/v1/Certificates.js';
+import type { Tasks as _shoal_v1_Tasks, Tasks__Output as _shoal_v1_Tasks__Output } from '../../shoal/v1/Tasks.js';
 import type { Long } from '@grpc/proto-loader';
 
 /**
@@ -79,6 +80,10 @@ export interface NodeReport {
    * Certificates that the services present, those that end first. Absent: the agent doesn't look.
    */
   'certificates'?: (_shoal_v1_Certificates | null);
+  /**
+   * Absent: the agent can't do maintenance.
+   */
+  'tasks'?: (_shoal_v1_Tasks | null);
   '_attempt'?: "attempt";
 }
 
@@ -151,5 +156,9 @@ export interface NodeReport__Output {
    * Certificates that the services present, those that end first. Absent: the agent doesn't look.
    */
   'certificates': (_shoal_v1_Certificates__Output | null);
+  /**
+   * Absent: the agent can't do maintenance.
+   */
+  'tasks': (_shoal_v1_Tasks__Output | null);
   '_attempt'?: "attempt";
 }

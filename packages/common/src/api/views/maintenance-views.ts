@@ -1,0 +1,58 @@
+import type { Integer, Timestamp } from './numbers.js';
+
+/** `system-update`: the hosts' packages; `upgrade`: Shoal's agents. */
+export type MaintenanceKindName = 'system-update' | 'upgrade';
+
+/**
+ * `preparing`: nothing is interrupted yet; `working`: the host is being changed; `checking`: it gets requests
+ * again, and its traffic is watched; `unchanged`: there was nothing to do; `skipped`: it was left out;
+ * `undone`: it was rolled back.
+ */
+export type MaintenanceNodeStatus =
+  | 'pending'
+  | 'preparing'
+  | 'working'
+  | 'checking'
+  | 'done'
+  | 'unchanged'
+  | 'skipped'
+  | 'failed'
+  | 'undone';
+
+/** A node in a maintenance run. */
+export interface MaintenanceNodeView {
+  readonly node: string;
+  readonly status: MaintenanceNodeStatus;
+  /** The version of its agent when the run started. */
+  readonly agentVersion: string;
+  /** What it is doing or waiting for, its result, or why it failed or was skipped. */
+  readonly message: string;
+  /** The last lines of its commands, while it is in progress and after a failure. */
+  readonly output: string;
+  readonly startedAt: Timestamp | null;
+  readonly endedAt: Timestamp | null;
+}
+
+/** Work that is done on one host after another. */
+export interface MaintenanceRunView {
+  readonly id: Integer;
+  readonly kind: MaintenanceKindName;
+  /** For people: `Security updates`. */
+  readonly title: string;
+  /** Settings that depend on `kind`. */
+  readonly params: Readonly<Record<string, string>>;
+  /**
+   * `stopping`: after a failure or an abort, the nodes in progress finish; `undoing`: changed nodes are rolled
+   * back; `succeeded`: no node failed, but some may have been skipped.
+   */
+  readonly status: 'running' | 'stopping' | 'undoing' | 'succeeded' | 'failed' | 'aborted';
+  /** Why it failed or was aborted; empty otherwise. */
+  readonly cause: string;
+  readonly by: string;
+  /** How many nodes are changed at once, after the first one. */
+  readonly batch: Integer;
+  readonly startedAt: Timestamp;
+  readonly endedAt: Timestamp | null;
+  /** In the order in which they are changed. */
+  readonly nodes: readonly MaintenanceNodeView[];
+}

@@ -1,0 +1,122 @@
+import { formatDuration } from '@shoal/common';
+import { dependentService, exclusion, gateProblem } from './conditions.js';
+import { isChanging, type Run, type RunNode, reportOf, type SeenNode, type Sight, stageOf } from './run.js';
+
+/** One node of a run at one moment. */
+interface Turn {
+  readonly run: Run;
+  readonly node: RunNode;
+  readonly seen: SeenNode;
+  readonly sight: Sight;
+}
+
+/** The node's next state; the same object if nothing changes. `mayStart`: the batch has room for it. */
+export function advanceNode(run: Run, node: RunNode, sight: Sight, mayStart: boolean): RunNode {
+  const isInProgress = stageOf(node) !== undefined;
+  const seen = sight.nodes.get(node.node);
+  if (seen === undefined) {
+    const isOpen = isInProgress || node.status === 'pending' || node.deadline !== null;
+    return isOpen ? end({ node, sight }, 'skipped', 'it was removed from the cluster') : node;
+  }
+  const turn = { run, node, seen, sight };
+  if (run.status === 'stopping' && (node.status === 'pending' || node.status === 'preparing')) {
+    return end(turn, 'skipped', notReached);
+  }
+  if (isInProgress) return proceed(turn);
+  if (node.status === 'done' && run.status === 'running') return watchDone(turn);
+  if (node.status !== 'pending' || !mayStart) return node;
+  return node.undo === undefined ? start(turn) : startUndo(turn);
+}
+
+/** The message of nodes that a stopped run didn't change. */
+export const notReached = 'the run was stopped before its turn';
+
+function end(
+  { node, sight }: Pick<Turn, 'node' | 'sight'>,
+  status: RunNode['status'],
+  message: string,
+): RunNode {
+  return { ...node, status, message, endedAt: sight.at, deadline: null };
+}
+
+function enter({ run, node, sight }: Turn, status: RunNode['status'], message = ''): RunNode {
+  const startedAt = node.startedAt ?? sight.at;
+  return { ...node, status, message, startedAt, deadline: sight.elapsed + run.timeoutMs };
+}
+
+/** `isSafe`: it can get requests. */
+function fail(turn: Turn, message: string, isSafe: boolean): RunNode {
+  const { run, node, seen } = turn;
+  const output = reportOf(run, node, seen.tasks)?.output ?? node.output;
+  const text = node.undo === undefined ? message : `not rolled back: ${message}`;
+  return { ...end(turn, 'failed', text), output, staysDrained: run.drains && isChanging(node) && !isSafe };
+}
+
+/** Waits until the node's deadline, then fails it. */
+function wait(turn: Turn, why: string): RunNode {
+  const { run, node, sight } = turn;
+  if (node.deadline === null) return { ...node, deadline: sight.elapsed + run.timeoutMs };
+  if (sight.elapsed < node.deadline) return node;
+  return fail(turn, `timed out after ${formatDuration(run.timeoutMs)}: ${why}`, false);
+}
+
+function start(turn: Turn): RunNode {
+  const { run, seen, sight } = turn;
+  const excluded = exclusion(run, seen, sight);
+  if (excluded !== undefined) return end(turn, excluded.status, excluded.message);
+  if (seen.presence === 'away') return turn.node;
+  return seen.view.status === 'converging' ? wait(turn, 'it is applying a change') : enter(turn, 'preparing');
+}
+
+function startUndo(turn: Turn): RunNode {
+  const { node, seen, sight } = turn;
+  if (seen.presence !== 'connected') return wait(turn, 'it is offline');
+  const isBack = sight.kind.isCurrent?.(seen.view, node.undo ?? {}) === true;
+  return isBack ? end(turn, 'undone', node.message) : enter(turn, 'preparing');
+}
+
+function proceed(turn: Turn): RunNode {
+  const { run, node, seen, sight } = turn;
+  const report = reportOf(run, node, seen.tasks);
+  const { state = 'running', message = "its agent doesn't answer" } = report ?? {};
+  if (seen.presence !== 'connected') {
+    const last = report === undefined || message === '' ? '' : ` (last step: ${message})`;
+    return wait(turn, `it didn't come back${last}`);
+  }
+  const problem = gateProblem(run, node, seen, sight);
+  const isUndoing = node.undo !== undefined;
+  if (state === 'failed') return fail(turn, message, node.status === 'working' && problem === undefined);
+  if (state === 'skipped') return { ...end(turn, 'skipped', message), touched: false };
+  if (state === 'unchanged') return end(turn, isUndoing ? 'undone' : 'unchanged', message);
+  if (state !== 'done') return wait(turn, message);
+  if (node.status === 'preparing') return startWork(turn);
+  if (problem !== undefined) return wait(turn, problem);
+  if (node.status === 'working') return enter(turn, 'checking', message);
+  return end(turn, isUndoing ? 'undone' : 'done', [node.message, message].filter(Boolean).join('; '));
+}
+
+/** Preparing can take long, so the other nodes are checked only now. */
+function startWork(turn: Turn): RunNode {
+  const { run, node, seen, sight } = turn;
+  if (hasRelapse(run)) return node;
+  const service = dependentService(run, seen, sight);
+  if (service === undefined) return { ...enter(turn, 'working'), touched: true };
+  const mayReturn =
+    run.nodes.some(isChanging) || [...sight.nodes.values()].some(({ presence }) => presence === 'away');
+  if (!mayReturn) return end(turn, 'skipped', `it is the last healthy node of ${service}`);
+  const message = `waiting for another node of ${service}`;
+  return node.message === message ? node : { ...node, message };
+}
+
+/** A fault that only shows after the gate must not reach all other hosts. */
+function watchDone(turn: Turn): RunNode {
+  const { run, node, seen, sight } = turn;
+  const problem = gateProblem(run, node, seen, sight);
+  if (problem !== undefined) return wait(turn, `it passed the gate, but now ${problem}`);
+  return node.deadline === null ? node : { ...node, deadline: null };
+}
+
+/** Whether the run waits for a node that was done, and is no longer in order. */
+export function hasRelapse({ status, nodes }: Run): boolean {
+  return status === 'running' && nodes.some((node) => node.status === 'done' && node.deadline !== null);
+}

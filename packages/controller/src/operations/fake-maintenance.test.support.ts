@@ -1,0 +1,21 @@
+import type { MaintenanceRunView } from '@shoal/common';
+import type { OperationParts } from './parts.js';
+
+const run: MaintenanceRunView = {
+  id: 1,
+  kind: 'system-update',
+  title: 'Security updates',
+  params: {},
+  status: 'running',
+  cause: '',
+  by: 'ann',
+  batch: 1,
+  startedAt: 1000,
+  endedAt: null,
+  nodes: [],
+};
+
+/** Parts that always answer with the same run. */
+export const fakeMaintenance: Pick<OperationParts, 'maintenance'> = {
+  maintenance: { get: async () => run, abort: async () => run },
+};
