@@ -17,6 +17,12 @@
 #gossip:
 #  listen: 0.0.0.0:9896
 
+# Scheduled backups. Create the folder first: install -d -o shoal -g shoal -m 700 /var/backups/shoal
+#backup:
+#  folder: /var/backups/shoal
+#  every: 24h
+#  keep: 14
+
 # Who is notified of problems. To test it: shoal alert test
 #alerts:
 #  receivers:

@@ -197,6 +197,14 @@ groups:
         annotations:
           summary: "The agent on {{ $labels.instance }} isn't connected to the controller"
 
+      - alert: ShoalBackupFailing
+        expr: shoal_backup_failing == 1
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: "Scheduled backups of {{ $labels.instance }} are failing"
+          description: "Run shoal status to see why."
+
       - alert: ShoalAgentSpoolFull
         expr: shoal_agent_spool_full == 1
         for: 1m

@@ -47,6 +47,16 @@ license:
   }
 leaseTtl: "How long a node's lease lasts at most, whatever the license says; at least 1m. Default: as the license says, 7d without."
 certificateTtl: "Life of certificates of nodes, server and operator; at least 1h."
+backup: Scheduled backups. They are made if folder or s3 is set.
+backup.folder: { description: Folder for the backups., examples: [/var/backups/shoal] }
+backup.every: Time between backups, at least 1m.
+backup.keep: How many backups of this cluster are kept.
+backup.s3: S3-compatible storage for the backups.
+backup.s3.url: { description: Address of the bucket., examples: ["https://s3.example.com/backups"] }
+backup.s3.region: "Region of the bucket. Default: us-east-1."
+backup.s3.prefix: Folder in the bucket.
+backup.s3.accessKeyId: Id of the access key.
+backup.s3.secretKeyFile: File with the secret access key.
 alerts: When something is an alert, and who is notified.
 alerts.after: Alerts are sent once they have lasted this long.
 alerts.repeat: Time after which an alert that is still active is sent again; at least 1m.

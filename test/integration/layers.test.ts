@@ -12,6 +12,7 @@ const layers = {
     ['api', 'link'],
     ['operations'],
     ['enrol', 'changes', 'status'],
+    ['backup'],
     ['alerts', 'timeline'],
     ['maintenance'],
     ['rollout', 'license', 'gossip-keys'],

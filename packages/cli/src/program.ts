@@ -1,6 +1,7 @@
 import { version } from '@shoal/common';
 import { Command } from 'commander';
 import { addAlertCommands } from './commands/alert.js';
+import { addBackupCommands } from './commands/backup.js';
 import { addBlueprintCommands } from './commands/blueprint.js';
 import { addCompleteCommand } from './commands/complete.js';
 import { addCompletionCommand } from './commands/completion.js';
@@ -76,6 +77,7 @@ export function createProgram(): Command {
   addEventsCommand(program);
   addLogsCommand(program);
   addStatsCommand(program);
+  addBackupCommands(program);
   addAlertCommands(program);
   addControllerCommand(program);
   addAgentCommand(program);

@@ -19,6 +19,7 @@ t.test('every key has a default', async (t) => {
   t.same(config, {
     cluster: { name: 'shoal' },
     dataDir: '/var/lib/shoal/controller',
+    backup: { everyMs: 86_400_000, keep: 14 },
     http: { listen: '127.0.0.1:9897', tls: 'auto', advertise: [] },
     grpc: { listen: '0.0.0.0:9898', advertise: [] },
     gossip: { listen: '0.0.0.0:9896', encrypt: true, rotateOnRemoval: true },

@@ -16,6 +16,13 @@ import {
   alertsSchema,
   readAlertSettings,
 } from './config/alert-settings.js';
+import {
+  type BackupFile,
+  type BackupSettings,
+  backupDefaults,
+  backupSchema,
+  readBackupSettings,
+} from './config/backup-settings.js';
 
 /** How much is kept. Older data is deleted, and the oldest if the total is too large. */
 export interface RetentionConfig {
@@ -66,6 +73,7 @@ export interface ControllerConfig {
   readonly license?: string;
   readonly certificateTtlMs: number;
   readonly alerts: AlertSettings;
+  readonly backup: BackupSettings;
 }
 
 interface RetentionFile {
@@ -74,7 +82,7 @@ interface RetentionFile {
 }
 
 interface ConfigFile
-  extends Omit<ControllerConfig, 'retention' | 'leaseTtlMs' | 'certificateTtlMs' | 'alerts'> {
+  extends Omit<ControllerConfig, 'retention' | 'leaseTtlMs' | 'certificateTtlMs' | 'alerts' | 'backup'> {
   readonly retention: {
     readonly logs: RetentionFile;
     readonly stats: RetentionFile;
@@ -85,6 +93,7 @@ interface ConfigFile
   readonly leaseTtl?: string;
   readonly certificateTtl: string;
   readonly alerts: AlertsFile;
+  readonly backup: BackupFile;
 }
 
 /** The keys of `controller.yaml`, for callers that start a controller in their own process. */
@@ -148,6 +157,7 @@ export const controllerConfigSchema: JsonSchema = {
     leaseTtl: duration,
     certificateTtl: duration,
     alerts: alertsSchema,
+    backup: backupSchema,
   },
 };
 
@@ -171,6 +181,7 @@ export const controllerConfigDefaults: object = {
   },
   certificateTtl: '90d',
   alerts: alertDefaults,
+  backup: backupDefaults,
 };
 
 const defaultFile = '/etc/shoal/controller.yaml';
@@ -185,6 +196,11 @@ export interface ControllerConfigSources {
   /** Values by dotted path; they override everything else. */
   readonly flags?: Readonly<Record<string, unknown>>;
   readonly env?: NodeJS.ProcessEnv;
+}
+
+/** The file to read. The default one isn't read if a caller in the same process provides settings. */
+export function configFileOf({ configFile, config }: ControllerConfigSources): string | undefined {
+  return configFile ?? (config === undefined ? defaultFile : undefined);
 }
 
 /** Converts nested settings to dotted paths; lists stay as they are. */
@@ -234,12 +250,10 @@ function atLeast(path: string, duration: string, smallest: string): number {
  */
 export async function readControllerConfig(sources: ControllerConfigSources): Promise<ControllerConfig> {
   const inProcess = sources.config === undefined ? {} : flatten(sources.config);
+  const file = configFileOf(sources);
   const read = await readConfig<ConfigFile>({
     validator,
-    // The default file isn't read if a caller in the same process provides settings.
-    ...(sources.configFile === undefined && sources.config !== undefined
-      ? {}
-      : { file: sources.configFile ?? defaultFile }),
+    ...(file === undefined ? {} : { file }),
     fileRequired: sources.configFile !== undefined,
     env: { prefix: 'SHOAL_CONTROLLER_', values: sources.env ?? {} },
     flags: { ...inProcess, ...sources.flags },
@@ -258,5 +272,6 @@ export async function readControllerConfig(sources: ControllerConfigSources): Pr
     leaseTtlMs: leaseTtl === undefined ? undefined : atLeast('leaseTtl', leaseTtl, '1m'),
     certificateTtlMs: atLeast('certificateTtl', certificateTtl, '1h'),
     alerts: readAlertSettings(alerts),
+    backup: readBackupSettings(read.backup),
   };
 }

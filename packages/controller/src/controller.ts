@@ -17,10 +17,16 @@ import { Alerts } from './alerts/alerts.js';
 import { createReceivers } from './alerts/delivery/create-receiver.js';
 import { createMetrics, type Metrics } from './api/metrics.js';
 import { keepAuditPruned } from './audit/audit-retention.js';
+import { Backups } from './backup/backups.js';
 import type { BlueprintLibrary } from './blueprints/blueprint-library.js';
 import { keepCredentialsFile } from './cluster/credentials-file.js';
 import type { ServerCertificate } from './cluster/server-certificate.js';
-import { type ControllerConfig, type ControllerConfigSources, readControllerConfig } from './config.js';
+import {
+  type ControllerConfig,
+  type ControllerConfigSources,
+  configFileOf,
+  readControllerConfig,
+} from './config.js';
 import { type Foundation, openFoundation } from './foundation.js';
 import { renewLeases } from './license/cluster-license.js';
 import { LiveTraffic } from './nodes/live-traffic.js';
@@ -186,6 +192,9 @@ async function openCore(
   });
   stops.add('timeline', () => timeline.stop());
   state.maintenance.onEvent((event) => timeline.add(event));
+  const configFile = configFileOf(options);
+  const backups = new Backups({ config, configFile, store, cluster, timeline, logger, now });
+  await stops.start('backups', backups);
   const alerts = new Alerts({
     ...state,
     settings: config.alerts,
@@ -201,10 +210,11 @@ async function openCore(
   });
   await alerts.start();
   stops.add('alerts', () => alerts.stop());
-  const status = new ClusterStatus({ ...state, cluster, startedAt, stats, alerts, now });
+  const status = new ClusterStatus({ ...state, backups, cluster, startedAt, stats, alerts, now });
   const parts: OperationParts = {
     ...state,
     status,
+    backups,
     canary: new CanaryComparison({ ...state, traffic, now }),
     services: new Services({ ...state, stats, traffic, alerts, now }),
     membership,
@@ -215,7 +225,7 @@ async function openCore(
     timeline,
     alerts,
   };
-  const metrics = createMetrics({ ...state, store, membership, logs, stats, traffic, alerts });
+  const metrics = createMetrics({ ...state, backups, store, membership, logs, stats, traffic, alerts });
   const dispatcher = createDispatcher({
     holds: state.holds,
     parts,

@@ -1,13 +1,13 @@
 import { chmod, mkdir } from 'node:fs/promises';
-import { join } from 'node:path';
 import { type Logger, lockDirectory, type Parts, version } from '@shoal/common';
+import { openStore } from './backup/store-copies.js';
 import { type ClusterIdentity, openClusterIdentity } from './cluster/cluster-identity.js';
 import { GossipMembership } from './cluster/gossip-membership.js';
 import type { Membership } from './cluster/membership.js';
 import { hostsOf, ServerCertificate } from './cluster/server-certificate.js';
 import type { ControllerConfig } from './config.js';
 import { KeyStore } from './gossip-keys/key-store.js';
-import { LmdbStore } from './store/lmdb-store.js';
+import type { LmdbStore } from './store/lmdb-store.js';
 
 /** What the rest of the controller builds on. */
 export interface Foundation {
@@ -29,7 +29,7 @@ export async function openFoundation(
   const lock = await lockDirectory(config.dataDir);
   stops.add('lock', () => lock.release());
   await chmod(config.dataDir, 0o700);
-  const store = await LmdbStore.open(join(config.dataDir, 'store'));
+  const store = await openStore(config.dataDir, logger, now());
   stops.add('store', () => store.close());
   const cluster = await openClusterIdentity(store, config.cluster.name, now());
   const keyStore = await KeyStore.open(store, now());

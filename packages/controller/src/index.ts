@@ -1,4 +1,5 @@
 export type { Actor } from './audit/actor.js';
+export { type RestoreResult, restoreBackup, verifyBackup } from './backup/restore.js';
 export {
   type ControllerConfig,
   type ControllerConfigSources,

@@ -5,6 +5,7 @@ import { localTime, type Paint, type Palette, printable } from './text.js';
 export const eventKinds: readonly EventKind[] = Object.keys({
   alert: true,
   'alert-resolved': true,
+  backup: true,
   'change-rejected': true,
   'controller-started': true,
   drain: true,

@@ -1,4 +1,5 @@
 import type { AlertOperations } from './operations/alert-operations.js';
+import type { BackupOperations } from './operations/backup-operations.js';
 import type { BlueprintOperations } from './operations/blueprint-operations.js';
 import type { ChangeOperations } from './operations/change-operations.js';
 import type { ClusterOperations } from './operations/cluster-operations.js';
@@ -14,6 +15,7 @@ import type { TrafficOperations } from './operations/traffic-operations.js';
 
 export type {
   AlertOperations,
+  BackupOperations,
   BlueprintOperations,
   ChangeOperations,
   ClusterOperations,
@@ -42,6 +44,7 @@ export interface OperationTypes
     GossipKeyOperations,
     ChangeOperations,
     SecretOperations,
+    BackupOperations,
     RolloutOperations,
     MaintenanceOperations,
     BlueprintOperations,

@@ -25,7 +25,7 @@ export interface WriteFileOptions {
  */
 export async function writeFileAtomic(
   path: string,
-  data: string | Uint8Array,
+  data: string | Uint8Array | AsyncIterable<Uint8Array>,
   options: WriteFileOptions = {},
 ): Promise<void> {
   const mode = options.mode ?? 0o600;
@@ -38,7 +38,8 @@ export async function writeFileAtomic(
       // Must come before chmod, because chown(2) can clear set-id bits.
       if (uid !== -1 || gid !== -1) await file.chown(uid, gid);
       await file.chmod(mode);
-      await file.writeFile(data);
+      const parts = typeof data === 'string' || data instanceof Uint8Array ? [data] : data;
+      for await (const part of parts) await file.writeFile(part);
       await file.sync();
     } finally {
       await file.close();

@@ -8,9 +8,9 @@ export interface Stoppable {
  * takes effect once startup is complete, so that everything is stopped. A second signal ends the process
  * immediately with code 1.
  *
- * @param reload - reloads configuration on SIGHUP, once startup is complete; must not reject. Without it,
+ * @param reload - reloads configuration on SIGHUP, once startup is complete. Without it,
  * SIGHUP ends the process
- * @throws errors of `start` and `stop`
+ * @throws errors of `start`, `reload` and `stop`
  */
 export async function runUntilSignal<T extends Stoppable>(
   start: () => Promise<T>,
@@ -22,7 +22,9 @@ export async function runUntilSignal<T extends Stoppable>(
   // Keeps the process alive even if all other timers and sockets are unreferenced.
   const alive = setInterval(() => undefined, 2 ** 30);
   let stop = (): void => undefined;
-  const signaled = new Promise<void>((resolve) => {
+  let fail = (_error: unknown): void => undefined;
+  const signaled = new Promise<void>((resolve, reject) => {
+    fail = reject;
     stop = () => {
       if (asked) process.exit(1);
       asked = true;
@@ -32,7 +34,7 @@ export async function runUntilSignal<T extends Stoppable>(
   for (const signal of ['SIGTERM', 'SIGINT'] as const) process.on(signal, stop);
   const hangUp = (): void => {
     if (running === undefined) isStale = true;
-    else void reload?.(running);
+    else reload?.(running).catch(fail);
   };
   if (reload !== undefined) process.on('SIGHUP', hangUp);
   try {

@@ -72,6 +72,7 @@ export async function createFakeApi(t: Test, options: FakeApiOptions): Promise<F
     membership: new FixedMembership(),
     logs: { counts: { lines: 12, duplicates: 3 }, bytes: 100 },
     stats: { samples: 4, bytes: 50 },
+    backups: { notices: () => [], view: () => ({ lastGoodAt: null, destination: null, nextAt: null }) },
     alerts: { notices: () => [] },
     traffic: { bytes: 20 },
   });

@@ -1,6 +1,7 @@
 import { type NodeView, rolloutStatuses } from '@shoal/common';
 import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from 'prom-client';
 import type { Alerts } from '../alerts/alerts.js';
+import type { Backups } from '../backup/backups.js';
 import type { Membership } from '../cluster/membership.js';
 import type { GossipKeys } from '../gossip-keys/gossip-keys.js';
 import type { GrowthGate } from '../license/growth-gate.js';
@@ -18,6 +19,7 @@ import type { OpenLogStorage } from '../telemetry/log-storage.js';
 import type { OpenStatStorage } from '../telemetry/stat-storage.js';
 import type { OpenTrafficStorage } from '../telemetry/traffic/traffic-storage.js';
 import { addAlertMetrics } from './alert-metrics.js';
+import { addBackupMetrics } from './backup-metrics.js';
 import { addLicenseMetrics } from './license-metrics.js';
 import { addGauge, addTotal } from './metric-kinds.js';
 
@@ -29,6 +31,7 @@ export interface MetricsComponents {
   readonly rollouts: Pick<Rollouts, 'list'>;
   readonly gossipKeys: Pick<GossipKeys, 'view'>;
   readonly license: Pick<LicenseKeeper, 'view'>;
+  readonly backups: Pick<Backups, 'view' | 'notices'>;
   readonly leases: Pick<Leases, 'granted'>;
   readonly growth: Pick<GrowthGate, 'refused'>;
   readonly membership: Pick<Membership, 'stats'>;
@@ -213,6 +216,7 @@ export function createMetrics(components: MetricsComponents): Metrics {
   addGossipMetrics(registry, components);
   addOfferMetrics(registry, components);
   addGossipKeyMetrics(registry, components);
+  addBackupMetrics(registry, components.backups);
   addLicenseMetrics(registry, components);
   addCertificateMetrics(registry, components);
   addGauge(

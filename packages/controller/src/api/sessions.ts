@@ -1,4 +1,5 @@
 import { decodeJson, putJson } from '../store/json.js';
+import { keys } from '../store/keys.js';
 import type { Store } from '../store/store.js';
 import { hashOf, newSecret } from './secrets.js';
 
@@ -19,7 +20,7 @@ interface Session {
   readonly usedAt: number;
 }
 
-const prefix = 'sessions/';
+const prefix = keys.sessions;
 
 /** Stored logins, which survive a restart of the controller. */
 export interface Sessions {

@@ -16,7 +16,11 @@ export interface AdminCredentials {
 
 const dayMs = 86_400_000;
 
-async function read(path: string): Promise<AdminCredentials | undefined> {
+/** The file's name in the data directory. */
+export const credentialsFile = 'admin-credentials.json';
+
+/** Undefined if the file is missing or incomplete. */
+export async function readCredentials(path: string): Promise<AdminCredentials | undefined> {
   try {
     return JSON.parse(await readFile(path, 'utf8')) as AdminCredentials;
   } catch {
@@ -58,9 +62,9 @@ export async function keepCredentialsFile(options: {
   now: number;
 }): Promise<string> {
   const { dataDir, server, clusterId, authority, ttlMs, now } = options;
-  const path = join(dataDir, 'admin-credentials.json');
+  const path = join(dataDir, credentialsFile);
   const wanted = { server, clusterId, caPem: authority.certificatePem };
-  const present = await read(path);
+  const present = await readCredentials(path);
   if (present !== undefined && isGood(present, wanted, ttlMs, now)) return path;
   const issued = await authority.issueOperator({
     clusterId,

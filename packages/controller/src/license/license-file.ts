@@ -8,7 +8,7 @@ import { getJson, putJson } from '../store/json.js';
 import { keys } from '../store/keys.js';
 import type { Store, Write } from '../store/store.js';
 import type { JudgedLicense } from './effective-license.js';
-import { textHash } from './installed-licenses.js';
+import { type StoredLicense, textHash } from './installed-licenses.js';
 import { judgeText, problemOf } from './judge.js';
 import { summaryOf } from './summary.js';
 
@@ -77,4 +77,18 @@ export class LicenseFile {
       message: `${problem.message}; the last valid license there was ${known.licenseId} (${known.tier})`,
     };
   }
+}
+
+/** The writes that install the text of the license file; none unless it was valid at its last check. */
+export async function installFileWrites(
+  store: Store,
+  text: string,
+  at: number,
+  by: string,
+): Promise<Write[]> {
+  const file = (await getJson<KnownFile>(store, keys.licenseFile))?.value;
+  if (file?.hash !== textHash(text)) return [];
+  const { known, hash } = file;
+  const stored: StoredLicense = { id: known.licenseId, text, installedAt: at, installedBy: by, known };
+  return [putJson(keys.license(hash), stored)];
 }

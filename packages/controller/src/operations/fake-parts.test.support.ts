@@ -1,6 +1,7 @@
 import type { ClusterEvent, EventView, LogLine, MemberView } from '@shoal/common';
 import { ShoalError } from '@shoal/common';
 import { BoundedQueue } from '../store/bounded-queue.js';
+import { fakeBackups } from './fake-backups.test.support.js';
 import { fakeMaintenance } from './fake-maintenance.test.support.js';
 import { fakeTraffic } from './fake-traffic.test.support.js';
 import {
@@ -359,6 +360,7 @@ export function createFakeParts(): FakeParts {
     ...fakeMaintenance,
     ...fakeTimeline(note),
     events: { subscribe: (signal) => queueIn(queues, signal) },
+    backups: fakeBackups,
     alerts: { test: async () => [{ receiver: 'webhook chat.example.com', error: null }] },
   };
 }

@@ -1,4 +1,5 @@
 import type { Alerts } from '../alerts/alerts.js';
+import type { Backups } from '../backup/backups.js';
 import type { BlueprintLibrary } from '../blueprints/blueprint-library.js';
 import type { NodeChanges } from '../changes/node-changes.js';
 import type { SpecChanges } from '../changes/spec-changes.js';
@@ -39,6 +40,7 @@ export interface OperationParts {
   readonly planner: Pick<SpecPlanner, 'plan'>;
   readonly specChanges: Pick<SpecChanges, 'apply' | 'restore'>;
   readonly secrets: Pick<Secrets, 'set' | 'list' | 'remove'>;
+  readonly backups: Pick<Backups, 'create' | 'list' | 'download' | 'confirm' | 'exportKey'>;
   readonly library: Pick<BlueprintLibrary, 'list' | 'get' | 'add' | 'remove'>;
   readonly revisions: Pick<Revisions, 'list' | 'get' | 'diff'>;
   readonly rollouts: Pick<Rollouts, 'get' | 'list'>;

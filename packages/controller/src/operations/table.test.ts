@@ -38,6 +38,7 @@ const inputs: Readonly<Record<string, Record<string, unknown>>> = {
   'drift.repair': { node: 'web1', service: 'web' },
   'spec.plan': { spec: 'services: {}', onNodes: true },
   'spec.apply': { spec: 'services: {}', reason: 'why', basedOn: 2, strategy: 'canary' },
+  'backup.confirm': { sha256: '0'.repeat(64) },
   'secret.set': { name: 'backend-key', value: 'hunter2hunter2' },
   'secret.remove': { name: 'backend-key', force: true },
   'spec.restore': { revision: 1, reason: 'why', basedOn: 2, strategy: 'one-by-one' },

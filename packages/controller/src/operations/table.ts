@@ -1,5 +1,6 @@
 import type { OperationDescription } from '@shoal/common';
 import { alertOperations } from './alert-operations.js';
+import { backupOperations } from './backup-operations.js';
 import { blueprintOperations } from './blueprint-operations.js';
 import { changeOperations } from './change-operations.js';
 import { clusterOperations } from './cluster-operations.js';
@@ -29,6 +30,7 @@ export const operationTable: OperationTable = {
   ...gossipKeyOperations,
   ...changeOperations,
   ...secretOperations,
+  ...backupOperations,
   ...rolloutOperations,
   ...maintenanceOperations,
   ...blueprintOperations,

@@ -7,6 +7,7 @@ import {
   version,
 } from '@shoal/common';
 import type { Alerts } from '../alerts/alerts.js';
+import type { Backups } from '../backup/backups.js';
 import type { GossipKeys } from '../gossip-keys/gossip-keys.js';
 import type { LicenseKeeper } from '../license/license-keeper.js';
 import { type RefusedRequests, refusedNotices, refusedRequests } from '../license/refused-requests.js';
@@ -33,6 +34,7 @@ export interface StatusComponents {
   readonly rollouts: Pick<Rollouts, 'newest' | 'head'>;
   readonly maintenance: Pick<Maintenance, 'notices'>;
   readonly gossipKeys: Pick<GossipKeys, 'view'>;
+  readonly backups: Pick<Backups, 'view' | 'notices'>;
   readonly vault: Pick<Vault, 'problem'>;
   readonly stats: Pick<StatStorage, 'query' | 'latest'>;
   readonly alerts: Pick<Alerts, 'notices'>;
@@ -66,6 +68,7 @@ export class ClusterStatus {
       nodes: countWords(views.map(({ status }) => status)),
       leases: countWords(views.flatMap(({ lease }) => lease?.state ?? [])),
       drained: drains.all(),
+      backup: this.#parts.backups.view(),
       rollout: newest === undefined ? null : rolloutView(newest),
       notices,
       warnings: [...licensed.warnings, ...notices].map(noticeText),
@@ -87,6 +90,7 @@ export class ClusterStatus {
       ...this.#parts.maintenance.notices(),
       ...refusedNotices(refusals, views),
       ...drainNotices(views),
+      ...this.#parts.backups.notices(),
       ...rotationNotices(gossipKeys.view(), at),
       ...(vault.problem === undefined ? [] : [vaultNotice(vault.problem)]),
     ];

@@ -39,6 +39,30 @@ export function storeContract(t: Test, name: string, factory: StoreFactory): voi
     });
   };
 
+  check('a snapshot is unaffected by writes while it is read', async (t, store) => {
+    const names = Array.from({ length: 30 }, (_, index) => `k/${100 + index}`);
+    await store.transact({ writes: names.map((name) => put(name, 'old')) });
+    const seen: string[] = [];
+    for await (const entry of store.snapshot()) {
+      seen.push(`${entry.key}=${text(entry)}`);
+      const large = put(`z/${seen.length}`, 'x'.repeat(500_000));
+      await store.transact({ writes: [put('k/128', 'new'), remove('k/129'), large] });
+      if (seen.length === 1) t.equal(text(await store.get('k/128')), 'new', 'other readers see the writes');
+    }
+    t.same(
+      seen,
+      names.map((name) => `${name}=old`),
+    );
+  });
+
+  check('a snapshot fails if the store closes before its end', async (t, store) => {
+    await store.transact({ writes: [put('a'), put('b')] });
+    const entries = store.snapshot()[Symbol.asyncIterator]();
+    await entries.next();
+    await store.close();
+    t.equal(await codeOf(entries.next()), 'failed_precondition');
+  });
+
   check('an entry has the revisions at which it was created and last changed', async (t, store) => {
     t.equal(await store.revision(), 0);
     t.equal(await store.get('a'), undefined);

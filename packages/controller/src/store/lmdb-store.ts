@@ -56,6 +56,7 @@ export class LmdbStore implements Store {
   readonly #data: Bytes;
   readonly #meta: Bytes;
   readonly #log: ChangeLog;
+  readonly #cursors = new Set<Iterator<unknown>>();
   #closed = false;
 
   private constructor(directory: string) {
@@ -140,6 +141,21 @@ export class LmdbStore implements Store {
     return entries;
   }
 
+  async *snapshot(): AsyncIterable<Entry> {
+    this.#checkOpen();
+    // The cursor keeps its read transaction until it ends.
+    const cursor = this.#data.getRange({ snapshot: true })[Symbol.iterator]();
+    this.#cursors.add(cursor);
+    try {
+      for (let next = cursor.next(); next.done !== true; next = cursor.next()) {
+        yield decode(next.value.key.toString(), next.value.value);
+        this.#checkOpen();
+      }
+    } finally {
+      if (this.#cursors.delete(cursor)) cursor.return?.();
+    }
+  }
+
   async transact(transaction: Transaction): Promise<TransactionResult> {
     this.#checkOpen();
     checkTransaction(transaction);
@@ -195,6 +211,8 @@ export class LmdbStore implements Store {
     if (this.#closed) return;
     this.#closed = true;
     this.#log.close();
+    for (const cursor of this.#cursors) cursor.return?.();
+    this.#cursors.clear();
     await this.#root.close();
   }
 }

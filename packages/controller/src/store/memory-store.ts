@@ -41,6 +41,14 @@ export class MemoryStore implements Store {
       .slice(0, limit);
   }
 
+  async *snapshot(): AsyncIterable<Entry> {
+    this.#checkOpen();
+    for (const entry of [...this.#entries.values()].sort((a, b) => compareBytes(a.key, b.key))) {
+      yield entry;
+      this.#checkOpen();
+    }
+  }
+
   async transact(transaction: Transaction): Promise<TransactionResult> {
     this.#checkOpen();
     checkTransaction(transaction);

@@ -67,6 +67,8 @@ export interface Store {
   get(key: string): Promise<Entry | undefined>;
   /** Entries whose keys start with `prefix`, in byte order of their keys. */
   list(prefix: string, options?: ListOptions): Promise<readonly Entry[]>;
+  /** All entries in the order of their keys, as they were when the first was read. Writes continue meanwhile. */
+  snapshot(): AsyncIterable<Entry>;
   /** Durable when it resolves. */
   transact(transaction: Transaction): Promise<TransactionResult>;
   /**

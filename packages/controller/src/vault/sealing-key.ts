@@ -13,7 +13,8 @@ interface StoredFingerprint {
   readonly fingerprint: string;
 }
 
-function fingerprintOf(key: Buffer): string {
+/** Identifies a key without revealing it. */
+export function fingerprintOf(key: Buffer): string {
   return createHash('sha256').update('shoal secrets key\0').update(key).digest('hex').slice(0, 16);
 }
 

@@ -1,4 +1,5 @@
 import type { Tier } from '../../license/tiers.js';
+import type { BackupStatusView } from './backup-views.js';
 import type { GossipKeysView } from './gossip-key-views.js';
 import type { LicenseChange, LicenseView } from './license-views.js';
 import type { MemberView, NodeView } from './node-views.js';
@@ -103,6 +104,8 @@ export interface StatusView {
   readonly leases: Readonly<Record<string, Integer>>;
   /** Sorted by node. */
   readonly drained: readonly DrainedNode[];
+  /** Absent from older controllers. */
+  readonly backup?: BackupStatusView;
   readonly rollout: RolloutView | null;
   /** What needs attention, except for the license: see `license.warnings`. */
   readonly notices: readonly Notice[];

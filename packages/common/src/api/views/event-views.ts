@@ -5,6 +5,7 @@ import type { Timestamp } from './numbers.js';
 export type EventKind =
   | 'alert'
   | 'alert-resolved'
+  | 'backup'
   | 'change-rejected'
   | 'controller-started'
   | 'drain'

@@ -40,6 +40,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         items: { $ref: '#/components/schemas/DrainedNode' },
         description: 'Sorted by node.',
       },
+      backup: { $ref: '#/components/schemas/BackupStatus', description: 'Absent from older controllers.' },
       rollout: { anyOf: [{ $ref: '#/components/schemas/Rollout' }, { type: 'null' }] },
       notices: {
         type: 'array',
@@ -381,6 +382,32 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       },
     },
     required: ['node', 'services', 'by', 'at'],
+    additionalProperties: false,
+  },
+  BackupStatus: {
+    description: 'How current the backups are.',
+    type: 'object',
+    properties: {
+      lastGoodAt: {
+        anyOf: [
+          { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+          { type: 'null' },
+        ],
+        description: 'When the last backup that passed its check was made; null: never.',
+      },
+      destination: {
+        anyOf: [{ type: 'string' }, { type: 'null' }],
+        description: 'The folder or bucket of scheduled backups; null: there is no schedule.',
+      },
+      nextAt: {
+        anyOf: [
+          { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+          { type: 'null' },
+        ],
+        description: 'When the next scheduled backup is due.',
+      },
+    },
+    required: ['lastGoodAt', 'destination', 'nextAt'],
     additionalProperties: false,
   },
   Rollout: {
@@ -1667,6 +1694,49 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     required: ['name', 'version', 'createdAt', 'createdBy', 'usedBy', 'isPending', 'revisions'],
     additionalProperties: false,
   },
+  Backup: {
+    description: 'A new backup that passed its check.',
+    type: 'object',
+    properties: {
+      clusterId: { type: 'string' },
+      clusterName: { type: 'string' },
+      createdAt: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+      version: { type: 'string', description: 'The version of Shoal that wrote the data.' },
+      revision: { type: 'integer', description: 'The latest revision of the spec; 0: none.' },
+      nodes: { type: 'integer' },
+      secrets: { type: 'integer' },
+      records: { type: 'integer', description: 'Number of records of the store.' },
+      name: { type: 'string' },
+      bytes: { type: 'integer' },
+      sha256: { type: 'string', description: 'Of the encrypted file, in hex.' },
+    },
+    required: [
+      'clusterId',
+      'clusterName',
+      'createdAt',
+      'version',
+      'revision',
+      'nodes',
+      'secrets',
+      'records',
+      'name',
+      'bytes',
+      'sha256',
+    ],
+    additionalProperties: false,
+  },
+  BackupFile: {
+    description: 'A backup in the configured folder or bucket.',
+    type: 'object',
+    properties: {
+      name: { type: 'string' },
+      clusterId: { type: 'string' },
+      createdAt: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+      bytes: { type: 'integer' },
+    },
+    required: ['name', 'clusterId', 'createdAt', 'bytes'],
+    additionalProperties: false,
+  },
   RolloutDetail: {
     description: 'A rollout with the events of its steps.',
     type: 'object',
@@ -2279,6 +2349,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         enum: [
           'alert',
           'alert-resolved',
+          'backup',
           'change-rejected',
           'controller-started',
           'drain',
@@ -2978,6 +3049,77 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
       additionalProperties: false,
     },
   },
+  'backup.create': {
+    input: {
+      type: 'object',
+      properties: {},
+      additionalProperties: false,
+      description: 'The input of an operation that needs none.',
+    },
+    output: { $ref: '#/components/schemas/Backup' },
+  },
+  'backup.list': {
+    input: {
+      type: 'object',
+      properties: {},
+      additionalProperties: false,
+      description: 'The input of an operation that needs none.',
+    },
+    output: {
+      type: 'object',
+      properties: {
+        destination: { type: 'string' },
+        backups: { type: 'array', items: { $ref: '#/components/schemas/BackupFile' } },
+      },
+      required: ['destination', 'backups'],
+      additionalProperties: false,
+    },
+  },
+  'backup.download': {
+    input: {
+      type: 'object',
+      properties: {},
+      additionalProperties: false,
+      description: 'The input of an operation that needs none.',
+    },
+    output: {
+      type: 'object',
+      properties: {
+        data: { type: 'string', description: 'The next part of the encrypted file, as base64.' },
+        backup: {
+          $ref: '#/components/schemas/Backup',
+          description: 'Only in the last message. Without it, the file is incomplete.',
+        },
+      },
+      required: ['data'],
+      additionalProperties: false,
+    },
+  },
+  'backup.confirm': {
+    input: {
+      type: 'object',
+      properties: {
+        sha256: { type: 'string', description: 'Of the saved file, in hex.', minLength: 64, maxLength: 64 },
+      },
+      required: ['sha256'],
+      additionalProperties: false,
+    },
+    output: { $ref: '#/components/schemas/Backup' },
+  },
+  'backup.key': {
+    input: {
+      type: 'object',
+      properties: {},
+      additionalProperties: false,
+      description: 'The input of an operation that needs none.',
+    },
+    output: {
+      type: 'object',
+      properties: { key: { type: 'string', description: 'An age identity. Secret.' } },
+      required: ['key'],
+      additionalProperties: false,
+    },
+  },
   'rollout.get': {
     input: {
       type: 'object',
@@ -3401,6 +3543,7 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
             enum: [
               'alert',
               'alert-resolved',
+              'backup',
               'change-rejected',
               'controller-started',
               'drain',
@@ -3467,6 +3610,7 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
             enum: [
               'alert',
               'alert-resolved',
+              'backup',
               'change-rejected',
               'controller-started',
               'drain',

@@ -1,0 +1,31 @@
+import type { BackupContentView, BackupFileView, BackupStatusView } from '@shoal/common';
+import { formatTable } from './table.js';
+import { ago, bytes, left, localTime, printable } from './text.js';
+
+/** The line of `shoal status`. */
+export function backupLine({ lastGoodAt, nextAt }: BackupStatusView): string {
+  const last = lastGoodAt === null ? 'none yet (shoal backup)' : `last good one ${ago(lastGoodAt)}`;
+  if (nextAt === null) return lastGoodAt === null ? last : `${last}, no schedule`;
+  return `${last}, next ${nextAt > Date.now() ? `in ${left(nextAt)}` : 'now'}`;
+}
+
+/** What a backup holds. */
+export function backupText(backup: BackupContentView): string {
+  const lines = [
+    `cluster   ${backup.clusterName} (${backup.clusterId})`,
+    `made      ${localTime(backup.createdAt)} (${ago(backup.createdAt)}), by Shoal ${backup.version}`,
+    `revision  ${backup.revision || '-'}`,
+    `nodes     ${backup.nodes}`,
+    `secrets   ${backup.secrets}`,
+  ];
+  return `${lines.map(printable).join('\n')}\n`;
+}
+
+/** The table of `shoal backup ls`. */
+export function backupTable(backups: readonly BackupFileView[]): string {
+  return formatTable(backups, [
+    { heading: 'NAME', cell: ({ name }) => name },
+    { heading: 'MADE', cell: ({ createdAt }) => ago(createdAt) },
+    { heading: 'SIZE', cell: (backup) => bytes(backup.bytes) },
+  ]);
+}

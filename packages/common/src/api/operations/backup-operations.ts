@@ -1,0 +1,36 @@
+import type { BackupFileView, BackupView } from '../views/backup-views.js';
+import type { NoInput } from './inputs.js';
+
+/** Backups. They are restored on the controller's host, not through the API. */
+export interface BackupOperations {
+  'backup.create': { input: NoInput; output: BackupView };
+  'backup.list': {
+    input: NoInput;
+    /** Newest first, including those of other clusters. */
+    output: { destination: string; backups: readonly BackupFileView[] };
+  };
+  'backup.download': {
+    input: NoInput;
+    output: {
+      /** The next part of the encrypted file, as base64. */
+      data: string;
+      /** Only in the last message. Without it, the file is incomplete. */
+      backup?: BackupView;
+    };
+    stream: true;
+  };
+  'backup.confirm': {
+    input: {
+      /** Of the saved file, in hex. @minLength 64 @maxLength 64 */
+      sha256: string;
+    };
+    output: BackupView;
+  };
+  'backup.key': {
+    input: NoInput;
+    output: {
+      /** An age identity. Secret. */
+      key: string;
+    };
+  };
+}

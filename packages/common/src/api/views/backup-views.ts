@@ -1,0 +1,40 @@
+import type { Integer, Timestamp } from './numbers.js';
+
+/** What was found in a backup when it was opened and checked. */
+export interface BackupContentView {
+  readonly clusterId: string;
+  readonly clusterName: string;
+  readonly createdAt: Timestamp;
+  /** The version of Shoal that wrote the data. */
+  readonly version: string;
+  /** The latest revision of the spec; 0: none. */
+  readonly revision: Integer;
+  readonly nodes: Integer;
+  readonly secrets: Integer;
+  /** Number of records of the store. */
+  readonly records: Integer;
+}
+
+/** A backup in the configured folder or bucket. */
+export interface BackupFileView {
+  readonly name: string;
+  readonly clusterId: string;
+  readonly createdAt: Timestamp;
+  readonly bytes: Integer;
+}
+
+/** A new backup that passed its check. */
+export interface BackupView extends BackupContentView, BackupFileView {
+  /** Of the encrypted file, in hex. */
+  readonly sha256: string;
+}
+
+/** How current the backups are. */
+export interface BackupStatusView {
+  /** When the last backup that passed its check was made; null: never. */
+  readonly lastGoodAt: Timestamp | null;
+  /** The folder or bucket of scheduled backups; null: there is no schedule. */
+  readonly destination: string | null;
+  /** When the next scheduled backup is due. */
+  readonly nextAt: Timestamp | null;
+}

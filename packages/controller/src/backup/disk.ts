@@ -1,0 +1,39 @@
+import { type FileHandle, open, readdir, statfs } from 'node:fs/promises';
+import { messageOf, ShoalError } from '@shoal/common';
+
+const mebibyte = 1024 * 1024;
+/** Left for the controller's own writes. */
+const reserveBytes = 8 * mebibyte;
+
+/** The sorted names in a directory; none if it doesn't exist. */
+export async function namesIn(directory: string): Promise<string[]> {
+  try {
+    return (await readdir(directory)).sort();
+  } catch (thrown) {
+    if ((thrown as NodeJS.ErrnoException).code === 'ENOENT') return [];
+    throw thrown;
+  }
+}
+
+/** @throws ShoalError `controller-disk-full` unless `bytes` fit on the directory's disk */
+export async function requireSpace(directory: string, bytes: number, purpose: string): Promise<void> {
+  const { bavail, bsize } = await statfs(directory);
+  const [free, needed] = [bavail * bsize, bytes + reserveBytes];
+  if (free >= needed) return;
+  throw new ShoalError(
+    'controller-disk-full',
+    `Not enough space in ${directory} to ${purpose}: ${Math.ceil(needed / mebibyte)} MiB needed, ${Math.floor(free / mebibyte)} MiB free`,
+    { hint: 'Free some space on that disk. Nothing was changed.' },
+  );
+}
+
+/** @throws ShoalError `file-not-found`, `file-unreadable` */
+export async function openToRead(path: string): Promise<FileHandle> {
+  try {
+    return await open(path);
+  } catch (cause) {
+    throw (cause as NodeJS.ErrnoException).code === 'ENOENT'
+      ? new ShoalError('file-not-found', `${path} doesn't exist`, { cause })
+      : new ShoalError('file-unreadable', `${path} can't be read: ${messageOf(cause)}`, { cause });
+  }
+}

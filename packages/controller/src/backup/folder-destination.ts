@@ -1,0 +1,52 @@
+import { mkdir, rm, stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import { messageOf, ShoalError, writeFileAtomic } from '@shoal/common';
+import type { Destination } from './destination.js';
+import { namesIn, openToRead } from './disk.js';
+import { parseBackupName } from './names.js';
+
+/** Removes what a crash left of this cluster's unfinished backups. */
+async function removeUnfinished(folder: string, name: string): Promise<void> {
+  const prefix = `.${name.slice(0, name.lastIndexOf('-'))}-`;
+  for (const file of await namesIn(folder)) {
+    if (file.startsWith(prefix) && file.endsWith('.tmp')) await rm(join(folder, file), { force: true });
+  }
+}
+
+/** Backups in a folder of the controller's host. */
+export function folderDestination(folder: string): Destination {
+  const explained = <T>(work: () => Promise<T>): Promise<T> =>
+    work().catch((cause: unknown) => {
+      if (ShoalError.is(cause)) throw cause;
+      throw new ShoalError(
+        'backup-folder-unusable',
+        `The folder ${folder} can't be used: ${messageOf(cause)}`,
+        {
+          hint: `It must exist and belong to the controller's user. Under systemd, it must be listed in ReadWritePaths= (systemctl edit shoal-controller). Then restart the controller.`,
+          cause,
+        },
+      );
+    });
+  return {
+    label: folder,
+    write: (name, bytes) =>
+      explained(async () => {
+        await mkdir(folder, { recursive: true, mode: 0o700 });
+        await removeUnfinished(folder, name);
+        await writeFileAtomic(join(folder, name), bytes);
+      }),
+    async *read(name) {
+      yield* (await openToRead(join(folder, name))).createReadStream();
+    },
+    list: () =>
+      explained(async () => {
+        const names = (await namesIn(folder)).filter((name) => parseBackupName(name) !== undefined);
+        const found = await Promise.allSettled(
+          names.map(async (name) => ({ name, bytes: (await stat(join(folder, name))).size })),
+        );
+        // An old backup may have been removed meanwhile.
+        return found.flatMap((file) => (file.status === 'fulfilled' ? [file.value] : []));
+      }),
+    remove: (name) => explained(() => rm(join(folder, name), { force: true })),
+  };
+}

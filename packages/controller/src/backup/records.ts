@@ -1,0 +1,53 @@
+import { isUtf8 } from 'node:buffer';
+import { join } from 'node:path';
+import { readIfExists } from '@shoal/common';
+import type { Store } from '../store/store.js';
+import { readStoreVersion, type StoreVersion } from '../store/store-version.js';
+import { keyFile } from '../vault/sealing-key.js';
+import { backupKeyFile } from './backup-key.js';
+
+/** The version of `BackupRecord`. */
+export const backupLayout = 1;
+
+/** The first record. */
+export interface BackupHeader extends StoreVersion {
+  readonly type: 'shoal-backup';
+  readonly layout: number;
+  readonly createdAt: number;
+}
+
+/** A backup is a header, files, and all entries of the store. */
+export type BackupRecord =
+  | BackupHeader
+  | { readonly type: 'file'; readonly name: string; readonly text: string }
+  | { readonly type: 'entry'; readonly key: string; readonly value: string; readonly encoding?: 'base64' };
+
+/** The files of the data directory that belong to the cluster. */
+export const clusterFiles: readonly string[] = [keyFile, backupKeyFile, 'metrics-token'];
+
+/** Texts of files outside the data directory. */
+export interface HostFiles {
+  readonly 'controller.yaml'?: string | undefined;
+  readonly license?: string | undefined;
+}
+
+/** Everything that makes the cluster, as of one moment. */
+export async function* recordsOf(
+  store: Store,
+  dataDir: string,
+  createdAt: number,
+  hostFiles: HostFiles = {},
+): AsyncGenerator<BackupRecord> {
+  const { format, version } = await readStoreVersion(store);
+  yield { type: 'shoal-backup', layout: backupLayout, format, version, createdAt };
+  const files: Record<string, string | undefined> = { ...hostFiles };
+  for (const name of clusterFiles) files[name] = await readIfExists(join(dataDir, name));
+  for (const [name, text] of Object.entries(files))
+    if (text !== undefined) yield { type: 'file', name, text };
+  for await (const { key, value } of store.snapshot()) {
+    const bytes = Buffer.from(value);
+    yield isUtf8(bytes)
+      ? { type: 'entry', key, value: bytes.toString() }
+      : { type: 'entry', key, value: bytes.toString('base64'), encoding: 'base64' };
+  }
+}

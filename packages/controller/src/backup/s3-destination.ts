@@ -1,0 +1,85 @@
+import { ReadableStream } from 'node:stream/web';
+import { setTimeout as delay } from 'node:timers/promises';
+import { messageOf, ShoalError } from '@shoal/common';
+import { S3mini } from 's3mini';
+import { readSecretFile } from '../alerts/delivery/secret-file.js';
+import type { S3Settings } from '../config/backup-settings.js';
+import type { Destination } from './destination.js';
+
+const retryDelaysMs = [250, 1000, 4000];
+
+/** Repeats requests after network errors and overload. `fetch` itself gives up after five silent minutes. */
+function retryingFetch(signal: AbortSignal | undefined): typeof fetch {
+  return async (url, init) => {
+    const send = () =>
+      fetch(url, { ...init, redirect: 'manual', signal: AbortSignal.any(signal ? [signal] : []) });
+    for (const ms of retryDelaysMs) {
+      const response = await send().catch(() => undefined);
+      if (response !== undefined && response.status < 500 && response.status !== 429) return response;
+      await response?.body?.cancel();
+      await delay(ms, undefined, { signal });
+    }
+    return send();
+  };
+}
+
+function explain(thrown: unknown, label: string): ShoalError {
+  if (ShoalError.is(thrown)) return thrown;
+  const { status, body = '', cause } = thrown as { status?: number; body?: string; cause?: unknown };
+  if (status === undefined) {
+    const detail = messageOf(thrown instanceof TypeError ? (cause ?? thrown) : thrown).slice(0, 200);
+    return new ShoalError('backup-storage-unavailable', `The request to ${label} failed: ${detail}`, {
+      hint: 'Check backup.s3.url and the network.',
+    });
+  }
+  const [, code = ''] = /<Code>(\w{1,64})</.exec(body) ?? [];
+  const message = `${label} answered ${status} ${code}`.trim();
+  return status >= 500 || status === 429
+    ? new ShoalError('backup-storage-unavailable', message)
+    : new ShoalError('backup-storage-refused', message, {
+        hint: 'Check url, region and keys in backup.s3. The bucket must exist, and the key must be allowed to list, put, get and delete.',
+      });
+}
+
+/** Backups in S3-compatible storage. The secret key is read for each use, so it can be replaced any time. */
+export function s3Destination(settings: S3Settings, signal?: AbortSignal): Destination {
+  const { url, accessKeyId, secretKeyFile, region = 'us-east-1' } = settings;
+  const prefix = `${settings.prefix ?? ''}/`.replace(/\/+/g, '/').replace(/^\//, '');
+  const label = `${url.replace(/\/$/, '')}/${prefix}`.slice(0, -1);
+  const use = async <T>(work: (bucket: S3mini) => Promise<T>): Promise<T> => {
+    try {
+      const secretAccessKey = await readSecretFile(secretKeyFile);
+      return await work(
+        new S3mini({ endpoint: url, region, accessKeyId, secretAccessKey, fetch: retryingFetch(signal) }),
+      );
+    } catch (thrown) {
+      throw explain(thrown, label);
+    }
+  };
+  return {
+    label,
+    async write(name, bytes) {
+      const parts = bytes[Symbol.asyncIterator]();
+      try {
+        const stream = ReadableStream.from({ [Symbol.asyncIterator]: () => parts });
+        await use((bucket) => bucket.putAnyObject(`${prefix}${name}`, stream));
+      } finally {
+        // A failed upload leaves its source open, and with it the snapshot of the store.
+        await parts.return?.();
+      }
+    },
+    async *read(name) {
+      const response = await use((bucket) => bucket.getObjectResponse(`${prefix}${name}`));
+      if (!response?.body) throw new ShoalError('file-not-found', `${label}/${name} doesn't exist`);
+      yield* response.body;
+    },
+    async list() {
+      const objects = await use((bucket) => bucket.listObjects('/', `${prefix}shoal-`));
+      if (objects === null) throw explain({ status: 404 }, label);
+      return objects.map(({ Key, Size }) => ({ name: Key.slice(prefix.length), bytes: Size }));
+    },
+    async remove(name) {
+      await use((bucket) => bucket.deleteObject(`${prefix}${name}`));
+    },
+  };
+}

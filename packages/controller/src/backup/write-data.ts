@@ -1,0 +1,77 @@
+import { join } from 'node:path';
+import { type BackupContentView, writeFileAtomic } from '@shoal/common';
+import { auditWrite } from '../audit/audit.js';
+import { installFileWrites } from '../license/license-file.js';
+import { putJson, updateJson } from '../store/json.js';
+import { keys } from '../store/keys.js';
+import type { Write } from '../store/store.js';
+import { type BackupRecord, clusterFiles } from './records.js';
+import type { BackupState } from './schedule.js';
+import { withStore } from './store-copies.js';
+
+/** What the store records about the last restore. Times are in ms since the epoch. */
+export interface RestoredMark {
+  readonly at: number;
+  readonly by: string;
+  readonly backupAt: number;
+  /** It is in the log and the timeline. */
+  readonly reported?: boolean;
+}
+
+/** The configuration from the backup, in the data directory. It isn't used: hosts differ. */
+export const restoredConfigFile = 'controller.yaml.restored';
+
+/** The facts of one restore. */
+export interface Restoration {
+  readonly at: number;
+  readonly by: string;
+  readonly content: BackupContentView;
+  /** What the backup itself proves, because it can't contain the record of its own success. */
+  readonly state: BackupState;
+  /** Without a license file on this host, the one from the backup is installed. */
+  readonly hasLicenseFile: boolean;
+}
+
+const batch = { writes: 5000, bytes: 4 * 1024 * 1024 };
+
+/** Writes a backup's store and files into an empty directory, with the audit record of the restore. */
+export function writeData(
+  directory: string,
+  records: AsyncIterable<BackupRecord>,
+  restoration: Restoration,
+): Promise<void> {
+  const { at, by, content, state, hasLicenseFile } = restoration;
+  const last: Write[] = [
+    putJson(keys.restored, { at, by, backupAt: content.createdAt } satisfies RestoredMark),
+    auditWrite({
+      at,
+      actor: { name: by, door: 'controller' },
+      operation: 'backup.restore',
+      input: content,
+      outcome: 'ok',
+    }),
+  ];
+  return withStore(directory, async (store) => {
+    const writes: Write[] = [];
+    let bytes = 0;
+    let license: string | undefined;
+    for await (const record of records) {
+      if (record.type === 'file') {
+        const { name, text } = record;
+        if (clusterFiles.includes(name)) await writeFileAtomic(join(directory, name), text);
+        if (name === 'controller.yaml') await writeFileAtomic(join(directory, restoredConfigFile), text);
+        if (name === 'license' && !hasLicenseFile) license = text.trim();
+      }
+      // A session that was ended after the backup must not become valid again.
+      if (record.type !== 'entry' || record.key.startsWith(keys.sessions)) continue;
+      writes.push({ type: 'put', key: record.key, value: Buffer.from(record.value, record.encoding) });
+      bytes += record.value.length;
+      if (writes.length < batch.writes && bytes < batch.bytes) continue;
+      await store.transact({ writes: writes.splice(0) });
+      bytes = 0;
+    }
+    await store.transact({ writes });
+    if (license !== undefined) last.push(...(await installFileWrites(store, license, at, by)));
+    await updateJson<BackupState>(store, keys.backups, (stored) => ({ ...stored, ...state }), last);
+  });
+}
