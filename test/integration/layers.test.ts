@@ -11,7 +11,7 @@ const layers = {
     ['.'],
     ['api', 'link'],
     ['operations'],
-    ['enrol', 'changes', 'status'],
+    ['enrol', 'changes', 'recovery', 'status'],
     ['backup'],
     ['alerts', 'timeline'],
     ['maintenance'],

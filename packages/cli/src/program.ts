@@ -14,6 +14,7 @@ import { addLogsCommand } from './commands/logs.js';
 import { addMaintenanceCommands } from './commands/maintenance.js';
 import { addMembersCommand } from './commands/members.js';
 import { addNodeCommands } from './commands/node.js';
+import { addRecoveryCommands } from './commands/recovery.js';
 import { addRevisionCommands } from './commands/revision.js';
 import { addRolloutCommands } from './commands/rollout.js';
 import { addAgentCommand } from './commands/run-agent.js';
@@ -73,6 +74,7 @@ export function createProgram(): Command {
   addRevisionCommands(program);
   addRolloutCommands(program);
   addMaintenanceCommands(program);
+  addRecoveryCommands(program);
   addDriftCommand(program);
   addEventsCommand(program);
   addLogsCommand(program);

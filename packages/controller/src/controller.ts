@@ -34,6 +34,7 @@ import { type GrpcServerComponents, openGrpcServer } from './open-grpc-server.js
 import { openHttpServer } from './open-http-server.js';
 import { createDispatcher } from './operations/dispatcher.js';
 import type { OperationParts } from './operations/parts.js';
+import { Recovery } from './recovery/recovery.js';
 import { CanaryComparison } from './rollout/canary-traffic.js';
 import { type ControllerState, openState } from './state.js';
 import { ClusterStatus } from './status/cluster-status.js';
@@ -192,6 +193,8 @@ async function openCore(
   });
   stops.add('timeline', () => timeline.stop());
   state.maintenance.onEvent((event) => timeline.add(event));
+  const recovery = await Recovery.open({ ...state, store, cluster, keyStore, timeline, logger, now });
+  stops.add('recovery', () => recovery.stop());
   const configFile = configFileOf(options);
   const backups = new Backups({ config, configFile, store, cluster, timeline, logger, now });
   await stops.start('backups', backups);
@@ -214,6 +217,7 @@ async function openCore(
   const parts: OperationParts = {
     ...state,
     status,
+    recovery,
     backups,
     canary: new CanaryComparison({ ...state, traffic, now }),
     services: new Services({ ...state, stats, traffic, alerts, now }),
@@ -238,6 +242,7 @@ async function openCore(
   return {
     cluster,
     state,
+    recovery,
     store,
     membership,
     dispatcher,

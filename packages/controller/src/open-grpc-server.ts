@@ -16,6 +16,7 @@ import { createLinkHandlers } from './link/link-service.js';
 import { MutualTlsCredentials } from './link/mutual-tls.js';
 import type { Dispatcher } from './operations/dispatcher.js';
 import { createOperationsHandlers } from './operations/grpc-handlers.js';
+import type { Recovery } from './recovery/recovery.js';
 import type { ControllerState } from './state.js';
 import type { Store } from './store/store.js';
 import type { LogStorage, StatStorage } from './telemetry/storage.js';
@@ -27,6 +28,7 @@ export interface GrpcServerComponents {
   readonly config: ControllerConfig;
   readonly cluster: ClusterIdentity;
   readonly state: ControllerState;
+  readonly recovery: Recovery;
   readonly store: Store;
   readonly membership: Membership;
   readonly certificate: ServerCertificate;
@@ -99,6 +101,7 @@ export async function openGrpcServer(parts: GrpcServerComponents): Promise<Runni
     leases,
     stepEvents,
     events,
+    recovery: parts.recovery,
     logs: parts.logs,
     stats: parts.stats,
     admission: new Admission(linksPerSecond, now, Math.random),

@@ -64,6 +64,9 @@ export interface ControllerState {
   readonly drains: DrainRequests;
   readonly nodes: Nodes;
   readonly holds: Holds;
+  readonly store: Store;
+  /** Commits, rollouts and changes of nodes run here, one at a time. */
+  readonly queue: SerialQueue;
   readonly license: LicenseKeeper;
   readonly leases: Leases;
   readonly growth: GrowthGate;
@@ -232,6 +235,8 @@ export async function openState(parts: StateComponents): Promise<ControllerState
     drains,
     nodes,
     holds,
+    store,
+    queue,
     license,
     leases,
     growth,

@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { type Hello, type NodeReport, Parts, version } from '@shoal/common';
+import { CheckpointFiles } from '../enrol/checkpoint-files.js';
 import { CertificateRenewal } from '../enrol/renew.js';
 import type { NodeIdentity } from '../enrol/stored-identity.js';
 import { systemClock } from '../host/clock.js';
@@ -11,6 +12,7 @@ import { ServiceChecks } from '../maintenance/service-checks.js';
 import { TaskRunner } from '../maintenance/task-runner.js';
 import { KeyChanges } from '../membership/key-changes.js';
 import { Presence } from '../membership/presence.js';
+import { EnrollAgain } from './enroll-again.js';
 import type { ClusterOptions } from './options.js';
 import { taskHandlers } from './task-handlers.js';
 
@@ -20,6 +22,8 @@ import { taskHandlers } from './task-handlers.js';
  */
 export class Connection {
   readonly link: ControllerLink;
+  readonly checkpoint: CheckpointFiles;
+  readonly #enrollAgain: EnrollAgain;
   readonly #options: ClusterOptions;
   readonly #presence: Presence;
   readonly #keyChanges: KeyChanges;
@@ -39,13 +43,22 @@ export class Connection {
     const isInGossip = lease.demands.gossip;
     const { seeds, keys } = gossipEntry(identity.enrolled);
     if (isInGossip) await membership.start(seeds, keys);
-    return new Connection(options, isInGossip, removed);
+    const checkpoint = new CheckpointFiles(options.config.dataDir, options.logger);
+    await checkpoint.load();
+    return new Connection(options, checkpoint, isInGossip, removed);
   }
 
-  private constructor(options: ClusterOptions, isInGossip: boolean, removed: () => void) {
+  private constructor(
+    options: ClusterOptions,
+    checkpoint: CheckpointFiles,
+    isInGossip: boolean,
+    removed: () => void,
+  ) {
     const { cluster, logger, identity, lease, membership, telemetry } = options;
     const entry = () => gossipEntry(identity.enrolled);
     this.#options = options;
+    this.checkpoint = checkpoint;
+    this.#enrollAgain = new EnrollAgain(options, () => this.link.redial('the node enrolled again'));
     this.#presence = new Presence({ membership, logger, entry }, isInGossip);
     this.#presence.want(lease.demands.gossip);
     this.link = this.#createLink(removed);
@@ -71,6 +84,8 @@ export class Connection {
     this.#parts.add('gossip', () => membership.leave());
     this.#parts.add('presence', () => this.#presence.stop());
     this.#parts.add('gossip keys', () => this.#keyChanges.stop());
+    this.#parts.add('checkpoint', () => checkpoint.saved());
+    this.#parts.add('enrollment', () => this.#enrollAgain.stop());
     this.#parts.add('link', () => this.link.stop());
     for (const shipper of this.#shippers) this.#parts.add('shipper', () => shipper.stop());
     this.#parts.add('certificate renewal', () => renewal.stop());
@@ -127,6 +142,8 @@ export class Connection {
         void identity.saveSeeds(seeds);
       },
       removed,
+      checkpoint: this.checkpoint,
+      ended: (error) => this.#enrollAgain.linkEnded(error),
       copied: () => this.#presence.copy(true),
       connected: (isOpen) => this.#connected(isOpen),
     });
@@ -152,6 +169,7 @@ export class Connection {
       facts: { ...facts },
       site: config.node.site,
       gossipAddress: membership.address,
+      checkpoint: this.checkpoint.kept,
       leaseSerial: lease.lastSerial(identity.enrolled.clusterId),
     };
   }

@@ -38,6 +38,7 @@ export async function leaveCluster(options: ClusterOptions, connection: Connecti
       await identity.remove();
     },
     () => connection.close(),
+    () => connection.checkpoint.delete(),
     () => telemetry.delete(),
     () => lease.forget(),
   ];

@@ -72,7 +72,8 @@ export async function enrollUntilDone(options: EnrollOptions): Promise<Enrolled>
   }
 }
 
-async function enrollOnce(options: EnrollOptions): Promise<Enrolled> {
+/** One attempt to enroll with the configured token. */
+export async function enrollOnce(options: Omit<EnrollOptions, 'keep'>): Promise<Enrolled> {
   const { cluster, node, timeoutMs = 10_000 } = options;
   const token = await readToken(cluster);
   if (token === undefined) {

@@ -2,6 +2,7 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { lockDirectory } from '@shoal/common';
 import { type AgentConfigSources, readAgentConfig } from '../config.js';
+import { checkpointFiles } from './checkpoint-files.js';
 import { IdentityFile } from './stored-identity.js';
 
 /** The agent's files that belong to its cluster. Services aren't affected. */
@@ -13,6 +14,7 @@ const ofTheCluster = [
   'members.json',
   'lease.json',
   'spool',
+  ...Object.values(checkpointFiles),
 ];
 
 /**

@@ -14,6 +14,7 @@ import {
 } from '@shoal/common';
 import type { Converger } from '../converge/converger.js';
 import { explainConnection, linkClient } from '../enrol/channel.js';
+import type { CheckpointFiles } from '../enrol/checkpoint-files.js';
 import type { NodeIdentity } from '../enrol/stored-identity.js';
 import { Backoff, retryFields } from '../host/backoff.js';
 import { answerCheck, answerRepair } from './answers.js';
@@ -36,6 +37,8 @@ export interface LinkOptions {
   readonly backoff?: Backoff;
   /** Applies, checks and repairs what the controller asks for. */
   readonly converger: Pick<Converger, 'offer' | 'held' | 'check' | 'repair' | 'drain'>;
+  /** Default: checkpoints are ignored. */
+  readonly checkpoint?: Pick<CheckpointFiles, 'keep' | 'copy'>;
   identity(): NodeIdentity;
   hello(): Hello;
   report(): NodeReport;
@@ -55,6 +58,8 @@ export interface LinkOptions {
   removed(): void;
   /** The controller rejects this host, because another one with the same identity is connected. */
   copied(): void;
+  /** A connection ended or was refused. */
+  ended?(error: ShoalError): void;
   /** The link was opened or closed. */
   connected(connected: boolean): void;
 }
@@ -171,6 +176,7 @@ export class ControllerLink {
       this.#state = 'waiting';
       // Start the wait first, so that no wake-up is lost while the error is examined.
       const waited = this.#pause(waitMs);
+      this.#options.ended?.(error);
       if (error.code === isCopyCode) this.#options.copied();
       this.#log(await explainConnection(error, this.#options.controller), waitMs);
       await waited;
@@ -236,6 +242,7 @@ export class ControllerLink {
     if (message.gossipKeys.length > 0) this.#options.gossipKeys(message.gossipKeys);
     if (message.liveTraffic !== null) this.#options.liveTraffic?.(message.liveTraffic);
     if (message.lease !== null) this.#options.leased(message.lease);
+    this.#serveCheckpoint(message);
     if (message.drain !== null) void converger.drain(message.drain.services);
     if (message.taskOrder !== null) this.#options.task?.(message.taskOrder.task);
     if (message.offer !== null) this.#offers.receive(message.offer, identity);
@@ -252,6 +259,14 @@ export class ControllerLink {
       this.#outbox.membersResult({ id: message.members.id, membersJson });
       this.#flush();
     }
+  }
+
+  #serveCheckpoint({ checkpoint, stateCopy }: ControllerMessage__Output): void {
+    const files = this.#options.checkpoint;
+    if (files === undefined) return;
+    if (checkpoint !== null) files.keep(checkpoint);
+    if (stateCopy !== null)
+      void this.#answer(files.copy(), (copy) => this.#outbox.stateCopy({ id: stateCopy.id, copy }));
   }
 
   /** Sends an answer when it is known, unless the connection that asked was closed meanwhile. */

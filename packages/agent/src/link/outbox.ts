@@ -8,6 +8,7 @@ import type {
   StepEvent,
 } from '@shoal/common';
 
+type StateCopy = NonNullable<AgentMessage['stateCopy']>;
 type MembersResult = NonNullable<AgentMessage['membersResult']>;
 
 /** Most waiting step events; the oldest are dropped first and counted. */
@@ -29,6 +30,7 @@ export class Outbox {
   #events: StepEvent[] = [];
   #droppedEvents = 0;
   #checks: CheckResult[] = [];
+  #copies: StateCopy[] = [];
   #repairs: RepairResult[] = [];
   #members: MembersResult[] = [];
   /** Only for the newest offer. */
@@ -48,6 +50,7 @@ export class Outbox {
     this.#isWelcome = false;
     this.#report = report;
     this.#checks = [];
+    this.#copies = [];
     this.#repairs = [];
     this.#members = [];
     this.#fullOffer = undefined;
@@ -74,6 +77,10 @@ export class Outbox {
     this.#checks.push(result);
   }
 
+  stateCopy(result: StateCopy): void {
+    this.#copies.push(result);
+  }
+
   repairResult(result: RepairResult): void {
     this.#repairs.push(result);
   }
@@ -94,6 +101,7 @@ export class Outbox {
       this.#report === undefined &&
       this.#events.length === 0 &&
       this.#checks.length === 0 &&
+      this.#copies.length === 0 &&
       this.#repairs.length === 0 &&
       this.#members.length === 0 &&
       this.#fullOffer === undefined
@@ -111,6 +119,7 @@ export class Outbox {
       stepEvents: this.#takeEvents(),
       checkResult: this.#checks.shift() ?? null,
       membersResult: this.#members.shift() ?? null,
+      stateCopy: this.#copies.shift() ?? null,
       repairResult: this.#repairs.shift() ?? null,
       fullOffer: this.#fullOffer ?? null,
     };

@@ -21,6 +21,7 @@ export const eventKinds: readonly EventKind[] = Object.keys({
   'node-left': true,
   'node-removed': true,
   'node-returned': true,
+  recovery: true,
   rollout: true,
   'rollout-ended': true,
   'service-healthy': true,

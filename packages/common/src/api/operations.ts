@@ -8,6 +8,7 @@ import type { EventOperations } from './operations/event-operations.js';
 import type { GossipKeyOperations } from './operations/gossip-key-operations.js';
 import type { LicenseOperations } from './operations/license-operations.js';
 import type { MaintenanceOperations } from './operations/maintenance-operations.js';
+import type { RecoveryOperations } from './operations/recovery-operations.js';
 import type { RolloutOperations } from './operations/rollout-operations.js';
 import type { SecretOperations } from './operations/secret-operations.js';
 import type { TelemetryOperations } from './operations/telemetry-operations.js';
@@ -24,6 +25,7 @@ export type {
   GossipKeyOperations,
   LicenseOperations,
   MaintenanceOperations,
+  RecoveryOperations,
   RolloutOperations,
   SecretOperations,
   TelemetryOperations,
@@ -46,6 +48,7 @@ export interface OperationTypes
     SecretOperations,
     BackupOperations,
     RolloutOperations,
+    RecoveryOperations,
     MaintenanceOperations,
     BlueprintOperations,
     TelemetryOperations,

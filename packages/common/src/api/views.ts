@@ -16,6 +16,7 @@ export type * from './views/node-views.js';
 export type * from './views/notice.js';
 export type * from './views/numbers.js';
 export type * from './views/operation-views.js';
+export type * from './views/recovery-views.js';
 export type * from './views/revision-views.js';
 export type * from './views/rollout-views.js';
 export type * from './views/traffic-views.js';

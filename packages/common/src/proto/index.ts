@@ -93,3 +93,5 @@ export function services(): Pick<Services, 'Enrollment' | 'Link' | 'Operations'>
 
 /** Any client constructor of `services()`. */
 export type ServiceClient = ServiceClientConstructor;
+export type { Checkpoint, Checkpoint__Output } from './generated/shoal/v1/Checkpoint.js';
+export type { KeptCheckpoint, KeptCheckpoint__Output } from './generated/shoal/v1/KeptCheckpoint.js';

@@ -8,7 +8,7 @@ export const eventTopics = {
   alerts: { name: 'Alerts', kinds: ['alert', 'alert-resolved'] },
   changes: {
     name: 'Changes',
-    kinds: ['rollout', 'rollout-ended', 'change-rejected', 'drift', 'maintenance'],
+    kinds: ['rollout', 'rollout-ended', 'change-rejected', 'drift', 'recovery', 'maintenance'],
   },
   nodes: {
     name: 'Nodes',

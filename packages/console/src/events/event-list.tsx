@@ -20,6 +20,7 @@ const icons: Readonly<Partial<Record<EventView['kind'], IconName>>> = {
   'node-crashed': 'down',
   'node-unreachable': 'down',
   'service-restarted': 'sync',
+  recovery: 'sync',
   'change-rejected': 'cross',
   drain: 'down',
   login: 'user',

@@ -89,9 +89,12 @@ function About({ revision }: { revision: RevisionDetail }): JSX.Element {
 /** The changes since the previous revision, or since another one that the user selects. */
 function Comparison({ revision }: { revision: RevisionDetail }): JSX.Element {
   const to = revision.number;
-  const [from, setFrom] = useState(to - 1);
+  const [from, setFrom] = useState(revision.basedOn);
   const { data, error } = useQuery((signal) => call('revision.diff', { from, to }, signal), [from, to]);
-  const others = Array.from({ length: to }, (_, index) => to - 1 - index).slice(0, 200);
+  const others = Array.from({ length: revision.basedOn + 1 }, (_, index) => revision.basedOn - index).slice(
+    0,
+    200,
+  );
   return (
     <Section
       title="Changes"

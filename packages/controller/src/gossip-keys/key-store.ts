@@ -71,10 +71,15 @@ export class KeyStore {
       this.#stored = { value, modRevision: result.revision };
       return;
     }
-    this.#stored = (await getJson<StoredRing>(this.#store, keys.gossipKeys)) ?? this.#stored;
+    await this.reload();
     throw new ShoalError('gossip-keys-changed', 'The gossip keys were changed at the same time', {
       hint: 'Check them, then try again: shoal gossip-key ls',
     });
+  }
+
+  /** Reads the stored keys again. */
+  async reload(): Promise<void> {
+    this.#stored = (await getJson<StoredRing>(this.#store, keys.gossipKeys)) ?? this.#stored;
   }
 
   #key(fingerprint: string): Buffer {

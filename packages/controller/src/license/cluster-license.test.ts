@@ -1,5 +1,6 @@
 import { createLogger, createSigningKey, type Lease, verifyDocument } from '@shoal/common';
 import t from 'tap';
+import { Holds } from '../nodes/holds.js';
 import { MemoryStore } from '../store/memory-store.js';
 import { openClusterLicense } from './cluster-license.js';
 import { hour, type World, world } from './license-world.test.support.js';
@@ -15,7 +16,7 @@ async function granting(w: World, store = w.store): Promise<(node: string) => Le
     readClock: w.host.read,
     store,
     cluster: { id: 'c1', signingKey },
-    nodes: { places: () => [], renewLeases: () => undefined },
+    nodes: { places: () => [], holds: new Holds(), measured: () => null, renewLeases: () => undefined },
     events: { publish: () => undefined },
     logger,
   });

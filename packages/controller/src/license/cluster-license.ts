@@ -17,7 +17,7 @@ export interface ClusterLicenseComponents {
   readonly readClock: () => ClockReading;
   readonly store: Store;
   readonly cluster: Pick<ClusterIdentity, 'id' | 'signingKey'>;
-  readonly nodes: Pick<Nodes, 'places' | 'renewLeases'>;
+  readonly nodes: Pick<Nodes, 'places' | 'renewLeases' | 'holds' | 'measured'>;
   readonly events: Pick<EventBus, 'publish'>;
   readonly logger: Logger;
 }
@@ -79,12 +79,19 @@ export function renewLeases(
     leases,
     nodes,
     logger,
-  }: { readonly leases: Leases; readonly nodes: Pick<Nodes, 'renewLeases'>; readonly logger: Logger },
+  }: {
+    readonly leases: Leases;
+    readonly nodes: Pick<Nodes, 'renewLeases' | 'holds' | 'measured'>;
+    readonly logger: Logger;
+  },
   olderMs: number,
 ): void {
   let failed = 0;
   let last: unknown;
   nodes.renewLeases(olderMs, (session) => {
+    // A controller on hold may lack the newest license, so it doesn't change a licensed node's tier.
+    const tier = nodes.measured(session.node)?.lease?.tier ?? 'free';
+    if (nodes.holds.isHeld && tier !== 'free' && tier !== leases.tier) return false;
     try {
       session.lease(leases.grant(session.node));
       return true;

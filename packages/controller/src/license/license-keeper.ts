@@ -174,6 +174,14 @@ export class LicenseKeeper {
     return this.#queue.run(() => this.#check());
   }
 
+  /** Reads the installed licenses from the store again, and checks them. */
+  readAgain(): Promise<void> {
+    return this.#queue.run(async () => {
+      this.#installed = await readInstalled(this.#parts.store);
+      await this.#check();
+    });
+  }
+
   /** `requested`: the operator's change that caused this check. */
   async #check(requested?: LicenseChange): Promise<void> {
     const { clock, logger } = this.#parts;

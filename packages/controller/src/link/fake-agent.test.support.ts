@@ -4,6 +4,7 @@ import {
   type AgentMessage,
   applyDelta,
   type BatchAck__Output,
+  type Checkpoint,
   type ControllerMessage__Output,
   controllerChannelOptions,
   createKeyAndCsr,
@@ -76,6 +77,8 @@ export class FakeAgent {
   deltas: 'none' | 'taken' | 'refused' = 'none';
   /** Serial of its last lease, reported when it connects. */
   leaseSerial = 0;
+  /** Its last checkpoint; undefined: it is too old to keep one. */
+  checkpoint: Checkpoint | undefined;
   /** False: its host is gone, but its connection is still open. */
   isAlive = true;
   /** Identifies the process. */
@@ -120,6 +123,10 @@ export class FakeAgent {
       site,
       gossipAddress: '127.20.9.9:9896',
       manifestDeltas: this.deltas !== 'none',
+      checkpoint:
+        this.checkpoint === undefined
+          ? null
+          : { mark: this.checkpoint.mark ?? null, hasCopy: Boolean(this.checkpoint.copy?.length) },
       leaseSerial: this.leaseSerial,
     };
     this.send({ hello, report: this.report });
@@ -139,6 +146,9 @@ export class FakeAgent {
 
   #take(message: ControllerMessage__Output): void {
     this.received.push(message);
+    if (message.checkpoint !== null) this.checkpoint = message.checkpoint;
+    if (message.stateCopy !== null)
+      this.send({ stateCopy: { id: message.stateCopy.id, copy: this.checkpoint?.copy ?? '' } });
     if (message.reportFullState) this.send({ report: this.report });
     if (message.members !== null && this.isAlive) {
       const member = {

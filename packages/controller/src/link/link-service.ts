@@ -19,6 +19,7 @@ import type { DrainRequests } from '../nodes/drain-requests.js';
 import type { EventBus } from '../nodes/event-bus.js';
 import type { Nodes } from '../nodes/nodes.js';
 import { Session, type SessionListener } from '../nodes/session.js';
+import type { Recovery } from '../recovery/recovery.js';
 import type { StepEvents } from '../rollout/step-events.js';
 import { NodeClock } from '../telemetry/node-clock.js';
 import type { LogStorage, StatStorage } from '../telemetry/storage.js';
@@ -36,6 +37,7 @@ export interface LinkComponents {
   readonly callers: Callers;
   readonly nodes: Nodes;
   readonly drains: DrainRequests;
+  readonly recovery: Pick<Recovery, 'compare'>;
   readonly leases: Leases;
   readonly stepEvents: StepEvents;
   readonly events: EventBus;
@@ -179,6 +181,7 @@ class ControlLink implements SessionListener {
   async #admit(message: AgentMessage__Output, agent: LinkedAgent): Promise<void> {
     this.#call.pause();
     const refusal = await this.#parts.nodes.refusal(this.#node, agent);
+    if (refusal === undefined) await this.#parts.recovery.compare(this.#node, message);
     if (this.#call.cancelled) return;
     if (refusal === undefined) this.#take(message);
     else this.#fail(refusal);
@@ -206,7 +209,9 @@ class ControlLink implements SessionListener {
     const { nodes, drains, leases, clusterId, gossipKeys, gossipSeeds, siteSeen, logger } = this.#parts;
     siteSeen(this.#node, hello.site);
     leases.lastSerial(this.#node, hello.leaseSerial);
-    const lease = this.#lease(leases);
+    const { isHeld } = nodes.holds;
+    // During a hold, `renewLeases` decides.
+    const lease = isHeld ? undefined : this.#lease(leases);
     nodes.copies.linked(this.#session, this.#agent(hello));
     nodes.connected(this.#session, lease !== undefined);
     const welcome = {
@@ -215,7 +220,6 @@ class ControlLink implements SessionListener {
       gossipSeeds: [...gossipSeeds(this.#call.getHost())],
       reportIntervalS,
     };
-    const { isHeld } = nodes.holds;
     this.#session.welcome(welcome, isHeld ? [] : gossipKeys(), lease);
     if (!isHeld) this.#session.drain(drains.get(this.#node));
     logger.info(

@@ -112,8 +112,8 @@ export class Revisions {
    */
   async diff(from?: number, to?: number): Promise<RevisionDiff> {
     const last = to ?? (await this.head()).value.latest;
-    const first = from ?? Math.max(0, last - 1);
     const after = await this.record(last);
+    const first = from ?? after.basedOn;
     const before = first === 0 ? undefined : await this.record(first);
     const beforeSpec = before === undefined ? undefined : parseSpec(before.spec, before.file);
     const afterSpec = parseSpec(after.spec, after.file);

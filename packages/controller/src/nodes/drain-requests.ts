@@ -16,7 +16,7 @@ import type { Store } from '../store/store.js';
 const everyService = '*';
 
 /** The services to drain on a node, key `drains/<node>`. */
-interface DrainRequest {
+export interface DrainRequest {
   readonly node: string;
   /** Names of services, or `*`. */
   readonly services: readonly string[];
@@ -37,8 +37,9 @@ export class DrainRequests {
   }
 
   async load(): Promise<void> {
-    for (const request of await listJson<DrainRequest>(this.#store, keys.drains))
-      this.#byNode.set(request.node, request);
+    const stored = await listJson<DrainRequest>(this.#store, keys.drains);
+    this.#byNode.clear();
+    for (const request of stored) this.#byNode.set(request.node, request);
   }
 
   /** The services to drain on the node, sorted; `*`: all. */

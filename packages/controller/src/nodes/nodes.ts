@@ -88,6 +88,23 @@ export class Nodes {
     ];
   }
 
+  /** Reads records and revocations again. Agents of removed or replaced nodes must authenticate again. */
+  async reload(): Promise<void> {
+    const { store, events } = this.#parts;
+    const before = [...this.#entries];
+    const stored = await readNodes(store, this.#monotonic());
+    this.#revoked = await readRevoked(store);
+    for (const [name, { record, session }] of before) {
+      if (stored.get(name)?.record.enrolledAt === record.enrolledAt) continue;
+      session?.close();
+      if (stored.has(name)) continue;
+      this.#entries.delete(name);
+      events.publish({ type: 'node-removed', name });
+      this.#changed(name);
+    }
+    for (const { record } of stored.values()) this.stored(record);
+  }
+
   async stop(): Promise<void> {
     for (const timer of this.#timers) clearInterval(timer);
     await this.persist();

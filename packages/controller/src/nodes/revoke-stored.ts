@@ -14,7 +14,7 @@ const attempts = 20;
  * @throws ShoalError `conflict` if its record kept changing
  */
 export async function revokeStored(store: Store, name: string): Promise<readonly NodeCertificate[]> {
-  const own = [keys.node(name), keys.target(name), keys.drain(name), keys.report(name)];
+  const own = [keys.node(name), keys.target(name), keys.drain(name), keys.report(name), keys.nodeAhead(name)];
   for (let attempt = 0; attempt < attempts; attempt += 1) {
     const stored = await getJson<NodeRecord>(store, keys.node(name));
     const certificates = stored?.value.certificates ?? [];

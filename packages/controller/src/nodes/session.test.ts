@@ -41,6 +41,7 @@ const hello: Hello__Output = {
   site: '',
   gossipAddress: '',
   manifestDeltas: true,
+  checkpoint: null,
   leaseSerial: 0,
 };
 const report: NodeReport__Output = {
@@ -70,6 +71,7 @@ const message = (sequence: number, part: Partial<AgentMessage__Output> = {}): Ag
   stepEvents: [],
   checkResult: null,
   membersResult: null,
+  stateCopy: null,
   repairResult: null,
   ...part,
 });

@@ -2,6 +2,7 @@ import type { KeyObject } from 'node:crypto';
 import { randomUUID } from 'node:crypto';
 import {
   type AgentMessage__Output,
+  type Checkpoint,
   type CheckRequest,
   type CheckResult__Output,
   type FullOfferRequest__Output,
@@ -22,6 +23,8 @@ import { type MessageSink, Outbox } from './outbox.js';
 
 /** Time limit for the members of a node, ms. */
 const membersTimeoutMs = 10_000;
+/** Time limit for a copy of the controller's state, ms. */
+const stateCopyTimeoutMs = 10_000;
 /** Time limit for a repair, ms; packages may have to be installed. */
 const repairTimeoutMs = 600_000;
 
@@ -40,6 +43,7 @@ export interface SessionListener {
 interface Answer {
   readonly check?: CheckResult__Output;
   readonly members?: string;
+  readonly copy?: Buffer;
   readonly repair?: RepairResult__Output;
 }
 
@@ -104,6 +108,7 @@ export class Session {
     if (message.membersResult !== null) {
       this.#answer(message.membersResult.id, { members: message.membersResult.membersJson });
     }
+    if (message.stateCopy) this.#answer(message.stateCopy.id, { copy: message.stateCopy.copy });
     if (message.fullOffer !== null) this.#offerWhole(message.fullOffer);
     if (message.repairResult !== null) {
       this.#answer(message.repairResult.id, { repair: message.repairResult });
@@ -172,6 +177,21 @@ export class Session {
   /** Asks the agent for a sample every `everyMs` during the next `forMs`. */
   liveTraffic(everyMs: number, forMs: number): void {
     this.#outbox.put({ liveTraffic: { everyMs, forMs } });
+  }
+
+  checkpoint(checkpoint: Checkpoint): void {
+    this.#outbox.put({ checkpoint });
+  }
+
+  /**
+   * Returns the copy in the node's last checkpoint; empty if it has none.
+   * @throws ShoalError `deadline_exceeded`, `unavailable`
+   */
+  async stateCopy(): Promise<Buffer> {
+    const { copy } = await this.#ask('copy', stateCopyTimeoutMs, (id) =>
+      this.#outbox.request({ stateCopy: { id } }),
+    );
+    return copy ?? Buffer.alloc(0);
   }
 
   lease(lease: SignedDocument): void {

@@ -22,7 +22,9 @@ export class Targets {
   readonly #byNode = new Map<string, Target>();
 
   async load(store: Store): Promise<void> {
-    for (const target of await listJson<Target>(store, keys.targets)) this.#byNode.set(target.node, target);
+    const stored = await listJson<Target>(store, keys.targets);
+    this.#byNode.clear();
+    for (const target of stored) this.#byNode.set(target.node, target);
   }
 
   get(node: string): Target | undefined {

@@ -360,6 +360,10 @@ export function createFakeParts(): FakeParts {
     ...fakeMaintenance,
     ...fakeTimeline(note),
     events: { subscribe: (signal) => queueIn(queues, signal) },
+    recovery: {
+      view: async () => ({ ahead: [], restored: 1, newer: null, warnings: [] }),
+      decide: async () => ({ revision: 4, rollout: 'none' }),
+    },
     backups: fakeBackups,
     alerts: { test: async () => [{ receiver: 'webhook chat.example.com', error: null }] },
   };

@@ -14,6 +14,7 @@ import type { EventBus } from '../nodes/event-bus.js';
 import type { LiveTraffic } from '../nodes/live-traffic.js';
 import type { Nodes } from '../nodes/nodes.js';
 import type { Session } from '../nodes/session.js';
+import type { Recovery } from '../recovery/recovery.js';
 import type { CanaryComparison } from '../rollout/canary-traffic.js';
 import type { RolloutDriver } from '../rollout/driver.js';
 import type { Rollouts } from '../rollout/rollouts.js';
@@ -44,6 +45,7 @@ export interface OperationParts {
   readonly library: Pick<BlueprintLibrary, 'list' | 'get' | 'add' | 'remove'>;
   readonly revisions: Pick<Revisions, 'list' | 'get' | 'diff'>;
   readonly rollouts: Pick<Rollouts, 'get' | 'list'>;
+  readonly recovery: Pick<Recovery, 'view' | 'decide'>;
   readonly driver: Pick<RolloutDriver, 'request'>;
   readonly maintenance: Pick<Maintenance, 'get' | 'abort'>;
   /** Absent: traffic isn't stored. */

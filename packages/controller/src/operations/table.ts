@@ -11,6 +11,7 @@ import { operationSchemas } from './generated/schemas.js';
 import { gossipKeyOperations } from './gossip-key-operations.js';
 import { licenseOperations } from './license-operations.js';
 import { maintenanceOperations } from './maintenance-operations.js';
+import { recoveryOperations } from './recovery-operations.js';
 import { rolloutOperations } from './rollout-operations.js';
 import { secretOperations } from './secret-operations.js';
 import { telemetryOperations } from './telemetry-operations.js';
@@ -32,6 +33,7 @@ export const operationTable: OperationTable = {
   ...secretOperations,
   ...backupOperations,
   ...rolloutOperations,
+  ...recoveryOperations,
   ...maintenanceOperations,
   ...blueprintOperations,
   ...telemetryOperations,

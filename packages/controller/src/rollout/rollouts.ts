@@ -50,6 +50,15 @@ export class Rollouts {
     this.#newest = await openRollout(store, this.#head.latest);
   }
 
+  /** Reads the newest rollout again, and notifies subscribers. */
+  async reload(): Promise<void> {
+    await this.open();
+    const { newest } = this;
+    if (newest === undefined) return;
+    this.#parts.events.publish(() => ({ type: 'rollout', rollout: rolloutView(newest) }));
+    await this.#publishRevision(newest.revision);
+  }
+
   /** The newest rollout; undefined if there is none. */
   get newest(): RolloutState | undefined {
     return this.#newest?.value;

@@ -9,7 +9,7 @@ import { beginRollout, type RolloutNode, type RolloutState } from './state.js';
  * A stored rollout without its nodes, at `rollouts/<revision>`. Each node is at
  * `rollout-nodes/<revision>/<node>`.
  */
-type Header = Omit<RolloutState, 'nodes'>;
+export type Header = Omit<RolloutState, 'nodes'>;
 
 /** A node with its position in the order. */
 interface StoredNode extends RolloutNode {

@@ -25,17 +25,23 @@ export async function getJson<T>(store: Store, key: string): Promise<Stored<T> |
   return entry === undefined ? undefined : { value: decodeJson<T>(entry), modRevision: entry.modRevision };
 }
 
-/** All JSON values under a prefix, in the order of their keys. */
-export async function listJson<T>(store: Store, prefix: string): Promise<T[]> {
-  const values: T[] = [];
+/** All entries under a prefix, in the order of their keys, a page at a time. */
+export async function* pagesUnder(store: Store, prefix: string): AsyncGenerator<readonly Entry[]> {
   const limit = 1000;
   let after: string | undefined;
   for (;;) {
     const page = await store.list(prefix, { limit, ...(after === undefined ? {} : { after }) });
-    for (const entry of page) values.push(decodeJson<T>(entry));
+    yield page;
     after = page.at(-1)?.key;
-    if (page.length < limit) return values;
+    if (page.length < limit) return;
   }
+}
+
+/** All JSON values under a prefix, in the order of their keys. */
+export async function listJson<T>(store: Store, prefix: string): Promise<T[]> {
+  const values: T[] = [];
+  for await (const page of pagesUnder(store, prefix)) values.push(...page.map(decodeJson<T>));
+  return values;
 }
 
 const attempts = 20;

@@ -33,7 +33,7 @@ export interface StoredValue {
 }
 
 /** The newest version of a secret, key `secrets/<name>`. */
-interface StoredSecret {
+export interface StoredSecret {
   readonly name: string;
   readonly version: string;
 }
@@ -61,13 +61,18 @@ export class Vault {
 
   static async open(parts: VaultComponents): Promise<Vault> {
     const vault = new Vault(parts, await openSealingKey(parts.dataDir, parts.store));
-    for (const value of await listJson<StoredValue>(parts.store, keys.secretValues)) {
-      vault.#values.set(idOf(value.name, value.version), value);
-    }
-    for (const { name, version } of await listJson<StoredSecret>(parts.store, keys.secrets)) {
-      vault.#newest.set(name, version);
-    }
+    await vault.load();
     return vault;
+  }
+
+  /** Reads the stored secrets. */
+  async load(): Promise<void> {
+    for (const value of await listJson<StoredValue>(this.#parts.store, keys.secretValues)) {
+      this.#values.set(idOf(value.name, value.version), value);
+    }
+    for (const { name, version } of await listJson<StoredSecret>(this.#parts.store, keys.secrets)) {
+      this.#newest.set(name, version);
+    }
   }
 
   /** Why values can't be read or set; undefined: they can. */

@@ -21,6 +21,7 @@ export type EventKind =
   | 'node-removed'
   | 'node-returned'
   | 'node-unreachable'
+  | 'recovery'
   | 'rollout'
   | 'rollout-ended'
   | 'service-healthy'

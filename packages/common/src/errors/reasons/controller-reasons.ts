@@ -76,6 +76,8 @@ export const controllerReasons = {
   'maintenance-blocked': 'conflict',
   'maintenance-none': 'failed_precondition',
   'maintenance-unknown': 'not_found',
+  'recovery-not-needed': 'failed_precondition',
+  'recovery-copy-missing': 'failed_precondition',
   'rollout-none': 'not_found',
   'rollout-unknown': 'not_found',
   'rollout-not-newest': 'conflict',

@@ -6,6 +6,7 @@ import type { BatchAck as _shoal_v1_BatchAck, BatchAck__Output as _shoal_v1_Batc
 import type { Certificates as _shoal_v1_Certificates, Certificates__Output as _shoal_v1_Certificates__Output } from './shoal/v1/Certificates.js';
 import type { CheckRequest as _shoal_v1_CheckRequest, CheckRequest__Output as _shoal_v1_CheckRequest__Output } from './shoal/v1/CheckRequest.js';
 import type { CheckResult as _shoal_v1_CheckResult, CheckResult__Output as _shoal_v1_CheckResult__Output } from './shoal/v1/CheckResult.js';
+import type { Checkpoint as _shoal_v1_Checkpoint, Checkpoint__Output as _shoal_v1_Checkpoint__Output } from './shoal/v1/Checkpoint.js';
 import type { ControllerMessage as _shoal_v1_ControllerMessage, ControllerMessage__Output as _shoal_v1_ControllerMessage__Output } from './shoal/v1/ControllerMessage.js';
 import type { Drain as _shoal_v1_Drain, Drain__Output as _shoal_v1_Drain__Output } from './shoal/v1/Drain.js';
 import type { Drift as _shoal_v1_Drift, Drift__Output as _shoal_v1_Drift__Output } from './shoal/v1/Drift.js';
@@ -17,6 +18,7 @@ import type { GatePolicy as _shoal_v1_GatePolicy, GatePolicy__Output as _shoal_v
 import type { GossipKeys as _shoal_v1_GossipKeys, GossipKeys__Output as _shoal_v1_GossipKeys__Output } from './shoal/v1/GossipKeys.js';
 import type { Hello as _shoal_v1_Hello, Hello__Output as _shoal_v1_Hello__Output } from './shoal/v1/Hello.js';
 import type { Identity as _shoal_v1_Identity, Identity__Output as _shoal_v1_Identity__Output } from './shoal/v1/Identity.js';
+import type { KeptCheckpoint as _shoal_v1_KeptCheckpoint, KeptCheckpoint__Output as _shoal_v1_KeptCheckpoint__Output } from './shoal/v1/KeptCheckpoint.js';
 import type { LeaseStatus as _shoal_v1_LeaseStatus, LeaseStatus__Output as _shoal_v1_LeaseStatus__Output } from './shoal/v1/LeaseStatus.js';
 import type { LinkClient as _shoal_v1_LinkClient, LinkDefinition as _shoal_v1_LinkDefinition } from './shoal/v1/Link.js';
 import type { LiveTraffic as _shoal_v1_LiveTraffic, LiveTraffic__Output as _shoal_v1_LiveTraffic__Output } from './shoal/v1/LiveTraffic.js';
@@ -39,6 +41,8 @@ import type { ServiceStatus as _shoal_v1_ServiceStatus, ServiceStatus__Output as
 import type { SignedDocument as _shoal_v1_SignedDocument, SignedDocument__Output as _shoal_v1_SignedDocument__Output } from './shoal/v1/SignedDocument.js';
 import type { StatBatch as _shoal_v1_StatBatch, StatBatch__Output as _shoal_v1_StatBatch__Output } from './shoal/v1/StatBatch.js';
 import type { StatSample as _shoal_v1_StatSample, StatSample__Output as _shoal_v1_StatSample__Output } from './shoal/v1/StatSample.js';
+import type { StateCopyRequest as _shoal_v1_StateCopyRequest, StateCopyRequest__Output as _shoal_v1_StateCopyRequest__Output } from './shoal/v1/StateCopyRequest.js';
+import type { StateCopyResult as _shoal_v1_StateCopyResult, StateCopyResult__Output as _shoal_v1_StateCopyResult__Output } from './shoal/v1/StateCopyResult.js';
 import type { StepDifference as _shoal_v1_StepDifference, StepDifference__Output as _shoal_v1_StepDifference__Output } from './shoal/v1/StepDifference.js';
 import type { StepEvent as _shoal_v1_StepEvent, StepEvent__Output as _shoal_v1_StepEvent__Output } from './shoal/v1/StepEvent.js';
 import type { StepFailure as _shoal_v1_StepFailure, StepFailure__Output as _shoal_v1_StepFailure__Output } from './shoal/v1/StepFailure.js';
@@ -60,6 +64,7 @@ export interface ProtoGrpcType {
       Certificates: MessageTypeDefinition<_shoal_v1_Certificates, _shoal_v1_Certificates__Output>
       CheckRequest: MessageTypeDefinition<_shoal_v1_CheckRequest, _shoal_v1_CheckRequest__Output>
       CheckResult: MessageTypeDefinition<_shoal_v1_CheckResult, _shoal_v1_CheckResult__Output>
+      Checkpoint: MessageTypeDefinition<_shoal_v1_Checkpoint, _shoal_v1_Checkpoint__Output>
       ControllerMessage: MessageTypeDefinition<_shoal_v1_ControllerMessage, _shoal_v1_ControllerMessage__Output>
       ConvergeState: EnumTypeDefinition
       Drain: MessageTypeDefinition<_shoal_v1_Drain, _shoal_v1_Drain__Output>
@@ -79,6 +84,7 @@ export interface ProtoGrpcType {
       GossipKeys: MessageTypeDefinition<_shoal_v1_GossipKeys, _shoal_v1_GossipKeys__Output>
       Hello: MessageTypeDefinition<_shoal_v1_Hello, _shoal_v1_Hello__Output>
       Identity: MessageTypeDefinition<_shoal_v1_Identity, _shoal_v1_Identity__Output>
+      KeptCheckpoint: MessageTypeDefinition<_shoal_v1_KeptCheckpoint, _shoal_v1_KeptCheckpoint__Output>
       LeaseStatus: MessageTypeDefinition<_shoal_v1_LeaseStatus, _shoal_v1_LeaseStatus__Output>
       /**
        * The link between one agent and the controller. The agent dials; mutual TLS names it. Control has a stream
@@ -105,6 +111,8 @@ export interface ProtoGrpcType {
       SignedDocument: MessageTypeDefinition<_shoal_v1_SignedDocument, _shoal_v1_SignedDocument__Output>
       StatBatch: MessageTypeDefinition<_shoal_v1_StatBatch, _shoal_v1_StatBatch__Output>
       StatSample: MessageTypeDefinition<_shoal_v1_StatSample, _shoal_v1_StatSample__Output>
+      StateCopyRequest: MessageTypeDefinition<_shoal_v1_StateCopyRequest, _shoal_v1_StateCopyRequest__Output>
+      StateCopyResult: MessageTypeDefinition<_shoal_v1_StateCopyResult, _shoal_v1_StateCopyResult__Output>
       StepDifference: MessageTypeDefinition<_shoal_v1_StepDifference, _shoal_v1_StepDifference__Output>
       StepEvent: MessageTypeDefinition<_shoal_v1_StepEvent, _shoal_v1_StepEvent__Output>
       StepFailure: MessageTypeDefinition<_shoal_v1_StepFailure, _shoal_v1_StepFailure__Output>

@@ -1833,6 +1833,69 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     ],
     additionalProperties: false,
   },
+  Recovery: {
+    description: "How the controller's data compares with the nodes.",
+    type: 'object',
+    properties: {
+      ahead: {
+        type: 'array',
+        items: { $ref: '#/components/schemas/NodeAhead' },
+        description: 'Empty: there is nothing to decide.',
+      },
+      restored: { type: 'number', description: 'The revision that `recovery.apply` rolls out; 0: none.' },
+      newer: {
+        anyOf: [{ $ref: '#/components/schemas/NewerState' }, { type: 'null' }],
+        description: "What `recovery.adopt` adopts; null: it isn't possible now.",
+      },
+      warnings: { type: 'array', items: { type: 'string' }, description: 'What to know before deciding.' },
+    },
+    required: ['ahead', 'restored', 'newer', 'warnings'],
+    additionalProperties: false,
+  },
+  NodeAhead: {
+    description: "A node that has seen changes which the controller's data lacks.",
+    type: 'object',
+    properties: {
+      node: { type: 'string' },
+      revision: { type: 'number', description: 'The revision that it ran when it connected.' },
+      verified: {
+        type: 'boolean',
+        description:
+          "True: it showed a checkpoint that this cluster's controller signed. False: it only reports so.",
+      },
+    },
+    required: ['node', 'revision', 'verified'],
+    additionalProperties: false,
+  },
+  NewerState: {
+    description: 'The newer state, from a verified copy on a node.',
+    type: 'object',
+    properties: {
+      at: { type: 'integer', description: 'When the copy was made.', minimum: 0 },
+      changes: {
+        type: 'array',
+        items: { type: 'string' },
+        description: "What the controller's data lacks, one line each.",
+      },
+      text: { type: 'string', description: 'Unified diff from the restored spec to the newer one.' },
+    },
+    required: ['at', 'changes', 'text'],
+    additionalProperties: false,
+  },
+  RecoveryResult: {
+    description: 'The outcome of a decision.',
+    type: 'object',
+    properties: {
+      revision: { type: 'number', description: 'The newest revision afterwards.' },
+      rollout: {
+        type: 'string',
+        enum: ['none', 'paused', 'running'],
+        description: 'The rollout that the decision created.',
+      },
+    },
+    required: ['revision', 'rollout'],
+    additionalProperties: false,
+  },
   MaintenanceRun: {
     description: 'Work that is done on one host after another.',
     type: 'object',
@@ -2365,6 +2428,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
           'node-removed',
           'node-returned',
           'node-unreachable',
+          'recovery',
           'rollout',
           'rollout-ended',
           'service-healthy',
@@ -3238,6 +3302,34 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
     },
     output: { $ref: '#/components/schemas/Rollout' },
   },
+  'recovery.get': {
+    input: {
+      type: 'object',
+      properties: {},
+      additionalProperties: false,
+      description: 'The input of an operation that needs none.',
+    },
+    output: { $ref: '#/components/schemas/Recovery' },
+  },
+  'recovery.adopt': {
+    input: {
+      type: 'object',
+      properties: {},
+      additionalProperties: false,
+      description: 'The input of an operation that needs none.',
+    },
+    output: { $ref: '#/components/schemas/RecoveryResult' },
+  },
+  'recovery.apply': {
+    input: {
+      type: 'object',
+      properties: {
+        paused: { type: 'boolean', description: 'Create the rollout paused, so that no node changes yet.' },
+      },
+      additionalProperties: false,
+    },
+    output: { $ref: '#/components/schemas/RecoveryResult' },
+  },
   'maintenance.get': {
     description: '`run` is null if there has never been one. The last 20 runs are kept.',
     input: {
@@ -3559,6 +3651,7 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
               'node-removed',
               'node-returned',
               'node-unreachable',
+              'recovery',
               'rollout',
               'rollout-ended',
               'service-healthy',
@@ -3626,6 +3719,7 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
               'node-removed',
               'node-returned',
               'node-unreachable',
+              'recovery',
               'rollout',
               'rollout-ended',
               'service-healthy',

@@ -7,6 +7,7 @@ import type { CheckResult as _shoal_v1_CheckResult, CheckResult__Output as _shoa
 import type { MembersResult as _shoal_v1_MembersResult, MembersResult__Output as _shoal_v1_MembersResult__Output } from '../../shoal/v1/MembersResult.js';
 import type { RepairResult as _shoal_v1_RepairResult, RepairResult__Output as _shoal_v1_RepairResult__Output } from '../../shoal/v1/RepairResult.js';
 import type { FullOfferRequest as _shoal_v1_FullOfferRequest, FullOfferRequest__Output as _shoal_v1_FullOfferRequest__Output } from '../../shoal/v1/FullOfferRequest.js';
+import type { StateCopyResult as _shoal_v1_StateCopyResult, StateCopyResult__Output as _shoal_v1_StateCopyResult__Output } from '../../shoal/v1/StateCopyResult.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface AgentMessage {
@@ -37,6 +38,10 @@ export interface AgentMessage {
    * The answer to an offer whose delta can't be used here: it is to be made again, with the whole manifest.
    */
   'fullOffer'?: (_shoal_v1_FullOfferRequest | null);
+  /**
+   * The answer to `ControllerMessage.state_copy`.
+   */
+  'stateCopy'?: (_shoal_v1_StateCopyResult | null);
 }
 
 export interface AgentMessage__Output {
@@ -67,4 +72,8 @@ export interface AgentMessage__Output {
    * The answer to an offer whose delta can't be used here: it is to be made again, with the whole manifest.
    */
   'fullOffer': (_shoal_v1_FullOfferRequest__Output | null);
+  /**
+   * The answer to `ControllerMessage.state_copy`.
+   */
+  'stateCopy': (_shoal_v1_StateCopyResult__Output | null);
 }

@@ -8,6 +8,8 @@ import type { MembersRequest as _shoal_v1_MembersRequest, MembersRequest__Output
 import type { Drain as _shoal_v1_Drain, Drain__Output as _shoal_v1_Drain__Output } from '../../shoal/v1/Drain.js';
 import type { RepairRequest as _shoal_v1_RepairRequest, RepairRequest__Output as _shoal_v1_RepairRequest__Output } from '../../shoal/v1/RepairRequest.js';
 import type { LiveTraffic as _shoal_v1_LiveTraffic, LiveTraffic__Output as _shoal_v1_LiveTraffic__Output } from '../../shoal/v1/LiveTraffic.js';
+import type { Checkpoint as _shoal_v1_Checkpoint, Checkpoint__Output as _shoal_v1_Checkpoint__Output } from '../../shoal/v1/Checkpoint.js';
+import type { StateCopyRequest as _shoal_v1_StateCopyRequest, StateCopyRequest__Output as _shoal_v1_StateCopyRequest__Output } from '../../shoal/v1/StateCopyRequest.js';
 import type { TaskOrder as _shoal_v1_TaskOrder, TaskOrder__Output as _shoal_v1_TaskOrder__Output } from '../../shoal/v1/TaskOrder.js';
 import type { Long } from '@grpc/proto-loader';
 
@@ -55,6 +57,14 @@ export interface ControllerMessage {
    * Somebody is looking at the node's traffic.
    */
   'liveTraffic'?: (_shoal_v1_LiveTraffic | null);
+  /**
+   * Keep this on disk instead of the previous one.
+   */
+  'checkpoint'?: (_shoal_v1_Checkpoint | null);
+  /**
+   * Return `Checkpoint.copy`.
+   */
+  'stateCopy'?: (_shoal_v1_StateCopyRequest | null);
   /**
    * The maintenance that the node should do; sent for each stage, and again on each connection.
    */
@@ -105,6 +115,14 @@ export interface ControllerMessage__Output {
    * Somebody is looking at the node's traffic.
    */
   'liveTraffic': (_shoal_v1_LiveTraffic__Output | null);
+  /**
+   * Keep this on disk instead of the previous one.
+   */
+  'checkpoint': (_shoal_v1_Checkpoint__Output | null);
+  /**
+   * Return `Checkpoint.copy`.
+   */
+  'stateCopy': (_shoal_v1_StateCopyRequest__Output | null);
   /**
    * The maintenance that the node should do; sent for each stage, and again on each connection.
    */

@@ -1,5 +1,6 @@
 // Original file: shoal/v1/link.proto
 
+import type { KeptCheckpoint as _shoal_v1_KeptCheckpoint, KeptCheckpoint__Output as _shoal_v1_KeptCheckpoint__Output } from '../../shoal/v1/KeptCheckpoint.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface Hello {
@@ -25,6 +26,10 @@ export interface Hello {
    * Serial of the last lease that this node took of this cluster: the next one is to be above it. 0: none yet.
    */
   'leaseSerial'?: (number | string | Long);
+  /**
+   * Absent: the agent doesn't understand `ControllerMessage.checkpoint`.
+   */
+  'checkpoint'?: (_shoal_v1_KeptCheckpoint | null);
 }
 
 export interface Hello__Output {
@@ -50,4 +55,8 @@ export interface Hello__Output {
    * Serial of the last lease that this node took of this cluster: the next one is to be above it. 0: none yet.
    */
   'leaseSerial': (number);
+  /**
+   * Absent: the agent doesn't understand `ControllerMessage.checkpoint`.
+   */
+  'checkpoint': (_shoal_v1_KeptCheckpoint__Output | null);
 }

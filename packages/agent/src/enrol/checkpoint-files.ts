@@ -1,0 +1,72 @@
+import { existsSync } from 'node:fs';
+import { readFile, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { type Checkpoint__Output, type KeptCheckpoint, type Logger, writeFileAtomic } from '@shoal/common';
+
+/** Names of the files in the data directory. */
+export const checkpointFiles = { mark: 'checkpoint.mark', copy: 'checkpoint.copy' } as const;
+/** The mark's file starts with its Ed25519 signature. */
+const signatureBytes = 64;
+
+/**
+ * Keeps the controller's last checkpoint, which it needs after a restore from a backup. The controller checks
+ * what it gets back, so damaged files do no harm.
+ */
+export class CheckpointFiles {
+  readonly #markPath: string;
+  readonly #copyPath: string;
+  readonly #logger: Logger;
+  #kept: KeptCheckpoint = {};
+  #saving: Promise<void> = Promise.resolve();
+
+  constructor(dataDir: string, logger: Logger) {
+    this.#markPath = join(dataDir, checkpointFiles.mark);
+    this.#copyPath = join(dataDir, checkpointFiles.copy);
+    this.#logger = logger;
+  }
+
+  async load(): Promise<void> {
+    const bytes = await readFile(this.#markPath).catch(() => undefined);
+    if (bytes === undefined) return;
+    const mark = { signature: bytes.subarray(0, signatureBytes), payload: bytes.subarray(signatureBytes) };
+    this.#kept = { mark, hasCopy: existsSync(this.#copyPath) };
+  }
+
+  /** What is on disk, for the hello. */
+  get kept(): KeptCheckpoint {
+    return this.#kept;
+  }
+
+  /** Replaces the checkpoint. After a failure, the controller sends it again on the next connection. */
+  keep(checkpoint: Checkpoint__Output): void {
+    this.#saving = this.#saving
+      .then(() => this.#save(checkpoint))
+      .catch((error: unknown) =>
+        this.#logger.warn({ err: error }, "the controller's checkpoint was not saved"),
+      );
+  }
+
+  async #save({ mark, copy }: Checkpoint__Output): Promise<void> {
+    if (mark === null) return;
+    if (copy.length > 0) await writeFileAtomic(this.#copyPath, copy);
+    else await rm(this.#copyPath, { force: true });
+    await writeFileAtomic(this.#markPath, Buffer.concat([mark.signature, mark.payload]));
+    // Read back, because the received mark shares its memory with the whole message.
+    await this.load();
+  }
+
+  /** Resolves when nothing is being written. */
+  saved(): Promise<void> {
+    return this.#saving;
+  }
+
+  /** The encrypted copy of the controller's state; empty if there is none. */
+  copy(): Promise<Buffer> {
+    return readFile(this.#copyPath).catch(() => Buffer.alloc(0));
+  }
+
+  async delete(): Promise<void> {
+    await this.#saving;
+    for (const path of [this.#markPath, this.#copyPath]) await rm(path, { force: true });
+  }
+}

@@ -1,0 +1,139 @@
+import { isRolloutEnded, parseSpec, type RecoveryResult } from '@shoal/common';
+import type { NodeRecord } from '../cluster/node-record.js';
+import type { RevisionRecord } from '../manifests/revisions.js';
+import type { DrainRequest } from '../nodes/drain-requests.js';
+import { isSettled, type MeasuredState } from '../nodes/report.js';
+import type { Target } from '../nodes/targets.js';
+import { policyOf } from '../rollout/policy.js';
+import { beginRollout } from '../rollout/state.js';
+import type { Header } from '../rollout/stored.js';
+import { keys } from '../store/keys.js';
+import { includes, type Mark, type StateCopy } from './checkpoint.js';
+import { type Merged, merge } from './merge.js';
+import { Snapshot } from './snapshot.js';
+
+/** Most revision numbers that are skipped because a node claims to have seen them. */
+const mostSkipped = 10_000;
+
+/** A node that is ahead, key `recovery/ahead/<node>`. */
+export interface NodeAhead {
+  readonly node: string;
+  /** The revision that it reported. */
+  readonly revision: number;
+  /** Absent: its report is the only evidence. */
+  readonly mark?: Mark;
+}
+
+/** What an operator can choose. */
+export type Choice = 'adopt' | 'apply' | 'apply-paused';
+
+/** Everything that a decision is based on. */
+export interface Situation {
+  readonly local: Snapshot;
+  readonly copy: StateCopy | undefined;
+  readonly ahead: readonly NodeAhead[];
+  /** Reports of the connected nodes. */
+  readonly reports: ReadonlyMap<string, MeasuredState>;
+}
+
+/** Who decides, and when (ms since the epoch). */
+interface Decider {
+  readonly by: string;
+  readonly at: number;
+}
+
+/** Whether the copy includes everything that the nodes have seen. */
+export function isComplete({ copy, ahead }: Situation): boolean {
+  if (copy === undefined) return false;
+  return ahead.every(
+    ({ mark, revision }) =>
+      revision <= copy.mark.revision && (mark === undefined || includes(copy.history, mark)),
+  );
+}
+
+/**
+ * The controller's data after a choice. Both choices take over the copy, so that a failed rollout of the
+ * restored spec can be undone, and removed nodes and replaced keys never return.
+ */
+export function decide(
+  choice: Choice,
+  situation: Situation,
+  decider: Decider,
+): { readonly next: Snapshot; readonly result: RecoveryResult } {
+  const { local, copy } = situation;
+  const merged = copy === undefined ? withReportedDrains(situation) : merge(local, copy);
+  const next = merged.snapshot;
+  const isExact = continuesExactly(situation, merged);
+  setTargets(merged, situation, isExact);
+  const record = choice === 'adopt' ? next.wanted : local.wanted;
+  for (const rollout of next.under<Header>(keys.rollouts)) {
+    if (isRolloutEnded(rollout.status)) continue;
+    next.set(keys.rollout(rollout.revision), {
+      ...rollout,
+      status: 'superseded',
+      endedAt: decider.at,
+      waits: '',
+    });
+  }
+  if (record === undefined || (choice === 'adopt' && isExact)) {
+    return { next, result: { revision: next.head.latest, rollout: 'none' } };
+  }
+  const revision = unusedNumber(next.head.latest, situation.ahead);
+  const rollout = choice === 'apply' ? 'running' : 'paused';
+  const reason = `${choice === 'adopt' ? 'continues' : 'restores'} revision ${record.number} after a restore of the controller`;
+  const again = { ...record, number: revision, author: decider.by, createdAt: decider.at, reason };
+  commit(next, again, rollout, isExact ? next.head.active : 0);
+  return { next, result: { revision, rollout } };
+}
+
+/** Whether the copy's targets are right for every node: no rollout was in progress, and none has run here. */
+function continuesExactly(situation: Situation, { numbers, snapshot }: Merged): boolean {
+  const { copy, local } = situation;
+  if (copy === undefined || !isComplete(situation) || !isRolloutEnded(copy.snapshot.status)) return false;
+  const newestHere = local.value<RevisionRecord>(keys.revision(local.head.latest));
+  if (snapshot.head.latest !== copy.mark.revision || (newestHere?.createdAt ?? 0) > copy.mark.at)
+    return false;
+  return [...numbers].every(([there, here]) => there === here);
+}
+
+/** Without a copy, nodes stay drained as they are. */
+function withReportedDrains({ local, reports }: Situation): Merged {
+  const snapshot = new Snapshot(local);
+  for (const [node, report] of reports) {
+    const services = report.draining ?? [];
+    const asked = local.value<DrainRequest>(keys.drain(node))?.services ?? [];
+    const agrees = asked.includes('*') ? services.length > 0 : asked.join() === services.join();
+    if (isSettled(report) && !agrees) snapshot.set(keys.drain(node), { node, services });
+  }
+  return { snapshot, numbers: new Map(), changes: [] };
+}
+
+/** If it isn't certain what nodes should run, they have no target until a rollout reaches them. */
+function setTargets({ snapshot: next, numbers }: Merged, situation: Situation, isExact: boolean): void {
+  const { copy, reports } = situation;
+  const ahead = new Set(situation.ahead.map(({ node }) => node));
+  const trusted = isComplete(situation) ? numbers : new Map<number, number>();
+  for (const { name: node } of next.under<NodeRecord>(keys.nodes)) {
+    const here = next.value<Target>(keys.target(node));
+    const there = copy?.snapshot.value<Target>(keys.target(node));
+    const report = reports.get(node);
+    const attempt = Math.max(...[here, there, report, report?.failed].map((one) => one?.attempt ?? 0));
+    const good = report !== undefined && !ahead.has(node) ? here?.good : trusted.get(there?.good ?? 0);
+    if (!isExact) next.set(keys.target(node), { node, revision: 0, good: good ?? 0, attempt });
+    else if (there !== undefined) next.set(keys.target(node), { ...there, attempt });
+  }
+}
+
+function unusedNumber(latest: number, ahead: readonly NodeAhead[]): number {
+  const seen = ahead.flatMap(({ revision, mark }) => [revision, mark?.revision ?? 0]);
+  return Math.max(latest, ...seen.filter((number) => number <= latest + mostSkipped)) + 1;
+}
+
+function commit(next: Snapshot, record: RevisionRecord, status: 'paused' | 'running', from: number): void {
+  const { number: revision, createdAt: at } = record;
+  const policy = policyOf(parseSpec(record.spec, record.file).rollout);
+  const { nodes: _, ...begun } = beginRollout({ revision, from, at, policy });
+  next.set(keys.revision(revision), { ...record, basedOn: next.head.latest });
+  next.set(keys.rollout(revision), { ...begun, status, pausedAt: status === 'paused' ? at : null });
+  next.set(keys.head, { ...next.head, latest: revision });
+}

@@ -1,0 +1,120 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { NodeRecord } from '../cluster/node-record.js';
+import type { KeyRing } from '../gossip-keys/ring.js';
+import type { RevisionRecord } from '../manifests/revisions.js';
+import type { DrainRequest } from '../nodes/drain-requests.js';
+import type { Header } from '../rollout/stored.js';
+import { keys } from '../store/keys.js';
+import type { StoredSecret, StoredValue } from '../vault/vault.js';
+import type { StateCopy } from './checkpoint.js';
+import { Snapshot } from './snapshot.js';
+
+/** The controller's data together with a copy. Targets are still the controller's. */
+export interface Merged {
+  readonly snapshot: Snapshot;
+  /** The number here of each revision in the copy. */
+  readonly numbers: ReadonlyMap<number, number>;
+  /** What the copy added, for people. */
+  readonly changes: readonly string[];
+}
+
+/** Adds what a copy has to the controller's data. If both changed the same thing, the later change wins. */
+export function merge(local: Snapshot, { snapshot: copy, mark }: StateCopy): Merged {
+  const next = new Snapshot(local);
+  const addMissing = (prefix: string): string[] => {
+    const missing = copy.keysUnder(prefix).filter((key) => !next.has(key));
+    for (const key of missing) next.set(key, copy.get(key));
+    return missing.map((key) => key.slice(prefix.length));
+  };
+  for (const prefix of [keys.blueprints, keys.revoked]) addMissing(prefix);
+  const withSecrets = hasSameSecretsKey(local, copy);
+  if (withSecrets) addMissing(keys.secretValues);
+  const numbers = new Map<number, number>();
+  const changes = [
+    ...mergeRevisions(next, copy, numbers),
+    ...(withSecrets ? mergeSecrets(next, copy) : []),
+    ...addMissing(keys.uploadedBlueprints).map((name) => `Blueprint ${name} was uploaded`),
+    ...addMissing(keys.licenses).map(() => 'A license was installed'),
+    ...mergeNodes(next, copy),
+    ...mergeDrains(next, copy, mark.at),
+    ...mergeGossipKeys(next, copy),
+  ];
+  return { snapshot: next, numbers, changes };
+}
+
+/** Whether the copy's secrets can be decrypted here. */
+export function hasSameSecretsKey(local: Snapshot, copy: Snapshot): boolean {
+  return isDeepStrictEqual(local.get(keys.secretsKey), copy.get(keys.secretsKey));
+}
+
+/** Revisions keep their numbers, unless those were used again here. Fills `numbers`. */
+function* mergeRevisions(next: Snapshot, copy: Snapshot, numbers: Map<number, number>): Generator<string> {
+  const present = next.under<RevisionRecord>(keys.revisions);
+  let { latest } = next.head;
+  for (const record of copy.under<RevisionRecord>(keys.revisions)) {
+    const same = present.find(
+      ({ createdAt, specHash }) => createdAt === record.createdAt && specHash === record.specHash,
+    );
+    const number = same?.number ?? Math.max(record.number, latest + 1);
+    numbers.set(record.number, number);
+    const rollout = copy.value<Header>(keys.rollout(record.number));
+    if (rollout !== undefined && rollout.status !== next.value<Header>(keys.rollout(number))?.status) {
+      const from = numbers.get(rollout.from) ?? 0;
+      next.set(keys.rollout(number), { ...rollout, revision: number, from, carried: {} });
+      yield `Revision ${record.number} by ${record.author} (${rollout.status}): ${record.reason || 'no reason given'}`;
+    }
+    if (same !== undefined) continue;
+    next.set(keys.revision(number), { ...record, number, basedOn: latest });
+    latest = number;
+  }
+  next.set(keys.head, { latest, active: Math.max(next.head.active, numbers.get(copy.head.active) ?? 0) });
+}
+
+function* mergeSecrets(next: Snapshot, copy: Snapshot): Generator<string> {
+  const setAt = ({ name, version }: StoredSecret): number =>
+    next.value<StoredValue>(keys.secretValue(name, version))?.createdAt ?? 0;
+  for (const secret of copy.under<StoredSecret>(keys.secrets)) {
+    const present = next.value<StoredSecret>(keys.secret(secret.name));
+    if (present !== undefined && setAt(present) >= setAt(secret)) continue;
+    next.set(keys.secret(secret.name), secret);
+    yield `Secret ${secret.name} was set`;
+  }
+}
+
+function* mergeNodes(next: Snapshot, copy: Snapshot): Generator<string> {
+  const isRevoked = ({ certificates }: NodeRecord): boolean =>
+    certificates.some(({ serial }) => next.has(keys.revokedSerial(serial)));
+  for (const { name } of next.under<NodeRecord>(keys.nodes).filter(isRevoked)) {
+    for (const key of [keys.node(name), keys.target(name), keys.drain(name)]) next.delete(key);
+    yield `Node ${name} was removed`;
+  }
+  for (const record of copy.under<NodeRecord>(keys.nodes).filter((one) => !isRevoked(one))) {
+    const present = next.value<NodeRecord>(keys.node(record.name));
+    // A later removal must revoke the certificates that either side issued.
+    const all = [...record.certificates, ...(present?.certificates ?? [])];
+    const certificates = [...new Map(all.map((one) => [one.serial, one])).values()];
+    next.set(keys.node(record.name), { ...(present ?? record), certificates });
+    if (present === undefined) yield `Node ${record.name} joined`;
+  }
+}
+
+function* mergeDrains(next: Snapshot, copy: Snapshot, copiedAt: number): Generator<string> {
+  for (const drain of copy.under<DrainRequest>(keys.drains)) {
+    const { services = [], at = 0 } = next.value<DrainRequest>(keys.drain(drain.node)) ?? {};
+    if (!next.has(keys.node(drain.node)) || at > copiedAt || isDeepStrictEqual(services, drain.services))
+      continue;
+    next.set(keys.drain(drain.node), drain);
+    yield `Node ${drain.node} was ${drain.services.length > 0 ? 'drained' : 'undrained'}`;
+  }
+}
+
+function* mergeGossipKeys(next: Snapshot, copy: Snapshot): Generator<string> {
+  const newest = ({ gossipKeys }: Snapshot): number =>
+    Math.max(...gossipKeys.map(({ createdAt }) => createdAt));
+  if (newest(next) > newest(copy) || isDeepStrictEqual(next.gossipKeys, copy.gossipKeys)) return;
+  // Nodes that were removed during the hold still require a rotation.
+  const stored = [next, copy].flatMap((side) => side.value<{ ring: KeyRing }>(keys.gossipKeys) ?? []);
+  const removals = stored.flatMap(({ ring }) => ring.removals);
+  next.set(keys.gossipKeys, { ...stored[1], ring: { ...stored[1]?.ring, removals } });
+  yield 'The gossip key was changed';
+}

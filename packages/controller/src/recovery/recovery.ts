@@ -1,0 +1,236 @@
+import {
+  type AgentMessage__Output,
+  noticeText,
+  type RecoveryResult,
+  type RecoveryView,
+  ShoalError,
+} from '@shoal/common';
+import type { Actor } from '../audit/actor.js';
+import { auditWrite } from '../audit/audit.js';
+import type { KeyStore } from '../gossip-keys/key-store.js';
+import type { LicenseKeeper } from '../license/license-keeper.js';
+import type { Manifests } from '../manifests/manifests.js';
+import type { DrainRequests } from '../nodes/drain-requests.js';
+import { type MeasuredState, mergeReport } from '../nodes/report.js';
+import type { Target, Targets } from '../nodes/targets.js';
+import type { Rollouts } from '../rollout/rollouts.js';
+import { listJson, putJson } from '../store/json.js';
+import { keys } from '../store/keys.js';
+import type { Write } from '../store/store.js';
+import type { Timeline } from '../timeline/timeline.js';
+import type { Vault } from '../vault/vault.js';
+import { type StateCopy, verifiedMark } from './checkpoint.js';
+import { Checkpoints, type CheckpointsComponents } from './checkpoints.js';
+import { type Choice, decide, type NodeAhead, type Situation } from './decision.js';
+import { decisionWrites } from './decision-writes.js';
+import { reportsAhead } from './reports-ahead.js';
+import { readSnapshot, recentRevisions, type Snapshot } from './snapshot.js';
+import { aheadCode, aheadNotice, noCopy, recoveryView } from './view.js';
+
+/** Operations that stay possible while nodes are ahead. */
+const allows = ['recovery.adopt', 'recovery.apply', 'node.remove', 'license.install'];
+
+export interface RecoveryComponents extends CheckpointsComponents {
+  readonly manifests: Pick<Manifests, 'prepare' | 'at'>;
+  readonly targets: Pick<Targets, 'get' | 'load'>;
+  readonly drains: Pick<DrainRequests, 'load'>;
+  readonly vault: Pick<Vault, 'load'>;
+  readonly keyStore: Pick<KeyStore, 'ring' | 'reload'>;
+  readonly license: Pick<LicenseKeeper, 'readAgain'>;
+  readonly rollouts: Pick<Rollouts, 'head' | 'reload'>;
+  readonly timeline: Pick<Timeline, 'add'>;
+}
+
+/** Holds the controller back while nodes are ahead of its data, until an operator decides. */
+export class Recovery {
+  readonly #parts: RecoveryComponents;
+  readonly #checkpoints: Checkpoints;
+  readonly #ahead = new Map<string, NodeAhead>();
+  /**
+   * Nodes that haven't connected since the start. A restore needs a restart, so only their reports count
+   * without proof: a lying node can't stop the controller again and again.
+   */
+  readonly #awaited: Set<string>;
+
+  private constructor(parts: RecoveryComponents) {
+    this.#parts = parts;
+    this.#checkpoints = new Checkpoints(parts);
+    this.#awaited = new Set(parts.nodes.places().map(({ name }) => name));
+  }
+
+  /** Continues a hold from before the start. Must be called before agents can connect. */
+  static async open(parts: RecoveryComponents): Promise<Recovery> {
+    const { store, nodes } = parts;
+    const recovery = new Recovery(parts);
+    for (const ahead of await listJson<NodeAhead>(store, keys.nodesAhead)) recovery.#add(ahead);
+    await recovery.#checkpoints.start();
+    nodes.onChange((name) => {
+      if (nodes.has(name)) return;
+      recovery.#awaited.delete(name);
+      recovery.#checkpoints.connecting(name, undefined);
+      // In the queue, so that the hold doesn't end in the middle of a decision.
+      if (recovery.#ahead.delete(name)) void parts.queue.run(async () => recovery.#updateHold());
+    });
+    return recovery;
+  }
+
+  stop(): void {
+    this.#checkpoints.stop();
+  }
+
+  /** Checks an agent's first message, before anything is sent to it. Never rejects. */
+  async compare(node: string, { hello, report }: AgentMessage__Output): Promise<void> {
+    if (hello === null || report === null) return;
+    const { checkpoint } = hello;
+    const mark = verifiedMark(checkpoint?.mark, this.#parts.cluster.signingKey);
+    const isFirst = this.#awaited.delete(node);
+    const found = { node, revision: report.runningRevision };
+    if (mark !== undefined && !this.#checkpoints.knows(mark)) await this.#found({ ...found, mark });
+    else if (isFirst && (await this.#reportsAhead(node, mergeReport(null, report), mark !== undefined)))
+      await this.#found(found);
+    this.#checkpoints.connecting(
+      node,
+      checkpoint === null ? undefined : { mark, hasCopy: checkpoint.hasCopy },
+    );
+  }
+
+  /** `isMarked`: its checkpoint is known, which is better evidence than hashes and keys. */
+  async #reportsAhead(node: string, report: MeasuredState, isMarked: boolean): Promise<boolean> {
+    const { nodes, rollouts, targets, keyStore } = this.#parts;
+    return reportsAhead(report, {
+      latest: rollouts.head.latest,
+      target: targets.get(node),
+      stored: nodes.measured(node),
+      hash: isMarked ? undefined : await this.#hashAt(node, report.runningRevision),
+      gossipKeys: isMarked ? [] : keyStore.ring.keys.map(({ fingerprint }) => fingerprint),
+    });
+  }
+
+  /** Undefined if there is no such revision. */
+  async #hashAt(node: string, revision: number): Promise<string | undefined> {
+    const { manifests, nodes } = this.#parts;
+    const place = nodes.place(node);
+    if (place === undefined) return undefined;
+    const compiled = await manifests
+      .prepare(revision)
+      .then(() => manifests.at(place, revision))
+      .catch(() => undefined);
+    return ShoalError.is(compiled) ? undefined : compiled?.hash;
+  }
+
+  /** In the queue, because a decision in progress may settle the node's mark. */
+  #found(ahead: NodeAhead): Promise<void> {
+    const { store, nodes, queue, timeline, logger, now } = this.#parts;
+    const { node, revision, mark } = ahead;
+    return queue.run(async () => {
+      if (!nodes.has(node) || (mark !== undefined && this.#checkpoints.knows(mark))) return;
+      const writes = [putJson(keys.nodeAhead(node), ahead)];
+      if (this.#ahead.size === 0) {
+        const actor = { name: 'controller', door: 'controller' } as const;
+        writes.push(
+          auditWrite({
+            at: now(),
+            actor,
+            operation: 'recovery.hold',
+            input: { node, revision },
+            outcome: 'ok',
+          }),
+        );
+        const text = `The controller stopped changing nodes, because ${node} is ahead of its data`;
+        timeline.add({ kind: 'recovery', severity: 'critical', text, link: '/recovery' });
+      }
+      this.#add(ahead);
+      await store
+        .transact({ writes })
+        .catch((err: unknown) => logger.error({ err, node }, 'hold not stored'));
+    });
+  }
+
+  #add(ahead: NodeAhead): void {
+    const { logger, rollouts } = this.#parts;
+    if (!this.#ahead.has(ahead.node))
+      logger.error({ node: ahead.node }, noticeText(aheadNotice([ahead], rollouts.head.latest)));
+    this.#ahead.set(ahead.node, ahead);
+    this.#updateHold();
+  }
+
+  #updateHold(): void {
+    const { nodes, rollouts } = this.#parts;
+    if (this.#ahead.size === 0) nodes.holds.release(aheadCode);
+    else nodes.holds.set({ notice: aheadNotice([...this.#ahead.values()], rollouts.head.latest), allows });
+  }
+
+  /** Asks the nodes for their copies, which can take 10 seconds. */
+  async view(): Promise<RecoveryView> {
+    return recoveryView(await this.#situation(await this.#checkpoints.fetchNewer()));
+  }
+
+  async #situation(copy: StateCopy | undefined): Promise<Situation> {
+    const { store, nodes } = this.#parts;
+    const local = await readSnapshot(store, recentRevisions, [...(copy?.snapshot.keys() ?? [])]);
+    const reports = new Map<string, MeasuredState>();
+    for (const { node } of nodes.sessions()) {
+      const report = nodes.measured(node);
+      if (report !== null) reports.set(node, report);
+    }
+    const ahead = [...this.#ahead.values()].sort((a, b) => (a.node < b.node ? -1 : 1));
+    return { local, copy, ahead, reports };
+  }
+
+  /**
+   * Stores an operator's choice in one transaction, and ends the hold.
+   * @throws ShoalError `failed_precondition` if no node is ahead, or there is nothing to adopt
+   */
+  async decide(choice: Choice, { name: by }: Pick<Actor, 'name'>): Promise<RecoveryResult> {
+    const { store, queue, timeline, logger, now } = this.#parts;
+    const copy = await this.#checkpoints.fetchNewer();
+    return queue.run(async () => {
+      const situation = await this.#situation(copy);
+      checkPossible(choice, situation);
+      const { local, ahead } = situation;
+      const { next, result } = decide(choice, situation, { by, at: now() });
+      const writes = [
+        ...(await decisionWrites(store, local, next)),
+        ...ahead.map(({ node }): Write => ({ type: 'delete', key: keys.nodeAhead(node) })),
+      ];
+      await this.#checkpoints.settle(
+        ahead.flatMap(({ mark }) => mark ?? []),
+        copy?.history ?? {},
+        writes,
+      );
+      await this.#reload(next);
+      this.#ahead.clear();
+      this.#updateHold();
+      const text = `${by} ${choice === 'adopt' ? 'adopted the newer state from the nodes' : 'chose the restored spec'}`;
+      timeline.add({ kind: 'recovery', by, text });
+      logger.info({ choice, by, ...result }, 'recovery decided');
+      return result;
+    });
+  }
+
+  async #reload(next: Snapshot): Promise<void> {
+    const { store, manifests, targets, drains, vault, keyStore, license, nodes, rollouts } = this.#parts;
+    await manifests.prepare(next.head.active);
+    for (const { revision } of next.under<Target>(keys.targets)) await manifests.prepare(revision);
+    await Promise.all([
+      targets.load(store),
+      drains.load(),
+      vault.load(),
+      keyStore.reload(),
+      license.readAgain(),
+    ]);
+    await nodes.reload();
+    await rollouts.reload();
+  }
+}
+
+function checkPossible(choice: Choice, { copy, ahead }: Situation): void {
+  if (ahead.length === 0) {
+    throw new ShoalError(
+      'recovery-not-needed',
+      'No node is ahead of the controller, so there is nothing to decide',
+    );
+  }
+  if (choice === 'adopt' && copy === undefined)
+    throw new ShoalError('recovery-copy-missing', noCopy.message, { hint: noCopy.hint });
+}

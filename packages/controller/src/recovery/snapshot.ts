@@ -1,0 +1,135 @@
+import { createHash } from 'node:crypto';
+import type { NodeRecord } from '../cluster/node-record.js';
+import type { KeyRing } from '../gossip-keys/ring.js';
+import type { Head, RevisionRecord } from '../manifests/revisions.js';
+import type { DrainRequest } from '../nodes/drain-requests.js';
+import type { Target } from '../nodes/targets.js';
+import type { Header } from '../rollout/stored.js';
+import { decodeJson, getJson, pagesUnder } from '../store/json.js';
+import { keys } from '../store/keys.js';
+import type { Store } from '../store/store.js';
+import type { StoredSecret } from '../vault/vault.js';
+
+/** How many of the newest revisions a snapshot has, besides those that nodes need. */
+export const recentRevisions = 10;
+
+/** Keys that are read as a whole. */
+const outlined: readonly string[] = [
+  keys.head,
+  keys.gossipKeys,
+  keys.nodes,
+  keys.revoked,
+  keys.drains,
+  keys.secrets,
+  keys.uploadedBlueprints,
+  keys.licenses,
+];
+
+/** Whether a write to this key can change `Snapshot.digest`. */
+export function affectsDigest(key: string): boolean {
+  return key.startsWith(keys.rollouts) || outlined.some((prefix) => key.startsWith(prefix));
+}
+
+/** The part of the store that decides what nodes run: JSON values by their keys. Contains secrets. */
+export class Snapshot extends Map<string, unknown> {
+  value<T>(key: string): T | undefined {
+    return this.get(key) as T | undefined;
+  }
+
+  keysUnder(prefix: string): string[] {
+    return [...this.keys()].filter((key) => key.startsWith(prefix)).sort();
+  }
+
+  under<T>(prefix: string): T[] {
+    return this.keysUnder(prefix).map((key) => this.get(key) as T);
+  }
+
+  get head(): Head {
+    return this.value<Head>(keys.head) ?? { latest: 0, active: 0 };
+  }
+
+  get gossipKeys(): KeyRing['keys'] {
+    return this.value<{ ring: KeyRing }>(keys.gossipKeys)?.ring.keys ?? [];
+  }
+
+  /** Status of the newest rollout; `succeeded` if there is none. */
+  get status(): Header['status'] {
+    return this.value<Header>(keys.rollout(this.head.latest))?.status ?? 'succeeded';
+  }
+
+  /** The revision that the cluster should run: the newest, unless that failed. */
+  get wanted(): RevisionRecord | undefined {
+    const { latest, active } = this.head;
+    return this.value(
+      keys.revision(['failed', 'aborted', 'undoing'].includes(this.status) ? active : latest),
+    );
+  }
+
+  /** Changes with what operators decide, not with routine such as renewed certificates. */
+  get digest(): string {
+    const decided = [
+      this.head,
+      this.value<RevisionRecord>(keys.revision(this.head.latest))?.createdAt,
+      this.status,
+      this.gossipKeys.map(({ fingerprint }) => fingerprint),
+      this.under<NodeRecord>(keys.nodes).map(({ name, enrolledAt }) => [name, enrolledAt]),
+      this.under<DrainRequest>(keys.drains).filter(({ services }) => services.length > 0),
+      this.under(keys.secrets),
+      [keys.revoked, keys.uploadedBlueprints, keys.licenses].map((prefix) => this.keysUnder(prefix)),
+    ];
+    return createHash('sha256').update(JSON.stringify(decided)).digest('hex');
+  }
+}
+
+async function addUnder(snapshot: Snapshot, store: Store, prefix: string): Promise<void> {
+  for await (const page of pagesUnder(store, prefix)) {
+    for (const entry of page) snapshot.set(entry.key, decodeJson(entry));
+  }
+}
+
+async function add(snapshot: Snapshot, store: Store, wanted: readonly string[]): Promise<void> {
+  for (const key of new Set(wanted)) {
+    const stored = await getJson(store, key);
+    if (stored !== undefined) snapshot.set(key, stored.value);
+  }
+}
+
+function revisionKeys(number: number): string[] {
+  return [keys.revision(number), keys.rollout(number)];
+}
+
+/** Reads only what `digest` needs. */
+export async function readOutline(store: Store): Promise<Snapshot> {
+  const snapshot = new Snapshot();
+  for (const prefix of outlined) await addUnder(snapshot, store, prefix);
+  await add(snapshot, store, revisionKeys(snapshot.head.latest));
+  return snapshot;
+}
+
+/** Reads a snapshot with the `recent` newest revisions, their blueprints and secrets, and the keys in `also`. */
+export async function readSnapshot(
+  store: Store,
+  recent: number,
+  also: readonly string[] = [],
+): Promise<Snapshot> {
+  const snapshot = await readOutline(store);
+  await addUnder(snapshot, store, keys.targets);
+  const { latest, active } = snapshot.head;
+  const numbers = [
+    active,
+    ...Array.from({ length: Math.min(recent, latest) }, (_, back) => latest - back),
+    ...snapshot.under<Target>(keys.targets).flatMap(({ revision, good }) => [revision, good]),
+  ];
+  await add(snapshot, store, [keys.secretsKey, ...numbers.flatMap(revisionKeys), ...also]);
+  await add(snapshot, store, [
+    ...snapshot
+      .under<RevisionRecord>(keys.revisions)
+      .flatMap(({ blueprints, secrets = {} }) => [
+        ...Object.values(blueprints).map(keys.blueprint),
+        ...Object.entries(secrets).map(([name, version]) => keys.secretValue(name, version)),
+      ]),
+    ...snapshot.under<{ hash: string }>(keys.uploadedBlueprints).map(({ hash }) => keys.blueprint(hash)),
+    ...snapshot.under<StoredSecret>(keys.secrets).map(({ name, version }) => keys.secretValue(name, version)),
+  ]);
+  return snapshot;
+}
