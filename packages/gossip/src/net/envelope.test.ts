@@ -10,6 +10,12 @@ const keyOf = (length: number, seed: number): Uint8Array =>
   Uint8Array.from({ length }, (_, i) => (i * 7 + seed) & 255);
 const text = (bytes: Uint8Array | undefined): string => Buffer.from(bytes ?? NONE).toString();
 
+test('no nonce is used twice', async (t) => {
+  const key = keyOf(32, 1);
+  const nonces = Array.from({ length: 1000 }, () => seal(key, NONE, NONE).toString('hex', 1, 13));
+  t.equal(new Set(nonces).size, nonces.length);
+});
+
 test('keys of 16, 24 and 32 bytes are taken, others refused', async (t) => {
   for (const length of [16, 24, 32]) {
     const key = keyOf(length, 1);

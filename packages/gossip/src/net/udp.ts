@@ -1,3 +1,6 @@
+import type { SocketOptions } from 'node:dgram';
+import { lookup } from 'node:dns';
+import { isIP } from 'node:net';
 import { DgramAsPromised, type SocketAsPromised } from 'dgram-as-promised';
 import type { Address } from '../core/index.js';
 import { bindError } from './bind-error.js';
@@ -32,11 +35,14 @@ export class UdpSocket {
     receive: (datagram: Uint8Array, from: Address) => void,
   ): Promise<UdpSocket> {
     const type = address.host.includes(':') ? 'udp6' : 'udp4';
-    const socket = DgramAsPromised.createSocket(type, (message, { address: host, port }) => {
-      traffic.packetsIn++;
-      traffic.bytesIn += message.length;
-      receive(message, { host: host.startsWith(MAPPED) ? host.slice(MAPPED.length) : host, port });
-    });
+    const socket = DgramAsPromised.createSocket(
+      { type, lookup: lookUpNames },
+      (message, { address: host, port }) => {
+        traffic.packetsIn++;
+        traffic.bytesIn += message.length;
+        receive(message, { host: host.startsWith(MAPPED) ? host.slice(MAPPED.length) : host, port });
+      },
+    );
     try {
       await socket.bind({ address: address.host, port: address.port, exclusive: true });
     } catch (error) {
@@ -65,6 +71,13 @@ export class UdpSocket {
     this.#socket.destroy();
   }
 }
+
+/** Node's own lookup delays each packet by a tick, even for an address. */
+const lookUpNames: NonNullable<SocketOptions['lookup']> = (host, options, found) => {
+  const family = isIP(host);
+  if (family === 0) lookup(host, options, found);
+  else found(null, host, family);
+};
 
 function enlargeReceiveBuffer(socket: SocketAsPromised): void {
   for (let bytes = RECEIVE_BUFFER_BYTES; bytes >= 65_536; bytes >>= 1) {
