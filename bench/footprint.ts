@@ -98,6 +98,16 @@ export async function footprint(options: BenchOptions): Promise<Report> {
         aim: 60,
         ratio: { to: 'bare Node', value: resident / bareResident },
       },
+      {
+        name: 'of that, its own (not pages of files)',
+        value: Math.max(...after.map((s) => s.ownBytes)) / mebibyte,
+        unit: 'MiB',
+      },
+      {
+        name: 'agent memory just after the start (RSS)',
+        value: Math.max(...before.map((s) => s.residentBytes)) / mebibyte,
+        unit: 'MiB',
+      },
       { name: 'bare Node memory (RSS)', value: bareResident / mebibyte, unit: 'MiB' },
       { name: 'agent processor, largest of 3', value: cpu * 100, unit: '% of a core', aim: 0.5 },
     ];

@@ -6,11 +6,13 @@ const ticksPerSecond = 100;
 /** What /proc tells of a process at one moment. */
 export interface ProcessSample {
   readonly residentBytes: number;
+  /** The part of it that no file backs, so the kernel can't drop or share it. */
+  readonly ownBytes: number;
   /** User and system time so far, in seconds. */
   readonly cpuSeconds: number;
 }
 
-/** Memory and processor time of a process (proc(5): VmRSS of status, fields 14 and 15 of stat). */
+/** Memory and processor time of a process (proc(5): VmRSS and RssAnon of status, fields 14 and 15 of stat). */
 export function sampleProcess(pid: number): ProcessSample {
   const status = readFileSync(`/proc/${pid}/status`, 'utf8');
   const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
@@ -18,6 +20,7 @@ export function sampleProcess(pid: number): ProcessSample {
   const resident = /VmRSS:\s+(\d+) kB/.exec(status)?.[1];
   return {
     residentBytes: Number(resident ?? 0) * 1024,
+    ownBytes: Number(/RssAnon:\s+(\d+) kB/.exec(status)?.[1] ?? 0) * 1024,
     cpuSeconds: (Number(fields[11]) + Number(fields[12])) / ticksPerSecond,
   };
 }
