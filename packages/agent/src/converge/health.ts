@@ -1,5 +1,6 @@
-import { get as getHttp } from 'node:http';
+import { get as getHttp, type RequestOptions } from 'node:http';
 import { get as getHttps } from 'node:https';
+import { connect, type NetConnectOpts } from 'node:net';
 import { LongTimer } from '@shoal/common';
 import type { RenderedHealth } from './render/rendered.js';
 
@@ -12,6 +13,13 @@ export interface HealthResult {
 
 /** Runs a health check. */
 export type Probe = (health: Pick<RenderedHealth, 'url' | 'timeoutMs'>) => Promise<HealthResult>;
+
+const encrypted = { agent: false, rejectUnauthorized: false } as const;
+/** `agent: false` would build a pool of connections for each check. */
+const plain: RequestOptions = {
+  defaultPort: 80,
+  createConnection: ({ host, port }) => connect({ host, port } as NetConnectOpts),
+};
 
 /**
  * GET on a new connection, because an old worker may still answer on an existing one. 2xx and 3xx are
@@ -26,8 +34,7 @@ export const probeHealth: Probe = ({ url, timeoutMs }) =>
     } catch {
       return answer(false, 'invalid URL');
     }
-    const get = parsed.protocol === 'https:' ? getHttps : getHttp;
-    const options = { agent: false, rejectUnauthorized: false } as const;
+    const [get, options] = parsed.protocol === 'https:' ? [getHttps, encrypted] : [getHttp, plain];
     const request = get(parsed, options, (response) => {
       const status = response.statusCode ?? 0;
       answer(status >= 200 && status < 400, `answered ${status}`);

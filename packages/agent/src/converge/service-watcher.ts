@@ -1,5 +1,6 @@
 import { messageOf, type ServiceStatus } from '@shoal/common';
 import type { Clock } from '../host/clock.js';
+import { untilNextRound } from '../host/next-round.js';
 import type { ProcessStatus, Supervisor } from '../supervise/supervisor.js';
 import type { ConvergeListener } from './converger.js';
 import type { HealthResult, Probe } from './health.js';
@@ -127,7 +128,7 @@ export class ServiceWatcher {
         const health = await this.#probe(service.health);
         if (!watched.changing && !stop.signal.aborted) this.#setHealth(watched, health);
       }
-      await this.#clock.sleep(service.health.intervalMs, stop.signal);
+      await this.#clock.sleep(untilNextRound(service.health.intervalMs, this.#clock.elapsed()), stop.signal);
     }
   }
 

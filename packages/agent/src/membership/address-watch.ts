@@ -1,6 +1,7 @@
 import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import { formatAddress, type Logger, parseAddress, ShoalError } from '@shoal/common';
+import { untilNextRound } from '../host/next-round.js';
 import { OpenProblem } from '../host/open-problem.js';
 import { type AddressHints, hostAddresses, routedAddress } from './own-address.js';
 
@@ -65,7 +66,7 @@ export class AddressWatch {
     if (this.#stopped) return;
     this.#timer = setTimeout(
       () => void this.check().finally(() => this.#next()),
-      this.#options.intervalMs ?? 2000,
+      untilNextRound(this.#options.intervalMs ?? 2000, performance.now()),
     );
     this.#timer.unref();
   }

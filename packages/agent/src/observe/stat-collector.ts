@@ -1,5 +1,6 @@
 import type { Logger } from 'pino';
 import { type Clock, systemClock } from '../host/clock.js';
+import { untilNextRound } from '../host/next-round.js';
 import { HostSampler, type MetricValues } from './host/host-sampler.js';
 import { readServiceMetrics, type SourceMemory } from './host/service-metrics.js';
 import type { ObservedService } from './observed-service.js';
@@ -120,8 +121,9 @@ export class StatCollector {
 
   #next(): void {
     clearTimeout(this.#timer);
-    const dueMs = this.#sampledAt + this.#everyMs - this.#clock.elapsed();
-    this.#timer = setTimeout(() => this.#look(), Math.min(Math.max(dueMs, 0), checkMs));
+    const now = this.#clock.elapsed();
+    const dueMs = this.#sampledAt + this.#everyMs - now;
+    this.#timer = setTimeout(() => this.#look(), Math.min(Math.max(dueMs, 0), untilNextRound(checkMs, now)));
   }
 
   #look(): void {

@@ -1,4 +1,5 @@
-import { readFile, statfs } from 'node:fs/promises';
+import { readFileSync } from 'node:fs';
+import { statfs } from 'node:fs/promises';
 import {
   type CpuTicks,
   parseCpu,
@@ -21,7 +22,8 @@ export interface HostFiles {
 
 /** The real host. */
 export const hostFiles: HostFiles = {
-  read: (path) => readFile(path, 'latin1'),
+  // These files never wait for a disk, and the thread pool would wake up five times for each.
+  read: async (path) => readFileSync(path, 'latin1'),
   disk: async (path) => {
     const found = await statfs(path).catch(() => undefined);
     if (found === undefined || found.blocks === 0) return undefined;

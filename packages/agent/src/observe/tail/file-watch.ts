@@ -1,4 +1,5 @@
 import { type FSWatcher, watch } from 'node:fs';
+import { untilNextRound } from '../../host/next-round.js';
 
 /**
  * Waits until the file changes, or until `isOver` resolves with true: it is asked once the watch is active,
@@ -16,7 +17,7 @@ export async function fileEvent(
   await new Promise<void>((resolve) => {
     let watcher: FSWatcher | undefined;
     const done = () => {
-      clearInterval(timer);
+      clearTimeout(timer);
       signal.removeEventListener('abort', done);
       watcher?.close();
       watcher = undefined;
@@ -28,8 +29,15 @@ export async function fileEvent(
         () => done(),
       );
     };
-    const timer = setInterval(() => check(true), checkMs);
-    timer.unref();
+    const checkLater = (): NodeJS.Timeout =>
+      setTimeout(
+        () => {
+          timer = checkLater();
+          check(true);
+        },
+        untilNextRound(checkMs, performance.now()),
+      ).unref();
+    let timer = checkLater();
     signal.addEventListener('abort', done);
     if (path === undefined) return;
     try {
