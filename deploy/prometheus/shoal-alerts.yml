@@ -205,6 +205,30 @@ groups:
           summary: "Scheduled backups of {{ $labels.instance }} are failing"
           description: "Run shoal status to see why."
 
+      - alert: ShoalClocksDiffer
+        expr: abs(shoal_clock_offset_seconds) > 30
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The clocks of {{ $labels.host }} and the controller differ by {{ $value | humanizeDuration }}"
+          description: '"shoal status" shows which one is wrong.'
+
+      - alert: ShoalUdpBlocked
+        expr: shoal_udp_blocked_members > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.host }} reaches other hosts only over TCP"
+          description: "Allow UDP on the gossip port in both directions."
+
+      - alert: ShoalDataDiskFull
+        expr: shoal_data_free_bytes < 16 * 1024 * 1024
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "The disk of Shoal's data directory on {{ $labels.host }} is full"
+          description: "Changes can fail, and logs are delayed."
+
       - alert: ShoalAgentSpoolFull
         expr: shoal_agent_spool_full == 1
         for: 1m

@@ -5,7 +5,7 @@ import { type Cluster, createCluster } from './cluster.js';
 import { ConsoleSession } from './console-session.js';
 import type { Host } from './host.js';
 import { keepControllerDown, killController, startController } from './outage.js';
-import { addTicker, renameLog, reopenLog, stopTicker, writtenLines } from './ticker.js';
+import { addTicker, foundLines, renameLog, reopenLog, stopTicker, writtenLines } from './ticker.js';
 
 const rate = 500;
 let cluster: Cluster;
@@ -22,16 +22,6 @@ t.teardown(async () => {
   if (!t.passing()) t.comment(await cluster?.journals());
   await cluster?.destroy();
 });
-
-/** All log lines of a node on the controller, from as many searches as needed. */
-async function foundLines(node: Host, since: number, until: number): Promise<LogLine[]> {
-  const query = `logs?node=${node.name}&service=ticks&since=${since}&until=${until}&limit=10000`;
-  const { lines, truncated } = await session.get<{ lines: LogLine[]; truncated: boolean }>(query);
-  if (!truncated) return lines;
-  if (since === until) throw new Error(`more lines at ${since} than one search gives`);
-  const middle = Math.floor((since + until) / 2);
-  return [...(await foundLines(node, since, middle)), ...(await foundLines(node, middle + 1, until))];
-}
 
 async function newestLine(node: Host): Promise<string> {
   const query = `logs?node=${node.name}&service=ticks&limit=1`;
@@ -100,7 +90,7 @@ t.test('every line written arrives once, through outages, restarts and rotation'
   t.comment(`all there ${((performance.now() - stopped) / 1000).toFixed(1)} s after the last was written`);
 
   for (const [node, lines] of written) {
-    const found = (await foundLines(node, start, Date.now() + 60_000)).map(({ line }) => line);
+    const found = (await foundLines(session, node, start, Date.now() + 60_000)).map(({ line }) => line);
     const distinct = new Set(found);
     const lost = lines.filter((line) => !distinct.has(line)).length;
     const twice = found.length - distinct.size;

@@ -1,4 +1,6 @@
+import type { LogLine } from '@shoal/common';
 import type { Cluster } from './cluster.js';
+import type { ConsoleSession } from './console-session.js';
 import type { Host } from './host.js';
 
 const log = '/var/log/ticker/ticker.log';
@@ -83,4 +85,22 @@ export async function reopenLog(node: Host): Promise<void> {
 /** Ends the writing. */
 export async function stopTicker(node: Host): Promise<void> {
   await node.exec('systemctl stop ticker');
+}
+
+/** All lines of a node's service `ticks` on the controller, from as many searches as needed. */
+export async function foundLines(
+  session: ConsoleSession,
+  node: Host,
+  since: number,
+  until: number,
+): Promise<LogLine[]> {
+  const query = `logs?node=${node.name}&service=ticks&since=${since}&until=${until}&limit=10000`;
+  const { lines, truncated } = await session.get<{ lines: LogLine[]; truncated: boolean }>(query);
+  if (!truncated) return lines;
+  if (since === until) throw new Error(`more lines at ${since} than one search gives`);
+  const middle = Math.floor((since + until) / 2);
+  return [
+    ...(await foundLines(session, node, since, middle)),
+    ...(await foundLines(session, node, middle + 1, until)),
+  ];
 }

@@ -15,6 +15,7 @@ import {
 } from '@shoal/common';
 import { Alerts } from './alerts/alerts.js';
 import { createReceivers } from './alerts/delivery/create-receiver.js';
+import { addHostMetrics } from './api/host-metrics.js';
 import { createMetrics, type Metrics } from './api/metrics.js';
 import { keepAuditPruned } from './audit/audit-retention.js';
 import { Backups } from './backup/backups.js';
@@ -38,6 +39,7 @@ import { Recovery } from './recovery/recovery.js';
 import { CanaryComparison } from './rollout/canary-traffic.js';
 import { type ControllerState, openState } from './state.js';
 import { ClusterStatus } from './status/cluster-status.js';
+import { hostConditions } from './status/host-conditions.js';
 import { Services } from './status/services.js';
 import { commandAddress, consoleAddress } from './surroundings.js';
 import { openLogStorage } from './telemetry/log-storage.js';
@@ -213,7 +215,8 @@ async function openCore(
   });
   await alerts.start();
   stops.add('alerts', () => alerts.stop());
-  const status = new ClusterStatus({ ...state, backups, cluster, startedAt, stats, alerts, now });
+  const hosts = () => hostConditions(dataDir, membership, state.nodes, now());
+  const status = new ClusterStatus({ ...state, backups, hosts, cluster, startedAt, stats, alerts, now });
   const parts: OperationParts = {
     ...state,
     status,
@@ -230,6 +233,7 @@ async function openCore(
     alerts,
   };
   const metrics = createMetrics({ ...state, backups, store, membership, logs, stats, traffic, alerts });
+  addHostMetrics(metrics.registry, hosts);
   const dispatcher = createDispatcher({
     holds: state.holds,
     parts,

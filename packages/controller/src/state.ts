@@ -1,4 +1,4 @@
-import type { ClockReading, Logger, TrustedLicenseKeys } from '@shoal/common';
+import { type ClockReading, ignoreDiskFull, type Logger, type TrustedLicenseKeys } from '@shoal/common';
 import type { LibraryComponents } from './blueprints/blueprint-library.js';
 import { BlueprintLibrary } from './blueprints/blueprint-library.js';
 import { usedBlueprints } from './changes/blueprint-changes.js';
@@ -226,7 +226,7 @@ export async function openState(parts: StateComponents): Promise<ControllerState
   await driver.start();
   await maintenance.open();
   gossipKeys.start();
-  await tokens.prune();
+  await tokens.prune().catch(ignoreDiskFull);
   return {
     events,
     revisions,

@@ -13,6 +13,7 @@ import { TaskRunner } from '../maintenance/task-runner.js';
 import { KeyChanges } from '../membership/key-changes.js';
 import { Presence } from '../membership/presence.js';
 import { EnrollAgain } from './enroll-again.js';
+import { hostState } from './host-state.js';
 import type { ClusterOptions } from './options.js';
 import { taskHandlers } from './task-handlers.js';
 
@@ -179,6 +180,7 @@ export class Connection {
     const keys = membership.keyState();
     return {
       ...converger.report(),
+      host: hostState(this.#options),
       gossipKeys: keys === null ? null : { primary: keys.primary, held: [...keys.held] },
       lease: leaseReport(lease),
       tasks: this.#tasks.report(),

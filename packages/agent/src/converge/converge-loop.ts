@@ -30,6 +30,9 @@ export type Job = (superseded: AbortSignal) => Promise<Outcome | undefined>;
 
 /** How often to check a service that is waiting for its turn to restart, in milliseconds. */
 const turnIntervalMs = 1000;
+/** How Shoal and other programs report a full disk. */
+const fullDisk = /no space left|quota exceeded/i;
+const fullDiskRetryMs = 10_000;
 
 /**
  * Runs one task at a time: first an unfinished attempt of an earlier agent, then the latest offer, a due
@@ -249,7 +252,8 @@ export class ConvergeLoop {
     const effect = effectOf(offer, host.state.current);
     if (effect === 'ignore') return undefined;
     if (effect !== 'apply') {
-      await host.state.update(effect);
+      const err = await host.state.remember(effect);
+      if (err !== undefined) this.#options.logger.warn({ err }, 'the revision could not be saved');
       return undefined;
     }
     const { retryFailed: _, ...given } = offer;
@@ -273,6 +277,12 @@ export class ConvergeLoop {
     const { isDue, later, changesInMs } = await changedFacts.effectOn(manifest);
     if (changesInMs !== undefined) this.#factsSchedule.lookAgainIn(changesInMs);
     if (later.length > 0) this.#factsSchedule.lookIn(turnIntervalMs);
-    return isDue ? attempts.begin({ purpose: 'facts', ...running, manifest, later }, superseded) : undefined;
+    if (!isDue) return undefined;
+    const outcome = await attempts.begin({ purpose: 'facts', ...running, manifest, later }, superseded);
+    // Changed members aren't reported twice, so nothing else would repeat this attempt.
+    if (outcome.kind === 'failed' && fullDisk.test(`${outcome.failure.message} ${outcome.failure.output}`)) {
+      this.#factsSchedule.lookIn(fullDiskRetryMs);
+    }
+    return outcome;
   }
 }

@@ -1,28 +1,11 @@
-import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Step } from '@shoal/common';
+import { tinyDisk } from '@shoal/common/testing/tiny-disk';
 import { until } from '@shoal/common/testing/until';
 import { t } from 'tap';
 import { Journal } from './attempt/journal.js';
-import { fetchText, manifestOf, notesOf, startHost, toyService } from './harness.test.support.js';
-
-/** Mounts a file system of so many KiB until the process ends; undefined: that isn't allowed here. */
-function tinyDisk(kib: number): string | undefined {
-  const path = mkdtempSync(join(tmpdir(), 'shoal-tiny-disk-'));
-  try {
-    execFileSync('mount', ['-t', 'tmpfs', '-o', `size=${kib}k`, 'tmpfs', path], { stdio: 'ignore' });
-  } catch {
-    rmSync(path, { recursive: true });
-    return undefined;
-  }
-  process.on('exit', () => {
-    execFileSync('umount', ['--lazy', path]);
-    rmSync(path, { recursive: true });
-  });
-  return path;
-}
+import { fetchText, manifestOf, member, notesOf, startHost, toyService } from './harness.test.support.js';
 
 const refused = 'mounting a tiny file system needs root';
 
@@ -93,4 +76,21 @@ t.test('an entry of the journal that follows one which the disk cut short can be
   const found = await Journal.open(directory);
   t.match(found?.failure(), { step: 'conf' });
   await found?.close();
+});
+
+t.test('members that changed while the disk was full are applied once there is space', async (t) => {
+  const disk = tinyDisk(256);
+  if (disk === undefined) return void t.pass(refused, { skip: refused });
+  const directory = t.testdir();
+  const path = join(disk, 'members');
+  const host = await startHost(t, { dataDir: join(directory, 'data') });
+  const steps: Step[] = [{ type: 'file', id: 'members', path, content: '{{ members | size }}' }];
+  await host.converge(manifestOf(1, toyService({ directory, port: 18492, body: 'one', steps })));
+  const filler = join(disk, 'filler');
+  t.throws(() => writeFileSync(filler, Buffer.alloc(1024 * 1024)), { code: 'ENOSPC' });
+  host.members = [...host.members, member('two', '127.40.0.2')];
+  host.converger.factsChanged();
+  await until('the failure', () => host.kinds().includes('members:failed'));
+  rmSync(filler);
+  await until('the new member', () => readFileSync(path, 'utf8') === '2', { timeoutMs: 60_000 });
 });

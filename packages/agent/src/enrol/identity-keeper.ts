@@ -1,4 +1,4 @@
-import { type Logger, ShoalError } from '@shoal/common';
+import { isDiskFull, type Logger, ShoalError } from '@shoal/common';
 import type { ClusterConfig } from '../config.js';
 import { readableToken } from './configured-token.js';
 import { IdentityFile, type NodeIdentity } from './stored-identity.js';
@@ -14,6 +14,7 @@ export class IdentityKeeper {
   readonly hasReturned: boolean;
   #current: NodeIdentity | undefined;
   #isRemoved = false;
+  #retry: NodeJS.Timeout | undefined;
 
   private constructor(
     file: IdentityFile,
@@ -104,6 +105,9 @@ export class IdentityKeeper {
   async #changeOrLog(changes: Partial<NodeIdentity>): Promise<void> {
     await this.#change(changes).catch((thrown: unknown) => {
       this.#logger.error({ reason: ShoalError.from(thrown).message }, 'storing the identity failed');
+      // Otherwise a restart weeks later would find an expired certificate.
+      clearTimeout(this.#retry);
+      if (isDiskFull(thrown)) this.#retry = setTimeout(() => void this.#changeOrLog({}), 60_000).unref();
     });
   }
 }

@@ -29,6 +29,8 @@ export interface AgentStatus {
   readonly requestsRefused: number;
   /** Number of gossip members by state, including this node; null if the node isn't in the gossip. */
   readonly members: Readonly<Record<'alive' | 'suspect' | 'dead' | 'left', number>> | null;
+  /** Gossip members that answer over TCP, but not over UDP. Older agents don't report it. */
+  readonly tcpOnly?: readonly string[];
   /**
    * The members that load balancers on this host see (only those in the gossip, or also earlier ones), and
    * how many.

@@ -61,6 +61,8 @@ export class StatCollector {
   #saving: Promise<void> = Promise.resolve();
   #latest: SpooledSample | undefined;
   #dropped = 0;
+  /** A sample wasn't saved. The next agent counts its requests again, unless a later one is saved. */
+  #hasUnsaved = false;
 
   constructor(options: StatCollectorOptions) {
     this.#options = options;
@@ -96,7 +98,7 @@ export class StatCollector {
   /** Saves the requests that were counted since the last sample. */
   async finish(): Promise<void> {
     const { traffic } = this.#options;
-    if (!traffic.unsent.isEmpty) await this.#save(AbortSignal.timeout(lastWriteMs));
+    if (!traffic.unsent.isEmpty && !this.#hasUnsaved) await this.#save(AbortSignal.timeout(lastWriteMs));
   }
 
   /** Somebody is looking at the traffic: takes a sample every `everyMs` for the next `forMs`. */
@@ -148,7 +150,7 @@ export class StatCollector {
       } catch (error) {
         this.#options.logger.warn({ err: error }, 'collecting metrics failed');
       }
-      await this.#save(signal);
+      void this.#save(signal);
     });
   }
 
@@ -167,8 +169,8 @@ export class StatCollector {
 
   /** Saves a sample with the latest metrics and all requests that wait. One after another, so that none is older. */
   #save(signal: AbortSignal): Promise<void> {
-    this.#saving = this.#saving.then(async () => {
-      const { spool, traffic, intervalMs, logger } = this.#options;
+    const { spool, traffic, intervalMs, logger } = this.#options;
+    const save = async (): Promise<void> => {
       this.#latest = { t: this.#clock.now(), m: { ...this.#measured, ...traffic.metrics(intervalMs) } };
       if (spool === undefined || signal.aborted) return;
       if (!spool.hasRoom) {
@@ -181,9 +183,13 @@ export class StatCollector {
       try {
         await spool.append([{ payload, moved: this.#counted.takeMoved() }], signal);
       } catch (error) {
-        if (!signal.aborted) logger.warn({ err: error }, 'saving a sample failed');
+        if (signal.aborted) this.#hasUnsaved = true;
+        else logger.warn({ err: error }, 'saving a sample failed');
       }
-    });
+    };
+    // An earlier sample may be waiting for disk space. Metrics must stay current meanwhile.
+    if (spool?.hasRoom === false) return save();
+    this.#saving = this.#saving.then(save);
     return this.#saving;
   }
 }

@@ -1,10 +1,22 @@
 import { randomBytes } from 'node:crypto';
-import { link, mkdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
+import {
+  link,
+  lstat,
+  mkdir,
+  readFile,
+  readlink,
+  rename,
+  rm,
+  stat,
+  symlink,
+  writeFile,
+} from 'node:fs/promises';
 import type { Server } from 'node:net';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { ShoalError } from '../errors/shoal-error.js';
+import { isDiskFull } from './disk-space.js';
 import { readIfExists } from './read-if-exists.js';
 import { diskError } from './write-file-atomic.js';
 
@@ -41,7 +53,7 @@ export async function lockDirectory(directory: string): Promise<DirectoryLock> {
   const text = `${JSON.stringify(holder)}\n`;
   try {
     await mkdir(directory, { recursive: true, mode: 0o700 });
-    await writeFile(own, text, { mode: 0o600 });
+    await writeLock(own, text);
     await exclusively(directory, () => take(directory, path, own));
   } catch (thrown) {
     throw diskError(thrown, path);
@@ -53,7 +65,7 @@ export async function lockDirectory(directory: string): Promise<DirectoryLock> {
     release: async () => {
       if (!held) return;
       held = false;
-      if ((await readIfExists(path)) === text) await rm(path, { force: true });
+      if ((await readLock(path)) === text) await rm(path, { force: true });
     },
   };
 }
@@ -61,9 +73,24 @@ export async function lockDirectory(directory: string): Promise<DirectoryLock> {
 /** The live process that holds a directory's lock; undefined if there is none. */
 export async function lockHolder(directory: string): Promise<number | undefined> {
   const path = join(directory, 'lock');
-  const text = await readIfExists(path);
+  const text = await readLock(path);
   const holder = text === undefined ? undefined : parseHolder(text);
   return holder !== undefined && (await isAlive(holder, path)) ? holder.pid : undefined;
+}
+
+/** On a full disk, the text is stored as the target of a symbolic link, which needs no block. */
+async function writeLock(path: string, text: string): Promise<void> {
+  try {
+    await writeFile(path, text, { mode: 0o600 });
+  } catch (thrown) {
+    if (!isDiskFull(thrown)) throw thrown;
+    await rm(path, { force: true });
+    await symlink(text, path);
+  }
+}
+
+async function readLock(path: string): Promise<string | undefined> {
+  return (await readIfExists(path)) ?? (await readlink(path).catch(() => undefined));
 }
 
 /** Moves the complete file `own` to the lock's name, so that no reader sees a partial lock. */
@@ -138,7 +165,7 @@ async function isAlive(holder: Holder, path: string): Promise<boolean> {
 }
 
 async function isOurs(path: string): Promise<boolean> {
-  const found = await stat(path).catch(() => undefined);
+  const found = await lstat(path).catch(() => undefined);
   return found !== undefined && found.uid === process.geteuid?.();
 }
 

@@ -12,6 +12,11 @@ import { loadX509 } from './x509.js';
 const dayMs = 86_400_000;
 /** Certificates are valid from this long before they are issued, for hosts whose clocks are slow. */
 const backdateMs = 3_600_000;
+/**
+ * Within the CA's lifetime they begin this much earlier, so that a controller whose clock is ahead doesn't
+ * lock out its nodes.
+ */
+const wrongClockMs = 30 * dayMs;
 const caDays = 3650;
 /** Size limit of a signing request. One for a P-256 key has about 400 characters. */
 const maxRequestLength = 8192;
@@ -168,13 +173,14 @@ export class CertificateAuthority {
     const x509 = await loadX509();
     const ca = new x509.X509Certificate(this.certificatePem);
     const serial = newSerial();
+    const earliest = Math.max(ca.notBefore.getTime(), leaf.now - wrongClockMs);
     // X.509 stores whole seconds.
     const notAfter = Math.floor((leaf.now + leaf.days * dayMs) / 1000) * 1000;
     const certificate = await x509.X509CertificateGenerator.create({
       subject: [{ CN: [plain(leaf.commonName).slice(0, 64)] }],
       issuer: ca.subjectName,
       serialNumber: serial,
-      notBefore: new Date(leaf.now - backdateMs),
+      notBefore: new Date(Math.min(leaf.now - backdateMs, earliest)),
       notAfter: new Date(notAfter),
       publicKey,
       signingKey: await importKey(this.keyPem),

@@ -1,6 +1,7 @@
 import type { Bindings, ChildLoggerOptions, DestinationStream, Logger } from 'pino';
 import { pino } from 'pino';
 import { isSecretName } from '../config/describe-mistake.js';
+import { limitDiskErrors, outputFile } from './full-disk.js';
 
 export type { Logger } from 'pino';
 
@@ -24,9 +25,9 @@ const maxDepth = 6;
  * child loggers.
  */
 export function createLogger(options: LoggerOptions): Logger {
-  const { redact: redactLine } = options;
+  const { redact: redactLine, destination = outputFile() } = options;
   const settings = {
-    ...(redactLine === undefined ? {} : { hooks: { streamWrite: redactLine } }),
+    hooks: { logMethod: limitDiskErrors(), ...(redactLine === undefined ? {} : { streamWrite: redactLine }) },
     name: options.name,
     level: options.level ?? 'info',
     timestamp: () => `,"time":"${new Date().toISOString()}"`,
@@ -35,8 +36,7 @@ export function createLogger(options: LoggerOptions): Logger {
       log: (record: Record<string, unknown>) => redactMembers(record, 0),
     },
   };
-  const logger: Logger =
-    options.destination === undefined ? pino(settings) : pino(settings, options.destination);
+  const logger: Logger = destination === undefined ? pino(settings) : pino(settings, destination);
   // pino doesn't apply formatters to the bindings of child loggers. They inherit this override from their
   // parent.
   const child = logger.child;

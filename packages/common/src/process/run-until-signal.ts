@@ -1,3 +1,6 @@
+import { createLogger } from '../log/logger.js';
+import { startWithSpace } from './start-with-space.js';
+
 /** Something that runs until it is stopped. */
 export interface Stoppable {
   stop(): Promise<void>;
@@ -6,7 +9,7 @@ export interface Stoppable {
 /**
  * Runs a long-running process until SIGTERM or SIGINT, and then stops it gracefully. A signal during startup
  * takes effect once startup is complete, so that everything is stopped. A second signal ends the process
- * immediately with code 1.
+ * immediately with code 1. A start that fails because of a full disk waits for space.
  *
  * @param reload - reloads configuration on SIGHUP, once startup is complete. Without it,
  * SIGHUP ends the process
@@ -38,7 +41,9 @@ export async function runUntilSignal<T extends Stoppable>(
   };
   if (reload !== undefined) process.on('SIGHUP', hangUp);
   try {
-    running = await start();
+    const report = (text: string): void => createLogger({ name: 'shoal' }).error(text);
+    running = await startWithSpace(start, { stopped: signaled, report });
+    if (running === undefined) return;
     if (isStale) hangUp();
     await signaled;
     await running.stop();

@@ -44,6 +44,7 @@ export class AlertStore {
       try {
         await this.#store.transact({ writes: [putJson(keys.alerts, state)] });
       } catch (thrown) {
+        this.#written = '';
         this.#logger.warn({ err: thrown }, 'alerts not stored');
       }
     });

@@ -1,7 +1,7 @@
 import type { AddressInfo } from 'node:net';
 import { hostname } from 'node:os';
 import cookie from '@fastify/cookie';
-import { type Address, formatAddress, type Logger } from '@shoal/common';
+import { type Address, formatAddress, ignoreDiskFull, type Logger } from '@shoal/common';
 import { type FastifyInstance, type FastifyReply, type FastifyRequest, fastify } from 'fastify';
 import { listenFailure } from '../cluster/listen-failure.js';
 import type { Dispatcher } from '../operations/dispatcher.js';
@@ -74,7 +74,7 @@ export async function createApiServer(options: ApiServerOptions): Promise<ApiSer
   const authentication = createAuthentication(sessions, users, tls !== undefined);
   const streams = new StreamLimiter(options.streamLimits ?? defaultStreamLimits);
   options.metrics.countStreams(() => streams.count);
-  await sessions.prune();
+  await sessions.prune().catch(ignoreDiskFull);
   const app = createApp(options);
   addSessionRoutes(app, {
     store,
@@ -191,7 +191,8 @@ function urlOf(app: FastifyInstance, { listen: { host }, tls }: ApiServerOptions
 }
 
 async function announceFirstRun(store: Store, url: string, logger: Logger): Promise<string | undefined> {
-  const token = await offerFirstRun(store);
+  // On a full disk, the link of the previous start stays valid.
+  const token = await offerFirstRun(store).catch(ignoreDiskFull);
   if (token === undefined) return undefined;
   const firstRunUrl = `${url}/first-run?token=${token}`;
   logger.info(

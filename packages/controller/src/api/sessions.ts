@@ -1,3 +1,4 @@
+import { ignoreDiskFull } from '@shoal/common';
 import { decodeJson, putJson } from '../store/json.js';
 import { keys } from '../store/keys.js';
 import type { Store } from '../store/store.js';
@@ -52,15 +53,17 @@ export function createSessions(store: Store, now: () => number): Sessions {
       if (entry === undefined) return undefined;
       const session = decodeJson<Session>(entry);
       if (!lasts(session)) {
-        await remove(key);
+        await remove(key).catch(ignoreDiskFull);
         return undefined;
       }
       if (touch && now() - session.usedAt > touchMs) {
         // Compared, so that a session that was just ended isn't restored.
-        await store.transact({
-          compare: [{ key, modRevision: entry.modRevision }],
-          writes: [putJson(key, { ...session, usedAt: now() })],
-        });
+        await store
+          .transact({
+            compare: [{ key, modRevision: entry.modRevision }],
+            writes: [putJson(key, { ...session, usedAt: now() })],
+          })
+          .catch(ignoreDiskFull);
       }
       return session.user;
     },

@@ -17,6 +17,7 @@ import { Copies, type LinkedAgent } from './copies.js';
 import type { DrainRequests } from './drain-requests.js';
 import type { EventBus } from './event-bus.js';
 import { Holds } from './holds.js';
+import { HostReports } from './host-reports.js';
 import type { KeyHolder } from './key-holder.js';
 import { type Entry, newEntry } from './node-entry.js';
 import { nodeView } from './node-view.js';
@@ -62,6 +63,7 @@ export class Nodes {
   readonly offers: Offers;
   readonly copies: Copies = new Copies(() => this.#monotonic());
   readonly holds: Holds = new Holds();
+  readonly hosts: HostReports = new HostReports(() => this.#monotonic());
   #timers: readonly NodeJS.Timeout[] = [];
 
   constructor(parts: NodesComponents) {
@@ -225,6 +227,7 @@ export class Nodes {
     this.#entries.delete(name);
     targets.forget(name);
     drains.forget(name);
+    this.hosts.forget(name);
     entry.session?.removed();
     events.publish({ type: 'node-removed', name });
     this.#changed(name);
@@ -243,6 +246,7 @@ export class Nodes {
     const entry = this.#entries.get(session.node);
     if (entry?.session !== session) return;
     entry.session = null;
+    this.hosts.forget(session.node);
     entry.awaySince = this.#monotonic();
     // It was connected until now, even if it sent nothing for a while.
     if (entry.lastSeenAt !== null) this.seen(session.node);
@@ -263,6 +267,7 @@ export class Nodes {
     if (hello !== undefined) {
       entry.facts = { agentVersion: hello.agentVersion, address: hello.gossipAddress, facts: hello.facts };
     }
+    if (report.host) this.hosts.reported(name, report.host);
     entry.measured = mergeReport(entry.measured, report);
     entry.dirty = true;
     if (hello !== undefined) this.offers.prepareBase(entry.measured.runningRevision);

@@ -15,12 +15,14 @@ import type { Maintenance } from '../maintenance/maintenance.js';
 import { certificateNotices } from '../nodes/certificate-ends.js';
 import { type DrainRequests, drainNotices } from '../nodes/drain-requests.js';
 import type { Holds } from '../nodes/holds.js';
+import type { HostCondition } from '../nodes/host-reports.js';
 import type { Nodes } from '../nodes/nodes.js';
 import { attentionNotice } from '../rollout/notice.js';
 import type { Rollouts } from '../rollout/rollouts.js';
 import { rolloutView } from '../rollout/view.js';
 import type { StatStorage } from '../telemetry/storage.js';
 import type { Vault } from '../vault/vault.js';
+import { hostNotices } from './host-notices.js';
 import { nodeNotices } from './node-notices.js';
 import { rotationNotices } from './rotation-notice.js';
 
@@ -35,6 +37,7 @@ export interface StatusComponents {
   readonly maintenance: Pick<Maintenance, 'notices'>;
   readonly gossipKeys: Pick<GossipKeys, 'view'>;
   readonly backups: Pick<Backups, 'view' | 'notices'>;
+  readonly hosts: () => readonly HostCondition[];
   readonly vault: Pick<Vault, 'problem'>;
   readonly stats: Pick<StatStorage, 'query' | 'latest'>;
   readonly alerts: Pick<Alerts, 'notices'>;
@@ -83,6 +86,7 @@ export class ClusterStatus {
     return [
       ...this.#parts.holds.notices(),
       ...active,
+      ...hostNotices(this.#parts.hosts()),
       ...nodes.copies.notices(),
       ...views.flatMap((view) => nodeNotices(view, at)).filter((notice) => !isAmong(active, notice)),
       ...certificateNotices(views, at),

@@ -1,6 +1,7 @@
-import { chmod, mkdir, statfs } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { chmod, mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { messageOf, ShoalError } from '@shoal/common';
+import { diskSpace, isDiskFull, messageOf, requireSpace, ShoalError } from '@shoal/common';
 import { type Database, open, type RootDatabase } from 'lmdb';
 import { ChangeLog } from './change-log.js';
 import { checkKey, checkListLimit, checkTransaction, closedError } from './checks.js';
@@ -16,6 +17,8 @@ const fullCodes = new Set([-30792, 28, 122]);
  * was full.
  */
 const fullBelowBytes = 8 * 1024 * 1024;
+/** Space for the pages that a commit copies, besides its values. */
+const spareBytes = 1024 * 1024;
 
 type Bytes = Database<Buffer, Buffer>;
 
@@ -84,6 +87,7 @@ export class LmdbStore implements Store {
   static async open(directory: string): Promise<LmdbStore> {
     await mkdir(directory, { recursive: true, mode: 0o700 });
     try {
+      if (!existsSync(join(directory, 'data.mdb'))) requireSpace(directory, spareBytes);
       const store = new LmdbStore(directory);
       // The store contains the cluster's keys.
       for (const file of ['data.mdb', 'lock.mdb']) await chmod(join(directory, file), 0o600);
@@ -162,12 +166,19 @@ export class LmdbStore implements Store {
     const changes: Change[] = [];
     let result: TransactionResult;
     try {
+      this.#requireSpace(transaction);
       result = await this.#data.childTransaction(() => this.#execute(transaction, changes));
     } catch (error) {
       throw await storageError(error, this.#directory);
     }
     if (result.committed && changes.length > 0) this.#log.committed(result.revision, changes);
     return result;
+  }
+
+  /** LMDB should never hit a full disk: lmdb formats that error into a buffer that can be too small. */
+  #requireSpace({ writes }: Transaction): void {
+    const bytes = writes.reduce((sum, write) => sum + (write.type === 'put' ? write.value.byteLength : 0), 0);
+    if (writes.length > 0) requireSpace(this.#directory, bytes + spareBytes);
   }
 
   /** Runs inside an LMDB write transaction, which is rolled back if this throws. */
@@ -239,7 +250,8 @@ async function storageError(thrown: unknown, directory: string): Promise<ShoalEr
   const reason: unknown = pending === undefined ? thrown : await pending.catch((error: unknown) => error);
   const code = (reason as LmdbFailure | null)?.code;
   const message = messageOf(reason);
-  const full = code !== undefined && (fullCodes.has(code) || (await hasNoRoom(directory)));
+  const hasNoRoom = (diskSpace(directory)?.freeBytes ?? fullBelowBytes) < fullBelowBytes;
+  const full = isDiskFull(reason) || (code !== undefined && (fullCodes.has(code) || hasNoRoom));
   if (full) {
     return new ShoalError(
       'controller-disk-full',
@@ -253,13 +265,4 @@ async function storageError(thrown: unknown, directory: string): Promise<ShoalEr
   return new ShoalError('internal', `The controller's state in ${directory} can't be written: ${message}`, {
     cause: reason,
   });
-}
-
-async function hasNoRoom(directory: string): Promise<boolean> {
-  try {
-    const { bavail, bsize } = await statfs(directory);
-    return bavail * bsize < fullBelowBytes;
-  } catch {
-    return false;
-  }
 }

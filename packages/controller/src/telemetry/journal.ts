@@ -1,6 +1,6 @@
 import { mkdir, open, readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { diskError, ShoalError } from '@shoal/common';
+import { diskError, diskFullBytes, requireSpace, ShoalError } from '@shoal/common';
 import { type BlockHeader, blocksOf, encodeBlock } from './block.js';
 import { type Checkpoint, readCheckpoint, writeCheckpoint } from './checkpoint.js';
 import { Held } from './held.js';
@@ -186,6 +186,8 @@ export class Journal<T> {
   async #write(group: readonly Pending<T>[]): Promise<void> {
     const prepared = this.#prepare(group);
     if (prepared.length === 0) return;
+    // Logs and stats can wait on the nodes. The controller's state needs the last space.
+    requireSpace(this.#options.dir, diskFullBytes);
     const { segment, writer } = await this.#open();
     await writer.append(Buffer.concat(prepared.map(({ data }) => data)));
     for (const { header, records, data } of prepared) {

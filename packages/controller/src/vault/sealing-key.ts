@@ -35,7 +35,8 @@ export async function openSealingKey(dataDir: string, store: Store): Promise<Buf
     if (ShoalError.is(found)) return found;
     const key = found ?? randomBytes(sealKeyBytes);
     if (found === undefined) await writeFileAtomic(path, `${key.toString('base64')}\n`, { mode: 0o600 });
-    await store.transact({ writes: [putJson(keys.secretsKey, { fingerprint: fingerprintOf(key) })] });
+    const fingerprint = fingerprintOf(key);
+    if (known !== fingerprint) await store.transact({ writes: [putJson(keys.secretsKey, { fingerprint })] });
     return key;
   }
   if (ShoalError.is(found)) return found;

@@ -117,6 +117,11 @@ export class Gossiper {
     return this.#context.nodes.self;
   }
 
+  /** Names of the members that answer over TCP, but not over UDP. */
+  get tcpOnly(): readonly string[] {
+    return this.#prober.tcpOnly();
+  }
+
   get counters(): Readonly<Counters> {
     return this.#context.counters;
   }

@@ -253,6 +253,7 @@ export class Gossip {
       protocol: { ...this.#core.counters },
       healthScore: this.#core.healthScore,
       queued: this.#core.queued,
+      tcpOnly: this.#core.tcpOnly,
       members,
     };
   }

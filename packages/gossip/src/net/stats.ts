@@ -9,5 +9,7 @@ export interface GossipStats {
   readonly healthScore: number;
   /** Updates that wait to be passed on. */
   readonly queued: number;
+  /** Names of the members that answered their last eight probes over TCP, but not over UDP. */
+  readonly tcpOnly: readonly string[];
   readonly members: Readonly<Record<NodeStatus, number>>;
 }

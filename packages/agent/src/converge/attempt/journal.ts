@@ -116,11 +116,17 @@ export class Journal {
     privacy: JournalPrivacy = nothingPrivate,
   ): Promise<Journal> {
     await rm(directory, { recursive: true, force: true });
-    await mkdir(directory, { recursive: true, mode: 0o700 });
-    const file = await open(join(directory, 'journal'), 'a', 0o600);
-    await writeFileAtomic(join(directory, 'attempt.json'), JSON.stringify(begin));
-    await syncDirectory(dirname(directory));
-    return new Journal(begin, directory, file, [], privacy);
+    let file: FileHandle | undefined;
+    try {
+      await mkdir(directory, { recursive: true, mode: 0o700 });
+      file = await open(join(directory, 'journal'), 'a', 0o600);
+      await writeFileAtomic(join(directory, 'attempt.json'), JSON.stringify(begin));
+      await syncDirectory(dirname(directory));
+      return new Journal(begin, directory, file, [], privacy);
+    } catch (thrown) {
+      await file?.close();
+      throw diskError(thrown, directory);
+    }
   }
 
   /** Opens the journal that an earlier agent left; undefined if its last attempt was finished. */
@@ -134,9 +140,10 @@ export class Journal {
     const privacy = privacyOf(begin);
     const entries = parseEntries((await readText(join(directory, 'journal'))) ?? '', privacy.discretion);
     const file = await open(join(directory, 'journal'), 'a', 0o600);
-    // Ends a torn last line, which is then ignored.
-    await file.appendFile('\n');
-    return new Journal(begin, directory, file, entries, privacy);
+    const journal = new Journal(begin, directory, file, entries, privacy);
+    // The next entry ends a torn last line, which is then ignored.
+    journal.#torn = true;
+    return journal;
   }
 
   async append(given: Entry): Promise<void> {

@@ -1,7 +1,7 @@
 import type { FileHandle } from 'node:fs/promises';
 import { mkdir, unlink } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
-import { messageOf, ShoalError } from '@shoal/common';
+import { ignoreDiskFull, messageOf, ShoalError } from '@shoal/common';
 import type { Logger } from 'pino';
 import type { Position, SpoolRecord } from './entry.js';
 import { createSegment, type OpenedSpool, openSpoolFiles } from './recover.js';
@@ -280,7 +280,10 @@ export class Spool<T> {
   async #deleteAcknowledged(): Promise<void> {
     const current = this.#segments.at(-1);
     const worthCutting = current !== undefined && current.bytes * 4 >= this.#options.segmentBytes;
-    if (worthCutting && current.last <= this.#acked && current.last >= current.first) await this.#rotate();
+    if (worthCutting && current.last <= this.#acked && current.last >= current.first) {
+      // On a full disk, deleting the older segments makes room.
+      await this.#rotate().catch(ignoreDiskFull);
+    }
     while (this.#segments.length > 1) {
       const oldest = this.#segments[0];
       if (oldest === undefined || oldest.last > this.#acked) break;
@@ -312,8 +315,11 @@ export class Spool<T> {
   async #sync(): Promise<void> {
     this.#syncedAt = this.#options.now();
     if (this.#ackWritten < this.#acked) {
-      await this.#writeLines([JSON.stringify({ a: this.#acked })]);
-      this.#ackWritten = this.#acked;
+      const acked = this.#acked;
+      // A full disk must not keep records from being sent. Without this line, some are only sent again.
+      await this.#writeLines([JSON.stringify({ a: acked })]).then(() => {
+        this.#ackWritten = acked;
+      }, ignoreDiskFull);
     }
     const written = this.#last;
     await this.#current.datasync();

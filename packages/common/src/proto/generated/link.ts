@@ -17,6 +17,7 @@ import type { FullOfferRequest as _shoal_v1_FullOfferRequest, FullOfferRequest__
 import type { GatePolicy as _shoal_v1_GatePolicy, GatePolicy__Output as _shoal_v1_GatePolicy__Output } from './shoal/v1/GatePolicy.js';
 import type { GossipKeys as _shoal_v1_GossipKeys, GossipKeys__Output as _shoal_v1_GossipKeys__Output } from './shoal/v1/GossipKeys.js';
 import type { Hello as _shoal_v1_Hello, Hello__Output as _shoal_v1_Hello__Output } from './shoal/v1/Hello.js';
+import type { HostState as _shoal_v1_HostState, HostState__Output as _shoal_v1_HostState__Output } from './shoal/v1/HostState.js';
 import type { Identity as _shoal_v1_Identity, Identity__Output as _shoal_v1_Identity__Output } from './shoal/v1/Identity.js';
 import type { KeptCheckpoint as _shoal_v1_KeptCheckpoint, KeptCheckpoint__Output as _shoal_v1_KeptCheckpoint__Output } from './shoal/v1/KeptCheckpoint.js';
 import type { LeaseStatus as _shoal_v1_LeaseStatus, LeaseStatus__Output as _shoal_v1_LeaseStatus__Output } from './shoal/v1/LeaseStatus.js';
@@ -83,6 +84,7 @@ export interface ProtoGrpcType {
       GatePolicy: MessageTypeDefinition<_shoal_v1_GatePolicy, _shoal_v1_GatePolicy__Output>
       GossipKeys: MessageTypeDefinition<_shoal_v1_GossipKeys, _shoal_v1_GossipKeys__Output>
       Hello: MessageTypeDefinition<_shoal_v1_Hello, _shoal_v1_Hello__Output>
+      HostState: MessageTypeDefinition<_shoal_v1_HostState, _shoal_v1_HostState__Output>
       Identity: MessageTypeDefinition<_shoal_v1_Identity, _shoal_v1_Identity__Output>
       KeptCheckpoint: MessageTypeDefinition<_shoal_v1_KeptCheckpoint, _shoal_v1_KeptCheckpoint__Output>
       LeaseStatus: MessageTypeDefinition<_shoal_v1_LeaseStatus, _shoal_v1_LeaseStatus__Output>

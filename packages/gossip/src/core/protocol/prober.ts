@@ -34,6 +34,10 @@ type StageTimer = Extract<Timer, { kind: 'probe-stage' }>;
 
 /** Most nodes remembered that answered over TCP alone. */
 const MAX_TCP_ONLY = 1024;
+/** Lost packets or a busy node don't explain this many such answers in a row. */
+const TCP_ONLY_PROBES = 8;
+/** The last of them counts for this many probe intervals. */
+const TCP_ONLY_INTERVALS = 60;
 
 /**
  * The failure detector (SWIM section 3.1 with Lifeguard's local health). In each interval it begins one probe in
@@ -47,8 +51,8 @@ export class Prober {
   readonly #order: ProbeOrder;
   /** Running probes by target. */
   readonly #running = new Map<string, Probe>();
-  /** Nodes that answered a ping over TCP, and no datagram since. */
-  readonly #tcpOnly = new Set<string>();
+  /** Nodes that answered a ping over TCP, and no datagram since: how often, and when last. */
+  readonly #tcpOnly = new Map<string, { times: number; at: number }>();
   readonly #tracks: Record<Track, { probe: Probe | undefined; waiting: boolean }> = {
     random: { probe: undefined, waiting: false },
     ring: { probe: undefined, waiting: false },
@@ -155,13 +159,23 @@ export class Prober {
     this.#check(ping.probe);
   }
 
+  /** Living nodes whose recent probes were all answered over TCP, and none over UDP. */
+  tcpOnly(): string[] {
+    const { host, config, nodes } = this.#context;
+    const since = host.now() - TCP_ONLY_INTERVALS * config.probeIntervalMs;
+    return [...this.#tcpOnly]
+      .filter(
+        ([name, { times, at }]) =>
+          times >= TCP_ONLY_PROBES && at >= since && nodes.get(name)?.status === 'alive',
+      )
+      .map(([name]) => name);
+  }
+
   /** Warns when no datagram was answered between two such answers: a single one is a matter of packets lost. */
   #reachedByTcp(target: string): void {
-    if (this.#tcpOnly.has(target)) {
-      warn(this.#context, 'udp-blocked', `${target} answers over TCP but not over UDP`);
-      return;
-    }
-    this.#tcpOnly.add(target);
+    const times = (this.#tcpOnly.get(target)?.times ?? 0) + 1;
+    if (times > 1) warn(this.#context, 'udp-blocked', `${target} answers over TCP but not over UDP`);
+    this.#tcpOnly.set(target, { times, at: this.#context.host.now() });
     dropOldest(this.#tcpOnly, MAX_TCP_ONLY);
   }
 

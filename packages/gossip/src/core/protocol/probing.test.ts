@@ -183,6 +183,18 @@ test('a node that answers over TCP alone is warned of, one whose packets are los
   t.same(host.warnings(), ['udp-blocked']);
 });
 
+test('a node counts as TCP-only after eight probes in a row, until it answers a datagram', async (t) => {
+  const host = started(['a']);
+  for (let second = 1; second <= 8; second++) {
+    t.same(host.core.tcpOnly, []);
+    const { seqNo, exchange } = probeOverTcp(host, second * 1000);
+    host.core.handleReply(exchange, ackOverTcp(seqNo));
+  }
+  t.same(host.core.tcpOnly, ['a']);
+  tell(host, { type: 'ack', seqNo: probe(host, 9000).seqNo, payload: null });
+  t.same(host.core.tcpOnly, []);
+});
+
 test('old nodes are asked neither over TCP nor for nacks, and get no CRC', async (t) => {
   const host = started(['a', 'b'], 2);
   probe(host);

@@ -9,6 +9,7 @@ import type { LeaseStatus as _shoal_v1_LeaseStatus, LeaseStatus__Output as _shoa
 import type { Retry as _shoal_v1_Retry, Retry__Output as _shoal_v1_Retry__Output } from '../../shoal/v1/Retry.js';
 import type { Certificates as _shoal_v1_Certificates, Certificates__Output as _shoal_v1_Certificates__Output } from '../../shoal/v1/Certificates.js';
 import type { Tasks as _shoal_v1_Tasks, Tasks__Output as _shoal_v1_Tasks__Output } from '../../shoal/v1/Tasks.js';
+import type { HostState as _shoal_v1_HostState, HostState__Output as _shoal_v1_HostState__Output } from '../../shoal/v1/HostState.js';
 import type { Long } from '@grpc/proto-loader';
 
 /**
@@ -84,7 +85,12 @@ export interface NodeReport {
    * Absent: the agent can't do maintenance.
    */
   'tasks'?: (_shoal_v1_Tasks | null);
+  /**
+   * Absent: the agent doesn't report it.
+   */
+  'host'?: (_shoal_v1_HostState | null);
   '_attempt'?: "attempt";
+  '_host'?: "host";
 }
 
 /**
@@ -160,5 +166,10 @@ export interface NodeReport__Output {
    * Absent: the agent can't do maintenance.
    */
   'tasks': (_shoal_v1_Tasks__Output | null);
+  /**
+   * Absent: the agent doesn't report it.
+   */
+  'host'?: (_shoal_v1_HostState__Output | null);
   '_attempt'?: "attempt";
+  '_host'?: "host";
 }

@@ -1,0 +1,15 @@
+import { diskSpace, type NodeReport } from '@shoal/common';
+import type { ClusterOptions } from './options.js';
+
+/** Measures clock, disk and UDP for a report to the controller. */
+export function hostState({
+  config: { dataDir },
+  membership,
+}: ClusterOptions): NonNullable<NodeReport['host']> {
+  return {
+    clockMs: Date.now(),
+    dataDir,
+    ...diskSpace(dataDir),
+    tcpOnly: [...(membership.stats()?.tcpOnly ?? [])],
+  };
+}

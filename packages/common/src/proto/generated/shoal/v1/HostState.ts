@@ -1,0 +1,43 @@
+// Original file: shoal/v1/link.proto
+
+import type { Long } from '@grpc/proto-loader';
+
+/**
+ * What the agent needs from its host.
+ */
+export interface HostState {
+  /**
+   * The node's clock, milliseconds since the epoch.
+   */
+  'clockMs'?: (number | string | Long);
+  /**
+   * The agent's data directory, and the space of its file system. A total of 0: unknown.
+   */
+  'dataDir'?: (string);
+  'totalBytes'?: (number | string | Long);
+  'freeBytes'?: (number | string | Long);
+  /**
+   * Gossip members that answer this node over TCP, but not over UDP.
+   */
+  'tcpOnly'?: (string)[];
+}
+
+/**
+ * What the agent needs from its host.
+ */
+export interface HostState__Output {
+  /**
+   * The node's clock, milliseconds since the epoch.
+   */
+  'clockMs': (number);
+  /**
+   * The agent's data directory, and the space of its file system. A total of 0: unknown.
+   */
+  'dataDir': (string);
+  'totalBytes': (number);
+  'freeBytes': (number);
+  /**
+   * Gossip members that answer this node over TCP, but not over UDP.
+   */
+  'tcpOnly': (string)[];
+}

@@ -1,0 +1,72 @@
+import type { DiskSpace, NodeReport__Output } from '@shoal/common';
+
+type HostState = NonNullable<NodeReport__Output['host']>;
+
+/** Clock, disk and UDP of the host of a node or of the controller. */
+export interface HostCondition {
+  readonly name: string;
+  /** How far its clock is ahead of the controller's, ms; undefined until it was measured twice. */
+  readonly aheadMs: number | undefined;
+  readonly dataDir: string;
+  readonly disk: DiskSpace | undefined;
+  /** Gossip members that answer it over TCP, but not over UDP. */
+  readonly tcpOnly: readonly string[];
+}
+
+interface Received {
+  readonly state: HostState;
+  /** By the monotonic clock. */
+  readonly at: number;
+}
+
+/** Reports that arrive closer together may have been held up together, ms. */
+const apartMs = 5000;
+
+/** What the connected nodes reported about their hosts. */
+export class HostReports {
+  readonly #monotonic: () => number;
+  readonly #reports = new Map<
+    string,
+    { readonly latest: Received; readonly earlier: Received | undefined }
+  >();
+
+  /** `monotonic`: a clock in ms that is never set. */
+  constructor(monotonic: () => number) {
+    this.#monotonic = monotonic;
+  }
+
+  reported(node: string, state: HostState): void {
+    const at = this.#monotonic();
+    const known = this.#reports.get(node);
+    const earlier = known !== undefined && at - known.latest.at >= apartMs ? known.latest : known?.earlier;
+    this.#reports.set(node, { latest: { state, at }, earlier });
+  }
+
+  forget(node: string): void {
+    this.#reports.delete(node);
+  }
+
+  /** Sorted by name. `now`: the controller's wall clock, ms since the epoch. */
+  conditions(now: number): HostCondition[] {
+    const elapsed = this.#monotonic();
+    const ahead = ({ state, at }: Received): number => state.clockMs + (elapsed - at) - now;
+    return [...this.#reports]
+      .sort(([a], [b]) => (a < b ? -1 : 1))
+      .map(([name, { latest, earlier }]) => {
+        const { dataDir, totalBytes, freeBytes, tcpOnly } = latest.state;
+        // A delayed report looks like a clock that is behind, so the better of two counts.
+        const aheadMs = earlier && nearerToZero(ahead(latest), ahead(earlier));
+        return {
+          name,
+          aheadMs,
+          dataDir,
+          disk: totalBytes === 0 ? undefined : { totalBytes, freeBytes },
+          tcpOnly,
+        };
+      });
+  }
+}
+
+function nearerToZero(a: number, b: number): number {
+  return Math.abs(a) < Math.abs(b) ? a : b;
+}

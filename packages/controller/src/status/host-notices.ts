@@ -1,0 +1,96 @@
+import {
+  clockOffsetLimitMs,
+  clockOffsetText,
+  createNotice,
+  diskLevel,
+  listed,
+  type Notice,
+  type NoticeAction,
+  type NoticeSubject,
+  plainText,
+} from '@shoal/common';
+import { controllerName } from '../cluster/node-record.js';
+import type { HostCondition } from '../nodes/host-reports.js';
+
+/** Full disks, wrong clocks and blocked UDP. */
+export function hostNotices(hosts: readonly HostCondition[]): Notice[] {
+  return [...hosts.flatMap(diskNotices), ...clockNotices(hosts), ...udpNotices(hosts)];
+}
+
+function subjectOf(name: string): NoticeSubject {
+  return name === controllerName ? { kind: 'controller', name: '' } : { kind: 'node', name };
+}
+
+function check(text: string): NoticeAction {
+  return { code: 'doctor', text, command: 'shoal doctor', link: null };
+}
+
+function diskNotices({ name, dataDir, disk }: HostCondition): Notice[] {
+  const level = disk === undefined ? 'ok' : diskLevel(disk);
+  const isController = name === controllerName;
+  // Nodes have an alert for disks that are nearly full.
+  if (level === 'ok' || (level === 'low' && !isController)) return [];
+  const what = `The disk of ${isController ? 'the controller' : `node ${name}`} (${plainText(dataDir, 200)})`;
+  const about = { subject: subjectOf(name), actions: [check('Free some space, then check that host')] };
+  if (level === 'low')
+    return [createNotice({ ...about, code: 'disk-nearly-full', text: `${what} is nearly full` })];
+  const text = `${what} is full. Changes can fail, and logs are delayed`;
+  return [createNotice({ ...about, code: 'disk-full', severity: 'critical', text })];
+}
+
+function clockNotice(name: string, text: string, where: string): Notice {
+  const action = {
+    code: 'set-clock',
+    text: `Synchronize it on ${where}`,
+    command: 'timedatectl set-ntp true',
+    link: null,
+  };
+  return createNotice({ code: 'clock-wrong', subject: subjectOf(name), text, actions: [action] });
+}
+
+/** If most nodes agree with each other and not with the controller, its clock is the wrong one. */
+function clockNotices(hosts: readonly HostCondition[]): Notice[] {
+  const nodes = hosts.flatMap(({ name, aheadMs }) =>
+    name === controllerName || aheadMs === undefined ? [] : [{ name, aheadMs }],
+  );
+  const differing = (from: number) =>
+    nodes.filter(({ aheadMs }) => Math.abs(aheadMs - from) > clockOffsetLimitMs);
+  const median = nodes.map(({ aheadMs }) => aheadMs).sort((a, b) => a - b)[Math.floor(nodes.length / 2)] ?? 0;
+  const agreeing = nodes.length - differing(median).length;
+  const isControllerWrong = Math.abs(median) > clockOffsetLimitMs && agreeing > Math.max(1, nodes.length / 2);
+  const [right, whose] = isControllerWrong ? [median, "the other nodes'"] : [0, "the controller's"];
+  const notices = differing(right).map(({ name, aheadMs }) =>
+    clockNotice(
+      name,
+      `The clock of node ${name} is ${clockOffsetText(aheadMs - right)} ${whose}`,
+      nodes.length === 1 ? 'both hosts' : name,
+    ),
+  );
+  if (!isControllerWrong) return notices;
+  const text = `The controller's clock is ${clockOffsetText(-median)} the clocks of ${agreeing} nodes`;
+  return [clockNotice(controllerName, text, "the controller's host"), ...notices];
+}
+
+/** One notice for all blocked paths. It is about the host that most of them have in common. */
+function udpNotices(hosts: readonly HostCondition[]): Notice[] {
+  const blocked = new Map<string, Set<string>>();
+  const add = (from: string, to: string) =>
+    blocked.set(from, (blocked.get(from) ?? new Set<string>()).add(to));
+  for (const { name, tcpOnly } of hosts) {
+    for (const peer of tcpOnly.map((text) => plainText(text, 100))) {
+      add(name, peer);
+      add(peer, name);
+    }
+  }
+  const [worst, ...others] = [...blocked].sort(([, a], [, b]) => b.size - a.size);
+  if (worst === undefined) return [];
+  const [name, peers] = worst;
+  const between = others.every(([, own]) => own.size === 1 && own.has(name))
+    ? `${name} and ${listed([...peers].sort(), 3)}`
+    : `${blocked.size} hosts (${listed([name, ...others.map(([other]) => other)], 4)})`;
+  const text = `UDP is blocked between ${between}. Gossip falls back to TCP, so failures and drains are noticed later`;
+  const actions = [
+    check(`Allow UDP on the gossip port (9896 by default) in both directions, then check on ${name}`),
+  ];
+  return [createNotice({ code: 'udp-blocked', subject: subjectOf(name), text, actions })];
+}
