@@ -6,6 +6,7 @@ import { freeWhenIdle } from './host/free-when-idle.js';
 
 export type { AgentConfig, AgentConfigSources } from './config.js';
 export { resetAgent } from './enrol/reset.js';
+export { type InspectedAgent, inspectAgent } from './inspect.js';
 export type { AgentStatus } from './local-api/status.js';
 
 /** An agent in this process. */

@@ -6,6 +6,7 @@ import { addBlueprintCommands } from './commands/blueprint.js';
 import { addCompleteCommand } from './commands/complete.js';
 import { addCompletionCommand } from './commands/completion.js';
 import { addDemoCommand } from './commands/demo.js';
+import { addDoctorCommand } from './commands/doctor.js';
 import { addDriftCommand } from './commands/drift.js';
 import { addEventsCommand } from './commands/events.js';
 import { addGossipKeyCommands } from './commands/gossip-key.js';
@@ -40,7 +41,7 @@ Examples:
 
 Exit codes: 0 success, 1 unexpected error, 2 invalid input, 3 not allowed, 4 not found,
 5 conflict or not possible in the current state, 6 unavailable (a retry may help),
-7 a step failed or would be refused on a node, or drift was found (drift --check).
+7 a step failed or would be refused on a node, or a check failed (doctor, drift --check).
 `;
 
 /** The whole command, ready to parse arguments. */
@@ -76,6 +77,7 @@ export function createProgram(): Command {
   addMaintenanceCommands(program);
   addRecoveryCommands(program);
   addDriftCommand(program);
+  addDoctorCommand(program);
   addEventsCommand(program);
   addLogsCommand(program);
   addStatsCommand(program);

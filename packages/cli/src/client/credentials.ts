@@ -15,6 +15,11 @@ export interface Credentials {
   readonly keyPem: string;
 }
 
+/** Credentials, and the file that they were read from. */
+export interface FoundCredentials extends Credentials {
+  readonly file: string;
+}
+
 /** Data directory of `shoal demo`, relative to the working directory. */
 export const demoDirectory = '.shoal-demo';
 
@@ -77,12 +82,12 @@ export async function findCredentials(
   explicit: string | undefined,
   env: NodeJS.ProcessEnv = process.env,
   cwd: string = process.cwd(),
-): Promise<Credentials> {
+): Promise<FoundCredentials> {
   const named = explicit ?? env['SHOAL_CREDENTIALS'];
   const candidates = named === undefined ? defaultCredentialFiles(env, cwd) : [named];
   for (const file of candidates) {
     const text = await readIfThere(file);
-    if (text !== undefined) return parse(text, file);
+    if (text !== undefined) return { ...parse(text, file), file };
   }
   throw new ShoalError('credentials-not-found', `No credentials found (looked at ${candidates.join(', ')})`, {
     hint: "Run the command on the controller's host, or copy admin-credentials.json from there and name it with --credentials or SHOAL_CREDENTIALS. On a node, `shoal status --local` works without credentials.",

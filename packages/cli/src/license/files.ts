@@ -41,16 +41,16 @@ export async function readNamedFile(path: string): Promise<string> {
 }
 
 /**
- * Creates a new file with exactly this mode, whatever the umask is.
+ * Creates a new file with exactly this mode, whatever the umask is. `flag`: the option that names it.
  *
  * @throws ShoalError `already_exists`, because nothing is ever overwritten; `failed_precondition` if it can't
  * be written
  */
-export async function writeNewFile(path: string, text: string, mode: number): Promise<void> {
+export async function writeNewFile(path: string, text: string, mode: number, flag = '--out'): Promise<void> {
   const file = await open(path, 'wx', mode).catch((thrown: NodeJS.ErrnoException) => {
     if (thrown.code === 'EEXIST') {
       throw new ShoalError('file-exists', `${path} already exists and is never overwritten`, {
-        hint: 'Choose another file: --out FILE',
+        hint: `Choose another file: ${flag} FILE`,
       });
     }
     throw new ShoalError('file-unwritable', `${path} can't be written: ${thrown.code}`);
