@@ -85,7 +85,14 @@ export class Links {
     let report: NodeReport = { full: true, state: 'IDLE', services: [], attempt: 0 };
     const nothing = (): void => undefined;
     const link = new Link({
-      controller: this.#controller,
+      controller: {
+        address: this.#controller,
+        claim: undefined,
+        choose: async () => undefined,
+        check: () => undefined,
+        search: nothing,
+        confirm: nothing,
+      },
       logger,
       identity: () => identity,
       hello: () => ({

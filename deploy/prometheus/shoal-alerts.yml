@@ -190,6 +190,14 @@ groups:
           summary: "The controller on {{ $labels.instance }} changes nothing until an operator decides"
           description: "Services keep running. Run shoal status to see why."
 
+      - alert: ShoalTwoControllers
+        expr: shoal_controller_standby == 1 or shoal_controller_duplicates > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} is one of two controllers of its cluster"
+          description: "See `shoal controller show`, and stop the one on standby."
+
       - alert: ShoalAgentLinkDown
         expr: shoal_agent_link_up == 0
         for: 10m

@@ -15,7 +15,7 @@ const layers = {
     ['backup'],
     ['alerts', 'timeline'],
     ['maintenance'],
-    ['rollout', 'license', 'gossip-keys'],
+    ['rollout', 'license', 'gossip-keys', 'takeover'],
     ['nodes'],
     ['vault', 'blueprints'],
     ['manifests', 'cluster'],

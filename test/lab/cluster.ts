@@ -10,6 +10,8 @@ import { installShoal, packagesDirectory, packagesMount } from './shoal.js';
 export interface ClusterOptions {
   /** Names of the nodes. Default: `node1`, `node2`, `node3`. */
   nodes?: readonly string[];
+  /** Names of further hosts, on which nothing is installed. */
+  spares?: readonly string[];
   /** Additional read-only directories of this machine on each host: path there → path here. */
   binds?: Readonly<Record<string, string>>;
   /** The cluster's license; `null`: none, the free tier. Default: enterprise, without limits. */
@@ -46,8 +48,8 @@ export interface Cluster {
 export async function createCluster(options: ClusterOptions = {}): Promise<Cluster> {
   const names = options.nodes ?? ['node1', 'node2', 'node3'];
   const binds = { [packagesMount]: packagesDirectory(), ...options.binds };
-  const lab = await createLab({ hosts: ['controller', ...names], binds });
-  const cluster = clusterOf(lab);
+  const lab = await createLab({ hosts: ['controller', ...names, ...(options.spares ?? [])], binds });
+  const cluster = clusterOf(lab, names);
   try {
     await install(cluster);
     if (options.license !== null) await cluster.license(options.license);
@@ -60,9 +62,9 @@ export async function createCluster(options: ClusterOptions = {}): Promise<Clust
   }
 }
 
-function clusterOf(lab: Lab): Cluster {
+function clusterOf(lab: Lab, names: readonly string[]): Cluster {
   const controller = lab.host('controller');
-  const nodes = lab.hosts.filter((host) => host !== controller);
+  const nodes = names.map((name) => lab.host(name));
   const shoal: Cluster['shoal'] = (args, options) => controller.exec(['shoal', ...args], options);
   const ask = async <T>(...args: string[]): Promise<T> =>
     JSON.parse((await shoal([...args, '--json'])).stdout) as T;
@@ -129,7 +131,7 @@ async function join(cluster: Cluster): Promise<void> {
     const linked = await cluster.ask<NodeView[]>('node', 'ls');
     const states = Object.values(await cluster.members());
     const alive = states.filter((state) => state === 'alive').length;
-    return linked.filter((node) => node.connected).length === nodes.length && alive === lab.hosts.length;
+    return linked.filter((node) => node.connected).length === nodes.length && alive === nodes.length + 1;
   };
   await lab.waitFor(complete, { what: 'all nodes to be linked and all members alive', timeoutMs: 60_000 });
 }

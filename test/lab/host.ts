@@ -39,6 +39,11 @@ export class Host {
     return this.#machine !== undefined;
   }
 
+  /** Name of its network namespace. */
+  get namespace(): string {
+    return ownName(this.#record, this.name);
+  }
+
   /** Creates the disk (a layer above the base) and connects the network. `etcHosts` becomes /etc/hosts. */
   async create(base: string, etcHosts: string): Promise<void> {
     const disk = join(this.#record.workDir, this.name);

@@ -38,7 +38,7 @@ function clusterStatus(
   return {
     id: identity.clusterId,
     name: identity.clusterName,
-    controller: cluster.controller,
+    controller: link?.address ?? cluster.controller,
     link: link?.state ?? 'stopped',
     lastError: link?.lastError ?? '',
     certificateExpiresAt: identity.expiresAt,

@@ -61,7 +61,7 @@ export class Agent {
     running.add('lock', () => lock.release());
     try {
       const identity = await IdentityKeeper.open(dataDir, config.cluster, logger);
-      const address = await ownAddress(addressHints(config));
+      const address = await ownAddress(addressHints(config, identity.current));
       const facts = await hostFacts();
       const parts = createParts({ config, logger, secrets, identity, address, facts }, seams);
       const agent = new Agent(config, logger, parts, running);

@@ -2,7 +2,7 @@ import { realpathSync } from 'node:fs';
 import process from 'node:process';
 import { Command } from 'commander';
 import { addAgentCommand } from './commands/run-agent.js';
-import { runProgram } from './run-program.js';
+import { exitWith, runProgram } from './run-program.js';
 
 /*
  * The installed agent starts here. Run directly, this bundle is `shoal agent run` and nothing else, which
@@ -17,7 +17,5 @@ if (started !== undefined && realpathSync(started) === import.meta.filename) {
   const program = new Command('shoal').exitOverride();
   program.option('--json', 'Print errors as JSON');
   addAgentCommand(program);
-  void runProgram(program, process.argv).then((code) => {
-    process.exitCode = code;
-  });
+  void runProgram(program, process.argv).then(exitWith);
 }

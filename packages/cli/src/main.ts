@@ -1,5 +1,4 @@
 import { runMain } from './run-main.js';
+import { exitWith } from './run-program.js';
 
-void runMain(process.argv).then((code) => {
-  process.exitCode = code;
-});
+void runMain(process.argv).then(exitWith);

@@ -19,6 +19,20 @@ function helpAsFlag(argv: readonly string[]): string[] {
   return first === 'help' && words.length > 1 ? [node, script, ...words, '--help'] : [...argv];
 }
 
+/** Time for a process to end by itself after its command, ms. */
+const lingerMs = 500;
+
+/**
+ * Ends the process with this code once its output is written. gRPC can't cancel a connection to a host that has
+ * vanished, which would otherwise keep the process alive for minutes.
+ */
+export function exitWith(code: number): void {
+  process.exitCode = code;
+  setInterval(() => {
+    if (process.stdout.writableLength + process.stderr.writableLength === 0) process.exit();
+  }, lingerMs).unref();
+}
+
 /** Parses the arguments, runs the command, and returns its exit code (see docs/cli.md). */
 export async function runProgram(program: Command, argv: readonly string[]): Promise<number> {
   process.stdout.on('error', (error: NodeJS.ErrnoException) => {

@@ -51,6 +51,7 @@ export * from './identity/join-token.js';
 export * from './identity/node-name.js';
 export * from './identity/presented-chain.js';
 export * from './identity/principal.js';
+export { certificateFingerprint } from './identity/principal.js';
 export * from './identity/server-name.js';
 export * from './identity/signing.js';
 export * from './installation.js';
@@ -88,9 +89,11 @@ export { type Part, Parts } from './process/parts.js';
 export { runUntilSignal, type Stoppable } from './process/run-until-signal.js';
 export * from './proto/index.js';
 export * from './rpc/address.js';
+export { isWildcard } from './rpc/address.js';
 export * from './rpc/channel-options.js';
 export * from './rpc/clock-error.js';
 export * from './rpc/connection-error.js';
+export { routedAddress } from './rpc/routed-address.js';
 export * from './rpc/service-error.js';
 export * from './rpc/when-writable.js';
 export * from './secrets/context.js';
@@ -107,6 +110,15 @@ export { rolloutStrategies } from './spec/rollout-schema.js';
 export * from './spec/service-order.js';
 export type * from './spec/spec.js';
 export { specSchema } from './spec/spec-schema.js';
+export {
+  type ControllerClaim,
+  readClaim,
+  readStatement,
+  type SignedClaim,
+  signStatement,
+  supersedes,
+} from './takeover/claim.js';
+export { type ClaimAnswer, type ClaimMessage, exchangeClaims, serveClaims } from './takeover/exchange.js';
 export * from './template/condition.js';
 export * from './template/order-variables.js';
 export * from './template/render-template.js';

@@ -28,6 +28,7 @@ import {
   configFileOf,
   readControllerConfig,
 } from './config.js';
+import { createTakeover } from './create-takeover.js';
 import { type Foundation, openFoundation } from './foundation.js';
 import { renewLeases } from './license/cluster-license.js';
 import { LiveTraffic } from './nodes/live-traffic.js';
@@ -41,7 +42,7 @@ import { type ControllerState, openState } from './state.js';
 import { ClusterStatus } from './status/cluster-status.js';
 import { hostConditions } from './status/host-conditions.js';
 import { Services } from './status/services.js';
-import { commandAddress, consoleAddress } from './surroundings.js';
+import { commandAddress, consoleAddress, localAddress } from './surroundings.js';
 import { openLogStorage } from './telemetry/log-storage.js';
 import { openStatStorage } from './telemetry/stat-storage.js';
 import { openTrafficStorage } from './telemetry/traffic/traffic-storage.js';
@@ -197,11 +198,24 @@ async function openCore(
   state.maintenance.onEvent((event) => timeline.add(event));
   const recovery = await Recovery.open({ ...state, store, cluster, keyStore, timeline, logger, now });
   stops.add('recovery', () => recovery.stop());
+  const takeover = await createTakeover({
+    ...state,
+    config,
+    store,
+    cluster,
+    membership,
+    timeline,
+    logger,
+    now,
+  });
+  stops.add('takeover', () => takeover.stop());
+  const isPaused = () => takeover.role !== 'active';
   const configFile = configFileOf(options);
-  const backups = new Backups({ config, configFile, store, cluster, timeline, logger, now });
+  const backups = new Backups({ config, configFile, isPaused, store, cluster, timeline, logger, now });
   await stops.start('backups', backups);
   const alerts = new Alerts({
     ...state,
+    isMuted: () => takeover.role === 'standby',
     settings: config.alerts,
     receivers: createReceivers(config.alerts.receivers, now),
     cluster,
@@ -216,7 +230,17 @@ async function openCore(
   await alerts.start();
   stops.add('alerts', () => alerts.stop());
   const hosts = () => hostConditions(dataDir, membership, state.nodes, now());
-  const status = new ClusterStatus({ ...state, backups, hosts, cluster, startedAt, stats, alerts, now });
+  const status = new ClusterStatus({
+    ...state,
+    backups,
+    hosts,
+    takeover,
+    cluster,
+    startedAt,
+    stats,
+    alerts,
+    now,
+  });
   const parts: OperationParts = {
     ...state,
     status,
@@ -228,11 +252,22 @@ async function openCore(
     logs,
     stats,
     traffic,
+    takeover,
     liveTraffic: new LiveTraffic(state.nodes, now),
     timeline,
     alerts,
   };
-  const metrics = createMetrics({ ...state, backups, store, membership, logs, stats, traffic, alerts });
+  const metrics = createMetrics({
+    ...state,
+    backups,
+    takeover,
+    store,
+    membership,
+    logs,
+    stats,
+    traffic,
+    alerts,
+  });
   addHostMetrics(metrics.registry, hosts);
   const dispatcher = createDispatcher({
     holds: state.holds,
@@ -250,6 +285,7 @@ async function openCore(
     store,
     membership,
     dispatcher,
+    takeover,
     logs,
     stats,
     logger,
@@ -270,10 +306,12 @@ async function openServers(
   const { cluster, state, parts, membership, timeline, logger, now } = core;
   const grpc = await openGrpcServer({ ...core, config, certificate });
   stops.add('grpc', () => grpc.stop());
+  await core.takeover.start(grpc.address);
   const keepCredentials = (): Promise<string> =>
     keepCredentialsFile({
       dataDir: config.dataDir,
       server: commandAddress(config, grpc.address),
+      localServer: localAddress(grpc.address),
       clusterId: cluster.id,
       authority: cluster.authority,
       ttlMs: config.certificateTtlMs,

@@ -3,7 +3,6 @@ import { type Logger, lockDirectory, type Parts, version } from '@shoal/common';
 import { openStore } from './backup/store-copies.js';
 import { type ClusterIdentity, openClusterIdentity } from './cluster/cluster-identity.js';
 import { GossipMembership } from './cluster/gossip-membership.js';
-import type { Membership } from './cluster/membership.js';
 import { hostsOf, ServerCertificate } from './cluster/server-certificate.js';
 import type { ControllerConfig } from './config.js';
 import { KeyStore } from './gossip-keys/key-store.js';
@@ -13,7 +12,7 @@ import type { LmdbStore } from './store/lmdb-store.js';
 export interface Foundation {
   readonly store: LmdbStore;
   readonly cluster: ClusterIdentity;
-  readonly membership: Membership;
+  readonly membership: GossipMembership;
   readonly certificate: ServerCertificate;
   readonly keyStore: KeyStore;
 }

@@ -19,6 +19,7 @@ import { createOperationsHandlers } from './operations/grpc-handlers.js';
 import type { Recovery } from './recovery/recovery.js';
 import type { ControllerState } from './state.js';
 import type { Store } from './store/store.js';
+import type { Takeover } from './takeover/takeover.js';
 import type { LogStorage, StatStorage } from './telemetry/storage.js';
 
 /** How many agents can connect per second. */
@@ -32,6 +33,7 @@ export interface GrpcServerComponents {
   readonly store: Store;
   readonly membership: Membership;
   readonly certificate: ServerCertificate;
+  readonly takeover: Takeover;
   readonly dispatcher: Dispatcher;
   readonly logs: LogStorage;
   readonly stats: StatStorage;
@@ -67,11 +69,13 @@ function enrollment(parts: GrpcServerComponents, callers: Callers): GrpcService 
   return {
     definition: proto().Enrollment.service,
     handlers: {
-      Enroll: unary<Parameters<typeof enrolment.enroll>[0], object>((call) =>
-        enrolment.enroll(call.request, gossipSeeds(parts, call.getHost())),
-      ),
+      Enroll: unary<Parameters<typeof enrolment.enroll>[0], object>((call) => {
+        parts.takeover.refuseOnStandby();
+        return enrolment.enroll(call.request, gossipSeeds(parts, call.getHost()));
+      }),
       Renew: unary<RenewRequest__Output, object>(async (call) => {
         const { name } = callers.node(call);
+        parts.takeover.refuseOnStandby();
         return enrolment.renew(name, call.request.csrPem, gossipSeeds(parts, call.getHost()));
       }),
     },
@@ -96,6 +100,7 @@ export async function openGrpcServer(parts: GrpcServerComponents): Promise<Runni
   const link = createLinkHandlers({
     clusterId: cluster.id,
     callers,
+    takeover: parts.takeover,
     nodes,
     drains,
     leases,

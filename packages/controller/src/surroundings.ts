@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { formatAddress, installedFiles, isCheckout, parseAddress } from '@shoal/common';
+import { formatAddress, installedFiles, isCheckout, isWildcard, parseAddress } from '@shoal/common';
 import type { ControllerConfig } from './config.js';
 
 /** Directory of the built console, in the checkout or the installed package; undefined if there is none. */
@@ -28,10 +28,16 @@ export function consoleAddress({ alerts, http }: Pick<ControllerConfig, 'alerts'
   return `${scheme}://${formatAddress(parseAddress(advertised, port))}`;
 }
 
-/** The address at which the `shoal` command reaches the gRPC server. */
+/** The address at which the `shoal` command on other hosts reaches the gRPC server. */
 export function commandAddress(config: ControllerConfig, bound: string): string {
-  const { host, port } = parseAddress(bound);
+  const { port } = parseAddress(bound);
   const [advertised] = config.grpc.advertise;
-  if (advertised !== undefined) return formatAddress({ host: parseAddress(advertised, port).host, port });
-  return formatAddress({ host: host === '0.0.0.0' || host === '::' ? '127.0.0.1' : host, port });
+  if (advertised !== undefined) return formatAddress(parseAddress(advertised, port));
+  return localAddress(bound);
+}
+
+/** The address at which a server is reached from its own host. */
+export function localAddress(bound: string): string {
+  const { host, port } = parseAddress(bound);
+  return formatAddress({ host: isWildcard(host) ? '127.0.0.1' : host, port });
 }

@@ -30,7 +30,9 @@ export class ClusterNode {
     const { config, logger, membership } = options;
     this.#options = options;
     this.#addressWatch = new AddressWatch({
-      hints: addressHints(config),
+      get hints() {
+        return addressHints(config, options.identity.current);
+      },
       logger,
       announced: () => membership.address,
       changed: (address) => {

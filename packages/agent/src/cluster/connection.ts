@@ -6,6 +6,7 @@ import type { NodeIdentity } from '../enrol/stored-identity.js';
 import { systemClock } from '../host/clock.js';
 import { leaseReport, longestWait, receiveLease, whyNoManifests } from '../lease/lease-contact.js';
 import type { LeaseAction } from '../lease/lease-keeper.js';
+import type { ControllerAddresses } from '../link/controller-addresses.js';
 import { createShippers } from '../link/create-shippers.js';
 import { ControllerLink } from '../link/link.js';
 import { ServiceChecks } from '../maintenance/service-checks.js';
@@ -13,6 +14,7 @@ import { TaskRunner } from '../maintenance/task-runner.js';
 import { KeyChanges } from '../membership/key-changes.js';
 import { Presence } from '../membership/presence.js';
 import { EnrollAgain } from './enroll-again.js';
+import { findController } from './find-controller.js';
 import { hostState } from './host-state.js';
 import type { ClusterOptions } from './options.js';
 import { taskHandlers } from './task-handlers.js';
@@ -55,14 +57,15 @@ export class Connection {
     isInGossip: boolean,
     removed: () => void,
   ) {
-    const { cluster, logger, identity, lease, membership, telemetry } = options;
+    const { logger, identity, lease, membership, telemetry } = options;
     const entry = () => gossipEntry(identity.enrolled);
     this.#options = options;
     this.checkpoint = checkpoint;
     this.#enrollAgain = new EnrollAgain(options, () => this.link.redial('the node enrolled again'));
     this.#presence = new Presence({ membership, logger, entry }, isInGossip);
     this.#presence.want(lease.demands.gossip);
-    this.link = this.#createLink(removed);
+    const controller = findController(options, () => this.link.redial('the controller has new addresses'));
+    this.link = this.#createLink(controller, removed);
     this.#keyChanges = new KeyChanges({
       logger,
       stored: entry().keys,
@@ -73,7 +76,7 @@ export class Connection {
     this.#tasks = this.#createTasks();
     this.#shippers = createShippers(this.link, telemetry.spools, logger);
     const renewal = new CertificateRenewal({
-      controller: cluster.controller,
+      controller: () => controller.address,
       logger,
       identity: () => identity.enrolled,
       renewed: async (renewed) => {
@@ -91,6 +94,8 @@ export class Connection {
     for (const shipper of this.#shippers) this.#parts.add('shipper', () => shipper.stop());
     this.#parts.add('certificate renewal', () => renewal.stop());
     this.#parts.add('tasks', () => this.#tasks.stop());
+    this.#parts.add('claims', () => membership.claims.answerWith(undefined));
+    membership.claims.answerWith(async (request) => controller.answer(request));
     this.link.start();
     renewal.start();
   }
@@ -121,10 +126,10 @@ export class Connection {
     this.link.redial("this host's address has changed");
   }
 
-  #createLink(removed: () => void): ControllerLink {
-    const { cluster, logger, identity, lease, membership, converger, telemetry, backoff } = this.#options;
+  #createLink(controller: ControllerAddresses, removed: () => void): ControllerLink {
+    const { logger, identity, lease, membership, converger, telemetry, backoff } = this.#options;
     return new ControllerLink({
-      controller: cluster.controller,
+      controller,
       logger,
       backoff: backoff(),
       converger,
@@ -144,7 +149,7 @@ export class Connection {
       },
       removed,
       checkpoint: this.checkpoint,
-      ended: (error) => this.#enrollAgain.linkEnded(error),
+      ended: (error) => this.#enrollAgain.linkEnded(error, controller.address),
       copied: () => this.#presence.copy(true),
       connected: (isOpen) => this.#connected(isOpen),
     });

@@ -19,12 +19,12 @@ export class EnrollAgain {
     this.#enrolled = enrolled;
   }
 
-  /** Call this whenever the link has ended. */
-  linkEnded({ reason }: ShoalError): void {
+  /** Call this whenever the link to this address has ended. */
+  linkEnded({ reason }: ShoalError, controller: string): void {
     this.#refusals = reason === 'node-not-enrolled' ? this.#refusals + 1 : 0;
     // A node that is being removed can get this refusal once. It must not return with its old token.
     if (this.#refusals < 2 || this.#abort.signal.aborted) return;
-    this.#work ??= this.#enroll().finally(() => {
+    this.#work ??= this.#enroll(controller).finally(() => {
       this.#work = undefined;
     });
   }
@@ -34,8 +34,9 @@ export class EnrollAgain {
     await this.#work;
   }
 
-  async #enroll(): Promise<void> {
-    const { config, cluster, identity, logger } = this.#options;
+  async #enroll(controller: string): Promise<void> {
+    const { config, identity, logger } = this.#options;
+    const cluster = { ...this.#options.cluster, controller };
     const node = { ...config.node, name: identity.enrolled.node };
     try {
       const key = () => pendingKey(config.dataDir);

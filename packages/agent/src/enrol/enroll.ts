@@ -72,8 +72,21 @@ export async function enrollUntilDone(options: EnrollOptions): Promise<Enrolled>
   }
 }
 
-/** One attempt to enroll with the configured token. */
+/** A stopping agent doesn't wait for a silent controller. The next start repeats the request with the same key. */
+function unlessAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const abort = () => reject(signal.reason);
+    signal.addEventListener('abort', abort);
+    void work.then(resolve, reject).finally(() => signal.removeEventListener('abort', abort));
+  });
+}
+
+/** One attempt to enroll with the configured token. Rejects as soon as the signal aborts. */
 export async function enrollOnce(options: Omit<EnrollOptions, 'keep'>): Promise<Enrolled> {
+  return await unlessAborted(requestEnrollment(options), options.signal);
+}
+
+async function requestEnrollment(options: Omit<EnrollOptions, 'keep'>): Promise<Enrolled> {
   const { cluster, node, timeoutMs = 10_000 } = options;
   const token = await readToken(cluster);
   if (token === undefined) {

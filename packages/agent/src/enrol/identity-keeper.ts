@@ -1,7 +1,7 @@
 import { isDiskFull, type Logger, ShoalError } from '@shoal/common';
 import type { ClusterConfig } from '../config.js';
 import { readableToken } from './configured-token.js';
-import { IdentityFile, type NodeIdentity } from './stored-identity.js';
+import { IdentityFile, type KnownController, type NodeIdentity } from './stored-identity.js';
 
 /**
  * This node's identity while the agent runs. Its gossip keys, seeds and certificate change only here, in
@@ -81,6 +81,11 @@ export class IdentityKeeper {
   async saveSeeds(gossipSeeds: readonly string[]): Promise<void> {
     const isKnown = JSON.stringify(gossipSeeds) === JSON.stringify(this.#current?.gossipSeeds);
     if (gossipSeeds.length > 0 && !isKnown) await this.#changeOrLog({ gossipSeeds });
+  }
+
+  /** Where the controller is, for the next start. A failure is logged. */
+  async saveController(controller: KnownController): Promise<void> {
+    await this.#changeOrLog({ controller });
   }
 
   /** Uses and saves a renewed certificate. A failure to save it is logged. */

@@ -5,7 +5,8 @@ import { identityOf, type NodeIdentity, renewalDue } from './stored-identity.js'
 
 /** What renewal needs. */
 export interface RenewalOptions {
-  readonly controller: string;
+  /** The controller's present address. */
+  controller(): string;
   readonly logger: Logger;
   identity(): NodeIdentity;
   /** Saves and uses the new identity. */
@@ -51,7 +52,7 @@ export class CertificateRenewal {
     const left = renewalDue(identity) - this.#now();
     if (left > 0) return this.#schedule(left);
     try {
-      const fresh = await renew(this.#options.controller, identity, this.#now());
+      const fresh = await renew(this.#options.controller(), identity, this.#now());
       await this.#options.renewed(fresh);
       this.#backoff.reset();
       this.#options.logger.info({ expiresAt: new Date(fresh.expiresAt) }, 'certificate renewed');

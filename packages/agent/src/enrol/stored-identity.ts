@@ -19,6 +19,23 @@ export interface NodeIdentity {
   readonly issuedAt: number;
   /** Expiry of the certificate, milliseconds since the epoch. */
   readonly expiresAt: number;
+  /** Absent until the controller has sent its addresses. */
+  readonly controller?: KnownController;
+}
+
+/** What a node remembers about the controller that manages its cluster. */
+export interface KnownController {
+  /** The newest signed claim, which contains the addresses. */
+  readonly claim: string;
+  /** Where the claim's holder last accepted this node. */
+  readonly address: string | undefined;
+  /** cluster.controller at that time. */
+  readonly configured: string;
+}
+
+/** Where the controller was last reached. If the operator has changed cluster.controller since, that counts. */
+export function confirmedAddress(known: KnownController | undefined, configured: string): string | undefined {
+  return known?.configured === configured ? known.address : configured;
 }
 
 /** Stores the identity in a file that only the agent's user can read. */

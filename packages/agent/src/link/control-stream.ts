@@ -29,6 +29,8 @@ export interface ControlStreamOptions {
   /** How long to wait for the controller's welcome, milliseconds. Default 15000. */
   readonly welcomeMs?: number;
   report(): NodeReport;
+  /** Checks the claim in the first message, and later ones. An error closes the stream. */
+  checkClaim(claim: string | undefined): ShoalError | undefined;
   welcomed(welcome: Welcome__Output): void;
   /** A message in its order; the welcome was already handled. */
   received(message: ControllerMessage__Output): void;
@@ -125,6 +127,12 @@ export class ControlStream {
           `message ${this.#received} from the controller is missing, received ${message.sequence}`,
         ),
       );
+      return;
+    }
+    const isChecked = this.#received === 1 || message.claim !== undefined;
+    const refusal = isChecked ? this.#options.checkClaim(message.claim) : undefined;
+    if (refusal !== undefined) {
+      this.close(refusal);
       return;
     }
     if (message.welcome !== null) this.#welcome(message.welcome);

@@ -19,6 +19,7 @@ import type { NodeIdentity } from '../enrol/stored-identity.js';
 import { Backoff, retryFields } from '../host/backoff.js';
 import { answerCheck, answerRepair } from './answers.js';
 import { ControlStream, type StreamEnd } from './control-stream.js';
+import type { ControllerAddresses } from './controller-addresses.js';
 import { Offers } from './offers.js';
 import { Outbox } from './outbox.js';
 
@@ -31,8 +32,10 @@ const longestDelayMs = 2000;
 
 /** What the link needs from the agent. */
 export interface LinkOptions {
-  /** host:port of the controller. */
-  readonly controller: string;
+  readonly controller: Pick<
+    ControllerAddresses,
+    'address' | 'claim' | 'choose' | 'search' | 'check' | 'confirm'
+  >;
   readonly logger: Logger;
   readonly backoff?: Backoff;
   /** Applies, checks and repairs what the controller asks for. */
@@ -113,6 +116,11 @@ export class ControllerLink {
     return this.#state;
   }
 
+  /** The controller's address that is in use. */
+  get address(): string {
+    return this.#options.controller.address;
+  }
+
   /** Why the last attempt failed, for people; empty if it didn't. */
   get lastError(): string {
     return this.#lastError;
@@ -169,16 +177,20 @@ export class ControllerLink {
 
   async #run(): Promise<void> {
     while (!this.#stopped) {
+      this.#state = 'connecting';
+      await this.#options.controller.choose();
+      if (this.#stopped) break;
       const { error, retryAfterMs, welcomed } = await this.#connectOnce();
       if (this.#stopped) break;
       if (welcomed) this.#backoff.reset();
+      else this.#options.controller.search(error);
       const waitMs = this.#backoff.next(retryAfterMs, this.#options.longestWait?.());
       this.#state = 'waiting';
       // Start the wait first, so that no wake-up is lost while the error is examined.
       const waited = this.#pause(waitMs);
       this.#options.ended?.(error);
       if (error.code === isCopyCode) this.#options.copied();
-      this.#log(await explainConnection(error, this.#options.controller), waitMs);
+      this.#log(await explainConnection(error, this.address), waitMs);
       await waited;
     }
     this.#state = 'stopped';
@@ -195,15 +207,16 @@ export class ControllerLink {
   }
 
   async #connectOnce(): Promise<StreamEnd> {
-    this.#state = 'connecting';
+    const { controller } = this.#options;
     const identity = this.#options.identity();
-    const client = linkClient(this.#options.controller, identity);
+    const client = linkClient(this.address, identity);
     const stream = new ControlStream({
       client,
       ...welcomeLimit(this.#options.longestWait?.()),
       outbox: this.#outbox,
-      hello: { ...this.#options.hello(), manifestDeltas: true },
+      hello: { ...this.#options.hello(), manifestDeltas: true, claim: controller.claim ?? '' },
       report: () => this.#report(),
+      checkClaim: (claim) => controller.check(claim),
       welcomed: (welcome) => this.#welcomed(welcome, identity),
       received: (message) => this.#received(message, identity),
     });
@@ -223,9 +236,10 @@ export class ControllerLink {
       return;
     }
     this.#state = 'connected';
+    this.#options.controller.confirm();
     this.#lastError = '';
     this.#options.logger.info(
-      { controller: this.#options.controller, version: welcome.controllerVersion },
+      { controller: this.address, version: welcome.controllerVersion },
       'linked to the controller',
     );
     this.#options.seeds(welcome.gossipSeeds);

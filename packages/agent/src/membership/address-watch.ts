@@ -1,9 +1,9 @@
 import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
-import { formatAddress, type Logger, parseAddress, ShoalError } from '@shoal/common';
+import { formatAddress, type Logger, parseAddress, routedAddress, ShoalError } from '@shoal/common';
 import { untilNextRound } from '../host/next-round.js';
 import { OpenProblem } from '../host/open-problem.js';
-import { type AddressHints, hostAddresses, routedAddress } from './own-address.js';
+import { type AddressHints, hostAddresses } from './own-address.js';
 
 /** The present state of the host's network. */
 export interface HostNetwork {

@@ -13,6 +13,7 @@ import {
 } from '@shoal/common';
 import { Gossip, GossipError, type GossipOptions, type GossipStats, type Member } from '@shoal/gossip';
 import type { Pools } from '../lease/lease-states.js';
+import { ClaimListener } from './claim-listener.js';
 import { type KnownMembers, loadKnownMembers, saveKnownMembers } from './known-members.js';
 import { type BackendPorts, OfflineBackends } from './offline-backends.js';
 import { isRejoining, offlineNodes, type PoolQuestion, poolNodes } from './pool.js';
@@ -50,6 +51,7 @@ const saveAfterMs = 2000;
  * lose its pool whenever its own agent restarts.
  */
 export class Membership {
+  readonly claims: ClaimListener;
   readonly #options: MembershipOptions;
   #known: KnownMembers = { peers: [], incarnation: 0, members: [] };
   #gossip: Gossip | undefined;
@@ -74,6 +76,7 @@ export class Membership {
   constructor(options: MembershipOptions) {
     this.#options = options;
     this.#advertise = options.advertise;
+    this.claims = new ClaimListener(options.listen, options.logger);
   }
 
   /** Loads the members of an earlier run. Until then, and before `start`, only this node is a member. */
@@ -89,6 +92,7 @@ export class Membership {
     if (this.#gossip !== undefined) return;
     this.#seeds = seeds;
     const tags = nodeTags(this.#options.facts());
+    this.claims.portIsFree(false);
     try {
       this.#gossip = await Gossip.start({
         name: this.#options.node,
@@ -98,6 +102,7 @@ export class Membership {
         keys,
         incarnation: this.#known.incarnation,
         logger: this.#options.logger,
+        otherProtocol: (socket, first) => this.claims.serve(socket, first),
         ...this.#options.gossip,
       });
     } catch (thrown) {
@@ -132,6 +137,7 @@ export class Membership {
       });
     }
     await gossip.stop();
+    this.claims.portIsFree(true);
   }
 
   /** Stops without leaving, like a crash, but finishes saving. */
@@ -149,6 +155,11 @@ export class Membership {
     const self = this.#gossip?.self;
     if (self !== undefined && !this.#isMoving) return formatAddress({ host: self.address, port: self.port });
     return this.#advertise ?? this.#options.listen;
+  }
+
+  /** Gossip addresses of other members, also from earlier runs. */
+  get knownPeers(): readonly string[] {
+    return this.#known.peers;
   }
 
   /** Announces another host:port from the next `start` on. */

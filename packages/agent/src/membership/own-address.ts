@@ -1,8 +1,7 @@
-import { createSocket } from 'node:dgram';
-import { isIP } from 'node:net';
 import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os';
-import { formatAddress, parseAddress } from '@shoal/common';
+import { formatAddress, parseAddress, routedAddress } from '@shoal/common';
 import type { AgentConfig } from '../config.js';
+import { confirmedAddress, type NodeIdentity } from '../enrol/stored-identity.js';
 
 /** Settings that determine the address. */
 export interface AddressHints {
@@ -14,9 +13,13 @@ export interface AddressHints {
   readonly controller?: string;
 }
 
-/** The settings in the agent's configuration. */
-export function addressHints({ gossip, cluster }: AgentConfig): AddressHints {
-  return { ...gossip, ...(cluster === undefined ? {} : { controller: cluster.controller }) };
+/** The settings in the agent's configuration, with the address at which a controller that moved was last reached. */
+export function addressHints({ gossip, cluster }: AgentConfig, identity?: NodeIdentity): AddressHints {
+  if (cluster === undefined) return gossip;
+  return {
+    ...gossip,
+    controller: confirmedAddress(identity?.controller, cluster.controller) ?? cluster.controller,
+  };
 }
 
 /**
@@ -30,25 +33,6 @@ export async function ownAddress(hints: AddressHints): Promise<string> {
   if (host !== '0.0.0.0' && host !== '::') return hints.listen;
   const routed = hints.controller === undefined ? undefined : await routedAddress(hints.controller);
   return formatAddress({ host: routed ?? firstAddress() ?? '127.0.0.1', port });
-}
-
-/**
- * The source address of packets to the controller; undefined if there is no route. Nothing is sent to find
- * out.
- */
-export async function routedAddress(controller: string): Promise<string | undefined> {
-  const { host, port } = parseAddress(controller, 9898);
-  return await new Promise((resolve) => {
-    const socket = createSocket(isIP(host) === 6 ? 'udp6' : 'udp4');
-    const done = (address: string | undefined) => {
-      socket.removeAllListeners();
-      socket.on('error', () => undefined);
-      socket.close();
-      resolve(address);
-    };
-    socket.once('error', () => done(undefined));
-    socket.connect(port, host, () => done(socket.address().address));
-  });
 }
 
 /** All present addresses of the host. */

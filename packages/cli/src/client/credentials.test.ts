@@ -1,4 +1,5 @@
 import { mkdir, writeFile } from 'node:fs/promises';
+import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'tap';
 import { findCredentials } from './credentials.js';
@@ -37,4 +38,15 @@ test('missing, unreadable and invalid credential files have different errors', a
     code: 'invalid_input',
     message: /"server" is missing/,
   });
+});
+
+test("the controller's own file leads to that controller, a copy to the advertised address", async (t) => {
+  const text = (host: string) => JSON.stringify({ ...valid, local: { host, server: 'local:1' } });
+  const dir = t.testdir({
+    data: { store: {}, own: text(hostname()), mounted: text('other') },
+    copy: text(hostname()),
+  });
+  t.equal((await findCredentials(join(dir, 'data/own'))).server, 'local:1');
+  t.equal((await findCredentials(join(dir, 'data/mounted'))).server, valid.server);
+  t.equal((await findCredentials(join(dir, 'copy'))).server, valid.server);
 });

@@ -1,5 +1,6 @@
-import { homedir } from 'node:os';
-import { join } from 'node:path';
+import { existsSync } from 'node:fs';
+import { homedir, hostname } from 'node:os';
+import { dirname, join } from 'node:path';
 import { readTextFile, ShoalError } from '@shoal/common';
 
 /**
@@ -9,6 +10,8 @@ import { readTextFile, ShoalError } from '@shoal/common';
 export interface Credentials {
   /** host:port of the controller's gRPC. */
   readonly server: string;
+  /** The controller's host name, and its address for commands on that host. */
+  readonly local?: { readonly host: string; readonly server: string };
   readonly clusterId: string;
   readonly caPem: string;
   readonly certificatePem: string;
@@ -56,6 +59,13 @@ function parse(text: string, file: string): Credentials {
   return value as Credentials;
 }
 
+/** On the controller's own host, the advertised name may lead elsewhere: to a router, or a former controller. */
+function preferLocal(credentials: Credentials, file: string): Credentials {
+  const { local } = credentials;
+  const isOriginal = local?.host === hostname() && existsSync(join(dirname(file), 'store'));
+  return isOriginal ? { ...credentials, server: local.server } : credentials;
+}
+
 async function readIfThere(file: string): Promise<string | undefined> {
   try {
     return await readTextFile(file);
@@ -87,7 +97,7 @@ export async function findCredentials(
   const candidates = named === undefined ? defaultCredentialFiles(env, cwd) : [named];
   for (const file of candidates) {
     const text = await readIfThere(file);
-    if (text !== undefined) return { ...parse(text, file), file };
+    if (text !== undefined) return { ...preferLocal(parse(text, file), file), file };
   }
   throw new ShoalError('credentials-not-found', `No credentials found (looked at ${candidates.join(', ')})`, {
     hint: "Run the command on the controller's host, or copy admin-credentials.json from there and name it with --credentials or SHOAL_CREDENTIALS. On a node, `shoal status --local` works without credentials.",

@@ -7,6 +7,7 @@ export const eventKinds: readonly EventKind[] = Object.keys({
   'alert-resolved': true,
   backup: true,
   'change-rejected': true,
+  'controller-changed': true,
   'controller-started': true,
   drain: true,
   'drain-ended': true,

@@ -11,6 +11,7 @@ import type { MaintenanceOperations } from './operations/maintenance-operations.
 import type { RecoveryOperations } from './operations/recovery-operations.js';
 import type { RolloutOperations } from './operations/rollout-operations.js';
 import type { SecretOperations } from './operations/secret-operations.js';
+import type { TakeoverOperations } from './operations/takeover-operations.js';
 import type { TelemetryOperations } from './operations/telemetry-operations.js';
 import type { TrafficOperations } from './operations/traffic-operations.js';
 
@@ -28,6 +29,7 @@ export type {
   RecoveryOperations,
   RolloutOperations,
   SecretOperations,
+  TakeoverOperations,
   TelemetryOperations,
   TrafficOperations,
 };
@@ -44,6 +46,7 @@ export interface OperationTypes
     LicenseOperations,
     DriftOperations,
     GossipKeyOperations,
+    TakeoverOperations,
     ChangeOperations,
     SecretOperations,
     BackupOperations,

@@ -7,6 +7,7 @@ export type * from './views/alert-views.js';
 export type * from './views/backup-views.js';
 export type * from './views/blueprint-views.js';
 export type * from './views/cluster-views.js';
+export type * from './views/controller-view.js';
 export type * from './views/error-view.js';
 export type * from './views/event-views.js';
 export type * from './views/gossip-key-views.js';

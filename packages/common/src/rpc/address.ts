@@ -41,3 +41,8 @@ export function parseAddress(text: string, defaultPort?: number): Address {
 export function formatAddress(address: Address): string {
   return address.host.includes(':') ? `[${address.host}]:${address.port}` : `${address.host}:${address.port}`;
 }
+
+/** Whether a listener on this host listens on all addresses. */
+export function isWildcard(host: string): boolean {
+  return host === '0.0.0.0' || host === '::';
+}

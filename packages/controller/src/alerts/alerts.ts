@@ -43,6 +43,8 @@ export interface AlertsComponents {
   readonly nodes: Pick<Nodes, 'views'>;
   readonly rollouts: Pick<Rollouts, 'list'>;
   readonly store: Store;
+  /** While true, nothing is checked or sent. Default: never. */
+  readonly isMuted?: () => boolean;
   readonly timeline?: AlertTimeline;
   readonly logger: Logger;
   /** Wall clock, ms since the epoch. */
@@ -86,6 +88,7 @@ export class Alerts {
         }),
     );
     this.#timer = setInterval(() => {
+      if (this.#parts.isMuted?.()) return;
       this.#checking ??= this.#check().finally(() => {
         this.#checking = undefined;
       });

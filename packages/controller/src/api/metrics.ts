@@ -15,6 +15,7 @@ import type { Nodes } from '../nodes/nodes.js';
 import type { OperationObservation } from '../operations/dispatcher.js';
 import type { Rollouts } from '../rollout/rollouts.js';
 import type { Store } from '../store/store.js';
+import type { Takeover } from '../takeover/takeover.js';
 import type { OpenLogStorage } from '../telemetry/log-storage.js';
 import type { OpenStatStorage } from '../telemetry/stat-storage.js';
 import type { OpenTrafficStorage } from '../telemetry/traffic/traffic-storage.js';
@@ -22,6 +23,7 @@ import { addAlertMetrics } from './alert-metrics.js';
 import { addBackupMetrics } from './backup-metrics.js';
 import { addLicenseMetrics } from './license-metrics.js';
 import { addGauge, addTotal } from './metric-kinds.js';
+import { addTakeoverMetrics } from './takeover-metrics.js';
 
 export interface MetricsComponents {
   readonly store: Pick<Store, 'revision'>;
@@ -29,6 +31,7 @@ export interface MetricsComponents {
   /** Default: never on hold. */
   readonly holds?: Holds;
   readonly rollouts: Pick<Rollouts, 'list'>;
+  readonly takeover?: Pick<Takeover, 'view'>;
   readonly gossipKeys: Pick<GossipKeys, 'view'>;
   readonly license: Pick<LicenseKeeper, 'view'>;
   readonly backups: Pick<Backups, 'view' | 'notices'>;
@@ -217,6 +220,7 @@ export function createMetrics(components: MetricsComponents): Metrics {
   addOfferMetrics(registry, components);
   addGossipKeyMetrics(registry, components);
   addBackupMetrics(registry, components.backups);
+  if (components.takeover !== undefined) addTakeoverMetrics(registry, components.takeover);
   addLicenseMetrics(registry, components);
   addCertificateMetrics(registry, components);
   addGauge(

@@ -41,6 +41,8 @@ export interface BackupComponents {
   readonly store: Store;
   readonly cluster: { readonly id: string };
   readonly timeline: Pick<Timeline, 'add'>;
+  /** While true, the schedule waits: an outdated copy of the cluster must not expire good backups. */
+  readonly isPaused?: () => boolean;
   readonly logger: Logger;
   /** Wall clock, ms since the epoch. */
   readonly now: () => number;
@@ -99,6 +101,7 @@ export class Backups {
   /** Makes the scheduled backup if it is due. Never rejects: a failure becomes a notice. */
   runIfDue(): Promise<void> {
     return this.#runs.run(async () => {
+      if (this.#parts.isPaused?.()) return;
       const facts = this.#facts();
       if (nextBackupAt(facts) === facts.now) await this.#run(null).catch(() => undefined);
     });

@@ -1,5 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
+import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { type CertificateAuthority, writeFileAtomic } from '@shoal/common';
 
@@ -7,6 +8,8 @@ import { type CertificateAuthority, writeFileAtomic } from '@shoal/common';
 export interface AdminCredentials {
   /** host:port of the controller's gRPC. */
   readonly server: string;
+  /** The host's name, and the address for commands there. Absent if that is `server`. */
+  readonly local?: { readonly host: string; readonly server: string };
   readonly clusterId: string;
   readonly caPem: string;
   readonly certificatePem: string;
@@ -37,6 +40,7 @@ function isGood(
 ): boolean {
   if (
     present.server !== wanted.server ||
+    JSON.stringify(present.local) !== JSON.stringify(wanted.local) ||
     present.clusterId !== wanted.clusterId ||
     present.caPem !== wanted.caPem
   )
@@ -56,14 +60,17 @@ function isGood(
 export async function keepCredentialsFile(options: {
   dataDir: string;
   server: string;
+  /** Default: `server`. */
+  localServer?: string;
   clusterId: string;
   authority: CertificateAuthority;
   ttlMs: number;
   now: number;
 }): Promise<string> {
-  const { dataDir, server, clusterId, authority, ttlMs, now } = options;
+  const { dataDir, server, localServer = server, clusterId, authority, ttlMs, now } = options;
   const path = join(dataDir, credentialsFile);
-  const wanted = { server, clusterId, caPem: authority.certificatePem };
+  const local = localServer === server ? {} : { local: { host: hostname(), server: localServer } };
+  const wanted = { server, ...local, clusterId, caPem: authority.certificatePem };
   const present = await readCredentials(path);
   if (present !== undefined && isGood(present, wanted, ttlMs, now)) return path;
   const issued = await authority.issueOperator({

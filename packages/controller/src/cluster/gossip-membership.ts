@@ -1,4 +1,5 @@
 import {
+  type ClaimAnswer,
   type ErrorReason,
   exchangeGossipKeys,
   formatAddress,
@@ -9,15 +10,18 @@ import {
   memberView,
   parseAddress,
   ShoalError,
+  serveClaims,
 } from '@shoal/common';
 import { Gossip, GossipError, type GossipStats } from '@shoal/gossip';
 import { getJson, putJson } from '../store/json.js';
 import { keys } from '../store/keys.js';
+import { SerialQueue } from '../store/serial-queue.js';
 import type { Store } from '../store/store.js';
+import { hostsFacing } from './hosts-facing.js';
 import type { Membership } from './membership.js';
 import { controllerName } from './node-record.js';
 
-/** How often changed peers are stored. */
+/** How often changed peers are stored, and the announced address is checked. */
 const persistIntervalMs = 10_000;
 const leaveTimeoutMs = 2000;
 
@@ -28,7 +32,7 @@ export interface GossipMembershipOptions {
   /** Address for other members, host:port or host; default: detected by the gossip. */
   readonly advertise: string | undefined;
   /** 32 bytes each, the primary one first; empty: not encrypted. */
-  readonly keys: readonly Buffer[];
+  readonly keys: readonly Uint8Array[];
   readonly tags: Readonly<Record<string, string>>;
   readonly store: Store;
   readonly logger: Logger;
@@ -39,7 +43,16 @@ const causes: Readonly<Partial<Record<GossipError['code'], ErrorReason>>> = {
   ADDRESS_UNAVAILABLE: 'controller-address-unavailable',
 };
 
-async function startGossip(options: GossipMembershipOptions): Promise<Gossip> {
+/** Who answers exchanges of claims. That is only known after the gossip has started. */
+interface Claims {
+  answer: ClaimAnswer;
+}
+
+async function startGossip(
+  options: GossipMembershipOptions,
+  claims: Claims,
+  incarnation = 0,
+): Promise<Gossip> {
   const bind = parseAddress(options.listen, 9896);
   try {
     return await Gossip.start({
@@ -48,6 +61,8 @@ async function startGossip(options: GossipMembershipOptions): Promise<Gossip> {
       ...(options.advertise === undefined ? {} : { advertise: parseAddress(options.advertise, bind.port) }),
       tags: { ...options.tags },
       keys: options.keys,
+      incarnation,
+      otherProtocol: (socket, first) => serveClaims(socket, first, claims.answer),
       logger: options.logger,
     });
   } catch (error) {
@@ -64,20 +79,28 @@ async function startGossip(options: GossipMembershipOptions): Promise<Gossip> {
  * cluster again.
  */
 export class GossipMembership implements Membership {
-  readonly address: string;
-  readonly #gossip: Gossip;
-  readonly #store: Store;
-  readonly #logger: Logger;
+  readonly #options: GossipMembershipOptions;
+  readonly #claims: Claims;
+  readonly #listeners: ((member: MemberView) => void)[] = [];
+  readonly #queue = new SerialQueue();
   readonly #timer: NodeJS.Timeout;
+  /** The listen address with the actual port, host:port. */
+  readonly bound: string;
+  #gossip: Gossip;
+  #isRunning = true;
+  #isSuspended = false;
+  #nodeAddresses: () => readonly string[] = () => [];
   #persisted = '';
 
-  private constructor(gossip: Gossip, options: GossipMembershipOptions) {
+  private constructor(gossip: Gossip, options: GossipMembershipOptions, claims: Claims) {
     this.#gossip = gossip;
-    this.#store = options.store;
-    this.#logger = options.logger;
-    const own = gossip.members().find((member) => member.self);
-    this.address = own === undefined ? options.listen : formatAddress({ host: own.address, port: own.port });
-    this.#timer = setInterval(() => void this.#persistPeers(), persistIntervalMs).unref();
+    this.#options = options;
+    this.#claims = claims;
+    this.bound = formatAddress({ host: parseAddress(options.listen, 9896).host, port: gossip.port });
+    this.#timer = setInterval(() => {
+      void this.#persistPeers();
+      this.#adjust();
+    }, persistIntervalMs).unref();
   }
 
   /**
@@ -85,23 +108,77 @@ export class GossipMembership implements Membership {
    * @throws ShoalError `failed_precondition` if the address is in use
    */
   static async start(options: GossipMembershipOptions): Promise<GossipMembership> {
-    const gossip = await startGossip(options);
-    const membership = new GossipMembership(gossip, options);
     const peers = (await getJson<string[]>(options.store, keys.peers))?.value ?? [];
-    if (peers.length > 0) {
-      void gossip.join(peers).then(
-        ({ joined }) => options.logger.info({ joined, asked: peers.length }, 'gossip rejoined'),
-        (error: unknown) => {
-          // Logged without a stack, because it is normal if all have left in the meantime.
-          const { message } = ShoalError.from(error);
-          options.logger.warn(
-            { asked: peers.length, reason: message },
-            'no gossip peer from the last run has answered yet',
-          );
-        },
-      );
-    }
+    const claims: Claims = { answer: async () => undefined };
+    const [advertise = options.advertise] = await hostsFacing(peers, options);
+    const gossip = await startGossip({ ...options, advertise }, claims);
+    const membership = new GossipMembership(gossip, options, claims);
+    membership.#join(peers);
     return membership;
+  }
+
+  get address(): string {
+    const { address: host, port } = this.#gossip.self;
+    return formatAddress({ host, port });
+  }
+
+  /** Answers exchanges of controller claims on the gossip's port. */
+  answerClaims(answer: ClaimAnswer): void {
+    this.#claims.answer = answer;
+  }
+
+  /** Unless an address is configured, announces the one in the network of these nodes, also when it changes. */
+  followNetworkOf(nodeAddresses: () => readonly string[]): void {
+    this.#nodeAddresses = nodeAddresses;
+  }
+
+  /** Stays out of the gossip while another controller has this member's name, or returns to it. */
+  suspend(isSuspended: boolean): void {
+    this.#isSuspended = isSuspended;
+    this.#adjust();
+  }
+
+  #adjust(): void {
+    const adjusted = this.#queue.run(async () => {
+      if (this.#isSuspended) return await this.#close();
+      const nodes = this.#nodeAddresses();
+      const hosts = await hostsFacing(nodes, this.#options);
+      if (this.#isRunning && (hosts.length === 0 || hosts.includes(this.#gossip.self.address))) return;
+      await this.#close();
+      const before = this.#gossip;
+      const [advertise = this.#options.advertise] = hosts;
+      const options = { ...this.#options, listen: this.bound, advertise, keys: before.keyring.list() };
+      this.#gossip = await startGossip(options, this.#claims, before.self.incarnation);
+      // The keys may have changed meanwhile.
+      exchangeGossipKeys(this.#gossip.keyring, before.keyring.list());
+      this.#isRunning = true;
+      this.#join(before.peers());
+    });
+    adjusted.catch((err: unknown) => this.#options.logger.error({ err }, 'gossip not restarted; retrying'));
+  }
+
+  #join(peers: readonly string[]): void {
+    const { logger } = this.#options;
+    this.#gossip.on('change', ({ member }) => {
+      for (const listener of this.#listeners) listener(memberView(member));
+    });
+    if (peers.length === 0) return;
+    void this.#gossip.join(peers).then(
+      ({ joined }) => logger.info({ joined, asked: peers.length }, 'gossip rejoined'),
+      (error: unknown) => {
+        // Logged without a stack, because it is normal if all have left in the meantime.
+        const reason = ShoalError.from(error).message;
+        logger.warn({ asked: peers.length, reason }, 'no gossip peer from the last run has answered yet');
+      },
+    );
+  }
+
+  async #close(): Promise<void> {
+    if (!this.#isRunning) return;
+    this.#isRunning = false;
+    // Others would take a goodbye for that of the controller that has this name now.
+    if (!this.#isSuspended) await this.#gossip.leave({ timeoutMs: leaveTimeoutMs });
+    await this.#gossip.stop();
   }
 
   members(): readonly MemberView[] {
@@ -130,7 +207,7 @@ export class GossipMembership implements Membership {
   }
 
   onChange(listener: (member: MemberView) => void): void {
-    this.#gossip.on('change', ({ member }) => listener(memberView(member)));
+    this.#listeners.push(listener);
   }
 
   async #persistPeers(): Promise<void> {
@@ -138,17 +215,16 @@ export class GossipMembership implements Membership {
     const text = JSON.stringify(peers);
     if (peers.length === 0 || text === this.#persisted) return;
     try {
-      await this.#store.transact({ writes: [putJson(keys.peers, peers)] });
+      await this.#options.store.transact({ writes: [putJson(keys.peers, peers)] });
       this.#persisted = text;
     } catch (error) {
-      this.#logger.warn({ err: error }, 'gossip peers not persisted');
+      this.#options.logger.warn({ err: error }, 'gossip peers not persisted');
     }
   }
 
   async stop(): Promise<void> {
     clearInterval(this.#timer);
     await this.#persistPeers();
-    await this.#gossip.leave({ timeoutMs: leaveTimeoutMs });
-    await this.#gossip.stop();
+    await this.#queue.run(() => this.#close());
   }
 }

@@ -21,6 +21,7 @@ import type { Nodes } from '../nodes/nodes.js';
 import { Session, type SessionListener } from '../nodes/session.js';
 import type { Recovery } from '../recovery/recovery.js';
 import type { StepEvents } from '../rollout/step-events.js';
+import type { Takeover } from '../takeover/takeover.js';
 import { NodeClock } from '../telemetry/node-clock.js';
 import type { LogStorage, StatStorage } from '../telemetry/storage.js';
 import type { Admission } from './admission.js';
@@ -35,6 +36,7 @@ const beginWithinMs = 10_000;
 export interface LinkComponents {
   readonly clusterId: string;
   readonly callers: Callers;
+  readonly takeover: Pick<Takeover, 'role' | 'claim' | 'agentArrived' | 'refuseOnStandby'>;
   readonly nodes: Nodes;
   readonly drains: DrainRequests;
   readonly recovery: Pick<Recovery, 'compare'>;
@@ -131,11 +133,22 @@ function retryLater(ms: number): Error {
   return Object.assign(new Error(details), { code: status.RESOURCE_EXHAUSTED, details, metadata });
 }
 
+/** On standby: sends the agent the active controller's addresses, and throws. */
+function redirectOnStandby(call: ControlStream, { takeover }: LinkComponents): void {
+  if (takeover.role === 'standby') call.write({ sequence: 1, claim: takeover.claim ?? '' });
+  takeover.refuseOnStandby();
+}
+
 function serveControl(call: ControlStream, parts: LinkComponents): void {
   refusing(call, () => {
+    const wasRemoved = parts.callers.wasRemoved(call);
+    redirectOnStandby(call, parts);
     // The agent was offline when its node was removed. Once notified, it leaves the gossip and stops
     // connecting.
-    if (parts.callers.wasRemoved(call)) call.write({ sequence: 1, removed: true });
+    if (wasRemoved) {
+      const { claim } = parts.takeover;
+      call.write({ sequence: 1, removed: true, ...(claim === undefined ? {} : { claim }) });
+    }
     const { name } = parts.callers.node(call);
     const waitMs = parts.admission.admit();
     if (waitMs > 0) {
@@ -180,8 +193,10 @@ class ControlLink implements SessionListener {
   /** Accepts the first message after checking that no other host has this node's identity. */
   async #admit(message: AgentMessage__Output, agent: LinkedAgent): Promise<void> {
     this.#call.pause();
+    await this.#parts.takeover.agentArrived(message.hello?.claim);
     const refusal = await this.#parts.nodes.refusal(this.#node, agent);
-    if (refusal === undefined) await this.#parts.recovery.compare(this.#node, message);
+    if (refusal === undefined && this.#parts.takeover.role === 'active')
+      await this.#parts.recovery.compare(this.#node, message);
     if (this.#call.cancelled) return;
     if (refusal === undefined) this.#take(message);
     else this.#fail(refusal);
@@ -202,6 +217,7 @@ class ControlLink implements SessionListener {
   }
 
   #begin({ hello }: AgentMessage__Output): void {
+    redirectOnStandby(this.#call, this.#parts);
     // The node was removed after the stream was opened. The next call notifies its agent.
     if (!this.#parts.nodes.has(this.#node))
       throw new ShoalError('node-not-enrolled', `Node "${this.#node}" is not enrolled`);
@@ -220,6 +236,7 @@ class ControlLink implements SessionListener {
       gossipSeeds: [...gossipSeeds(this.#call.getHost())],
       reportIntervalS,
     };
+    this.#session.claim(this.#parts.takeover.claim);
     this.#session.welcome(welcome, isHeld ? [] : gossipKeys(), lease);
     if (!isHeld) this.#session.drain(drains.get(this.#node));
     logger.info(

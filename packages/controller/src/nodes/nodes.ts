@@ -160,6 +160,14 @@ export class Nodes {
     });
   }
 
+  /** The last known gossip address of each node; empty if it never connected. */
+  gossipAddresses(): { readonly address: string; readonly connected: boolean }[] {
+    return [...this.#entries.values()].map(({ facts, session }) => ({
+      address: facts?.address ?? '',
+      connected: session !== null,
+    }));
+  }
+
   /** Name and site of a node; undefined if there is none with this name. */
   place(name: string): NodePlace | undefined {
     const record = this.record(name);

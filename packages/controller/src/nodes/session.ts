@@ -159,6 +159,11 @@ export class Session {
     this.#outbox.put({ welcome, gossipKeys: [...gossipKeys], ...(lease === undefined ? {} : { lease }) });
   }
 
+  /** Sends the signed claim with the controller's addresses. */
+  claim(claim: string | undefined): void {
+    if (claim !== undefined) this.#outbox.put({ claim });
+  }
+
   /** Sends the current keys, the primary one first. */
   gossipKeys(keys: readonly Buffer[]): void {
     this.#outbox.put({ gossipKeys: [...keys] });

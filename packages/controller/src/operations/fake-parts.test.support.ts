@@ -358,6 +358,7 @@ export function createFakeParts(): FakeParts {
     ...fakeTelemetry(note, followers),
     ...fakeTraffic(note),
     ...fakeMaintenance,
+    takeover: { view: () => controllerView, takeOver: async () => controllerView },
     ...fakeTimeline(note),
     events: { subscribe: (signal) => queueIn(queues, signal) },
     recovery: {
@@ -368,3 +369,6 @@ export function createFakeParts(): FakeParts {
     alerts: { test: async () => [{ receiver: 'webhook chat.example.com', error: null }] },
   };
 }
+
+const place = { host: 'ctl', addresses: ['127.0.0.1:9898'] };
+const controllerView = { ...place, role: 'active', term: 1, active: place, standby: [] } as const;

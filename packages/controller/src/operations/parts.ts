@@ -20,6 +20,7 @@ import type { RolloutDriver } from '../rollout/driver.js';
 import type { Rollouts } from '../rollout/rollouts.js';
 import type { ClusterStatus } from '../status/cluster-status.js';
 import type { Services } from '../status/services.js';
+import type { Takeover } from '../takeover/takeover.js';
 import type { LogStorage, StatStorage, TrafficStorage } from '../telemetry/storage.js';
 import type { Timeline } from '../timeline/timeline.js';
 import type { Secrets } from '../vault/secrets.js';
@@ -38,6 +39,7 @@ export interface OperationParts {
     GossipKeys,
     'view' | 'rotate' | 'ignore' | 'abort' | 'install' | 'use' | 'remove'
   >;
+  readonly takeover: Pick<Takeover, 'view' | 'takeOver'>;
   readonly planner: Pick<SpecPlanner, 'plan'>;
   readonly specChanges: Pick<SpecChanges, 'apply' | 'restore'>;
   readonly secrets: Pick<Secrets, 'set' | 'list' | 'remove'>;

@@ -14,6 +14,7 @@ import { maintenanceOperations } from './maintenance-operations.js';
 import { recoveryOperations } from './recovery-operations.js';
 import { rolloutOperations } from './rollout-operations.js';
 import { secretOperations } from './secret-operations.js';
+import { takeoverOperations } from './takeover-operations.js';
 import { telemetryOperations } from './telemetry-operations.js';
 import { trafficOperations } from './traffic-operations.js';
 
@@ -29,6 +30,7 @@ export const operationTable: OperationTable = {
   ...licenseOperations,
   ...driftOperations,
   ...gossipKeyOperations,
+  ...takeoverOperations,
   ...changeOperations,
   ...secretOperations,
   ...backupOperations,

@@ -20,6 +20,8 @@ import type { Nodes } from '../nodes/nodes.js';
 import { attentionNotice } from '../rollout/notice.js';
 import type { Rollouts } from '../rollout/rollouts.js';
 import { rolloutView } from '../rollout/view.js';
+import { takeoverNotices } from '../takeover/notices.js';
+import type { Takeover } from '../takeover/takeover.js';
 import type { StatStorage } from '../telemetry/storage.js';
 import type { Vault } from '../vault/vault.js';
 import { hostNotices } from './host-notices.js';
@@ -35,6 +37,7 @@ export interface StatusComponents {
   readonly drains: Pick<DrainRequests, 'all'>;
   readonly rollouts: Pick<Rollouts, 'newest' | 'head'>;
   readonly maintenance: Pick<Maintenance, 'notices'>;
+  readonly takeover: Pick<Takeover, 'view'>;
   readonly gossipKeys: Pick<GossipKeys, 'view'>;
   readonly backups: Pick<Backups, 'view' | 'notices'>;
   readonly hosts: () => readonly HostCondition[];
@@ -80,11 +83,15 @@ export class ClusterStatus {
 
   #notices(views: readonly NodeView[], refusals: readonly RefusedRequests[]): Notice[] {
     const { nodes, rollouts, gossipKeys, vault, alerts, now } = this.#parts;
+    const controller = this.#parts.takeover.view();
+    // No node reports to a controller on standby, so all else that it knows is out of date.
+    if (controller.role === 'standby') return this.#parts.holds.notices();
     const at = now();
     const rollout = rollouts.newest === undefined ? undefined : attentionNotice(rollouts.newest, at);
     const active = alerts.notices();
     return [
       ...this.#parts.holds.notices(),
+      ...takeoverNotices(controller),
       ...active,
       ...hostNotices(this.#parts.hosts()),
       ...nodes.copies.notices(),

@@ -72,7 +72,7 @@ function reachDraft(node: NodeView): Draft[] {
     const text = `Node ${name} is ${status}`;
     return [{ code: `node-${status}`, text, at: lastSeenAt, actions: [show(node)] }];
   }
-  const text = `Node ${name} is connected, but other nodes can't reach it at ${address}. Check that address, and port 9896 (UDP and TCP) in firewalls`;
+  const text = `Node ${name} is connected, but other nodes can't reach it at ${address}. Check that address, and port 9896 (UDP and TCP) in firewalls. Behind NAT, set gossip.advertise in its agent.yaml`;
   return [{ code: 'node-unreachable', text }];
 }
 

@@ -9,6 +9,7 @@ export const keys = {
   backups: 'cluster/backups',
   restored: 'cluster/restored',
   sessions: 'sessions/',
+  controllers: 'cluster/controllers',
   peers: 'cluster/peers',
   alerts: 'cluster/alerts',
   checkpoints: 'recovery/checkpoints',

@@ -29,7 +29,14 @@ const LEAST_UDP_BYTES = 1024;
 /** Longest name in bytes, as Serf has it. */
 const MAX_NAME_BYTES = 128;
 
-const CALLBACKS = ['resolve', 'localState', 'acceptAlive', 'acceptMerge', 'ackPayload'] as const;
+const CALLBACKS = [
+  'resolve',
+  'localState',
+  'acceptAlive',
+  'acceptMerge',
+  'ackPayload',
+  'otherProtocol',
+] as const;
 
 const LEVELS = ['debug', 'info', 'warn', 'error'] as const;
 

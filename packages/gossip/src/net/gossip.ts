@@ -117,6 +117,7 @@ export class Gossip {
       traffic,
       timeoutMs: checked.config.streamTimeoutMs,
       answer: (message: Uint8Array) => (gossip ? gossip.#core.handleStream(message) : undefined),
+      otherProtocol: options.otherProtocol,
       refused: (reason: string) => log.warn('stream refused', reason),
     };
     const sockets = await openSockets(checked.bind, streams, traffic, (datagram, from) =>

@@ -1,3 +1,4 @@
+import type { Socket } from 'node:net';
 import {
   type Address,
   describeTagSize,
@@ -40,6 +41,11 @@ export interface GossipOptions extends GossipCallbacks {
   allowedNetworks?: readonly string[];
   /** How the names of seeds become addresses. Default: hosts file and DNS, by the operating system. */
   resolve?: Resolver;
+  /**
+   * Shares the TCP port with another protocol. Gets each accepted stream with its first bytes, which nobody has
+   * authenticated; true takes the stream over. The limits on time and number of streams still apply. Must not throw.
+   */
+  otherProtocol?: (socket: Socket, first: Uint8Array) => boolean;
   /** Default: silent. */
   logger?: GossipLogger;
 }

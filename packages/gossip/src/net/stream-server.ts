@@ -25,6 +25,8 @@ export interface StreamServerOptions {
   answer(message: Uint8Array): Uint8Array | undefined;
   /** Told of streams that are no messages. */
   refused(reason: string): void;
+  /** See `GossipOptions`. */
+  otherProtocol?: ((socket: Socket, first: Uint8Array) => boolean) | undefined;
   /** Default 128 streams, 64 MiB. */
   limits?: StreamServerLimits;
 }
@@ -93,7 +95,11 @@ export class StreamServer {
     socket.on('end', () => {
       if (!socket.writableEnded) socket.end();
     });
-    socket.on('data', (chunk) => this.#read(stream, chunk));
+    socket.once('data', (first) => {
+      if (this.#options.otherProtocol?.(socket, first)) return;
+      socket.on('data', (chunk) => this.#read(stream, chunk));
+      this.#read(stream, first);
+    });
     if (this.#accepted.size > this.#limits.streams) this.#refuseOldest('too many at a time');
   }
 

@@ -7,6 +7,7 @@ export type EventKind =
   | 'alert-resolved'
   | 'backup'
   | 'change-rejected'
+  | 'controller-changed'
   | 'controller-started'
   | 'drain'
   | 'drain-ended'

@@ -9,6 +9,7 @@ export const agentReasons = {
   'controller-closed-stream': 'unavailable',
   'controller-message-lost': 'unavailable',
   'controller-other-cluster': 'permission_denied',
+  'controller-replaced': 'failed_precondition',
   'controller-silent': 'deadline_exceeded',
   'converge-state-unreadable': 'failed_precondition',
   'drift-service-unknown': 'failed_precondition',

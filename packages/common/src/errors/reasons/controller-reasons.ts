@@ -18,6 +18,7 @@ export const controllerReasons = {
   'console-not-installed': 'not_found',
   'streams-too-many': 'resource_exhausted',
   'controller-stopping': 'unavailable',
+  'controller-standby': 'failed_precondition',
   'controller-port-in-use': 'failed_precondition',
   'controller-address-unavailable': 'failed_precondition',
   'controller-port-not-permitted': 'failed_precondition',

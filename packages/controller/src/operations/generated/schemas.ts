@@ -1374,6 +1374,50 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     required: ['encrypted', 'members', 'keys', 'rotation', 'fingerprint'],
     additionalProperties: false,
   },
+  Controller: {
+    description: 'The controller that answers, and what it knows about others of its cluster.',
+    type: 'object',
+    properties: {
+      host: { type: 'string' },
+      addresses: {
+        type: 'array',
+        items: { type: 'string' },
+        description: 'Where agents connect, host:port.',
+      },
+      role: {
+        type: 'string',
+        enum: ['active', 'standby', 'waiting'],
+        description:
+          "`active`: it manages the cluster. `waiting`: its data comes from elsewhere, and it hasn't taken over yet. `standby`: another controller manages the cluster, so this one changes nothing.",
+      },
+      term: { type: 'number', description: 'Rises with each takeover; 0: none is known yet.' },
+      active: {
+        anyOf: [{ $ref: '#/components/schemas/ControllerPlace' }, { type: 'null' }],
+        description: 'The controller of that term; null if none is known yet.',
+      },
+      standby: {
+        type: 'array',
+        items: { $ref: '#/components/schemas/ControllerPlace' },
+        description: 'Other controllers that are running on standby.',
+      },
+    },
+    required: ['host', 'addresses', 'role', 'term', 'active', 'standby'],
+    additionalProperties: false,
+  },
+  ControllerPlace: {
+    description: 'Where a controller runs.',
+    type: 'object',
+    properties: {
+      host: { type: 'string' },
+      addresses: {
+        type: 'array',
+        items: { type: 'string' },
+        description: 'Where agents connect, host:port.',
+      },
+    },
+    required: ['host', 'addresses'],
+    additionalProperties: false,
+  },
   Plan: {
     description: 'What applying a spec would change.',
     type: 'object',
@@ -2414,6 +2458,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
           'alert-resolved',
           'backup',
           'change-rejected',
+          'controller-changed',
           'controller-started',
           'drain',
           'drain-ended',
@@ -2931,6 +2976,25 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
       additionalProperties: false,
     },
     output: { $ref: '#/components/schemas/ChangedGossipKeys' },
+  },
+  'controller.get': {
+    input: {
+      type: 'object',
+      properties: {},
+      additionalProperties: false,
+      description: 'The input of an operation that needs none.',
+    },
+    output: { $ref: '#/components/schemas/Controller' },
+  },
+  'controller.take-over': {
+    description: 'Nodes connect in the seconds after the answer. Can be repeated safely.',
+    input: {
+      type: 'object',
+      properties: {},
+      additionalProperties: false,
+      description: 'The input of an operation that needs none.',
+    },
+    output: { $ref: '#/components/schemas/Controller' },
   },
   'spec.plan': {
     input: {
@@ -3637,6 +3701,7 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
               'alert-resolved',
               'backup',
               'change-rejected',
+              'controller-changed',
               'controller-started',
               'drain',
               'drain-ended',
@@ -3705,6 +3770,7 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
               'alert-resolved',
               'backup',
               'change-rejected',
+              'controller-changed',
               'controller-started',
               'drain',
               'drain-ended',

@@ -66,9 +66,15 @@ export interface ControllerMessage {
    */
   'stateCopy'?: (_shoal_v1_StateCopyRequest | null);
   /**
+   * Which controller manages the cluster, and its addresses: a signed ControllerClaim (packages/common/src/takeover). In the first message, and
+   * when it changes. The node stores the newest, and closes a stream that brings an older one.
+   */
+  'claim'?: (string);
+  /**
    * The maintenance that the node should do; sent for each stage, and again on each connection.
    */
   'taskOrder'?: (_shoal_v1_TaskOrder | null);
+  '_claim'?: "claim";
 }
 
 export interface ControllerMessage__Output {
@@ -124,7 +130,13 @@ export interface ControllerMessage__Output {
    */
   'stateCopy': (_shoal_v1_StateCopyRequest__Output | null);
   /**
+   * Which controller manages the cluster, and its addresses: a signed ControllerClaim (packages/common/src/takeover). In the first message, and
+   * when it changes. The node stores the newest, and closes a stream that brings an older one.
+   */
+  'claim'?: (string);
+  /**
    * The maintenance that the node should do; sent for each stage, and again on each connection.
    */
   'taskOrder': (_shoal_v1_TaskOrder__Output | null);
+  '_claim'?: "claim";
 }

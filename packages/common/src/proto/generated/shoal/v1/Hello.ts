@@ -30,6 +30,11 @@ export interface Hello {
    * Absent: the agent doesn't understand `ControllerMessage.checkpoint`.
    */
   'checkpoint'?: (_shoal_v1_KeptCheckpoint | null);
+  /**
+   * The newest `ControllerMessage.claim` that this node knows. It shows a former controller that it was replaced.
+   */
+  'claim'?: (string);
+  '_claim'?: "claim";
 }
 
 export interface Hello__Output {
@@ -59,4 +64,9 @@ export interface Hello__Output {
    * Absent: the agent doesn't understand `ControllerMessage.checkpoint`.
    */
   'checkpoint': (_shoal_v1_KeptCheckpoint__Output | null);
+  /**
+   * The newest `ControllerMessage.claim` that this node knows. It shows a former controller that it was replaced.
+   */
+  'claim'?: (string);
+  '_claim'?: "claim";
 }

@@ -1,0 +1,74 @@
+import { hostname } from 'node:os';
+import type { Logger } from '@shoal/common';
+import type { ControllerConfig } from './config.js';
+import type { Foundation } from './foundation.js';
+import type { ControllerState } from './state.js';
+import { placeText, standbyError, standbyNotice } from './takeover/notices.js';
+import { addressesOf, holderOf } from './takeover/own-place.js';
+import { type RoleChange, Takeover } from './takeover/takeover.js';
+import type { Timeline } from './timeline/timeline.js';
+
+interface Components
+  extends Pick<Foundation, 'store' | 'cluster' | 'membership'>,
+    Pick<ControllerState, 'nodes' | 'holds'> {
+  readonly config: ControllerConfig;
+  readonly timeline: Pick<Timeline, 'add'>;
+  readonly logger: Logger;
+  readonly now: () => number;
+}
+
+/** Connects the controller's role with the parts that follow it. It isn't started yet. */
+export async function createTakeover(parts: Components): Promise<Takeover> {
+  const { config, membership, nodes } = parts;
+  const holder = await holderOf(config.dataDir);
+  const takeover: Takeover = new Takeover({
+    ...parts,
+    listen: config.gossip.listen,
+    place: (grpc) => ({
+      holder,
+      host: hostname(),
+      addresses: addressesOf(grpc, config.grpc.advertise),
+      gossipAddresses: addressesOf(membership.bound, [config.gossip.advertise ?? []].flat()),
+    }),
+    changed: (change) => {
+      follow(parts, change, takeover.claim);
+      report(parts, change);
+    },
+  });
+  membership.answerClaims((request) => takeover.answer(request));
+  membership.followNetworkOf(() =>
+    nodes.gossipAddresses().flatMap((node) => (node.connected ? node.address : [])),
+  );
+  return takeover;
+}
+
+function follow(
+  { nodes, holds, membership }: Components,
+  { after }: RoleChange,
+  claim: string | undefined,
+): void {
+  const isStandby = after.role === 'standby';
+  const notice = standbyNotice(after);
+  if (isStandby) holds.set({ notice, allows: [] });
+  else holds.release(notice.code);
+  membership.suspend(isStandby);
+  for (const session of nodes.sessions()) {
+    if (isStandby) session.close(standbyError(after));
+    else session.claim(claim);
+  }
+}
+
+function report({ logger, timeline }: Components, { before, after, by }: RoleChange): void {
+  const { role, term, addresses } = after;
+  const kind = 'controller-changed';
+  if (role === 'standby') {
+    if (before.role === 'standby') return;
+    const { text } = standbyNotice(after);
+    logger.error({ term, hint: 'stop this controller, or run `shoal controller take-over`' }, text);
+    timeline.add({ kind, severity: 'critical', text });
+    return;
+  }
+  logger.info({ term, addresses }, 'this controller manages the cluster');
+  if (term > Math.max(before.term, 1))
+    timeline.add({ kind, by, text: `The controller on ${placeText(after)} took over` });
+}

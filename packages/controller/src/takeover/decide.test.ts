@@ -1,0 +1,36 @@
+import t from 'tap';
+import { type Decision, decide, type Situation } from './decide.js';
+
+const place = { holder: 'me', host: 'ctl', addresses: ['a:1'], gossipAddresses: ['a:2'] };
+const own = { kind: 'controller-claim', ...place, term: 3, issuedAt: 10 } as const;
+const elsewhere = { ...own, addresses: ['b:1'] };
+const foreign = { ...elsewhere, holder: 'other' };
+const start: Situation = {
+  place,
+  claim: own,
+  role: 'waiting',
+  isNews: false,
+  hasRival: false,
+  isExpected: false,
+  startedAt: 20,
+};
+
+const cases: [string, Partial<Situation>, Decision][] = [
+  ['a restart', {}, { role: 'active' }],
+  ['a new cluster', { claim: undefined, isExpected: true }, { role: 'active', term: 1 }],
+  ['data of an older version', { claim: undefined }, { role: 'waiting' }],
+  ['another IP address', { claim: elsewhere }, { role: 'active', term: 3 }],
+  ['its own claim from after the backup', { claim: elsewhere, isNews: true }, { role: 'active', term: 3 }],
+  ['a cloned machine finds the original', { claim: elsewhere, hasRival: true }, { role: 'standby' }],
+  [
+    'a clone has claimed the nodes',
+    { claim: { ...elsewhere, issuedAt: 30 }, isNews: true },
+    { role: 'standby' },
+  ],
+  ['restored elsewhere', { claim: foreign }, { role: 'waiting' }],
+  ['restored where agents look', { claim: foreign, isExpected: true }, { role: 'active', term: 4 }],
+  ['replaced', { claim: foreign, isNews: true, isExpected: true }, { role: 'standby' }],
+  ['an agent ends no standby', { claim: foreign, role: 'standby', isExpected: true }, { role: 'standby' }],
+];
+
+for (const [name, situation, expected] of cases) t.same(decide({ ...start, ...situation }), expected, name);
