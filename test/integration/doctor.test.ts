@@ -1,4 +1,4 @@
-import { chmod, readFile, stat, writeFile } from 'node:fs/promises';
+import { chmod, mkdir, readFile, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { startAgent } from '@shoal/agent';
 import { encodeJoinToken, parseJoinToken } from '@shoal/common';
@@ -19,8 +19,11 @@ t.test('shoal doctor', async (t) => {
   };
   const doctor = (...args: string[]) => shoal(directory, 'doctor', ...args);
   const log = { level: 'silent' };
+  const blueprints = join(directory, 'blueprints');
+  await mkdir(blueprints);
   const controllerFile = await write('controller.yaml', {
     dataDir: join(directory, 'controller'),
+    blueprints: [blueprints],
     http: { listen: `${network}.1:9897` },
     grpc: { listen: `${network}.1:9898` },
     gossip: { listen: `${network}.1:9896` },
@@ -93,5 +96,14 @@ t.test('shoal doctor', async (t) => {
     t.notMatch(bundle, /planted|shoal1\.|PRIVATE KEY/);
     t.equal((await stat(join(directory, 'bundle.json'))).mode & 0o777, 0o600);
     t.match(await doctor(...args), { code: 5, stderr: /never overwritten\n.*--bundle FILE/ });
+  });
+
+  await t.test('finds a broken blueprint', async (t) => {
+    await mkdir(join(blueprints, 'broken'));
+    await write('blueprints/broken/blueprint.yaml', 'name: broken');
+    t.match(await doctor('--controller', controllerFile), {
+      code: 7,
+      stdout: /blueprint.yaml:1:1.*Correct or remove/s,
+    });
   });
 });

@@ -1,7 +1,7 @@
 import { ShoalError } from '@shoal/common';
 import { type AgentConfig, type AgentConfigSources, readAgentConfig } from './config.js';
 import { readToken } from './enrol/configured-token.js';
-import { IdentityFile } from './enrol/stored-identity.js';
+import { IdentityFile, type NodeIdentity } from './enrol/stored-identity.js';
 import { addressHints, ownAddress } from './membership/own-address.js';
 
 /** What the files of an agent contain, whether or not it runs. */
@@ -23,17 +23,23 @@ export interface InspectedAgent {
   readonly problem?: ShoalError;
 }
 
+/** The identity knows where a controller has moved to. */
+async function addressesOf(config: AgentConfig, identity?: NodeIdentity) {
+  const hints = addressHints(config, identity);
+  return { address: await ownAddress(hints), controller: hints.controller };
+}
+
 /** Reads the agent's files, and changes nothing. Throws like `readAgentConfig`. */
 export async function inspectAgent(sources: AgentConfigSources): Promise<InspectedAgent> {
   const config = await readAgentConfig(sources);
   const { cluster, dataDir } = config;
-  const found = { config, address: await ownAddress(addressHints(config)), controller: cluster?.controller };
+  const found = { config, ...(await addressesOf(config)) };
   if (cluster === undefined) return found;
   try {
     const stored = await new IdentityFile(dataDir).load();
     if (stored !== undefined) {
       const { caPem, expiresAt, gossipSeeds } = stored;
-      return { ...found, identity: { caPem, expiresAt, gossipSeeds } };
+      return { config, ...(await addressesOf(config, stored)), identity: { caPem, expiresAt, gossipSeeds } };
     }
     const token = await readToken(cluster);
     return token === undefined ? found : { ...found, tokenCa: token.caFingerprint };

@@ -5,6 +5,7 @@ import {
   type NodeView,
   type Notice,
   noticeText,
+  problemsError,
   ShoalError,
   type StatusView,
   version,
@@ -42,9 +43,10 @@ export async function examineCluster(credentials: FoundCredentials): Promise<Exa
   if (reach.some(({ status }) => status === 'problem')) return { scope: 'cluster', checks };
   const client = connect(credentials);
   try {
-    const [status, { nodes }, timeline] = await Promise.all([
+    const [status, { nodes }, { problems }, timeline] = await Promise.all([
       client.call('status.get', {}),
       client.call('node.list', {}),
+      client.call('blueprint.list', {}),
       // Older controllers have no events.
       client.call('event.list', { limit: 200 }).catch(() => undefined),
     ]);
@@ -53,6 +55,8 @@ export async function examineCluster(credentials: FoundCredentials): Promise<Exa
       ...nodeChecks(nodes, status.version),
       ...statusChecks(status),
     );
+    if (problems.length > 0)
+      checks.push(failed('configuration', problemsError(problems), 'Correct or remove that blueprint'));
     return { scope: 'cluster', checks, details: { status, nodes, events: timeline?.events } };
   } catch (thrown) {
     return { scope: 'cluster', checks: [...checks, failed('connection', thrown, copyAgain)] };
