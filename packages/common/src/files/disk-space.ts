@@ -11,6 +11,8 @@ export interface DiskSpace {
 export const diskFullBytes: number = 16 * 1024 * 1024;
 /** A disk with this much free space isn't nearly full, however large it is. */
 const plentyBytes = 1024 * 1024 * 1024;
+/** ext4 reports up to this many blocks as free that not even root can use. */
+const internalBlocks = 4096;
 
 function fileSystemOf(path: string) {
   try {
@@ -39,8 +41,8 @@ export function diskLevel({ totalBytes, freeBytes }: DiskSpace): 'ok' | 'low' | 
 export function requireSpace(path: string, bytes: number): void {
   const found = fileSystemOf(path);
   if (found === undefined) return;
-  const blocks = process.geteuid?.() === 0 ? found.bfree : found.bavail;
-  if (blocks * found.bsize < bytes) {
+  const forRoot = process.geteuid?.() === 0 ? found.bfree - internalBlocks : 0;
+  if (Math.max(found.bavail, forRoot) * found.bsize < bytes) {
     throw Object.assign(new Error(`no space left on the disk of ${path}`), { code: 'ENOSPC' });
   }
 }
