@@ -24,6 +24,11 @@ function statusOf(trouble: Trouble, nodes: readonly NodeView[]): StatusView {
   return {
     ...{ clusterId: 'c1', clusterName: 'harbor', version: '0.2.0', startedAt: Date.now() - 30 * day },
     ...{ tier: license.tier, license, revision: { running: 12, latest: 12 } },
+    backup: {
+      lastGoodAt: Date.now() - 180 * minute,
+      destination: '/var/backups/shoal',
+      nextAt: Date.now() + day,
+    },
     nodes: { ok: nodes.filter(({ status }) => status === 'ok').length },
     ...{ leases: {}, drained: [], rollout: null, notices: noticesOf(trouble), warnings: [] },
   };

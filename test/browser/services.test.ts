@@ -35,6 +35,13 @@ test('a service has its nodes, backends, clients and routes', options, async (t)
   t.same(problems, []);
 });
 
+test('the age of the last good backup is shown', options, async (t) => {
+  const { page, problems } = await visit(t, madeUpCluster('backend'), '/nodes');
+  t.match(await page.getByText('Last good backup').textContent(), /3 ?h.* ago.*\/var\/backups\/shoal/);
+  await checkLooks(t, page, 'backup');
+  t.same(problems, []);
+});
+
 test('the timeline is live and has filters', options, async (t) => {
   const { page, controller, problems } = await visit(t, madeUpCluster('backend'), '/events');
   const events = page.getByRole('list', { name: 'Events, newest first' });

@@ -258,6 +258,18 @@ tests:
             value: 1
       - { expr: ALERTS, eval_time: 40m, exp_samples: [] }
 
+  - name: backups that keep failing
+    interval: 1m
+    input_series:
+      - { series: shoal_backup_failing, values: "1x10 0x10 1x40" }
+    promql_expr_test:
+      - { expr: 'ALERTS{alertstate="firing"}', eval_time: 40m, exp_samples: [] }
+      - expr: ALERTS
+        eval_time: 55m
+        exp_samples:
+          - labels: 'ALERTS{alertname="ShoalBackupFailing",alertstate="firing",severity="warning"}'
+            value: 1
+
   - name: a certificate that isn't renewed
     interval: 1m
     input_series:

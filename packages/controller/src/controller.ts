@@ -209,7 +209,7 @@ async function openCore(
     now,
   });
   stops.add('takeover', () => takeover.stop());
-  const isPaused = () => takeover.role !== 'active';
+  const isPaused = () => takeover.role !== 'active' || state.holds.isHeld;
   const configFile = configFileOf(options);
   const backups = new Backups({ config, configFile, isPaused, store, cluster, timeline, logger, now });
   await stops.start('backups', backups);

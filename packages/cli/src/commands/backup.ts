@@ -42,6 +42,7 @@ function restoredText({ replaced, configuration, running }: RestoreResult): stri
     running
       ? 'The controller is running with the restored data. Check the nodes: shoal status'
       : "The controller isn't running. Start it: systemctl start shoal-controller",
+    'If the controller had another address before, then run: shoal controller take-over',
   ];
   return `${lines.join('\n')}\n`;
 }

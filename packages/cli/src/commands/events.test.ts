@@ -76,7 +76,7 @@ test('following continues after a restart of the controller, without a gap or du
 
 test('kinds, nodes and services are completed', async (t) => {
   const program = createProgram();
-  t.match(wantedAt(program, ['events', '--kind', '']).words, ['alert', 'alert-resolved', 'change-rejected']);
+  t.match(wantedAt(program, ['events', '--kind', '']).words, ['alert', 'alert-resolved', 'backup']);
   t.equal(wantedAt(program, ['events', '--node', '']).kind, 'nodes');
   t.equal(wantedAt(program, ['events', '--service', '']).kind, 'services');
 });

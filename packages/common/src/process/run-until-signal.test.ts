@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { test } from 'tap';
+import { runUntilSignal } from './run-until-signal.js';
 
 const module = new URL('./run-until-signal.js', import.meta.url).href;
 
@@ -82,4 +83,16 @@ test('SIGHUP reloads what runs, one that comes during the start after it', async
   await said('reloading\nreloading');
   child.kill('SIGTERM');
   t.same(await ended, { code: 0, output: 'starting\nstarted\nreloading\nreloading\nstopping\nover\n' });
+});
+
+test('a reload that fails ends the run with its error', async (t) => {
+  const start = async () => {
+    // The test runner would also react to a real signal.
+    process.listeners('SIGHUP').at(-1)?.('SIGHUP');
+    return { stop: async () => undefined };
+  };
+  await t.rejects(
+    runUntilSignal(start, () => Promise.reject(new Error('port in use'))),
+    /port in use/,
+  );
 });

@@ -42,7 +42,7 @@ export async function runUntilSignal<T extends Stoppable>(
   if (reload !== undefined) process.on('SIGHUP', hangUp);
   try {
     const report = (text: string): void => createLogger({ name: 'shoal' }).error(text);
-    running = await startWithSpace(start, { stopped: signaled, report });
+    running = await startWithSpace(start, { stopped: signaled.catch(() => undefined), report });
     if (running === undefined) return;
     if (isStale) hangUp();
     await signaled;

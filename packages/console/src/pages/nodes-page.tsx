@@ -9,6 +9,7 @@ import type { PageProps } from '../shell.js';
 import { cluster } from '../state/cluster.js';
 import { useParameter } from '../state/parameter.js';
 import { useStore } from '../state/store.js';
+import { BackupLine } from '../ui/backup-line.js';
 import { GossipKeyLine } from '../ui/gossip-key-line.js';
 import { JoinHelp } from '../ui/join-help.js';
 import { NodeTable } from '../ui/node-table.js';
@@ -31,6 +32,7 @@ export function NodesPage(_: PageProps): JSX.Element {
           <GossipKeyLine />
         </>
       )}
+      <BackupLine />
     </Page>
   );
 }

@@ -50,7 +50,7 @@ export function notABackup(name: string): ShoalError {
 }
 
 /** Refuses other files early, and keeps a failure to read from looking like damage. */
-async function* ageFile(bytes: Bytes, name: string): Bytes {
+async function* ageFile(bytes: Bytes, name: string): AsyncGenerator<Uint8Array> {
   let isFirst = true;
   try {
     for await (const part of bytes) {
@@ -72,8 +72,9 @@ async function* ageFile(bytes: Bytes, name: string): Bytes {
 export async function* readArchive(bytes: Bytes, key: BackupKey, name: string): AsyncGenerator<BackupRecord> {
   const decrypter = new Decrypter();
   decrypter.addIdentity(key.identity);
+  const file = ageFile(bytes, name);
   try {
-    const compressed = await decrypter.decrypt(ReadableStream.from(ageFile(bytes, name)));
+    const compressed = await decrypter.decrypt(ReadableStream.from(file));
     let rest = '';
     for await (const text of through(compressed, createGunzip({ chunkSize })).setEncoding('utf8')) {
       const lines = `${rest}${text}`.split('\n');
@@ -83,6 +84,9 @@ export async function* readArchive(bytes: Bytes, key: BackupKey, name: string): 
     }
   } catch (cause) {
     throw explain(cause, name);
+  } finally {
+    // The library doesn't close its source after a bad header.
+    file.return(undefined).catch(() => undefined);
   }
 }
 

@@ -41,7 +41,7 @@ export interface BackupComponents {
   readonly store: Store;
   readonly cluster: { readonly id: string };
   readonly timeline: Pick<Timeline, 'add'>;
-  /** While true, the schedule waits: an outdated copy of the cluster must not expire good backups. */
+  /** While true, schedule and retention wait: outdated data must not expire good backups. */
   readonly isPaused?: () => boolean;
   readonly logger: Logger;
   /** Wall clock, ms since the epoch. */
@@ -204,16 +204,17 @@ export class Backups {
       this.#failure = undefined;
       await this.#succeeded(backup, by, { usedKey: prepared.key.recipient, interval });
       await this.#removeExpired(backup).catch((error: unknown) =>
-        this.#failed("Old backups can't be removed", error),
+        this.#failed("Old backups can't be removed", error, false),
       );
       return backup;
     } catch (error) {
-      this.#failed('The last backup failed', error);
+      this.#failed('The last backup failed', error, true);
       throw error;
     }
   }
 
   async #removeExpired(good: BackupView): Promise<void> {
+    if (this.#parts.isPaused?.()) return;
     const { backups } = await this.list();
     for (const { name } of expiredBackups(backups, good, this.#parts.config.backup.keep)) {
       await this.#configured().remove(name);
@@ -226,14 +227,18 @@ export class Backups {
     this.#parts.timeline.add({ kind: 'backup', by, text: 'A backup was made and checked' });
   }
 
-  #failed(what: string, error: unknown): void {
+  #failed(what: string, error: unknown, retry: boolean): void {
     if (this.#stopping.signal.aborted) return;
     const { logger, timeline, now } = this.#parts;
     const { message, hint } = ShoalError.from(error);
     const text = `${what}: ${message}`;
     logger.error({ err: error }, what);
     if (this.#failure === undefined) timeline.add({ kind: 'backup', severity: 'warning', text });
-    this.#failure = { at: now(), text: hint === undefined ? text : `${text}. ${hint.replace(/\.$/, '')}` };
+    this.#failure = {
+      at: now(),
+      retry,
+      text: hint === undefined ? text : `${text}. ${hint.replace(/\.$/, '')}`,
+    };
   }
 
   /** Only logs a failure, because backups must work while the controller's disk is full. */

@@ -1,5 +1,5 @@
-import { type FileHandle, open, readdir, statfs } from 'node:fs/promises';
-import { messageOf, ShoalError } from '@shoal/common';
+import { type FileHandle, open, readdir } from 'node:fs/promises';
+import { diskSpace, messageOf, ShoalError } from '@shoal/common';
 
 const mebibyte = 1024 * 1024;
 /** Left for the controller's own writes. */
@@ -16,9 +16,9 @@ export async function namesIn(directory: string): Promise<string[]> {
 }
 
 /** @throws ShoalError `controller-disk-full` unless `bytes` fit on the directory's disk */
-export async function requireSpace(directory: string, bytes: number, purpose: string): Promise<void> {
-  const { bavail, bsize } = await statfs(directory);
-  const [free, needed] = [bavail * bsize, bytes + reserveBytes];
+export function checkSpace(directory: string, bytes: number, purpose: string): void {
+  const needed = bytes + reserveBytes;
+  const free = diskSpace(directory)?.freeBytes ?? needed;
   if (free >= needed) return;
   throw new ShoalError(
     'controller-disk-full',

@@ -5,7 +5,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { type BackupContentView, lockDirectory, lockHolder, messageOf, ShoalError } from '@shoal/common';
 import { credentialsFile } from '../cluster/credentials-file.js';
 import { type ControllerConfig, type ControllerConfigSources, readControllerConfig } from '../config.js';
-import { requireSpace } from './disk.js';
+import { checkSpace } from './disk.js';
 import { inspect } from './inspect.js';
 import { applyStagedData, hasStagedData, stageData } from './replace-data.js';
 import { checkRestore, presentCluster } from './restore-checks.js';
@@ -86,7 +86,7 @@ async function restoreFrom(
   const present = await presentCluster(dataDir, content.clusterId, force);
   checkRestore(content, present, config.cluster.name, force);
   // LMDB's pages may be only half full.
-  await requireSpace(dataDir, 2 * storeBytes, 'restore the backup beside the current data');
+  checkSpace(dataDir, 2 * storeBytes, 'restore the backup beside the current data');
   await options.confirm(content, dataDir);
   const at = Date.now();
   const usedKey = source.key?.recipient;

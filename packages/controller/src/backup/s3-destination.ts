@@ -1,12 +1,29 @@
-import { ReadableStream } from 'node:stream/web';
 import { setTimeout as delay } from 'node:timers/promises';
 import { messageOf, ShoalError } from '@shoal/common';
 import { S3mini } from 's3mini';
 import { readSecretFile } from '../alerts/delivery/secret-file.js';
 import type { S3Settings } from '../config/backup-settings.js';
+import type { Bytes } from './archive.js';
 import type { Destination } from './destination.js';
 
 const retryDelaysMs = [250, 1000, 4000];
+const largestMebibytes = 512;
+
+/** A backup is sent in one request: servers differ in multipart uploads, and unfinished ones stay behind. */
+async function collect(bytes: Bytes): Promise<Buffer> {
+  const parts: Uint8Array[] = [];
+  let size = 0;
+  for await (const part of bytes) {
+    parts.push(part);
+    size += part.length;
+    if (size > largestMebibytes * 1024 * 1024) {
+      throw new ShoalError('file-too-large', `Backups to S3 can have at most ${largestMebibytes} MiB`, {
+        hint: 'Use backup.folder, or lower retention.audit and retention.events.',
+      });
+    }
+  }
+  return Buffer.concat(parts);
+}
 
 /** Repeats requests after network errors and overload. `fetch` itself gives up after five silent minutes. */
 function retryingFetch(signal: AbortSignal | undefined): typeof fetch {
@@ -59,14 +76,8 @@ export function s3Destination(settings: S3Settings, signal?: AbortSignal): Desti
   return {
     label,
     async write(name, bytes) {
-      const parts = bytes[Symbol.asyncIterator]();
-      try {
-        const stream = ReadableStream.from({ [Symbol.asyncIterator]: () => parts });
-        await use((bucket) => bucket.putAnyObject(`${prefix}${name}`, stream));
-      } finally {
-        // A failed upload leaves its source open, and with it the snapshot of the store.
-        await parts.return?.();
-      }
+      const body = await collect(bytes);
+      await use((bucket) => bucket.putObject(`${prefix}${name}`, body));
     },
     async *read(name) {
       const response = await use((bucket) => bucket.getObjectResponse(`${prefix}${name}`));

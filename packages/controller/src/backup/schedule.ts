@@ -15,6 +15,8 @@ export interface BackupState {
 export interface BackupFailure {
   readonly at: number;
   readonly text: string;
+  /** False if the backup itself was good. */
+  readonly retry: boolean;
 }
 
 /** What the schedule depends on. */
@@ -38,8 +40,8 @@ export function nextBackupAt({
 }: BackupFacts): number | null {
   if (destination === null) return null;
   const due = interval?.destination === destination && interval.since <= now ? interval.since + everyMs : now;
-  const retry = failure !== undefined && failure.at <= now ? failure.at + Math.min(retryMs, everyMs) : now;
-  return Math.max(due, retry, now);
+  const retryAt = failure?.retry && failure.at <= now ? failure.at + Math.min(retryMs, everyMs) : undefined;
+  return Math.max(retryAt ?? due, now);
 }
 
 /** The backups to remove after a good one. It stays itself, and so do those of other clusters. */
@@ -60,7 +62,9 @@ export function backupNotices({ state, failure, destination, everyMs, now }: Bac
   const notices: Notice[] = [];
   const ageMs = now - (state.lastGoodAt ?? now);
   if (failure !== undefined) {
-    notices.push(createNotice({ code: 'backup-failed', subject, ...failure, actions }));
+    notices.push(
+      createNotice({ code: 'backup-failed', subject, text: failure.text, at: failure.at, actions }),
+    );
   } else if (destination !== null && ageMs > 2 * everyMs) {
     const text = `The last good backup is ${lengthOfTime(ageMs)} old`;
     notices.push(createNotice({ code: 'backup-overdue', subject, text, actions }));

@@ -11,7 +11,7 @@ import {
   storeFormat,
   thisProgram,
 } from '../store/store-version.js';
-import { namesIn, openToRead, requireSpace } from './disk.js';
+import { checkSpace, namesIn, openToRead } from './disk.js';
 import { timeStamp } from './names.js';
 import { applyStagedData, stageData } from './replace-data.js';
 
@@ -32,11 +32,7 @@ export async function withStore<T>(directory: string, use: (store: Store) => Pro
 
 /** Nothing may write to the store meanwhile. */
 async function copyStore(from: string, to: string): Promise<void> {
-  await requireSpace(
-    from,
-    (await stat(storeFileIn(from))).size,
-    'copy the store before another version uses it',
-  );
+  checkSpace(from, (await stat(storeFileIn(from))).size, 'copy the store before another version uses it');
   await mkdir(join(to, 'store'), { recursive: true, mode: 0o700 });
   await writeFileAtomic(storeFileIn(to), (await openToRead(storeFileIn(from))).createReadStream());
   await syncDirectory(to);

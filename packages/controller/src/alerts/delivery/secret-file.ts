@@ -1,5 +1,5 @@
 import { readFile } from 'node:fs/promises';
-import { ShoalError } from '@shoal/common';
+import { decodeText, ShoalError } from '@shoal/common';
 
 const longest = 10_000;
 
@@ -9,11 +9,11 @@ const longest = 10_000;
  * @throws ShoalError without the content of the file
  */
 export async function readSecretFile(path: string): Promise<string> {
-  const text = await readFile(path, 'utf8').catch((thrown: NodeJS.ErrnoException) => {
+  const bytes = await readFile(path).catch((thrown: NodeJS.ErrnoException) => {
     const reason = thrown.code === 'ENOENT' ? 'file-not-found' : 'file-unreadable';
     throw new ShoalError(reason, `can't read ${path}: ${thrown.code ?? 'unknown error'}`);
   });
-  const secret = text.trim();
+  const secret = decodeText(bytes, path).trim();
   if (secret !== '' && secret.length <= longest && !/\s/.test(secret)) return secret;
   throw new ShoalError('content-invalid', `${path} must contain one line without spaces`);
 }

@@ -1,0 +1,19 @@
+import type { JSX } from 'preact';
+import { cluster } from '../state/cluster.js';
+import { useStore } from '../state/store.js';
+import { Time } from './text.js';
+
+/** The age of the last good backup, and where scheduled ones go. */
+export function BackupLine(): JSX.Element | null {
+  const backup = useStore(cluster, (state) => state.status?.backup);
+  if (backup === undefined) return null;
+  return (
+    <p class="hint">
+      Last good backup of the controller: <Time at={backup.lastGoodAt} none="none yet" />.{' '}
+      {backup.destination === null
+        ? 'There is no schedule. To make one backup now, run '
+        : 'Scheduled backups go to '}
+      <code>{backup.destination ?? 'shoal backup'}</code>.
+    </p>
+  );
+}
