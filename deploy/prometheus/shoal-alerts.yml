@@ -126,6 +126,21 @@ groups:
           summary: A rollout failed
           description: '"shoal rollout show" shows the node, the step and its output.'
 
+      - alert: ShoalMaintenanceFailed
+        expr: delta(shoal_maintenance{status="failed"}[1h]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "A system update or upgrade failed"
+          description: "Run: shoal maintenance show"
+
+      - alert: ShoalHostsOutdated
+        expr: shoal_nodes_outdated > 0
+        for: 7d
+        labels: { severity: warning }
+        annotations:
+          summary: "Hosts have needed {{ $labels.needs }} for a week"
+          description: "Run: shoal system-update"
+
       - alert: ShoalGossipKeyRotationStuck
         expr: shoal_gossip_key_waiting_for > 0
         for: 30m

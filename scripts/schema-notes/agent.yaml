@@ -28,5 +28,7 @@ stats: Samples of host and services.
 stats.interval: Time between two samples; at least 1s.
 drift: How what was converged is watched.
 drift.interval: Time between two looks at what may have drifted; at least 1s.
+updates: The check for system updates.
+updates.interval: Time between two checks; at least 1h, or 0s to check only on request.
 log: The agent's own log.
 log.level: Least severe messages that are written.

@@ -101,6 +101,13 @@ export class Host {
     await machine.kill();
   }
 
+  /** Waits until the host ends. True: it shut down in order to reboot, and stays off until `boot`. */
+  async shutsDownToReboot(): Promise<boolean> {
+    const wantsReboot = await this.#require().wantsReboot;
+    if (wantsReboot) await this.powerCut();
+    return wantsReboot;
+  }
+
   /** Disconnects the network, or (false) connects it again. */
   async isolate(isolated: boolean): Promise<void> {
     this.#isolated = isolated;

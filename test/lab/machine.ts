@@ -25,6 +25,8 @@ export interface MachineOptions {
 export interface Machine {
   /** Its systemd's process id, as seen from here. */
   readonly leader: number;
+  /** Resolves when it has ended: true if it shut down in order to reboot. */
+  readonly wantsReboot: Promise<boolean>;
   /** Kills all its processes, like a power cut. */
   kill(): Promise<void>;
 }
@@ -52,6 +54,8 @@ export async function bootMachine(options: MachineOptions): Promise<Machine> {
   });
   return {
     leader,
+    // With --keep-unit, nspawn leaves the next boot to its caller.
+    wantsReboot: new Promise((resolve) => child.once('exit', (code) => resolve(code === 133))),
     async kill() {
       killCgroup(options.cgroup);
       if (child.exitCode === null && child.signalCode === null) await once(child, 'exit');

@@ -39,6 +39,8 @@ export interface AgentConfig {
   readonly stats: { readonly intervalMs: number };
   /** How often to check for drift. */
   readonly drift: { readonly intervalMs: number };
+  /** How often to look for system updates; 0: only on request. */
+  readonly updates: { readonly intervalMs: number };
   readonly log: { readonly level: string };
 }
 
@@ -50,10 +52,11 @@ export interface ClusterConfig {
   readonly tokenFile?: string;
 }
 
-interface ConfigFile extends Omit<AgentConfig, 'spool' | 'stats' | 'drift'> {
+interface ConfigFile extends Omit<AgentConfig, 'spool' | 'stats' | 'drift' | 'updates'> {
   readonly spool: { readonly maxBytes: string | number };
   readonly stats: { readonly interval: string };
   readonly drift: { readonly interval: string };
+  readonly updates: { readonly interval: string };
 }
 
 const text = { type: 'string', minLength: 1 };
@@ -89,6 +92,7 @@ export const agentConfigSchema: JsonSchema = {
     }),
     stats: section({ interval }),
     drift: section({ interval }),
+    updates: section({ interval }),
     log: section({ level: { enum: ['trace', 'debug', 'info', 'warn', 'error', 'fatal', 'silent'] } }),
   },
 };
@@ -139,6 +143,7 @@ export function agentConfigDefaults(): object {
     spool: { maxBytes: '256MiB' },
     stats: { interval: '10s' },
     drift: { interval: '10s' },
+    updates: { interval: '24h' },
     log: { level: 'info' },
   };
 }
@@ -150,8 +155,11 @@ function complete(read: ConfigFile): AgentConfig {
   if (intervalMs < 1000) throw tooSmall('stats.interval', '1s or more');
   const driftMs = parseDuration(read.drift.interval);
   if (driftMs < 1000) throw tooSmall('drift.interval', '1s or more');
+  const updates = { intervalMs: parseDuration(read.updates.interval) };
+  if (updates.intervalMs > 0 && updates.intervalMs < 3_600_000)
+    throw tooSmall('updates.interval', '1h or more, or 0s');
   if (read.cluster !== undefined) checkController(read.cluster.controller);
-  return { ...read, spool: { maxBytes }, stats: { intervalMs }, drift: { intervalMs: driftMs } };
+  return { ...read, spool: { maxBytes }, stats: { intervalMs }, drift: { intervalMs: driftMs }, updates };
 }
 
 /** The port is optional here. */

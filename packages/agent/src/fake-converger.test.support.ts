@@ -54,7 +54,11 @@ export class FakeConverger implements Converger {
   }
 
   inForce(): ReturnType<Converger['inForce']> {
-    return { services: [], manifest: null };
+    return { services: [] };
+  }
+
+  async pinnedPackages(): Promise<readonly string[]> {
+    return [];
   }
 
   observed(): readonly ObservedService[] {

@@ -25,6 +25,7 @@ import { addServiceCommands } from './commands/service.js';
 import { addSpecCommands } from './commands/spec.js';
 import { addStatsCommand } from './commands/stats.js';
 import { addStatusCommand } from './commands/status.js';
+import { addSystemUpdateCommand } from './commands/system-update.js';
 import { addTokenCommands } from './commands/token.js';
 import { addTrafficCommand } from './commands/traffic.js';
 import { addVersionCommand } from './commands/version.js';
@@ -74,6 +75,7 @@ export function createProgram(): Command {
   addBlueprintCommands(program);
   addRevisionCommands(program);
   addRolloutCommands(program);
+  addSystemUpdateCommand(program);
   addMaintenanceCommands(program);
   addRecoveryCommands(program);
   addDriftCommand(program);

@@ -26,6 +26,7 @@ export const sections: readonly NavigationSection[] = [
       { to: '/apply', label: 'Apply', role: 'operator' },
       { to: '/revisions', label: 'Revisions', role: 'viewer' },
       { to: '/rollouts', label: 'Rollouts', role: 'viewer' },
+      { to: '/maintenance', label: 'Maintenance', role: 'viewer' },
     ],
   },
   { to: '/logs', label: 'Logs', role: 'viewer' },

@@ -10,6 +10,7 @@ import { BlueprintsPage } from './pages/blueprints-page.js';
 import { EventsPage } from './pages/events-page.js';
 import { LicensePage } from './pages/license-page.js';
 import { LogsPage } from './pages/logs-page.js';
+import { MaintenancePage } from './pages/maintenance-page.js';
 import { NodePage } from './pages/node-page.js';
 import { NodesPage } from './pages/nodes-page.js';
 import { NotFoundPage } from './pages/not-found-page.js';
@@ -49,6 +50,7 @@ const routes: readonly (readonly [string, ComponentType<PageProps>])[] = [
   ['/rollouts/:revision', RolloutPage],
   ['/blueprints', BlueprintsPage],
   ['/blueprints/:name', BlueprintPage],
+  ['/maintenance', MaintenancePage],
   ['/secrets', SecretsPage],
   ['/tokens', TokensPage],
   ['/license', LicensePage],

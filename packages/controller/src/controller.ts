@@ -43,6 +43,7 @@ import { ClusterStatus } from './status/cluster-status.js';
 import { hostConditions } from './status/host-conditions.js';
 import { Services } from './status/services.js';
 import { commandAddress, consoleAddress, localAddress } from './surroundings.js';
+import { SystemUpdates } from './system-update/system-updates.js';
 import { openLogStorage } from './telemetry/log-storage.js';
 import { openStatStorage } from './telemetry/stat-storage.js';
 import { openTrafficStorage } from './telemetry/traffic/traffic-storage.js';
@@ -246,6 +247,7 @@ async function openCore(
     status,
     recovery,
     backups,
+    systemUpdates: new SystemUpdates({ ...state, now }),
     canary: new CanaryComparison({ ...state, traffic, now }),
     services: new Services({ ...state, stats, traffic, alerts, now }),
     membership,

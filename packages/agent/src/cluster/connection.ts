@@ -3,21 +3,18 @@ import { type Hello, type NodeReport, Parts, version } from '@shoal/common';
 import { CheckpointFiles } from '../enrol/checkpoint-files.js';
 import { CertificateRenewal } from '../enrol/renew.js';
 import type { NodeIdentity } from '../enrol/stored-identity.js';
-import { systemClock } from '../host/clock.js';
 import { leaseReport, longestWait, receiveLease, whyNoManifests } from '../lease/lease-contact.js';
 import type { LeaseAction } from '../lease/lease-keeper.js';
 import type { ControllerAddresses } from '../link/controller-addresses.js';
 import { createShippers } from '../link/create-shippers.js';
 import { ControllerLink } from '../link/link.js';
-import { ServiceChecks } from '../maintenance/service-checks.js';
-import { TaskRunner } from '../maintenance/task-runner.js';
 import { KeyChanges } from '../membership/key-changes.js';
 import { Presence } from '../membership/presence.js';
 import { EnrollAgain } from './enroll-again.js';
 import { findController } from './find-controller.js';
+import { HostMaintenance } from './host-maintenance.js';
 import { hostState } from './host-state.js';
 import type { ClusterOptions } from './options.js';
-import { taskHandlers } from './task-handlers.js';
 
 /**
  * The connection of an enrolled node to its cluster: the gossip with other nodes, and the link to the
@@ -30,7 +27,7 @@ export class Connection {
   readonly #options: ClusterOptions;
   readonly #presence: Presence;
   readonly #keyChanges: KeyChanges;
-  readonly #tasks: TaskRunner;
+  readonly #maintenance: HostMaintenance;
   readonly #shippers: ReturnType<typeof createShippers>;
   /** Distinguishes this host from a copy with the same identity. */
   readonly #instanceId = randomUUID();
@@ -73,7 +70,7 @@ export class Connection {
       use: (keys) => membership.useKeys(keys),
       changed: () => this.link.reportChanged(),
     });
-    this.#tasks = this.#createTasks();
+    this.#maintenance = new HostMaintenance(options, this.link);
     this.#shippers = createShippers(this.link, telemetry.spools, logger);
     const renewal = new CertificateRenewal({
       controller: () => controller.address,
@@ -93,9 +90,9 @@ export class Connection {
     this.#parts.add('link', () => this.link.stop());
     for (const shipper of this.#shippers) this.#parts.add('shipper', () => shipper.stop());
     this.#parts.add('certificate renewal', () => renewal.stop());
-    this.#parts.add('tasks', () => this.#tasks.stop());
     this.#parts.add('claims', () => membership.claims.answerWith(undefined));
     membership.claims.answerWith(async (request) => controller.answer(request));
+    this.#parts.add('maintenance', () => this.#maintenance.stop());
     this.link.start();
     renewal.start();
   }
@@ -142,7 +139,8 @@ export class Connection {
       leased: (document) => void receiveLease(lease, document, identity.enrolled, logger),
       gossipKeys: (keys) => this.#keyChanges.take(keys),
       liveTraffic: ({ everyMs, forMs }) => telemetry.live(everyMs, forMs),
-      task: (task) => this.#tasks.receive(task, identity.enrolled),
+      task: (task) => this.#maintenance.tasks.receive(task, identity.enrolled),
+      checkUpdates: (request) => void this.#maintenance.updates?.check(request),
       seeds: (seeds) => {
         membership.addSeeds(seeds);
         void identity.saveSeeds(seeds);
@@ -152,18 +150,6 @@ export class Connection {
       ended: (error) => this.#enrollAgain.linkEnded(error, controller.address),
       copied: () => this.#presence.copy(true),
       connected: (isOpen) => this.#connected(isOpen),
-    });
-  }
-
-  #createTasks(): TaskRunner {
-    const { config, logger, converger, telemetry, secrets } = this.#options;
-    return new TaskRunner({
-      dataDir: config.dataDir,
-      logger,
-      handlers: taskHandlers(this.#options, () => this.link.client),
-      checks: new ServiceChecks({ converger, traffic: telemetry.traffic, clock: systemClock }),
-      redact: (text) => secrets.redactor.text(text),
-      changed: () => this.link.reportChanged(),
     });
   }
 
@@ -188,7 +174,7 @@ export class Connection {
       host: hostState(this.#options),
       gossipKeys: keys === null ? null : { primary: keys.primary, held: [...keys.held] },
       lease: leaseReport(lease),
-      tasks: this.#tasks.report(),
+      ...this.#maintenance.report(),
     };
   }
 

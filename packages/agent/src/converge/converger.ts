@@ -75,7 +75,9 @@ export interface Converger {
   /** The full report of the present state, `full: true`. */
   report(): NodeReport;
   /** What runs on this host. */
-  inForce(): Pick<ConvergeState, 'services' | 'manifest'>;
+  inForce(): Pick<ConvergeState, 'services'>;
+  /** The packages whose versions the manifest in force sets. Rejects if it can't be rendered. */
+  pinnedPackages(): Promise<readonly string[]>;
   observed(): readonly ObservedService[];
   /** Services that load balancers shouldn't use, for the gossip; `*` alone: all services of this node. */
   draining(): readonly string[];

@@ -13,6 +13,7 @@ import type { DriftRepair } from './drift/drift-repair.js';
 import type { DriftWatch } from './drift/drift-watch.js';
 import type { FollowWatch } from './follow/follow-watch.js';
 import type { HostAccess } from './host-access.js';
+import type { HostRendering } from './host-rendering.js';
 import type { ManifestCheck } from './manifest-check.js';
 import { observedServices } from './report.js';
 import type { Reporter } from './reporter.js';
@@ -23,6 +24,7 @@ const healthyWithinMs = 5000;
 
 export interface ConvergerParts {
   readonly host: HostAccess;
+  readonly rendering: HostRendering;
   readonly secrets: SecretStore;
   readonly loop: ConvergeLoop;
   readonly drains: Drains;
@@ -117,6 +119,14 @@ export class HostConverger implements Converger {
 
   inForce(): ReturnType<Converger['inForce']> {
     return this.#parts.host.state.current;
+  }
+
+  async pinnedPackages(): Promise<readonly string[]> {
+    const { host, rendering } = this.#parts;
+    const { manifest } = host.state.current;
+    if (manifest === null) return [];
+    const steps = (await rendering.render(manifest)).services.flatMap((service) => service.steps);
+    return steps.flatMap((step) => (step.type === 'package' && step.version !== undefined ? step.name : []));
   }
 
   observed(): readonly ObservedService[] {

@@ -56,6 +56,8 @@ export interface LinkOptions {
   liveTraffic?(request: LiveTraffic__Output): void;
   /** The maintenance that this node should do; null: none. Default: ignored. */
   task?(task: SignedDocument__Output | null): void;
+  /** The controller asks to look for system updates. Default: ignored. */
+  checkUpdates?(request: number): void;
   seeds(seeds: readonly string[]): void;
   /** The controller removed the node from the cluster. */
   removed(): void;
@@ -259,6 +261,7 @@ export class ControllerLink {
     this.#serveCheckpoint(message);
     if (message.drain !== null) void converger.drain(message.drain.services);
     if (message.taskOrder !== null) this.#options.task?.(message.taskOrder.task);
+    if (message.checkUpdates > 0) this.#options.checkUpdates?.(message.checkUpdates);
     if (message.offer !== null) this.#offers.receive(message.offer, identity);
     if (message.check !== null)
       void this.#answer(answerCheck(message.check, identity, converger), (result) =>

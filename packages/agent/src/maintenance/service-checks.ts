@@ -59,9 +59,9 @@ export class ServiceChecks {
   /** Waits until all services are healthy. The controller limits the time. */
   async health(task: Waiting): Promise<void> {
     await this.#until(task, () => {
-      const service = this.#notHealthy();
-      if (service === undefined) return true;
-      task.progress(`waiting for ${service} to become healthy`);
+      const missing = this.#missing();
+      if (missing === undefined) return true;
+      task.progress(`waiting for ${missing}`);
       return undefined;
     });
   }
@@ -92,15 +92,15 @@ export class ServiceChecks {
     });
   }
 
-  #notHealthy(): string | undefined {
+  #missing(): string | undefined {
     const { converger } = this.#parts;
     const { services: statuses = [] } = converger.report();
-    return converger.inForce().services.find(({ name, health, supervised }) => {
+    for (const { name, health, supervised } of converger.inForce().services) {
       const status = statuses.find(({ service }) => service === name);
-      return (
-        (supervised && status?.process !== 'running') || (health !== null && status?.health !== 'healthy')
-      );
-    })?.name;
+      if (supervised && status?.process !== 'running') return `${name} to start`;
+      if (health !== null && status?.health !== 'healthy') return `${name} to become healthy`;
+    }
+    return undefined;
   }
 
   async #until<T>({ signal }: Waiting, look: (elapsedMs: number) => T | undefined): Promise<T> {

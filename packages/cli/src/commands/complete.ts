@@ -40,6 +40,7 @@ const argumentKinds: Readonly<Record<string, readonly (NameKind | 'nothing')[]>>
   drift: ['nodes'],
   'drift repair': ['nodes', 'services'],
   'gossip-key ignore': ['nodes'],
+  'system-update': ['nodes'],
   'gossip-key use': ['nothing'],
   'gossip-key remove': ['nothing'],
   'token revoke': ['nothing'],

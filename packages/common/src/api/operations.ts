@@ -11,6 +11,7 @@ import type { MaintenanceOperations } from './operations/maintenance-operations.
 import type { RecoveryOperations } from './operations/recovery-operations.js';
 import type { RolloutOperations } from './operations/rollout-operations.js';
 import type { SecretOperations } from './operations/secret-operations.js';
+import type { SystemUpdateOperations } from './operations/system-update-operations.js';
 import type { TakeoverOperations } from './operations/takeover-operations.js';
 import type { TelemetryOperations } from './operations/telemetry-operations.js';
 import type { TrafficOperations } from './operations/traffic-operations.js';
@@ -29,6 +30,7 @@ export type {
   RecoveryOperations,
   RolloutOperations,
   SecretOperations,
+  SystemUpdateOperations,
   TakeoverOperations,
   TelemetryOperations,
   TrafficOperations,
@@ -53,6 +55,7 @@ export interface OperationTypes
     RolloutOperations,
     RecoveryOperations,
     MaintenanceOperations,
+    SystemUpdateOperations,
     BlueprintOperations,
     TelemetryOperations,
     TrafficOperations,

@@ -1,4 +1,8 @@
-import type { MaintenanceNodeStatus, MaintenanceRunView } from '../api/views/maintenance-views.js';
+import type {
+  MaintenanceNodeStatus,
+  MaintenanceRunView,
+  UpdatesView,
+} from '../api/views/maintenance-views.js';
 
 const runWords: Readonly<Record<MaintenanceRunView['status'], string>> = {
   running: 'in progress',
@@ -29,4 +33,18 @@ export function maintenanceSummary({ title, status, nodes }: MaintenanceRunView)
     return count === 0 ? [] : [`${count} ${word}`];
   });
   return `${title} ${runWords[status]}: ${counts.join(', ') || 'no nodes'}`;
+}
+
+/** What is worth knowing about a host's updates, besides their numbers. */
+export function updateDetails({ security, other, packages, pinned, reboot, error }: UpdatesView): string {
+  const shown = packages.slice(0, 5);
+  const more = security + other - shown.length;
+  return [
+    error && `check failed: ${error}`,
+    shown.join(', ') + (more > 0 ? ` and ${more} more` : ''),
+    reboot && `needs a reboot: ${reboot}`,
+    pinned.length > 0 && `pinned by the spec: ${pinned.join(', ')}`,
+  ]
+    .filter(Boolean)
+    .join('; ');
 }

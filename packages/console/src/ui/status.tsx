@@ -134,7 +134,7 @@ export function DriftMark({ node }: { node: NodeView }): JSX.Element | null {
 /** Shows that a node is drained, by an operator or for a change. */
 export function DrainMark({ node: { draining, drainAsked } }: { node: NodeView }): JSX.Element | null {
   if (drainAsked.length > 0) {
-    return <Badge shown={look('warn', 'down', 'drained', 'Drained by an operator')} />;
+    return <Badge shown={look('warn', 'down', 'drained', 'Drained by an operator, or for maintenance')} />;
   }
   if (draining.length === 0) return null;
   return <Badge shown={look('busy', 'down', 'draining', `Draining for a change: ${draining.join(', ')}`)} />;

@@ -22,10 +22,11 @@ import type { OpenTrafficStorage } from '../telemetry/traffic/traffic-storage.js
 import { addAlertMetrics } from './alert-metrics.js';
 import { addBackupMetrics } from './backup-metrics.js';
 import { addLicenseMetrics } from './license-metrics.js';
+import { addMaintenanceMetrics, type MaintenanceMetricsComponents } from './maintenance-metrics.js';
 import { addGauge, addTotal } from './metric-kinds.js';
 import { addTakeoverMetrics } from './takeover-metrics.js';
 
-export interface MetricsComponents {
+export interface MetricsComponents extends MaintenanceMetricsComponents {
   readonly store: Pick<Store, 'revision'>;
   readonly nodes: Pick<Nodes, 'views'> & { readonly offers: Pick<Nodes['offers'], 'counts'> };
   /** Default: never on hold. */
@@ -229,6 +230,7 @@ export function createMetrics(components: MetricsComponents): Metrics {
     '1 while the controller changes nothing on any node, else 0.',
     () => Number(components.holds?.isHeld ?? false),
   );
+  addMaintenanceMetrics(registry, components);
   addAlertMetrics(registry, components);
   let streams = () => 0;
   addGauge(registry, 'shoal_event_streams', 'Open server-sent event streams.', () => streams());

@@ -67,6 +67,6 @@ function unsuitable(run: Run, seen: SeenNode, sight: Sight): string | undefined 
   if (!seen.tasks.kinds.includes(run.kind)) return "its agent wasn't installed from Shoal's packages";
   const runs = ({ view }: SeenNode, name: string) => view.services.some(({ service }) => service === name);
   const only = serviceWithout(run, seen, sight, runs);
-  if (only !== undefined) return `it is the only node of ${only}; allow downtime to include it`;
-  return sight.kind.skip?.(seen.view, run.params);
+  const alone = only && `it is the only node of ${only}; allow downtime to include it`;
+  return sight.kind.skip?.(seen.view, run.params) ?? alone;
 }

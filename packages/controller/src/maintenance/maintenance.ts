@@ -52,6 +52,7 @@ export class Maintenance {
   readonly #wakeUp: WakeUp;
   readonly #listeners: ((event: RunEvent) => void)[] = [];
   #run: Run | undefined;
+  #staleId: number | undefined;
 
   constructor(parts: MaintenanceComponents) {
     this.#parts = parts;
@@ -69,10 +70,8 @@ export class Maintenance {
     const stored = await readNewestRun(store);
     if (stored === undefined) return;
     const run = resume(stored.run);
+    if (now() - stored.at > run.timeoutMs + staleMs) this.#staleId = run.id;
     this.#use(run);
-    if (run.endedAt === null && now() - stored.at > run.timeoutMs + staleMs) {
-      await this.#put(abortNow(run, 'The controller was down for more than an hour', now()));
-    }
   }
 
   async stop(): Promise<void> {
@@ -220,12 +219,13 @@ export class Maintenance {
   }
 
   #next(run: Run): Run {
+    const { nodes, now } = this.#parts;
+    if (run.endedAt !== null) return run;
+    if (run.id === this.#staleId) return abortNow(run, 'The controller was down for over an hour', now());
+    // The run may be an outdated one from a backup.
+    if (nodes.holds.isHeld) return abortNow(run, 'The controller was put on hold', now());
     const kind = this.#kinds.get(run.kind);
-    if (run.endedAt !== null || kind === undefined) return run;
-    // After a hold, the run may be an outdated one from a backup.
-    if (this.#parts.nodes.holds.isHeld)
-      return abortNow(run, 'The controller was put on hold', this.#parts.now());
-    return advance(run, this.#look(kind));
+    return kind === undefined ? run : advance(run, this.#look(kind));
   }
 
   #send(node: string): void {

@@ -64,6 +64,7 @@ export function nodeView(node: KnownNode): NodeView {
     drainAsked: node.drainAsked,
     drifts: measured?.drifts ?? [],
     lease: measured?.lease ?? null,
+    ...(measured?.updates === undefined ? {} : { updates: measured.updates.found }),
     ...(measured?.retry === undefined ? {} : { retry: measured.retry }),
     ...(measured?.certificates === undefined ? {} : { certificates: measured.certificates }),
     status: statusOf(node),

@@ -55,6 +55,7 @@ const report: NodeReport__Output = {
   retry: null,
   certificates: null,
   tasks: null,
+  updates: null,
 };
 interface World {
   /** Messages sent to the last connections. */

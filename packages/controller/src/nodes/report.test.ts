@@ -29,6 +29,7 @@ const empty: NodeReport__Output = {
   retry: null,
   certificates: null,
   tasks: null,
+  updates: null,
 };
 const web = {
   service: 'web',

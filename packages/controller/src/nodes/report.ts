@@ -10,6 +10,7 @@ import type {
   StepFailure__Output,
 } from '@shoal/common';
 import { type TaskReport, tasksOf } from './task-report.js';
+import { type UpdateReport, updatesOf } from './update-report.js';
 
 /** A node's state as last reported by its agent. Times are ms since the epoch. */
 export interface MeasuredState {
@@ -46,6 +47,8 @@ export interface MeasuredState {
   readonly certificates?: readonly ServiceCertificateView[];
   /** Absent: the agent can't do maintenance. */
   readonly tasks?: TaskReport;
+  /** Absent: the agent has never looked for system updates. */
+  readonly updates?: UpdateReport;
 }
 
 const states: Readonly<Record<string, MeasuredState['state']>> = {
@@ -170,6 +173,7 @@ export function mergeReport(known: MeasuredState | null, report: NodeReport__Out
       ...retryOf(report),
       ...certificatesOf(report),
       ...tasksOf(report),
+      ...updatesOf(report, known?.updates),
     };
   }
   const hasRunning = report.runningHash !== '';
@@ -181,6 +185,7 @@ export function mergeReport(known: MeasuredState | null, report: NodeReport__Out
     ...retry,
     ...(known.tasks === undefined ? {} : { tasks: known.tasks }),
     ...tasksOf(report),
+    ...updatesOf(report, known.updates),
     ...(certificates === undefined ? {} : { certificates }),
     runningHash: hasRunning ? report.runningHash : known.runningHash,
     runningRevision: hasRunning ? report.runningRevision : known.runningRevision,

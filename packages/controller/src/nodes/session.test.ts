@@ -62,6 +62,7 @@ const report: NodeReport__Output = {
   retry: null,
   certificates: null,
   tasks: null,
+  updates: null,
 };
 const message = (sequence: number, part: Partial<AgentMessage__Output> = {}): AgentMessage__Output => ({
   sequence,

@@ -179,6 +179,11 @@ export class Session {
     this.#outbox.put({ taskOrder: { task } });
   }
 
+  /** Asks the agent to look for system updates. Its report repeats `request`. */
+  checkUpdates(request: number): void {
+    this.#outbox.put({ checkUpdates: request });
+  }
+
   /** Asks the agent for a sample every `everyMs` during the next `forMs`. */
   liveTraffic(everyMs: number, forMs: number): void {
     this.#outbox.put({ liveTraffic: { everyMs, forMs } });

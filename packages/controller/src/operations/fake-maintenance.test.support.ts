@@ -16,6 +16,7 @@ const run: MaintenanceRunView = {
 };
 
 /** Parts that always answer with the same run. */
-export const fakeMaintenance: Pick<OperationParts, 'maintenance'> = {
+export const fakeMaintenance: Pick<OperationParts, 'maintenance' | 'systemUpdates'> = {
+  systemUpdates: { check: async () => [], plan: async () => run, start: async () => run },
   maintenance: { get: async () => run, abort: async () => run },
 };

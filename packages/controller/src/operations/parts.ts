@@ -20,6 +20,7 @@ import type { RolloutDriver } from '../rollout/driver.js';
 import type { Rollouts } from '../rollout/rollouts.js';
 import type { ClusterStatus } from '../status/cluster-status.js';
 import type { Services } from '../status/services.js';
+import type { SystemUpdates } from '../system-update/system-updates.js';
 import type { Takeover } from '../takeover/takeover.js';
 import type { LogStorage, StatStorage, TrafficStorage } from '../telemetry/storage.js';
 import type { Timeline } from '../timeline/timeline.js';
@@ -49,6 +50,7 @@ export interface OperationParts {
   readonly rollouts: Pick<Rollouts, 'get' | 'list'>;
   readonly recovery: Pick<Recovery, 'view' | 'decide'>;
   readonly driver: Pick<RolloutDriver, 'request'>;
+  readonly systemUpdates: Pick<SystemUpdates, 'check' | 'plan' | 'start'>;
   readonly maintenance: Pick<Maintenance, 'get' | 'abort'>;
   /** Absent: traffic isn't stored. */
   readonly canary?: Pick<CanaryComparison, 'of'>;

@@ -14,6 +14,7 @@ import { maintenanceOperations } from './maintenance-operations.js';
 import { recoveryOperations } from './recovery-operations.js';
 import { rolloutOperations } from './rollout-operations.js';
 import { secretOperations } from './secret-operations.js';
+import { systemUpdateOperations } from './system-update-operations.js';
 import { takeoverOperations } from './takeover-operations.js';
 import { telemetryOperations } from './telemetry-operations.js';
 import { trafficOperations } from './traffic-operations.js';
@@ -37,6 +38,7 @@ export const operationTable: OperationTable = {
   ...rolloutOperations,
   ...recoveryOperations,
   ...maintenanceOperations,
+  ...systemUpdateOperations,
   ...blueprintOperations,
   ...telemetryOperations,
   ...trafficOperations,

@@ -20,6 +20,7 @@ import type { Nodes } from '../nodes/nodes.js';
 import { attentionNotice } from '../rollout/notice.js';
 import type { Rollouts } from '../rollout/rollouts.js';
 import { rolloutView } from '../rollout/view.js';
+import { updateNotices } from '../system-update/notices.js';
 import { takeoverNotices } from '../takeover/notices.js';
 import type { Takeover } from '../takeover/takeover.js';
 import type { StatStorage } from '../telemetry/storage.js';
@@ -99,6 +100,7 @@ export class ClusterStatus {
       ...certificateNotices(views, at),
       ...(rollout === undefined ? [] : [rollout]),
       ...this.#parts.maintenance.notices(),
+      ...updateNotices(views),
       ...refusedNotices(refusals, views),
       ...drainNotices(views),
       ...this.#parts.backups.notices(),

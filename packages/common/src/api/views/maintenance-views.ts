@@ -56,3 +56,21 @@ export interface MaintenanceRunView {
   /** In the order in which they are changed. */
   readonly nodes: readonly MaintenanceNodeView[];
 }
+
+/** The system updates that a host needs, without those of Shoal and of versions that the spec pins. */
+export interface UpdatesView {
+  /** By the host's clock. */
+  readonly checkedAt: Timestamp;
+  /** Number of packages with a security update. */
+  readonly security: Integer;
+  /** Number of packages with another update. */
+  readonly other: Integer;
+  /** The first ten of them, security updates first. */
+  readonly packages: readonly string[];
+  /** Packages that have a security update, but whose version the spec pins. */
+  readonly pinned: readonly string[];
+  /** Why the host needs a reboot; empty if it doesn't. */
+  readonly reboot: string;
+  /** Why the check failed, so that the rest may be outdated; empty if it didn't. */
+  readonly error: string;
+}

@@ -1,5 +1,6 @@
 import type { DriftPolicy } from '../../spec/spec.js';
 import type { NodeLeaseView } from './license-views.js';
+import type { UpdatesView } from './maintenance-views.js';
 import type { Integer, Timestamp } from './numbers.js';
 
 export type MemberState = 'alive' | 'suspect' | 'dead' | 'left';
@@ -145,6 +146,8 @@ export interface NodeView {
   readonly lease: NodeLeaseView | null;
   /** Absent if nothing is retried. */
   readonly retry?: RetryView;
+  /** Absent until its agent has looked for system updates. */
+  readonly updates?: UpdatesView;
   /** Certificates of its services, the first to expire first. Absent if the agent doesn't report them. */
   readonly certificates?: readonly ServiceCertificateView[];
   /**

@@ -801,6 +801,10 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         description: "Null if the agent doesn't report it or has never connected.",
       },
       retry: { $ref: '#/components/schemas/Retry', description: 'Absent if nothing is retried.' },
+      updates: {
+        $ref: '#/components/schemas/Updates',
+        description: 'Absent until its agent has looked for system updates.',
+      },
       certificates: {
         type: 'array',
         items: { $ref: '#/components/schemas/ServiceCertificate' },
@@ -937,6 +941,33 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       },
     },
     required: ['tier', 'state', 'expiresAt'],
+    additionalProperties: false,
+  },
+  Updates: {
+    description:
+      'The system updates that a host needs, without those of Shoal and of versions that the spec pins.',
+    type: 'object',
+    properties: {
+      checkedAt: { type: 'integer', description: "By the host's clock.", minimum: 0 },
+      security: { type: 'integer', description: 'Number of packages with a security update.' },
+      other: { type: 'integer', description: 'Number of packages with another update.' },
+      packages: {
+        type: 'array',
+        items: { type: 'string' },
+        description: 'The first ten of them, security updates first.',
+      },
+      pinned: {
+        type: 'array',
+        items: { type: 'string' },
+        description: 'Packages that have a security update, but whose version the spec pins.',
+      },
+      reboot: { type: 'string', description: "Why the host needs a reboot; empty if it doesn't." },
+      error: {
+        type: 'string',
+        description: "Why the check failed, so that the rest may be outdated; empty if it didn't.",
+      },
+    },
+    required: ['checkedAt', 'security', 'other', 'packages', 'pinned', 'reboot', 'error'],
     additionalProperties: false,
   },
   ServiceCertificate: {
@@ -3416,6 +3447,116 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
         now: {
           type: 'boolean',
           description: "Don't wait for the nodes in progress; those that are drained stay drained.",
+          default: false,
+        },
+      },
+      additionalProperties: false,
+    },
+    output: { $ref: '#/components/schemas/MaintenanceRun' },
+  },
+  'system-update.check': {
+    description:
+      "Waits up to two minutes. The results are in the nodes' `updates`; `silent` nodes didn't answer.",
+    input: {
+      type: 'object',
+      properties: {
+        nodes: {
+          type: 'array',
+          items: { type: 'string', minLength: 1, maxLength: 200 },
+          maxItems: 10000,
+          description: 'Default: all.',
+          minItems: 1,
+        },
+      },
+      additionalProperties: false,
+    },
+    output: {
+      type: 'object',
+      properties: { silent: { type: 'array', items: { type: 'string' } } },
+      required: ['silent'],
+      additionalProperties: false,
+    },
+  },
+  'system-update.plan': {
+    description: 'The order of the nodes, and which of them would be skipped.',
+    input: {
+      type: 'object',
+      properties: {
+        nodes: {
+          type: 'array',
+          items: { type: 'string', minLength: 1, maxLength: 200 },
+          maxItems: 10000,
+          description: 'Default: all.',
+          minItems: 1,
+        },
+        all: {
+          type: 'boolean',
+          description: 'Install all updates, not only security updates.',
+          default: false,
+        },
+        reboot: { type: 'string', enum: ['if-needed', 'always', 'never'], default: 'if-needed' },
+        batch: {
+          type: 'string',
+          description:
+            'How many hosts are updated at once after the first one: a number, or a share like `25%`.',
+          pattern: '^([1-9][0-9]{0,4}|([1-9][0-9]?|100)%)$',
+          default: '1',
+        },
+        timeoutMs: {
+          type: 'integer',
+          description:
+            'Time limit for each stage on a host: downloading, installing with the reboot, checking.',
+          minimum: 1000,
+          maximum: 86400000,
+          default: 1200000,
+        },
+        allowDowntime: {
+          type: 'boolean',
+          description: "Also update hosts whose requests can't go to another node.",
+          default: false,
+        },
+      },
+      additionalProperties: false,
+    },
+    output: { $ref: '#/components/schemas/MaintenanceRun' },
+  },
+  'system-update.start': {
+    description:
+      'Follow it with `maintenance.get`. Fails with `conflict` during a rollout or other maintenance.',
+    input: {
+      type: 'object',
+      properties: {
+        nodes: {
+          type: 'array',
+          items: { type: 'string', minLength: 1, maxLength: 200 },
+          maxItems: 10000,
+          description: 'Default: all.',
+          minItems: 1,
+        },
+        all: {
+          type: 'boolean',
+          description: 'Install all updates, not only security updates.',
+          default: false,
+        },
+        reboot: { type: 'string', enum: ['if-needed', 'always', 'never'], default: 'if-needed' },
+        batch: {
+          type: 'string',
+          description:
+            'How many hosts are updated at once after the first one: a number, or a share like `25%`.',
+          pattern: '^([1-9][0-9]{0,4}|([1-9][0-9]?|100)%)$',
+          default: '1',
+        },
+        timeoutMs: {
+          type: 'integer',
+          description:
+            'Time limit for each stage on a host: downloading, installing with the reboot, checking.',
+          minimum: 1000,
+          maximum: 86400000,
+          default: 1200000,
+        },
+        allowDowntime: {
+          type: 'boolean',
+          description: "Also update hosts whose requests can't go to another node.",
           default: false,
         },
       },

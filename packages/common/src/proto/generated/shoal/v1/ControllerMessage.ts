@@ -74,6 +74,10 @@ export interface ControllerMessage {
    * The maintenance that the node should do; sent for each stage, and again on each connection.
    */
   'taskOrder'?: (_shoal_v1_TaskOrder | null);
+  /**
+   * Look for system updates now. The number rises with each request; 0: none.
+   */
+  'checkUpdates'?: (number | string | Long);
   '_claim'?: "claim";
 }
 
@@ -138,5 +142,9 @@ export interface ControllerMessage__Output {
    * The maintenance that the node should do; sent for each stage, and again on each connection.
    */
   'taskOrder': (_shoal_v1_TaskOrder__Output | null);
+  /**
+   * Look for system updates now. The number rises with each request; 0: none.
+   */
+  'checkUpdates': (number);
   '_claim'?: "claim";
 }

@@ -9,6 +9,7 @@ import type { LeaseStatus as _shoal_v1_LeaseStatus, LeaseStatus__Output as _shoa
 import type { Retry as _shoal_v1_Retry, Retry__Output as _shoal_v1_Retry__Output } from '../../shoal/v1/Retry.js';
 import type { Certificates as _shoal_v1_Certificates, Certificates__Output as _shoal_v1_Certificates__Output } from '../../shoal/v1/Certificates.js';
 import type { Tasks as _shoal_v1_Tasks, Tasks__Output as _shoal_v1_Tasks__Output } from '../../shoal/v1/Tasks.js';
+import type { Updates as _shoal_v1_Updates, Updates__Output as _shoal_v1_Updates__Output } from '../../shoal/v1/Updates.js';
 import type { HostState as _shoal_v1_HostState, HostState__Output as _shoal_v1_HostState__Output } from '../../shoal/v1/HostState.js';
 import type { Long } from '@grpc/proto-loader';
 
@@ -85,6 +86,10 @@ export interface NodeReport {
    * Absent: the agent can't do maintenance.
    */
   'tasks'?: (_shoal_v1_Tasks | null);
+  /**
+   * Absent: the agent hasn't checked since it started.
+   */
+  'updates'?: (_shoal_v1_Updates | null);
   /**
    * Absent: the agent doesn't report it.
    */
@@ -166,6 +171,10 @@ export interface NodeReport__Output {
    * Absent: the agent can't do maintenance.
    */
   'tasks': (_shoal_v1_Tasks__Output | null);
+  /**
+   * Absent: the agent hasn't checked since it started.
+   */
+  'updates': (_shoal_v1_Updates__Output | null);
   /**
    * Absent: the agent doesn't report it.
    */

@@ -1,0 +1,43 @@
+import type { NodeReport } from '@shoal/common';
+import { systemClock as clock } from '../host/clock.js';
+import type { ControllerLink } from '../link/link.js';
+import { ServiceChecks } from '../maintenance/service-checks.js';
+import { TaskRunner } from '../maintenance/task-runner.js';
+import { AptSystem, managesHost } from '../system-update/apt-system.js';
+import { UpdateTask } from '../system-update/update-task.js';
+import { UpdateWatch } from '../system-update/update-watch.js';
+import type { ClusterOptions } from './options.js';
+import { taskHandlers } from './task-handlers.js';
+
+/** Connects the task runner and the check for updates with the link. */
+export class HostMaintenance {
+  readonly tasks: TaskRunner;
+  /** Undefined if this agent must not touch the host's packages. */
+  readonly updates: UpdateWatch | undefined;
+
+  constructor(options: ClusterOptions, link: Pick<ControllerLink, 'client' | 'reportChanged'>) {
+    const { config, logger, converger, telemetry, secrets } = options;
+    const { dataDir } = config;
+    const changed = () => link.reportChanged();
+    const handlers = taskHandlers(options, () => link.client);
+    if (managesHost()) {
+      const system = new AptSystem(dataDir, () => converger.pinnedPackages());
+      this.updates = new UpdateWatch(system, clock, changed);
+      handlers['system-update'] = new UpdateTask(system, this.updates);
+    }
+    const checks = new ServiceChecks({ converger, traffic: telemetry.traffic, clock });
+    const redact = (text: string) => secrets.redactor.text(text);
+    this.tasks = new TaskRunner({ dataDir, logger, handlers, checks, redact, changed });
+    const isBusy = () => Boolean(this.tasks.report().id || converger.report().convergingHash);
+    void this.updates?.run(config.updates.intervalMs, isBusy);
+  }
+
+  report(): Pick<NodeReport, 'tasks' | 'updates'> {
+    return { tasks: this.tasks.report(), updates: this.updates?.report() ?? null };
+  }
+
+  stop(): void {
+    this.tasks.stop();
+    this.updates?.stop();
+  }
+}

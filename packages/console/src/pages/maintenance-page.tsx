@@ -1,0 +1,30 @@
+import type { JSX } from 'preact';
+import { useState } from 'preact/hooks';
+import { call } from '../api/operations.js';
+import { usePoll } from '../lib/use-poll.js';
+import { HostUpdates } from '../maintenance/host-updates.js';
+import { RunPanel } from '../maintenance/run-panel.js';
+import type { PageProps } from '../shell.js';
+import { may } from '../state/roles.js';
+import { ErrorNotice } from '../ui/notice.js';
+import { Page } from '../ui/page.js';
+
+const pollMs = 2000;
+
+/** The hosts' versions and pending updates, and the newest system update or upgrade. */
+export function MaintenancePage({ user }: PageProps): JSX.Element {
+  const [requests, setRequests] = useState(0);
+  const { data, error } = usePoll((signal) => call('maintenance.get', {}, signal), pollMs, [requests]);
+  const run = data?.run ?? null;
+  const controls = {
+    mayChange: may(user.role, 'operator'),
+    onChange: () => setRequests((count) => count + 1),
+  };
+  return (
+    <Page title="Maintenance">
+      {error !== undefined && <ErrorNotice error={error} />}
+      {run !== null && <RunPanel run={run} {...controls} />}
+      <HostUpdates isBusy={run?.endedAt === null} {...controls} />
+    </Page>
+  );
+}
