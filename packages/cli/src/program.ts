@@ -5,6 +5,7 @@ import { addBackupCommands } from './commands/backup.js';
 import { addBlueprintCommands } from './commands/blueprint.js';
 import { addCompleteCommand } from './commands/complete.js';
 import { addCompletionCommand } from './commands/completion.js';
+import { addConsoleCommands } from './commands/console.js';
 import { addDemoCommand } from './commands/demo.js';
 import { addDoctorCommand } from './commands/doctor.js';
 import { addDriftCommand } from './commands/drift.js';
@@ -68,6 +69,7 @@ export function createProgram(): Command {
   addNodeCommands(program);
   addMembersCommand(program);
   addTokenCommands(program);
+  addConsoleCommands(program);
   addGossipKeyCommands(program);
   addLicenseCommands(program);
   addSpecCommands(program);

@@ -14,6 +14,7 @@ import { MaintenancePage } from './pages/maintenance-page.js';
 import { NodePage } from './pages/node-page.js';
 import { NodesPage } from './pages/nodes-page.js';
 import { NotFoundPage } from './pages/not-found-page.js';
+import { RecoveryPage } from './pages/recovery-page.js';
 import { RevisionPage } from './pages/revision-page.js';
 import { RevisionsPage } from './pages/revisions-page.js';
 import { RolloutPage } from './pages/rollout-page.js';
@@ -44,6 +45,7 @@ const routes: readonly (readonly [string, ComponentType<PageProps>])[] = [
   ['/logs', LogsPage],
   ['/events', EventsPage],
   ['/apply', ApplyPage],
+  ['/recovery', RecoveryPage],
   ['/revisions', RevisionsPage],
   ['/revisions/:number', RevisionPage],
   ['/rollouts', RolloutsPage],

@@ -15,6 +15,7 @@ import {
 } from '@shoal/common';
 import { Alerts } from './alerts/alerts.js';
 import { createReceivers } from './alerts/delivery/create-receiver.js';
+import { repeatFirstRun } from './api/first-run.js';
 import { addHostMetrics } from './api/host-metrics.js';
 import { createMetrics, type Metrics } from './api/metrics.js';
 import { keepAuditPruned } from './audit/audit-retention.js';
@@ -247,6 +248,7 @@ async function openCore(
     status,
     recovery,
     backups,
+    resetConsole: () => repeatFirstRun(store, consoleAddress(config)),
     systemUpdates: new SystemUpdates({ ...state, now }),
     canary: new CanaryComparison({ ...state, traffic, now }),
     services: new Services({ ...state, stats, traffic, alerts, now }),

@@ -140,6 +140,8 @@ export function addNodeCommands(program: Command): void {
           client.call('node.remove', { name, keepGossipKey }),
         );
         context.show(removed, (r) => `removed ${r.name}\n`);
+        for (const warning of context.json ? [] : (removed.warnings ?? []))
+          context.note(`${context.paint.warn('warning:')} ${printable(warning)}`);
         if (removed.gossipKey === 'rotating' && !context.json)
           context.note(
             `${name} knows the gossip key, so it is being replaced. Progress: shoal gossip-key ls`,

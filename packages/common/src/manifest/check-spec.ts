@@ -16,6 +16,8 @@ import { resolveParams, runsOn } from './resolve-params.js';
 export interface SpecSurroundings {
   /** All nodes of the cluster. */
   readonly nodes: readonly NodePlace[];
+  /** Names of nodes that were removed from it. Default: none. */
+  readonly removed?: readonly string[];
   /** The names of existing secrets, and how to set a missing one. Default: none. */
   readonly secrets?: { readonly names: readonly string[]; readonly howToSet: (name: string) => string };
 }
@@ -39,7 +41,7 @@ export function checkSpec(
   };
   for (const [name, service] of Object.entries(spec.services)) {
     checkNeeds(service, ['services', name, 'needs'], spec, report);
-    checkNodes(service, ['services', name], surroundings.nodes, report);
+    checkNodes(service, ['services', name], surroundings, report);
     const blueprint = blueprints.get(service.blueprint);
     if (blueprint === undefined) {
       report(['services', name, 'blueprint'], unknownBlueprint(service.blueprint, blueprints));
@@ -50,7 +52,7 @@ export function checkSpec(
     checkMissing(service, blueprint, ['services', name], surroundings.nodes, report);
   }
   checkCycle(spec, report);
-  checkRollout(spec, surroundings.nodes, report);
+  checkRollout(spec, surroundings, report);
   if (problems.length > 0) throw problemsError(problems, 'spec-invalid');
 }
 
@@ -62,7 +64,7 @@ function checkNeeds(service: ServiceSpec, path: DocumentPath, { services }: Spec
 }
 
 /** Checks the names in the rollout's settings. */
-function checkRollout({ rollout }: Spec, nodes: readonly NodePlace[], report: Report): void {
+function checkRollout({ rollout }: Spec, { nodes, removed }: SpecSurroundings, report: Report): void {
   const names = nodes.map(({ name }) => name);
   const sites = [...new Set(nodes.map(({ site }) => site))];
   for (const [index, site] of (rollout?.order ?? []).entries()) {
@@ -72,7 +74,7 @@ function checkRollout({ rollout }: Spec, nodes: readonly NodePlace[], report: Re
   const canary = rollout?.canary?.nodes;
   for (const [index, name] of (Array.isArray(canary) ? canary : []).entries()) {
     if (names.includes(name)) continue;
-    report(['rollout', 'canary', 'nodes', index], `unknown node "${name}"${meantOrKnown(name, names)}`);
+    report(['rollout', 'canary', 'nodes', index], unknownName('node', name, names, removed));
   }
 }
 
@@ -83,6 +85,17 @@ function checkCycle({ services }: Spec, report: Report): void {
   if (cycle === undefined) return;
   const index = services[first]?.needs?.indexOf(second) ?? 0;
   report(['services', first, 'needs', index], `services need each other in a cycle: ${cycle.join(' -> ')}`);
+}
+
+function unknownName(
+  kind: string,
+  name: string,
+  known: readonly string[],
+  removed: readonly string[] = [],
+): string {
+  return kind === 'node' && removed.includes(name)
+    ? `node "${name}" was removed from the cluster; remove it here too, or enroll a host with that name`
+    : `unknown ${kind} "${name}"${meantOrKnown(name, known)}`;
 }
 
 function unknownBlueprint(wanted: string, blueprints: BlueprintSet): string {
@@ -99,7 +112,7 @@ function unknownBlueprint(wanted: string, blueprints: BlueprintSet): string {
 function checkNodes(
   service: ServiceSpec,
   path: DocumentPath,
-  nodes: readonly NodePlace[],
+  { nodes, removed }: SpecSurroundings,
   report: Report,
 ): void {
   const names = nodes.map(({ name }) => name);
@@ -111,7 +124,7 @@ function checkNodes(
     place: DocumentPath,
     part: 'key' | 'value',
   ) => {
-    if (!known.includes(name)) report(place, `unknown ${kind} "${name}"${meantOrKnown(name, known)}`, part);
+    if (!known.includes(name)) report(place, unknownName(kind, name, known, removed), part);
   };
   if (Array.isArray(service.nodes)) {
     for (const [i, name] of service.nodes.entries())

@@ -42,7 +42,15 @@ export function LoginPage({ firstRun }: { firstRun: boolean }): JSX.Element {
           </p>
         </Notice>
       )}
-      {error !== undefined && <ErrorNotice error={error} />}
+      {error !== undefined && (
+        <ErrorNotice error={error}>
+          {error.code === 'unauthenticated' && (
+            <p>
+              Lost it? On the controller’s host, run <code>shoal console reset</code>.
+            </p>
+          )}
+        </ErrorNotice>
+      )}
       <form class="form" onSubmit={(event) => void submit(event)}>
         <Field
           label="User name"

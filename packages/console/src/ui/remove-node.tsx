@@ -1,12 +1,15 @@
 import type { JSX } from 'preact';
 import { call } from '../api/operations.js';
+import { useQuery } from '../lib/use-query.js';
 import { useRequest } from '../lib/use-request.js';
 import { navigate } from '../state/router.js';
+import { Notice } from './notice.js';
 import { RemovalDialog } from './removal-dialog.js';
 
 /** Confirms that a node is removed from the cluster. */
 export function RemoveNode({ name, onClose }: { name: string; onClose: () => void }): JSX.Element {
   const request = useRequest();
+  const { data } = useQuery((signal) => call('node.check-removal', { name }, signal), [name]);
   const remove = () =>
     request.run(async () => {
       await call('node.remove', { name });
@@ -25,6 +28,9 @@ export function RemoveNode({ name, onClose }: { name: string; onClose: () => voi
         Its certificate is no longer accepted, it leaves the gossip, and the gossip key is replaced. Its
         services keep running. To rejoin, it needs a new join token.
       </p>
+      {data?.warnings.map((warning) => (
+        <Notice key={warning} tone="warn" title={warning} urgent />
+      ))}
     </RemovalDialog>
   );
 }

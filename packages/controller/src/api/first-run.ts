@@ -1,7 +1,8 @@
 import { ShoalError } from '@shoal/common';
 import { auditWrite } from '../audit/audit.js';
-import { getJson, putJson } from '../store/json.js';
-import type { Store } from '../store/store.js';
+import { getJson, pagesUnder, putJson } from '../store/json.js';
+import { keys } from '../store/keys.js';
+import type { Store, Write } from '../store/store.js';
 import { checkPassword, hashPassword } from './password.js';
 import { hashOf, isSecretOf, newSecret } from './secrets.js';
 import { checkUserName, createUsers, newUser, type User } from './users.js';
@@ -15,8 +16,29 @@ interface FirstRunToken {
 /** Creates a new token, which invalidates earlier ones; undefined if there are users already. */
 export async function offerFirstRun(store: Store): Promise<string | undefined> {
   if (await createUsers(store).exist()) return undefined;
+  return createToken(store, []);
+}
+
+/** Removes all users and their sessions. Returns a new first-run link to the console at `url`. */
+export async function repeatFirstRun(store: Store, url: string): Promise<string> {
+  const writes: Write[] = [];
+  for (const prefix of [keys.users, keys.sessions]) {
+    for await (const page of pagesUnder(store, prefix))
+      writes.push(...page.map((entry): Write => ({ type: 'delete', key: entry.key })));
+  }
+  return firstRunLink(url, await createToken(store, writes));
+}
+
+/** The page of the console at `url` that accepts the token. */
+export function firstRunLink(url: string, token: string): string {
+  return `${url}/first-run?token=${token}`;
+}
+
+async function createToken(store: Store, alongside: readonly Write[]): Promise<string> {
   const token = newSecret();
-  await store.transact({ writes: [putJson(key, { hash: hashOf(token) } satisfies FirstRunToken)] });
+  await store.transact({
+    writes: [...alongside, putJson(key, { hash: hashOf(token) } satisfies FirstRunToken)],
+  });
   return token;
 }
 

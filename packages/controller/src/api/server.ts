@@ -11,7 +11,7 @@ import type { Timeline } from '../timeline/timeline.js';
 import { type Authentication, createAuthentication, refuseCrossSite } from './authentication.js';
 import { addConsoleFiles, securityHeaders } from './console-files.js';
 import { createErrorHandler } from './error-reply.js';
-import { offerFirstRun } from './first-run.js';
+import { firstRunLink, offerFirstRun } from './first-run.js';
 import type { Metrics } from './metrics.js';
 import { readMetricsToken } from './metrics-token.js';
 import { addOperationRoutes } from './operation-routes.js';
@@ -194,7 +194,7 @@ async function announceFirstRun(store: Store, url: string, logger: Logger): Prom
   // On a full disk, the link of the previous start stays valid.
   const token = await offerFirstRun(store).catch(ignoreDiskFull);
   if (token === undefined) return undefined;
-  const firstRunUrl = `${url}/first-run?token=${token}`;
+  const firstRunUrl = firstRunLink(url, token);
   logger.info(
     { url: firstRunUrl },
     'no user exists yet: open this link to create the first administrator; it works once, until the next start',

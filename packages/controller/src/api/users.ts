@@ -1,5 +1,6 @@
 import { type Role, ShoalError } from '@shoal/common';
 import { decodeJson, putJson } from '../store/json.js';
+import { keys } from '../store/keys.js';
 import type { Compare, Store, Write } from '../store/store.js';
 import type { PasswordHash } from './password.js';
 
@@ -12,7 +13,7 @@ export interface User {
   readonly createdAt: number;
 }
 
-const prefix = 'users/';
+const prefix = keys.users;
 
 /** @throws ShoalError `invalid_input` if the name isn't allowed */
 export function checkUserName(name: string): void {

@@ -38,7 +38,7 @@ export interface CheckedSpec {
 export interface SpecCheckerComponents {
   readonly clusterName: string;
   readonly manifests: Pick<Manifests, 'content'>;
-  readonly nodes: Pick<Nodes, 'places' | 'addressedPlaces'>;
+  readonly nodes: Pick<Nodes, 'places' | 'addressedPlaces' | 'removedNames'>;
   readonly rollouts: Pick<Rollouts, 'head'>;
   readonly vault: Pick<Vault, 'names'>;
   readonly license: Pick<LicenseKeeper, 'name' | 'effective'>;
@@ -109,6 +109,6 @@ export class SpecChecker {
       names: vault.names(),
       howToSet: (name: string) => `set it first: shoal secret set ${name}`,
     };
-    return { nodes: nodes.places(), secrets };
+    return { nodes: nodes.places(), removed: nodes.removedNames(), secrets };
   }
 }

@@ -27,6 +27,7 @@ import type { Vault } from '../vault/vault.js';
 import { blueprintChanges } from './blueprint-changes.js';
 import { knownRefusal, planNode } from './plan-node.js';
 import { planSecrets } from './plan-secrets.js';
+import { removalWarnings } from './removal-warnings.js';
 import type { SpecChecker, SpecText } from './spec-checker.js';
 
 /** Time limit for a dry run on a node, ms. */
@@ -112,6 +113,17 @@ export class SpecPlanner {
         ...this.#drainWarnings(planned),
       ],
     };
+  }
+
+  /**
+   * What removing a node means for the newest spec.
+   * @throws ShoalError `not_found`
+   */
+  async removalWarnings(name: string): Promise<readonly string[]> {
+    const { nodes, manifests, rollouts } = this.#parts;
+    const node = nodes.view(name);
+    const { latest } = rollouts.head;
+    return latest === 0 ? [] : removalWarnings((await manifests.content(latest)).spec, node, nodes.places());
   }
 
   #addressed(planned: readonly PlanNode[]): PlanNode[] {

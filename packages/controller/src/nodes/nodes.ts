@@ -58,7 +58,7 @@ export interface NodesComponents {
 export class Nodes {
   readonly #parts: NodesComponents;
   #entries = new Map<string, Entry>();
-  #revoked = new Set<string>();
+  #revoked = new Map<string, string>();
   readonly #listeners: ((node: string) => void)[] = [];
   readonly offers: Offers;
   readonly copies: Copies = new Copies(() => this.#monotonic());
@@ -139,6 +139,11 @@ export class Nodes {
 
   isRevoked(serial: string): boolean {
     return this.#revoked.has(serial);
+  }
+
+  /** Names of nodes that were ever removed. */
+  removedNames(): string[] {
+    return [...this.#revoked.values()];
   }
 
   record(name: string): NodeRecord | undefined {
@@ -231,7 +236,7 @@ export class Nodes {
     const { targets, drains, events } = this.#parts;
     const entry = this.#entry(name);
     const certificates = await revokeStored(this.#parts.store, name);
-    for (const { serial } of certificates) this.#revoked.add(serial);
+    for (const { serial } of certificates) this.#revoked.set(serial, name);
     this.#entries.delete(name);
     targets.forget(name);
     drains.forget(name);

@@ -114,9 +114,31 @@ export const clusterOperations: Rows<ClusterOperations> = {
     http: { method: 'POST', path: '/nodes/:name/remove' },
     audit: { input: ({ name, keepGossipKey = false }) => ({ name, keepGossipKey }) },
     run: async ({ name, keepGossipKey = false }, { parts, actor }) => {
+      const warnings = await parts.planner.removalWarnings(name);
       const isRotating = await parts.nodeChanges.remove(name, actor, { keepGossipKey });
-      return { name, gossipKey: isRotating ? 'rotating' : 'kept' };
+      return {
+        name,
+        gossipKey: isRotating ? 'rotating' : 'kept',
+        ...(warnings.length === 0 ? {} : { warnings }),
+      };
     },
+  },
+  'node.check-removal': {
+    name: 'node.check-removal',
+    summary: 'Show the warnings that removing a node would give',
+    role: 'admin',
+    stream: false,
+    http: { method: 'GET', path: '/nodes/:name/removal' },
+    run: async ({ name }, { parts }) => ({ warnings: await parts.planner.removalWarnings(name) }),
+  },
+  'console.reset': {
+    name: 'console.reset',
+    summary: "Remove the console's users and sessions, and create a new first-run link",
+    role: 'admin',
+    stream: false,
+    http: { method: 'POST', path: '/console/reset' },
+    audit: { input: () => ({}) },
+    run: async (_input, { parts }) => ({ url: await parts.resetConsole() }),
   },
   'member.list': {
     name: 'member.list',

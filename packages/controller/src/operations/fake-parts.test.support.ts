@@ -155,6 +155,7 @@ function fakeChanges(
 ): Pick<OperationParts, 'planner' | 'specChanges' | 'revisions' | 'rollouts' | 'driver'> {
   return {
     planner: {
+      removalWarnings: async () => [],
       plan: async (input) => {
         note('planner.plan', input);
         const differences = [{ service: 'web', step: 'config', difference: '-80 +81', problem: '' }];
@@ -361,6 +362,7 @@ export function createFakeParts(): FakeParts {
     takeover: { view: () => controllerView, takeOver: async () => controllerView },
     ...fakeTimeline(note),
     events: { subscribe: (signal) => queueIn(queues, signal) },
+    resetConsole: async () => 'http://127.0.0.1:9897/first-run?token=t',
     recovery: {
       view: async () => ({ ahead: [], restored: 1, newer: null, warnings: [] }),
       decide: async () => ({ revision: 4, rollout: 'none' }),

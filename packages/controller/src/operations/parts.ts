@@ -40,14 +40,16 @@ export interface OperationParts {
     GossipKeys,
     'view' | 'rotate' | 'ignore' | 'abort' | 'install' | 'use' | 'remove'
   >;
+  readonly planner: Pick<SpecPlanner, 'plan' | 'removalWarnings'>;
   readonly takeover: Pick<Takeover, 'view' | 'takeOver'>;
-  readonly planner: Pick<SpecPlanner, 'plan'>;
   readonly specChanges: Pick<SpecChanges, 'apply' | 'restore'>;
   readonly secrets: Pick<Secrets, 'set' | 'list' | 'remove'>;
   readonly backups: Pick<Backups, 'create' | 'list' | 'download' | 'confirm' | 'exportKey'>;
   readonly library: Pick<BlueprintLibrary, 'list' | 'get' | 'add' | 'remove'>;
   readonly revisions: Pick<Revisions, 'list' | 'get' | 'diff'>;
   readonly rollouts: Pick<Rollouts, 'get' | 'list'>;
+  /** Removes the console's users, and returns a new first-run link. */
+  readonly resetConsole: () => Promise<string>;
   readonly recovery: Pick<Recovery, 'view' | 'decide'>;
   readonly driver: Pick<RolloutDriver, 'request'>;
   readonly systemUpdates: Pick<SystemUpdates, 'check' | 'plan' | 'start'>;

@@ -9,6 +9,7 @@ import {
   sealText,
   verifyDocument,
 } from '@shoal/common';
+import { storeFormat } from '../store/store-version.js';
 import { Snapshot } from './snapshot.js';
 
 /** Identifies a state of the controller's data. Revision numbers can't: they are used again after a restore. */
@@ -63,8 +64,8 @@ export interface StateCopy {
 }
 
 const purpose = 'shoal state copy';
-/** Copies in another format can't be opened. */
-const context = [purpose, '1'];
+/** Copies from a store in another format can't be opened. */
+const context = [purpose, String(storeFormat)];
 
 /** Every backup of the cluster has the signing key, and no node does. */
 function copyKey({ privateKeyPem }: SigningKey): Buffer {

@@ -8,6 +8,7 @@ export const keys = {
   version: 'cluster/version',
   backups: 'cluster/backups',
   restored: 'cluster/restored',
+  users: 'users/',
   sessions: 'sessions/',
   controllers: 'cluster/controllers',
   peers: 'cluster/peers',

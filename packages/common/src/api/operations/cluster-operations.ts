@@ -52,8 +52,16 @@ export interface ClusterOperations {
       /** Don't rotate the gossip keys. */
       keepGossipKey?: boolean;
     };
-    output: { name: string; gossipKey: 'rotating' | 'kept' };
+    output: {
+      name: string;
+      gossipKey: 'rotating' | 'kept';
+      /** Where the spec still names the node. Absent: nowhere. */
+      warnings?: readonly string[];
+    };
   };
+  'node.check-removal': { input: { name: Name }; output: { warnings: readonly string[] } };
+  /** The link is a secret. It works once, until the controller's next start. */
+  'console.reset': { input: NoInput; output: { url: string } };
   'member.list': {
     input: {
       /** Ask this node for its view. Default: the controller's. */

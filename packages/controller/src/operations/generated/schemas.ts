@@ -2736,8 +2736,45 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
     },
     output: {
       type: 'object',
-      properties: { name: { type: 'string' }, gossipKey: { type: 'string', enum: ['rotating', 'kept'] } },
+      properties: {
+        name: { type: 'string' },
+        gossipKey: { type: 'string', enum: ['rotating', 'kept'] },
+        warnings: {
+          type: 'array',
+          items: { type: 'string' },
+          description: 'Where the spec still names the node. Absent: nowhere.',
+        },
+      },
       required: ['name', 'gossipKey'],
+      additionalProperties: false,
+    },
+  },
+  'node.check-removal': {
+    input: {
+      type: 'object',
+      properties: { name: { type: 'string', minLength: 1, maxLength: 200 } },
+      required: ['name'],
+      additionalProperties: false,
+    },
+    output: {
+      type: 'object',
+      properties: { warnings: { type: 'array', items: { type: 'string' } } },
+      required: ['warnings'],
+      additionalProperties: false,
+    },
+  },
+  'console.reset': {
+    description: "The link is a secret. It works once, until the controller's next start.",
+    input: {
+      type: 'object',
+      properties: {},
+      additionalProperties: false,
+      description: 'The input of an operation that needs none.',
+    },
+    output: {
+      type: 'object',
+      properties: { url: { type: 'string' } },
+      required: ['url'],
       additionalProperties: false,
     },
   },

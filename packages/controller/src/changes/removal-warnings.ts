@@ -1,0 +1,32 @@
+import type { Spec } from '@shoal/common';
+import type { NodePlace } from '../manifests/manifests.js';
+
+/** Why the spec can't be applied without this node. `places`: all nodes, including this one. */
+export function removalWarnings(
+  { services, rollout }: Spec,
+  { name, site }: NodePlace,
+  places: readonly NodePlace[],
+): string[] {
+  const isLastOfSite = places.every((other) => other.name === name || other.site !== site);
+  const lists = (value: unknown, word: string): boolean => Array.isArray(value) && value.includes(word);
+  const byName: Record<string, boolean> = { 'rollout.canary.nodes': lists(rollout?.canary?.nodes, name) };
+  const bySite: Record<string, boolean> = { 'rollout.order': lists(rollout?.order, site) };
+  for (const [service, { nodes, perNode = {}, perSite = {} }] of Object.entries(services)) {
+    byName[`services.${service}.nodes`] = lists(nodes, name);
+    byName[`services.${service}.perNode`] = Object.hasOwn(perNode, name);
+    bySite[`services.${service}.nodes`] = nodes !== 'all' && 'site' in nodes && nodes.site === site;
+    bySite[`services.${service}.perSite`] = Object.hasOwn(perSite, site);
+  }
+  return [
+    ...warning(name, byName, 'with that name'),
+    ...(isLastOfSite ? warning(`site ${site}, which has no other node,`, bySite, 'in that site') : []),
+  ];
+}
+
+function warning(what: string, isNamedAt: Readonly<Record<string, boolean>>, how: string): string[] {
+  const paths = Object.keys(isNamedAt).filter((path) => isNamedAt[path]);
+  if (paths.length === 0) return [];
+  return [
+    `The spec names ${what} in ${paths.join(', ')}. Before the next apply, remove it there, or enroll a host ${how}.`,
+  ];
+}
