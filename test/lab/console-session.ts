@@ -26,12 +26,12 @@ export class ConsoleSession {
     this.#controller = controller;
   }
 
-  /** Creates the first user with the link from the controller's journal, and logs in. */
-  async firstRun(): Promise<void> {
+  /** Creates the first user and logs in. Default `link`: the one in the controller's journal. */
+  async firstRun(link?: string): Promise<void> {
     const journal = await this.#controller.exec(
       'journalctl -u shoal-controller -o cat | grep -o "first-run?token=[A-Za-z0-9_-]*"',
     );
-    const token = journal.stdout.trim().split('\n').at(-1)?.split('=').at(-1) ?? '';
+    const token = (link ?? journal.stdout).trim().split('\n').at(-1)?.split('=').at(-1) ?? '';
     const body = JSON.stringify({ token, name: 'operator', password: 'a long enough password' });
     const headers = ['-H', 'content-type: application/json', '-H', 'x-shoal-csrf: 1'];
     const post = ['curl', '-sS', '--fail-with-body', '-c', cookies, ...headers, '-d', '@-'];
