@@ -27,7 +27,7 @@ const outlined: readonly string[] = [
 
 /** Whether a write to this key can change `Snapshot.digest`. */
 export function affectsDigest(key: string): boolean {
-  return key.startsWith(keys.rollouts) || outlined.some((prefix) => key.startsWith(prefix));
+  return [keys.rollouts, keys.maintenanceRuns, ...outlined].some((prefix) => key.startsWith(prefix));
 }
 
 /** The part of the store that decides what nodes run: JSON values by their keys. Contains secrets. */
@@ -75,6 +75,7 @@ export class Snapshot extends Map<string, unknown> {
       this.under<NodeRecord>(keys.nodes).map(({ name, enrolledAt }) => [name, enrolledAt]),
       this.under<DrainRequest>(keys.drains).filter(({ services }) => services.length > 0),
       this.under(keys.secrets),
+      this.keysUnder(keys.maintenanceRuns),
       [keys.revoked, keys.uploadedBlueprints, keys.licenses].map((prefix) => this.keysUnder(prefix)),
     ];
     return createHash('sha256').update(JSON.stringify(decided)).digest('hex');
@@ -103,6 +104,11 @@ export async function readOutline(store: Store): Promise<Snapshot> {
   const snapshot = new Snapshot();
   for (const prefix of outlined) await addUnder(snapshot, store, prefix);
   await add(snapshot, store, revisionKeys(snapshot.head.latest));
+  // A backup from the middle of a system update must not reboot hosts again after that update has ended.
+  for (const entry of await store.list(keys.maintenanceRuns, { limit: 1, reverse: true })) {
+    const stored = decodeJson<{ run: { endedAt: number | null } }>(entry);
+    if (stored.run.endedAt === null) snapshot.set(entry.key, stored);
+  }
   return snapshot;
 }
 
