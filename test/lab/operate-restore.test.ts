@@ -1,4 +1,4 @@
-import type { EventView, GossipKeysView, NodeView, RecoveryView, RolloutView } from '@shoal/common';
+import type { GossipKeysView, NodeView, RecoveryView, RolloutView } from '@shoal/common';
 import t from 'tap';
 import { type Cluster, createCluster } from './cluster.js';
 import { ConsoleSession } from './console-session.js';
@@ -119,9 +119,8 @@ t.test(
     t.same(await served(), ['four', 'four']);
     t.match(await cluster.ask('status'), { tier: 'premium' }, 'the newer license was adopted too');
     t.match((await cluster.apply(specOf('four'), 'again')).stdout, 'No changes');
-    await waitFor(
-      'both events',
-      async () => (await cluster.ask<EventView[]>('events', '--kind', 'recovery')).length === 2,
+    await waitFor('both events', async () =>
+      /stopped changing nodes.*admin adopted/s.test(await run('shoal events --kind recovery')),
     );
     t.comment((await late.exec('cd /var/lib/shoal/agent; stat -c "%n: %s bytes" checkpoint.*')).stdout);
   },
@@ -145,6 +144,7 @@ t.test(
     const rollout = await cluster.ask<RolloutView>('rollout', 'show');
     t.match(rollout, { revision: 5, from: 4, status: 'succeeded', batches: 2 });
     t.comment(`the restored spec was rolled out in ${(rollout.endedAt ?? 0) - rollout.startedAt} ms`);
+    await nodesAre(3, 'in the gossip with the controller', (node) => node.member === 'alive');
   },
 );
 
