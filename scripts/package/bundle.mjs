@@ -9,12 +9,13 @@ import { root } from './repository.mjs';
  * @param {object} options
  * @param {string} options.entry - compiled file to start from, relative to the root
  * @param {string} options.outfile
+ * @param {string} [options.version] - version of the Debian package, which the program then reports as its own
  * @param {string[]} [options.external] - modules that are installed beside the bundle instead
  * @param {Record<string, string>} [options.separate] - module name → Debian package: bundles of their own, which are
  *   loaded from beside this one when they are installed, and named in the error when not
  * @returns the directories of the npm packages that went in
  */
-export async function bundle({ entry, outfile, external = [], separate = {} }) {
+export async function bundle({ entry, outfile, version, external = [], separate = {} }) {
   const result = await build({
     entryPoints: [join(root, entry)],
     outfile,
@@ -28,7 +29,7 @@ export async function bundle({ entry, outfile, external = [], separate = {} }) {
     keepNames: false,
     legalComments: 'none',
     external,
-    plugins: [separateBundles(separate)],
+    plugins: [separateBundles(separate), ...(version === undefined ? [] : [withVersion(version)])],
     metafile: true,
     write: false,
     logLevel: 'warning',
@@ -53,6 +54,14 @@ export async function bundle({ entry, outfile, external = [], separate = {} }) {
  */
 function asciiOnly(source) {
   return source.replace(/[^\0-\x7f]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
+}
+
+function withVersion(version) {
+  const contents = `export const version = ${JSON.stringify(version.replace('~', '-'))};`;
+  return {
+    name: 'version',
+    setup: ({ onLoad }) => onLoad({ filter: /common\/dist\/version\.js$/ }, () => ({ contents })),
+  };
 }
 
 function separateBundles(separate) {

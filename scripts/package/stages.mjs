@@ -19,12 +19,16 @@ export async function stageCommand({ directory, version, licenseKeys }) {
   put('usr/bin/shoal', readFileSync(join(root, 'deploy/debian/shoal/shoal.sh')), 0o755);
   const inside = await bundle({
     entry: 'packages/cli/dist/main.js',
+    version,
     outfile: join(tree, library, 'shoal-program.cjs'),
     separate: { '@shoal/agent': 'shoal-agent', '@shoal/controller': 'shoal-controller' },
   });
   // Beside the bundles: the controller's reads it there as well.
   put(`${library}/trusted-license-keys.json`, licenseKeys);
   put(`${library}/shoal.cjs`, readFileSync(join(root, 'deploy/debian/shoal/shoal.cjs')));
+  copy(join(root, 'deploy/debian/shoal/upgrade.sh'), `${library}/upgrade.sh`);
+  const { keepPackageScript } = await import(join(root, 'packages/agent/dist/converge/steps/keep-package.js'));
+  put(`${library}/keep-package.sh`, keepPackageScript);
   compileOnce(node, join(tree, library));
   cpSync(join(root, 'blueprints'), join(tree, 'usr/share/shoal/blueprints'), { recursive: true });
   const completion = bashCompletion(node, join(tree, library, 'shoal.cjs'));
@@ -40,6 +44,7 @@ export async function stageAgent({ directory, version }) {
   const { tree, put, unit, stateDirectory } = emptyTree(directory, 'shoal-agent', version);
   const inside = await bundle({
     entry: 'packages/cli/dist/agent-main.js',
+    version,
     outfile: join(tree, library, 'agent.cjs'),
   });
   unit('shoal-agent.service');
@@ -58,6 +63,7 @@ export async function stageController({ directory, version }) {
   const { tree, put, unit } = emptyTree(directory, 'shoal-controller', version);
   const inside = await bundle({
     entry: 'packages/controller/dist/index.js',
+    version,
     outfile: join(tree, library, 'controller.cjs'),
     external: ['lmdb'],
   });
@@ -67,6 +73,8 @@ export async function stageController({ directory, version }) {
     throw new Error('the console is not built: packages/console/dist');
   cpSync(console, join(tree, 'usr/share/shoal/console'), { recursive: true });
   unit('shoal-controller.service');
+  unit('shoal-upgrade.socket');
+  unit('shoal-upgrade@.service');
   put('etc/shoal/controller.yaml', readFileSync(join(root, 'deploy/config/controller.yaml')), 0o640);
   cpSync(join(root, 'deploy/prometheus'), join(tree, 'usr/share/doc/shoal-controller/examples/prometheus'), {
     recursive: true,

@@ -13,16 +13,23 @@ const askTimeoutMs = 60_000;
 /** Packages can have gigabytes. */
 const packTimeoutMs = 15 * 60_000;
 
-/*
+/**
  * Packs what is installed: its files as they are, what dpkg knows of it, and its scripts. Directories that are links on hosts with a merged /usr are
  * directories in packages.
+ *
+ * Arguments: package, target file, compression, and `unedited` to leave out configuration files that were edited. dpkg would take those for the
+ * package's own, and replace them at the next upgrade.
  */
-const script = `set -e
+export const keepPackageScript = `set -e
 name=$1 target=$2
 work=$(mktemp -d "$target.XXXXXX")
 trap 'rm -rf "$work"' EXIT
 mkdir "$work/DEBIAN"
-there() { while IFS= read -r path; do if [ -e "/$path" ] || [ -L "/$path" ]; then printf '%s\\n' "$path"; fi; done; }
+edited=
+if [ "$4" = unedited ]; then edited=$(dpkg-query --show --showformat='\${Conffiles}\\n' "$name" | while read -r path sum _; do
+  echo "$sum  $path" | md5sum --check --status 2> /dev/null || echo "\${path#/}"
+done); fi
+there() { grep -vxF -e "$edited" | while IFS= read -r path; do if [ -e "/$path" ] || [ -L "/$path" ]; then printf '%s\\n' "$path"; fi; done; }
 dpkg-query --listfiles "$name" | sed -n 's|^/||p' | grep -vxE '|[.]|s?bin|lib(|32|64|x32)' | there > "$work/DEBIAN/files"
 tar --create --directory=/ --no-recursion --verbatim-files-from --files-from="$work/DEBIAN/files" | tar --extract --directory="$work" --preserve-permissions
 rm "$work/DEBIAN/files"
@@ -34,7 +41,7 @@ for file in $(dpkg-query --control-list "$name"); do
     *) cp -p "$(dpkg-query --control-path "$name" "$file")" "$work/DEBIAN/" ;;
   esac
 done
-dpkg-deb -Zgzip -z1 --build "$work" "$target" > /dev/null
+dpkg-deb -Z"$3" -z1 --build "$work" "$target" > /dev/null
 `;
 
 /** Whether the host's package sources offer this version, so that it can be installed again. */
@@ -50,7 +57,7 @@ export async function keepPackage(
   ask: RunCommand,
 ): Promise<string> {
   const target = join(directory, `${name}_${version.replace(/[^\w.+~-]/g, '_')}.deb`);
-  const result = await ask(['sh', '-c', script, 'keep-package', name, target], { timeoutMs: packTimeoutMs });
+  const result = await ask(['sh', '-c', keepPackageScript, 'keep-package', name, target, 'gzip'], { timeoutMs: packTimeoutMs });
   const failure = failureOf('the backup script', result, packTimeoutMs);
   if (failure === undefined) return target;
   const why = `the host's package sources no longer have version ${version} of package "${name}", and the installed one couldn't be backed up: ${failure}`;

@@ -1,0 +1,56 @@
+import { execFileSync, spawnSync } from 'node:child_process';
+import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { build, type Plugin } from 'esbuild';
+
+const root = join(import.meta.dirname, '../../..');
+
+/**
+ * Builds the `shoal` of a commit from Git's history, once, with the libraries of this checkout. Returns its
+ * file; undefined if this clone doesn't have the commit.
+ */
+export async function releasedProgram(commit: string): Promise<string | undefined> {
+  const directory = join(root, 'node_modules/.cache/shoal/released', commit);
+  const [program, share, done] = [join(directory, 'shoal.cjs'), join(directory, 'share'), join(directory, 'done')];
+  if (existsSync(done)) return program;
+  if (spawnSync('git', ['cat-file', '-e', commit], { cwd: root }).status !== 0) return undefined;
+  rmSync(directory, { recursive: true, force: true });
+  mkdirSync(share, { recursive: true });
+  const paths = ['packages', 'blueprints', 'examples', 'tsconfig.base.json'];
+  const input = execFileSync('git', ['archive', commit, ...paths], { cwd: root, maxBuffer: 2 ** 28 });
+  execFileSync('tar', ['-x', '-C', share], { input });
+  await build({
+    entryPoints: [join(share, 'packages/cli/src/main.ts')],
+    outfile: program,
+    bundle: true,
+    platform: 'node',
+    target: 'node20.20',
+    external: ['lmdb'],
+    plugins: [ownSources(share)],
+    define: { 'import.meta.url': '__url', 'import.meta.dirname': '__dirname', 'import.meta.filename': '__filename' },
+    banner: { js: 'const __url = require("node:url").pathToFileURL(__filename).href;' },
+  });
+  const keys = 'trusted-license-keys.json';
+  copyFileSync(join(share, 'packages/common', keys), join(directory, keys));
+  writeFileSync(done, '');
+  return program;
+}
+
+/** Takes Shoal's packages from the commit's sources, and each library from where this checkout has it. */
+function ownSources(sources: string): Plugin {
+  return {
+    name: 'own-sources',
+    setup({ onResolve, resolve }) {
+      onResolve({ filter: /^@shoal\// }, ({ path }) => {
+        const [, name = '', ...rest] = path.split('/');
+        const folder = join(sources, 'packages', name);
+        const { exports } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
+        const compiled: string = exports[['.', ...rest].join('/')].default;
+        return { path: join(folder, compiled.replace('dist', 'src').replace(/js$/, 'ts')) };
+      });
+      onResolve({ filter: /^[^./]/ }, ({ path, kind, resolveDir }) =>
+        resolveDir.startsWith(sources) ? resolve(path, { kind, resolveDir: resolveDir.replace(sources, root) }) : undefined,
+      );
+    },
+  };
+}
