@@ -27,7 +27,9 @@ export async function stageCommand({ directory, version, licenseKeys }) {
   put(`${library}/trusted-license-keys.json`, licenseKeys);
   put(`${library}/shoal.cjs`, readFileSync(join(root, 'deploy/debian/shoal/shoal.cjs')));
   copy(join(root, 'deploy/debian/shoal/upgrade.sh'), `${library}/upgrade.sh`);
-  const { keepPackageScript } = await import(join(root, 'packages/agent/dist/converge/steps/keep-package.js'));
+  const { keepPackageScript } = await import(
+    join(root, 'packages/agent/dist/converge/steps/keep-package.js')
+  );
   put(`${library}/keep-package.sh`, keepPackageScript);
   compileOnce(node, join(tree, library));
   cpSync(join(root, 'blueprints'), join(tree, 'usr/share/shoal/blueprints'), { recursive: true });

@@ -74,7 +74,9 @@ async function operate(t: Test, directory: string, network: string, programs: Pr
   await writeFile(join(directory, 'spec.yaml'), JSON.stringify({ cluster: 'shoal', services: { web } }));
   await shoal('apply', join(directory, 'spec.yaml'));
   for (const number of [1, 2]) {
-    const answer = await fetch(`http://${network}.${number}:8080/?${body}`, { headers: { connection: 'close' } });
+    const answer = await fetch(`http://${network}.${number}:8080/?${body}`, {
+      headers: { connection: 'close' },
+    });
     t.equal(await answer.text(), body, `node${number} runs the change`);
     const logged = async () => (await shoal('logs', '--node', `node${number}`)).includes(`?${body}`);
     await until(`the request in the logs of node${number}`, logged, patiently);
@@ -88,8 +90,9 @@ t.test('versions one release apart work together', { skip }, async (t) => {
   await t.test('the previous controller, with this command and agents of both versions', (t) =>
     operate(t, directory, network, { command: current, controller: old, agents: [old, current] }),
   );
-  await t.test("this controller on that data, with the previous command, and each agent on the other version's data", (t) =>
-    operate(t, directory, network, { command: old, controller: current, agents: [current, old] }),
+  await t.test(
+    "this controller on that data, with the previous command, and each agent on the other version's data",
+    (t) => operate(t, directory, network, { command: old, controller: current, agents: [current, old] }),
   );
   await t.test('the previous controller again, as after a rollback', (t) =>
     operate(t, directory, network, { command: current, controller: old, agents: [old, current] }),

@@ -11,7 +11,11 @@ const root = join(import.meta.dirname, '../../..');
  */
 export async function releasedProgram(commit: string): Promise<string | undefined> {
   const directory = join(root, 'node_modules/.cache/shoal/released', commit);
-  const [program, share, done] = [join(directory, 'shoal.cjs'), join(directory, 'share'), join(directory, 'done')];
+  const [program, share, done] = [
+    join(directory, 'shoal.cjs'),
+    join(directory, 'share'),
+    join(directory, 'done'),
+  ];
   if (existsSync(done)) return program;
   if (spawnSync('git', ['cat-file', '-e', commit], { cwd: root }).status !== 0) return undefined;
   rmSync(directory, { recursive: true, force: true });
@@ -27,7 +31,11 @@ export async function releasedProgram(commit: string): Promise<string | undefine
     target: 'node20.20',
     external: ['lmdb'],
     plugins: [ownSources(share)],
-    define: { 'import.meta.url': '__url', 'import.meta.dirname': '__dirname', 'import.meta.filename': '__filename' },
+    define: {
+      'import.meta.url': '__url',
+      'import.meta.dirname': '__dirname',
+      'import.meta.filename': '__filename',
+    },
     banner: { js: 'const __url = require("node:url").pathToFileURL(__filename).href;' },
   });
   const keys = 'trusted-license-keys.json';
@@ -49,7 +57,9 @@ function ownSources(sources: string): Plugin {
         return { path: join(folder, compiled.replace('dist', 'src').replace(/js$/, 'ts')) };
       });
       onResolve({ filter: /^[^./]/ }, ({ path, kind, resolveDir }) =>
-        resolveDir.startsWith(sources) ? resolve(path, { kind, resolveDir: resolveDir.replace(sources, root) }) : undefined,
+        resolveDir.startsWith(sources)
+          ? resolve(path, { kind, resolveDir: resolveDir.replace(sources, root) })
+          : undefined,
       );
     },
   };

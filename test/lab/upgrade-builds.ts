@@ -16,12 +16,6 @@ export interface Fault {
   readonly edit: (text: string) => string;
 }
 
-/** A program that ends at its start, on the hosts where this file exists. */
-export function crashing(program: 'agent' | 'controller', marker: string): Fault {
-  const crash = `if (require('node:fs').existsSync('${marker}')) throw new Error('broken build');`;
-  return { name: `shoal-${program}`, file: `usr/lib/shoal/${program}.cjs`, edit: (text) => crash + text };
-}
-
 /** Makes the build `good`, and one for each fault. Returns their directory, which the caller removes. */
 export function makeBuilds(faults: Readonly<Record<string, Fault>>): string {
   const directory = mkdtempSync(join(cacheDirectory(), 'packages-'));

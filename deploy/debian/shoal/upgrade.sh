@@ -163,7 +163,7 @@ judge() {
   case $(unconfirmed) in
     '') finish upgraded ;;
     *controller) roll_back "the new controller didn't start, or no agent could connect to it" ;;
-    *) roll_back "the new agent didn't connect to the controller" ;;
+    *) roll_back "the new agent didn't connect and pass its checks in time" ;;
   esac
 }
 
@@ -185,6 +185,7 @@ upgrade() {
   done
   [ "$from" != "$to" ] || finish refused "version $to is installed, but isn't running: restart Shoal on this host"
   rm -rf "$work/previous"
+  [ "$directory" = "$work/download" ] || rm -rf "$work/download"
   # For the packed old files, the unpacked new ones, and the reserve.
   require_space "$work" $((size * 3))
   require_space "$library" $((size * 3))

@@ -12,6 +12,7 @@ import { metricsSnapshot } from './local-api/snapshot.js';
 import type { AgentStatus } from './local-api/status.js';
 import { addressHints, ownAddress } from './membership/own-address.js';
 import { SecretStore } from './secrets/secret-store.js';
+import { confirmSharedUpgrade } from './upgrade/shared-host.js';
 
 /** The agent of a host: starts its parts in order, and stops them in reverse. */
 export class Agent {
@@ -116,6 +117,8 @@ export class Agent {
     running.add('samples', () => telemetry.stopSampling());
     telemetry.startSampling();
     await running.start(source.mode, source);
+    const works = () => source.mode === 'standalone' || source.connection?.link.state === 'connected';
+    running.add('upgrade', confirmSharedUpgrade(works, this.#logger));
     this.#logger.info({ node: node.name, version, mode: source.mode }, 'agent started');
   }
 }

@@ -29,6 +29,7 @@ import { addStatusCommand } from './commands/status.js';
 import { addSystemUpdateCommand } from './commands/system-update.js';
 import { addTokenCommands } from './commands/token.js';
 import { addTrafficCommand } from './commands/traffic.js';
+import { addUpgradeCommands } from './commands/upgrade.js';
 import { addVersionCommand } from './commands/version.js';
 
 const examples = `
@@ -87,6 +88,7 @@ export function createProgram(): Command {
   addStatsCommand(program);
   addBackupCommands(program);
   addAlertCommands(program);
+  addUpgradeCommands(program);
   addControllerCommand(program);
   addAgentCommand(program);
   addDemoCommand(program);

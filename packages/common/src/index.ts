@@ -131,5 +131,7 @@ export * from './text/read-text.js';
 export * from './time/long-timer.js';
 export * from './time/time-left.js';
 export * from './time/utc-time.js';
+export * from './upgrade/host-state.js';
+export * from './upgrade/staged-packages.js';
 export * from './version.js';
 export * from './words/index.js';

@@ -10,6 +10,7 @@ import {
   problemsError,
   readClock,
   ShoalError,
+  stagedDirectory,
   type TrustedLicenseKeys,
   version,
 } from '@shoal/common';
@@ -49,6 +50,8 @@ import { openLogStorage } from './telemetry/log-storage.js';
 import { openStatStorage } from './telemetry/stat-storage.js';
 import { openTrafficStorage } from './telemetry/traffic/traffic-storage.js';
 import { Timeline } from './timeline/timeline.js';
+import { controllerHost } from './upgrade/controller-host.js';
+import { Upgrades } from './upgrade/upgrades.js';
 
 /** How often due leases and the administrator's credentials are renewed, ms. */
 const renewalMs = 5000;
@@ -215,6 +218,18 @@ async function openCore(
   const configFile = configFileOf(options);
   const backups = new Backups({ config, configFile, isPaused, store, cluster, timeline, logger, now });
   await stops.start('backups', backups);
+  const upgrades = new Upgrades({
+    ...state,
+    store,
+    timeline,
+    host: controllerHost(),
+    directory: stagedDirectory,
+    version,
+    logger,
+    now,
+  });
+  await upgrades.open();
+  stops.add('upgrades', () => upgrades.stop());
   const alerts = new Alerts({
     ...state,
     isMuted: () => takeover.role === 'standby',
@@ -236,6 +251,7 @@ async function openCore(
     ...state,
     backups,
     hosts,
+    upgrades,
     takeover,
     cluster,
     startedAt,
@@ -246,6 +262,7 @@ async function openCore(
   const parts: OperationParts = {
     ...state,
     status,
+    upgrades,
     recovery,
     backups,
     resetConsole: () => repeatFirstRun(store, consoleAddress(config)),

@@ -7,6 +7,7 @@ import { hostsOf, ServerCertificate } from './cluster/server-certificate.js';
 import type { ControllerConfig } from './config.js';
 import { KeyStore } from './gossip-keys/key-store.js';
 import type { LmdbStore } from './store/lmdb-store.js';
+import { undoMigration } from './upgrade/after-rollback.js';
 
 /** What the rest of the controller builds on. */
 export interface Foundation {
@@ -28,6 +29,7 @@ export async function openFoundation(
   const lock = await lockDirectory(config.dataDir);
   stops.add('lock', () => lock.release());
   await chmod(config.dataDir, 0o700);
+  await undoMigration(config.dataDir, logger, now());
   const store = await openStore(config.dataDir, logger, now());
   stops.add('store', () => store.close());
   const cluster = await openClusterIdentity(store, config.cluster.name, now());

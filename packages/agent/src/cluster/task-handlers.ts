@@ -1,12 +1,24 @@
-import type { LinkClient } from '@shoal/common';
+import { type LinkClient, version } from '@shoal/common';
 import type { TaskHandler } from '../maintenance/task-handler.js';
+import { agentHost, downloadDirectory } from '../upgrade/agent-host.js';
+import { overLink } from '../upgrade/download.js';
+import { UpgradeTask } from '../upgrade/upgrade-task.js';
 import type { ClusterOptions } from './options.js';
 
 /** The kinds of maintenance that this agent can do. `client`: that of the open link. */
 export function taskHandlers(
   _options: ClusterOptions,
-  _client: () => LinkClient | undefined,
+  client: () => LinkClient | undefined,
 ): Record<string, TaskHandler> {
   const handlers: Record<string, TaskHandler> = {};
+  const host = agentHost();
+  if (host !== undefined) {
+    handlers['upgrade'] = new UpgradeTask({
+      host,
+      version,
+      directory: downloadDirectory,
+      fetchPart: overLink(client),
+    });
+  }
   return handlers;
 }

@@ -15,6 +15,7 @@ import type { SystemUpdateOperations } from './operations/system-update-operatio
 import type { TakeoverOperations } from './operations/takeover-operations.js';
 import type { TelemetryOperations } from './operations/telemetry-operations.js';
 import type { TrafficOperations } from './operations/traffic-operations.js';
+import type { UpgradeOperations } from './operations/upgrade-operations.js';
 
 export type {
   AlertOperations,
@@ -34,6 +35,7 @@ export type {
   TakeoverOperations,
   TelemetryOperations,
   TrafficOperations,
+  UpgradeOperations,
 };
 
 /**
@@ -59,6 +61,7 @@ export interface OperationTypes
     BlueprintOperations,
     TelemetryOperations,
     TrafficOperations,
+    UpgradeOperations,
     EventOperations,
     AlertOperations {}
 

@@ -21,3 +21,4 @@ export type * from './views/recovery-views.js';
 export type * from './views/revision-views.js';
 export type * from './views/rollout-views.js';
 export type * from './views/traffic-views.js';
+export type * from './views/upgrade-views.js';

@@ -10,3 +10,4 @@ export * from './latency-text.js';
 export * from './listed.js';
 export * from './maintenance-words.js';
 export * from './rollout-words.js';
+export * from './upgrade-words.js';

@@ -10,6 +10,7 @@ import {
   ShoalError,
   type SignedDocument,
   type StepEvent__Output,
+  stagedDirectory,
   toServiceError,
   version,
 } from '@shoal/common';
@@ -24,9 +25,11 @@ import type { StepEvents } from '../rollout/step-events.js';
 import type { Takeover } from '../takeover/takeover.js';
 import { NodeClock } from '../telemetry/node-clock.js';
 import type { LogStorage, StatStorage } from '../telemetry/storage.js';
+import { readPackagePart } from '../upgrade/package-parts.js';
 import type { Admission } from './admission.js';
 import { serveBulk } from './bulk.js';
 import type { Callers } from './callers.js';
+import { unary } from './grpc-server.js';
 
 /** Seconds between an agent's reports when nothing changes. */
 const reportIntervalS = 30;
@@ -70,6 +73,10 @@ export function createLinkHandlers(parts: LinkComponents): LinkHandlers {
   const { callers, logs, stats, logger, stopping, now } = parts;
   return {
     Control: (call) => serveControl(call, parts),
+    FetchPackage: unary(async (call) => {
+      callers.node(call);
+      return { data: await readPackagePart(stagedDirectory, call.request.sha256, call.request.offset) };
+    }),
     ShipLogs: (call) => {
       refusing(call, () => {
         const { name } = callers.node(call);

@@ -4,6 +4,7 @@ import { BoundedQueue } from '../store/bounded-queue.js';
 import { fakeBackups } from './fake-backups.test.support.js';
 import { fakeMaintenance } from './fake-maintenance.test.support.js';
 import { fakeTraffic } from './fake-traffic.test.support.js';
+import { fakeUpgrades } from './fake-upgrades.test.support.js';
 import {
   blueprint,
   blueprintView,
@@ -360,6 +361,7 @@ export function createFakeParts(): FakeParts {
     ...fakeTraffic(note),
     ...fakeMaintenance,
     takeover: { view: () => controllerView, takeOver: async () => controllerView },
+    upgrades: fakeUpgrades,
     ...fakeTimeline(note),
     events: { subscribe: (signal) => queueIn(queues, signal) },
     resetConsole: async () => 'http://127.0.0.1:9897/first-run?token=t',

@@ -24,6 +24,7 @@ import type { SystemUpdates } from '../system-update/system-updates.js';
 import type { Takeover } from '../takeover/takeover.js';
 import type { LogStorage, StatStorage, TrafficStorage } from '../telemetry/storage.js';
 import type { Timeline } from '../timeline/timeline.js';
+import type { Upgrades } from '../upgrade/upgrades.js';
 import type { Secrets } from '../vault/secrets.js';
 
 /** The parts of the controller that do the work of operations. */
@@ -56,6 +57,7 @@ export interface OperationParts {
   readonly maintenance: Pick<Maintenance, 'get' | 'abort'>;
   /** Absent: traffic isn't stored. */
   readonly canary?: Pick<CanaryComparison, 'of'>;
+  readonly upgrades: Pick<Upgrades, 'versions' | 'plan' | 'start'>;
   readonly logs: Pick<LogStorage, 'search' | 'follow'>;
   readonly stats: Pick<StatStorage, 'query' | 'latest'>;
   readonly traffic: Pick<TrafficStorage, 'query'>;

@@ -47,6 +47,7 @@ const inputs: Readonly<Record<string, Record<string, unknown>>> = {
   'blueprint.get': { name: 'web@1.0.0' },
   'blueprint.add': { files: { 'blueprint.yaml': 'name: web' }, file: 'web' },
   'blueprint.remove': { name: 'web@1.0.0' },
+  'upgrade.start': { version: '1.2.0', batch: '25%', timeoutSeconds: 60 },
   'revision.list': { limit: 5 },
   'revision.diff': { from: 1, to: 2 },
   'log.search': { node: 'web1', grep: 'a.*b', since: 1, until: 2, limit: 10 },

@@ -18,6 +18,7 @@ import { systemUpdateOperations } from './system-update-operations.js';
 import { takeoverOperations } from './takeover-operations.js';
 import { telemetryOperations } from './telemetry-operations.js';
 import { trafficOperations } from './traffic-operations.js';
+import { upgradeOperations } from './upgrade-operations.js';
 
 /** Prefix of all REST routes. */
 export const restPrefix = '/api/v1';
@@ -42,6 +43,7 @@ export const operationTable: OperationTable = {
   ...blueprintOperations,
   ...telemetryOperations,
   ...trafficOperations,
+  ...upgradeOperations,
   ...eventOperations,
   ...alertOperations,
 };

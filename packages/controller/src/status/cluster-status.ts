@@ -24,6 +24,7 @@ import { updateNotices } from '../system-update/notices.js';
 import { takeoverNotices } from '../takeover/notices.js';
 import type { Takeover } from '../takeover/takeover.js';
 import type { StatStorage } from '../telemetry/storage.js';
+import type { Upgrades } from '../upgrade/upgrades.js';
 import type { Vault } from '../vault/vault.js';
 import { hostNotices } from './host-notices.js';
 import { nodeNotices } from './node-notices.js';
@@ -42,6 +43,7 @@ export interface StatusComponents {
   readonly gossipKeys: Pick<GossipKeys, 'view'>;
   readonly backups: Pick<Backups, 'view' | 'notices'>;
   readonly hosts: () => readonly HostCondition[];
+  readonly upgrades: Pick<Upgrades, 'notices'>;
   readonly vault: Pick<Vault, 'problem'>;
   readonly stats: Pick<StatStorage, 'query' | 'latest'>;
   readonly alerts: Pick<Alerts, 'notices'>;
@@ -101,6 +103,7 @@ export class ClusterStatus {
       ...(rollout === undefined ? [] : [rollout]),
       ...this.#parts.maintenance.notices(),
       ...updateNotices(views),
+      ...this.#parts.upgrades.notices(views),
       ...refusedNotices(refusals, views),
       ...drainNotices(views),
       ...this.#parts.backups.notices(),

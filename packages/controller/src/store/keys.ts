@@ -17,6 +17,7 @@ export const keys = {
   nodesAhead: 'recovery/ahead/',
   nodeAhead: (name: string): string => `recovery/ahead/${name}`,
   head: 'spec/head',
+  upgrade: 'cluster/upgrade',
   leaseSerials: 'license/lease-serials',
   licenseClock: 'license/clock',
   licenseFile: 'license/file',

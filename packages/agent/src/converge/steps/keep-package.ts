@@ -57,7 +57,9 @@ export async function keepPackage(
   ask: RunCommand,
 ): Promise<string> {
   const target = join(directory, `${name}_${version.replace(/[^\w.+~-]/g, '_')}.deb`);
-  const result = await ask(['sh', '-c', keepPackageScript, 'keep-package', name, target, 'gzip'], { timeoutMs: packTimeoutMs });
+  const result = await ask(['sh', '-c', keepPackageScript, 'keep-package', name, target, 'gzip'], {
+    timeoutMs: packTimeoutMs,
+  });
   const failure = failureOf('the backup script', result, packTimeoutMs);
   if (failure === undefined) return target;
   const why = `the host's package sources no longer have version ${version} of package "${name}", and the installed one couldn't be backed up: ${failure}`;

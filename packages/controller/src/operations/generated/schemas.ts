@@ -2475,6 +2475,77 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     required: ['balancer', 'balancerNode', 'address', 'node', 'state', 'connections', 'traffic'],
     additionalProperties: false,
   },
+  Versions: {
+    description: 'The versions in the cluster.',
+    type: 'object',
+    properties: {
+      controller: { type: 'string' },
+      hostname: { type: 'string', description: "Name of the controller's host, where packages are staged." },
+      agents: {
+        type: 'object',
+        additionalProperties: { type: 'integer' },
+        description: 'Number of agents by version.',
+      },
+      available: {
+        anyOf: [{ type: 'string' }, { type: 'null' }],
+        description: 'The version of the staged packages, if a host could be upgraded to it; null otherwise.',
+      },
+      upgrade: {
+        anyOf: [{ $ref: '#/components/schemas/Upgrade' }, { type: 'null' }],
+        description: 'The newest upgrade; null if there is none.',
+      },
+    },
+    required: ['controller', 'hostname', 'agents', 'available', 'upgrade'],
+    additionalProperties: false,
+  },
+  Upgrade: {
+    description: 'An upgrade of Shoal in the whole cluster.',
+    type: 'object',
+    properties: {
+      id: { type: 'string' },
+      from: { type: 'string', description: "The controller's version when it started." },
+      to: { type: 'string' },
+      status: {
+        type: 'string',
+        enum: ['controller', 'agents', 'rolling-back', 'succeeded', 'failed', 'aborted'],
+        description:
+          '`controller`, `agents`: what is being upgraded; `rolling-back`: an agent failed, and the controller returns to its previous version; `succeeded`: no host failed, but some may have been skipped.',
+      },
+      message: { type: 'string', description: 'What it is waiting for, or why it failed; may be empty.' },
+      run: {
+        anyOf: [{ type: 'integer' }, { type: 'null' }],
+        description: 'The maintenance run that upgrades the agents; null until it starts.',
+      },
+      by: { type: 'string' },
+      startedAt: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+      endedAt: {
+        anyOf: [
+          { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+          { type: 'null' },
+        ],
+      },
+    },
+    required: ['id', 'from', 'to', 'status', 'message', 'run', 'by', 'startedAt', 'endedAt'],
+    additionalProperties: false,
+  },
+  UpgradePlan: {
+    description: 'What an upgrade would do.',
+    type: 'object',
+    properties: {
+      from: {
+        type: 'string',
+        description: "The controller's version. If it equals `to`, only agents are upgraded.",
+      },
+      to: { type: 'string' },
+      nodes: {
+        type: 'array',
+        items: { $ref: '#/components/schemas/MaintenanceNode' },
+        description: 'In the order in which they would be upgraded.',
+      },
+    },
+    required: ['from', 'to', 'nodes'],
+    additionalProperties: false,
+  },
   Event: {
     description:
       'An entry of the timeline. Programs should use the other fields, never `text`: its wording may change.',
@@ -3858,6 +3929,54 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
       additionalProperties: false,
     },
     output: { $ref: '#/components/schemas/Service' },
+  },
+  'upgrade.get': {
+    input: {
+      type: 'object',
+      properties: {},
+      additionalProperties: false,
+      description: 'The input of an operation that needs none.',
+    },
+    output: { $ref: '#/components/schemas/Versions' },
+  },
+  'upgrade.plan': {
+    description: 'Fails for the same reasons as `upgrade.start`.',
+    input: {
+      type: 'object',
+      properties: {},
+      additionalProperties: false,
+      description: 'The input of an operation that needs none.',
+    },
+    output: { $ref: '#/components/schemas/UpgradePlan' },
+  },
+  'upgrade.start': {
+    description: 'Returns at once. The controller restarts during the upgrade.',
+    input: {
+      type: 'object',
+      properties: {
+        version: {
+          type: 'string',
+          description: 'Must be the version of the staged packages.',
+          maxLength: 100,
+        },
+        batch: {
+          type: 'string',
+          description: 'How many agents are upgraded at once after the first one: a number, or a share.',
+          pattern: '^([1-9][0-9]{0,4}|([1-9][0-9]?|100)%)$',
+          default: '25%',
+        },
+        timeoutSeconds: {
+          type: 'integer',
+          description: 'Time for a new program to connect and pass its gate.',
+          minimum: 20,
+          maximum: 3600,
+          default: 120,
+        },
+      },
+      required: ['version'],
+      additionalProperties: false,
+    },
+    output: { $ref: '#/components/schemas/Upgrade' },
   },
   'event.list': {
     input: {

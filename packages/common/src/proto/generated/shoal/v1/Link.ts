@@ -6,6 +6,8 @@ import type { AgentMessage as _shoal_v1_AgentMessage, AgentMessage__Output as _s
 import type { BatchAck as _shoal_v1_BatchAck, BatchAck__Output as _shoal_v1_BatchAck__Output } from '../../shoal/v1/BatchAck.js';
 import type { ControllerMessage as _shoal_v1_ControllerMessage, ControllerMessage__Output as _shoal_v1_ControllerMessage__Output } from '../../shoal/v1/ControllerMessage.js';
 import type { LogBatch as _shoal_v1_LogBatch, LogBatch__Output as _shoal_v1_LogBatch__Output } from '../../shoal/v1/LogBatch.js';
+import type { PackagePart as _shoal_v1_PackagePart, PackagePart__Output as _shoal_v1_PackagePart__Output } from '../../shoal/v1/PackagePart.js';
+import type { PackageRequest as _shoal_v1_PackageRequest, PackageRequest__Output as _shoal_v1_PackageRequest__Output } from '../../shoal/v1/PackageRequest.js';
 import type { StatBatch as _shoal_v1_StatBatch, StatBatch__Output as _shoal_v1_StatBatch__Output } from '../../shoal/v1/StatBatch.js';
 
 /**
@@ -27,6 +29,21 @@ export interface LinkClient extends grpc.Client {
    */
   control(metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientDuplexStream<_shoal_v1_AgentMessage, _shoal_v1_ControllerMessage__Output>;
   control(options?: grpc.CallOptions): grpc.ClientDuplexStream<_shoal_v1_AgentMessage, _shoal_v1_ControllerMessage__Output>;
+  
+  /**
+   * A part of one of Shoal's own packages, for an upgrade. NOT_FOUND: the controller has no such package.
+   */
+  FetchPackage(argument: _shoal_v1_PackageRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_shoal_v1_PackagePart__Output>): grpc.ClientUnaryCall;
+  FetchPackage(argument: _shoal_v1_PackageRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_shoal_v1_PackagePart__Output>): grpc.ClientUnaryCall;
+  FetchPackage(argument: _shoal_v1_PackageRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_shoal_v1_PackagePart__Output>): grpc.ClientUnaryCall;
+  FetchPackage(argument: _shoal_v1_PackageRequest, callback: grpc.requestCallback<_shoal_v1_PackagePart__Output>): grpc.ClientUnaryCall;
+  /**
+   * A part of one of Shoal's own packages, for an upgrade. NOT_FOUND: the controller has no such package.
+   */
+  fetchPackage(argument: _shoal_v1_PackageRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_shoal_v1_PackagePart__Output>): grpc.ClientUnaryCall;
+  fetchPackage(argument: _shoal_v1_PackageRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_shoal_v1_PackagePart__Output>): grpc.ClientUnaryCall;
+  fetchPackage(argument: _shoal_v1_PackageRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_shoal_v1_PackagePart__Output>): grpc.ClientUnaryCall;
+  fetchPackage(argument: _shoal_v1_PackageRequest, callback: grpc.requestCallback<_shoal_v1_PackagePart__Output>): grpc.ClientUnaryCall;
   
   /**
    * Log records, in the order of their sequence numbers. An acknowledgment means: durable on the controller.
@@ -67,6 +84,11 @@ export interface LinkHandlers extends grpc.UntypedServiceImplementation {
   Control: grpc.handleBidiStreamingCall<_shoal_v1_AgentMessage__Output, _shoal_v1_ControllerMessage>;
   
   /**
+   * A part of one of Shoal's own packages, for an upgrade. NOT_FOUND: the controller has no such package.
+   */
+  FetchPackage: grpc.handleUnaryCall<_shoal_v1_PackageRequest__Output, _shoal_v1_PackagePart>;
+  
+  /**
    * Log records, in the order of their sequence numbers. An acknowledgment means: durable on the controller.
    * What wasn't acknowledged is sent again on the next stream; the controller drops what it holds already.
    */
@@ -81,6 +103,7 @@ export interface LinkHandlers extends grpc.UntypedServiceImplementation {
 
 export interface LinkDefinition extends grpc.ServiceDefinition {
   Control: MethodDefinition<_shoal_v1_AgentMessage, _shoal_v1_ControllerMessage, _shoal_v1_AgentMessage__Output, _shoal_v1_ControllerMessage__Output>
+  FetchPackage: MethodDefinition<_shoal_v1_PackageRequest, _shoal_v1_PackagePart, _shoal_v1_PackageRequest__Output, _shoal_v1_PackagePart__Output>
   ShipLogs: MethodDefinition<_shoal_v1_LogBatch, _shoal_v1_BatchAck, _shoal_v1_LogBatch__Output, _shoal_v1_BatchAck__Output>
   ShipStats: MethodDefinition<_shoal_v1_StatBatch, _shoal_v1_BatchAck, _shoal_v1_StatBatch__Output, _shoal_v1_BatchAck__Output>
 }

@@ -1,0 +1,44 @@
+import type { MaintenanceNodeView } from './maintenance-views.js';
+import type { Integer, Timestamp } from './numbers.js';
+
+/** An upgrade of Shoal in the whole cluster. */
+export interface UpgradeView {
+  readonly id: string;
+  /** The controller's version when it started. */
+  readonly from: string;
+  readonly to: string;
+  /**
+   * `controller`, `agents`: what is being upgraded; `rolling-back`: an agent failed, and the controller returns
+   * to its previous version; `succeeded`: no host failed, but some may have been skipped.
+   */
+  readonly status: 'controller' | 'agents' | 'rolling-back' | 'succeeded' | 'failed' | 'aborted';
+  /** What it is waiting for, or why it failed; may be empty. */
+  readonly message: string;
+  /** The maintenance run that upgrades the agents; null until it starts. */
+  readonly run: Integer | null;
+  readonly by: string;
+  readonly startedAt: Timestamp;
+  readonly endedAt: Timestamp | null;
+}
+
+/** The versions in the cluster. */
+export interface VersionsView {
+  readonly controller: string;
+  /** Name of the controller's host, where packages are staged. */
+  readonly hostname: string;
+  /** Number of agents by version. */
+  readonly agents: Readonly<Record<string, Integer>>;
+  /** The version of the staged packages, if a host could be upgraded to it; null otherwise. */
+  readonly available: string | null;
+  /** The newest upgrade; null if there is none. */
+  readonly upgrade: UpgradeView | null;
+}
+
+/** What an upgrade would do. */
+export interface UpgradePlanView {
+  /** The controller's version. If it equals `to`, only agents are upgraded. */
+  readonly from: string;
+  readonly to: string;
+  /** In the order in which they would be upgraded. */
+  readonly nodes: readonly MaintenanceNodeView[];
+}

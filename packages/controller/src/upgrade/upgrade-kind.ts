@@ -1,0 +1,37 @@
+import { compareVersions, orderOf, orderParams, packagesFor } from '@shoal/common';
+import type { MaintenanceKind, MaintenanceRequest } from '../maintenance/kind.js';
+import type { StoredUpgrade } from './next-step.js';
+
+/** The agents' part of an upgrade. */
+export const upgradeKind: MaintenanceKind = {
+  name: 'upgrade',
+  // Services under systemd keep running while their agent restarts.
+  drains: false,
+  command: 'shoal upgrade',
+  isCurrent: ({ agentVersion }, { version }) => agentVersion === version,
+  skip({ agentVersion, facts }, params) {
+    const order = orderOf(params);
+    if (order.action === 'roll-back') return undefined;
+    if (compareVersions(agentVersion, order.version) > 0) return `runs the newer version ${agentVersion}`;
+    const { missing } = packagesFor('shoal-agent', facts['arch'] ?? '', order);
+    return missing.length === 0 ? undefined : `needs more packages: shoal upgrade add ${missing.join(' ')}`;
+  },
+  verify: ({ agentVersion }, { version }) =>
+    agentVersion === version ? undefined : `its agent runs version ${agentVersion}, expected ${version}`,
+  undo: ({ agentVersion }, params) =>
+    orderParams({ ...orderOf(params), action: 'roll-back', version: agentVersion, packages: [] }),
+};
+
+/** Time that the upgrade script may need to install packages, with the wait for apt's lock, ms. */
+const installMs = 600_000;
+
+/** The run that upgrades the agents. It outlasts the hosts' own timers, so that it sees their rollbacks. */
+export function agentsRequest({ view, seconds, packages, batch }: StoredUpgrade): MaintenanceRequest {
+  return {
+    kind: 'upgrade',
+    title: `Upgrade of the agents to ${view.to}`,
+    params: orderParams({ id: view.id, action: 'install', version: view.to, seconds, packages }),
+    batch,
+    timeoutMs: installMs + seconds * 1000,
+  };
+}

@@ -1,0 +1,84 @@
+import {
+  createLogger,
+  type HostUpgradeState,
+  type MaintenanceRunView,
+  type UpgradeHost,
+} from '@shoal/common';
+import { until } from '@shoal/common/testing/until';
+import t, { type Test } from 'tap';
+import { MemoryStore } from '../store/memory-store.js';
+import { packagesOf } from './upgrade.test.support.js';
+import { Upgrades } from './upgrades.js';
+
+const ann = { name: 'ann', door: 'grpc' } as const;
+
+/** A host with staged packages of version 2.0.0, on which controllers can be started. */
+function createHost(t: Test) {
+  const world: { state?: HostUpgradeState; run?: MaintenanceRunView; obstacle?: string } = {};
+  const store = new MemoryStore();
+  const directory = t.testdir({ 'index.json': JSON.stringify(packagesOf('2.0.0')) });
+  const host: UpgradeHost = {
+    state: async () => world.state,
+    install: async (id, to) => {
+      if (world.obstacle) throw new Error(world.obstacle);
+      world.state = { id, to, from: '1.0.0', phase: 'installing', message: '' };
+    },
+    confirm: async () => undefined,
+    rollBack: async () => undefined,
+  };
+  const start = async (request: object): Promise<MaintenanceRunView> => {
+    if (world.obstacle) throw new Error(world.obstacle);
+    world.run = { ...request, id: 1, status: 'succeeded', cause: '' } as MaintenanceRunView;
+    return world.run;
+  };
+  const open = async (version: string): Promise<Upgrades> => {
+    const upgrades = new Upgrades({
+      store,
+      directory,
+      host,
+      version,
+      nodes: { views: () => [{ name: 'web1', agentVersion: '1.0.0', connected: true }] },
+      maintenance: { register() {}, checkIdle() {}, plan: start, start, view: () => world.run ?? null },
+      timeline: { add() {} },
+      logger: createLogger({ name: 'test', level: 'silent' }),
+      now: Date.now,
+    });
+    t.teardown(() => upgrades.stop());
+    await upgrades.open();
+    return upgrades;
+  };
+  return { world, open };
+}
+
+t.test(
+  'the new controller continues the upgrade, and waits for a rollout that began meanwhile',
+  async (t) => {
+    const { world, open } = createHost(t);
+    const old = await open('1.0.0');
+    await t.rejects(old.start({ version: '3.0.0' }, ann), /have version 2.0.0, not 3.0.0/);
+    const started = await old.start({ version: '2.0.0', batch: '3' }, ann);
+    await t.rejects(old.start({ version: '2.0.0' }, ann), { code: 'conflict' });
+    t.match(old.notices([]), [{ code: 'upgrade-in-progress' }]);
+    await old.stop();
+    world.state = { ...started, phase: 'upgraded' };
+    world.obstacle = 'a rollout';
+    const next = await open('2.0.0');
+    await until('the wait', async () => (await next.versions()).upgrade?.message === 'Waiting: a rollout');
+    world.obstacle = '';
+    await until('the end', async () => (await next.versions()).upgrade?.status === 'succeeded');
+    t.match(world.run, { batch: '3', params: { id: started.id, version: '2.0.0' } });
+    t.match(next.notices([{ name: 'web1', agentVersion: '1.0.0' }]), [
+      { code: 'versions-differ', text: 'web1 (1.0.0)' },
+    ]);
+  },
+);
+
+t.test("if the script can't be started, the upgrade fails at once and can be repeated", async (t) => {
+  const { world, open } = createHost(t);
+  const upgrades = await open('1.0.0');
+  world.obstacle = 'no socket';
+  await t.rejects(upgrades.start({ version: '2.0.0' }, ann), /no socket/);
+  t.match(upgrades.notices([]), [{ code: 'upgrade-failed' }]);
+  world.obstacle = '';
+  t.match(await upgrades.start({ version: '2.0.0' }, ann), { status: 'controller' });
+});
