@@ -57,6 +57,13 @@ test('hosts show their updates; an update is started and stopped', {
       ...cluster,
       'node.list': () => ({ nodes: nodes.map((one, index) => (index === 0 ? { ...one, updates } : one)) }),
       'maintenance.get': () => ({ run }),
+      'upgrade.get': () => ({
+        controller: '0.1.0',
+        hostname: 'main',
+        agents: {},
+        available: null,
+        upgrade: null,
+      }),
       'system-update.plan': () => planned,
       'system-update.start': changeTo(planned),
       'maintenance.abort': changeTo(failed),

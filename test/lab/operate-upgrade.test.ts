@@ -92,7 +92,8 @@ t.test('a broken build is rolled back on every host that got it', async (t) => {
   await inBuild('broken', commands('shoal upgrade add'));
   const { nodes } = await cluster.ask<UpgradePlanView>('upgrade', '--dry-run');
   await cluster.lab.host(nodes[0]?.node ?? '').write('/etc/first-host', '');
-  const { code, stdout, stderr } = await underLoad(t, 'broken', 'shoal upgrade --yes --timeout 50s');
+  const command = `shoal upgrade --yes --timeout 50s --batch ${Math.floor(nodeCount / 3)}`;
+  const { code, stdout, stderr } = await underLoad(t, 'broken', command);
   t.equal(code, 7, stderr + stdout);
   t.match(stderr, /the new agent didn't connect.* The controller returned to version/);
   await allRun(t, version);

@@ -148,9 +148,9 @@ function given(words: readonly string[], flag: string): string | undefined {
 
 async function complete(program: Command, words: readonly string[]): Promise<string[]> {
   const { current, kind, prefix, words: own } = wantedAt(program, words);
-  if (kind === 'files') return [':files'];
+  if (kind === 'files' && !own.some((word) => word.startsWith(current))) return [':files'];
   const names: string[] = [];
-  if (kind !== undefined) {
+  if (kind !== undefined && kind !== 'files') {
     const client = connect(await findCredentials(given(words, '--credentials')), { timeoutMs });
     try {
       names.push(...(await namesOf(client, kind, given(words, '--service'))));

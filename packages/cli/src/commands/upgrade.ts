@@ -17,7 +17,7 @@ import { stagePackages } from '../upgrade/stage-packages.js';
 import { planText, versionsText } from '../upgrade/text.js';
 
 interface UpgradeFlags {
-  readonly batch?: string;
+  readonly batch?: number | string;
   /** Seconds. */
   readonly timeout?: number;
   readonly dryRun?: boolean;
@@ -101,7 +101,7 @@ async function upgrade(context: CommandContext, files: string[], flags: UpgradeF
     if (!yes) await confirm(`Upgrade the cluster to version ${plan.to}?`);
     const started = await client.call('upgrade.start', {
       version: plan.to,
-      ...(batch === undefined ? {} : { batch }),
+      ...(batch === undefined ? {} : { batch: String(batch) }),
       ...(timeout === undefined ? {} : { timeoutSeconds: timeout }),
     });
     if (detach) context.show(started, () => 'Started. To watch it: shoal upgrade show --follow\n');
@@ -116,7 +116,7 @@ export function addUpgradeCommands(program: Command): void {
     .description('Upgrade Shoal on the controller, then on the agents')
     .argument('[file...]', 'The .deb files of the new version (default: the staged ones)')
     .option(
-      '--batch <size>',
+      '--batch <count>',
       'Upgrade this many agents at once after the first, e.g. 3 (default: 25%)',
       batchSize,
     )

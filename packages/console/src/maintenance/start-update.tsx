@@ -58,7 +58,8 @@ export function StartUpdate({ onClose }: { readonly onClose: () => void }): JSX.
   );
 }
 
-function Plan({ nodes }: Pick<MaintenanceRunView, 'nodes'>): JSX.Element {
+/** The order of the nodes in a planned run, and those that will be skipped. */
+export function Plan({ nodes }: Pick<MaintenanceRunView, 'nodes'>): JSX.Element {
   const named = (reason: string) =>
     listed(
       nodes.filter(({ message }) => message === reason).map(({ node }) => node),

@@ -8,6 +8,7 @@ import type { PageProps } from '../shell.js';
 import { may } from '../state/roles.js';
 import { ErrorNotice } from '../ui/notice.js';
 import { Page } from '../ui/page.js';
+import { UpgradePanel } from '../upgrade/upgrade-panel.js';
 
 const pollMs = 2000;
 
@@ -24,6 +25,7 @@ export function MaintenancePage({ user }: PageProps): JSX.Element {
     <Page title="Maintenance">
       {error !== undefined && <ErrorNotice error={error} />}
       {run !== null && <RunPanel run={run} {...controls} />}
+      <UpgradePanel isAdmin={may(user.role, 'admin')} />
       <HostUpdates isBusy={run?.endedAt === null} {...controls} />
     </Page>
   );

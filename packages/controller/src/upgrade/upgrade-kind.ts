@@ -31,7 +31,7 @@ export function agentsRequest({ view, seconds, packages, batch }: StoredUpgrade)
     kind: 'upgrade',
     title: `Upgrade of the agents to ${view.to}`,
     params: orderParams({ id: view.id, action: 'install', version: view.to, seconds, packages }),
-    batch,
+    batch: batch.endsWith('%') ? batch : Number(batch),
     timeoutMs: installMs + seconds * 1000,
   };
 }

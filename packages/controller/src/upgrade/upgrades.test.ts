@@ -66,7 +66,7 @@ t.test(
     await until('the wait', async () => (await next.versions()).upgrade?.message === 'Waiting: a rollout');
     world.obstacle = '';
     await until('the end', async () => (await next.versions()).upgrade?.status === 'succeeded');
-    t.match(world.run, { batch: '3', params: { id: started.id, version: '2.0.0' } });
+    t.hasStrict(world.run, { batch: 3, params: { id: started.id, version: '2.0.0' } });
     t.match(next.notices([{ name: 'web1', agentVersion: '1.0.0' }]), [
       { code: 'versions-differ', text: 'web1 (1.0.0)' },
     ]);
