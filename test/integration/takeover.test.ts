@@ -83,6 +83,21 @@ t.test('a restored controller takes over, even without the present gossip key', 
   t.equal(roleOf(restored), 'active');
 });
 
+t.test('a node that is not in the backup finds the new controller through its peers', async (t) => {
+  const { start, agents, token } = await cluster(t);
+  const old = await start('old', 1);
+  await linked(old, 2);
+  await until('the peers', () => old.parts.membership.members().length === 3);
+  await agents.start(3, token);
+  await linked(old, 3);
+  await old.stop();
+  const restored = await start('new', 2);
+  await restored.parts.takeover.takeOver('ann');
+  // Its token is still valid in the backup, so it enrolls again.
+  await linked(restored, 3);
+  t.match(restored.parts.nodes.view('n3'), { connected: true });
+});
+
 t.test('a copy of a running controller is on standby, and the operator chooses', async (t) => {
   const { start } = await cluster(t);
   let old = await start('old', 1);

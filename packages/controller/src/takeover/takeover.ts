@@ -240,8 +240,8 @@ export class Takeover {
     if (missing.length === 0) this.#former = [];
     const { claims } = await this.#contacts.call(addresses);
     const place = this.#parts.place(this.#grpc);
-    // A host without a network keeps its last addresses.
-    if (place.addresses.length > 0) this.#place = place;
+    // Only a new address counts. One that is missing may belong to a card whose cable is out for a while.
+    if (place.addresses.some((address) => !this.#place.addresses.includes(address))) this.#place = place;
     await this.#queue.run(() => this.#review(claims));
   }
 }
