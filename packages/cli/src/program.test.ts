@@ -74,6 +74,8 @@ test('without a controller, completion returns nothing and prints no error', asy
     stderr: '',
   });
   t.strictSame(await shoal('complete', '--', 'completion', 'z'), { code: 0, stdout: 'zsh\n', stderr: '' });
+  t.match(await shoal('complete', '--', 'upgrade', 'a'), { stdout: 'add\n' });
+  t.match(await shoal('complete', '--', 'upgrade', 'shoal_'), { stdout: ':files\n' });
 });
 
 test('--since accepts a duration or a time', async (t) => {

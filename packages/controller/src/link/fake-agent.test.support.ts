@@ -25,6 +25,7 @@ import {
   type StatBatch,
   services,
   verifyDocument,
+  version,
 } from '@shoal/common';
 
 type Grpc = ReturnType<typeof services>;
@@ -55,7 +56,7 @@ export async function enroll(
   );
   try {
     const identity = await new Promise<Identity__Output>((resolve, reject) => {
-      const request = { secret, clusterId, node, site, csrPem, agentVersion: '0.0.1' };
+      const request = { secret, clusterId, node, site, csrPem, agentVersion: version };
       client.Enroll(request, (error, answer) =>
         answer === undefined ? reject(fromServiceError(error)) : resolve(answer),
       );
@@ -117,7 +118,7 @@ export class FakeAgent {
     stream.on('data', (message: ControllerMessage__Output) => this.#take(message));
     const first = once(stream, 'data') as Promise<[ControllerMessage__Output]>;
     const hello = {
-      agentVersion: '0.0.1',
+      agentVersion: version,
       instanceId: this.instanceId,
       facts: { kernel: 'test' },
       site,

@@ -1,4 +1,4 @@
-import type { HostUpgradeState, UpgradeView } from '@shoal/common';
+import type { HostUpgradeState, MaintenanceNodeView, UpgradeView } from '@shoal/common';
 import t from 'tap';
 import { nextStep, type UpgradeFacts, type UpgradeStep } from './next-step.js';
 import { upgradeView } from './upgrade.test.support.js';
@@ -32,7 +32,7 @@ const on = (phase: HostUpgradeState['phase']): HostUpgradeState => ({
   phase,
   message: 'it broke',
 });
-const failedRun = { id: 4, status: 'failed', cause: 'web1: broken' } as const;
+const failedRun = { id: 4, status: 'failed', cause: 'web1: broken', nodes: [] } as const;
 
 t.test(
   'only a new controller confirms, after it has run for a while and an agent has connected',
@@ -85,4 +85,16 @@ t.test('a rollback is reported only once the host has done it', async (t) => {
   t.equal(step({ status }, { host: on('rolling-back'), waitedMs: 600_000 }), 'wait');
   t.match(step({ status }, { host: on('rolled-back') }), { status: 'failed', message: 'returned to' });
   t.match(step({ status }, { host: on('upgraded'), waitedMs: 60_000 }), { message: "didn't roll back" });
+});
+
+t.test('a success names the nodes that were skipped', async (t) => {
+  const nodes = [
+    { node: 'web1', status: 'done' },
+    { node: 'web2', status: 'skipped' },
+  ] as MaintenanceNodeView[];
+  const run = { id: 4, status: 'succeeded', cause: '', nodes } as const;
+  t.same(step({ status: 'agents', run: 4 }, { run }), {
+    status: 'succeeded',
+    message: 'Skipped, and not upgraded: web2',
+  });
 });

@@ -2,6 +2,7 @@ import {
   type HostUpgradeState,
   hostUpgradeFailure,
   isOnTrial,
+  listed,
   type MaintenanceRunView,
   type StagedPackage,
   type UpgradeView,
@@ -36,7 +37,7 @@ export interface UpgradeFacts {
   /** This upgrade on the controller's host; undefined: it hasn't started there. */
   readonly host: HostUpgradeState | undefined;
   /** The newest maintenance run, if it belongs to this upgrade. */
-  readonly run: Pick<MaintenanceRunView, 'id' | 'status' | 'cause'> | undefined;
+  readonly run: Pick<MaintenanceRunView, 'id' | 'status' | 'cause' | 'nodes'> | undefined;
 }
 
 /** Something to do, or a change to store. */
@@ -85,8 +86,8 @@ function agentsStep({ view, ...before }: StoredUpgrade, facts: UpgradeFacts): Up
     return connected >= before.connected || waitedMs >= patienceMs ? 'start-agents' : 'wait';
   }
   if (view.run === null) return { run: run.id, message: '' };
-  if (run.status === 'succeeded' || run.status === 'aborted')
-    return { status: run.status, message: run.cause };
+  if (run.status === 'succeeded') return { status: run.status, message: skippedText(run) };
+  if (run.status === 'aborted') return { status: run.status, message: run.cause };
   if (run.status !== 'failed') return 'wait';
   if (view.from === view.to) return failed(run.cause);
   if (storeFormat === before.storeFormat) return { status: 'rolling-back', message: run.cause };
@@ -98,6 +99,11 @@ function rollbackStep({ message, from, to }: UpgradeView, { host, waitedMs }: Up
   if (host?.phase === 'rolling-back') return 'wait';
   if (waitedMs < patienceMs) return 'roll-back';
   return failed(`${message}. The controller's host didn't roll back, and keeps version ${to}. ${seeLog}`);
+}
+
+function skippedText({ nodes }: Pick<MaintenanceRunView, 'nodes'>): string {
+  const names = nodes.filter(({ status }) => status === 'skipped').map(({ node }) => node);
+  return names.length === 0 ? '' : `Skipped, and not upgraded: ${listed(names, 5)}`;
 }
 
 function failed(message: string): UpgradeStep {

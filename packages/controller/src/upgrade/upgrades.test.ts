@@ -28,7 +28,7 @@ function createHost(t: Test) {
   };
   const start = async (request: object): Promise<MaintenanceRunView> => {
     if (world.obstacle) throw new Error(world.obstacle);
-    world.run = { ...request, id: 1, status: 'succeeded', cause: '' } as MaintenanceRunView;
+    world.run = { ...request, id: 1, status: 'succeeded', nodes: [] } as unknown as MaintenanceRunView;
     return world.run;
   };
   const open = async (version: string): Promise<Upgrades> => {
