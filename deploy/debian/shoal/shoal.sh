@@ -8,7 +8,8 @@ case "$1 $2" in
       # back (docs/decisions/0007-agent-footprint.md).
       export MALLOC_ARENA_MAX=1 MALLOC_TRIM_THRESHOLD_=65536
       exec "$library/node" --no-node-snapshot --max-semi-space-size=4 --no-opt --no-maglev --no-sparkplug \
-        --expose-gc --flush-code-based-on-time --disable-warning=ExperimentalWarning "$library/agent.cjs" "$@"
+        --expose-gc --flush-code-based-on-time --no-memory-reducer --disable-warning=ExperimentalWarning \
+        "$library/agent.cjs" "$@"
     fi
     ;;
   demo*) export SHOAL_COMMAND="$0" ;;

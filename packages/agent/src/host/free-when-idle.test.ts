@@ -26,6 +26,10 @@ t.test('memory is freed again after more work, but not because freeing took long
   t.strictSame(freedAt(idle(300), 5000), [60]);
 });
 
+t.test('a process that stays idle frees its memory every seven minutes', async (t) => {
+  t.strictSame(freedAt(idle(1000)), [60, 480, 900]);
+});
+
 t.test('nothing is freed while there is much to do', async (t) => {
   t.strictSame(freedAt(Array(30).fill(900)), []);
   t.strictSame(freedAt([...idle(50), 900, ...idle(50), 900]), []);

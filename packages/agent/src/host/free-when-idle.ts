@@ -3,31 +3,31 @@ import { releaseProgramPages } from './program-pages.js';
 
 /** How long the process has to be idle, milliseconds. After a start, it renders templates for a minute. */
 const restMs = 60_000;
+/** An idle process makes garbage too, about 0.5 MB a minute. How often to free that, milliseconds. */
+const repeatMs = 420_000;
 
 /** V8's function of that name. It only exists with `--expose-gc`. */
 type Collect = (options: { readonly type: 'major'; readonly flavor: 'last-resort' }) => void;
 
-/** Decides when to free memory: once after the start, and once after each time with much work. */
+/** Decides when to free memory: after the start, after each time with much work, and rarely in between. */
 export class IdleMemory {
   #before: CpuReading | undefined;
-  #restsSince = 0;
-  #isFreed = false;
+  #dueAtMs = 0;
 
   /** Whether to free memory now. Call `freed` afterwards. */
   isDue(now: CpuReading): boolean {
     const before = this.#before;
     this.#before = now;
     if (before === undefined || now.cpuMs - before.cpuMs > busyShare * (now.atMs - before.atMs)) {
-      this.#restsSince = now.atMs;
-      this.#isFreed = false;
+      this.#dueAtMs = now.atMs + restMs;
     }
-    return !this.#isFreed && now.atMs - this.#restsSince >= restMs;
+    return now.atMs >= this.#dueAtMs;
   }
 
   /** Memory was freed. The time that it took doesn't count as work. */
   freed(now: CpuReading): void {
     this.#before = now;
-    this.#isFreed = true;
+    this.#dueAtMs = now.atMs + repeatMs;
   }
 }
 
