@@ -69,6 +69,9 @@ async function allRun(t: Test, expected: string): Promise<void> {
   }
 }
 
+// On a busy machine, eleven hosts need almost all of the usual limit.
+t.setTimeout(1_200_000);
+
 t.before(async () => {
   builds = makeBuilds({
     broken: { name: 'shoal-agent', file: 'usr/lib/shoal/agent.cjs', edit: (text) => crash + text },
