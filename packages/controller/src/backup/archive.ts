@@ -100,6 +100,11 @@ function explain(cause: unknown, name: string): ShoalError {
       { hint: keyHint },
     );
   }
+  return damaged(name, cause);
+}
+
+/** The error for a backup that can't be read to its end. */
+export function damaged(name: string, cause?: unknown): ShoalError {
   return new ShoalError('backup-damaged', `${name} is damaged or was cut short`, {
     hint: 'Copy it again, or use another backup.',
     cause,

@@ -1,9 +1,10 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { type BackupContentView, compareVersions, lockHolder, ShoalError, version } from '@shoal/common';
+import { type BackupContentView, compareVersions, ShoalError, version } from '@shoal/common';
 import { credentialsFile, readCredentials } from '../cluster/credentials-file.js';
 import { getJson } from '../store/json.js';
 import { keys } from '../store/keys.js';
+import { crashesReader } from '../store/lmdb-damage.js';
 import { storeFileIn, withStore } from './store-copies.js';
 
 /** The cluster in the data directory. */
@@ -13,10 +14,7 @@ export interface PresentCluster {
   readonly isEmpty: boolean;
 }
 
-/**
- * Finds the cluster that a restore would replace. A damaged store can crash the process that opens it, so the
- * cluster's id is taken from the credentials if possible.
- */
+/** Finds the cluster that a restore would replace. If the store is damaged, only the credentials name it. */
 export async function presentCluster(
   dataDir: string,
   restoredId: string,
@@ -24,8 +22,8 @@ export async function presentCluster(
 ): Promise<PresentCluster | undefined> {
   const id = (await readCredentials(join(dataDir, credentialsFile)))?.clusterId;
   const named = id === undefined ? undefined : { id, isEmpty: false };
-  if (force || id === restoredId || !existsSync(storeFileIn(dataDir))) return named;
-  if (id === undefined && (await lockHolder(dataDir)) === undefined) return undefined;
+  if ((force && id !== undefined) || id === restoredId || !existsSync(storeFileIn(dataDir))) return named;
+  if (await crashesReader(join(dataDir, 'store'))) return named;
   return withStore(dataDir, async (store) => {
     const identity = await getJson<{ id: string }>(store, keys.cluster);
     const used = await Promise.all(

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { readdir, readFile, writeFile } from 'node:fs/promises';
+import { readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { TestVendor } from '@shoal/common/testing';
 import t from 'tap';
@@ -14,8 +14,9 @@ import { ensureBackupKey } from './backup-key.js';
 import { namesIn } from './disk.js';
 import { recordsOf } from './records.js';
 import { type RestoreOptions, restoreBackup, verifyBackup } from './restore.js';
-import { openStore, withStore } from './store-copies.js';
+import { openStore, storeFileIn, withStore } from './store-copies.js';
 
+t.setTimeout(300_000);
 const home = fixture(t);
 const original = join(home, 'data');
 const [license, keyFile] = [join(home, 'license'), join(original, 'backup.key')];
@@ -115,6 +116,8 @@ t.test('another cluster is only replaced by force', async (t) => {
   await apply(other, specOf('other'));
   await other.stop();
   await t.rejects(restore(directory), { name: 'ShoalError', reason: 'backup-other-cluster' });
+  await rm(join(directory, 'data/admin-credentials.json'));
+  await t.rejects(restore(directory), { name: 'ShoalError', reason: 'backup-other-cluster' });
   const renamed = options(directory, { cluster: { name: 'other' } });
   await t.rejects(restore(directory, { ...renamed, force: true }), {
     name: 'ShoalError',
@@ -122,6 +125,20 @@ t.test('another cluster is only replaced by force', async (t) => {
   });
   const kept = await readdir((await restore(directory, { force: true })).replaced);
   for (const name of ['store', 'secrets.key', 'logs']) t.ok(kept.includes(name), name);
+});
+
+t.test('a damaged store is replaced, but never restored', async (t) => {
+  const directory = t.testdir();
+  const good = await readFile(storeFileIn(original));
+  await restore(directory);
+  for (const damaged of [good.subarray(0, 16_384), Buffer.alloc(good.length, 'x')]) {
+    await writeFile(storeFileIn(join(directory, 'data')), damaged);
+    const { replaced } = await restore(directory);
+    await t.rejects(restore(directory, { backup: replaced }), {
+      name: 'ShoalError',
+      reason: 'backup-damaged',
+    });
+  }
 });
 
 t.test('a newer version needs force, and a newer format is always refused', async (t) => {
@@ -166,6 +183,7 @@ t.test('after SIGKILL at any step, all data is old or all is restored', async (t
     const dataDir = join(root, `${step}`);
     await withStore(dataDir, (store) => store.transact({ writes: [putJson('old', 1)] }));
     await writeFile(join(dataDir, 'secrets.key'), 'old');
+    await writeFile(join(dataDir, 'admin-credentials.json'), JSON.stringify({ clusterId: made.clusterId }));
     const given = JSON.stringify({ config: { dataDir }, backup, keyFile, by: 'ann' });
     if (!killedAt(step, `await (await import('./restore.js')).restoreBackup({ ...${given}, confirm() {} })`))
       break;

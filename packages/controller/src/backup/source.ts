@@ -3,8 +3,9 @@ import { type FileHandle, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ShoalError } from '@shoal/common';
 import type { ControllerConfig } from '../config.js';
+import { crashesReader } from '../store/lmdb-damage.js';
 import { LmdbStore } from '../store/lmdb-store.js';
-import { type Bytes, notABackup, readArchive } from './archive.js';
+import { type Bytes, damaged, notABackup, readArchive } from './archive.js';
 import { type BackupKey, backupKeyFile, keyHint, readBackupKey } from './backup-key.js';
 import { createDestination } from './create-destination.js';
 import { openToRead } from './disk.js';
@@ -39,6 +40,7 @@ async function keyFor({ backup, keyFile }: BackupChoice, config: ConfigReader): 
 
 async function* directoryRecords(directory: string): AsyncGenerator<BackupRecord> {
   const { mtimeMs } = await stat(storeFileIn(directory));
+  if (await crashesReader(join(directory, 'store'))) throw damaged(directory);
   const store = await LmdbStore.open(join(directory, 'store'));
   try {
     yield* recordsOf(store, directory, Math.floor(mtimeMs));
