@@ -67,7 +67,9 @@ function* mergeRevisions(next: Snapshot, copy: Snapshot, numbers: Map<number, nu
     next.set(keys.revision(number), { ...record, number, basedOn: latest });
     latest = number;
   }
-  next.set(keys.head, { latest, active: Math.max(next.head.active, numbers.get(copy.head.active) ?? 0) });
+  // A rollout from the backup can succeed here while the nodes on which it failed are still offline.
+  const active = next.hasFailed(next.head.active) ? 0 : next.head.active;
+  next.set(keys.head, { latest, active: Math.max(active, numbers.get(copy.head.active) ?? 0) });
 }
 
 function* mergeSecrets(next: Snapshot, copy: Snapshot): Generator<string> {
@@ -84,6 +86,11 @@ function* mergeSecrets(next: Snapshot, copy: Snapshot): Generator<string> {
 function* mergeNodes(next: Snapshot, copy: Snapshot): Generator<string> {
   const isRevoked = ({ certificates }: NodeRecord): boolean =>
     certificates.some(({ serial }) => next.has(keys.revokedSerial(serial)));
+  // One side may have renewed a certificate of a node that the other side removed.
+  const records = [next, copy].flatMap((side) => side.under<NodeRecord>(keys.nodes));
+  for (const { name: node, certificates } of records.filter(isRevoked)) {
+    for (const one of certificates) next.set(keys.revokedSerial(one.serial), { ...one, node });
+  }
   for (const { name } of next.under<NodeRecord>(keys.nodes).filter(isRevoked)) {
     for (const key of [keys.node(name), keys.target(name), keys.drain(name)]) next.delete(key);
     yield `Node ${name} was removed`;

@@ -95,7 +95,9 @@ export class Scene {
     return this.restart(() => this.#copy('data', 'backup'));
   }
 
-  restore(): Promise<void> {
+  /** `without`: a file that the backup lacks. */
+  async restore(without?: string): Promise<void> {
+    if (without !== undefined) await rm(join(this.#directory, 'backup', without));
     return this.restart(() => this.#copy('backup', 'data'));
   }
 

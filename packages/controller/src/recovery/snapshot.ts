@@ -60,8 +60,13 @@ export class Snapshot extends Map<string, unknown> {
   /** The revision that the cluster should run: the newest, unless that failed. */
   get wanted(): RevisionRecord | undefined {
     const { latest, active } = this.head;
-    return this.value(
-      keys.revision(['failed', 'aborted', 'undoing'].includes(this.status) ? active : latest),
+    return this.value(keys.revision(this.hasFailed(latest) ? active : latest));
+  }
+
+  /** Whether a revision's rollout failed or was aborted. */
+  hasFailed(revision: number): boolean {
+    return ['failed', 'aborted', 'undoing'].includes(
+      this.value<Header>(keys.rollout(revision))?.status ?? '',
     );
   }
 

@@ -1,0 +1,41 @@
+import { randomBytes } from 'node:crypto';
+import t from 'tap';
+import { admin, specOf } from '../controller.test.support.js';
+import { Scene } from './scene.test.support.js';
+
+t.setTimeout(300_000);
+
+t.test('a copy of almost 4 MiB is adopted, and a larger state still causes a hold', async (t) => {
+  const scene = await Scene.create(t);
+  const loseSecrets = async (from: number, to: number): Promise<void> => {
+    // In one turn of the queue, so that they share a checkpoint.
+    await scene.parts.queue.run(async () => {
+      for (let n = from; n < to; n += 1)
+        await scene.parts.vault.set(`key${n}`, randomBytes(30_000).toString('hex'), 'ann', new Set());
+    });
+    await scene.checkpointed();
+    await scene.restore();
+    await scene.connect('a', 'b');
+  };
+  await loseSecrets(0, 50);
+  t.ok((scene.agent('a').checkpoint?.copy?.length ?? 0) > 4_000_000);
+  await scene.parts.recovery.decide('adopt', admin);
+  t.equal(scene.parts.vault.names().length, 50);
+  await loseSecrets(50, 55);
+  t.match(await scene.parts.recovery.view(), { ahead: [{ node: 'a' }, { node: 'b' }], newer: null });
+});
+
+t.test('without secrets.key, newer secrets are left out, and no node changes', async (t) => {
+  const scene = await Scene.create(t);
+  await scene.parts.secrets.set('key', 'a secret value', admin);
+  await scene.apply(specOf('two'));
+  await scene.checkpointed();
+  await scene.restore('secrets.key');
+  await scene.connect('a', 'b');
+  t.match((await scene.parts.recovery.view()).warnings, [/^secrets.key wasn't restored/]);
+  t.same(await scene.parts.recovery.decide('adopt', admin), { revision: 2, rollout: 'none' });
+  await scene.delivered();
+  t.same([scene.parts.vault.names(), scene.agent('a').offers], [[], []]);
+  await scene.restart();
+  await t.resolves(scene.parts.secrets.set('key', 'a secret value', admin));
+});

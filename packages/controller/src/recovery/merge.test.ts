@@ -1,0 +1,36 @@
+import t from 'tap';
+import { keys } from '../store/keys.js';
+import { merge } from './merge.js';
+import { Snapshot } from './snapshot.js';
+
+function merged(local: object, copy: object): Snapshot {
+  const mark = { kind: 'checkpoint', run: 'x', at: 1, revision: 0, digest: '' } as const;
+  const snapshot = new Snapshot(Object.entries(copy));
+  return merge(new Snapshot(Object.entries(local)), { mark, history: {}, snapshot }).snapshot;
+}
+
+t.test('a node that one side removed also loses the certificate that the other side renewed', async (t) => {
+  const node = (...serials: string[]) => ({
+    [keys.node('a')]: { name: 'a', certificates: serials.map((serial) => ({ serial })) },
+  });
+  const replaced = { ...node('new host'), [keys.revokedSerial('first')]: { serial: 'first', node: 'a' } };
+  const renewed = node('first', 'second');
+  for (const next of [merged(replaced, renewed), merged(renewed, replaced)]) {
+    t.same(Object.fromEntries(next), {
+      ...replaced,
+      [keys.revokedSerial('second')]: { serial: 'second', node: 'a' },
+      [keys.head]: { latest: 0, active: 0 },
+    });
+  }
+});
+
+t.test("an aborted revision isn't active because its rollout ended here without the nodes", async (t) => {
+  const side = (status: string, active: number) => ({
+    [keys.head]: { latest: 2, active },
+    [keys.revision(1)]: { number: 1, createdAt: 1 },
+    [keys.revision(2)]: { number: 2, createdAt: 2 },
+    [keys.rollout(2)]: { revision: 2, from: 1, status },
+  });
+  t.same(merged(side('succeeded', 2), side('aborted', 1)).head, { latest: 2, active: 1 });
+  t.same(merged(side('running', 1), side('succeeded', 2)).head, { latest: 2, active: 2 });
+});
