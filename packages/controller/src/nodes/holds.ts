@@ -45,15 +45,12 @@ export class Holds {
   }
 
   /**
-   * Checks an operation that changes something. It is enough that one hold allows it, so that two holds can
-   * be ended one after the other.
+   * Checks an operation that changes something. Every hold must allow it.
    * @throws ShoalError `failed_precondition`
    */
   check(operation: string): void {
-    const holds = [...this.#byCode.values()];
-    const [first] = holds;
+    const first = [...this.#byCode.values()].find(({ allows }) => !allows.includes(operation));
     if (first === undefined || harmless.some((group) => operation.startsWith(group))) return;
-    if (holds.some(({ allows }) => allows.includes(operation))) return;
     const { text, actions } = first.notice;
     throw new ShoalError('controller-on-hold', text, { hint: noticeText({ text: '', actions }) });
   }
