@@ -79,6 +79,7 @@ t.test('a restored controller takes over, even without the present gossip key', 
   await until('the standby', () => roleOf(returned) === 'standby');
   t.same(await noticesOf(returned), ['controller-standby']);
   t.match(await command(returned, 'node', 'drain', 'n1'), { code: 5, stderr: /on standby/ });
+  t.match(await command(returned, 'token', 'create'), { code: 5, stderr: /on standby/ });
   await until('the warning', async () => (await noticesOf(restored)).includes('controller-duplicate'));
   t.equal(roleOf(restored), 'active');
 });

@@ -232,7 +232,7 @@ async function openCore(
   stops.add('upgrades', () => upgrades.stop());
   const alerts = new Alerts({
     ...state,
-    isMuted: () => takeover.role === 'standby',
+    isMuted: () => takeover.role !== 'active',
     settings: config.alerts,
     receivers: createReceivers(config.alerts.receivers, now),
     cluster,

@@ -19,7 +19,7 @@ t.test('nodes get nothing during a hold, and everything after it', async (t) => 
   t.match((await status.view()).notices, [notice]);
   t.throws(() => holds.check('spec.apply'), { reason: 'controller-on-hold', message: 'Wait' });
   t.doesNotThrow(() => holds.check('node.remove'));
-  t.doesNotThrow(() => holds.check('token.create'));
+  t.doesNotThrow(() => holds.check('alert.test'));
   holds.set({ notice: { ...notice, code: 'second', text: 'On standby' }, allows: [] });
   t.throws(() => holds.check('node.remove'), { message: 'On standby' }, 'every hold must allow it');
   holds.release('second');

@@ -28,7 +28,14 @@ import { readSnapshot, recentRevisions, type Snapshot } from './snapshot.js';
 import { aheadCode, aheadNotice, noCopy, recoveryView } from './view.js';
 
 /** Operations that stay possible while nodes are ahead. */
-const allows = ['recovery.adopt', 'recovery.apply', 'node.remove', 'license.install'];
+const allows = [
+  'recovery.adopt',
+  'recovery.apply',
+  'node.remove',
+  'license.install',
+  'token.create',
+  'token.revoke',
+];
 
 export interface RecoveryComponents extends CheckpointsComponents {
   readonly manifests: Pick<Manifests, 'prepare' | 'at'>;
