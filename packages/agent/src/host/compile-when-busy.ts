@@ -35,9 +35,9 @@ export function isBusy(readings: readonly CpuReading[]): boolean {
 }
 
 /**
- * Enables V8's compilers once the process is busy. The packages start the agent without them, which saves
- * memory on idle hosts (docs/decisions/0007-agent-footprint.md). With many log lines, they save more than
- * half of the processor time.
+ * Enables V8's optimizing compiler once the process is busy. The packages start the agent without it, which
+ * saves memory on idle hosts (docs/decisions/0007-agent-footprint.md). With many log lines, it saves much
+ * processor time.
  */
 export function compileWhenBusy(): void {
   let readings: CpuReading[] = [];
@@ -46,7 +46,7 @@ export function compileWhenBusy(): void {
     readings = [...readings.slice(-2), readCpu()];
     if (!isBusy(readings)) return;
     clearInterval(timer);
-    for (const flag of ['--opt', '--sparkplug']) setFlagsFromString(flag);
+    setFlagsFromString('--opt');
   }, lookMs);
   timer.unref();
 }

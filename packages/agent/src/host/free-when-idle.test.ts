@@ -26,8 +26,8 @@ t.test('memory is freed again after more work, but not because freeing took long
   t.strictSame(freedAt(idle(300), 5000), [60]);
 });
 
-t.test('a process that stays idle frees its memory every seven minutes', async (t) => {
-  t.strictSame(freedAt(idle(1000)), [60, 480, 900]);
+t.test('a process that stays idle frees its memory every five minutes', async (t) => {
+  t.strictSame(freedAt(idle(1000)), [60, 360, 660, 960]);
 });
 
 t.test('nothing is freed while there is much to do', async (t) => {

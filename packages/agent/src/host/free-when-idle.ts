@@ -4,7 +4,7 @@ import { releaseProgramPages } from './program-pages.js';
 /** How long the process has to be idle, milliseconds. After a start, it renders templates for a minute. */
 const restMs = 60_000;
 /** An idle process makes garbage too, about 0.5 MB a minute. How often to free that, milliseconds. */
-const repeatMs = 420_000;
+const repeatMs = 300_000;
 
 /** V8's function of that name. It only exists with `--expose-gc`. */
 type Collect = (options: { readonly type: 'major'; readonly flavor: 'last-resort' }) => void;
