@@ -43,6 +43,8 @@ process: { unit: pin.service, command: [/bin/sleep, infinity] }
 const installed = ['lab-feature', 'lab-kernel', 'lab-pinned', 'lab-plugin'];
 const steps = procedure("Update the hosts' systems");
 const repository = t.testdir();
+const metrics =
+  'curl -s -H "authorization: Bearer $(cat /var/lib/shoal/controller/metrics-token)" 127.0.0.1:9897/metrics';
 const patient = { check: false, timeoutMs: 300_000 };
 let cluster: Cluster;
 let web1: Host;
@@ -90,6 +92,7 @@ t.before(async () => {
     await host.exec('apt-get update', { timeoutMs: 120_000 });
     await host.install(...installed.map((name) => `${name}=1`));
   }
+  await cluster.lab.host('web4').exec('apt-mark hold lab-plugin');
   await cluster.apply(spec, 'first');
   await allOk();
 });
@@ -123,6 +126,7 @@ t.test('five hosts are updated and rebooted under load, and no request fails', a
   if (t.match((await newestRun()).nodes, [...expected, balancer])) await Promise.all(boots);
   t.equal(await versions(web1), '1 2 1 1', 'a pinned package stays, and so does what needs a newer one');
   t.equal(await versions(lab.host('web5')), '1 2 2 2', 'only security updates');
+  t.equal(await versions(lab.host('web4')), '1 2 2 1', 'a held package stays');
   t.notMatch((await web1.exec('dpkg-query -W shoal-agent')).stdout, /\t99$/m, 'never Shoal itself');
   t.match(
     (await shell('shoal events --node web1 && shoal status')).text,
@@ -173,10 +177,19 @@ t.test('a host that never returns from its reboot stops the run, and stays drain
   if (!t.match(text, /web1: timed out after 30s: it didn't come back/)) return;
   t.match(text, '1 failed, 5 skipped');
   await down;
+  await until('an alert, although it is drained', async () =>
+    /^shoal_alerts.*node-down.*web1/m.test((await cluster.controller.exec(metrics)).stdout),
+  );
   await web1.boot();
   await allOk();
   t.same(await drained(), ['web1']);
   t.match(await shell(steps('undrain web1')), { code: 0, text: /finished: 5 unchanged/ });
+});
+
+t.test('a host needs a reboot while its processes use a replaced library', async (t) => {
+  await web1.exec('file=$(realpath /usr/lib/*/libssl.so.3); cp $file $file.new; mv $file.new $file');
+  const { text } = await shell('shoal system-update web1 --dry-run && shoal status');
+  t.match(text, /replaced code is still in use by nginx.*A reboot is needed on web1/s);
 });
 
 t.test("the controller's own host comes last, and the run ends after its reboot", async (t) => {

@@ -82,11 +82,9 @@ export class ServiceChecks {
         if (after === undefined || rules.observeMs === 0) return [];
         const judgment = judge(usual, { ...after, ms }, rules);
         if (judgment.verdict === 'fail') throw new StepError(`${name}: ${judgment.reason}`);
-        return [
-          judgment.verdict === 'pass'
-            ? `${name}: ${after.errors} of ${after.requests} requests failed`
-            : undefined,
-        ];
+        const figures =
+          after.requests === 0 ? 'no requests' : `${after.errors} of ${after.requests} requests failed`;
+        return [judgment.verdict === 'pass' ? `${name}: ${figures}` : undefined];
       });
       return ms < leastMs || results.includes(undefined) ? undefined : results.join('; ');
     });

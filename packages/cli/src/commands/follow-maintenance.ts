@@ -59,7 +59,7 @@ export async function followMaintenance(
   const left = drained.find(({ by }) => by === run.kind)?.node;
   const undrain =
     left === undefined ? '' : `${left} stays drained. When it works again: shoal node undrain ${left}. `;
-  const hint = `${undrain}To continue, run the command again.`;
+  const hint = `${undrain}Hosts that are up to date are left alone when you start it again.`;
   if (run.status === 'aborted') throw new ShoalError('maintenance-aborted', `${run.title} aborted`, { hint });
   throw new ShoalError('maintenance-failed', `${run.title} failed on ${run.cause}`, { hint });
 }

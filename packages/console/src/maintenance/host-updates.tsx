@@ -4,6 +4,7 @@ import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { call } from '../api/operations.js';
 import { count } from '../lib/format.js';
+import { compareNames } from '../lib/names.js';
 import { useRequest } from '../lib/use-request.js';
 import { cluster } from '../state/cluster.js';
 import { useStore } from '../state/store.js';
@@ -49,7 +50,7 @@ interface HostUpdatesProps {
 /** What each host runs, and the updates that it needs. */
 export function HostUpdates({ mayChange, isBusy, onChange }: HostUpdatesProps): JSX.Element {
   const nodes = [...useStore(cluster, (state) => state.nodes).values()].sort((a, b) =>
-    a.name < b.name ? -1 : 1,
+    compareNames(a.name, b.name),
   );
   const [isAsking, setIsAsking] = useState(false);
   const [silent, setSilent] = useState<readonly string[]>([]);

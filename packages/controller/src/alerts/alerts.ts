@@ -7,9 +7,11 @@ import {
   ShoalError,
 } from '@shoal/common';
 import type { AlertSettings } from '../config/alert-settings.js';
+import type { DrainRequests } from '../nodes/drain-requests.js';
 import type { Nodes } from '../nodes/nodes.js';
 import type { Rollouts } from '../rollout/rollouts.js';
 import type { Store } from '../store/store.js';
+import { withoutFailureDrains } from '../system-update/failure-drains.js';
 import type { StatStorage, TrafficStorage } from '../telemetry/storage.js';
 import { alertNotice } from './alert-notice.js';
 import { AlertStore } from './alert-store.js';
@@ -41,6 +43,8 @@ export interface AlertsComponents {
   readonly traffic: Pick<TrafficStorage, 'recent' | 'recentErrors' | 'query'>;
   readonly stats: Pick<StatStorage, 'latest'>;
   readonly nodes: Pick<Nodes, 'views'>;
+  /** Default: all drains were requested by operators. */
+  readonly drains?: Pick<DrainRequests, 'all'>;
   readonly rollouts: Pick<Rollouts, 'list'>;
   readonly store: Store;
   /** While true, nothing is checked or sent. Default: never. */
@@ -161,7 +165,7 @@ export class Alerts {
     const { traffic, stats, nodes, now } = this.#parts;
     return {
       now: now(),
-      nodes: nodes.views(),
+      nodes: withoutFailureDrains(nodes.views(), this.#parts.drains?.all() ?? []),
       traffic: traffic.recentErrors(periodsMs),
       latencies: this.#latencies.at(now()),
       recentOf: (service) => traffic.recent(latencyMs, service),
