@@ -127,7 +127,7 @@ groups:
           description: '"shoal rollout show" shows the node, the step and its output.'
 
       - alert: ShoalMaintenanceFailed
-        expr: delta(shoal_maintenance{status="failed"}[1h]) > 0
+        expr: shoal_maintenance{status="failed"} == 1 and changes(shoal_maintenance{status="failed"}[1h]) > 0
         labels: { severity: warning }
         annotations:
           summary: "A system update or upgrade failed"

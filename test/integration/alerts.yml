@@ -270,6 +270,70 @@ tests:
           - labels: 'ALERTS{alertname="ShoalBackupFailing",alertstate="firing",severity="warning"}'
             value: 1
 
+  - name: maintenance that fails again when it is repeated
+    interval: 1m
+    input_series:
+      - { series: 'shoal_maintenance{status="failed"}', values: "1x90 0x5 1x90" }
+    promql_expr_test:
+      - { expr: 'ALERTS{alertstate="firing"}', eval_time: 80m, exp_samples: [] }
+      - { expr: 'ALERTS{alertstate="firing"}', eval_time: 93m, exp_samples: [] }
+      - { expr: 'ALERTS{alertstate="firing"}', eval_time: 170m, exp_samples: [] }
+      - expr: ALERTS
+        eval_time: 100m
+        exp_samples:
+          - labels: 'ALERTS{alertname="ShoalMaintenanceFailed",alertstate="firing",status="failed",severity="warning"}'
+            value: 1
+
+  # Evaluating the whole week would take half a minute.
+  - name: hosts that need a reboot, before a week has passed
+    interval: 1m
+    input_series:
+      - { series: 'shoal_nodes_outdated{needs="reboot"}', values: "0x10 2x10" }
+    promql_expr_test:
+      - { expr: ALERTS, eval_time: 5m, exp_samples: [] }
+      - expr: ALERTS
+        eval_time: 20m
+        exp_samples:
+          - labels: 'ALERTS{alertname="ShoalHostsOutdated",alertstate="pending",needs="reboot",severity="warning"}'
+            value: 1
+
+  - name: a second controller on standby
+    interval: 1m
+    input_series:
+      - { series: 'shoal_controller_on_hold{instance="old"}', values: "0x10 1x10" }
+      - { series: 'shoal_controller_standby{instance="old"}', values: "0x10 1x10" }
+      - { series: 'shoal_controller_standby{instance="new"}', values: "0x21" }
+      - { series: 'shoal_controller_duplicates{instance="new"}', values: "0x10 1x10" }
+    promql_expr_test:
+      - { expr: 'ALERTS{alertstate="firing"}', eval_time: 10m, exp_samples: [] }
+      - expr: ALERTS
+        eval_time: 20m
+        exp_samples:
+          - labels: 'ALERTS{alertname="ShoalControllerOnHold",alertstate="firing",instance="old",severity="critical"}'
+            value: 1
+          - labels: 'ALERTS{alertname="ShoalTwoControllers",alertstate="firing",instance="old",severity="warning"}'
+            value: 1
+          - labels: 'ALERTS{alertname="ShoalTwoControllers",alertstate="firing",instance="new",severity="warning"}'
+            value: 1
+
+  - name: a slow clock, blocked UDP and a full disk
+    interval: 1m
+    input_series:
+      - { series: 'shoal_clock_offset_seconds{host="a"}', values: "-2x10 -90x10" }
+      - { series: 'shoal_udp_blocked_members{host="b"}', values: "0x10 2x10" }
+      - { series: 'shoal_data_free_bytes{host="c"}', values: "20000000x10 4096x10" }
+    promql_expr_test:
+      - { expr: 'ALERTS{alertstate="firing"}', eval_time: 10m, exp_samples: [] }
+      - expr: ALERTS
+        eval_time: 20m
+        exp_samples:
+          - labels: 'ALERTS{alertname="ShoalClocksDiffer",alertstate="firing",host="a",severity="warning"}'
+            value: 1
+          - labels: 'ALERTS{alertname="ShoalUdpBlocked",alertstate="firing",host="b",severity="warning"}'
+            value: 1
+          - labels: 'ALERTS{alertname="ShoalDataDiskFull",alertstate="firing",host="c",severity="critical"}'
+            value: 1
+
   - name: a certificate that isn't renewed
     interval: 1m
     input_series:
