@@ -1,4 +1,4 @@
-import { ignoreDiskFull } from '@shoal/common';
+import { ignoreDiskFull, isDiskFull, ShoalError } from '@shoal/common';
 import { decodeJson, putJson } from '../store/json.js';
 import { keys } from '../store/keys.js';
 import type { Store } from '../store/store.js';
@@ -44,7 +44,7 @@ export function createSessions(store: Store, now: () => number): Sessions {
     async create(user) {
       const id = newSecret();
       const session: Session = { user, createdAt: now(), usedAt: now() };
-      await store.transact({ writes: [putJson(`${prefix}${hashOf(id)}`, session)] });
+      await store.transact({ writes: [putJson(`${prefix}${hashOf(id)}`, session)] }).catch(explainFullDisk);
       return id;
     },
     async userOf(id, { touch }) {
@@ -74,4 +74,12 @@ export function createSessions(store: Store, now: () => number): Sessions {
       }
     },
   };
+}
+
+function explainFullDisk(cause: unknown): never {
+  if (!isDiskFull(cause)) throw cause;
+  throw new ShoalError('controller-disk-full', "You can't log in while the controller's disk is full", {
+    hint: 'Free some space on its host, then try again. To see which disk it is: shoal status',
+    cause,
+  });
 }
