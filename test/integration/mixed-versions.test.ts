@@ -82,6 +82,11 @@ async function operate(t: Test, directory: string, network: string, programs: Pr
     await until(`the request in the logs of node${number}`, logged, patiently);
   }
   t.match(await shoal('status'), /2 ok/);
+  if (programs.command !== current) return;
+  const agentFile = join(directory, 'node1.yaml');
+  // Its exit code can be 7, because alerts about the last shutdown take time to end.
+  const checks = await shoal('doctor', '--agent', agentFile).catch(({ stdout }) => stdout);
+  t.match(checks, /The agent is connected.*^Cluster$.*The node certificate that expires first/ms);
 }
 
 t.test('versions one release apart work together', { skip }, async (t) => {
