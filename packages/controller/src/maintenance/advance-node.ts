@@ -98,14 +98,16 @@ function proceed(turn: Turn): RunNode {
 /** Preparing can take long, so the other nodes are checked only now. */
 function startWork(turn: Turn): RunNode {
   const { run, node, seen, sight } = turn;
-  if (hasRelapse(run)) return node;
+  // Its own time limit rests while it waits for others.
+  const waiting = node.deadline === null ? node : { ...node, deadline: null };
+  if (hasRelapse(run)) return waiting;
   const service = dependentService(run, seen, sight);
   if (service === undefined) return { ...enter(turn, 'working'), touched: true };
   const mayReturn =
     run.nodes.some(isChanging) || [...sight.nodes.values()].some(({ presence }) => presence === 'away');
   if (!mayReturn) return end(turn, 'skipped', `it is the last healthy node of ${service}`);
   const message = `waiting for another node of ${service}`;
-  return node.message === message ? node : { ...node, message };
+  return node.message === message ? waiting : { ...waiting, message };
 }
 
 /** A fault that only shows after the gate must not reach all other hosts. */

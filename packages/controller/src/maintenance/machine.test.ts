@@ -144,3 +144,14 @@ t.test('an abort lets the node in progress finish, unless it is immediate', asyn
   t.equal(scene.wait(0).states, 'stopping: working skipped');
   t.equal(scene.answer('a').answer('a').states, 'aborted: done skipped');
 });
+
+t.test("waiting for other nodes doesn't use up a node's time", async (t) => {
+  const scene = new Scene('abc', update, { batch: 3 }).pass('a').set('a', { drainAsked: ['*'] });
+  scene
+    .answer('b')
+    .answer('c')
+    .wait(timeoutMs - 1)
+    .answer('b')
+    .wait(2);
+  t.equal(scene.set('c', {}, { presence: 'away' }).states, 'running: done checking preparing');
+});

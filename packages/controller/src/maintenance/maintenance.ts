@@ -11,10 +11,12 @@ import {
 import type { AuditRecord } from '../audit/audit.js';
 import type { Manifests } from '../manifests/manifests.js';
 import type { DrainRequests } from '../nodes/drain-requests.js';
-import { gateOf } from '../nodes/gate.js';
+import { gateOf, observationMs } from '../nodes/gate.js';
 import type { Nodes } from '../nodes/nodes.js';
 import type { Rollouts } from '../rollout/rollouts.js';
 import { WakeUp } from '../rollout/wake-up.js';
+import { keys } from '../store/keys.js';
+import { isRestored } from '../store/restored.js';
 import type { SerialQueue } from '../store/serial-queue.js';
 import type { Store } from '../store/store.js';
 import type { MaintenanceKind, MaintenanceRequest } from './kind.js';
@@ -70,6 +72,11 @@ export class Maintenance {
     const stored = await readNewestRun(store);
     if (stored === undefined) return;
     const run = resume(stored.run);
+    if (run.endedAt === null && (await isRestored(store, keys.maintenanceRun(run.id)))) {
+      // The hosts that were drained at the time of the backup may have been serving again for days.
+      this.#run = run;
+      return this.#put(abortNow({ ...run, drains: false }, 'The controller was restored', now()));
+    }
     if (now() - stored.at > run.timeoutMs + staleMs) this.#staleId = run.id;
     this.#use(run);
   }
@@ -164,6 +171,12 @@ export class Maintenance {
     });
   }
 
+  /** How long the spec asks to watch each node's traffic, ms; 0 by default. Time limits are extended by it. */
+  get requiredGateMs(): number {
+    const policy = this.#spec?.rollout;
+    return policy?.gate?.observe === undefined ? 0 : observationMs(policy);
+  }
+
   get #spec(): Spec | undefined {
     return this.#parts.manifests.spec(this.#parts.rollouts.head.active);
   }
@@ -183,7 +196,8 @@ export class Maintenance {
     const own = hostname();
     const rank = (name: string): number =>
       (ranks.get(name) ?? 0) + (sight.nodes.get(name)?.view.facts['hostname'] === own ? ranks.size : 0);
-    return beginRun({ ...request, id: (this.#run?.id ?? 0) + 1, by }, sight, rank);
+    const timeoutMs = request.timeoutMs + this.requiredGateMs;
+    return beginRun({ ...request, timeoutMs, id: (this.#run?.id ?? 0) + 1, by }, sight, rank);
   }
 
   #look(kind: MaintenanceKind): Sight {
@@ -222,7 +236,7 @@ export class Maintenance {
     const { nodes, now } = this.#parts;
     if (run.endedAt !== null) return run;
     if (run.id === this.#staleId) return abortNow(run, 'The controller was down for over an hour', now());
-    // The run may be an outdated one from a backup.
+    // The run may be an outdated one from a copy of the data directory.
     if (nodes.holds.isHeld) return abortNow(run, 'The controller was put on hold', now());
     const kind = this.#kinds.get(run.kind);
     return kind === undefined ? run : advance(run, this.#look(kind));
@@ -241,7 +255,7 @@ export class Maintenance {
       await drains.add(node, undefined, { by: run.kind, at: now() });
       nodes.drainChanged(node);
     }
-    await storeRun(store, run, now());
+    await storeRun(store, run, now(), before);
     this.#use(run);
     for (const event of runEvents(before, run)) {
       logger[event.severity === 'info' ? 'info' : 'warn']({ maintenance: run.id }, event.text);

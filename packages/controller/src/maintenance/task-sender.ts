@@ -2,7 +2,7 @@ import { type GatePolicy, type HostTask, signDocument } from '@shoal/common';
 import type { ClusterIdentity } from '../cluster/cluster-identity.js';
 import type { Nodes } from '../nodes/nodes.js';
 import type { Session } from '../nodes/session.js';
-import { type Run, stageOf, taskId } from './run.js';
+import { type Run, type RunNode, stageOf, taskId } from './run.js';
 
 export interface TaskSenderComponents {
   readonly cluster: Pick<ClusterIdentity, 'id' | 'signingKey'>;
@@ -14,6 +14,7 @@ export class TaskSender {
   readonly #parts: TaskSenderComponents;
   readonly #gate: (batch: number) => GatePolicy;
   readonly #sent = new WeakMap<Session, string>();
+  #index: { readonly run: Run; readonly nodes: ReadonlyMap<string, RunNode> } | undefined;
 
   /** `gate`: the limits for traffic in a batch. */
   constructor(parts: TaskSenderComponents, gate: (batch: number) => GatePolicy) {
@@ -34,7 +35,9 @@ export class TaskSender {
   }
 
   #taskOf(name: string, run: Run): HostTask | undefined {
-    const node = run.nodes.find((one) => one.node === name);
+    if (this.#index?.run !== run)
+      this.#index = { run, nodes: new Map(run.nodes.map((one) => [one.node, one])) };
+    const node = this.#index.nodes.get(name);
     const stage = node === undefined ? undefined : stageOf(node);
     if (node === undefined || stage === undefined) return undefined;
     const isFirst = run.status === 'running' && !run.nodes.some(({ status }) => status === 'done');

@@ -53,6 +53,7 @@ export const keys = {
   rolloutEvents: (revision: number): string => `rollout-events/${numberKey(revision)}/`,
   maintenanceRuns: 'maintenance/',
   maintenanceRun: (id: number): string => `maintenance/${numberKey(id)}`,
+  maintenanceNodes: (id: number): string => `maintenance-nodes/${numberKey(id)}/`,
   timeline: 'timeline/',
   timelineEvent: (id: string): string => `timeline/${id}`,
   timelineNodes: 'timeline-nodes/',

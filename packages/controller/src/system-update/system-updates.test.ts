@@ -1,10 +1,16 @@
-import type { HostTask } from '@shoal/common';
+import { rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { diskSpace, type HostTask } from '@shoal/common';
+import { tinyDisk } from '@shoal/common/testing/tiny-disk';
 import { until } from '@shoal/common/testing/until';
 import { type Test, t } from 'tap';
+import { withStore } from '../backup/store-copies.js';
 import { startController } from '../controller.js';
 import { admin, agents, apply, ended, fixture, options, specOf, start } from '../controller.test.support.js';
 import { FakeAgent } from '../link/fake-agent.test.support.js';
 import type { Nodes } from '../nodes/nodes.js';
+import { putJson } from '../store/json.js';
+import { keys } from '../store/keys.js';
 
 const kinds = ['system-update'];
 
@@ -25,9 +31,9 @@ async function finish(agent: FakeAgent, stage: string, state = 'done'): Promise<
 }
 
 /** A controller with one node that needs updates. */
-async function scene(t: Test) {
+async function scene(t: Test, config = {}) {
   const directory = fixture(t);
-  const controller = await start(t, directory);
+  const controller = await start(t, directory, config);
   const [agent] = (await agents(t, controller, ['a'])) as [FakeAgent];
   agent.sendReport({ tasks: { kinds }, updates: { security: 2 } });
   await apply(controller, specOf('one'));
@@ -106,4 +112,50 @@ t.test('the status lists pending updates and a failed run', async (t) => {
   const warnings = (await status.view()).warnings.join('\n');
   t.match(warnings, 'Security updates failed: 1 failed. a: its result');
   t.match(warnings, 'Security updates are pending on a');
+});
+
+t.test('a run from a backup neither continues nor drains its hosts', async (t) => {
+  const { directory, controller, startWork } = await scene(t);
+  await startWork();
+  await controller.stop();
+  const writes = [putJson(keys.restored, { at: 1, by: 'ann', backupAt: 1 })];
+  await withStore(join(directory, 'data'), (store) => store.transact({ writes }));
+  const { maintenance, nodes } = (await start(t, directory)).parts;
+  await until('its end', async () => (await maintenance.get())?.endedAt !== null);
+  t.match(await maintenance.get(), { status: 'aborted', cause: /restored/ });
+  t.same(nodes.view('a').drainAsked, []);
+});
+
+const disk = tinyDisk(24 * 1024) ?? '';
+const skip = disk === '' && 'mounting a tiny file system needs root';
+
+t.test("runs and rollouts wait while the controller's disk is full", { skip }, async (t) => {
+  const { controller, agent, maintenance, rollouts, nodes, startWork } = await scene(t, {
+    dataDir: join(disk, 'data'),
+  });
+  const filler = join(disk, 'filler');
+  // Too little for a new write, but enough for one that has begun.
+  const fill = () => writeFileSync(filler, Buffer.alloc((diskSpace(disk)?.freeBytes ?? 0) - 512 * 1024));
+  await startWork();
+  fill();
+  await finish(agent, 'work');
+  await nodes.session('a').members();
+  t.equal(await refusal(maintenance.abort({})), 'controller-disk-full');
+  t.equal(taskOf(agent)?.stage, 'work');
+  rmSync(filler);
+  await finish(agent, 'check');
+  await reaches(agent, undefined);
+  t.match(await maintenance.get(), { status: 'succeeded' });
+  t.same(drainOf(agent), []);
+
+  agent.behavior = 'hold';
+  await apply(controller, specOf('two'));
+  await until('the offer', () => agent.report.state === 'CONVERGING');
+  fill();
+  agent.finish(agent.report.convergingHash ?? '', 2);
+  await nodes.session('a').members();
+  t.equal((await rollouts.get(2)).endedAt, null);
+  rmSync(filler);
+  await ended(controller, 2);
+  t.match(await rollouts.get(2), { status: 'succeeded' });
 });

@@ -25,12 +25,19 @@ export const upgradeKind: MaintenanceKind = {
 /** Time that the upgrade script may need to install packages, with the wait for apt's lock, ms. */
 const installMs = 600_000;
 
-/** The run that upgrades the agents. It outlasts the hosts' own timers, so that it sees their rollbacks. */
-export function agentsRequest({ view, seconds, packages, batch }: StoredUpgrade): MaintenanceRequest {
+/**
+ * The run that upgrades the agents. It outlasts the hosts' own timers, so that it sees their rollbacks.
+ * `gateMs` extends those timers; the run adds it to its own limit.
+ */
+export function agentsRequest(
+  { view, seconds, packages, batch }: StoredUpgrade,
+  gateMs: number = 0,
+): MaintenanceRequest {
+  const trial = seconds + Math.ceil(gateMs / 1000);
   return {
     kind: 'upgrade',
     title: `Upgrade of the agents to ${view.to}`,
-    params: orderParams({ id: view.id, action: 'install', version: view.to, seconds, packages }),
+    params: orderParams({ id: view.id, action: 'install', version: view.to, seconds: trial, packages }),
     batch: batch.endsWith('%') ? batch : Number(batch),
     timeoutMs: installMs + seconds * 1000,
   };

@@ -6,6 +6,8 @@ import {
 } from '@shoal/common';
 import { until } from '@shoal/common/testing/until';
 import t, { type Test } from 'tap';
+import { putJson } from '../store/json.js';
+import { keys } from '../store/keys.js';
 import { MemoryStore } from '../store/memory-store.js';
 import { packagesOf } from './upgrade.test.support.js';
 import { Upgrades } from './upgrades.js';
@@ -38,7 +40,14 @@ function createHost(t: Test) {
       host,
       version,
       nodes: { views: () => [{ name: 'web1', agentVersion: '1.0.0', connected: true }] },
-      maintenance: { register() {}, checkIdle() {}, plan: start, start, view: () => world.run ?? null },
+      maintenance: {
+        requiredGateMs: 300_000,
+        register() {},
+        checkIdle() {},
+        plan: start,
+        start,
+        view: () => world.run ?? null,
+      },
       timeline: { add() {} },
       logger: createLogger({ name: 'test', level: 'silent' }),
       now: Date.now,
@@ -47,7 +56,7 @@ function createHost(t: Test) {
     await upgrades.open();
     return upgrades;
   };
-  return { world, open };
+  return { world, store, open };
 }
 
 t.test(
@@ -81,4 +90,28 @@ t.test("if the script can't be started, the upgrade fails at once and can be rep
   t.match(upgrades.notices([]), [{ code: 'upgrade-failed' }]);
   world.obstacle = '';
   t.match(await upgrades.start({ version: '2.0.0' }, ann), { status: 'controller' });
+});
+
+t.test("an upgrade from a backup isn't continued, but one after the restore is", async (t) => {
+  const { world, store, open } = createHost(t);
+  const old = await open('1.0.0');
+  const started = await old.start({ version: '2.0.0' }, ann);
+  await old.stop();
+  world.state = { ...started, phase: 'upgraded' };
+  await store.transact({ writes: [putJson(keys.restored, {})] });
+  const restored = await open('1.0.0');
+  await until('the end', async () => (await restored.versions()).upgrade?.endedAt !== null);
+  t.match((await restored.versions()).upgrade, { status: 'aborted', message: /restored/, run: null });
+  const again = await restored.start({ version: '2.0.0' }, ann);
+  await restored.stop();
+  world.state = { ...again, phase: 'upgraded' };
+  const next = await open('2.0.0');
+  await until('the success', async () => (await next.versions()).upgrade?.status === 'succeeded');
+});
+
+t.test("hosts don't roll back while the spec's gate is still watching them", async (t) => {
+  const { world, open } = createHost(t);
+  await (await open('2.0.0')).start({ version: '2.0.0' }, ann);
+  await until('the run', () => world.run !== undefined);
+  t.equal(world.run?.params['seconds'], '420');
 });

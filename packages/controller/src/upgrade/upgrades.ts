@@ -21,6 +21,7 @@ import type { RunEvent } from '../maintenance/messages.js';
 import { WakeUp } from '../rollout/wake-up.js';
 import { getJson, updateJson } from '../store/json.js';
 import { keys } from '../store/keys.js';
+import { isRestored } from '../store/restored.js';
 import { SerialQueue } from '../store/serial-queue.js';
 import type { Store } from '../store/store.js';
 import { storeFormat } from '../store/store-version.js';
@@ -32,7 +33,10 @@ import { upgradeNotices } from './upgrade-notices.js';
 export interface UpgradesComponents {
   readonly store: Store;
   readonly nodes: { views(): readonly Pick<NodeView, 'name' | 'agentVersion' | 'connected'>[] };
-  readonly maintenance: Pick<Maintenance, 'register' | 'checkIdle' | 'plan' | 'start' | 'view'>;
+  readonly maintenance: Pick<
+    Maintenance,
+    'register' | 'checkIdle' | 'plan' | 'start' | 'view' | 'requiredGateMs'
+  >;
   readonly timeline: { add(event: RunEvent): void };
   /** undefined: the controller wasn't installed from packages. */
   readonly host: UpgradeHost | undefined;
@@ -64,6 +68,9 @@ export class Upgrades {
   /** Continues the stored upgrade. */
   async open(): Promise<void> {
     this.#upgrade = (await getJson<StoredUpgrade>(this.#parts.store, keys.upgrade))?.value;
+    if (this.#upgrade?.view.endedAt === null && (await isRestored(this.#parts.store, keys.upgrade))) {
+      await this.#change(this.#upgrade, { status: 'aborted', message: 'The controller was restored' });
+    }
     this.#wakeUp.now();
   }
 
@@ -196,8 +203,9 @@ export class Upgrades {
   }
 
   async #startAgents(upgrade: StoredUpgrade): Promise<void> {
+    const { maintenance } = this.#parts;
     try {
-      await this.#parts.maintenance.start(agentsRequest(upgrade), {
+      await maintenance.start(agentsRequest(upgrade, maintenance.requiredGateMs), {
         name: upgrade.view.by,
         door: upgrade.door,
       });
