@@ -171,7 +171,7 @@ export class Maintenance {
     });
   }
 
-  /** How long the spec asks to watch each node's traffic, ms; 0 by default. Time limits are extended by it. */
+  /** How long the spec asks to watch each node's traffic, ms; 0 by default. Time limits must be longer. */
   get requiredGateMs(): number {
     const policy = this.#spec?.rollout;
     return policy?.gate?.observe === undefined ? 0 : observationMs(policy);
@@ -196,7 +196,7 @@ export class Maintenance {
     const own = hostname();
     const rank = (name: string): number =>
       (ranks.get(name) ?? 0) + (sight.nodes.get(name)?.view.facts['hostname'] === own ? ranks.size : 0);
-    const timeoutMs = request.timeoutMs + this.requiredGateMs;
+    const timeoutMs = Math.max(request.timeoutMs, 2 * this.requiredGateMs);
     return beginRun({ ...request, timeoutMs, id: (this.#run?.id ?? 0) + 1, by }, sight, rank);
   }
 

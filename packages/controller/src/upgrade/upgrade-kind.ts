@@ -27,7 +27,7 @@ const installMs = 600_000;
 
 /**
  * The run that upgrades the agents. It outlasts the hosts' own timers, so that it sees their rollbacks.
- * `gateMs` extends those timers; the run adds it to its own limit.
+ * `gateMs` extends those timers.
  */
 export function agentsRequest(
   { view, seconds, packages, batch }: StoredUpgrade,
@@ -39,6 +39,6 @@ export function agentsRequest(
     title: `Upgrade of the agents to ${view.to}`,
     params: orderParams({ id: view.id, action: 'install', version: view.to, seconds: trial, packages }),
     batch: batch.endsWith('%') ? batch : Number(batch),
-    timeoutMs: installMs + seconds * 1000,
+    timeoutMs: installMs + trial * 1000,
   };
 }
