@@ -171,7 +171,8 @@ test('a demo with the service on this machine: start, stop and start again', asy
     const lists = 'status operations whoami tokens nodes members license gossip-keys drifts audit secrets';
     const changes = 'revisions revision revision/diff rollout rollouts timeline';
     const measured = 'logs stats stats/latest traffic services services/web';
-    for (const path of `${lists} ${changes} ${measured}`.split(' '))
+    const operated = 'controller recovery maintenance upgrade nodes/node-1/removal';
+    for (const path of `${lists} ${changes} ${measured} ${operated}`.split(' '))
       await api.request('GET', `${base}/${path}`);
     await api.request('GET', `${base}/nodes/node-1`);
     await api.request('GET', `${base}/members?node=node-2`);
@@ -179,10 +180,13 @@ test('a demo with the service on this machine: start, stop and start again', asy
     t.equal((await api.watch(`${base}/events`, 3)).length, 3);
     for (const path of ['rollout/watch', 'logs/watch', 'gossip-keys/watch', 'timeline/watch'])
       await api.watch(`${base}/${path}`, 1);
+    await api.watch(`${base}/backups/download`, 1);
+    // The demo has no place for backups, and no staged packages.
+    const refused = { backups: 412, 'upgrade/plan': 404 };
     t.same(
       api.missing().filter((route) => route.startsWith('GET ')),
-      [],
-      'all GET routes were tested',
+      Object.keys(refused).map((path) => `GET ${base}/${path}`),
+      'all other GET routes were tested',
     );
 
     const text = await readFile(spec, 'utf8');
@@ -206,6 +210,7 @@ test('a demo with the service on this machine: start, stop and start again', asy
     const fails = async (method: 'GET' | 'POST', path: string, status: number): Promise<void> => {
       t.equal((await api.request(method, `${base}/${path}`)).status, status, path);
     };
+    for (const [path, status] of Object.entries(refused)) await fails('GET', path, status);
     await fails('GET', 'nodes/node-9', 404);
     await fails('GET', `nodes/${'n'.repeat(300)}`, 400);
     await fails('GET', 'logs?limit=many', 400);
