@@ -12,6 +12,8 @@ const layers = {
     ['api', 'link'],
     ['operations'],
     ['enrol', 'changes', 'recovery', 'status'],
+    ['sso', 'second-factor', 'cli-login', 'api-tokens'],
+    ['access'],
     ['upgrade'],
     ['backup'],
     ['alerts', 'timeline'],

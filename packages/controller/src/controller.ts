@@ -1,4 +1,3 @@
-import { join } from 'node:path';
 import {
   builtinBlueprintsDir,
   type ClockReading,
@@ -14,9 +13,9 @@ import {
   type TrustedLicenseKeys,
   version,
 } from '@shoal/common';
+import { repeatFirstRun } from './access/first-run.js';
 import { Alerts } from './alerts/alerts.js';
 import { createReceivers } from './alerts/delivery/create-receiver.js';
-import { repeatFirstRun } from './api/first-run.js';
 import { addHostMetrics } from './api/host-metrics.js';
 import { createMetrics, type Metrics } from './api/metrics.js';
 import { keepAuditPruned } from './audit/audit-retention.js';
@@ -34,8 +33,10 @@ import { createTakeover } from './create-takeover.js';
 import { type Foundation, openFoundation } from './foundation.js';
 import { renewLeases } from './license/cluster-license.js';
 import { LiveTraffic } from './nodes/live-traffic.js';
+import { openAccess } from './open-access.js';
 import { type GrpcServerComponents, openGrpcServer } from './open-grpc-server.js';
 import { openHttpServer } from './open-http-server.js';
+import { openTelemetry } from './open-telemetry.js';
 import { createDispatcher } from './operations/dispatcher.js';
 import type { OperationParts } from './operations/parts.js';
 import { Recovery } from './recovery/recovery.js';
@@ -46,9 +47,6 @@ import { hostConditions } from './status/host-conditions.js';
 import { Services } from './status/services.js';
 import { commandAddress, consoleAddress, localAddress } from './surroundings.js';
 import { SystemUpdates } from './system-update/system-updates.js';
-import { openLogStorage } from './telemetry/log-storage.js';
-import { openStatStorage } from './telemetry/stat-storage.js';
-import { openTrafficStorage } from './telemetry/traffic/traffic-storage.js';
 import { Timeline } from './timeline/timeline.js';
 import { controllerHost } from './upgrade/controller-host.js';
 import { Upgrades } from './upgrade/upgrades.js';
@@ -149,31 +147,10 @@ async function openCore(
   const { dataDir, retention } = config;
   const startedAt = now();
   const blueprintDirs = { builtin: builtinBlueprintsDir(), directories: config.blueprints };
-  const logs = await openLogStorage({
-    dir: join(dataDir, 'logs'),
-    retention: retention.logs,
-    now,
-    logger: logger.child({ part: 'logs' }),
-  });
-  stops.add('logs', () => logs.close());
   // The nodes are only known once the state is open.
   const known: { state?: ControllerState } = {};
-  const traffic = await openTrafficStorage({
-    dir: join(dataDir, 'traffic'),
-    retention: retention.traffic,
-    siteOf: (node) => known.state?.nodes.place(node)?.site,
-    now,
-    logger: logger.child({ part: 'traffic' }),
-  });
-  stops.add('traffic', () => traffic.close());
-  const stats = await openStatStorage({
-    dir: join(dataDir, 'stats'),
-    retention: retention.stats,
-    traffic,
-    now,
-    logger: logger.child({ part: 'stats' }),
-  });
-  stops.add('stats', () => stats.close());
+  const siteOf = (node: string) => known.state?.nodes.place(node)?.site;
+  const { logs, stats, traffic } = await openTelemetry({ config, siteOf, logger, now }, stops);
   stops.add('audit retention', keepAuditPruned(store, retention.audit, { now, logger }));
   const state = await openState({
     config,
@@ -259,8 +236,10 @@ async function openCore(
     alerts,
     now,
   });
+  const access = await openAccess({ store, now });
   const parts: OperationParts = {
     ...state,
+    ...access,
     status,
     upgrades,
     recovery,
@@ -302,6 +281,7 @@ async function openCore(
   return {
     cluster,
     state,
+    access,
     recovery,
     store,
     membership,

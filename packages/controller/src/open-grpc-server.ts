@@ -14,6 +14,7 @@ import { Callers } from './link/callers.js';
 import { type GrpcService, type RunningGrpcServer, startGrpcServer, unary } from './link/grpc-server.js';
 import { createLinkHandlers } from './link/link-service.js';
 import { MutualTlsCredentials } from './link/mutual-tls.js';
+import type { Access } from './open-access.js';
 import type { Dispatcher } from './operations/dispatcher.js';
 import { createOperationsHandlers } from './operations/grpc-handlers.js';
 import type { Recovery } from './recovery/recovery.js';
@@ -29,6 +30,7 @@ export interface GrpcServerComponents {
   readonly config: ControllerConfig;
   readonly cluster: ClusterIdentity;
   readonly state: ControllerState;
+  readonly access: Access;
   readonly recovery: Recovery;
   readonly store: Store;
   readonly membership: Membership;

@@ -2,11 +2,13 @@ import { parseAddress } from '@shoal/common';
 import { type ApiServer, type ApiServerOptions, createApiServer } from './api/server.js';
 import type { ServerCertificate } from './cluster/server-certificate.js';
 import type { ControllerConfig } from './config.js';
+import type { Access } from './open-access.js';
 import { consoleDirectory, isLoopback } from './surroundings.js';
 
 export interface HttpServerComponents
   extends Pick<ApiServerOptions, 'dispatcher' | 'store' | 'metrics' | 'timeline' | 'logger' | 'now'> {
   readonly config: Pick<ControllerConfig, 'http' | 'dataDir'>;
+  readonly access: Access;
   readonly certificate: ServerCertificate;
 }
 
@@ -16,6 +18,7 @@ export async function openHttpServer(parts: HttpServerComponents): Promise<ApiSe
   const tls = config.http.tls === 'auto' && !isLoopback(config.http.listen);
   const consoleDir = consoleDirectory();
   const server = await createApiServer({
+    ...parts.access,
     dispatcher,
     store,
     metrics,

@@ -1,8 +1,8 @@
 import { ShoalError } from '@shoal/common';
 import type { FastifyReply, FastifyRequest } from 'fastify';
+import { absoluteMs, type Sessions } from '../access/sessions.js';
+import type { Users } from '../access/users.js';
 import type { Actor } from '../audit/actor.js';
-import { absoluteMs, type Sessions } from './sessions.js';
-import type { Users } from './users.js';
 
 const cookieName = 'shoal_session';
 

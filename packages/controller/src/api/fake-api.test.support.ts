@@ -1,5 +1,8 @@
 import { createLogger, type Logger, type Role } from '@shoal/common';
 import type { Test } from 'tap';
+import { hashPassword } from '../access/password.js';
+import { createSessions } from '../access/sessions.js';
+import { createUsers, newUser } from '../access/users.js';
 import { FixedMembership } from '../cluster/membership.js';
 import { createDispatcher, type Dispatcher } from '../operations/dispatcher.js';
 import { createFakeParts, type FakeParts } from '../operations/fake-parts.test.support.js';
@@ -7,9 +10,7 @@ import { MemoryStore } from '../store/memory-store.js';
 import type { Store } from '../store/store.js';
 import type { EventDraft } from '../timeline/event-draft.js';
 import { createMetrics } from './metrics.js';
-import { hashPassword } from './password.js';
 import { type ApiServer, type ApiServerOptions, createApiServer } from './server.js';
-import { newUser } from './users.js';
 
 /** A request from a test. By default, changes have the CSRF header. */
 export interface FakeRequest {
@@ -81,6 +82,8 @@ export async function createFakeApi(t: Test, options: FakeApiOptions): Promise<F
   const events: EventDraft[] = [];
   const server = await createApiServer({
     listen: { host: '127.30.0.1', port: 0 },
+    users: createUsers(store),
+    sessions: createSessions(store, now),
     ...options,
     dispatcher,
     store,

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { writeFileAtomic } from '@shoal/common';
-import { newSecret } from './secrets.js';
+import { newSecret } from '../access/secrets.js';
 
 /** Reads the token in `<dataDir>/metrics-token` (mode 0600), which is created at the first start. */
 export async function readMetricsToken(dataDir: string): Promise<string> {

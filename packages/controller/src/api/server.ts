@@ -3,6 +3,10 @@ import { hostname } from 'node:os';
 import cookie from '@fastify/cookie';
 import { type Address, formatAddress, ignoreDiskFull, type Logger } from '@shoal/common';
 import { type FastifyInstance, type FastifyReply, type FastifyRequest, fastify } from 'fastify';
+import { firstRunLink, offerFirstRun } from '../access/first-run.js';
+import { hashOf, isSecretOf } from '../access/secrets.js';
+import type { Sessions } from '../access/sessions.js';
+import type { Users } from '../access/users.js';
 import { listenFailure } from '../cluster/listen-failure.js';
 import type { Dispatcher } from '../operations/dispatcher.js';
 import { restPrefix } from '../operations/table.js';
@@ -11,15 +15,11 @@ import type { Timeline } from '../timeline/timeline.js';
 import { type Authentication, createAuthentication, refuseCrossSite } from './authentication.js';
 import { addConsoleFiles, securityHeaders } from './console-files.js';
 import { createErrorHandler } from './error-reply.js';
-import { firstRunLink, offerFirstRun } from './first-run.js';
 import type { Metrics } from './metrics.js';
 import { readMetricsToken } from './metrics-token.js';
 import { addOperationRoutes } from './operation-routes.js';
-import { hashOf, isSecretOf } from './secrets.js';
 import { addSessionRoutes } from './session-routes.js';
-import { createSessions } from './sessions.js';
 import { defaultStreamLimits, StreamLimiter, type StreamLimits } from './stream-limiter.js';
-import { createUsers } from './users.js';
 
 /** Certificate chain and key of the HTTP server. */
 export interface HttpTls {
@@ -30,6 +30,8 @@ export interface HttpTls {
 export interface ApiServerOptions {
   readonly dispatcher: Dispatcher;
   readonly store: Store;
+  readonly users: Users;
+  readonly sessions: Sessions;
   readonly metrics: Metrics;
   /** Gets the logins. */
   readonly timeline: Pick<Timeline, 'add'>;
@@ -68,9 +70,7 @@ const pruneMs = 3_600_000;
 
 /** Starts the HTTP server: console, REST, events, login, health, metrics. */
 export async function createApiServer(options: ApiServerOptions): Promise<ApiServer> {
-  const { store, logger, now, tls } = options;
-  const users = createUsers(store);
-  const sessions = createSessions(store, now);
+  const { store, users, sessions, logger, now, tls } = options;
   const authentication = createAuthentication(sessions, users, tls !== undefined);
   const streams = new StreamLimiter(options.streamLimits ?? defaultStreamLimits);
   options.metrics.countStreams(() => streams.count);

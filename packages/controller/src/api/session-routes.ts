@@ -1,5 +1,8 @@
 import { compileSchema, documentOfValue, type Logger, ShoalError, validationProblems } from '@shoal/common';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
+import { completeFirstRun } from '../access/first-run.js';
+import { createLogin } from '../access/login.js';
+import type { User, Users } from '../access/users.js';
 import type { AuditLog } from '../audit/audit.js';
 import { restPrefix } from '../operations/table.js';
 import { RateLimiter } from '../store/rate-limiter.js';
@@ -7,9 +10,6 @@ import type { Store } from '../store/store.js';
 import { failedLoginEvent, loginEvent } from '../timeline/request-events.js';
 import type { Timeline } from '../timeline/timeline.js';
 import type { Authentication } from './authentication.js';
-import { completeFirstRun } from './first-run.js';
-import { createLogin } from './login.js';
-import type { User, Users } from './users.js';
 
 export interface SessionRoutesComponents {
   readonly store: Store;

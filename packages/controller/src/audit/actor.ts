@@ -1,6 +1,11 @@
-/** Who makes a request and over which interface, as named in audit records. */
-export interface Actor {
+import type { CredentialKind, Rights } from '@shoal/common';
+
+/** Who makes a request, from where, and with which rights. */
+export interface Actor extends Rights {
   readonly name: string;
-  readonly role: 'viewer' | 'operator' | 'admin';
   readonly door: 'grpc' | 'http';
+  /** The client's IP address. */
+  readonly address?: string;
+  /** What proved the identity. The id is no secret. */
+  readonly credential?: { readonly kind: CredentialKind; readonly id: string };
 }

@@ -1,7 +1,7 @@
 import { type Notice, noticeText, ShoalError } from '@shoal/common';
 
 /** Groups of operations that never change a node. */
-const harmless = ['alert.', 'backup.', 'console.', 'controller.'];
+const harmless = ['account.', 'alert.', 'api-token.', 'backup.', 'console.', 'controller.', 'user.'];
 
 /** A reason why this controller must not change any node. */
 export interface Hold {

@@ -1,10 +1,33 @@
 /** The role of a user. Each role includes those before it. */
 export type Role = 'viewer' | 'operator' | 'admin';
 
-/** The user who sent the request. */
-export interface IdentityView {
-  readonly name: string;
+/** A part of the cluster. With both lists: these services at these sites. */
+export interface Scope {
+  /**
+   * @minItems 1
+   * @maxItems 100
+   */
+  readonly sites?: readonly string[];
+  /**
+   * @minItems 1
+   * @maxItems 100
+   */
+  readonly services?: readonly string[];
+}
+
+/** What a person or a program may do. */
+export interface Rights {
   readonly role: Role;
+  /** Absent: the whole cluster. Administrators have no scope. */
+  readonly scope?: Scope;
+}
+
+/** `session`: a login by browser or `shoal login`. `token`: an API token. `certificate`: `admin-credentials.json`. */
+export type CredentialKind = 'session' | 'token' | 'certificate';
+
+/** The user who sent the request. */
+export interface IdentityView extends Rights {
+  readonly name: string;
 }
 
 /** An operation of the controller, as `operations.list` returns it. */

@@ -691,14 +691,27 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     description: 'The user who sent the request.',
     type: 'object',
     properties: {
-      name: { type: 'string' },
       role: {
         type: 'string',
         enum: ['viewer', 'operator', 'admin'],
         description: 'The role of a user. Each role includes those before it.',
       },
+      scope: {
+        $ref: '#/components/schemas/Scope',
+        description: 'Absent: the whole cluster. Administrators have no scope.',
+      },
+      name: { type: 'string' },
     },
-    required: ['name', 'role'],
+    required: ['role', 'name'],
+    additionalProperties: false,
+  },
+  Scope: {
+    description: 'A part of the cluster. With both lists: these services at these sites.',
+    type: 'object',
+    properties: {
+      sites: { type: 'array', items: { type: 'string' }, minItems: 1, maxItems: 100 },
+      services: { type: 'array', items: { type: 'string' }, minItems: 1, maxItems: 100 },
+    },
     additionalProperties: false,
   },
   NewToken: {

@@ -1,0 +1,52 @@
+import { join } from 'node:path';
+import type { Logger, Parts } from '@shoal/common';
+import type { ControllerConfig } from './config.js';
+import { type OpenLogStorage, openLogStorage } from './telemetry/log-storage.js';
+import { type OpenStatStorage, openStatStorage } from './telemetry/stat-storage.js';
+import { type OpenTrafficStorage, openTrafficStorage } from './telemetry/traffic/traffic-storage.js';
+
+export interface TelemetryComponents {
+  readonly config: Pick<ControllerConfig, 'dataDir' | 'retention'>;
+  readonly siteOf: (node: string) => string | undefined;
+  readonly logger: Logger;
+  readonly now: () => number;
+}
+
+/** What the nodes sent to this controller. */
+export interface Telemetry {
+  readonly logs: OpenLogStorage;
+  readonly stats: OpenStatStorage;
+  readonly traffic: OpenTrafficStorage;
+}
+
+/** Opens the storage of logs, stats and traffic. */
+export async function openTelemetry(
+  { config, siteOf, logger, now }: TelemetryComponents,
+  stops: Parts,
+): Promise<Telemetry> {
+  const { dataDir, retention } = config;
+  const logs = await openLogStorage({
+    dir: join(dataDir, 'logs'),
+    retention: retention.logs,
+    now,
+    logger: logger.child({ part: 'logs' }),
+  });
+  stops.add('logs', () => logs.close());
+  const traffic = await openTrafficStorage({
+    dir: join(dataDir, 'traffic'),
+    retention: retention.traffic,
+    siteOf,
+    now,
+    logger: logger.child({ part: 'traffic' }),
+  });
+  stops.add('traffic', () => traffic.close());
+  const stats = await openStatStorage({
+    dir: join(dataDir, 'stats'),
+    retention: retention.stats,
+    traffic,
+    now,
+    logger: logger.child({ part: 'stats' }),
+  });
+  stops.add('stats', () => stats.close());
+  return { logs, stats, traffic };
+}
