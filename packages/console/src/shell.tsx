@@ -3,6 +3,7 @@ import { useEffect } from 'preact/hooks';
 import type { User } from './api/session.js';
 import { Header, SectionPages } from './header.js';
 import { LicenseBanner } from './license/license-banner.js';
+import { AccountPage } from './pages/account-page.js';
 import { ActivityPage } from './pages/activity-page.js';
 import { ApplyPage } from './pages/apply-page.js';
 import { BlueprintPage } from './pages/blueprint-page.js';
@@ -56,6 +57,7 @@ const routes: readonly (readonly [string, ComponentType<PageProps>])[] = [
   ['/secrets', SecretsPage],
   ['/tokens', TokensPage],
   ['/license', LicensePage],
+  ['/account', AccountPage],
 ];
 
 /** The frame around every page after the login. It keeps the live connection open. */

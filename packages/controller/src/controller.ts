@@ -236,7 +236,7 @@ async function openCore(
     alerts,
     now,
   });
-  const access = await openAccess({ store, now });
+  const access = await openAccess({ store, logger, now });
   const parts: OperationParts = {
     ...state,
     ...access,

@@ -9,5 +9,6 @@ export * from './drained-words.js';
 export * from './latency-text.js';
 export * from './listed.js';
 export * from './maintenance-words.js';
+export * from './rights-text.js';
 export * from './rollout-words.js';
 export * from './upgrade-words.js';

@@ -5,7 +5,8 @@ import { keys } from '../store/keys.js';
 import type { Store, Write } from '../store/store.js';
 import { checkPassword, hashPassword } from './password.js';
 import { hashOf, isSecretOf, newSecret } from './secrets.js';
-import { checkUserName, createUsers, newUser, type User } from './users.js';
+import { checkUserName } from './user-name.js';
+import { createUsers, newUser, type User } from './users.js';
 
 const key = 'first-run';
 
@@ -62,11 +63,10 @@ export async function completeFirstRun(
       hint: "Each start of the controller creates a new link. Use the newest one in the controller's log.",
     });
   }
-  checkUserName(input.name);
+  const name = checkUserName(input.name);
   checkPassword(input.password, input.name);
   const password = await hashPassword(input.password);
-  const user: User = { name: input.name, role: 'admin', password, createdAt: now };
-  const { compare, write } = newUser(user);
+  const { user, compare, write } = newUser({ name, role: 'admin', password, createdAt: now });
   const record = auditWrite({
     at: now,
     actor: { name: user.name, door: 'http' },

@@ -83,6 +83,13 @@ export async function hashPassword(password: string): Promise<PasswordHash> {
   };
 }
 
+/** Whether a hash takes less work to guess than a new one. */
+export function isOutdated(stored: PasswordHash): boolean {
+  const work = ({ cost, blockSize, parallelization }: typeof parameters) =>
+    cost * blockSize * parallelization;
+  return work(stored) < work(parameters);
+}
+
 /** Compared with the password if there is no such user, so that it takes the same time. */
 const unknownUser: PasswordHash = {
   algorithm: 'scrypt',

@@ -1,7 +1,13 @@
 import { ShoalError } from '@shoal/common';
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import { absoluteMs, type Sessions } from '../access/sessions.js';
-import type { Users } from '../access/users.js';
+import {
+  absoluteMs,
+  type Session,
+  type SessionDetails,
+  type Sessions,
+  sessionActor,
+} from '../access/sessions.js';
+import type { User } from '../access/users.js';
 import type { Actor } from '../audit/actor.js';
 
 const cookieName = 'shoal_session';
@@ -21,20 +27,25 @@ export interface Authentication {
   actorOf(request: FastifyRequest, options?: { readonly touch: boolean }): Promise<Actor | undefined>;
   /** Hook for routes that need a session: sets `request.actor`, or throws `unauthenticated`. */
   require(request: FastifyRequest): Promise<void>;
-  logIn(reply: FastifyReply, user: string): Promise<void>;
+  /** Starts a session, and ends the one that this browser had before. */
+  logIn(reply: FastifyReply, user: User, details?: SessionDetails): Promise<Session>;
   logOut(request: FastifyRequest, reply: FastifyReply): Promise<void>;
 }
 
 /** `secure`: send the cookie only over TLS. */
-export function createAuthentication(sessions: Sessions, users: Users, secure: boolean): Authentication {
+export function createAuthentication(sessions: Sessions, secure: boolean): Authentication {
   const cookie = { path: '/', httpOnly: true, sameSite: 'strict', secure } as const;
+  const sessionOf = async (request: FastifyRequest, touch: boolean) => {
+    const secret = request.cookies[cookieName];
+    return secret === undefined ? undefined : sessions.find('browser', secret, { touch });
+  };
+  const endSession = async (request: FastifyRequest) => {
+    const active = await sessionOf(request, false);
+    if (active !== undefined) await sessions.end(active.session.id);
+  };
   const actorOf: Authentication['actorOf'] = async (request, { touch } = { touch: true }) => {
-    const id = request.cookies[cookieName];
-    if (id === undefined) return undefined;
-    const name = await sessions.userOf(id, { touch });
-    // Read each time, so that changed roles apply immediately.
-    const user = name === undefined ? undefined : await users.get(name);
-    return user === undefined ? undefined : { name: user.name, role: user.role, door: 'http' };
+    const active = await sessionOf(request, touch);
+    return active && sessionActor(active, { door: 'http', address: request.ip });
   };
   return {
     actorOf,
@@ -44,13 +55,16 @@ export function createAuthentication(sessions: Sessions, users: Users, secure: b
         throw new ShoalError('not-logged-in', 'You are not logged in', { hint: 'Log in first.' });
       request.actor = actor;
     },
-    async logIn(reply, user) {
-      const id = await sessions.create(user);
-      reply.setCookie(cookieName, id, { ...cookie, maxAge: Math.floor(absoluteMs / 1000) });
+    async logIn(reply, user, details) {
+      const { request } = reply;
+      const from = { address: request.ip, client: request.headers['user-agent'] ?? '' };
+      const { secret, session } = await sessions.create(user, { kind: 'browser', ...from, ...details });
+      await endSession(request);
+      reply.setCookie(cookieName, secret, { ...cookie, maxAge: Math.floor(absoluteMs / 1000) });
+      return session;
     },
     async logOut(request, reply) {
-      const id = request.cookies[cookieName];
-      if (id !== undefined) await sessions.end(id);
+      await endSession(request);
       reply.clearCookie(cookieName, cookie);
     },
   };

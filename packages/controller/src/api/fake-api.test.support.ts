@@ -1,5 +1,6 @@
 import { createLogger, type Logger, type Role } from '@shoal/common';
 import type { Test } from 'tap';
+import { createLogin } from '../access/login.js';
 import { hashPassword } from '../access/password.js';
 import { createSessions } from '../access/sessions.js';
 import { createUsers, newUser } from '../access/users.js';
@@ -83,6 +84,7 @@ export async function createFakeApi(t: Test, options: FakeApiOptions): Promise<F
   const server = await createApiServer({
     listen: { host: '127.30.0.1', port: 0 },
     users: createUsers(store),
+    checkLogin: createLogin(createUsers(store), now, logger),
     sessions: createSessions(store, now),
     ...options,
     dispatcher,

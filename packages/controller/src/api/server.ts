@@ -4,6 +4,7 @@ import cookie from '@fastify/cookie';
 import { type Address, formatAddress, ignoreDiskFull, type Logger } from '@shoal/common';
 import { type FastifyInstance, type FastifyReply, type FastifyRequest, fastify } from 'fastify';
 import { firstRunLink, offerFirstRun } from '../access/first-run.js';
+import type { Login } from '../access/login.js';
 import { hashOf, isSecretOf } from '../access/secrets.js';
 import type { Sessions } from '../access/sessions.js';
 import type { Users } from '../access/users.js';
@@ -31,6 +32,7 @@ export interface ApiServerOptions {
   readonly dispatcher: Dispatcher;
   readonly store: Store;
   readonly users: Users;
+  readonly checkLogin: Login;
   readonly sessions: Sessions;
   readonly metrics: Metrics;
   /** Gets the logins. */
@@ -71,7 +73,7 @@ const pruneMs = 3_600_000;
 /** Starts the HTTP server: console, REST, events, login, health, metrics. */
 export async function createApiServer(options: ApiServerOptions): Promise<ApiServer> {
   const { store, users, sessions, logger, now, tls } = options;
-  const authentication = createAuthentication(sessions, users, tls !== undefined);
+  const authentication = createAuthentication(sessions, tls !== undefined);
   const streams = new StreamLimiter(options.streamLimits ?? defaultStreamLimits);
   options.metrics.countStreams(() => streams.count);
   await sessions.prune().catch(ignoreDiskFull);
@@ -79,6 +81,7 @@ export async function createApiServer(options: ApiServerOptions): Promise<ApiSer
   addSessionRoutes(app, {
     store,
     users,
+    checkLogin: options.checkLogin,
     authentication,
     audit: options.dispatcher.audit,
     timeline: options.timeline,

@@ -1,8 +1,16 @@
-import { compileSchema, documentOfValue, type Logger, ShoalError, validationProblems } from '@shoal/common';
+import {
+  compileSchema,
+  documentOfValue,
+  type IdentityView,
+  type Logger,
+  ShoalError,
+  validationProblems,
+} from '@shoal/common';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { completeFirstRun } from '../access/first-run.js';
-import { createLogin } from '../access/login.js';
-import type { User, Users } from '../access/users.js';
+import type { Login } from '../access/login.js';
+import { rightsOf } from '../access/rights.js';
+import type { Users } from '../access/users.js';
 import type { AuditLog } from '../audit/audit.js';
 import { restPrefix } from '../operations/table.js';
 import { RateLimiter } from '../store/rate-limiter.js';
@@ -14,6 +22,7 @@ import type { Authentication } from './authentication.js';
 export interface SessionRoutesComponents {
   readonly store: Store;
   readonly users: Users;
+  readonly checkLogin: Login;
   readonly authentication: Authentication;
   readonly audit: AuditLog;
   readonly timeline: Pick<Timeline, 'add'>;
@@ -48,14 +57,13 @@ function bodyOf<T>(request: FastifyRequest, validator: ReturnType<typeof compile
   throw new ShoalError('request-body-invalid', message, { problems });
 }
 
-function shown(user: Pick<User, 'name' | 'role'>): { user: { name: string; role: string } } {
-  return { user: { name: user.name, role: user.role } };
+function shown(user: IdentityView): { user: IdentityView } {
+  return { user: { name: user.name, ...rightsOf(user) } };
 }
 
 /** Adds the API routes that need no session: current user, login, logout, first run. */
 export function addSessionRoutes(app: FastifyInstance, components: SessionRoutesComponents): void {
   const { store, users, authentication, audit, timeline, logger, now } = components;
-  const logIn = createLogin(users, now, logger);
   const firstRuns = new RateLimiter(20, 60_000);
 
   app.get(`${restPrefix}/session`, async (request) => {
@@ -66,11 +74,11 @@ export function addSessionRoutes(app: FastifyInstance, components: SessionRoutes
 
   app.post(`${restPrefix}/login`, { bodyLimit }, async (request, reply) => {
     const { name = '', password = '' } = bodyOf(request, loginBody);
-    const user = await logIn(name, password, request.ip).catch((refused: unknown) => {
+    const user = await components.checkLogin(name, password, request.ip).catch((refused: unknown) => {
       if (ShoalError.from(refused).reason === 'login-wrong') timeline.add(failedLoginEvent(request.ip));
       throw refused;
     });
-    await authentication.logIn(reply, user.name);
+    await authentication.logIn(reply, user);
     await recordLogin(audit, user.name, 'session.login', now());
     timeline.add(loginEvent(user.name));
     return shown(user);
@@ -91,7 +99,7 @@ export function addSessionRoutes(app: FastifyInstance, components: SessionRoutes
     const { token = '', name = '', password = '' } = bodyOf(request, firstRunBody);
     const user = await completeFirstRun(store, { token, name, password }, now());
     logger.info({ user: user.name }, 'first administrator created');
-    await authentication.logIn(reply, user.name);
+    await authentication.logIn(reply, user);
     timeline.add(loginEvent(user.name));
     return shown(user);
   });

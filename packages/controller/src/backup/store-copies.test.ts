@@ -3,7 +3,7 @@ import { version } from '@shoal/common';
 import t from 'tap';
 import { logger } from '../controller.test.support.js';
 import { getJson, putJson } from '../store/json.js';
-import { type Migration, readStoreVersion } from '../store/store-version.js';
+import { type Migration, readStoreVersion, storeFormat, thisProgram } from '../store/store-version.js';
 import { fillDisk, killedAt, smallDisk } from './backup.test.support.js';
 import { namesIn } from './disk.js';
 import { openStore, returnToStoreCopy, withStore } from './store-copies.js';
@@ -56,12 +56,18 @@ t.test('a newer format is refused, and the copy is the way back', async (t) => {
   const directory = t.testdir();
   await fill(directory);
   t.equal(await returnToStoreCopy(directory, 0), false);
-  await startAs(directory, '9.0.0', addOne);
-  await t.rejects(startAs(directory, version), { reason: 'store-format-newer', message: /9.0.0.*format 2/ });
+  await startAs(directory, '9.0.0', ...thisProgram.migrations, addOne);
+  await t.rejects(startAs(directory, version), {
+    reason: 'store-format-newer',
+    message: new RegExp(`9.0.0.*format ${storeFormat + 1}`),
+  });
   t.equal(await returnToStoreCopy(directory, 0), true);
   await startAs(directory, version);
   t.has(await contentOf(directory), { format: 1, count: 0, version });
-  t.has(await contentOf(join(directory, 'replaced/19700101T000000.000Z')), { format: 2, count: 1 });
+  t.has(await contentOf(join(directory, 'replaced/19700101T000000.000Z')), {
+    format: storeFormat + 1,
+    count: 1,
+  });
 });
 
 t.test('after SIGKILL at any step, each migration runs once and the original is kept', async (t) => {

@@ -9,7 +9,6 @@ import {
   sealText,
   verifyDocument,
 } from '@shoal/common';
-import { storeFormat } from '../store/store-version.js';
 import { Snapshot } from './snapshot.js';
 
 /** Identifies a state of the controller's data. Revision numbers can't: they are used again after a restore. */
@@ -64,8 +63,9 @@ export interface StateCopy {
 }
 
 const purpose = 'shoal state copy';
-/** Copies from a store in another format can't be opened. */
-const context = [purpose, String(storeFormat)];
+/** The last store format that changed what a `Snapshot` holds. Copies with another number can't be opened. */
+const copyFormat = 1;
+const context = [purpose, String(copyFormat)];
 
 /** Every backup of the cluster has the signing key, and no node does. */
 function copyKey({ privateKeyPem }: SigningKey): Buffer {

@@ -1,5 +1,5 @@
 import { ShoalError } from '@shoal/common';
-import type { Entry, Store, TransactionResult, Write } from './store.js';
+import type { Entry, Store, Transaction, Write } from './store.js';
 
 /** A JSON value in the store, with the store revision for compare-and-set (0: absent). */
 export interface Stored<T> {
@@ -26,7 +26,10 @@ export async function getJson<T>(store: Store, key: string): Promise<Stored<T> |
 }
 
 /** All entries under a prefix, in the order of their keys, a page at a time. */
-export async function* pagesUnder(store: Store, prefix: string): AsyncGenerator<readonly Entry[]> {
+export async function* pagesUnder(
+  store: Pick<Store, 'list'>,
+  prefix: string,
+): AsyncGenerator<readonly Entry[]> {
   const limit = 1000;
   let after: string | undefined;
   for (;;) {
@@ -60,17 +63,31 @@ export async function updateJson<T>(
   /** Further writes in the same transaction. */
   alongside: readonly Write[] = [],
 ): Promise<T | undefined> {
-  for (let attempt = 0; attempt < attempts; attempt += 1) {
+  return commitWithRetry(store, key, async () => {
     const present = await getJson<T>(store, key);
     const next = change(present?.value);
-    if (next === undefined) return present?.value;
-    const result: TransactionResult = await store.transact({
-      compare: [{ key, modRevision: present?.modRevision ?? 0 }],
-      writes: [putJson(key, next), ...alongside],
-    });
-    if (result.committed) return next;
+    if (next === undefined) return { result: present?.value };
+    const compare = [{ key, modRevision: present?.modRevision ?? 0 }];
+    return { result: next, transaction: { compare, writes: [putJson(key, next), ...alongside] } };
+  });
+}
+
+/**
+ * Commits the transaction that `prepare` returns, if any, and prepares it again while a comparison fails.
+ *
+ * @param what names the subject in the error
+ * @throws ShoalError `conflict` if others kept changing it
+ */
+export async function commitWithRetry<T>(
+  store: Store,
+  what: string,
+  prepare: () => Promise<{ readonly result: T; readonly transaction?: Transaction }>,
+): Promise<T> {
+  for (let attempt = 0; attempt < attempts; attempt += 1) {
+    const { result, transaction } = await prepare();
+    if (transaction === undefined || (await store.transact(transaction)).committed) return result;
   }
-  throw new ShoalError('store-write-race', `${key} kept changing while it was being updated`);
+  throw new ShoalError('store-write-race', `${what} kept changing while it was being updated`);
 }
 
 /** Formats a number so that keys sort by it. */

@@ -9,6 +9,8 @@ export const keys = {
   backups: 'cluster/backups',
   restored: 'cluster/restored',
   users: 'users/',
+  userIdentities: 'user-identities/',
+  userLink: (userId: string): string => `user-links/${userId}`,
   sessions: 'sessions/',
   controllers: 'cluster/controllers',
   peers: 'cluster/peers',

@@ -29,6 +29,12 @@ export class RateLimiter {
     if (this.#times.size > maxKeys && oldest !== undefined) this.#times.delete(oldest);
   }
 
+  /** Undoes one `count` that was called with the time `at`. */
+  uncount(key: string, at: number): void {
+    const times = this.#times.get(key) ?? [];
+    if (times.includes(at)) times.splice(times.indexOf(at), 1);
+  }
+
   forget(key: string): void {
     this.#times.delete(key);
   }

@@ -1,6 +1,7 @@
 import { ShoalError, version } from '@shoal/common';
 import { getJson, putJson } from './json.js';
 import { keys } from './keys.js';
+import { migrateUsers } from './migrate-users.js';
 import type { Store, Write } from './store.js';
 
 /** Returns the writes that convert a store to the next format. */
@@ -12,8 +13,11 @@ export interface Program {
   readonly migrations: readonly Migration[];
 }
 
-/** Add a migration for each change of stored data that the previous release would misread. */
-export const thisProgram: Program = { version, migrations: [] };
+/**
+ * Add a migration for each change of stored data that the previous release would misread. If nodes keep a copy
+ * of that data, also raise `copyFormat` in recovery/checkpoint.ts.
+ */
+export const thisProgram: Program = { version, migrations: [migrateUsers] };
 
 /** The format that this version reads and writes. */
 export const storeFormat: number = thisProgram.migrations.length + 1;

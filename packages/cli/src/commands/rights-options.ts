@@ -1,0 +1,40 @@
+import type { Rights, Role } from '@shoal/common';
+import { type Command, Option } from 'commander';
+
+/** The values of `--role`. */
+export const roles: readonly Role[] = ['viewer', 'operator', 'admin'];
+
+/** The flags that `addRightsOptions` adds. */
+export interface RightsOptions {
+  readonly role: Role;
+  readonly site?: readonly string[];
+  readonly service?: readonly string[];
+}
+
+/** Empty names are kept for the controller to refuse: `--site "$UNSET"` must not mean the whole cluster. */
+function collect(text: string, earlier: readonly string[] = []): string[] {
+  return [...earlier, ...text.split(',').map((name) => name.trim())];
+}
+
+/** Adds `--site` and `--service`. */
+export function addScopeOptions(command: Command): Command {
+  return command
+    .option('--site <names>', 'Limit the role to these sites (repeat, or separate with commas)', collect)
+    .option(
+      '--service <names>',
+      'Limit the role to these services (repeat, or separate with commas)',
+      collect,
+    );
+}
+
+/** Adds `--role`, `--site` and `--service`. */
+export function addRightsOptions(command: Command, defaultRole: Role = 'viewer'): Command {
+  const role = new Option('--role <role>', 'Grant this role').choices(roles).default(defaultRole);
+  return addScopeOptions(command.addOption(role));
+}
+
+/** The rights that the flags ask for. */
+export function rightsFrom({ role, site, service }: RightsOptions): Rights {
+  if (site === undefined && service === undefined) return { role };
+  return { role, scope: { ...(site && { sites: site }), ...(service && { services: service }) } };
+}

@@ -1,0 +1,86 @@
+import type { Rights, Role } from '@shoal/common';
+import type { JSX } from 'preact';
+import { useId, useState } from 'preact/hooks';
+import { Field } from './field.js';
+
+const meanings: Readonly<Record<Role, string>> = {
+  viewer: 'Can see the cluster, but can’t change it',
+  operator: 'Can also apply changes, control rollouts and drain nodes',
+  admin: 'Can do everything, including managing users and tokens',
+};
+
+interface Typed {
+  readonly role: Role;
+  readonly sites: string;
+  readonly services: string;
+}
+
+function rightsOf({ role, ...lists }: Typed): Rights {
+  const namesIn = (text: string) =>
+    text
+      .split(',')
+      .map((name) => name.trim())
+      .filter(Boolean);
+  const given = Object.entries(lists)
+    .map(([key, text]) => [key, namesIn(text)] as const)
+    .filter(([, names]) => names.length > 0);
+  return role === 'admin' || given.length === 0 ? { role } : { role, scope: Object.fromEntries(given) };
+}
+
+interface RightsFieldProps {
+  /** What the fields show at first. */
+  readonly value: Rights;
+  readonly onChange: (rights: Rights) => void;
+}
+
+/** Selects a role, and the sites and services that it is limited to. */
+export function RightsField({ value: { role, scope }, onChange }: RightsFieldProps): JSX.Element {
+  const id = useId();
+  const [typed, setTyped] = useState<Typed>({
+    role,
+    sites: scope?.sites?.join(', ') ?? '',
+    services: scope?.services?.join(', ') ?? '',
+  });
+  const change = (part: Partial<Typed>) => {
+    setTyped({ ...typed, ...part });
+    onChange(rightsOf({ ...typed, ...part }));
+  };
+  return (
+    <>
+      <div class="field">
+        <label for={id}>Role</label>
+        <select
+          id={id}
+          value={typed.role}
+          onChange={(event) => change({ role: event.currentTarget.value as Role })}
+          aria-describedby={`${id}-hint`}
+        >
+          {Object.keys(meanings).map((name) => (
+            <option key={name} value={name}>
+              {name}
+            </option>
+          ))}
+        </select>
+        <p id={`${id}-hint`} class="hint">
+          {meanings[typed.role]}
+        </p>
+      </div>
+      {typed.role !== 'admin' && (
+        <>
+          <Field
+            label="Sites"
+            value={typed.sites}
+            onInput={(sites) => change({ sites })}
+            hint="Separate names with commas. Leave empty for all sites."
+          />
+          <Field
+            label="Services"
+            value={typed.services}
+            onInput={(services) => change({ services })}
+            hint="Separate names with commas. Leave empty for all services."
+          />
+        </>
+      )}
+    </>
+  );
+}

@@ -1,0 +1,48 @@
+import { isDeepStrictEqual } from 'node:util';
+import { type Rights, type Scope, ShoalError } from '@shoal/common';
+
+const longestName = 253;
+
+/**
+ * Checks the rights for a user or a token. Returns them with sorted lists, and without an empty scope.
+ * Sites and services don't have to exist yet.
+ *
+ * @throws ShoalError `scope-invalid`
+ */
+export function checkRights({ role, scope = {} }: Rights): Rights {
+  const checked: Scope = {
+    ...(scope.sites === undefined ? {} : { sites: checkNames(scope.sites, 'site') }),
+    ...(scope.services === undefined ? {} : { services: checkNames(scope.services, 'service') }),
+  };
+  if (Object.keys(checked).length === 0) return { role };
+  if (role === 'admin')
+    throw invalid("An admin can't be limited to sites or services", 'Use the role operator or viewer.');
+  return { role, scope: checked };
+}
+
+function checkNames(names: readonly string[], what: string): string[] {
+  const isBad = (name: string) => name.trim() === '' || name.length > longestName || /\p{Cc}/u.test(name);
+  if (names.length === 0 || names.some(isBad))
+    throw invalid(`The scope has an empty or invalid ${what} name`, 'Write names as in the cluster file.');
+  return [...new Set(names)].sort();
+}
+
+function invalid(message: string, hint: string): ShoalError {
+  return new ShoalError('scope-invalid', message, { hint });
+}
+
+/** Only the role and scope of a record. */
+export function rightsOf({ role, scope }: Rights): Rights {
+  return scope === undefined ? { role } : { role, scope };
+}
+
+/** A record with other rights. Its earlier scope is dropped. */
+export function withRights<T extends Rights>(record: T, rights: Rights): T {
+  const { scope: _, ...rest } = record;
+  return { ...rest, ...rightsOf(rights) } as T;
+}
+
+/** Compares rights that `checkRights` returned. */
+export function sameRights(a: Rights, b: Rights): boolean {
+  return isDeepStrictEqual(rightsOf(a), rightsOf(b));
+}
