@@ -14,6 +14,7 @@ const layers = {
     ['enrol', 'changes', 'recovery', 'status'],
     ['sso', 'second-factor', 'cli-login', 'api-tokens'],
     ['access'],
+    ['scopes'],
     ['upgrade'],
     ['backup'],
     ['alerts', 'timeline'],

@@ -5,6 +5,7 @@ export * from './api/notice-text.js';
 export type * from './api/operations.js';
 export * from './api/retry-text.js';
 export * from './api/rollout-status.js';
+export * from './api/scope.js';
 export type * from './api/views.js';
 export type * from './blueprint/blueprint.js';
 export * from './blueprint/blueprint-archive.js';

@@ -33,6 +33,7 @@ export const clusterOperations: Rows<ClusterOperations> = {
     name: 'operations.list',
     summary: 'List all operations with their schemas and the roles they require',
     role: 'viewer',
+    scope: 'open',
     stream: false,
     http: { method: 'GET', path: '/operations' },
     run: async (_input, { describe }) => ({ operations: describe() }),
@@ -41,6 +42,7 @@ export const clusterOperations: Rows<ClusterOperations> = {
     name: 'whoami.get',
     summary: 'Show your own name and role',
     role: 'viewer',
+    scope: 'open',
     stream: false,
     http: { method: 'GET', path: '/whoami' },
     run: async (_input, { actor }) => ({ name: actor.name, role: actor.role }),
@@ -144,6 +146,7 @@ export const clusterOperations: Rows<ClusterOperations> = {
     name: 'member.list',
     summary: 'List the members of the gossip, as the controller or a node sees them',
     role: 'viewer',
+    scope: 'open',
     stream: false,
     http: { method: 'GET', path: '/members' },
     run: async ({ node }, { parts }) => ({

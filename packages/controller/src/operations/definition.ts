@@ -4,6 +4,7 @@ import type {
   OperationName,
   OperationOutput,
   Role,
+  ScopeRule,
   StreamOperationName,
 } from '@shoal/common';
 import type { Actor } from '../audit/actor.js';
@@ -44,6 +45,8 @@ interface Row<N extends OperationName> {
   readonly summary: string;
   /** The least role that may use it. */
   readonly role: Role;
+  /** What it does for callers with a scope. Default: `personal` for `account.*`, otherwise `refused`. */
+  readonly scope?: Exclude<ScopeRule, 'personal' | 'refused'>;
   readonly http: HttpRoute;
 }
 

@@ -1,15 +1,14 @@
-import { didYouMean, type Logger, type Role, ShoalError } from '@shoal/common';
+import { didYouMean, type Logger, ShoalError } from '@shoal/common';
 import type { Actor } from '../audit/actor.js';
 import { type AuditLog, createAuditLog, outcomeOf } from '../audit/audit.js';
 import type { Holds } from '../nodes/holds.js';
 import type { Store } from '../store/store.js';
 import type { ChangeRequest } from '../timeline/request-events.js';
+import { checkPermission } from './check-permission.js';
 import type { AnyOperation, OperationContext } from './definition.js';
 import { validateInput } from './input-validation.js';
 import type { OperationParts } from './parts.js';
 import { changes, describeOperations, findOperation, operations } from './table.js';
-
-const rank: Readonly<Record<Role, number>> = { viewer: 0, operator: 1, admin: 2 };
 
 const operationNames = operations.map((row) => row.name);
 
@@ -82,14 +81,6 @@ function rowOf(name: string, stream: boolean): AnyOperation {
   return row;
 }
 
-function checkRole(row: AnyOperation, actor: Actor): void {
-  if (rank[actor.role] >= rank[row.role]) return;
-  throw new ShoalError(
-    'role-insufficient',
-    `${row.name} requires the role ${row.role}; ${actor.name} has the role ${actor.role}`,
-  );
-}
-
 export function createDispatcher(components: DispatcherComponents): Dispatcher {
   const { parts, store, logger, observe } = components;
   const audit = createAuditLog(store);
@@ -137,7 +128,7 @@ export function createDispatcher(components: DispatcherComponents): Dispatcher {
       const row = rowOf(name, true);
       const done = observed(row, actor);
       try {
-        checkRole(row, actor);
+        checkPermission(row, actor);
         validateInput(row, input);
         if (row.stream) yield* row.watch(input as never, contextOf(actor, signal));
         done('ok');
@@ -156,7 +147,7 @@ async function callRow(
 ): Promise<unknown> {
   if (row.stream) throw new ShoalError('internal', `${row.name} returns a stream`);
   if (!changes(row) || row.audit === undefined) {
-    checkRole(row, context.actor);
+    checkPermission(row, context.actor);
     validateInput(row, input);
     return row.run(input as never, context);
   }
@@ -184,7 +175,7 @@ async function callAudited(
     return record(outcomeOf(thrown), recorded, id);
   };
   try {
-    checkRole(row, actor);
+    checkPermission(row, actor);
     validateInput(row, input);
   } catch (thrown) {
     // Input that isn't valid is left out: it could contain secrets in unexpected places.

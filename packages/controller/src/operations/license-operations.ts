@@ -8,6 +8,7 @@ export const licenseOperations: Rows<LicenseOperations> = {
     name: 'license.get',
     summary: 'Show the license, its limits, how much of them is used, and when it expires',
     role: 'viewer',
+    scope: 'open',
     stream: false,
     http: { method: 'GET', path: '/license' },
     run: async (_input, { parts }) => parts.license.view(),

@@ -1,7 +1,17 @@
-import { type JsonSchema, version } from '@shoal/common';
+import { type JsonSchema, type ScopeRule, version } from '@shoal/common';
+import { scopeRuleOf } from './check-permission.js';
 import type { AnyOperation } from './definition.js';
 import { operationSchemas, viewSchemas } from './generated/schemas.js';
 import { changes, operations, restPrefix } from './table.js';
+
+const scopeTexts: Readonly<Record<ScopeRule, string>> = {
+  open: "A scope doesn't limit it.",
+  filtered: "Returns only what is in the caller's scope.",
+  checked: "Refused if it would affect anything outside the caller's scope.",
+  sites: "Limited to the sites of the caller's scope, and refused if the scope names services.",
+  personal: 'Only for people, with any scope.',
+  refused: 'Refused to callers with a scope.',
+};
 
 function pathParameters(row: AnyOperation): readonly string[] {
   return [...row.http.path.matchAll(/:(\w+)/g)].map((match) => match[1] ?? '');
@@ -48,6 +58,7 @@ function descriptionOf(row: AnyOperation): string {
   return [
     ...(description === undefined ? [] : [description]),
     `Requires the role ${row.role}.`,
+    ...(row.role === 'admin' ? [] : [scopeTexts[scopeRuleOf(row)]]),
     ...(changes(row) ? ['Recorded in the audit log.'] : []),
     ...(row.stream ? ['Returns server-sent events; the data of each event is one output.'] : []),
   ].join(' ');
@@ -74,6 +85,7 @@ function operationObject(row: AnyOperation): JsonSchema {
       },
     },
     'x-shoal-role': row.role,
+    'x-shoal-scope': scopeRuleOf(row),
   };
 }
 

@@ -3,6 +3,7 @@ import { alertOperations } from './alert-operations.js';
 import { backupOperations } from './backup-operations.js';
 import { blueprintOperations } from './blueprint-operations.js';
 import { changeOperations } from './change-operations.js';
+import { scopeRuleOf } from './check-permission.js';
 import { clusterOperations } from './cluster-operations.js';
 import type { AnyOperation, OperationTable } from './definition.js';
 import { driftOperations } from './drift-operations.js';
@@ -69,6 +70,7 @@ export function describeOperations(): readonly OperationDescription[] {
     name: row.name,
     summary: row.summary,
     role: row.role,
+    scope: scopeRuleOf(row),
     changes: changes(row),
     stream: row.stream,
     http: `${row.http.method} ${restPrefix}${row.http.path}`,

@@ -7,6 +7,7 @@ export const takeoverOperations: Rows<TakeoverOperations> = {
     name: 'controller.get',
     summary: 'Show which controller manages the cluster, and the addresses that nodes receive',
     role: 'viewer',
+    scope: 'open',
     stream: false,
     http: { method: 'GET', path: '/controller' },
     run: async (_input, { parts }) => parts.takeover.view(),

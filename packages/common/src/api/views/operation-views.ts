@@ -30,12 +30,21 @@ export interface IdentityView extends Rights {
   readonly name: string;
 }
 
+/**
+ * What an operation does for callers with a scope. `open`: the same as for others; `filtered`: it returns only what
+ * is in the scope; `checked`: it is refused if it would affect anything outside; `sites`: like `checked`, and refused
+ * if the scope names services; `personal`: it is about the caller's own account, and only for people; `refused`.
+ */
+export type ScopeRule = 'open' | 'filtered' | 'checked' | 'sites' | 'personal' | 'refused';
+
 /** An operation of the controller, as `operations.list` returns it. */
 export interface OperationDescription {
   readonly name: string;
   readonly summary: string;
   /** The least role that may use it. */
   readonly role: Role;
+  /** Absent from older controllers. */
+  readonly scope?: ScopeRule;
   /** It changes something and is therefore recorded in the audit log. */
   readonly changes: boolean;
   readonly stream: boolean;

@@ -4,6 +4,8 @@ export const apiReasons = {
   'operation-is-a-stream': 'invalid_input',
   'operation-is-no-stream': 'invalid_input',
   'role-insufficient': 'permission_denied',
+  'outside-scope': 'permission_denied',
+  'people-only': 'permission_denied',
   'certificate-without-role': 'permission_denied',
   'node-not-an-operator': 'permission_denied',
   'route-unknown': 'not_found',

@@ -675,6 +675,11 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         enum: ['viewer', 'operator', 'admin'],
         description: 'The least role that may use it.',
       },
+      scope: {
+        type: 'string',
+        enum: ['open', 'filtered', 'checked', 'sites', 'personal', 'refused'],
+        description: 'Absent from older controllers.',
+      },
       changes: {
         type: 'boolean',
         description: 'It changes something and is therefore recorded in the audit log.',
