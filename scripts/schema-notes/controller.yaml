@@ -7,6 +7,16 @@ http.listen: Address and port.
 http.tls: "auto: TLS by the cluster's own CA unless the address is loopback; off: a proxy in front does it."
 http.advertise:
   { description: Further names and addresses for the certificate., examples: [[shoal.example.com]] }
+http.publicUrl:
+  description: The address that people open. Links, cookies and logins use it.
+  examples: ["https://shoal.example.com"]
+http.trustedProxies:
+  description: Addresses and networks of reverse proxies that set X-Forwarded-For.
+  examples: [[127.0.0.1, 10.0.0.0/24]]
+http.certificateFile:
+  description: Your own certificate for the console, followed by its chain (PEM).
+  examples: [/etc/shoal/console.crt]
+http.keyFile: { description: Its key without a passphrase (PEM)., examples: [/etc/shoal/console.key] }
 grpc: Agents and the shoal command; always mutual TLS.
 grpc.listen: Address and port.
 grpc.advertise:

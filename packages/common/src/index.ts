@@ -42,6 +42,7 @@ export * from './files/disk-space.js';
 export * from './files/lock-directory.js';
 export * from './files/read-if-exists.js';
 export * from './files/write-file-atomic.js';
+export * from './identity/api-token.js';
 export * from './identity/canonical-json.js';
 export * from './identity/certificate-authority.js';
 export { createKeyAndCsr, type KeyAndCsr } from './identity/certificate-request.js';

@@ -23,6 +23,7 @@ import {
   backupSchema,
   readBackupSettings,
 } from './config/backup-settings.js';
+import { type HttpSettings, publicHttpProperties, readHttpSettings } from './config/http-settings.js';
 
 /** How much is kept. Older data is deleted, and the oldest if the total is too large. */
 export interface RetentionConfig {
@@ -44,11 +45,7 @@ export interface EventRetentionConfig {
 export interface ControllerConfig {
   readonly cluster: { readonly name: string };
   readonly dataDir: string;
-  readonly http: {
-    readonly listen: string;
-    readonly tls: 'auto' | 'off';
-    readonly advertise: readonly string[];
-  };
+  readonly http: HttpSettings;
   readonly grpc: { readonly listen: string; readonly advertise: readonly string[] };
   readonly gossip: {
     readonly listen: string;
@@ -136,6 +133,7 @@ export const controllerConfigSchema: JsonSchema = {
       listen: address,
       tls: { enum: ['auto', 'off'] },
       advertise: { type: 'array', items: text },
+      ...publicHttpProperties,
     }),
     grpc: section({ listen: address, advertise: { type: 'array', items: text } }),
     gossip: section({
@@ -167,7 +165,7 @@ const validator = compileSchema<ConfigFile>(controllerConfigSchema);
 export const controllerConfigDefaults: object = {
   cluster: { name: 'shoal' },
   dataDir: '/var/lib/shoal/controller',
-  http: { listen: '127.0.0.1:9897', tls: 'auto', advertise: [] },
+  http: { listen: '127.0.0.1:9897', tls: 'auto', advertise: [], trustedProxies: [] },
   grpc: { listen: '0.0.0.0:9898', advertise: [] },
   gossip: { listen: '0.0.0.0:9896', encrypt: true, rotateOnRemoval: true },
   blueprints: [],
@@ -262,6 +260,7 @@ export async function readControllerConfig(sources: ControllerConfigSources): Pr
   const { leaseTtl, certificateTtl, retention: kept, alerts, ...rest } = read;
   return {
     ...rest,
+    http: readHttpSettings(read.http),
     retention: {
       logs: retentionOf('retention.logs', kept.logs),
       stats: retentionOf('retention.stats', kept.stats),

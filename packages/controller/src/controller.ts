@@ -16,6 +16,7 @@ import {
 import { repeatFirstRun } from './access/first-run.js';
 import { Alerts } from './alerts/alerts.js';
 import { createReceivers } from './alerts/delivery/create-receiver.js';
+import { addAccessMetrics } from './api/access-metrics.js';
 import { addHostMetrics } from './api/host-metrics.js';
 import { createMetrics, type Metrics } from './api/metrics.js';
 import { keepAuditPruned } from './audit/audit-retention.js';
@@ -45,7 +46,7 @@ import { type ControllerState, openState } from './state.js';
 import { ClusterStatus } from './status/cluster-status.js';
 import { hostConditions } from './status/host-conditions.js';
 import { Services } from './status/services.js';
-import { commandAddress, consoleAddress, localAddress } from './surroundings.js';
+import { commandAddress, localAddress } from './surroundings.js';
 import { SystemUpdates } from './system-update/system-updates.js';
 import { Timeline } from './timeline/timeline.js';
 import { controllerHost } from './upgrade/controller-host.js';
@@ -81,7 +82,7 @@ export interface RunningController {
   readonly addresses: { readonly http: string; readonly grpc: string; readonly gossip: string };
   /** The administrator's credentials for the `shoal` command. */
   readonly credentialsFile: string;
-  /** Reads the configured license file again now. Never rejects. */
+  /** Reads the license file and the console's certificate again now. Never rejects. */
   reload(): Promise<void>;
   /** Stops gracefully: first the servers, then the state. Safe to call twice. */
   stop(): Promise<void>;
@@ -207,13 +208,14 @@ async function openCore(
   });
   await upgrades.open();
   stops.add('upgrades', () => upgrades.stop());
+  const access = await openAccess({ config, store, cluster, logger, now });
   const alerts = new Alerts({
     ...state,
     isMuted: () => takeover.role !== 'active',
     settings: config.alerts,
     receivers: createReceivers(config.alerts.receivers, now),
     cluster,
-    console: consoleAddress(config),
+    console: () => config.alerts.console?.replace(/\/+$/, '') ?? access.consoleAddress.url,
     traffic,
     stats,
     timeline,
@@ -226,6 +228,7 @@ async function openCore(
   const hosts = () => hostConditions(dataDir, membership, state.nodes, now());
   const status = new ClusterStatus({
     ...state,
+    accessNotices: access.accessNotices,
     backups,
     hosts,
     upgrades,
@@ -236,7 +239,6 @@ async function openCore(
     alerts,
     now,
   });
-  const access = await openAccess({ store, logger, now });
   const parts: OperationParts = {
     ...state,
     ...access,
@@ -244,7 +246,7 @@ async function openCore(
     upgrades,
     recovery,
     backups,
-    resetConsole: () => repeatFirstRun(store, consoleAddress(config)),
+    resetConsole: () => repeatFirstRun(store, access.consoleAddress.url),
     systemUpdates: new SystemUpdates({ ...state, now }),
     canary: new CanaryComparison({ ...state, traffic, now }),
     services: new Services({ ...state, stats, traffic, alerts, now }),
@@ -269,6 +271,7 @@ async function openCore(
     alerts,
   });
   addHostMetrics(metrics.registry, hosts);
+  addAccessMetrics(metrics.registry, access.accessNotices);
   const dispatcher = createDispatcher({
     holds: state.holds,
     parts,
@@ -325,7 +328,8 @@ async function openServers(
   stops.add('followers of events', () => timeline.endFollowers());
   const addresses = { http: formatAddress(http.address), grpc: grpc.address, gossip: membership.address };
   const link = http.firstRunUrl === undefined ? {} : { firstRunUrl: http.firstRunUrl };
-  const reload = (): Promise<void> => state.license.reload();
+  const reload = (): Promise<void> =>
+    core.access.consoleCertificate.reload().then(() => state.license.reload());
   return { config, parts, addresses, credentialsFile, reload, ...link };
 }
 

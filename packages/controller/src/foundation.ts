@@ -43,11 +43,16 @@ export async function openFoundation(
     logger: logger.child({ part: 'gossip' }),
   });
   stops.add('gossip', () => membership.stop());
+  const { publicUrl } = config.http;
   const certificate = await ServerCertificate.issue({
     authority: cluster.authority,
     hosts: hostsOf(
       [config.grpc.listen, config.http.listen],
-      [...config.grpc.advertise, ...config.http.advertise],
+      [
+        ...config.grpc.advertise,
+        ...config.http.advertise,
+        ...(publicUrl === undefined ? [] : [new URL(publicUrl).host]),
+      ],
     ),
     ttlMs: config.certificateTtlMs,
     now,

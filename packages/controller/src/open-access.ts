@@ -1,10 +1,21 @@
-import type { Logger } from '@shoal/common';
+import type { Logger, Notice } from '@shoal/common';
+import type { ConsoleAddress } from './access/console-address.js';
 import { createLogin, type Login } from './access/login.js';
+import { Proxies } from './access/proxies.js';
 import { createSessions, type Sessions } from './access/sessions.js';
 import { createUsers, type Users } from './access/users.js';
+import { ApiTokens } from './api-tokens/api-tokens.js';
+import { tokenNotices } from './api-tokens/token-notices.js';
+import { createAuditLog } from './audit/audit.js';
+import type { ClusterIdentity } from './cluster/cluster-identity.js';
+import { ConsoleCertificate } from './cluster/console-certificate.js';
+import type { ControllerConfig } from './config.js';
 import type { Store } from './store/store.js';
+import { consoleAddressOf } from './surroundings.js';
 
 export interface AccessComponents {
+  readonly config: ControllerConfig;
+  readonly cluster: ClusterIdentity;
   readonly store: Store;
   readonly logger: Logger;
   readonly now: () => number;
@@ -12,17 +23,35 @@ export interface AccessComponents {
 
 /** The people and programs that may use the controller. */
 export interface Access {
+  readonly consoleAddress: ConsoleAddress;
+  readonly consoleCertificate: ConsoleCertificate;
+  readonly proxies: Proxies;
+  readonly apiTokens: ApiTokens;
+  /** What needs an administrator's attention. */
+  readonly accessNotices: () => Promise<Notice[]>;
   readonly users: Users;
   readonly sessions: Sessions;
   readonly checkLogin: Login;
 }
 
 /** Creates the parts that identify callers, for operations and both servers. */
-export async function openAccess({ store, logger, now }: AccessComponents): Promise<Access> {
+export async function openAccess({ config, cluster, store, logger, now }: AccessComponents): Promise<Access> {
   const users = createUsers(store);
   const sessions = createSessions(store, now);
   const checkLogin = createLogin(users, now, logger);
+  const consoleAddress = consoleAddressOf(config);
+  const consoleCertificate = new ConsoleCertificate(config.http, logger, now);
+  const proxies = new Proxies(config.http.trustedProxies, now);
   return {
+    consoleAddress,
+    consoleCertificate,
+    proxies,
+    accessNotices: async () => [
+      ...consoleCertificate.notices(),
+      ...proxies.notices(),
+      ...(await tokenNotices(store, users, now())),
+    ],
+    apiTokens: new ApiTokens({ store, cluster, audit: createAuditLog(store), now }),
     users,
     sessions,
     checkLogin,

@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
-import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { formatAddress, installedFiles, isCheckout, isWildcard, parseAddress } from '@shoal/common';
+import { ConsoleAddress } from './access/console-address.js';
 import type { ControllerConfig } from './config.js';
 
 /** Directory of the built console, in the checkout or the installed package; undefined if there is none. */
@@ -19,13 +19,17 @@ export function isLoopback(address: string): boolean {
   return host === 'localhost' || host === '::1' || /^127\./.test(host);
 }
 
-/** The console's address for links in messages, without a slash at the end. */
-export function consoleAddress({ alerts, http }: Pick<ControllerConfig, 'alerts' | 'http'>): string {
-  if (alerts.console !== undefined) return alerts.console.replace(/\/+$/, '');
-  const { host, port } = parseAddress(http.listen);
-  const [advertised = host === '0.0.0.0' || host === '::' ? hostname() : host] = http.advertise;
-  const scheme = http.tls === 'off' || isLoopback(http.listen) ? 'http' : 'https';
-  return `${scheme}://${formatAddress(parseAddress(advertised, port))}`;
+/** Whether the HTTP server uses TLS: with the operator's certificate, or if other hosts can reach it. */
+export function usesTls({ tls, certificateFile, listen }: ControllerConfig['http']): boolean {
+  return tls === 'auto' && (certificateFile !== undefined || !isLoopback(listen));
+}
+
+/** The console's address according to the configuration. */
+export function consoleAddressOf({
+  alerts,
+  http,
+}: Pick<ControllerConfig, 'alerts' | 'http'>): ConsoleAddress {
+  return new ConsoleAddress({ ...http, configured: http.publicUrl ?? alerts.console, tls: usesTls(http) });
 }
 
 /** The address at which the `shoal` command on other hosts reaches the gRPC server. */

@@ -1,4 +1,5 @@
 import type { AlertOperations } from './operations/alert-operations.js';
+import type { ApiTokenOperations } from './operations/api-token-operations.js';
 import type { BackupOperations } from './operations/backup-operations.js';
 import type { BlueprintOperations } from './operations/blueprint-operations.js';
 import type { ChangeOperations } from './operations/change-operations.js';
@@ -19,6 +20,7 @@ import type { UpgradeOperations } from './operations/upgrade-operations.js';
 
 export type {
   AlertOperations,
+  ApiTokenOperations,
   BackupOperations,
   BlueprintOperations,
   ChangeOperations,
@@ -53,6 +55,7 @@ export interface OperationTypes
     TakeoverOperations,
     ChangeOperations,
     SecretOperations,
+    ApiTokenOperations,
     BackupOperations,
     RolloutOperations,
     RecoveryOperations,

@@ -39,7 +39,7 @@ function createWorld() {
         },
       ],
       cluster: { name: 'shop' },
-      console: 'https://shoal.example',
+      console: () => 'https://shoal.example',
       traffic: {
         recent: () => world.rows,
         recentErrors: (periods) => {

@@ -39,7 +39,7 @@ export interface AlertsComponents {
   readonly receivers: readonly Receiver[];
   readonly cluster: { readonly name: string };
   /** Address of the console, without a slash at the end. */
-  readonly console: string;
+  readonly console: () => string;
   readonly traffic: Pick<TrafficStorage, 'recent' | 'recentErrors' | 'query'>;
   readonly stats: Pick<StatStorage, 'latest'>;
   readonly nodes: Pick<Nodes, 'views'>;
@@ -136,7 +136,11 @@ export class Alerts {
       subject: { kind: 'controller', name: '' },
       text: 'This is a test. Alerts of this cluster are sent here',
     });
-    const message = { cluster: cluster.name, console, alerts: [{ ...notice, at: now(), endedAt: null }] };
+    const message = {
+      cluster: cluster.name,
+      console: console(),
+      alerts: [{ ...notice, at: now(), endedAt: null }],
+    };
     return Promise.all(
       this.#couriers.map(async (courier) => {
         const error = await courier.test(message).then(() => null, messageOf);
@@ -202,7 +206,7 @@ export class Alerts {
     const alerts = [...active, ...resolved].map((alert) => {
       return { ...alertNotice(alert), at: alert.since, endedAt: alert.endedAt };
     });
-    return { cluster: this.#parts.cluster.name, console: this.#parts.console, alerts };
+    return { cluster: this.#parts.cluster.name, console: this.#parts.console(), alerts };
   }
 
   #save(): void {

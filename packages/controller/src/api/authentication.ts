@@ -1,5 +1,6 @@
-import { ShoalError } from '@shoal/common';
+import { isApiToken, ShoalError } from '@shoal/common';
 import type { FastifyReply, FastifyRequest } from 'fastify';
+import type { Proxies } from '../access/proxies.js';
 import {
   absoluteMs,
   type Session,
@@ -8,7 +9,10 @@ import {
   sessionActor,
 } from '../access/sessions.js';
 import type { User } from '../access/users.js';
+import type { ApiTokens } from '../api-tokens/api-tokens.js';
 import type { Actor } from '../audit/actor.js';
+import { type AuditLog, outcomeOf } from '../audit/audit.js';
+import { bearerOf, isSecure, proxiedArrival } from './request-origin.js';
 
 const cookieName = 'shoal_session';
 
@@ -19,10 +23,10 @@ declare module 'fastify' {
   }
 }
 
-/** Identifies users by their session cookie. */
+/** Identifies people by their session cookie, and programs by their API token. */
 export interface Authentication {
   /**
-   * The user of a request; undefined without a session. `touch` (default true): counts as use of the session.
+   * The caller; undefined without valid credentials. `touch` (default true): counts as use of the session.
    */
   actorOf(request: FastifyRequest, options?: { readonly touch: boolean }): Promise<Actor | undefined>;
   /** Hook for routes that need a session: sets `request.actor`, or throws `unauthenticated`. */
@@ -32,9 +36,26 @@ export interface Authentication {
   logOut(request: FastifyRequest, reply: FastifyReply): Promise<void>;
 }
 
-/** `secure`: send the cookie only over TLS. */
-export function createAuthentication(sessions: Sessions, secure: boolean): Authentication {
-  const cookie = { path: '/', httpOnly: true, sameSite: 'strict', secure } as const;
+export interface AuthenticationComponents {
+  readonly sessions: Sessions;
+  readonly apiTokens: Pick<ApiTokens, 'verify'>;
+  readonly proxies: Pick<Proxies, 'loggedInThrough'>;
+  readonly audit: Pick<AuditLog, 'record'>;
+  readonly now: () => number;
+}
+
+function cookieOptions(request: FastifyRequest) {
+  return { path: '/', httpOnly: true, sameSite: 'strict', secure: isSecure(request) } as const;
+}
+
+/** A token of another kind beside a session cookie is ignored: a proxy with its own login may have added it. */
+function tokenOf(request: FastifyRequest): string | undefined {
+  const bearer = bearerOf(request);
+  return request.cookies[cookieName] === undefined || isApiToken(bearer ?? '') ? bearer : undefined;
+}
+
+export function createAuthentication(components: AuthenticationComponents): Authentication {
+  const { sessions, apiTokens, proxies, audit, now } = components;
   const sessionOf = async (request: FastifyRequest, touch: boolean) => {
     const secret = request.cookies[cookieName];
     return secret === undefined ? undefined : sessions.find('browser', secret, { touch });
@@ -43,29 +64,44 @@ export function createAuthentication(sessions: Sessions, secure: boolean): Authe
     const active = await sessionOf(request, false);
     if (active !== undefined) await sessions.end(active.session.id);
   };
-  const actorOf: Authentication['actorOf'] = async (request, { touch } = { touch: true }) => {
+  const identify = async (request: FastifyRequest, touch: boolean) => {
+    const from = { door: 'http', address: request.ip } as const;
+    const token = tokenOf(request);
+    if (token !== undefined) return apiTokens.verify(token, from);
     const active = await sessionOf(request, touch);
-    return active && sessionActor(active, { door: 'http', address: request.ip });
+    return active && sessionActor(active, from);
   };
   return {
-    actorOf,
+    actorOf: (request, { touch } = { touch: true }) =>
+      identify(request, touch).catch((thrown: unknown) => {
+        if (ShoalError.from(thrown).code !== 'unauthenticated') throw thrown;
+        return undefined;
+      }),
     async require(request) {
-      const actor = await actorOf(request);
-      if (actor === undefined)
-        throw new ShoalError('not-logged-in', 'You are not logged in', { hint: 'Log in first.' });
-      request.actor = actor;
+      request.actor = await identify(request, true);
+      if (request.actor !== undefined) return;
+      const error = new ShoalError('not-logged-in', 'You are not logged in', { hint: 'Log in first.' });
+      const actor = { name: '', door: 'http', address: request.ip } as const;
+      const input = { route: `${request.method} ${request.routeOptions.url}` };
+      await audit.record({ at: now(), actor, operation: 'authenticate', input, outcome: outcomeOf(error) });
+      throw error;
     },
     async logIn(reply, user, details) {
       const { request } = reply;
       const from = { address: request.ip, client: request.headers['user-agent'] ?? '' };
       const { secret, session } = await sessions.create(user, { kind: 'browser', ...from, ...details });
       await endSession(request);
-      reply.setCookie(cookieName, secret, { ...cookie, maxAge: Math.floor(absoluteMs / 1000) });
+      reply.setCookie(cookieName, secret, {
+        ...cookieOptions(request),
+        maxAge: Math.floor(absoluteMs / 1000),
+      });
+      const arrival = proxiedArrival(request);
+      if (arrival !== undefined) proxies.loggedInThrough(arrival);
       return session;
     },
     async logOut(request, reply) {
       await endSession(request);
-      reply.clearCookie(cookieName, cookie);
+      reply.clearCookie(cookieName, cookieOptions(request));
     },
   };
 }
@@ -74,23 +110,4 @@ export function createAuthentication(sessions: Sessions, secure: boolean): Authe
 export function requiredActor(request: FastifyRequest): Actor {
   if (request.actor === undefined) throw new ShoalError('internal', `${request.url} has no authentication`);
   return request.actor;
-}
-
-/**
- * Refuses changes that a page of another site could have sent: they need a header that forms can't set, and
- * the origin must match if the browser sends it.
- */
-export async function refuseCrossSite(request: FastifyRequest): Promise<void> {
-  if (request.method === 'GET' || request.method === 'HEAD') return;
-  if (request.headers['x-shoal-csrf'] === undefined) {
-    throw new ShoalError('csrf-header-missing', 'The header x-shoal-csrf is missing', {
-      hint: 'Send x-shoal-csrf: 1 with every POST.',
-    });
-  }
-  const { origin, host } = request.headers;
-  const site = request.headers['sec-fetch-site'];
-  const foreign = origin !== undefined && (!URL.canParse(origin) || new URL(origin).host !== host);
-  if (foreign || (site !== undefined && site !== 'same-origin' && site !== 'none')) {
-    throw new ShoalError('cross-site-request', 'The request comes from another site');
-  }
 }

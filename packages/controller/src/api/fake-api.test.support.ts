@@ -1,9 +1,12 @@
 import { createLogger, type Logger, type Role } from '@shoal/common';
 import type { Test } from 'tap';
+import { ConsoleAddress } from '../access/console-address.js';
 import { createLogin } from '../access/login.js';
 import { hashPassword } from '../access/password.js';
+import { Proxies } from '../access/proxies.js';
 import { createSessions } from '../access/sessions.js';
 import { createUsers, newUser } from '../access/users.js';
+import { ApiTokens } from '../api-tokens/api-tokens.js';
 import { FixedMembership } from '../cluster/membership.js';
 import { createDispatcher, type Dispatcher } from '../operations/dispatcher.js';
 import { createFakeParts, type FakeParts } from '../operations/fake-parts.test.support.js';
@@ -38,6 +41,8 @@ export interface FakeApi {
   /** The session cookie of a user with this role. The first call creates the user and logs in. */
   cookieOf(role: Role): Promise<string>;
 }
+
+const cluster = { id: 'c'.repeat(20), authority: { fingerprint: 'f'.repeat(64) } };
 
 export const password = 'correct horse battery';
 
@@ -82,6 +87,13 @@ export async function createFakeApi(t: Test, options: FakeApiOptions): Promise<F
   const dataDir = options.dataDir ?? t.testdir({});
   const events: EventDraft[] = [];
   const server = await createApiServer({
+    consoleAddress: new ConsoleAddress({
+      listen: '127.30.0.1:0',
+      advertise: [],
+      tls: options.tls !== undefined,
+    }),
+    proxies: new Proxies([], now),
+    apiTokens: new ApiTokens({ store, cluster, audit: dispatcher.audit, now }),
     listen: { host: '127.30.0.1', port: 0 },
     users: createUsers(store),
     checkLogin: createLogin(createUsers(store), now, logger),

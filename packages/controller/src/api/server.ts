@@ -3,22 +3,25 @@ import { hostname } from 'node:os';
 import cookie from '@fastify/cookie';
 import { type Address, formatAddress, ignoreDiskFull, type Logger } from '@shoal/common';
 import { type FastifyInstance, type FastifyReply, type FastifyRequest, fastify } from 'fastify';
+import type { ConsoleAddress } from '../access/console-address.js';
 import { firstRunLink, offerFirstRun } from '../access/first-run.js';
 import type { Login } from '../access/login.js';
 import { hashOf, isSecretOf } from '../access/secrets.js';
 import type { Sessions } from '../access/sessions.js';
 import type { Users } from '../access/users.js';
+import type { ApiTokens } from '../api-tokens/api-tokens.js';
 import { listenFailure } from '../cluster/listen-failure.js';
 import type { Dispatcher } from '../operations/dispatcher.js';
 import { restPrefix } from '../operations/table.js';
 import type { Store } from '../store/store.js';
 import type { Timeline } from '../timeline/timeline.js';
-import { type Authentication, createAuthentication, refuseCrossSite } from './authentication.js';
+import { type Authentication, createAuthentication } from './authentication.js';
 import { addConsoleFiles, securityHeaders } from './console-files.js';
 import { createErrorHandler } from './error-reply.js';
 import type { Metrics } from './metrics.js';
 import { readMetricsToken } from './metrics-token.js';
 import { addOperationRoutes } from './operation-routes.js';
+import { addOriginChecks, bearerOf, type OriginOptions, transportHeaders } from './request-origin.js';
 import { addSessionRoutes } from './session-routes.js';
 import { defaultStreamLimits, StreamLimiter, type StreamLimits } from './stream-limiter.js';
 
@@ -28,7 +31,9 @@ export interface HttpTls {
   readonly keyPem: string;
 }
 
-export interface ApiServerOptions {
+export interface ApiServerOptions extends OriginOptions {
+  readonly consoleAddress: ConsoleAddress;
+  readonly apiTokens: Pick<ApiTokens, 'verify'>;
   readonly dispatcher: Dispatcher;
   readonly store: Store;
   readonly users: Users;
@@ -56,7 +61,7 @@ export interface ApiServerOptions {
 /** The running HTTP server. */
 export interface ApiServer {
   readonly address: Address;
-  /** `http://127.0.0.1:9897` */
+  /** Where it listens: `http://127.0.0.1:9897`. Links for people use `consoleAddress`. */
   readonly url: string;
   /**
    * The one-time link for creating the first administrator; undefined if there are users. It is also logged.
@@ -72,8 +77,8 @@ const pruneMs = 3_600_000;
 
 /** Starts the HTTP server: console, REST, events, login, health, metrics. */
 export async function createApiServer(options: ApiServerOptions): Promise<ApiServer> {
-  const { store, users, sessions, logger, now, tls } = options;
-  const authentication = createAuthentication(sessions, tls !== undefined);
+  const { store, users, sessions, logger, now } = options;
+  const authentication = createAuthentication({ ...options, audit: options.dispatcher.audit });
   const streams = new StreamLimiter(options.streamLimits ?? defaultStreamLimits);
   options.metrics.countStreams(() => streams.count);
   await sessions.prune().catch(ignoreDiskFull);
@@ -105,11 +110,12 @@ export async function createApiServer(options: ApiServerOptions): Promise<ApiSer
     sessions.prune().catch((err: unknown) => logger.warn({ err }, 'ended sessions not deleted'));
   }, pruneMs);
   pruning.unref();
-  const url = urlOf(app, options);
+  const { port } = app.server.address() as AddressInfo;
+  options.consoleAddress.listensOn(port);
   return {
-    address: { host: options.listen.host, port: (app.server.address() as AddressInfo).port },
-    url,
-    firstRunUrl: await announceFirstRun(store, url, logger),
+    address: { host: options.listen.host, port },
+    url: urlOf(port, options),
+    firstRunUrl: await announceFirstRun(store, options.consoleAddress.url, logger),
     renewTls({ certificatePem: cert, keyPem: key }) {
       const { server } = app;
       if ('setSecureContext' in server) (server as TlsServer).setSecureContext({ cert, key });
@@ -126,7 +132,9 @@ interface TlsServer {
   setSecureContext(context: { cert: string; key: string }): void;
 }
 
-function createApp({ tls, logger, metrics }: ApiServerOptions): FastifyInstance {
+function createApp(options: ApiServerOptions): FastifyInstance {
+  const { tls, logger, metrics } = options;
+  const headers = { ...securityHeaders, ...transportHeaders(options.publicUrl) };
   const answerError = createErrorHandler(logger);
   const common = {
     exposeHeadRoutes: false,
@@ -136,7 +144,7 @@ function createApp({ tls, logger, metrics }: ApiServerOptions): FastifyInstance 
     routerOptions: { maxParamLength: 16_384 },
     // For requests without a route, such as an address that can't be decoded. Hooks don't run for them.
     frameworkErrors: (thrown: unknown, request: FastifyRequest, reply: FastifyReply): void => {
-      answerError(thrown, request, reply.headers(securityHeaders));
+      answerError(thrown, request, reply.headers(headers));
     },
   };
   const app: FastifyInstance =
@@ -152,11 +160,11 @@ function createApp({ tls, logger, metrics }: ApiServerOptions): FastifyInstance 
   app.setErrorHandler(answerError);
   void app.register(cookie);
   app.addHook('onRequest', async (request, reply) => {
-    reply.headers(securityHeaders);
+    reply.headers(headers);
     // Checks the route instead of the address, which can be written differently: `/%61pi/`.
     if (request.routeOptions.url?.startsWith(`${restPrefix}/`)) reply.header('cache-control', 'no-store');
-    await refuseCrossSite(request);
   });
+  addOriginChecks(app, options);
   app.addHook('onResponse', async (request, reply) => {
     const route = request.routeOptions.url ?? 'none';
     metrics.observeHttp(request.method, route, reply.statusCode, reply.elapsedTime / 1000);
@@ -172,7 +180,7 @@ async function addOwnRoutes(
   const tokenHash = hashOf(await readMetricsToken(dataDir));
   app.get('/healthz', async () => ({ status: 'ok' }));
   app.get('/metrics', async (request, reply) => {
-    const [, bearer] = /^Bearer +(\S+)$/i.exec(request.headers.authorization ?? '') ?? [];
+    const bearer = bearerOf(request);
     if (bearer === undefined || !isSecretOf(bearer, tokenHash)) await authentication.require(request);
     return reply.type(metrics.registry.contentType).send(await metrics.registry.metrics());
   });
@@ -187,8 +195,7 @@ async function listen(app: FastifyInstance, address: Address): Promise<void> {
   }
 }
 
-function urlOf(app: FastifyInstance, { listen: { host }, tls }: ApiServerOptions): string {
-  const { port } = app.server.address() as AddressInfo;
+function urlOf(port: number, { listen: { host }, tls }: ApiServerOptions): string {
   const name = host === '0.0.0.0' || host === '::' ? hostname() : host;
   return `${tls === undefined ? 'http' : 'https'}://${formatAddress({ host: name, port })}`;
 }

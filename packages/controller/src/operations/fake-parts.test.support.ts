@@ -1,6 +1,7 @@
 import type { ClusterEvent, EventView, LogLine, MemberView } from '@shoal/common';
 import { ShoalError } from '@shoal/common';
 import { BoundedQueue } from '../store/bounded-queue.js';
+import { fakeApiTokens } from './fake-api-tokens.test.support.js';
 import { fakeBackups } from './fake-backups.test.support.js';
 import { fakeMaintenance } from './fake-maintenance.test.support.js';
 import { fakeTraffic } from './fake-traffic.test.support.js';
@@ -356,6 +357,7 @@ export function createFakeParts(): FakeParts {
     ...fakeGossipKeys(note),
     ...fakeChanges(note),
     ...fakeSecrets(note),
+    apiTokens: fakeApiTokens,
     ...fakeBlueprints(note),
     ...fakeTelemetry(note, followers),
     ...fakeTraffic(note),

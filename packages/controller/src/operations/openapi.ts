@@ -99,11 +99,19 @@ export function openApiDocument(): JsonSchema {
   return {
     openapi: '3.1.0',
     info: { title: 'Shoal controller', version, description: 'All operations of the controller.' },
-    security: [{ session: [] }],
+    security: [{ token: [] }, { session: [] }],
     paths,
     components: {
       schemas: viewSchemas,
-      securitySchemes: { session: { type: 'apiKey', in: 'cookie', name: 'shoal_session' } },
+      securitySchemes: {
+        token: { type: 'http', scheme: 'bearer', description: 'From `shoal api-token create`.' },
+        session: {
+          type: 'apiKey',
+          in: 'cookie',
+          name: 'shoal_session',
+          description: 'Every POST also needs the header `x-shoal-csrf: 1`.',
+        },
+      },
     },
   };
 }

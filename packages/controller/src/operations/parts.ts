@@ -1,4 +1,5 @@
 import type { Alerts } from '../alerts/alerts.js';
+import type { ApiTokens } from '../api-tokens/api-tokens.js';
 import type { Backups } from '../backup/backups.js';
 import type { BlueprintLibrary } from '../blueprints/blueprint-library.js';
 import type { NodeChanges } from '../changes/node-changes.js';
@@ -32,6 +33,7 @@ export interface OperationParts {
   readonly status: Pick<ClusterStatus, 'view'>;
   readonly license: Pick<LicenseKeeper, 'view' | 'install' | 'preview' | 'remove'>;
   readonly tokens: Pick<Tokens, 'create' | 'list' | 'revoke'>;
+  readonly apiTokens: Pick<ApiTokens, 'create' | 'list' | 'rotate' | 'revoke'>;
   readonly nodes: Pick<Nodes, 'view' | 'views'> & {
     session(name: string): Pick<Session, 'members' | 'repair'>;
   };

@@ -1,5 +1,6 @@
 import type { OperationDescription } from '@shoal/common';
 import { alertOperations } from './alert-operations.js';
+import { apiTokenOperations } from './api-token-operations.js';
 import { backupOperations } from './backup-operations.js';
 import { blueprintOperations } from './blueprint-operations.js';
 import { changeOperations } from './change-operations.js';
@@ -36,6 +37,7 @@ export const operationTable: OperationTable = {
   ...takeoverOperations,
   ...changeOperations,
   ...secretOperations,
+  ...apiTokenOperations,
   ...backupOperations,
   ...rolloutOperations,
   ...recoveryOperations,

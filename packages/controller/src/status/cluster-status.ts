@@ -44,6 +44,7 @@ export interface StatusComponents {
   readonly backups: Pick<Backups, 'view' | 'notices'>;
   readonly hosts: () => readonly HostCondition[];
   readonly upgrades: Pick<Upgrades, 'notices'>;
+  readonly accessNotices: () => Promise<readonly Notice[]>;
   readonly vault: Pick<Vault, 'problem'>;
   readonly stats: Pick<StatStorage, 'query' | 'latest'>;
   readonly alerts: Pick<Alerts, 'notices'>;
@@ -62,10 +63,11 @@ export class ClusterStatus {
   async view(): Promise<StatusView> {
     const { cluster, startedAt, license, nodes, drains, rollouts, stats, now } = this.#parts;
     const refusals = await refusedRequests(stats, now());
+    const access = await this.#parts.accessNotices();
     const views = nodes.views();
     const licensed = license.view();
     const { newest, head } = rollouts;
-    const notices = this.#notices(views, refusals);
+    const notices = this.#notices(views, refusals, access);
     return {
       clusterId: cluster.id,
       clusterName: cluster.name,
@@ -84,7 +86,11 @@ export class ClusterStatus {
     };
   }
 
-  #notices(views: readonly NodeView[], refusals: readonly RefusedRequests[]): Notice[] {
+  #notices(
+    views: readonly NodeView[],
+    refusals: readonly RefusedRequests[],
+    access: readonly Notice[],
+  ): Notice[] {
     const { nodes, rollouts, gossipKeys, vault, alerts, now } = this.#parts;
     const controller = this.#parts.takeover.view();
     // No node reports to a controller on standby, so all else that it knows is out of date.
@@ -106,6 +112,7 @@ export class ClusterStatus {
       ...this.#parts.upgrades.notices(views),
       ...refusedNotices(refusals, views),
       ...drainNotices(views),
+      ...access,
       ...this.#parts.backups.notices(),
       ...rotationNotices(gossipKeys.view(), at),
       ...(vault.problem === undefined ? [] : [vaultNotice(vault.problem)]),

@@ -28,6 +28,8 @@ export const keys = {
   seenLicenses: 'license/seen',
   tokens: 'tokens/',
   token: (secretHash: string): string => `tokens/${secretHash}`,
+  apiTokens: 'api-tokens/',
+  apiToken: (name: string): string => `api-tokens/${name}`,
   nodes: 'nodes/',
   node: (name: string): string => `nodes/${name}`,
   targets: 'targets/',

@@ -2,7 +2,7 @@
 export type Role = 'viewer' | 'operator' | 'admin';
 
 /** A part of the cluster. With both lists: these services at these sites. */
-export interface Scope {
+export type Scope = {
   /**
    * @minItems 1
    * @maxItems 100
@@ -13,7 +13,7 @@ export interface Scope {
    * @maxItems 100
    */
   readonly services?: readonly string[];
-}
+};
 
 /** What a person or a program may do. */
 export interface Rights {

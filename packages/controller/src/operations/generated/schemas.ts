@@ -702,21 +702,17 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         description: 'The role of a user. Each role includes those before it.',
       },
       scope: {
-        $ref: '#/components/schemas/Scope',
+        type: 'object',
+        properties: {
+          sites: { type: 'array', items: { type: 'string' }, minItems: 1, maxItems: 100 },
+          services: { type: 'array', items: { type: 'string' }, minItems: 1, maxItems: 100 },
+        },
+        additionalProperties: false,
         description: 'Absent: the whole cluster. Administrators have no scope.',
       },
       name: { type: 'string' },
     },
     required: ['role', 'name'],
-    additionalProperties: false,
-  },
-  Scope: {
-    description: 'A part of the cluster. With both lists: these services at these sites.',
-    type: 'object',
-    properties: {
-      sites: { type: 'array', items: { type: 'string' }, minItems: 1, maxItems: 100 },
-      services: { type: 'array', items: { type: 'string' }, minItems: 1, maxItems: 100 },
-    },
     additionalProperties: false,
   },
   NewToken: {
@@ -1785,6 +1781,111 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       },
     },
     required: ['name', 'version', 'createdAt', 'createdBy', 'usedBy', 'isPending', 'revisions'],
+    additionalProperties: false,
+  },
+  NewApiToken: {
+    description: 'An API token that was just created or rotated.',
+    type: 'object',
+    properties: {
+      role: {
+        type: 'string',
+        enum: ['viewer', 'operator', 'admin'],
+        description: 'The role of a user. Each role includes those before it.',
+      },
+      scope: {
+        type: 'object',
+        properties: {
+          sites: { type: 'array', items: { type: 'string' }, minItems: 1, maxItems: 100 },
+          services: { type: 'array', items: { type: 'string' }, minItems: 1, maxItems: 100 },
+        },
+        additionalProperties: false,
+        description: 'Absent: the whole cluster. Administrators have no scope.',
+      },
+      name: { type: 'string' },
+      state: {
+        type: 'string',
+        enum: ['active', 'expiring', 'expired'],
+        description: '`expiring`: it should be rotated soon.',
+      },
+      issuedAt: { type: 'integer', description: 'When it was created or last rotated.', minimum: 0 },
+      issuedBy: { type: 'string', description: 'Who has seen its value.' },
+      expiresAt: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+      lastUse: { anyOf: [{ $ref: '#/components/schemas/ApiTokenUse' }, { type: 'null' }] },
+      previous: {
+        anyOf: [
+          {
+            type: 'object',
+            properties: {
+              expiresAt: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+              lastUse: { anyOf: [{ $ref: '#/components/schemas/ApiTokenUse' }, { type: 'null' }] },
+            },
+            required: ['expiresAt', 'lastUse'],
+            additionalProperties: false,
+          },
+          { type: 'null' },
+        ],
+        description: 'The value before the last rotation, while it still works.',
+      },
+      token: { type: 'string', description: 'The secret value. It is returned only this once.' },
+    },
+    required: ['role', 'name', 'state', 'issuedAt', 'issuedBy', 'expiresAt', 'lastUse', 'previous', 'token'],
+    additionalProperties: false,
+  },
+  ApiTokenUse: {
+    description: 'When and from where a token was used. It can be a minute behind.',
+    type: 'object',
+    properties: {
+      at: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+      address: { type: 'string', description: "The client's IP address." },
+    },
+    required: ['at', 'address'],
+    additionalProperties: false,
+  },
+  ApiToken: {
+    description: 'An API token without its value. It acts as `token:NAME`.',
+    type: 'object',
+    properties: {
+      role: {
+        type: 'string',
+        enum: ['viewer', 'operator', 'admin'],
+        description: 'The role of a user. Each role includes those before it.',
+      },
+      scope: {
+        type: 'object',
+        properties: {
+          sites: { type: 'array', items: { type: 'string' }, minItems: 1, maxItems: 100 },
+          services: { type: 'array', items: { type: 'string' }, minItems: 1, maxItems: 100 },
+        },
+        additionalProperties: false,
+        description: 'Absent: the whole cluster. Administrators have no scope.',
+      },
+      name: { type: 'string' },
+      state: {
+        type: 'string',
+        enum: ['active', 'expiring', 'expired'],
+        description: '`expiring`: it should be rotated soon.',
+      },
+      issuedAt: { type: 'integer', description: 'When it was created or last rotated.', minimum: 0 },
+      issuedBy: { type: 'string', description: 'Who has seen its value.' },
+      expiresAt: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+      lastUse: { anyOf: [{ $ref: '#/components/schemas/ApiTokenUse' }, { type: 'null' }] },
+      previous: {
+        anyOf: [
+          {
+            type: 'object',
+            properties: {
+              expiresAt: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+              lastUse: { anyOf: [{ $ref: '#/components/schemas/ApiTokenUse' }, { type: 'null' }] },
+            },
+            required: ['expiresAt', 'lastUse'],
+            additionalProperties: false,
+          },
+          { type: 'null' },
+        ],
+        description: 'The value before the last rotation, while it still works.',
+      },
+    },
+    required: ['role', 'name', 'state', 'issuedAt', 'issuedBy', 'expiresAt', 'lastUse', 'previous'],
     additionalProperties: false,
   },
   Backup: {
@@ -3331,6 +3432,102 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
         },
       },
       required: ['name', 'revisions'],
+      additionalProperties: false,
+    },
+  },
+  'api-token.create': {
+    input: {
+      type: 'object',
+      properties: {
+        name: {
+          type: 'string',
+          pattern: '^[a-z0-9][a-z0-9._-]{0,49}$',
+          expected: "1 to 50 of a-z, 0-9, '.', '_' and '-', beginning with a letter or digit",
+        },
+        role: {
+          type: 'string',
+          enum: ['viewer', 'operator', 'admin'],
+          description: 'The role of a user. Each role includes those before it.',
+        },
+        scope: {
+          type: 'object',
+          properties: {
+            sites: { type: 'array', items: { type: 'string' }, minItems: 1, maxItems: 100 },
+            services: { type: 'array', items: { type: 'string' }, minItems: 1, maxItems: 100 },
+          },
+          additionalProperties: false,
+          description: 'A part of the cluster. With both lists: these services at these sites.',
+        },
+        ttl: {
+          type: 'string',
+          description: 'How long the token is valid: 1m to 730d.',
+          maxLength: 20,
+          default: '90d',
+        },
+      },
+      required: ['name', 'role'],
+      additionalProperties: false,
+    },
+    output: { $ref: '#/components/schemas/NewApiToken' },
+  },
+  'api-token.list': {
+    input: {
+      type: 'object',
+      properties: {},
+      additionalProperties: false,
+      description: 'The input of an operation that needs none.',
+    },
+    output: {
+      type: 'object',
+      properties: { tokens: { type: 'array', items: { $ref: '#/components/schemas/ApiToken' } } },
+      required: ['tokens'],
+      additionalProperties: false,
+    },
+  },
+  'api-token.rotate': {
+    description: 'Name and rights stay the same. This also renews an expired token.',
+    input: {
+      type: 'object',
+      properties: {
+        name: {
+          type: 'string',
+          pattern: '^[a-z0-9][a-z0-9._-]{0,49}$',
+          expected: "1 to 50 of a-z, 0-9, '.', '_' and '-', beginning with a letter or digit",
+        },
+        ttl: {
+          type: 'string',
+          description: 'How long the new value is valid: 1m to 730d. Default: as long as the old one was.',
+          maxLength: 20,
+        },
+        grace: {
+          type: 'string',
+          description: 'How long the old value keeps working: 0s to 30d.',
+          maxLength: 20,
+          default: '1h',
+        },
+      },
+      required: ['name'],
+      additionalProperties: false,
+    },
+    output: { $ref: '#/components/schemas/NewApiToken' },
+  },
+  'api-token.revoke': {
+    input: {
+      type: 'object',
+      properties: {
+        name: {
+          type: 'string',
+          pattern: '^[a-z0-9][a-z0-9._-]{0,49}$',
+          expected: "1 to 50 of a-z, 0-9, '.', '_' and '-', beginning with a letter or digit",
+        },
+      },
+      required: ['name'],
+      additionalProperties: false,
+    },
+    output: {
+      type: 'object',
+      properties: { name: { type: 'string' } },
+      required: ['name'],
       additionalProperties: false,
     },
   },

@@ -1,0 +1,35 @@
+import { hostname } from 'node:os';
+import { formatAddress, isWildcard, parseAddress } from '@shoal/common';
+
+export interface ConsoleAddressOptions {
+  /** The address from the configuration. Undefined: it is derived from the other options. */
+  readonly configured?: string | undefined;
+  /** host:port */
+  readonly listen: string;
+  readonly advertise: readonly string[];
+  readonly tls: boolean;
+}
+
+/** The address at which people open the console. All links and redirects start with it. */
+export class ConsoleAddress {
+  readonly #options: ConsoleAddressOptions;
+  #boundPort: number | undefined;
+
+  constructor(options: ConsoleAddressOptions) {
+    this.#options = options;
+  }
+
+  /** Without a slash at the end. Don't keep it: with port 0, it changes when the server starts to listen. */
+  get url(): string {
+    const { configured, listen, advertise, tls } = this.#options;
+    if (configured !== undefined) return configured.replace(/\/+$/, '');
+    const { host, port } = parseAddress(listen);
+    const [name = isWildcard(host) ? hostname() : host] = advertise;
+    return `${tls ? 'https' : 'http'}://${formatAddress(parseAddress(name, this.#boundPort ?? port))}`;
+  }
+
+  /** The server reports its port. */
+  listensOn(port: number): void {
+    this.#boundPort = port;
+  }
+}

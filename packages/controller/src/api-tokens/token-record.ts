@@ -1,0 +1,46 @@
+import type { ApiTokenUse, ApiTokenView, Rights } from '@shoal/common';
+
+/** One value of a token. Times are ms since the epoch. */
+export interface TokenValue {
+  /** Of the secret. */
+  readonly hash: string;
+  readonly issuedAt: number;
+  readonly issuedBy: string;
+  /** False if it was issued with `admin-credentials.json`, which belongs to no user. */
+  readonly issuedByUser: boolean;
+  readonly expiresAt: number;
+  readonly lastUse: ApiTokenUse | null;
+}
+
+/** An API token in the store. */
+export interface TokenRecord {
+  readonly name: string;
+  readonly rights: Rights;
+  readonly current: TokenValue;
+  /** The value before the last rotation. It expires with the grace period. */
+  readonly previous?: TokenValue;
+}
+
+const longestWarningMs = 14 * 86_400_000;
+
+/** A value is `expiring` in its last 14 days, or the last quarter of its lifetime if that is shorter. */
+export function stateOf({ issuedAt, expiresAt }: TokenValue, now: number): ApiTokenView['state'] {
+  if (now >= expiresAt) return 'expired';
+  return expiresAt - now <= Math.min(longestWarningMs, (expiresAt - issuedAt) / 4) ? 'expiring' : 'active';
+}
+
+/** The token without its hashes. */
+export function tokenView({ name, rights, current, previous }: TokenRecord, now: number): ApiTokenView {
+  const { issuedAt, issuedBy, expiresAt, lastUse } = current;
+  const isInGrace = previous !== undefined && now < previous.expiresAt;
+  return {
+    name,
+    ...rights,
+    state: stateOf(current, now),
+    issuedAt,
+    issuedBy,
+    expiresAt,
+    lastUse,
+    previous: isInGrace ? { expiresAt: previous.expiresAt, lastUse: previous.lastUse } : null,
+  };
+}
