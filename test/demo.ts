@@ -25,6 +25,22 @@ export function shoal(cwd: string, ...args: string[]): Promise<Outcome> {
   });
 }
 
+/** Runs `shoal` on a terminal, and types the answer to its question. `stdout` has all of its output. */
+export function shoalOnTerminal(cwd: string, answer: string, ...args: string[]): Promise<Outcome> {
+  const line = [process.execPath, command, ...args].map((word) => `'${word}'`).join(' ');
+  return new Promise((resolve) => {
+    const child = execFile(
+      'script',
+      ['-qec', line, '/dev/null'],
+      { cwd, timeout: 90_000 },
+      (error, stdout, stderr) => {
+        resolve({ code: error === null ? 0 : Number(error.code ?? 1), stdout, stderr });
+      },
+    );
+    child.stdout?.on('data', (text: string) => text.includes('[y/N]') && child.stdin?.write(answer));
+  });
+}
+
 /**
  * Prepares a demo before its first start: with a spec, and blueprints from this directory. Resolves with the
  * directory of its state.

@@ -32,6 +32,8 @@ gossip.encrypt: AES-256; agents get the key as they enroll.
 gossip.rotateOnRemoval: Replace the key when a node that knows it is removed.
 blueprints:
   { description: "Directories of blueprints besides the built-in ones.", examples: [[/etc/shoal/blueprints]] }
+apply: What happens to changes of the spec.
+apply.unconfirmed: "For an unconfirmed change that removes running services or reverts changes of others: `stop` refuses it, `warn` continues. Default: `stop`; `warn` in clusters that are older than this setting."
 log: The controller's own log.
 log.level: Least severe messages that are written.
 retention: "How much is kept: what is older goes, and the oldest beyond the size."

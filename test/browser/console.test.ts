@@ -199,6 +199,17 @@ async function failedRollout(t: Test, { page, cluster }: Story): Promise<void> {
   await checkLooks(t, page, 'rollouts');
   await goTo(page, 'Apply');
   await page.getByText('Based on revision 2').waitFor();
+  await write(page, spec('theirs').replace('nodes: all', 'nodes: [node-1]'));
+  await plan(page);
+  await page.getByRole('button', { name: 'Apply…' }).click();
+  const dialog = page.getByRole('dialog');
+  await dialog.getByText('It removes the service web from node-2, node-3.').waitFor();
+  t.ok(
+    await dialog.getByRole('button', { name: 'Apply', exact: true }).isDisabled(),
+    'a removal must be confirmed',
+  );
+  await checkLooks(t, page, 'apply-removal');
+  await dialog.getByRole('button', { name: 'Cancel' }).click();
   await write(page, spec('never seen', '      upstreams: ["gone.invalid:99999"]\n'));
   await plan(page);
   await page.getByRole('button', { name: 'Apply…' }).click();

@@ -2,7 +2,7 @@ import { mkdir, readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { NodeView, RolloutView } from '@shoal/common';
 import { test } from 'tap';
-import { type Outcome, prepareDemo, shoal, startDemo, temporaryDirectory } from '../demo.js';
+import { type Outcome, prepareDemo, shoal, shoalOnTerminal, startDemo, temporaryDirectory } from '../demo.js';
 
 // Changes that fail on nodes or because of other operators. Each must give a clear message and keep the
 // services running. Invalid files are tested in bad-input.test.ts.
@@ -168,5 +168,25 @@ test('a failed change is reported clearly and undone', { timeout: 240_000 }, asy
     const restored = await shoal(cwd, 'revision', 'restore', '1');
     t.equal(restored.code, 0, restored.stderr);
     t.same(await answers(), everywhere('200 one'));
+  });
+
+  await t.test('a running service is only removed after a confirmation', async (t) => {
+    const on = (list: string): string => specOf('{}', 'next').replace('nodes: all', `nodes: [${list}]`);
+    await writeFile(join(cwd, 'fewer.yaml'), on('node-1, node-2'));
+    const warning = 'It removes the service app from node-3.';
+    t.match(await shoal(cwd, 'plan', 'fewer.yaml'), { code: 0, stdout: warning });
+    const stopped = await shoal(cwd, 'apply', 'fewer.yaml');
+    t.match(stopped, { code: 5, stderr: warning }, 'a pipeline stops');
+    t.match(stopped.stderr, 'affects 3 of 3 nodes:\n~ services.app.blueprint, services.app.nodes');
+    for (const [key, answer] of Object.entries({ Enter: '\n', 'Ctrl-C': '\x03', 'Ctrl-D': '\x04' }))
+      t.match(
+        await shoalOnTerminal(cwd, answer, 'apply', 'fewer.yaml'),
+        { code: 5, stdout: 'Cancelled' },
+        key,
+      );
+    t.same(await answers(), everywhere('200 one'));
+    t.match(await shoalOnTerminal(cwd, 'y\n', 'apply', 'fewer.yaml'), { code: 0, stdout: warning });
+    await t.rejects(fetch(`http://${network}.3:8080/`));
+    t.match(await apply(on('node-1'), '--yes', '--json'), { code: 0, stderr: 'from node-2' });
   });
 });

@@ -89,6 +89,17 @@ t.test('stored data still opens, and the API still has all its fields', async (t
   });
   t.match(await planned.json(), { nodes: [{}, {}, {}] });
 
+  const removed = await fetch(`${url}/spec/apply`, {
+    method: 'POST',
+    headers: { ...headers, cookie },
+    body: JSON.stringify({ spec: 'cluster: demo\nservices: {}\n' }),
+  });
+  t.match(
+    await removed.json(),
+    { revision: 4, warnings: [/removes the service/] },
+    'pipelines need no confirmation',
+  );
+
   const document = await get<ApiDocument>('/openapi.json');
   const before = apiLines(JSON.parse(await readFile(join(released, 'openapi.json'), 'utf8')) as ApiDocument);
   const now = apiLines(document);

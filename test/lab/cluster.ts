@@ -85,7 +85,7 @@ function clusterOf(lab: Lab, names: readonly string[]): Cluster {
     ask,
     async apply(spec, reason, options) {
       await controller.write('/root/cluster.yaml', spec);
-      const args = ['apply', '/root/cluster.yaml', '--reason', reason];
+      const args = ['apply', '/root/cluster.yaml', '--yes', '--reason', reason];
       return await shoal(args, { timeoutMs: 300_000, ...options });
     },
     async members(seenBy) {

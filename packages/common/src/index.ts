@@ -105,9 +105,10 @@ export { openText, type SealContext, sealKeyBytes, sealText } from './secrets/se
 export * from './secrets/seal-for-node.js';
 export * from './secrets/secret-name.js';
 export * from './secrets/secret-uses.js';
-export * from './spec/diff-specs.js';
+export { diffSpecs } from './spec/diff-specs.js';
 export * from './spec/gate-defaults.js';
 export * from './spec/parse-spec.js';
+export * from './spec/reverted-paths.js';
 export { rolloutStrategies } from './spec/rollout-schema.js';
 export * from './spec/service-order.js';
 export type * from './spec/spec.js';

@@ -56,6 +56,7 @@ export interface ControllerConfig {
   };
   /** Directories of blueprints besides the built-in ones. */
   readonly blueprints: readonly string[];
+  readonly apply: { readonly unconfirmed?: 'stop' | 'warn' };
   readonly log: { readonly level: string };
   readonly retention: {
     readonly logs: RetentionConfig;
@@ -143,6 +144,7 @@ export const controllerConfigSchema: JsonSchema = {
       rotateOnRemoval: { type: 'boolean' },
     }),
     blueprints: { type: 'array', items: text },
+    apply: section({ unconfirmed: { enum: ['stop', 'warn'] } }),
     log: section({ level: { enum: ['trace', 'debug', 'info', 'warn', 'error', 'fatal', 'silent'] } }),
     retention: section({
       logs: retention,
@@ -169,6 +171,7 @@ export const controllerConfigDefaults: object = {
   grpc: { listen: '0.0.0.0:9898', advertise: [] },
   gossip: { listen: '0.0.0.0:9896', encrypt: true, rotateOnRemoval: true },
   blueprints: [],
+  apply: {},
   log: { level: 'info' },
   retention: {
     logs: { age: '7d', bytes: '2GiB' },

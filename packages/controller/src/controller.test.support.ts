@@ -51,9 +51,13 @@ export async function start(
   return controller;
 }
 
-/** A directory with the blueprint. */
-export const fixture = (t: Test): string =>
-  t.testdir({ blueprints: { web: { 'blueprint.yaml': blueprint } } });
+/** A directory with the blueprint, under each of these names. */
+export const fixture = (t: Test, names: readonly string[] = ['web']): string =>
+  t.testdir({
+    blueprints: Object.fromEntries(
+      names.map((name) => [name, { 'blueprint.yaml': blueprint.replaceAll('web', name) }]),
+    ),
+  });
 
 /** Enrolled and connected agents. */
 export async function agents(
@@ -90,7 +94,13 @@ export const apply = (
   basedOn?: number,
 ): Promise<{ revision: number; changed: boolean }> =>
   controller.parts.specChanges.apply(
-    { spec, file: 'cluster.yaml', reason: 'test', ...(basedOn === undefined ? {} : { basedOn }) },
+    {
+      spec,
+      file: 'cluster.yaml',
+      reason: 'test',
+      confirmed: true,
+      ...(basedOn === undefined ? {} : { basedOn }),
+    },
     admin,
   );
 /** Waits until a rollout has ended. */

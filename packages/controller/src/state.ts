@@ -2,6 +2,7 @@ import { type ClockReading, ignoreDiskFull, type Logger, type TrustedLicenseKeys
 import type { LibraryComponents } from './blueprints/blueprint-library.js';
 import { BlueprintLibrary } from './blueprints/blueprint-library.js';
 import { usedBlueprints } from './changes/blueprint-changes.js';
+import { Losses } from './changes/losses.js';
 import { NodeChanges } from './changes/node-changes.js';
 import { SpecChanges } from './changes/spec-changes.js';
 import { SpecChecker } from './changes/spec-checker.js';
@@ -38,7 +39,7 @@ import { Vault } from './vault/vault.js';
 export interface StateComponents {
   readonly config: Pick<
     ControllerConfig,
-    'leaseTtlMs' | 'license' | 'certificateTtlMs' | 'gossip' | 'dataDir'
+    'leaseTtlMs' | 'license' | 'certificateTtlMs' | 'gossip' | 'dataDir' | 'apply'
   >;
   /** Keys of trusted vendors. */
   readonly trustedLicenseKeys: TrustedLicenseKeys;
@@ -186,7 +187,10 @@ export async function openState(parts: StateComponents): Promise<ControllerState
     license,
     blueprints: () => library.current(),
   });
+  const unconfirmed = config.apply.unconfirmed ?? cluster.unconfirmed ?? 'warn';
+  const losses = new Losses({ revisions, manifests, nodes, unconfirmed });
   const planner = new SpecPlanner({
+    losses,
     checker,
     revisions,
     manifests,
@@ -197,6 +201,7 @@ export async function openState(parts: StateComponents): Promise<ControllerState
     drains,
   });
   const specChanges = new SpecChanges({
+    losses,
     checker,
     revisions,
     manifests,

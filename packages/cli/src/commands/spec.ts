@@ -7,6 +7,7 @@ import { positiveInteger } from '../output/arguments.js';
 import { planText } from '../output/plan.js';
 import { strategyOption } from '../output/strategy.js';
 import { followApplied } from './applied.js';
+import { reviewChange } from './review-change.js';
 
 /** Time limit for a dry run, which waits for all nodes, in ms. */
 const dryRunTimeoutMs = 180_000;
@@ -58,6 +59,7 @@ function refuseProblems({ nodes }: Plan): void {
 interface ApplyFlags {
   readonly reason?: string;
   readonly basedOn?: number;
+  readonly yes?: boolean;
   readonly detach?: boolean;
   readonly strategy?: RolloutStrategy;
 }
@@ -70,7 +72,8 @@ async function apply(context: CommandContext, file: string, flags: ApplyFlags): 
     ...(flags.strategy === undefined ? {} : { strategy: flags.strategy }),
   };
   await context.withClient(async (client) => {
-    const applied = await client.call('spec.apply', input);
+    const change = await reviewChange(context, client, input, flags.yes === true);
+    const applied = await client.call('spec.apply', change);
     await followApplied(context, client, applied, flags);
   });
 }
@@ -89,10 +92,11 @@ export function addSpecCommands(program: Command): void {
     .command('apply <file>')
     .summary('Apply a spec: commit it as a new revision and roll it out')
     .description(
-      'Commit a spec as a new revision, roll it out, and wait until the rollout ends (-: standard input). Exits with 7 if the rollout fails, or 5 if it is aborted or superseded.',
+      'Commit a spec as a new revision, roll it out, and wait until the rollout ends (-: standard input). Exits with 7 if the rollout fails, or 5 if it is not confirmed, aborted or superseded.',
     )
     .option('--reason <text>', 'The reason, stored with the revision')
     .option('--based-on <revision>', 'Fail if another revision was committed after this one', positiveInteger)
+    .option('-y, --yes', 'Apply even if it removes running services or reverts changes of others')
     .addOption(strategyOption())
     .option('--detach', "Don't wait for the rollout to end")
     .action(action(apply));

@@ -1,4 +1,4 @@
-import { createInterface } from 'node:readline/promises';
+import { createInterface } from 'node:readline';
 import { ShoalError } from '@shoal/common';
 
 /**
@@ -18,7 +18,11 @@ export async function confirm(question: string): Promise<void> {
   }
   const terminal = createInterface({ input: process.stdin, output: process.stderr });
   try {
-    const answer = await terminal.question(`${question} [y/N] `);
+    const answer = await new Promise<string>((resolve) => {
+      // Ctrl-C and Ctrl-D close the terminal without an answer.
+      terminal.once('close', () => resolve(''));
+      terminal.question(`${question} [y/N] `, resolve);
+    });
     if (/^y(es)?$/i.test(answer.trim())) return;
   } finally {
     terminal.close();

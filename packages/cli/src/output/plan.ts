@@ -1,4 +1,4 @@
-import type { Plan } from '@shoal/common';
+import { listed, type Plan } from '@shoal/common';
 import { blueprintLines, changeLines } from './changes.js';
 import { plannedNodesText } from './planned-nodes.js';
 import { plannedRolloutText } from './planned-rollout.js';
@@ -6,6 +6,28 @@ import { type Palette, printable } from './text.js';
 
 function secretLine({ name, services }: Plan['secrets'][number], paint: Palette): string {
   return `${paint.warn(`~ secret ${printable(name)}`)}: new value (${services.map(printable).join(', ')})\n`;
+}
+
+/** One line for each warning. */
+export function warningLines(warnings: readonly string[], paint: Palette): string {
+  return warnings.map((warning) => `${paint.warn('warning:')} ${printable(warning)}\n`).join('');
+}
+
+/** A plan in a few lines; empty if nothing changes. It has no values, because pipelines keep their output. */
+export function planSummary(plan: Plan, paint: Palette): string {
+  const line = (kind: string, word: string): string => {
+    const paths = plan.changes.filter((change) => change.kind === kind).map(({ path }) => printable(path));
+    return paths.length === 0 ? '' : `${word} ${listed(paths, 5)}\n`;
+  };
+  const lines = [
+    line('added', paint.good('+')),
+    line('changed', paint.warn('~')),
+    line('removed', paint.bad('-')),
+    blueprintLines(plan.blueprints, paint),
+    ...plan.secrets.map((secret) => secretLine(secret, paint)),
+  ].join('');
+  const touched = plan.nodes.filter(({ action }) => action !== 'same').length;
+  return lines === '' ? '' : `This change affects ${touched} of ${plan.nodes.length} nodes:\n${lines}`;
 }
 
 /**
@@ -24,7 +46,7 @@ export function planText(
     plan.text === '' &&
     plan.blueprints.length === 0 &&
     plan.secrets.length === 0;
-  const warnings = plan.warnings.map((w) => `${paint.warn('warning:')} ${printable(w)}\n`).join('');
+  const warnings = warningLines([...(plan.losses ?? []).map(({ text }) => text), ...plan.warnings], paint);
   if (same && touched.length === 0) return `No changes: the nodes already run this spec.\n${warnings}`;
   return [
     // If the newest revision failed, the nodes run an earlier one.

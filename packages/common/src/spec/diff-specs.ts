@@ -28,6 +28,7 @@ function diffValues(before: unknown, after: unknown, path: readonly string[]): S
     : [{ kind: 'changed', path: where, before, after }];
 }
 
-function isMapping(value: unknown): value is Record<string, unknown> {
+/** Whether a value of a spec has keys. */
+export function isMapping(value: unknown): value is Record<string, unknown> {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

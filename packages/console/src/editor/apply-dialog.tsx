@@ -10,7 +10,7 @@ import { type Draft, draft } from '../state/draft.js';
 import { navigate } from '../state/router.js';
 import { Dialog } from '../ui/dialog.js';
 import { DrainedNodes } from '../ui/drained-nodes.js';
-import { ErrorNotice } from '../ui/notice.js';
+import { ErrorNotice, Notice } from '../ui/notice.js';
 import { ReasonField } from '../ui/reason-field.js';
 import { StrategyField } from '../ui/strategy-field.js';
 import { NodeCheckPanel, problemsOf, useNodeCheck } from './node-check.js';
@@ -31,7 +31,9 @@ export function ApplyDialog({ value, plan, onClose }: ApplyDialogProps): JSX.Ele
   const [busy, setBusy] = useState(false);
   const [isConfirmed, setIsConfirmed] = useState(false);
   const check = useNodeCheck(value.text, plan);
-  const wouldFail = problemsOf(check.nodes).length > 0;
+  // The editor starts from the newest revision, so its user has seen the changes of others.
+  const removals = (plan.losses ?? []).filter(({ kind }) => kind === 'removal').map(({ text }) => text);
+  const mustConfirm = problemsOf(check.nodes).length > 0 || removals.length > 0;
   const { strategy, batches } = plan.rollout;
   const affected = plan.nodes.filter(({ action }) => action !== 'same').map(({ node }) => node);
   const specStrategy = strategyWords(strategy, batches.length);
@@ -40,7 +42,13 @@ export function ApplyDialog({ value, plan, onClose }: ApplyDialogProps): JSX.Ele
     setBusy(true);
     setError(undefined);
     try {
-      const change = { spec: value.text, file: 'cluster.yaml', reason, basedOn: value.base };
+      const change = {
+        spec: value.text,
+        file: 'cluster.yaml',
+        reason,
+        basedOn: value.base,
+        confirmed: isConfirmed,
+      };
       const input = strategyOverride === undefined ? change : { ...change, strategy: strategyOverride };
       const { revision, changed } = await call('spec.apply', input);
       if (!changed) return setUnchanged(true);
@@ -62,6 +70,13 @@ export function ApplyDialog({ value, plan, onClose }: ApplyDialogProps): JSX.Ele
           {strategyOverride === undefined ? specStrategy : strategyWords(strategyOverride)}.{' '}
           {failureSentence(plan.rollout)}
         </p>
+        {removals.length > 0 && (
+          <Notice tone="warn" title="This change stops services">
+            {removals.map((text) => (
+              <p key={text}>{text}</p>
+            ))}
+          </Notice>
+        )}
         <DrainedNodes among={affected} />
         <NodeCheckPanel check={check} disabled={busy} />
         {error !== undefined && <ErrorNotice error={error} />}
@@ -72,7 +87,7 @@ export function ApplyDialog({ value, plan, onClose }: ApplyDialogProps): JSX.Ele
           specDefault={`As in the spec: ${specStrategy}`}
         />
         <ReasonField value={reason} onInput={setReason} />
-        {wouldFail && (
+        {mustConfirm && (
           <label class="check">
             <input
               type="checkbox"
@@ -86,7 +101,7 @@ export function ApplyDialog({ value, plan, onClose }: ApplyDialogProps): JSX.Ele
           <button type="button" class="button" onClick={onClose} disabled={busy}>
             Cancel
           </button>
-          <button type="submit" class="button primary" disabled={busy || (wouldFail && !isConfirmed)}>
+          <button type="submit" class="button primary" disabled={busy || (mustConfirm && !isConfirmed)}>
             {busy ? 'Applying…' : 'Apply'}
           </button>
         </div>

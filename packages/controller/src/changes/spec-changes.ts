@@ -20,6 +20,7 @@ import { keys } from '../store/keys.js';
 import type { SerialQueue } from '../store/serial-queue.js';
 import { checkKept, newestSecrets, useWrites } from '../vault/secrets.js';
 import type { Vault } from '../vault/vault.js';
+import type { Losses } from './losses.js';
 import type { SpecChecker, SpecText } from './spec-checker.js';
 
 /** States of a rollout whose spec is running or being rolled out. */
@@ -27,6 +28,7 @@ const wanted: readonly RolloutStatus[] = ['running', 'paused', 'awaiting-promoti
 
 export interface SpecChangesComponents {
   readonly checker: SpecChecker;
+  readonly losses: Pick<Losses, 'check'>;
   readonly revisions: Pick<Revisions, 'head' | 'record' | 'list'>;
   readonly manifests: Pick<Manifests, 'content'>;
   readonly rollouts: Pick<Rollouts, 'newest' | 'commit'>;
@@ -43,6 +45,8 @@ interface Change extends SpecText {
   readonly secrets?: Readonly<Record<string, string>>;
   readonly reason: string;
   readonly basedOn?: number;
+  /** The author accepts its losses. */
+  readonly confirmed?: boolean;
   /** Strategy for this rollout only. Default: from the spec. */
   readonly strategy?: RolloutStrategy;
   /** The audit record. Default: `spec.apply`. */
@@ -67,7 +71,9 @@ export class SpecChanges {
     const { checker, queue } = this.#parts;
     const { spec, blueprints, warnings } = await checker.check(input);
     const applied = await queue.run(() => this.#commit(input, spec, blueprints, actor));
-    return warnings.length === 0 ? applied : { ...applied, warnings };
+    return warnings.length === 0
+      ? applied
+      : { ...applied, warnings: [...warnings, ...(applied.warnings ?? [])] };
   }
 
   /**
@@ -90,6 +96,8 @@ export class SpecChanges {
       file,
       reason,
       secrets: content.secrets,
+      // Undoing is the purpose of a restore.
+      confirmed: true,
       ...(basedOn === undefined ? {} : { basedOn }),
       ...(strategy === undefined ? {} : { strategy }),
       audited: { operation: 'spec.restore', input: { restored: input.revision } },
@@ -122,6 +130,7 @@ export class SpecChanges {
     };
     if (await this.#isSame(record, latest)) return { revision: latest, changed: false };
     const { reason, file, strategy } = input;
+    const warnings = input.confirmed ? [] : await this.#parts.losses.check(spec, actor.name, input.basedOn);
     const { number: revision, specHash, createdAt: at } = record;
     const audit = auditWrite({
       at,
@@ -140,7 +149,7 @@ export class SpecChanges {
     ];
     await rollouts.commit(rollout, head, writes);
     logger.info({ revision, author: actor.name, reason }, 'revision committed');
-    return { revision, changed: true };
+    return { revision, changed: true, ...(warnings.length === 0 ? {} : { warnings }) };
   }
 
   /** @throws ShoalError `conflict` that names the authors of newer revisions */

@@ -25,6 +25,7 @@ import { revisionSummary } from '../rollout/view.js';
 import { newestSecrets } from '../vault/secrets.js';
 import type { Vault } from '../vault/vault.js';
 import { blueprintChanges } from './blueprint-changes.js';
+import type { Losses } from './losses.js';
 import { knownRefusal, planNode } from './plan-node.js';
 import { planSecrets } from './plan-secrets.js';
 import { removalWarnings } from './removal-warnings.js';
@@ -35,6 +36,7 @@ const checkTimeoutMs = 60_000;
 
 export interface SpecPlannerComponents {
   readonly checker: Pick<SpecChecker, 'check'>;
+  readonly losses: Pick<Losses, 'of'>;
   readonly revisions: Pick<Revisions, 'head' | 'record'>;
   readonly manifests: Manifests;
   readonly targets: Pick<Targets, 'get'>;
@@ -56,7 +58,9 @@ export class SpecPlanner {
    * With `onNodes`, the nodes do a dry run; `nodes` limits that to some of them.
    * @throws ShoalError like `SpecChecker.check`, `not_found` for an unknown node
    */
-  async plan(input: SpecText & { onNodes: boolean; nodes?: readonly string[] }): Promise<Plan> {
+  async plan(
+    input: SpecText & { onNodes: boolean; nodes?: readonly string[]; author?: string },
+  ): Promise<Plan> {
     const { checker, revisions, nodes, manifests, rollouts, vault } = this.#parts;
     const { spec, blueprints, warnings } = await checker.check(input);
     const { latest } = (await revisions.head()).value;
@@ -72,6 +76,7 @@ export class SpecPlanner {
       next.map(([place, manifest]) => this.#planNode(place, manifest, isAsked(place.name))),
     );
     const forSecrets = planSecrets(spec, blueprints, vault, before?.secrets ?? {});
+    const losses = await this.#parts.losses.of(spec, input.author ?? '');
     return {
       basedOn: latest,
       against:
@@ -106,6 +111,7 @@ export class SpecPlanner {
         { before: old?.services, blueprints },
       ),
       secrets: forSecrets.secrets,
+      ...(losses.length === 0 ? {} : { losses }),
       warnings: [
         ...warnings,
         ...forSecrets.warnings,

@@ -17,9 +17,11 @@ export interface ClusterIdentity {
   readonly authority: CertificateAuthority;
   /** Signs manifests and leases. */
   readonly signingKey: SigningKey;
+  /** Default of `apply.unconfirmed`. Absent in clusters older than that setting, whose pipelines must keep working. */
+  readonly unconfirmed?: 'stop' | undefined;
 }
 
-interface StoredIdentity {
+interface StoredIdentity extends Pick<ClusterIdentity, 'unconfirmed'> {
   readonly id: string;
   readonly name: string;
   readonly createdAt: number;
@@ -37,6 +39,7 @@ async function create(name: string, now: number): Promise<StoredIdentity> {
     caCertificatePem: authority.certificatePem,
     caKeyPem: authority.keyPem,
     signingKey: createSigningKey(),
+    unconfirmed: 'stop',
   };
 }
 
@@ -71,5 +74,6 @@ export async function openClusterIdentity(store: Store, name: string, now: numbe
       keyPem: stored.caKeyPem,
     }),
     signingKey: stored.signingKey,
+    unconfirmed: stored.unconfirmed,
   };
 }

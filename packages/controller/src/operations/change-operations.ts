@@ -17,8 +17,14 @@ export const changeOperations: Rows<ChangeOperations> = {
     role: 'operator',
     stream: false,
     http: { method: 'POST', path: '/spec/plan' },
-    run: ({ spec, file = 'cluster.yaml', onNodes = false, nodes }, { parts }) =>
-      parts.planner.plan({ spec, file, onNodes, ...(nodes === undefined ? {} : { nodes }) }),
+    run: ({ spec, file = 'cluster.yaml', onNodes = false, nodes }, { parts, actor }) =>
+      parts.planner.plan({
+        spec,
+        file,
+        onNodes,
+        author: actor.name,
+        ...(nodes === undefined ? {} : { nodes }),
+      }),
   },
   'spec.apply': {
     name: 'spec.apply',

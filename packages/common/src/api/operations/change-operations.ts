@@ -26,7 +26,14 @@ export interface ChangeOperations {
     };
     output: Plan;
   };
-  'spec.apply': { input: SpecInput & CommitOptions; output: ApplyResult };
+  'spec.apply': {
+    input: SpecInput &
+      CommitOptions & {
+        /** Apply it even if it removes running services or reverts changes of others. */
+        confirmed?: boolean;
+      };
+    output: ApplyResult;
+  };
   /**
    * The blueprints of that revision are restored too. Default of `reason`: that the revision was restored.
    */

@@ -61,7 +61,7 @@ export interface ApplyResult {
    * then.
    */
   readonly changed: boolean;
-  /** Valid parts of the spec that are probably mistakes, with file:line:column. Absent if there are none. */
+  /** Valid parts of the spec that are probably mistakes, and unconfirmed losses. Absent if there are none. */
   readonly warnings?: readonly string[];
 }
 
@@ -161,6 +161,13 @@ export interface PlanGate {
   readonly minRequests: Integer;
 }
 
+/** Something that a change takes away, and that its author should confirm. */
+export interface Loss {
+  /** `removal`: a service stops on nodes. `revert`: a change by someone else is undone. */
+  readonly kind: 'removal' | 'revert';
+  readonly text: string;
+}
+
 /** What applying a spec would change. */
 export interface Plan {
   /**
@@ -179,5 +186,7 @@ export interface Plan {
   readonly rollout: PlanRollout;
   /** Secrets whose newest value would be rolled out. */
   readonly secrets: readonly PlanSecret[];
+  /** Absent if there are none. */
+  readonly losses?: readonly Loss[];
   readonly warnings: readonly string[];
 }

@@ -67,6 +67,7 @@ export const controllerReasons = {
   'revision-race': 'conflict',
   'spec-too-large': 'invalid_input',
   'spec-other-cluster': 'invalid_input',
+  'apply-unconfirmed': 'conflict',
   'spec-outdated': 'conflict',
   'base-revision-unknown': 'conflict',
   'spec-blueprint-missing': 'invalid_input',

@@ -1490,6 +1490,11 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         items: { $ref: '#/components/schemas/PlanSecret' },
         description: 'Secrets whose newest value would be rolled out.',
       },
+      losses: {
+        type: 'array',
+        items: { $ref: '#/components/schemas/Loss' },
+        description: 'Absent if there are none.',
+      },
       warnings: { type: 'array', items: { type: 'string' } },
     },
     required: [
@@ -1678,6 +1683,20 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     required: ['name', 'services'],
     additionalProperties: false,
   },
+  Loss: {
+    description: 'Something that a change takes away, and that its author should confirm.',
+    type: 'object',
+    properties: {
+      kind: {
+        type: 'string',
+        enum: ['removal', 'revert'],
+        description: '`removal`: a service stops on nodes. `revert`: a change by someone else is undone.',
+      },
+      text: { type: 'string' },
+    },
+    required: ['kind', 'text'],
+    additionalProperties: false,
+  },
   ApplyResult: {
     description: 'The result of applying a spec.',
     type: 'object',
@@ -1692,7 +1711,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         type: 'array',
         items: { type: 'string' },
         description:
-          'Valid parts of the spec that are probably mistakes, with file:line:column. Absent if there are none.',
+          'Valid parts of the spec that are probably mistakes, and unconfirmed losses. Absent if there are none.',
       },
     },
     required: ['revision', 'changed'],
@@ -3305,6 +3324,10 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
           type: 'string',
           enum: ['one-by-one', 'batches', 'canary', 'all-at-once'],
           description: 'Use this strategy instead of the one in the spec. The spec stays as it is.',
+        },
+        confirmed: {
+          type: 'boolean',
+          description: 'Apply it even if it removes running services or reverts changes of others.',
         },
       },
       required: ['spec'],

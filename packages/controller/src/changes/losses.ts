@@ -1,0 +1,112 @@
+import { setImmediate } from 'node:timers/promises';
+import { type Loss, listed, revertedPaths, runsOn, ShoalError, type Spec } from '@shoal/common';
+import type { Manifests } from '../manifests/manifests.js';
+import type { RevisionRecord, Revisions } from '../manifests/revisions.js';
+import type { Nodes } from '../nodes/nodes.js';
+
+/** How many revisions back the changes of others are looked for. */
+const mostRevisions = 200;
+
+export interface LossesComponents {
+  readonly revisions: Pick<Revisions, 'head' | 'record' | 'view'>;
+  readonly manifests: Pick<Manifests, 'content'>;
+  readonly nodes: Pick<Nodes, 'places' | 'measured'>;
+  /** What happens to a change with losses that nobody confirmed. */
+  readonly unconfirmed: 'stop' | 'warn';
+}
+
+/** Finds what an outdated file would take away: running services, and the changes of others. */
+export class Losses {
+  readonly #parts: LossesComponents;
+
+  constructor(parts: LossesComponents) {
+    this.#parts = parts;
+  }
+
+  /** Everything that is lost if this author applies the spec. */
+  async of(spec: Spec, author: string): Promise<Loss[]> {
+    return [...(await this.#removals(spec)), ...(await this.#reverts(spec, author))];
+  }
+
+  /**
+   * Checks a change that nobody confirmed, and returns warnings. An author who names the base revision has seen
+   * the changes of others.
+   *
+   * @throws ShoalError `apply-unconfirmed`
+   */
+  async check(spec: Spec, author: string, basedOn: number | undefined): Promise<string[]> {
+    const losses = basedOn === undefined ? await this.of(spec, author) : await this.#removals(spec);
+    const texts = losses.map(({ text }) => text);
+    if (texts.length === 0 || this.#parts.unconfirmed === 'warn') return texts;
+    throw new ShoalError('apply-unconfirmed', `This change needs confirmation. ${listed(texts, 10, ' ')}`, {
+      hint: 'Nothing was changed. If your file is outdated, get the current one: shoal revision show. To apply it anyway, add --yes (API: "confirmed": true).',
+    });
+  }
+
+  async #specOf(revision: number | undefined): Promise<Spec | undefined> {
+    return revision ? (await this.#parts.manifests.content(revision)).spec : undefined;
+  }
+
+  async #removals(next: Spec): Promise<Loss[]> {
+    const { revisions, nodes } = this.#parts;
+    const head = (await revisions.head()).value;
+    const active = await this.#specOf(head.active);
+    const latest = await this.#specOf(head.latest);
+    const places = nodes.places();
+    return Object.keys({ ...active?.services, ...latest?.services }).flatMap((name): Loss[] => {
+      const leaving = places
+        .filter((place) => {
+          const isIn = (spec: Spec | undefined): boolean => {
+            const service =
+              spec !== undefined && Object.hasOwn(spec.services, name) ? spec.services[name] : undefined;
+            return service !== undefined && runsOn(service, place);
+          };
+          if (isIn(next)) return false;
+          // An unfinished or failed rollout may have reached only some nodes.
+          return (
+            isIn(active) ||
+            (isIn(latest) && nodes.measured(place.name)?.services.some(({ service }) => service === name))
+          );
+        })
+        .map((place) => place.name);
+      if (leaving.length === 0) return [];
+      return [{ kind: 'removal', text: `It removes the service ${name} from ${listed(leaving, 5)}.` }];
+    });
+  }
+
+  /** The revisions back to the author's last one, newest first. Failed ones are left out: they didn't take effect. */
+  async #history(author: string): Promise<RevisionRecord[]> {
+    const { revisions } = this.#parts;
+    const { latest } = (await revisions.head()).value;
+    const history: RevisionRecord[] = [];
+    for (let number = latest; number >= Math.max(1, latest - mostRevisions); number -= 1) {
+      const record = await revisions.record(number);
+      if ((await revisions.view(record)).status === 'failed') continue;
+      history.push(record);
+      if (record.author === author) break;
+    }
+    return history;
+  }
+
+  async #reverts(next: Spec, author: string): Promise<Loss[]> {
+    const history = await this.#history(author);
+    const current = await this.#specOf(history[0]?.number);
+    const reported = new Set<string>();
+    const losses: Loss[] = [];
+    for (const [index, record] of history.slice(0, -1).entries()) {
+      // Parsing many specs must not hold up the agents' connections.
+      await setImmediate();
+      const theirs = [
+        await this.#specOf(history[index + 1]?.number),
+        await this.#specOf(record.number),
+      ] as const;
+      const paths = revertedPaths(theirs, [current, next]).filter((path) => !reported.has(path));
+      if (paths.length === 0) continue;
+      for (const path of paths) reported.add(path);
+      const reason = record.reason === '' ? '' : ` (${JSON.stringify(record.reason.slice(0, 80))})`;
+      const text = `It reverts what ${record.author} changed in revision ${record.number}${reason}: ${listed(paths, 5)}.`;
+      losses.push({ kind: 'revert', text });
+    }
+    return losses;
+  }
+}
