@@ -48,7 +48,18 @@ retention.traffic.age: How old they get.
 retention.traffic.bytes: Disk for those of all nodes together; at least 1MiB.
 retention.audit: Records of who did what.
 retention.audit.age: How old they get.
-retention.audit.bytes: Their size altogether; at least 1MiB.
+retention.audit.bytes: Their size; at least 1MiB. Refused and started attempts may use another quarter of it.
+audit: Where else the audit log goes.
+audit.syslog: A syslog server that gets every audit entry.
+audit.syslog.url:
+  {
+    description: "Protocol, host and port. Default port: 514, or 6514 for TLS.",
+    examples: ["tls://logs.example.com"],
+  }
+audit.syslog.facility: "Facility of the messages. Default: audit."
+audit.syslog.caFile: "File with the CA of the server's certificate. Default: the public CAs."
+audit.syslog.certificateFile: File with a client certificate, if the server requires one.
+audit.syslog.keyFile: File with the client certificate's key.
 retention.events: What happened in the cluster (shoal events).
 retention.events.age: How old they get.
 retention.events.count: Maximum number of events.

@@ -182,6 +182,8 @@ test('a demo with the service on this machine: start, stop and start again', asy
     t.equal((await api.watch(`${base}/events`, 3)).length, 3);
     for (const path of ['rollout/watch', 'logs/watch', 'gossip-keys/watch', 'timeline/watch'])
       await api.watch(`${base}/${path}`, 1);
+    for (const path of ['status', 'verify']) await api.request('GET', `${base}/audit/${path}`);
+    await api.watch(`${base}/audit/watch?after=0`, 1);
     await api.watch(`${base}/backups/download`, 1);
     // The demo has no place for backups, and no staged packages.
     const refused = { backups: 412, 'upgrade/plan': 404 };

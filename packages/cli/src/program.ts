@@ -1,6 +1,7 @@
 import { version } from '@shoal/common';
 import { Command } from 'commander';
 import { addAlertCommands } from './commands/alert.js';
+import { addAuditCommands } from './commands/audit.js';
 import { addBackupCommands } from './commands/backup.js';
 import { addBlueprintCommands } from './commands/blueprint.js';
 import { addCompleteCommand } from './commands/complete.js';
@@ -84,6 +85,7 @@ export function createProgram(): Command {
   addDriftCommand(program);
   addDoctorCommand(program);
   addEventsCommand(program);
+  addAuditCommands(program);
   addLogsCommand(program);
   addStatsCommand(program);
   addBackupCommands(program);

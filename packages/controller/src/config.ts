@@ -16,6 +16,7 @@ import {
   alertsSchema,
   readAlertSettings,
 } from './config/alert-settings.js';
+import { type AuditSettings, auditSchema, syslogTarget } from './config/audit-settings.js';
 import {
   type BackupFile,
   type BackupSettings,
@@ -70,6 +71,7 @@ export interface ControllerConfig {
   /** Path of a license file, used in addition to installed licenses. */
   readonly license?: string;
   readonly certificateTtlMs: number;
+  readonly audit?: AuditSettings;
   readonly alerts: AlertSettings;
   readonly backup: BackupSettings;
 }
@@ -156,6 +158,7 @@ export const controllerConfigSchema: JsonSchema = {
     license: { ...text, pattern: '^/', expected: 'an absolute path' },
     leaseTtl: duration,
     certificateTtl: duration,
+    audit: auditSchema,
     alerts: alertsSchema,
     backup: backupSchema,
   },
@@ -260,6 +263,7 @@ export async function readControllerConfig(sources: ControllerConfigSources): Pr
     flags: { ...inProcess, ...sources.flags },
     defaults: controllerConfigDefaults,
   });
+  if (read.audit?.syslog !== undefined) syslogTarget(read.audit.syslog);
   const { leaseTtl, certificateTtl, retention: kept, alerts, ...rest } = read;
   return {
     ...rest,

@@ -17,9 +17,10 @@ import { repeatFirstRun } from './access/first-run.js';
 import { Alerts } from './alerts/alerts.js';
 import { createReceivers } from './alerts/delivery/create-receiver.js';
 import { addAccessMetrics } from './api/access-metrics.js';
+import { addAuditMetrics } from './api/audit-metrics.js';
 import { addHostMetrics } from './api/host-metrics.js';
 import { createMetrics, type Metrics } from './api/metrics.js';
-import { keepAuditPruned } from './audit/audit-retention.js';
+import { AuditKeeper } from './audit/audit-keeper.js';
 import { Backups } from './backup/backups.js';
 import type { BlueprintLibrary } from './blueprints/blueprint-library.js';
 import { keepCredentialsFile } from './cluster/credentials-file.js';
@@ -129,6 +130,7 @@ interface Core extends Omit<GrpcServerComponents, 'config' | 'certificate'> {
   readonly timeline: Timeline;
   readonly parts: OperationParts;
   readonly metrics: Metrics;
+  readonly auditKeeper: AuditKeeper;
 }
 
 /** A wall clock from a test is assumed to be correct. */
@@ -139,7 +141,7 @@ function clockOf({ now }: ControllerOptions): () => ClockReading {
 /** Opens the storage of logs and stats, the state, and the operations on it. */
 async function openCore(
   config: ControllerConfig,
-  { store, cluster, membership, keyStore }: Foundation,
+  { store, chain, cluster, membership, keyStore }: Foundation,
   options: ControllerOptions,
   logger: Logger,
   now: () => number,
@@ -152,7 +154,15 @@ async function openCore(
   const known: { state?: ControllerState } = {};
   const siteOf = (node: string) => known.state?.nodes.place(node)?.site;
   const { logs, stats, traffic } = await openTelemetry({ config, siteOf, logger, now }, stops);
-  stops.add('audit retention', keepAuditPruned(store, retention.audit, { now, logger }));
+  const auditKeeper = new AuditKeeper({
+    ...config.audit,
+    store,
+    chain,
+    retention: retention.audit,
+    logger,
+    now,
+  });
+  await stops.start('audit', auditKeeper);
   const state = await openState({
     config,
     blueprintDirs,
@@ -231,6 +241,7 @@ async function openCore(
     accessNotices: access.accessNotices,
     backups,
     hosts,
+    auditKeeper,
     upgrades,
     takeover,
     cluster,
@@ -255,6 +266,7 @@ async function openCore(
     stats,
     traffic,
     takeover,
+    auditKeeper,
     liveTraffic: new LiveTraffic(state.nodes, now),
     timeline,
     alerts,
@@ -270,6 +282,7 @@ async function openCore(
     traffic,
     alerts,
   });
+  addAuditMetrics(metrics.registry, auditKeeper);
   addHostMetrics(metrics.registry, hosts);
   addAccessMetrics(metrics.registry, access.accessNotices);
   const dispatcher = createDispatcher({
@@ -296,6 +309,7 @@ async function openCore(
     now,
     parts,
     metrics,
+    auditKeeper,
     timeline,
   };
 }
@@ -325,6 +339,7 @@ async function openServers(
   renewRegularly(state, keepCredentials, logger, stops);
   const http = await openHttpServer({ ...core, config, certificate });
   stops.add('http', () => http.close());
+  stops.add('followers of the audit log', () => core.auditKeeper.interrupt());
   stops.add('followers of events', () => timeline.endFollowers());
   const addresses = { http: formatAddress(http.address), grpc: grpc.address, gossip: membership.address };
   const link = http.firstRunUrl === undefined ? {} : { firstRunUrl: http.firstRunUrl };

@@ -1,17 +1,17 @@
 import { chmod, mkdir } from 'node:fs/promises';
 import { type Logger, lockDirectory, type Parts, version } from '@shoal/common';
+import { type ChainedStore, openChainedStore } from './audit/chained-store.js';
 import { openStore } from './backup/store-copies.js';
 import { type ClusterIdentity, openClusterIdentity } from './cluster/cluster-identity.js';
 import { GossipMembership } from './cluster/gossip-membership.js';
 import { hostsOf, ServerCertificate } from './cluster/server-certificate.js';
 import type { ControllerConfig } from './config.js';
 import { KeyStore } from './gossip-keys/key-store.js';
-import type { LmdbStore } from './store/lmdb-store.js';
 import { undoMigration } from './upgrade/after-rollback.js';
+import { openSealingKey } from './vault/sealing-key.js';
 
 /** What the rest of the controller builds on. */
-export interface Foundation {
-  readonly store: LmdbStore;
+export interface Foundation extends ChainedStore {
   readonly cluster: ClusterIdentity;
   readonly membership: GossipMembership;
   readonly certificate: ServerCertificate;
@@ -30,8 +30,10 @@ export async function openFoundation(
   stops.add('lock', () => lock.release());
   await chmod(config.dataDir, 0o700);
   await undoMigration(config.dataDir, logger, now());
-  const store = await openStore(config.dataDir, logger, now());
-  stops.add('store', () => store.close());
+  const plain = await openStore(config.dataDir, logger, now());
+  stops.add('store', () => plain.close());
+  const { store, chain } = await openChainedStore(plain, await openSealingKey(config.dataDir, plain));
+  stops.add('audit chain', () => store.close());
   const cluster = await openClusterIdentity(store, config.cluster.name, now());
   const keyStore = await KeyStore.open(store, now());
   const membership = await GossipMembership.start({
@@ -59,5 +61,5 @@ export async function openFoundation(
     logger,
   });
   stops.add('certificate', () => certificate.stop());
-  return { store, cluster, membership, certificate, keyStore };
+  return { store, chain, cluster, membership, certificate, keyStore };
 }

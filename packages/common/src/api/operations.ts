@@ -1,5 +1,6 @@
 import type { AlertOperations } from './operations/alert-operations.js';
 import type { ApiTokenOperations } from './operations/api-token-operations.js';
+import type { AuditOperations } from './operations/audit-operations.js';
 import type { BackupOperations } from './operations/backup-operations.js';
 import type { BlueprintOperations } from './operations/blueprint-operations.js';
 import type { ChangeOperations } from './operations/change-operations.js';
@@ -21,6 +22,7 @@ import type { UpgradeOperations } from './operations/upgrade-operations.js';
 export type {
   AlertOperations,
   ApiTokenOperations,
+  AuditOperations,
   BackupOperations,
   BlueprintOperations,
   ChangeOperations,
@@ -66,6 +68,7 @@ export interface OperationTypes
     TrafficOperations,
     UpgradeOperations,
     EventOperations,
+    AuditOperations,
     AlertOperations {}
 
 export type OperationName = keyof OperationTypes;

@@ -5,6 +5,7 @@
 
 export type * from './views/alert-views.js';
 export type * from './views/api-token-views.js';
+export type * from './views/audit-views.js';
 export type * from './views/backup-views.js';
 export type * from './views/blueprint-views.js';
 export type * from './views/cluster-views.js';

@@ -1,27 +1,54 @@
 import t from 'tap';
-import { MemoryStore } from '../store/memory-store.js';
-import { createAuditLog } from './audit.js';
+import { auditWrite } from './audit.js';
 import { pruneAudit } from './audit-retention.js';
+import { change, fillDisk, openLog, refusal, type TestLog } from './chain.test.support.js';
+import { keyOf } from './entries.js';
+import { verifyChain } from './verify.js';
 
-const day = 24 * 3_600_000;
-const now = Date.UTC(2026, 11, 1);
+const prune = async ({ chain }: TestLog, ageMs: number, bytes: number) =>
+  pruneAudit(chain, { retention: { ageMs, bytes }, bytes: (await verifyChain(chain)).bytes, now: 2000 });
+const writes = (length: number, record: (at: number) => ReturnType<typeof change>) => ({
+  writes: Array.from({ length }, (_, index) => auditWrite(record(1000 + index))),
+});
 
 t.test('old audit records are deleted, and the oldest ones if there are too many', async (t) => {
-  const store = new MemoryStore();
-  const log = createAuditLog(store);
-  const actor = { name: 'ann', door: 'http' } as const;
-  for (let age = 1500; age > 0; age -= 1) {
-    await log.record({ at: now - age * day, actor, operation: 'spec.apply', input: null, outcome: 'ok' });
+  const audit = await openLog();
+  await audit.log.record(change(1));
+  const { head } = await audit.keeper().verify();
+  await audit.store.transact(writes(900, change));
+  t.equal(await prune(audit, 700, 1e9), 301);
+  const { main } = (await verifyChain(audit.chain)).bytes;
+  t.equal(await prune(audit, 700, main / 2), 300);
+  t.equal(await prune(audit, 700, main / 2), 0);
+  t.equal((await audit.log.list(1000)).at(-1)?.at, 1600);
+  t.same(await audit.problems(), []);
+  await t.rejects(audit.keeper().verify(head), { message: /^Retention has deleted entry 1,/ });
+  const free = fillDisk(audit.plain, 1);
+  await t.rejects(prune(audit, 1, 1e9));
+  t.same(await audit.problems(), [], 'after an interruption');
+  free();
+  await prune(audit, 1, 1e9);
+  await audit.log.record(change(2000));
+  t.same(await audit.problems(), [], 'after everything was deleted');
+});
+
+t.test('refusals and forged entries push out no other entry', async (t) => {
+  const audit = await openLog();
+  await audit.store.transact(writes(10, change));
+  await audit.store.transact(writes(500, refusal));
+  await audit.plain.transact({ writes: [{ type: 'put', key: keyOf(5), value: Buffer.alloc(50_000) }] });
+  t.ok((await prune(audit, 1e9, 8000)) > 490);
+  t.equal((await audit.log.search({ result: 'ok' })).entries.length, 9);
+  t.same(await audit.problems(), ['changed 5-5']);
+});
+
+t.test('accepted damage stays accepted when the entries around it are deleted', async (t) => {
+  const audit = await openLog();
+  for (const record of [change(1900), refusal(1), change(1901), change(1902)]) await audit.log.record(record);
+  await audit.plain.transact({ writes: [{ type: 'put', key: keyOf(3), value: Buffer.of() }] });
+  await audit.keeper().accept('', { name: 'ann', role: 'admin', door: 'grpc' });
+  for (const ageMs of [500, 100, 1]) {
+    t.ok(await prune(audit, ageMs - 1, 1e9));
+    t.same(await audit.problems(), []);
   }
-  const left = async () => (await log.list(10_000)).map(({ at }) => (now - at) / day);
-  t.equal(await pruneAudit(store, { ageMs: 1200 * day, bytes: 1e9 }, now), 300);
-  t.same(
-    await left(),
-    Array.from({ length: 1200 }, (_, index) => index + 1),
-  );
-  const [entry] = await store.list('audit/');
-  const each = (entry?.key.length ?? 0) + (entry?.value.length ?? 0);
-  t.equal(await pruneAudit(store, { ageMs: 1200 * day, bytes: 700 * each }, now), 500);
-  t.equal((await left()).at(-1), 700);
-  t.equal(await pruneAudit(store, { ageMs: 1200 * day, bytes: 700 * each }, now), 0);
 });

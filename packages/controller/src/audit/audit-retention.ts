@@ -1,60 +1,56 @@
-import type { Logger } from '@shoal/common';
 import type { RetentionConfig } from '../config.js';
-import type { Store } from '../store/store.js';
-import { auditPrefix } from './audit.js';
+import type { Write } from '../store/store.js';
+import type { Chain } from './chain.js';
+import { auditPages, keyOf, sequenceOf } from './entries.js';
+import { type Lane, laneOf, linkTo, numberIn } from './links.js';
 
-const pageSize = 500;
+/** Attempts may use this share of `retention.bytes`, in addition to the other entries. */
+const attemptsShare = 0.25;
+/** With the chain's state, a transaction has 100 writes. */
+const deletedAtOnce = 99;
 
-/**
- * Deletes audit records that are older than `retention.ageMs`, and the oldest ones beyond `retention.bytes`.
- * Returns how many were deleted.
- *
- * @param now - ms since the epoch
- */
-export async function pruneAudit(store: Store, retention: RetentionConfig, now: number): Promise<number> {
-  const oldest = `${auditPrefix}${String(Math.max(0, now - retention.ageMs)).padStart(13, '0')}`;
-  let after: string | undefined;
-  let bytes = 0;
-  let removed = 0;
-  // Newest first: once a record is deleted, so are all older ones.
-  for (;;) {
-    const options = { limit: pageSize, reverse: true, ...(after === undefined ? {} : { after }) };
-    const page = await store.list(auditPrefix, options);
-    const tooMany = page.filter(({ key, value }) => {
-      bytes += key.length + value.length;
-      return key < oldest || bytes > retention.bytes;
-    });
-    if (tooMany.length > 0) {
-      await store.transact({ writes: tooMany.map(({ key }) => ({ type: 'delete', key })) });
-      removed += tooMany.length;
-    }
-    after = page.at(-1)?.key;
-    if (after === undefined || page.length < pageSize) return removed;
-  }
+/** What decides which entries are deleted. */
+export interface Pruning {
+  readonly retention: RetentionConfig;
+  /** The current size of each lane. */
+  readonly bytes: Readonly<Record<Lane, number>>;
+  /** Ms since the epoch. */
+  readonly now: number;
 }
 
-const everyMs = 24 * 3_600_000;
-
-/** Prunes the audit log now and once a day. Returns a function that stops this after the current run. */
-export function keepAuditPruned(
-  store: Store,
-  retention: RetentionConfig,
-  { now, logger }: { readonly now: () => number; readonly logger: Logger },
-): () => Promise<void> {
-  const prune = async (): Promise<void> => {
-    try {
-      const removed = await pruneAudit(store, retention, now());
-      if (removed > 0) logger.info({ removed }, 'old audit records deleted');
-    } catch (thrown) {
-      logger.error({ err: thrown }, 'old audit records not deleted');
+/**
+ * Deletes the oldest entries of each lane while they are too old or the lane is too large. Damaged entries are
+ * kept as evidence. Returns how many were deleted.
+ */
+export async function pruneAudit(
+  chain: Chain,
+  { retention, bytes, now }: Pruning,
+  signal?: AbortSignal,
+): Promise<number> {
+  const state = await chain.state();
+  const pruned = { ...state.pruned };
+  const excess = {
+    main: bytes.main - retention.bytes,
+    attempts: bytes.attempts - retention.bytes * attemptsShare,
+  };
+  const isDone = { main: bytes.main === 0, attempts: bytes.attempts === 0 };
+  let removed = 0;
+  for await (const page of auditPages(chain.store, { after: keyOf(0), limit: deletedAtOnce }, signal)) {
+    const writes: Write[] = [];
+    for (const { key, value } of page) {
+      const entry = chain.signer.open(value);
+      if (entry?.sequence === undefined || entry.sequence !== sequenceOf(key)) continue;
+      const lane = laneOf(entry);
+      if (entry.sequence <= numberIn(pruned[lane])) continue;
+      isDone[lane] ||= excess[lane] <= 0 && entry.at >= now - retention.ageMs;
+      if (isDone[lane]) continue;
+      excess[lane] -= key.length + value.length;
+      pruned[lane] = linkTo(entry);
+      writes.push({ type: 'delete', key });
     }
-  };
-  let pruning = prune();
-  const timer = setInterval(() => {
-    pruning = prune();
-  }, everyMs);
-  return async () => {
-    clearInterval(timer);
-    await pruning;
-  };
+    if (writes.length > 0) await chain.commit({ writes }, [], { pruned: { ...pruned } });
+    removed += writes.length;
+    if (isDone.main && isDone.attempts) break;
+  }
+  return removed;
 }

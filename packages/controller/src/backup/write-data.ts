@@ -1,10 +1,12 @@
 import { join } from 'node:path';
 import { type BackupContentView, writeFileAtomic } from '@shoal/common';
 import { auditWrite } from '../audit/audit.js';
+import { openChainedStore } from '../audit/chained-store.js';
 import { installFileWrites } from '../license/license-file.js';
 import { putJson, updateJson } from '../store/json.js';
 import { keys } from '../store/keys.js';
 import type { Write } from '../store/store.js';
+import { openSealingKey } from '../vault/sealing-key.js';
 import { type BackupRecord, clusterFiles } from './records.js';
 import type { BackupState } from './schedule.js';
 import { withStore } from './store-copies.js';
@@ -72,6 +74,7 @@ export function writeData(
     }
     await store.transact({ writes });
     if (license !== undefined) last.push(...(await installFileWrites(store, license, at, by)));
-    await updateJson<BackupState>(store, keys.backups, (stored) => ({ ...stored, ...state }), last);
+    const chained = await openChainedStore(store, await openSealingKey(directory, store));
+    await updateJson<BackupState>(chained.store, keys.backups, (stored) => ({ ...stored, ...state }), last);
   });
 }

@@ -161,12 +161,4 @@ export const clusterOperations: Rows<ClusterOperations> = {
     http: { method: 'GET', path: '/events' },
     watch: (_input, { parts, signal }) => watchCluster(parts, signal),
   },
-  'audit.list': {
-    name: 'audit.list',
-    summary: 'List who changed what, with the outcome; newest first',
-    role: 'admin',
-    stream: false,
-    http: { method: 'GET', path: '/audit' },
-    run: async ({ limit = 100 }, { audit }) => ({ entries: await audit.list(limit) }),
-  },
 };

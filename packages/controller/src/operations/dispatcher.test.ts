@@ -238,3 +238,15 @@ t.test('rollout.watch returns one rollout until it ends', async (t) => {
   await t.rejects(missing[Symbol.asyncIterator]().next(), { code: 'not_found' });
   t.equal(parts.readers(), 0, 'also after a refusal');
 });
+
+t.test('a flood of changes that are refused after their start becomes a count', async (t) => {
+  const { dispatcher, parts } = createFixture();
+  for (let attempt = 0; attempt < 300; attempt += 1) {
+    parts.failNext(new ShoalError('permission_denied', 'not your node'));
+    await dispatcher.call('node.remove', { name: 'web1' }, actor('admin'), signal).catch(() => undefined);
+  }
+  await dispatcher.audit.flush();
+  const entries = await dispatcher.audit.list(1000);
+  t.equal(entries.length, 111);
+  t.match(entries[0], { count: 190, result: 'refused' });
+});

@@ -1,6 +1,9 @@
 import { didYouMean, type Logger, ShoalError } from '@shoal/common';
 import type { Actor } from '../audit/actor.js';
 import { type AuditLog, createAuditLog, outcomeOf } from '../audit/audit.js';
+import { resultOf } from '../audit/entries.js';
+import { outcomeWithout } from '../audit/redact.js';
+import { RefusedChanges } from '../audit/refused-changes.js';
 import type { Holds } from '../nodes/holds.js';
 import type { Store } from '../store/store.js';
 import type { ChangeRequest } from '../timeline/request-events.js';
@@ -84,6 +87,14 @@ function rowOf(name: string, stream: boolean): AnyOperation {
 export function createDispatcher(components: DispatcherComponents): Dispatcher {
   const { parts, store, logger, observe } = components;
   const audit = createAuditLog(store);
+  const recording = { ...components, refusedChanges: new RefusedChanges(components.now) };
+
+  /** Reads are only recorded if they are refused. Their input is left out: a search can contain anything. */
+  const recordRefusedRead = async (row: AnyOperation, actor: Actor, thrown: unknown): Promise<void> => {
+    const outcome = outcomeOf(thrown);
+    if (changes(row) || resultOf(outcome) !== 'refused') return;
+    await audit.record({ at: components.now(), actor, operation: row.name, input: null, outcome });
+  };
 
   const observed = ({ name: operation, stream }: AnyOperation, actor: Actor) => {
     const startedAt = performance.now();
@@ -117,10 +128,11 @@ export function createDispatcher(components: DispatcherComponents): Dispatcher {
       const row = rowOf(name, false);
       const done = observed(row, actor);
       try {
-        const output = await callRow(row, input, contextOf(actor, signal), components);
+        const output = await callRow(row, input, contextOf(actor, signal), recording);
         done('ok');
         return output;
       } catch (thrown) {
+        await recordRefusedRead(row, actor, thrown);
         throw failed(row, thrown, done);
       }
     },
@@ -133,17 +145,22 @@ export function createDispatcher(components: DispatcherComponents): Dispatcher {
         if (row.stream) yield* row.watch(input as never, contextOf(actor, signal));
         done('ok');
       } catch (thrown) {
+        await recordRefusedRead(row, actor, thrown);
         throw failed(row, thrown, done);
       }
     },
   };
 }
 
+interface Recording extends DispatcherComponents {
+  readonly refusedChanges: RefusedChanges;
+}
+
 async function callRow(
   row: AnyOperation,
   input: unknown,
   context: OperationContext,
-  components: Pick<DispatcherComponents, 'now' | 'requested' | 'holds'>,
+  components: Recording,
 ): Promise<unknown> {
   if (row.stream) throw new ShoalError('internal', `${row.name} returns a stream`);
   if (!changes(row) || row.audit === undefined) {
@@ -165,34 +182,38 @@ async function callAudited(
   row: ChangingRow & { readonly audit: NonNullable<ChangingRow['audit']> },
   input: unknown,
   context: OperationContext,
-  { now, requested, holds }: Pick<DispatcherComponents, 'now' | 'requested' | 'holds'>,
+  { now, requested, refusedChanges, holds }: Recording,
 ): Promise<unknown> {
   const { actor, audit } = context;
-  const record = (outcome: string, recorded: unknown, id?: string) =>
-    audit.record({ at: now(), actor, operation: row.name, input: recorded, outcome }, id);
-  const failed = (thrown: unknown, recorded: unknown, id?: string) => {
-    requested?.({ operation: row.name, input: recorded, actor, error: ShoalError.from(thrown) });
-    return record(outcomeOf(thrown), recorded, id);
-  };
+  const request = { operation: row.name, actor };
+  const report = (thrown: unknown, recorded: unknown) =>
+    requested?.({ ...request, input: recorded, error: ShoalError.from(thrown) });
   try {
+    refusedChanges.check(request);
     checkPermission(row, actor);
     validateInput(row, input);
   } catch (thrown) {
     // Input that isn't valid is left out: it could contain secrets in unexpected places.
-    await failed(thrown, null);
+    report(thrown, null);
+    await audit.record({ ...request, at: now(), input: null, outcome: outcomeOf(thrown), refused: true });
     throw thrown;
   }
   const recorded = row.audit.input(input as never);
+  const record = (outcome: string, id?: string) =>
+    audit.record({ ...request, at: now(), input: recorded, outcome }, id);
   const own = row.audit.writtenByPart;
-  const id = own === undefined ? await record('started', recorded) : undefined;
+  const id = own === undefined ? await record('started') : undefined;
   requested?.({ operation: row.name, input: recorded, actor });
   try {
     holds?.check(row.name);
     const output = await row.run(input as never, context);
-    if (own === undefined || !own(output as never)) await record('ok', recorded, id);
+    if (own === undefined || !own(output as never)) await record('ok', id);
     return output;
   } catch (thrown) {
-    await failed(thrown, recorded, id);
+    const outcome = outcomeWithout(thrown, input, recorded);
+    if (id !== undefined && resultOf(outcome) === 'refused') refusedChanges.count(request);
+    report(thrown, recorded);
+    await record(outcome, id);
     throw thrown;
   }
 }

@@ -2,6 +2,7 @@ import type { ClusterEvent, EventView, LogLine, MemberView } from '@shoal/common
 import { ShoalError } from '@shoal/common';
 import { BoundedQueue } from '../store/bounded-queue.js';
 import { fakeApiTokens } from './fake-api-tokens.test.support.js';
+import { fakeAuditKeeper } from './fake-audit.test.support.js';
 import { fakeBackups } from './fake-backups.test.support.js';
 import { fakeMaintenance } from './fake-maintenance.test.support.js';
 import { fakeTraffic } from './fake-traffic.test.support.js';
@@ -371,6 +372,7 @@ export function createFakeParts(): FakeParts {
       view: async () => ({ ahead: [], restored: 1, newer: null, warnings: [] }),
       decide: async () => ({ revision: 4, rollout: 'none' }),
     },
+    auditKeeper: fakeAuditKeeper,
     backups: fakeBackups,
     alerts: { test: async () => [{ receiver: 'webhook chat.example.com', error: null }] },
   };

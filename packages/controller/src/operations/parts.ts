@@ -1,5 +1,6 @@
 import type { Alerts } from '../alerts/alerts.js';
 import type { ApiTokens } from '../api-tokens/api-tokens.js';
+import type { AuditKeeper } from '../audit/audit-keeper.js';
 import type { Backups } from '../backup/backups.js';
 import type { BlueprintLibrary } from '../blueprints/blueprint-library.js';
 import type { NodeChanges } from '../changes/node-changes.js';
@@ -66,6 +67,7 @@ export interface OperationParts {
   readonly liveTraffic: Pick<LiveTraffic, 'watch'>;
   readonly services: Pick<Services, 'list' | 'get'>;
   readonly events: Pick<EventBus, 'subscribe'>;
+  readonly auditKeeper: Pick<AuditKeeper, 'follow' | 'status' | 'verify' | 'accept'>;
   readonly alerts: Pick<Alerts, 'test'>;
   readonly timeline: Pick<Timeline, 'list' | 'follow'>;
 }

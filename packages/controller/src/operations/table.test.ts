@@ -193,7 +193,11 @@ t.test('every operation, as every role, over gRPC and HTTP', async (t) => {
           const known = new Set(before.map(({ id }) => id));
           const records = (await api.dispatcher.audit.list(1000)).filter(({ id }) => !known.has(id));
           const own = auditedByPart.includes(row.name) && allowed(row, role);
-          t.equal(records.length, changes(row) && !own ? 1 : 0, 'changes are recorded');
+          t.equal(
+            records.length,
+            (changes(row) && !own) || !allowed(row, role) ? 1 : 0,
+            'changes and refusals are recorded',
+          );
           for (const record of records) {
             t.match(record, { door: name, operation: row.name });
             t.equal(record.outcome.split(':')[0], allowed(row, role) ? 'ok' : 'permission_denied');

@@ -1,6 +1,7 @@
 import type { OperationDescription } from '@shoal/common';
 import { alertOperations } from './alert-operations.js';
 import { apiTokenOperations } from './api-token-operations.js';
+import { auditOperations } from './audit-operations.js';
 import { backupOperations } from './backup-operations.js';
 import { blueprintOperations } from './blueprint-operations.js';
 import { changeOperations } from './change-operations.js';
@@ -47,6 +48,7 @@ export const operationTable: OperationTable = {
   ...telemetryOperations,
   ...trafficOperations,
   ...upgradeOperations,
+  ...auditOperations,
   ...eventOperations,
   ...alertOperations,
 };
@@ -61,7 +63,7 @@ export function findOperation(name: string): AnyOperation | undefined {
   return byName.get(name);
 }
 
-/** True if the operation changes something: only these are audited. */
+/** True if the operation changes something: these are always audited. */
 export function changes(row: AnyOperation): boolean {
   return !row.stream && row.audit !== undefined;
 }

@@ -7,6 +7,7 @@ import {
   version,
 } from '@shoal/common';
 import type { Alerts } from '../alerts/alerts.js';
+import type { AuditKeeper } from '../audit/audit-keeper.js';
 import type { Backups } from '../backup/backups.js';
 import type { GossipKeys } from '../gossip-keys/gossip-keys.js';
 import type { LicenseKeeper } from '../license/license-keeper.js';
@@ -45,6 +46,7 @@ export interface StatusComponents {
   readonly hosts: () => readonly HostCondition[];
   readonly upgrades: Pick<Upgrades, 'notices'>;
   readonly accessNotices: () => Promise<readonly Notice[]>;
+  readonly auditKeeper: Pick<AuditKeeper, 'notices'>;
   readonly vault: Pick<Vault, 'problem'>;
   readonly stats: Pick<StatStorage, 'query' | 'latest'>;
   readonly alerts: Pick<Alerts, 'notices'>;
@@ -109,6 +111,7 @@ export class ClusterStatus {
       ...(rollout === undefined ? [] : [rollout]),
       ...this.#parts.maintenance.notices(),
       ...updateNotices(views),
+      ...this.#parts.auditKeeper.notices(),
       ...this.#parts.upgrades.notices(views),
       ...refusedNotices(refusals, views),
       ...drainNotices(views),

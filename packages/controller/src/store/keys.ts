@@ -15,6 +15,8 @@ export const keys = {
   controllers: 'cluster/controllers',
   peers: 'cluster/peers',
   alerts: 'cluster/alerts',
+  auditChain: 'audit-chain',
+  auditSyslog: 'audit-syslog',
   checkpoints: 'recovery/checkpoints',
   nodesAhead: 'recovery/ahead/',
   nodeAhead: (name: string): string => `recovery/ahead/${name}`,

@@ -1,14 +1,8 @@
-import type {
-  AuditEntry,
-  ClusterEvent,
-  NewTokenView,
-  StatusView,
-  TokenView,
-} from '../views/cluster-views.js';
+import type { ClusterEvent, NewTokenView, StatusView, TokenView } from '../views/cluster-views.js';
 import type { MemberView, NodeView } from '../views/node-views.js';
 import type { Integer } from '../views/numbers.js';
 import type { IdentityView, OperationDescription } from '../views/operation-views.js';
-import type { ListLimit, Name, NoInput } from './inputs.js';
+import type { Name, NoInput } from './inputs.js';
 
 type DrainInput = {
   /** Name of the node. */
@@ -72,5 +66,4 @@ export interface ClusterOperations {
 
   /** Starts with a `node` event for each node. */
   'event.watch': { input: NoInput; output: ClusterEvent; stream: true };
-  'audit.list': { input: ListLimit; output: { entries: readonly AuditEntry[] } };
 }

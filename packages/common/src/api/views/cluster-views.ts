@@ -67,18 +67,6 @@ export interface LatestSample {
   readonly values: Readonly<Record<string, number>>;
 }
 
-/** One record of the audit log. */
-export interface AuditEntry {
-  readonly id: string;
-  readonly at: Timestamp;
-  readonly actor: string;
-  /** `grpc` or `http`; `controller` for changes that the controller makes by itself. */
-  readonly door: string;
-  readonly operation: string;
-  readonly input: unknown;
-  readonly outcome: string;
-}
-
 /** Services of a node that an operator drained. */
 export interface DrainedNode {
   readonly node: string;

@@ -19,6 +19,7 @@ export const cliReasons = {
   'rollout-aborted': 'conflict',
   'rollout-superseded': 'conflict',
   'dry-run-refused': 'step_failed',
+  'audit-damaged': 'step_failed',
   'maintenance-failed': 'step_failed',
   'maintenance-aborted': 'failed_precondition',
   'drain-incomplete': 'unavailable',

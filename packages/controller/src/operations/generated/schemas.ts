@@ -1223,24 +1223,6 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       },
     ],
   },
-  AuditEntry: {
-    description: 'One record of the audit log.',
-    type: 'object',
-    properties: {
-      id: { type: 'string' },
-      at: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
-      actor: { type: 'string' },
-      door: {
-        type: 'string',
-        description: '`grpc` or `http`; `controller` for changes that the controller makes by itself.',
-      },
-      operation: { type: 'string' },
-      input: {},
-      outcome: { type: 'string' },
-    },
-    required: ['id', 'at', 'actor', 'door', 'operation', 'input', 'outcome'],
-    additionalProperties: false,
-  },
   InstalledLicense: {
     description: 'The license after the installation of another one.',
     type: 'object',
@@ -2742,6 +2724,120 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     required: ['id', 'at', 'kind', 'severity', 'node', 'service', 'by', 'text', 'link'],
     additionalProperties: false,
   },
+  AuditEntry: {
+    description: 'One record of the audit log.',
+    type: 'object',
+    properties: {
+      id: { type: 'string', description: 'The start of a change and its outcome have the same id.' },
+      at: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+      actor: { type: 'string', description: 'Empty if the caller is unknown.' },
+      door: {
+        type: 'string',
+        description: '`grpc` or `http`; `controller` for changes that the controller makes by itself.',
+      },
+      address: { type: 'string', description: "The client's IP address." },
+      credential: {
+        type: 'object',
+        properties: {
+          kind: {
+            type: 'string',
+            enum: ['session', 'token', 'certificate'],
+            description:
+              '`session`: a login by browser or `shoal login`. `token`: an API token. `certificate`: `admin-credentials.json`.',
+          },
+          id: { type: 'string' },
+        },
+        required: ['kind', 'id'],
+        additionalProperties: false,
+        description: 'What proved the identity. The id is no secret.',
+      },
+      operation: { type: 'string' },
+      input: {},
+      outcome: { type: 'string' },
+      result: {
+        type: 'string',
+        enum: ['ok', 'failed', 'refused', 'started'],
+        description:
+          '`refused`: not allowed, or not valid. `started`: still in progress, or interrupted by a crash.',
+      },
+      count: { type: 'integer', description: 'The entry stands for this many refused attempts.' },
+      imported: {
+        type: 'boolean',
+        description:
+          "It was written outside the chain, usually by an earlier version. The chain doesn't prove its origin.",
+      },
+      sequence: { type: 'integer', description: 'Its number in the chain.' },
+      hash: { type: 'string' },
+    },
+    required: ['id', 'at', 'actor', 'door', 'operation', 'input', 'outcome', 'result'],
+    additionalProperties: false,
+  },
+  AuditStatus: {
+    description: 'The state of the audit log.',
+    type: 'object',
+    properties: {
+      sequence: { type: 'integer', description: 'The number of the newest entry.' },
+      check: {
+        anyOf: [{ $ref: '#/components/schemas/AuditCheck' }, { type: 'null' }],
+        description: 'The latest check; null until the first one has ended.',
+      },
+      syslog: {
+        anyOf: [
+          {
+            type: 'object',
+            properties: {
+              url: { type: 'string' },
+              pending: { type: 'integer' },
+              error: { anyOf: [{ type: 'string' }, { type: 'null' }] },
+            },
+            required: ['url', 'pending', 'error'],
+            additionalProperties: false,
+          },
+          { type: 'null' },
+        ],
+        description: "Null if syslog isn't configured.",
+      },
+    },
+    required: ['sequence', 'check', 'syslog'],
+    additionalProperties: false,
+  },
+  AuditCheck: {
+    description: "The result of checking the audit log's chain.",
+    type: 'object',
+    properties: {
+      at: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+      entries: { type: 'integer', description: 'How many entries were checked.' },
+      imported: { type: 'integer', description: 'How many of them were imported.' },
+      head: {
+        type: 'string',
+        description:
+          '`NUMBER:HASH` of the newest `ok` or `failed` entry. Keep it elsewhere for later checks.',
+      },
+      problems: {
+        type: 'array',
+        items: { $ref: '#/components/schemas/AuditProblem' },
+        description: 'The first 100. Empty: the chain is intact.',
+      },
+      accepted: { type: 'integer', description: 'How many earlier problems administrators have accepted.' },
+    },
+    required: ['at', 'entries', 'imported', 'head', 'problems', 'accepted'],
+    additionalProperties: false,
+  },
+  AuditProblem: {
+    description: "A place where the audit log isn't as it was written.",
+    type: 'object',
+    properties: {
+      kind: { type: 'string', enum: ['changed', 'removed', 'inserted', 'moved', 'end', 'head', 'key'] },
+      from: {
+        type: 'integer',
+        description: 'The numbers of the first and the last entry that can be affected; 0 if there are none.',
+      },
+      to: { type: 'integer' },
+      text: { type: 'string' },
+    },
+    required: ['kind', 'from', 'to', 'text'],
+    additionalProperties: false,
+  },
   ReceiverTest: {
     description: 'The result of a test message to a receiver of alerts.',
     type: 'object',
@@ -3016,27 +3112,6 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
       description: 'The input of an operation that needs none.',
     },
     output: { $ref: '#/components/schemas/ClusterEvent' },
-  },
-  'audit.list': {
-    input: {
-      type: 'object',
-      properties: {
-        limit: {
-          description: 'Maximum number of items.',
-          type: 'integer',
-          minimum: 1,
-          maximum: 1000,
-          default: 100,
-        },
-      },
-      additionalProperties: false,
-    },
-    output: {
-      type: 'object',
-      properties: { entries: { type: 'array', items: { $ref: '#/components/schemas/AuditEntry' } } },
-      required: ['entries'],
-      additionalProperties: false,
-    },
   },
   'license.get': {
     input: {
@@ -4344,6 +4419,125 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
       additionalProperties: false,
     },
     output: { $ref: '#/components/schemas/Event' },
+  },
+  'audit.list': {
+    input: {
+      type: 'object',
+      properties: {
+        limit: {
+          description: 'Maximum number of items.',
+          type: 'integer',
+          minimum: 1,
+          maximum: 1000,
+          default: 100,
+        },
+        user: {
+          type: 'string',
+          minLength: 1,
+          maxLength: 200,
+          description: 'Only entries of this user, or of `token:NAME`. Case is ignored.',
+        },
+        operation: {
+          type: 'string',
+          minLength: 1,
+          maxLength: 200,
+          description: 'Only this operation (`secret.set`), or this group of operations (`secret`).',
+        },
+        result: {
+          type: 'string',
+          enum: ['ok', 'failed', 'refused', 'started'],
+          description: 'Only entries with this result.',
+        },
+        since: { type: 'integer', description: 'Only entries from this time on.', minimum: 0 },
+        until: { type: 'integer', description: 'Only entries up to this time.', minimum: 0 },
+        before: {
+          type: 'string',
+          description: 'The `next` of the previous page.',
+          minLength: 1,
+          maxLength: 1000,
+        },
+      },
+      additionalProperties: false,
+    },
+    output: {
+      type: 'object',
+      properties: {
+        entries: { type: 'array', items: { $ref: '#/components/schemas/AuditEntry' } },
+        next: { type: 'string', description: 'There are older entries. Pass this as `before` to get them.' },
+      },
+      required: ['entries'],
+      additionalProperties: false,
+    },
+  },
+  'audit.follow': {
+    input: {
+      type: 'object',
+      properties: {
+        user: {
+          type: 'string',
+          minLength: 1,
+          maxLength: 200,
+          description: 'Only entries of this user, or of `token:NAME`. Case is ignored.',
+        },
+        operation: {
+          type: 'string',
+          minLength: 1,
+          maxLength: 200,
+          description: 'Only this operation (`secret.set`), or this group of operations (`secret`).',
+        },
+        result: {
+          type: 'string',
+          enum: ['ok', 'failed', 'refused', 'started'],
+          description: 'Only entries with this result.',
+        },
+        since: { type: 'integer', description: 'Only entries from this time on.', minimum: 0 },
+        after: {
+          type: 'integer',
+          description: 'Start after the entry with this number. Default: the newest.',
+          minimum: 0,
+        },
+      },
+      additionalProperties: false,
+    },
+    output: { $ref: '#/components/schemas/AuditEntry' },
+  },
+  'audit.status': {
+    input: {
+      type: 'object',
+      properties: {},
+      additionalProperties: false,
+      description: 'The input of an operation that needs none.',
+    },
+    output: { $ref: '#/components/schemas/AuditStatus' },
+  },
+  'audit.verify': {
+    input: {
+      type: 'object',
+      properties: {
+        head: {
+          type: 'string',
+          description: 'The head from an earlier check, which the log must still contain.',
+          maxLength: 100,
+        },
+      },
+      additionalProperties: false,
+    },
+    output: { $ref: '#/components/schemas/AuditCheck' },
+  },
+  'audit.accept': {
+    input: {
+      type: 'object',
+      properties: {
+        reason: {
+          type: 'string',
+          description: 'What caused the problems, for later readers.',
+          maxLength: 1000,
+          default: '',
+        },
+      },
+      additionalProperties: false,
+    },
+    output: { $ref: '#/components/schemas/AuditCheck' },
   },
   'alert.test': {
     input: {
