@@ -228,6 +228,14 @@ groups:
           summary: "Scheduled backups of {{ $labels.instance }} are failing"
           description: "Run shoal status to see why."
 
+      - alert: ShoalSingleSignOnFailing
+        expr: shoal_sso_failing == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "Single sign-on to {{ $labels.instance }} is failing"
+          description: "Run shoal status to see why. Local users can still log in."
+
       - alert: ShoalClocksDiffer
         expr: abs(shoal_clock_offset_seconds) > 30
         for: 5m

@@ -80,6 +80,33 @@ backup.s3.region: "Region of the bucket. Default: us-east-1."
 backup.s3.prefix: Folder in the bucket.
 backup.s3.accessKeyId: Id of the access key.
 backup.s3.secretKeyFile: File with the secret access key.
+sso: Login with an OpenID Connect provider.
+sso.name: The provider's name on the login button.
+sso.issuer:
+  {
+    description: "The provider's issuer, exactly as it writes it.",
+    examples: ["https://id.example.com/realms/staff"],
+  }
+sso.clientId: Id of the client at the provider.
+sso.clientSecretFile: File with the client's secret.
+sso.clientAuth: "How the secret is sent. Default: basic."
+sso.register: Whether the controller creates its own client at the provider.
+sso.registrationTokenFile: File with the initial access token for the registration.
+sso.caFile: File with the PEM certificates to trust for the provider.
+sso.scopes: "Scopes to request besides openid. Default: profile, email."
+sso.nameClaim: "The claim with the user's name. Default: preferred_username."
+sso.roleClaim:
+  {
+    description: "Name or path of the claim with the roles. Default: groups.",
+    examples: [realm_access.roles],
+  }
+sso.roles: Which values of the claim give which role. The highest role applies.
+sso.roles[].value: A value of the role claim.
+sso.roles[].role: The role that it gives.
+sso.roles[].sites: Limits the role to these sites.
+sso.roles[].services: Limits the role to these services.
+sso.defaultRole: The role of people who match no rule. If unset, they are kept out.
+sso.gracePeriod: "How long sessions last while the provider can't confirm them; at least 30s. Default: 1h."
 alerts: When something is an alert, and who is notified.
 alerts.after: Alerts are sent once they have lasted this long.
 alerts.repeat: Time after which an alert that is still active is sent again; at least 1m.

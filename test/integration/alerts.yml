@@ -270,6 +270,18 @@ tests:
           - labels: 'ALERTS{alertname="ShoalBackupFailing",alertstate="firing",severity="warning"}'
             value: 1
 
+  - name: single sign-on that keeps failing
+    interval: 1m
+    input_series:
+      - { series: shoal_sso_failing, values: "1x2 0x2 1x10" }
+    promql_expr_test:
+      - { expr: 'ALERTS{alertstate="firing"}', eval_time: 8m, exp_samples: [] }
+      - expr: ALERTS
+        eval_time: 13m
+        exp_samples:
+          - labels: 'ALERTS{alertname="ShoalSingleSignOnFailing",alertstate="firing",severity="warning"}'
+            value: 1
+
   - name: maintenance that fails again when it is repeated
     interval: 1m
     input_series:

@@ -25,6 +25,7 @@ import {
   readBackupSettings,
 } from './config/backup-settings.js';
 import { type HttpSettings, publicHttpProperties, readHttpSettings } from './config/http-settings.js';
+import { readSsoSettings, type SsoFile, type SsoSettings, ssoSchema } from './config/sso-settings.js';
 
 /** How much is kept. Older data is deleted, and the oldest if the total is too large. */
 export interface RetentionConfig {
@@ -72,6 +73,7 @@ export interface ControllerConfig {
   readonly license?: string;
   readonly certificateTtlMs: number;
   readonly audit?: AuditSettings;
+  readonly sso?: SsoSettings;
   readonly alerts: AlertSettings;
   readonly backup: BackupSettings;
 }
@@ -82,7 +84,10 @@ interface RetentionFile {
 }
 
 interface ConfigFile
-  extends Omit<ControllerConfig, 'retention' | 'leaseTtlMs' | 'certificateTtlMs' | 'alerts' | 'backup'> {
+  extends Omit<
+    ControllerConfig,
+    'retention' | 'leaseTtlMs' | 'certificateTtlMs' | 'sso' | 'alerts' | 'backup'
+  > {
   readonly retention: {
     readonly logs: RetentionFile;
     readonly stats: RetentionFile;
@@ -92,6 +97,7 @@ interface ConfigFile
   };
   readonly leaseTtl?: string;
   readonly certificateTtl: string;
+  readonly sso?: SsoFile;
   readonly alerts: AlertsFile;
   readonly backup: BackupFile;
 }
@@ -159,6 +165,7 @@ export const controllerConfigSchema: JsonSchema = {
     leaseTtl: duration,
     certificateTtl: duration,
     audit: auditSchema,
+    sso: ssoSchema,
     alerts: alertsSchema,
     backup: backupSchema,
   },
@@ -264,7 +271,7 @@ export async function readControllerConfig(sources: ControllerConfigSources): Pr
     defaults: controllerConfigDefaults,
   });
   if (read.audit?.syslog !== undefined) syslogTarget(read.audit.syslog);
-  const { leaseTtl, certificateTtl, retention: kept, alerts, ...rest } = read;
+  const { leaseTtl, certificateTtl, retention: kept, alerts, sso, ...rest } = read;
   return {
     ...rest,
     http: readHttpSettings(read.http),
@@ -277,6 +284,7 @@ export async function readControllerConfig(sources: ControllerConfigSources): Pr
     },
     leaseTtlMs: leaseTtl === undefined ? undefined : atLeast('leaseTtl', leaseTtl, '1m'),
     certificateTtlMs: atLeast('certificateTtl', certificateTtl, '1h'),
+    ...(sso && { sso: readSsoSettings(sso) }),
     alerts: readAlertSettings(alerts),
     backup: readBackupSettings(read.backup),
   };

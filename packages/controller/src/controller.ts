@@ -35,7 +35,7 @@ import { createTakeover } from './create-takeover.js';
 import { type Foundation, openFoundation } from './foundation.js';
 import { renewLeases } from './license/cluster-license.js';
 import { LiveTraffic } from './nodes/live-traffic.js';
-import { openAccess } from './open-access.js';
+import { type Access, openAccess } from './open-access.js';
 import { type GrpcServerComponents, openGrpcServer } from './open-grpc-server.js';
 import { openHttpServer } from './open-http-server.js';
 import { openTelemetry } from './open-telemetry.js';
@@ -77,6 +77,8 @@ export interface RunningController {
   readonly config: ControllerConfig;
   /** What operations work with, for tests. */
   readonly parts: OperationParts;
+  /** What identifies callers, for tests. */
+  readonly access: Access;
   /** One-time link for creating the console's first administrator; undefined if there are users. Secret. */
   readonly firstRunUrl?: string;
   /** The listen addresses with the actual ports, host:port. */
@@ -340,12 +342,14 @@ async function openServers(
   const http = await openHttpServer({ ...core, config, certificate });
   stops.add('http', () => http.close());
   stops.add('followers of the audit log', () => core.auditKeeper.interrupt());
+  core.access.sso?.start();
+  stops.add('single sign-on', () => core.access.sso?.stop());
   stops.add('followers of events', () => timeline.endFollowers());
   const addresses = { http: formatAddress(http.address), grpc: grpc.address, gossip: membership.address };
   const link = http.firstRunUrl === undefined ? {} : { firstRunUrl: http.firstRunUrl };
   const reload = (): Promise<void> =>
     core.access.consoleCertificate.reload().then(() => state.license.reload());
-  return { config, parts, addresses, credentialsFile, reload, ...link };
+  return { config, parts, access: core.access, addresses, credentialsFile, reload, ...link };
 }
 
 /**

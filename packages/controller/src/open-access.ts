@@ -10,8 +10,10 @@ import { createAuditLog } from './audit/audit.js';
 import type { ClusterIdentity } from './cluster/cluster-identity.js';
 import { ConsoleCertificate } from './cluster/console-certificate.js';
 import type { ControllerConfig } from './config.js';
+import { openSingleSignOn, type SingleSignOn } from './sso/single-sign-on.js';
 import type { Store } from './store/store.js';
 import { consoleAddressOf } from './surroundings.js';
+import { openSealingKey } from './vault/sealing-key.js';
 
 export interface AccessComponents {
   readonly config: ControllerConfig;
@@ -29,6 +31,8 @@ export interface Access {
   readonly apiTokens: ApiTokens;
   /** What needs an administrator's attention. */
   readonly accessNotices: () => Promise<Notice[]>;
+  /** Undefined: not configured. */
+  readonly sso: SingleSignOn | undefined;
   readonly users: Users;
   readonly sessions: Sessions;
   readonly checkLogin: Login;
@@ -42,6 +46,17 @@ export async function openAccess({ config, cluster, store, logger, now }: Access
   const consoleAddress = consoleAddressOf(config);
   const consoleCertificate = new ConsoleCertificate(config.http, logger, now);
   const proxies = new Proxies(config.http.trustedProxies, now);
+  const sealingKey = await openSealingKey(config.dataDir, store);
+  const sso = await openSingleSignOn(config.sso, {
+    store,
+    users,
+    sessions,
+    audit: createAuditLog(store),
+    key: sealingKey,
+    consoleAddress,
+    logger,
+    now,
+  });
   return {
     consoleAddress,
     consoleCertificate,
@@ -49,9 +64,11 @@ export async function openAccess({ config, cluster, store, logger, now }: Access
     accessNotices: async () => [
       ...consoleCertificate.notices(),
       ...proxies.notices(),
+      ...(sso?.notices() ?? []),
       ...(await tokenNotices(store, users, now())),
     ],
     apiTokens: new ApiTokens({ store, cluster, audit: createAuditLog(store), now }),
+    sso,
     users,
     sessions,
     checkLogin,

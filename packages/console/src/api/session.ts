@@ -22,7 +22,8 @@ export function logIn(name: string, password: string): Promise<void> {
   return requestJson('POST', '/api/v1/login', { body: { name, password } });
 }
 
-export function logOut(): Promise<void> {
+/** `redirect`: the page that also ends the login at the single sign-on provider. */
+export function logOut(): Promise<{ readonly redirect?: string }> {
   return requestJson('POST', '/api/v1/logout', { body: {} });
 }
 

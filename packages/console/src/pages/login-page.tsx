@@ -2,6 +2,7 @@ import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { ApiError } from '../api/api-error.js';
 import { logIn } from '../api/session.js';
+import { SsoLogin } from '../sso/sso-login.js';
 import { refreshSession } from '../state/session.js';
 import { Field } from '../ui/field.js';
 import { Mark } from '../ui/icon.js';
@@ -51,6 +52,7 @@ export function LoginPage({ firstRun }: { firstRun: boolean }): JSX.Element {
           )}
         </ErrorNotice>
       )}
+      <SsoLogin />
       <form class="form" onSubmit={(event) => void submit(event)}>
         <Field
           label="User name"

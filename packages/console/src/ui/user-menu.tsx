@@ -30,8 +30,9 @@ export function UserMenu({ user }: { user: User }): JSX.Element {
     if (event.relatedTarget instanceof Node && !ref.current?.contains(event.relatedTarget)) setOpen(false);
   };
   const leave = async () => {
-    await logOut().catch(() => undefined);
-    await refreshSession();
+    const ended = await logOut().catch(() => undefined);
+    if (ended?.redirect !== undefined) window.location.assign(ended.redirect);
+    else await refreshSession();
   };
   return (
     // biome-ignore lint/a11y/noStaticElementInteractions: it only handles Escape and focus events that bubble up.

@@ -18,4 +18,10 @@ export function addAccessMetrics(registry: Registry, notices: () => Promise<read
     "Above 0 while the console's own certificate can't be loaded or needs renewal.",
     count(/^console-certificate-(unusable|expiring|expired)$/),
   );
+  addGauge(
+    registry,
+    'shoal_sso_failing',
+    "1 while the single sign-on provider can't confirm logins.",
+    count(/^sso-failing$/),
+  );
 }

@@ -13,6 +13,7 @@ import type { ApiTokens } from '../api-tokens/api-tokens.js';
 import { listenFailure } from '../cluster/listen-failure.js';
 import type { Dispatcher } from '../operations/dispatcher.js';
 import { restPrefix } from '../operations/table.js';
+import type { SingleSignOn } from '../sso/single-sign-on.js';
 import type { Store } from '../store/store.js';
 import type { Timeline } from '../timeline/timeline.js';
 import { type Authentication, createAuthentication } from './authentication.js';
@@ -23,6 +24,7 @@ import { readMetricsToken } from './metrics-token.js';
 import { addOperationRoutes } from './operation-routes.js';
 import { addOriginChecks, bearerOf, type OriginOptions, transportHeaders } from './request-origin.js';
 import { addSessionRoutes } from './session-routes.js';
+import { addSsoRoutes } from './sso-routes.js';
 import { defaultStreamLimits, StreamLimiter, type StreamLimits } from './stream-limiter.js';
 
 /** Certificate chain and key of the HTTP server. */
@@ -39,6 +41,7 @@ export interface ApiServerOptions extends OriginOptions {
   readonly users: Users;
   readonly checkLogin: Login;
   readonly sessions: Sessions;
+  readonly sso?: SingleSignOn | undefined;
   readonly metrics: Metrics;
   /** Gets the logins. */
   readonly timeline: Pick<Timeline, 'add'>;
@@ -87,12 +90,14 @@ export async function createApiServer(options: ApiServerOptions): Promise<ApiSer
     store,
     users,
     checkLogin: options.checkLogin,
+    sso: options.sso,
     authentication,
     audit: options.dispatcher.audit,
     timeline: options.timeline,
     logger,
     now,
   });
+  addSsoRoutes(app, { ...options, authentication, audit: options.dispatcher.audit });
   await app.register(async (scope) => {
     scope.addHook('onRequest', authentication.require);
     addOperationRoutes(scope, {

@@ -13,6 +13,7 @@ import { rightsOf } from '../access/rights.js';
 import type { Users } from '../access/users.js';
 import type { AuditLog } from '../audit/audit.js';
 import { restPrefix } from '../operations/table.js';
+import type { SingleSignOn } from '../sso/single-sign-on.js';
 import { RateLimiter } from '../store/rate-limiter.js';
 import type { Store } from '../store/store.js';
 import { failedLoginEvent, loginEvent } from '../timeline/request-events.js';
@@ -26,6 +27,7 @@ export interface SessionRoutesComponents {
   readonly authentication: Authentication;
   readonly audit: AuditLog;
   readonly timeline: Pick<Timeline, 'add'>;
+  readonly sso?: Pick<SingleSignOn, 'logOut'> | undefined;
   readonly logger: Logger;
   readonly now: () => number;
 }
@@ -86,9 +88,10 @@ export function addSessionRoutes(app: FastifyInstance, components: SessionRoutes
 
   app.post(`${restPrefix}/logout`, { bodyLimit }, async (request, reply) => {
     const actor = await authentication.actorOf(request);
+    const redirect = actor && (await components.sso?.logOut(actor));
     await authentication.logOut(request, reply);
     if (actor !== undefined) await recordLogin(audit, actor.name, 'session.logout', now());
-    return {};
+    return { redirect };
   });
 
   app.post(`${restPrefix}/first-run`, { bodyLimit }, async (request, reply) => {

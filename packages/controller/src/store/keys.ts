@@ -13,6 +13,7 @@ export const keys = {
   userLink: (userId: string): string => `user-links/${userId}`,
   sessions: 'sessions/',
   controllers: 'cluster/controllers',
+  ssoClient: 'cluster/sso-client',
   peers: 'cluster/peers',
   alerts: 'cluster/alerts',
   auditChain: 'audit-chain',

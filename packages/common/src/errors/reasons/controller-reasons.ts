@@ -1,5 +1,13 @@
 /** Errors of the controller, by the name of their cause; docs/errors.md says what each means. */
 export const controllerReasons = {
+  'sso-unavailable': 'unavailable',
+  'sso-misconfigured': 'failed_precondition',
+  'sso-login-expired': 'unauthenticated',
+  'sso-token-invalid': 'unauthenticated',
+  'sso-denied': 'unauthenticated',
+  'sso-no-role': 'permission_denied',
+  'sso-user-disabled': 'permission_denied',
+  'sso-rate-limited': 'resource_exhausted',
   'not-logged-in': 'unauthenticated',
   'csrf-header-missing': 'permission_denied',
   'cross-site-request': 'permission_denied',

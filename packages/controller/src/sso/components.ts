@@ -1,0 +1,24 @@
+import type { Logger, ShoalError } from '@shoal/common';
+import type { Sessions } from '../access/sessions.js';
+import type { Users } from '../access/users.js';
+import type { AuditLog } from '../audit/audit.js';
+import type { SsoSettings } from '../config/sso-settings.js';
+import type { Store } from '../store/store.js';
+
+/** Where the provider sends the browser after a login. Operators enter it there, so it must never change. */
+export const callbackPath = '/api/v1/sso/callback';
+
+/** What the parts of single sign-on work with. */
+export interface SsoComponents {
+  readonly settings: SsoSettings;
+  readonly store: Store;
+  readonly users: Users;
+  readonly sessions: Sessions;
+  readonly audit: Pick<AuditLog, 'record'>;
+  /** The vault's key, or why it can't be used. */
+  readonly key: Buffer | ShoalError;
+  readonly consoleAddress: { readonly url: string };
+  readonly logger: Logger;
+  /** Wall clock, ms since the epoch. */
+  readonly now: () => number;
+}

@@ -1,0 +1,85 @@
+import { execFile, spawn } from 'node:child_process';
+import { cpSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { until } from '@shoal/common/testing/until';
+import type { Test } from 'tap';
+import { onExit } from './on-exit.js';
+
+const script = join(import.meta.dirname, '../../../scripts/keycloak.mjs');
+const admin = { username: 'admin', password: 'only for this test' };
+/** A short run gains nothing from the optimizing compiler or a parallel garbage collector. */
+const javaOptions =
+  '-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xms512m -Xmx1g -Djava.net.preferIPv4Stack=true';
+
+/** A real Keycloak in development mode, with an empty database. */
+export interface Keycloak {
+  readonly url: string;
+  /** Calls the admin API below `/admin/realms`, and throws if that fails. */
+  admin<T>(method: string, path: string, body?: unknown): Promise<T>;
+  /** With SIGKILL. */
+  kill(): void;
+}
+
+/** Starts Keycloak at a loopback address. It ends with the test. */
+export async function startKeycloak(t: Test, host: string): Promise<Keycloak> {
+  const { stdout } = await promisify(execFile)(process.execPath, [script, '--install']);
+  // Keycloak writes into its own directory.
+  const home = mkdtempSync(join(tmpdir(), 'shoal-keycloak-'));
+  cpSync((JSON.parse(stdout) as { home: string }).home, home, { recursive: true });
+  const child = spawn(join(home, 'bin/kc.sh'), ['start-dev', `--http-host=${host}`, '--http-port=18080'], {
+    detached: true,
+    env: {
+      ...process.env,
+      JAVA_OPTS: javaOptions,
+      KC_BOOTSTRAP_ADMIN_USERNAME: admin.username,
+      KC_BOOTSTRAP_ADMIN_PASSWORD: admin.password,
+    },
+  });
+  let log = '';
+  for (const output of [child.stdout, child.stderr]) output.on('data', (text) => (log += text));
+  const hasEnded = () => (child.exitCode ?? child.signalCode) !== null;
+  const kill = onExit(() => {
+    if (child.pid !== undefined && !hasEnded()) process.kill(-child.pid, 'SIGKILL');
+    rmSync(home, { recursive: true, force: true, maxRetries: 5 });
+  });
+  t.teardown(() => {
+    if (!t.passing()) console.error(log.slice(-10_000));
+    kill();
+  });
+  const url = `http://${host}:18080`;
+  const isReady = () => {
+    if (hasEnded()) throw new Error(`Keycloak ended:\n${log}`);
+    return log.includes('Listening on') && adminToken(url).catch(() => false);
+  };
+  await until('Keycloak to start', isReady, { timeoutMs: 450_000, intervalMs: 1000 });
+  return {
+    url,
+    kill,
+    async admin<T>(method: string, path: string, body?: unknown) {
+      const headers = {
+        authorization: `Bearer ${await adminToken(url)}`,
+        'content-type': 'application/json',
+      };
+      return answerOf<T>(
+        await fetch(`${url}/admin/realms${path}`, { method, headers, body: JSON.stringify(body) }),
+      );
+    },
+  };
+}
+
+async function adminToken(url: string): Promise<string> {
+  const body = new URLSearchParams({ ...admin, grant_type: 'password', client_id: 'admin-cli' });
+  const response = await fetch(`${url}/realms/master/protocol/openid-connect/token`, {
+    method: 'POST',
+    body,
+  });
+  return (await answerOf<{ access_token: string }>(response)).access_token;
+}
+
+async function answerOf<T>(response: Response): Promise<T> {
+  const text = await response.text();
+  if (!response.ok) throw new Error(`${response.url}: ${response.status} ${text}`);
+  return JSON.parse(text || 'null') as T;
+}
