@@ -69,6 +69,8 @@ license:
     examples: [/etc/shoal/license],
   }
 leaseTtl: "How long a node's lease lasts at most, whatever the license says; at least 1m. Default: as the license says, 7d without."
+secondFactor: "Authenticator apps and passkeys."
+secondFactor.required: "Local users must set up a second factor at their next login."
 certificateTtl: "Life of certificates of nodes, server and operator; at least 1h."
 backup: Scheduled backups. They are made if folder or s3 is set.
 backup.folder: { description: Folder for the backups., examples: [/var/backups/shoal] }

@@ -178,6 +178,7 @@ test('a demo with the service on this machine: start, stop and start again', asy
     await api.request('GET', `${base}/members?node=node-2`);
     await api.request('POST', `${base}/api-tokens`, { name: 'ci', role: 'viewer' });
     await api.request('GET', `${base}/api-tokens`);
+    await api.request('GET', `${base}/account/factors`);
     await api.request('GET', `${base}/blueprints/${blueprint?.name}`);
     t.equal((await api.watch(`${base}/events`, 3)).length, 3);
     for (const path of ['rollout/watch', 'logs/watch', 'gossip-keys/watch', 'timeline/watch'])

@@ -59,6 +59,8 @@ export interface ControllerConfig {
   /** Directories of blueprints besides the built-in ones. */
   readonly blueprints: readonly string[];
   readonly apply: { readonly unconfirmed?: 'stop' | 'warn' };
+  /** `required`: local users can't log in with a password alone. */
+  readonly secondFactor: { readonly required: boolean };
   readonly log: { readonly level: string };
   readonly retention: {
     readonly logs: RetentionConfig;
@@ -153,6 +155,7 @@ export const controllerConfigSchema: JsonSchema = {
     }),
     blueprints: { type: 'array', items: text },
     apply: section({ unconfirmed: { enum: ['stop', 'warn'] } }),
+    secondFactor: section({ required: { type: 'boolean' } }),
     log: section({ level: { enum: ['trace', 'debug', 'info', 'warn', 'error', 'fatal', 'silent'] } }),
     retention: section({
       logs: retention,
@@ -182,6 +185,7 @@ export const controllerConfigDefaults: object = {
   gossip: { listen: '0.0.0.0:9896', encrypt: true, rotateOnRemoval: true },
   blueprints: [],
   apply: {},
+  secondFactor: { required: false },
   log: { level: 'info' },
   retention: {
     logs: { age: '7d', bytes: '2GiB' },

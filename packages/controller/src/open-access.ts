@@ -1,4 +1,4 @@
-import type { Logger, Notice } from '@shoal/common';
+import { ignoreDiskFull, type Logger, type Notice } from '@shoal/common';
 import type { ConsoleAddress } from './access/console-address.js';
 import { createLogin, type Login } from './access/login.js';
 import { Proxies } from './access/proxies.js';
@@ -10,6 +10,8 @@ import { createAuditLog } from './audit/audit.js';
 import type { ClusterIdentity } from './cluster/cluster-identity.js';
 import { ConsoleCertificate } from './cluster/console-certificate.js';
 import type { ControllerConfig } from './config.js';
+import { AccountFactors } from './second-factor/account-factors.js';
+import { LoginFactors } from './second-factor/login-factors.js';
 import { openSingleSignOn, type SingleSignOn } from './sso/single-sign-on.js';
 import type { Store } from './store/store.js';
 import { consoleAddressOf } from './surroundings.js';
@@ -28,6 +30,8 @@ export interface Access {
   readonly consoleAddress: ConsoleAddress;
   readonly consoleCertificate: ConsoleCertificate;
   readonly proxies: Proxies;
+  readonly loginFactors: LoginFactors;
+  readonly accountFactors: AccountFactors;
   readonly apiTokens: ApiTokens;
   /** What needs an administrator's attention. */
   readonly accessNotices: () => Promise<Notice[]>;
@@ -57,7 +61,13 @@ export async function openAccess({ config, cluster, store, logger, now }: Access
     logger,
     now,
   });
+  const settings = { clusterName: cluster.name, isRequired: config.secondFactor.required };
+  const factorParts = { ...settings, users, sessions, checkLogin, consoleAddress, sealingKey, now };
+  const loginFactors = new LoginFactors(factorParts);
+  await loginFactors.enforce().catch(ignoreDiskFull);
   return {
+    loginFactors,
+    accountFactors: new AccountFactors(factorParts),
     consoleAddress,
     consoleCertificate,
     proxies,

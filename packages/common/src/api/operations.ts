@@ -12,6 +12,12 @@ import type { LicenseOperations } from './operations/license-operations.js';
 import type { MaintenanceOperations } from './operations/maintenance-operations.js';
 import type { RecoveryOperations } from './operations/recovery-operations.js';
 import type { RolloutOperations } from './operations/rollout-operations.js';
+import type {
+  FactorProof,
+  IdentityProof,
+  NewFactor,
+  SecondFactorOperations,
+} from './operations/second-factor-operations.js';
 import type { SecretOperations } from './operations/secret-operations.js';
 import type { SystemUpdateOperations } from './operations/system-update-operations.js';
 import type { TakeoverOperations } from './operations/takeover-operations.js';
@@ -29,11 +35,15 @@ export type {
   ClusterOperations,
   DriftOperations,
   EventOperations,
+  FactorProof,
   GossipKeyOperations,
+  IdentityProof,
   LicenseOperations,
   MaintenanceOperations,
+  NewFactor,
   RecoveryOperations,
   RolloutOperations,
+  SecondFactorOperations,
   SecretOperations,
   SystemUpdateOperations,
   TakeoverOperations,
@@ -58,6 +68,7 @@ export interface OperationTypes
     ChangeOperations,
     SecretOperations,
     ApiTokenOperations,
+    SecondFactorOperations,
     BackupOperations,
     RolloutOperations,
     RecoveryOperations,

@@ -22,5 +22,6 @@ export type * from './views/operation-views.js';
 export type * from './views/recovery-views.js';
 export type * from './views/revision-views.js';
 export type * from './views/rollout-views.js';
+export type * from './views/second-factor-views.js';
 export type * from './views/traffic-views.js';
 export type * from './views/upgrade-views.js';

@@ -3,6 +3,7 @@ import type { ErrorCode, NoticeAction, Problem, ShoalErrorJson } from '@shoal/co
 /** An error from the controller, or `unavailable` if it can't be reached. */
 export class ApiError extends Error {
   readonly code: ErrorCode;
+  readonly reason: string | undefined;
   readonly hint: string | undefined;
   readonly problems: readonly Problem[];
   readonly actions: readonly NoticeAction[];
@@ -11,6 +12,7 @@ export class ApiError extends Error {
     super(json.message);
     this.name = 'ApiError';
     this.code = json.code;
+    this.reason = json.reason;
     this.hint = json.hint;
     this.problems = json.problems ?? [];
     this.actions = json.actions ?? [];

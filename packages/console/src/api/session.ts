@@ -1,4 +1,4 @@
-import type { Role } from '@shoal/common';
+import type { FactorChallengeView, FactorKind, FactorProof, FactorSetupView, Role } from '@shoal/common';
 import { requestJson } from './http.js';
 
 /** The user who is logged in. */
@@ -18,8 +18,23 @@ export function readSession(): Promise<Session> {
   return requestJson<Session>('GET', '/api/v1/session');
 }
 
-export function logIn(name: string, password: string): Promise<void> {
-  return requestJson('POST', '/api/v1/login', { body: { name, password } });
+/** Returns recovery codes if the proof completed the setup of a first factor. */
+export function logIn(
+  name: string,
+  password: string,
+  proof: FactorProof = {},
+): Promise<{ readonly recoveryCodes?: readonly string[] }> {
+  return requestJson('POST', '/api/v1/login', { body: { name, password, ...proof } });
+}
+
+/** How the user can prove the second factor. */
+export function loginChallenge(name: string, password: string): Promise<FactorChallengeView> {
+  return requestJson('POST', '/api/v1/login/challenge', { body: { name, password } });
+}
+
+/** Starts to set up a required second factor. `logIn` completes it. */
+export function beginLoginSetup(name: string, password: string, kind: FactorKind): Promise<FactorSetupView> {
+  return requestJson('POST', '/api/v1/login/first-factor', { body: { name, password, kind } });
 }
 
 /** `redirect`: the page that also ends the login at the single sign-on provider. */

@@ -1,5 +1,6 @@
 import { rightsText } from '@shoal/common/words';
 import type { JSX } from 'preact';
+import { SecondFactorPanel } from '../second-factor/second-factor-panel.js';
 import type { PageProps } from '../shell.js';
 import { Page } from '../ui/page.js';
 
@@ -10,6 +11,7 @@ export function AccountPage({ user }: PageProps): JSX.Element {
       <p class="lead muted">
         You are logged in as <bdi>{user.name}</bdi>, with the role {rightsText(user)}.
       </p>
+      <SecondFactorPanel onChange={() => {}} />
     </Page>
   );
 }

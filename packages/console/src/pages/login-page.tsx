@@ -2,11 +2,15 @@ import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { ApiError } from '../api/api-error.js';
 import { logIn } from '../api/session.js';
+import { SecondStep } from '../second-factor/second-step.js';
 import { SsoLogin } from '../sso/sso-login.js';
 import { refreshSession } from '../state/session.js';
 import { Field } from '../ui/field.js';
 import { Mark } from '../ui/icon.js';
 import { ErrorNotice, Notice } from '../ui/notice.js';
+
+const needsSetup = ({ reason }: ApiError) => reason === 'second-factor-setup-needed';
+const needsFactor = (error: ApiError) => error.reason === 'second-factor-needed' || needsSetup(error);
 
 /** The login form. It keeps the address, so that the requested page opens after the login. */
 export function LoginPage({ firstRun }: { firstRun: boolean }): JSX.Element {
@@ -25,11 +29,19 @@ export function LoginPage({ firstRun }: { firstRun: boolean }): JSX.Element {
       await logIn(name, password);
       await refreshSession();
     } catch (thrown) {
-      setError(ApiError.from(thrown));
-      setPassword('');
+      const refused = ApiError.from(thrown);
+      setError(refused);
+      if (!needsFactor(refused)) setPassword('');
       setBusy(false);
     }
   };
+  if (error !== undefined && needsFactor(error)) {
+    const cancel = () => {
+      setError(undefined);
+      setPassword('');
+    };
+    return <SecondStep name={name} password={password} needsSetup={needsSetup(error)} onCancel={cancel} />;
+  }
   return (
     <main class="gate">
       <h1>
@@ -47,7 +59,8 @@ export function LoginPage({ firstRun }: { firstRun: boolean }): JSX.Element {
         <ErrorNotice error={error}>
           {error.code === 'unauthenticated' && (
             <p>
-              Lost it? On the controller’s host, run <code>shoal console reset</code>.
+              Lost it? Ask an administrator for a reset link. If nobody can log in, run{' '}
+              <code>shoal console reset</code> on the controller’s host.
             </p>
           )}
         </ErrorNotice>

@@ -3,6 +3,7 @@ import type { Actor } from '../audit/actor.js';
 import { getJson, listJson, putJson, updateJson } from '../store/json.js';
 import { keys } from '../store/keys.js';
 import type { Store, Write } from '../store/store.js';
+import { hasFactor } from './factor-record.js';
 import { rightsOf } from './rights.js';
 import { hashOf, newSecret } from './secrets.js';
 import { createUsers, type User, type Users } from './users.js';
@@ -59,7 +60,7 @@ export interface ActiveSession {
 
 /** Stored logins, which survive a restart of the controller. */
 export interface Sessions {
-  /** @throws ShoalError `login-wrong` if the user was disabled, removed or got another password meanwhile */
+  /** @throws ShoalError `login-wrong` if the user was disabled, removed or got other credentials meanwhile */
   create(user: User, details: NewSession): Promise<{ readonly secret: string; readonly session: Session }>;
   /** The valid session for a cookie or a fingerprint. `touch`: counts as use. */
   find(
@@ -131,11 +132,12 @@ class StoredSessions implements Sessions {
     };
     const loggedIn = (present: User): User => {
       if (present.disabled || present.passwordChangedAt !== user.passwordChangedAt) throw loginWrong();
+      if (hasFactor(present.secondFactor) && !hasFactor(user.secondFactor)) throw loginWrong();
       return { ...present, lastLoginAt: at };
     };
     await this.#users
       .update(user, loggedIn, { writes: [putJson(keyOf(session.id), session)] })
-      .catch(explain);
+      .catch(explainFailedLogin);
     const others = (await this.list(user)).filter(({ id }) => id !== session.id);
     await this.#delete(others.slice(maxSessionsPerUser - 1));
     return { secret, session };
@@ -210,7 +212,8 @@ class StoredSessions implements Sessions {
   }
 }
 
-function explain(cause: unknown): never {
+/** Throws the error for a login whose write to the user's record failed. */
+export function explainFailedLogin(cause: unknown): never {
   if (ShoalError.from(cause).reason === 'user-not-found') throw loginWrong();
   if (!isDiskFull(cause)) throw cause;
   throw new ShoalError('controller-disk-full', "You can't log in while the controller's disk is full", {

@@ -11,6 +11,7 @@ import {
 } from '../store/json.js';
 import { keys } from '../store/keys.js';
 import type { Compare, Store, Transaction, Write } from '../store/store.js';
+import type { FactorRecord } from './factor-record.js';
 import type { PasswordHash } from './password.js';
 import { hashOf } from './secrets.js';
 import { nameKey } from './user-name.js';
@@ -31,6 +32,7 @@ export interface User extends Rights {
   readonly password?: PasswordHash;
   /** When the password was last set or reset. */
   readonly passwordChangedAt?: number;
+  readonly secondFactor?: FactorRecord;
   readonly provider?: ProviderIdentity;
   readonly disabled?: boolean;
   readonly lastLoginAt?: number;

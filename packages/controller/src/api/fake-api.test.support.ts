@@ -10,6 +10,7 @@ import { ApiTokens } from '../api-tokens/api-tokens.js';
 import { FixedMembership } from '../cluster/membership.js';
 import { createDispatcher, type Dispatcher } from '../operations/dispatcher.js';
 import { createFakeParts, type FakeParts } from '../operations/fake-parts.test.support.js';
+import { LoginFactors } from '../second-factor/login-factors.js';
 import { MemoryStore } from '../store/memory-store.js';
 import type { Store } from '../store/store.js';
 import type { EventDraft } from '../timeline/event-draft.js';
@@ -98,6 +99,15 @@ export async function createFakeApi(t: Test, options: FakeApiOptions): Promise<F
     users: createUsers(store),
     checkLogin: createLogin(createUsers(store), now, logger),
     sessions: createSessions(store, now),
+    loginFactors: new LoginFactors({
+      users: createUsers(store),
+      sessions: createSessions(store, now),
+      sealingKey: Buffer.alloc(32),
+      consoleAddress: { url: 'https://shoal.example' },
+      clusterName: 'shoal',
+      isRequired: false,
+      now,
+    }),
     ...options,
     dispatcher,
     store,

@@ -57,7 +57,12 @@ t.test('first run: a one-time link creates the administrator', async (t) => {
   const whoami = await api.request('/api/v1/whoami', { cookie: cookieIn(made) });
   t.same(await whoami.json(), user, 'and is logged in');
   t.equal(await errorOf(await make({ ...good, name: 'carl' })), 'failed_precondition', 'used up');
-  t.match(await api.dispatcher.audit.list(1), [{ operation: 'user.first-run', actor: user.name }]);
+  const entries = await api.dispatcher.audit.list(20);
+  t.match(entries[0], { operation: 'user.first-run', outcome: /^failed_precondition/ });
+  t.match(
+    entries.find(({ outcome }) => outcome === 'ok'),
+    { operation: 'user.first-run', actor: user.name },
+  );
   const later = await createFakeApi(t, { store });
   t.equal(later.server.firstRunUrl, undefined, 'no link once there is a user');
   t.same(await (await later.request('/api/v1/session')).json(), { user: null, firstRun: false });

@@ -13,6 +13,7 @@ import type { ApiTokens } from '../api-tokens/api-tokens.js';
 import { listenFailure } from '../cluster/listen-failure.js';
 import type { Dispatcher } from '../operations/dispatcher.js';
 import { restPrefix } from '../operations/table.js';
+import type { LoginFactors } from '../second-factor/login-factors.js';
 import type { SingleSignOn } from '../sso/single-sign-on.js';
 import type { Store } from '../store/store.js';
 import type { Timeline } from '../timeline/timeline.js';
@@ -40,6 +41,7 @@ export interface ApiServerOptions extends OriginOptions {
   readonly store: Store;
   readonly users: Users;
   readonly checkLogin: Login;
+  readonly loginFactors: LoginFactors;
   readonly sessions: Sessions;
   readonly sso?: SingleSignOn | undefined;
   readonly metrics: Metrics;
@@ -88,6 +90,7 @@ export async function createApiServer(options: ApiServerOptions): Promise<ApiSer
   const app = createApp(options);
   addSessionRoutes(app, {
     store,
+    loginFactors: options.loginFactors,
     users,
     checkLogin: options.checkLogin,
     sso: options.sso,

@@ -1,67 +1,22 @@
-import {
-  compileSchema,
-  documentOfValue,
-  type IdentityView,
-  type Logger,
-  ShoalError,
-  validationProblems,
-} from '@shoal/common';
-import type { FastifyInstance, FastifyRequest } from 'fastify';
+import { type Logger, ShoalError } from '@shoal/common';
+import type { FastifyInstance } from 'fastify';
 import { completeFirstRun } from '../access/first-run.js';
-import type { Login } from '../access/login.js';
-import { rightsOf } from '../access/rights.js';
-import type { Users } from '../access/users.js';
-import type { AuditLog } from '../audit/audit.js';
+import { outcomeOf } from '../audit/audit.js';
 import { restPrefix } from '../operations/table.js';
 import type { SingleSignOn } from '../sso/single-sign-on.js';
 import { RateLimiter } from '../store/rate-limiter.js';
 import type { Store } from '../store/store.js';
-import { failedLoginEvent, loginEvent } from '../timeline/request-events.js';
-import type { Timeline } from '../timeline/timeline.js';
-import type { Authentication } from './authentication.js';
+import { loginEvent } from '../timeline/request-events.js';
+import { addLoginRoutes, type LoginRoutesComponents, shownUser } from './login-routes.js';
+import { bodyLimit, bodyOf, bodySchema } from './request-body.js';
 
-export interface SessionRoutesComponents {
+export interface SessionRoutesComponents extends LoginRoutesComponents {
   readonly store: Store;
-  readonly users: Users;
-  readonly checkLogin: Login;
-  readonly authentication: Authentication;
-  readonly audit: AuditLog;
-  readonly timeline: Pick<Timeline, 'add'>;
   readonly sso?: Pick<SingleSignOn, 'logOut'> | undefined;
   readonly logger: Logger;
-  readonly now: () => number;
 }
 
-/** Requests without a session are small. */
-const bodyLimit = 16 * 1024;
-const text = { type: 'string', maxLength: 1024 };
-
-function bodySchema(...keys: readonly string[]) {
-  const properties = Object.fromEntries(keys.map((key) => [key, text]));
-  return compileSchema<Record<string, string>>({
-    type: 'object',
-    properties,
-    required: keys,
-    additionalProperties: false,
-  });
-}
-
-const loginBody = bodySchema('name', 'password');
 const firstRunBody = bodySchema('token', 'name', 'password');
-
-function bodyOf<T>(request: FastifyRequest, validator: ReturnType<typeof compileSchema<T>>): T {
-  const { body } = request;
-  if (validator.fits(body)) return body;
-  const problems = validationProblems(documentOfValue(body, 'body'), validator).map(({ message }) => ({
-    message,
-  }));
-  const message = `Invalid request body: ${problems.map((problem) => problem.message).join('; ')}`;
-  throw new ShoalError('request-body-invalid', message, { problems });
-}
-
-function shown(user: IdentityView): { user: IdentityView } {
-  return { user: { name: user.name, ...rightsOf(user) } };
-}
 
 /** Adds the API routes that need no session: current user, login, logout, first run. */
 export function addSessionRoutes(app: FastifyInstance, components: SessionRoutesComponents): void {
@@ -70,27 +25,18 @@ export function addSessionRoutes(app: FastifyInstance, components: SessionRoutes
 
   app.get(`${restPrefix}/session`, async (request) => {
     const actor = await authentication.actorOf(request);
-    const user = actor === undefined ? { user: null } : shown(actor);
+    const user = actor === undefined ? { user: null } : shownUser(actor);
     return { ...user, firstRun: !(await users.exist()) };
   });
 
-  app.post(`${restPrefix}/login`, { bodyLimit }, async (request, reply) => {
-    const { name = '', password = '' } = bodyOf(request, loginBody);
-    const user = await components.checkLogin(name, password, request.ip).catch((refused: unknown) => {
-      if (ShoalError.from(refused).reason === 'login-wrong') timeline.add(failedLoginEvent(request.ip));
-      throw refused;
-    });
-    await authentication.logIn(reply, user);
-    await recordLogin(audit, user.name, 'session.login', now());
-    timeline.add(loginEvent(user.name));
-    return shown(user);
-  });
+  addLoginRoutes(app, components);
 
   app.post(`${restPrefix}/logout`, { bodyLimit }, async (request, reply) => {
     const actor = await authentication.actorOf(request);
     const redirect = actor && (await components.sso?.logOut(actor));
     await authentication.logOut(request, reply);
-    if (actor !== undefined) await recordLogin(audit, actor.name, 'session.logout', now());
+    if (actor !== undefined)
+      await audit.record({ at: now(), actor, operation: 'session.logout', input: {}, outcome: 'ok' });
     return { redirect };
   });
 
@@ -100,14 +46,23 @@ export function addSessionRoutes(app: FastifyInstance, components: SessionRoutes
     }
     firstRuns.count(request.ip, now());
     const { token = '', name = '', password = '' } = bodyOf(request, firstRunBody);
-    const user = await completeFirstRun(store, { token, name, password }, now());
+    const user = await completeFirstRun(store, { token, name, password }, now()).catch(
+      async (thrown: unknown) => {
+        const actor = { name: '', door: 'http', address: request.ip } as const;
+        await audit.record({
+          at: now(),
+          actor,
+          operation: 'user.first-run',
+          input: {},
+          outcome: outcomeOf(thrown),
+        });
+        throw thrown;
+      },
+    );
     logger.info({ user: user.name }, 'first administrator created');
+    if (components.loginFactors.needsSetup(user)) return { user: null };
     await authentication.logIn(reply, user);
     timeline.add(loginEvent(user.name));
-    return shown(user);
+    return shownUser(user);
   });
-}
-
-async function recordLogin(audit: AuditLog, name: string, operation: string, at: number): Promise<void> {
-  await audit.record({ at, actor: { name, door: 'http' }, operation, input: {}, outcome: 'ok' });
 }

@@ -4,6 +4,7 @@ import { BoundedQueue } from '../store/bounded-queue.js';
 import { fakeApiTokens } from './fake-api-tokens.test.support.js';
 import { fakeAuditKeeper } from './fake-audit.test.support.js';
 import { fakeBackups } from './fake-backups.test.support.js';
+import { fakeFactors } from './fake-factors.test.support.js';
 import { fakeMaintenance } from './fake-maintenance.test.support.js';
 import { fakeTraffic } from './fake-traffic.test.support.js';
 import { fakeUpgrades } from './fake-upgrades.test.support.js';
@@ -373,6 +374,7 @@ export function createFakeParts(): FakeParts {
       decide: async () => ({ revision: 4, rollout: 'none' }),
     },
     auditKeeper: fakeAuditKeeper,
+    accountFactors: fakeFactors,
     backups: fakeBackups,
     alerts: { test: async () => [{ receiver: 'webhook chat.example.com', error: null }] },
   };

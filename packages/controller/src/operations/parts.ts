@@ -20,6 +20,7 @@ import type { Recovery } from '../recovery/recovery.js';
 import type { CanaryComparison } from '../rollout/canary-traffic.js';
 import type { RolloutDriver } from '../rollout/driver.js';
 import type { Rollouts } from '../rollout/rollouts.js';
+import type { AccountFactors } from '../second-factor/account-factors.js';
 import type { ClusterStatus } from '../status/cluster-status.js';
 import type { Services } from '../status/services.js';
 import type { SystemUpdates } from '../system-update/system-updates.js';
@@ -48,6 +49,7 @@ export interface OperationParts {
   readonly takeover: Pick<Takeover, 'view' | 'takeOver'>;
   readonly specChanges: Pick<SpecChanges, 'apply' | 'restore'>;
   readonly secrets: Pick<Secrets, 'set' | 'list' | 'remove'>;
+  readonly accountFactors: Pick<AccountFactors, keyof AccountFactors>;
   readonly backups: Pick<Backups, 'create' | 'list' | 'download' | 'confirm' | 'exportKey'>;
   readonly library: Pick<BlueprintLibrary, 'list' | 'get' | 'add' | 'remove'>;
   readonly revisions: Pick<Revisions, 'list' | 'get' | 'diff'>;

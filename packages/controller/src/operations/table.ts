@@ -16,6 +16,7 @@ import { licenseOperations } from './license-operations.js';
 import { maintenanceOperations } from './maintenance-operations.js';
 import { recoveryOperations } from './recovery-operations.js';
 import { rolloutOperations } from './rollout-operations.js';
+import { secondFactorOperations } from './second-factor-operations.js';
 import { secretOperations } from './secret-operations.js';
 import { systemUpdateOperations } from './system-update-operations.js';
 import { takeoverOperations } from './takeover-operations.js';
@@ -39,6 +40,7 @@ export const operationTable: OperationTable = {
   ...changeOperations,
   ...secretOperations,
   ...apiTokenOperations,
+  ...secondFactorOperations,
   ...backupOperations,
   ...rolloutOperations,
   ...recoveryOperations,

@@ -1889,6 +1889,91 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     required: ['role', 'name', 'state', 'issuedAt', 'issuedBy', 'expiresAt', 'lastUse', 'previous'],
     additionalProperties: false,
   },
+  Factors: {
+    description: 'The second factors of a user.',
+    type: 'object',
+    properties: {
+      factors: { type: 'array', items: { $ref: '#/components/schemas/Factor' } },
+      recoveryCodesLeft: { type: 'integer' },
+      isRequired: { type: 'boolean', description: 'Whether every local user must have a second factor.' },
+      passkeyOrigin: {
+        anyOf: [{ type: 'string' }, { type: 'null' }],
+        description: 'The address at which passkeys work; null if the console has no host name with HTTPS.',
+      },
+    },
+    required: ['factors', 'recoveryCodesLeft', 'isRequired', 'passkeyOrigin'],
+    additionalProperties: false,
+  },
+  Factor: {
+    description: 'An authenticator app or a passkey. Times are ms since the epoch.',
+    type: 'object',
+    properties: {
+      id: { type: 'string' },
+      kind: {
+        type: 'string',
+        enum: ['app', 'passkey'],
+        description: '`app`: an authenticator app with time-based codes (TOTP).',
+      },
+      label: { type: 'string' },
+      createdAt: { type: 'integer' },
+      usedAt: { anyOf: [{ type: 'integer' }, { type: 'null' }] },
+    },
+    required: ['id', 'kind', 'label', 'createdAt', 'usedAt'],
+    additionalProperties: false,
+  },
+  FactorChallenge: {
+    description: 'How a user can prove the second factor. Recovery codes are always accepted.',
+    type: 'object',
+    properties: {
+      hasApp: { type: 'boolean' },
+      passkey: {
+        anyOf: [
+          {
+            type: 'object',
+            additionalProperties: {},
+            description: "Options or a response of the browser's WebAuthn API, as JSON.",
+          },
+          { type: 'null' },
+        ],
+        description:
+          'For `navigator.credentials.get`; null without a passkey for this address. Valid once, for 5 minutes.',
+      },
+      passkeyOrigin: { anyOf: [{ type: 'string' }, { type: 'null' }] },
+    },
+    required: ['hasApp', 'passkey', 'passkeyOrigin'],
+    additionalProperties: false,
+  },
+  FactorSetup: {
+    description: 'A new factor that must be confirmed within 10 minutes.',
+    type: 'object',
+    properties: {
+      app: {
+        anyOf: [
+          {
+            type: 'object',
+            properties: { secret: { type: 'string' }, uri: { type: 'string' } },
+            required: ['secret', 'uri'],
+            additionalProperties: false,
+          },
+          { type: 'null' },
+        ],
+        description: 'The secret in base32, and as an `otpauth:` address for a QR code.',
+      },
+      passkey: {
+        anyOf: [
+          {
+            type: 'object',
+            additionalProperties: {},
+            description: "Options or a response of the browser's WebAuthn API, as JSON.",
+          },
+          { type: 'null' },
+        ],
+        description: 'For `navigator.credentials.create`.',
+      },
+    },
+    required: ['app', 'passkey'],
+    additionalProperties: false,
+  },
   Backup: {
     description: 'A new backup that passed its check.',
     type: 'object',
@@ -3626,6 +3711,133 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
       type: 'object',
       properties: { name: { type: 'string' } },
       required: ['name'],
+      additionalProperties: false,
+    },
+  },
+  'account.factor.list': {
+    input: {
+      type: 'object',
+      properties: {},
+      additionalProperties: false,
+      description: 'The input of an operation that needs none.',
+    },
+    output: { $ref: '#/components/schemas/Factors' },
+  },
+  'account.factor.challenge': {
+    input: {
+      type: 'object',
+      properties: {},
+      additionalProperties: false,
+      description: 'The input of an operation that needs none.',
+    },
+    output: { $ref: '#/components/schemas/FactorChallenge' },
+  },
+  'account.factor.add': {
+    description: 'A new authenticator app replaces the previous one when it is confirmed.',
+    input: {
+      type: 'object',
+      properties: {
+        code: {
+          type: 'string',
+          description: 'A code from the authenticator app, or a recovery code.',
+          maxLength: 1024,
+          writeOnly: true,
+        },
+        passkey: { type: 'object', additionalProperties: {}, description: 'The response of a passkey.' },
+        password: { type: 'string', description: 'Your password.', maxLength: 1024, writeOnly: true },
+        kind: {
+          type: 'string',
+          enum: ['app', 'passkey'],
+          description: '`app`: an authenticator app with time-based codes (TOTP).',
+        },
+        label: { type: 'string', description: 'A name to recognize it by.', maxLength: 64 },
+      },
+      required: ['password', 'kind'],
+      additionalProperties: false,
+    },
+    output: { $ref: '#/components/schemas/FactorSetup' },
+  },
+  'account.factor.confirm': {
+    description:
+      'Takes the first code or response of the new factor. Only the first factor returns recovery codes.',
+    input: {
+      type: 'object',
+      properties: {
+        code: {
+          type: 'string',
+          description: 'A code from the authenticator app, or a recovery code.',
+          maxLength: 1024,
+          writeOnly: true,
+        },
+        passkey: { type: 'object', additionalProperties: {}, description: 'The response of a passkey.' },
+      },
+      additionalProperties: false,
+    },
+    output: {
+      type: 'object',
+      properties: { recoveryCodes: { type: 'array', items: { type: 'string' } } },
+      required: ['recoveryCodes'],
+      additionalProperties: false,
+    },
+  },
+  'account.factor.remove': {
+    input: {
+      type: 'object',
+      properties: {
+        code: {
+          type: 'string',
+          description: 'A code from the authenticator app, or a recovery code.',
+          maxLength: 1024,
+          writeOnly: true,
+        },
+        passkey: { type: 'object', additionalProperties: {}, description: 'The response of a passkey.' },
+        password: { type: 'string', description: 'Your password.', maxLength: 1024, writeOnly: true },
+        id: { type: 'string', minLength: 1, maxLength: 200 },
+      },
+      required: ['password', 'id'],
+      additionalProperties: false,
+    },
+    output: { $ref: '#/components/schemas/Factors' },
+  },
+  'account.factor.renew-codes': {
+    input: {
+      type: 'object',
+      properties: {
+        code: {
+          type: 'string',
+          description: 'A code from the authenticator app, or a recovery code.',
+          maxLength: 1024,
+          writeOnly: true,
+        },
+        passkey: { type: 'object', additionalProperties: {}, description: 'The response of a passkey.' },
+        password: { type: 'string', description: 'Your password.', maxLength: 1024, writeOnly: true },
+      },
+      required: ['password'],
+      additionalProperties: false,
+    },
+    output: {
+      type: 'object',
+      properties: { recoveryCodes: { type: 'array', items: { type: 'string' } } },
+      required: ['recoveryCodes'],
+      additionalProperties: false,
+    },
+  },
+  'user.reset-second-factor': {
+    description: "Also removes the recovery codes and ends the user's sessions. The password stays.",
+    input: {
+      type: 'object',
+      properties: { name: { type: 'string', minLength: 1, maxLength: 200 } },
+      required: ['name'],
+      additionalProperties: false,
+    },
+    output: {
+      type: 'object',
+      properties: {
+        name: { type: 'string' },
+        hadFactor: { type: 'boolean' },
+        isRequired: { type: 'boolean' },
+      },
+      required: ['name', 'hadFactor', 'isRequired'],
       additionalProperties: false,
     },
   },
