@@ -168,7 +168,8 @@ test('a demo with the service on this machine: start, stop and start again', asy
     const base = '/api/v1';
     const { body } = await api.request('GET', `${base}/blueprints`);
     const [blueprint] = (body as BlueprintList).blueprints;
-    const lists = 'status operations whoami tokens nodes members license gossip-keys drifts audit secrets';
+    const lists =
+      'status operations whoami account/cli-login tokens nodes members license gossip-keys drifts audit secrets';
     const changes = 'revisions revision revision/diff rollout rollouts timeline';
     const measured = 'logs stats stats/latest traffic services services/web';
     const operated = 'controller recovery maintenance upgrade nodes/node-1/removal';

@@ -1,13 +1,14 @@
 import type { Command } from 'commander';
 import type { ControllerClient } from './client/client.js';
-import { connect } from './client/client.js';
-import { findCredentials } from './client/credentials.js';
+import { withConnection } from './client/client.js';
+import { findTarget } from './client/find-target.js';
 import type { Palette } from './output/text.js';
 import { palette } from './output/text.js';
 
 /** Flags that every command takes. */
 export interface GlobalFlags {
   readonly credentials?: string;
+  readonly context?: string;
   readonly json?: boolean;
 }
 
@@ -59,14 +60,7 @@ export function contextOf(command: Command): CommandContext {
     },
     show: (value, table) => print(json ? `${JSON.stringify(value, null, 2)}\n` : table(value)),
     showLine: (value, line) => print(json ? `${JSON.stringify(value)}\n` : line(value)),
-    async withClient(use, options) {
-      const client = connect(await findCredentials(flags.credentials), options);
-      try {
-        return await use(client);
-      } finally {
-        client.close();
-      }
-    },
+    withClient: async (use, options) => withConnection(await findTarget(flags), use, options),
     get interrupted() {
       signal ??= interruption();
       return signal;

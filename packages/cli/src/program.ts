@@ -7,12 +7,14 @@ import { addBlueprintCommands } from './commands/blueprint.js';
 import { addCompleteCommand } from './commands/complete.js';
 import { addCompletionCommand } from './commands/completion.js';
 import { addConsoleCommands } from './commands/console.js';
+import { addContextCommands } from './commands/contexts.js';
 import { addDemoCommand } from './commands/demo.js';
 import { addDoctorCommand } from './commands/doctor.js';
 import { addDriftCommand } from './commands/drift.js';
 import { addEventsCommand } from './commands/events.js';
 import { addGossipKeyCommands } from './commands/gossip-key.js';
 import { addLicenseCommands } from './commands/license.js';
+import { addLoginCommands } from './commands/login.js';
 import { addLogsCommand } from './commands/logs.js';
 import { addMaintenanceCommands } from './commands/maintenance.js';
 import { addMembersCommand } from './commands/members.js';
@@ -35,6 +37,7 @@ import { addVersionCommand } from './commands/version.js';
 
 const examples = `
 Examples:
+  shoal login https://HOST:9897    Log in from this computer
   shoal status                     Show the state of the cluster
   shoal token create --uses 3      Create a token that lets three hosts join
   shoal plan cluster.yaml          Preview the changes
@@ -57,6 +60,7 @@ export function createProgram(): Command {
       '--credentials <file>',
       'Use this credentials file (default: SHOAL_CREDENTIALS, then the usual locations)',
     )
+    .option('--context <name>', 'Use this login (default: SHOAL_CONTEXT, then the current context)')
     .option('--json', 'Print JSON instead of text')
     .helpOption('-h, --help', 'Show help')
     .helpCommand('help [command]', 'Show help for a command')
@@ -71,6 +75,8 @@ export function createProgram(): Command {
   addNodeCommands(program);
   addMembersCommand(program);
   addTokenCommands(program);
+  addLoginCommands(program);
+  addContextCommands(program);
   addConsoleCommands(program);
   addGossipKeyCommands(program);
   addLicenseCommands(program);

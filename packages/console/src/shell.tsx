@@ -8,6 +8,7 @@ import { ActivityPage } from './pages/activity-page.js';
 import { ApplyPage } from './pages/apply-page.js';
 import { BlueprintPage } from './pages/blueprint-page.js';
 import { BlueprintsPage } from './pages/blueprints-page.js';
+import { CliLoginPage } from './pages/cli-login-page.js';
 import { EventsPage } from './pages/events-page.js';
 import { LicensePage } from './pages/license-page.js';
 import { LogsPage } from './pages/logs-page.js';
@@ -46,6 +47,7 @@ const routes: readonly (readonly [string, ComponentType<PageProps>])[] = [
   ['/logs', LogsPage],
   ['/events', EventsPage],
   ['/apply', ApplyPage],
+  ['/cli-login', CliLoginPage],
   ['/recovery', RecoveryPage],
   ['/revisions', RevisionsPage],
   ['/revisions/:number', RevisionPage],

@@ -23,7 +23,6 @@ import { createMetrics, type Metrics } from './api/metrics.js';
 import { AuditKeeper } from './audit/audit-keeper.js';
 import { Backups } from './backup/backups.js';
 import type { BlueprintLibrary } from './blueprints/blueprint-library.js';
-import { keepCredentialsFile } from './cluster/credentials-file.js';
 import type { ServerCertificate } from './cluster/server-certificate.js';
 import {
   type ControllerConfig,
@@ -47,7 +46,6 @@ import { type ControllerState, openState } from './state.js';
 import { ClusterStatus } from './status/cluster-status.js';
 import { hostConditions } from './status/host-conditions.js';
 import { Services } from './status/services.js';
-import { commandAddress, localAddress } from './surroundings.js';
 import { SystemUpdates } from './system-update/system-updates.js';
 import { Timeline } from './timeline/timeline.js';
 import { controllerHost } from './upgrade/controller-host.js';
@@ -323,20 +321,12 @@ async function openServers(
   certificate: ServerCertificate,
   stops: Parts,
 ): Promise<Omit<RunningController, 'stop'>> {
-  const { cluster, state, parts, membership, timeline, logger, now } = core;
+  const { state, parts, membership, timeline, logger } = core;
   const grpc = await openGrpcServer({ ...core, config, certificate });
   stops.add('grpc', () => grpc.stop());
   await core.takeover.start(grpc.address);
-  const keepCredentials = (): Promise<string> =>
-    keepCredentialsFile({
-      dataDir: config.dataDir,
-      server: commandAddress(config, grpc.address),
-      localServer: localAddress(grpc.address),
-      clusterId: cluster.id,
-      authority: cluster.authority,
-      ttlMs: config.certificateTtlMs,
-      now: now(),
-    });
+  core.access.commandAddresses.listening(grpc.address);
+  const keepCredentials = (): Promise<string> => core.access.adminCredentials.keep();
   const credentialsFile = await keepCredentials();
   renewRegularly(state, keepCredentials, logger, stops);
   const http = await openHttpServer({ ...core, config, certificate });

@@ -7,6 +7,7 @@ import { createUsers, type Users } from './access/users.js';
 import { ApiTokens } from './api-tokens/api-tokens.js';
 import { tokenNotices } from './api-tokens/token-notices.js';
 import { createAuditLog } from './audit/audit.js';
+import { type CliAccess, createCliAccess } from './cli-login/create-cli-access.js';
 import type { ClusterIdentity } from './cluster/cluster-identity.js';
 import { ConsoleCertificate } from './cluster/console-certificate.js';
 import type { ControllerConfig } from './config.js';
@@ -26,7 +27,7 @@ export interface AccessComponents {
 }
 
 /** The people and programs that may use the controller. */
-export interface Access {
+export interface Access extends CliAccess {
   readonly consoleAddress: ConsoleAddress;
   readonly consoleCertificate: ConsoleCertificate;
   readonly proxies: Proxies;
@@ -77,6 +78,7 @@ export async function openAccess({ config, cluster, store, logger, now }: Access
       ...(sso?.notices() ?? []),
       ...(await tokenNotices(store, users, now())),
     ],
+    ...createCliAccess({ config, store, sessions, cluster, now }, config.grpc),
     apiTokens: new ApiTokens({ store, cluster, audit: createAuditLog(store), now }),
     sso,
     users,

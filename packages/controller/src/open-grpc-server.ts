@@ -14,6 +14,7 @@ import { Callers } from './link/callers.js';
 import { type GrpcService, type RunningGrpcServer, startGrpcServer, unary } from './link/grpc-server.js';
 import { createLinkHandlers } from './link/link-service.js';
 import { MutualTlsCredentials } from './link/mutual-tls.js';
+import { Operators } from './link/operators.js';
 import type { Access } from './open-access.js';
 import type { Dispatcher } from './operations/dispatcher.js';
 import { createOperationsHandlers } from './operations/grpc-handlers.js';
@@ -120,10 +121,9 @@ export async function openGrpcServer(parts: GrpcServerComponents): Promise<Runni
     stopping: stopping.signal,
     siteSeen: (node, site) => void state.moves.seen(node, site),
   });
-  const operations = createOperationsHandlers({
-    dispatcher: parts.dispatcher,
-    principalOf: (call) => callers.principal(call),
-  });
+  const { dispatcher, access } = parts;
+  const operators = new Operators({ ...access, callers, audit: dispatcher.audit, now });
+  const operations = createOperationsHandlers({ dispatcher, identify: (call) => operators.identify(call) });
   const credentials = new MutualTlsCredentials(certificate.current, cluster.authority.certificatePem);
   certificate.onRenewed((identity) => credentials.replace(identity));
   const server = await startGrpcServer({

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { formatAddress, installedFiles, isCheckout, isWildcard, parseAddress } from '@shoal/common';
+import { installedFiles, isCheckout, parseAddress } from '@shoal/common';
 import { ConsoleAddress } from './access/console-address.js';
 import type { ControllerConfig } from './config.js';
 
@@ -30,18 +30,4 @@ export function consoleAddressOf({
   http,
 }: Pick<ControllerConfig, 'alerts' | 'http'>): ConsoleAddress {
   return new ConsoleAddress({ ...http, configured: http.publicUrl ?? alerts.console, tls: usesTls(http) });
-}
-
-/** The address at which the `shoal` command on other hosts reaches the gRPC server. */
-export function commandAddress(config: ControllerConfig, bound: string): string {
-  const { port } = parseAddress(bound);
-  const [advertised] = config.grpc.advertise;
-  if (advertised !== undefined) return formatAddress(parseAddress(advertised, port));
-  return localAddress(bound);
-}
-
-/** The address at which a server is reached from its own host. */
-export function localAddress(bound: string): string {
-  const { host, port } = parseAddress(bound);
-  return formatAddress({ host: isWildcard(host) ? '127.0.0.1' : host, port });
 }

@@ -13,7 +13,21 @@ import {
   ShoalError,
   services,
 } from '@shoal/common';
-import type { Credentials } from './credentials.js';
+import { type Context, loginEnded } from './contexts.js';
+
+/** A controller, and how to prove one's identity to it: by certificate and key, or by API token. */
+export interface Target {
+  /** host:port */
+  readonly server: string;
+  readonly caPem: string;
+  readonly certificatePem?: string;
+  readonly keyPem?: string;
+  readonly token?: string;
+  /** Where the certificate was read from. */
+  readonly file?: string;
+  /** Set if the certificate is from `shoal login`. */
+  readonly context?: Context;
+}
 
 /** Calls the controller's operations, with types. Failures are ShoalErrors. */
 export interface ControllerClient {
@@ -31,14 +45,17 @@ function toRequest(operation: string, input: unknown): { operation: string; inpu
   return { operation, inputJson: Buffer.from(JSON.stringify(input)) };
 }
 
-async function explain(error: unknown, server: string): Promise<ShoalError> {
+async function explain(error: unknown, { server, context }: Target): Promise<ShoalError> {
   const known = await explainConnectionError(fromServiceError(error), {
     address: server,
     otherCa: {
       message: `The server at ${server} has a certificate from another CA than these credentials`,
-      hint: 'These credentials belong to another cluster, or the connection is being intercepted. Nothing was sent. Choose the right file with --credentials or SHOAL_CREDENTIALS.',
+      hint: 'These credentials belong to another cluster, or the connection is being intercepted. Nothing was sent. Choose the right ones with --context, --credentials or SHOAL_CREDENTIALS.',
     },
   });
+  if (context !== undefined && known.reason === 'certificate-expired')
+    return loginEnded(context, 'has expired');
+  if (context !== undefined && known.reason === 'cli-login-ended') return loginEnded(context, 'was ended');
   if (known.code === 'unavailable' && known.hint === undefined) {
     return new ShoalError(
       'server-unreachable',
@@ -52,33 +69,49 @@ async function explain(error: unknown, server: string): Promise<ShoalError> {
   return known;
 }
 
+/** Runs `use` with a client that is closed afterwards. */
+export async function withConnection<T>(
+  to: Target,
+  use: (client: ControllerClient) => Promise<T>,
+  options?: { timeoutMs?: number },
+): Promise<T> {
+  const client = connect(to, options);
+  try {
+    return await use(client);
+  } finally {
+    client.close();
+  }
+}
+
 /**
  * Creates a gRPC client for the controller with an operator's credentials. It connects on the first call.
  * Calls time out after `timeoutMs` (default: 30 s).
  */
-export function connect(to: Credentials, options: { timeoutMs?: number } = {}): ControllerClient {
+export function connect(to: Target, options: { timeoutMs?: number } = {}): ControllerClient {
   const channel = grpcCredentials.createSsl(
     Buffer.from(to.caPem),
-    Buffer.from(to.keyPem),
-    Buffer.from(to.certificatePem),
+    to.keyPem === undefined ? null : Buffer.from(to.keyPem),
+    to.certificatePem === undefined ? null : Buffer.from(to.certificatePem),
   );
   const client: OperationsClient = new (services().Operations)(to.server, channel, {
     ...controllerChannelOptions,
     'grpc.max_receive_message_length': 64 * 1024 * 1024,
     'grpc.max_send_message_length': 16 * 1024 * 1024,
   });
+  const metadata = new Metadata();
+  if (to.token !== undefined) metadata.set('authorization', `Bearer ${to.token}`);
   const timeoutMs = options.timeoutMs ?? 30_000;
   return {
     call: (operation, input) =>
       new Promise((resolve, reject) => {
         const deadline = new Date(Date.now() + timeoutMs);
-        client.Call(toRequest(operation, input), new Metadata(), { deadline }, (error, response) => {
-          if (error !== null) explain(error, to.server).then(reject, reject);
+        client.Call(toRequest(operation, input), metadata.clone(), { deadline }, (error, response) => {
+          if (error !== null) explain(error, to).then(reject, reject);
           else resolve(JSON.parse((response?.outputJson ?? Buffer.from('null')).toString('utf8')));
         });
       }),
     async *watch(operation, input, signal) {
-      const stream = client.Watch(toRequest(operation, input));
+      const stream = client.Watch(toRequest(operation, input), metadata.clone());
       const cancel = (): void => stream.cancel();
       signal.addEventListener('abort', cancel, { once: true });
       try {
@@ -86,7 +119,7 @@ export function connect(to: Credentials, options: { timeoutMs?: number } = {}): 
           yield JSON.parse(response.outputJson.toString('utf8'));
         }
       } catch (error) {
-        if (!signal.aborted) throw await explain(error, to.server);
+        if (!signal.aborted) throw await explain(error, to);
       } finally {
         signal.removeEventListener('abort', cancel);
         cancel();

@@ -10,6 +10,8 @@ import { readTextFile, ShoalError } from '@shoal/common';
 export interface Credentials {
   /** host:port of the controller's gRPC. */
   readonly server: string;
+  /** Addresses to try if `server` doesn't answer. */
+  readonly otherServers?: readonly string[];
   /** The controller's host name, and its address for commands on that host. */
   readonly local?: { readonly host: string; readonly server: string };
   readonly clusterId: string;
@@ -26,29 +28,43 @@ export interface FoundCredentials extends Credentials {
 /** Data directory of `shoal demo`, relative to the working directory. */
 export const demoDirectory = '.shoal-demo';
 
+/** The user's own directory for credentials. */
+export function configDirectory(env: NodeJS.ProcessEnv): string {
+  return join(env['XDG_CONFIG_HOME'] || join(homedir(), '.config'), 'shoal');
+}
+
+/** The credentials of a demo in this directory. */
+export function demoCredentialsFile(cwd: string): string {
+  return join(cwd, demoDirectory, 'controller', 'admin-credentials.json');
+}
+
 /**
  * Files that are searched for credentials, in this order, unless `--credentials` or SHOAL_CREDENTIALS is set.
  */
 export function defaultCredentialFiles(env: NodeJS.ProcessEnv, cwd: string): string[] {
-  const config = env['XDG_CONFIG_HOME'] ?? join(homedir(), '.config');
   return [
-    join(cwd, demoDirectory, 'controller', 'admin-credentials.json'),
-    join(config, 'shoal', 'credentials.json'),
+    demoCredentialsFile(cwd),
+    join(configDirectory(env), 'credentials.json'),
     '/var/lib/shoal/controller/admin-credentials.json',
   ];
 }
 
 const fields = ['server', 'clusterId', 'caPem', 'certificatePem', 'keyPem'] as const;
 
-function parse(text: string, file: string): Credentials {
+/**
+ * Parses a file with credentials. `more`: further texts that it must contain.
+ * @throws ShoalError `invalid_input`
+ */
+export function parseCredentials(text: string, file: string, more: readonly string[] = []): Credentials {
   let value: unknown;
   try {
     value = JSON.parse(text);
-  } catch (error) {
-    throw new ShoalError('credentials-invalid', `${file} is not valid JSON: ${(error as Error).message}`);
+  } catch {
+    // The parser's message could quote the key.
+    throw new ShoalError('credentials-invalid', `${file} is not valid JSON`);
   }
   const record = value as Record<string, unknown> | null;
-  for (const field of fields) {
+  for (const field of [...fields, ...more]) {
     if (typeof record?.[field] !== 'string') {
       throw new ShoalError(
         'credentials-invalid',
@@ -63,10 +79,11 @@ function parse(text: string, file: string): Credentials {
 function preferLocal(credentials: Credentials, file: string): Credentials {
   const { local } = credentials;
   const isOriginal = local?.host === hostname() && existsSync(join(dirname(file), 'store'));
-  return isOriginal ? { ...credentials, server: local.server } : credentials;
+  return isOriginal ? { ...credentials, server: local.server, otherServers: [] } : credentials;
 }
 
-async function readIfThere(file: string): Promise<string | undefined> {
+/** The text of a file with credentials; undefined if it doesn't exist. */
+export async function readIfThere(file: string): Promise<string | undefined> {
   try {
     return await readTextFile(file);
   } catch (error) {
@@ -74,7 +91,7 @@ async function readIfThere(file: string): Promise<string | undefined> {
     if (code === 'ENOENT' || code === 'ENOTDIR') return undefined;
     if (code === 'EACCES') {
       throw new ShoalError('credentials-unreadable', `You don't have permission to read ${file}`, {
-        hint: 'Run the command as root, or copy the file to ~/.config/shoal/credentials.json.',
+        hint: 'Run the command as root, or log in as yourself: shoal login URL',
       });
     }
     throw ShoalError.from(error);
@@ -97,9 +114,9 @@ export async function findCredentials(
   const candidates = named === undefined ? defaultCredentialFiles(env, cwd) : [named];
   for (const file of candidates) {
     const text = await readIfThere(file);
-    if (text !== undefined) return { ...preferLocal(parse(text, file), file), file };
+    if (text !== undefined) return { ...preferLocal(parseCredentials(text, file), file), file };
   }
   throw new ShoalError('credentials-not-found', `No credentials found (looked at ${candidates.join(', ')})`, {
-    hint: "Run the command on the controller's host, or copy admin-credentials.json from there and name it with --credentials or SHOAL_CREDENTIALS. On a node, `shoal status --local` works without credentials.",
+    hint: "Log in with the console's address: shoal login URL\nPrograms set SHOAL_TOKEN and SHOAL_SERVER, or name a file with --credentials. On a node, `shoal status --local` works without credentials.",
   });
 }

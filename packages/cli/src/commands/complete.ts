@@ -1,6 +1,7 @@
 import type { Command, Option } from 'commander';
 import { connect } from '../client/client.js';
-import { findCredentials } from '../client/credentials.js';
+import { Contexts } from '../client/contexts.js';
+import { findTarget } from '../client/find-target.js';
 import { type NameKind, namesOf } from '../client/known-names.js';
 
 /** What can be completed at the cursor. */
@@ -9,8 +10,8 @@ export interface Wanted {
   readonly current: string;
   /** Commands, flags and fixed values. */
   readonly words: readonly string[];
-  /** Names that the controller knows, or files. */
-  readonly kind?: NameKind | 'files';
+  /** Names that the controller knows, contexts, or files. */
+  readonly kind?: NameKind | 'contexts' | 'files';
   /** The part of the word before the name, such as `--node=`; empty if the name is a whole word. */
   readonly prefix: string;
 }
@@ -18,7 +19,8 @@ export interface Wanted {
 /** Limit for asking the controller, in ms: the user is waiting. */
 const timeoutMs = 1500;
 
-const flagKinds: Readonly<Record<string, NameKind>> = {
+const flagKinds: Readonly<Record<string, NameKind | 'contexts'>> = {
+  '--context': 'contexts',
   '--node': 'nodes',
   '--ignore': 'nodes',
   '--service': 'services',
@@ -31,7 +33,10 @@ const flagKinds: Readonly<Record<string, NameKind>> = {
  * Kinds of arguments by position. If a command takes any number, the last one applies to the rest. Arguments
  * that aren't listed are files.
  */
-const argumentKinds: Readonly<Record<string, readonly (NameKind | 'nothing')[]>> = {
+const argumentKinds: Readonly<Record<string, readonly (NameKind | 'contexts' | 'nothing')[]>> = {
+  login: ['nothing'],
+  'context use': ['contexts'],
+  'context rm': ['contexts'],
   'node show': ['nodes'],
   'node rm': ['nodes'],
   'node drain': ['nodes'],
@@ -150,8 +155,10 @@ async function complete(program: Command, words: readonly string[]): Promise<str
   const { current, kind, prefix, words: own } = wantedAt(program, words);
   if (kind === 'files' && !own.some((word) => word.startsWith(current))) return [':files'];
   const names: string[] = [];
-  if (kind !== undefined && kind !== 'files') {
-    const client = connect(await findCredentials(given(words, '--credentials')), { timeoutMs });
+  if (kind === 'contexts') names.push(...(await new Contexts().names()));
+  else if (kind !== undefined && kind !== 'files') {
+    const choice = { credentials: given(words, '--credentials'), context: given(words, '--context') };
+    const client = connect(await findTarget(choice, { timeoutMs }), { timeoutMs });
     try {
       names.push(...(await namesOf(client, kind, given(words, '--service'))));
     } finally {

@@ -40,7 +40,8 @@ async function doctor(context: CommandContext, flags: DoctorFlags): Promise<void
   const local = flags.agent === undefined && flags.controller === undefined ? installedTargets() : flags;
   const found = await examine({
     ...local,
-    credentials: flags.credentials ?? process.env['SHOAL_CREDENTIALS'],
+    credentials: flags.credentials,
+    context: flags.context,
   });
   const checks = found.flatMap(({ scope, checks: own }) => own.map((check) => ({ scope, ...check })));
   const problems = checks.filter(({ status }) => status === 'problem').length;

@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import { addRotateCredentialsCommand } from './rotate-credentials.js';
 import { addRunFlags, type RunFlags, runOptions } from './run-flags.js';
 import { addTakeoverCommands } from './take-over.js';
 
@@ -14,4 +15,5 @@ export function addControllerCommand(program: Command): void {
       await runController(runOptions(flags));
     });
   addTakeoverCommands(controller);
+  addRotateCredentialsCommand(controller);
 }

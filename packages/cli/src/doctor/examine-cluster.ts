@@ -10,14 +10,13 @@ import {
   type StatusView,
   version,
 } from '@shoal/common';
-import { connect } from '../client/client.js';
-import type { FoundCredentials } from '../client/credentials.js';
+import { connect, type Target } from '../client/client.js';
 import { type Check, type Examination, failed, ok, problem, type Topic, warning } from './check.js';
 import { checkSecretFiles } from './files.js';
 import { judgeCertificate, judgeVersion } from './judge.js';
 import { checkReach, validityOf } from './reach.js';
 
-const copyAgain = "Copy admin-credentials.json from the controller's data directory again";
+const logIn = "Log in with the console's address: shoal login URL";
 const seeStatus = 'See: shoal status';
 const topics: Readonly<Record<string, Topic>> = {
   'clock-wrong': 'clock',
@@ -27,19 +26,10 @@ const topics: Readonly<Record<string, Topic>> = {
 };
 
 /** Checks an operator's credentials, the way to the controller, and what it reports about all nodes. */
-export async function examineCluster(credentials: FoundCredentials): Promise<Examination> {
-  const { file, server, caPem, certificatePem } = credentials;
+export async function examineCluster(credentials: Target): Promise<Examination> {
+  const { file = 'SHOAL_TOKEN', server, caPem } = credentials;
   const reach = await checkReach(server, certificateFingerprint(certificateIn(file, caPem)));
-  const checks = [
-    judgeCertificate(
-      `The certificate in ${file}`,
-      validityOf(certificateIn(file, certificatePem)),
-      Date.now(),
-      copyAgain,
-    ),
-    ...(await checkSecretFiles([file])),
-    ...reach,
-  ];
+  const checks = [...(await credentialChecks(credentials)), ...reach];
   if (reach.some(({ status }) => status === 'problem')) return { scope: 'cluster', checks };
   const client = connect(credentials);
   try {
@@ -59,10 +49,19 @@ export async function examineCluster(credentials: FoundCredentials): Promise<Exa
       checks.push(failed('configuration', problemsError(problems), 'Correct or remove that blueprint'));
     return { scope: 'cluster', checks, details: { status, nodes, events: timeline?.events } };
   } catch (thrown) {
-    return { scope: 'cluster', checks: [...checks, failed('connection', thrown, copyAgain)] };
+    return { scope: 'cluster', checks: [...checks, failed('connection', thrown, logIn)] };
   } finally {
     client.close();
   }
+}
+
+async function credentialChecks({ file, certificatePem, context }: Target): Promise<Check[]> {
+  if (file === undefined || certificatePem === undefined) return [];
+  const validity = validityOf(certificateIn(file, certificatePem));
+  const expiry = judgeCertificate(`The certificate in ${file}`, validity, Date.now(), logIn);
+  // A login always expires soon.
+  const isExpected = context !== undefined && expiry.status === 'warning';
+  return [isExpected ? ok('certificate', expiry.text) : expiry, ...(await checkSecretFiles([file]))];
 }
 
 function certificateIn(file: string, pem: string): X509Certificate {
@@ -70,7 +69,7 @@ function certificateIn(file: string, pem: string): X509Certificate {
     return new X509Certificate(pem);
   } catch (cause) {
     throw new ShoalError('credentials-invalid', `A certificate in ${file} is damaged`, {
-      hint: copyAgain,
+      hint: logIn,
       cause,
     });
   }

@@ -4,6 +4,7 @@ import type { AuditOperations } from './operations/audit-operations.js';
 import type { BackupOperations } from './operations/backup-operations.js';
 import type { BlueprintOperations } from './operations/blueprint-operations.js';
 import type { ChangeOperations } from './operations/change-operations.js';
+import type { CliLoginOperations } from './operations/cli-login-operations.js';
 import type { ClusterOperations } from './operations/cluster-operations.js';
 import type { DriftOperations } from './operations/drift-operations.js';
 import type { EventOperations } from './operations/event-operations.js';
@@ -32,6 +33,7 @@ export type {
   BackupOperations,
   BlueprintOperations,
   ChangeOperations,
+  CliLoginOperations,
   ClusterOperations,
   DriftOperations,
   EventOperations,
@@ -65,6 +67,7 @@ export interface OperationTypes
     DriftOperations,
     GossipKeyOperations,
     TakeoverOperations,
+    CliLoginOperations,
     ChangeOperations,
     SecretOperations,
     ApiTokenOperations,

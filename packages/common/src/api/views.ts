@@ -8,6 +8,7 @@ export type * from './views/api-token-views.js';
 export type * from './views/audit-views.js';
 export type * from './views/backup-views.js';
 export type * from './views/blueprint-views.js';
+export type * from './views/cli-login-views.js';
 export type * from './views/cluster-views.js';
 export type * from './views/controller-view.js';
 export type * from './views/error-view.js';

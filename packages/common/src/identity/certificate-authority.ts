@@ -5,7 +5,7 @@ import { ShoalError } from '../errors/shoal-error.js';
 import { toPem } from './certificate-request.js';
 import { validateNodeName } from './node-name.js';
 import type { OperatorRole } from './principal.js';
-import { certificateFingerprint, nodeUri, operatorUri } from './principal.js';
+import { certificateFingerprint, generationUri, nodeUri, operatorUri, userUri } from './principal.js';
 import { controllerServerName } from './server-name.js';
 import { loadX509 } from './x509.js';
 
@@ -142,11 +142,29 @@ export class CertificateAuthority {
     return this.#issue({ commonName: options.node, names, usage: 'clientAuth', days, now }, publicKey);
   }
 
+  /** Issues a user's certificate, without a role, for the key in the request. Checks that like `issueNode`. */
+  async issueUser(options: {
+    csrPem: string;
+    clusterId: string;
+    name: string;
+    days: number;
+    now: number;
+  }): Promise<IssuedCertificate> {
+    const { csrPem, clusterId, name, days, now } = options;
+    const names = [{ type: 'url', value: userUri(clusterId, name) } as const];
+    return this.#issue(
+      { commonName: `user ${name}`, names, usage: 'clientAuth', days, now },
+      await verifiedKeyOf(csrPem),
+    );
+  }
+
   /** Issues a client certificate with its key, for a person or program that operates the cluster. */
   async issueOperator(options: {
     clusterId: string;
     name: string;
     role: OperatorRole;
+    /** See `Principal`. Default: 0. */
+    generation?: number;
     days: number;
     now?: number;
   }): Promise<IssuedIdentity> {
@@ -160,6 +178,8 @@ export class CertificateAuthority {
     const names = [
       { type: 'url', value: operatorUri(options.clusterId, options.name, options.role) } as const,
     ];
+    if (options.generation)
+      names.push({ type: 'url', value: generationUri(options.clusterId, options.generation) });
     const { days, now = Date.now() } = options;
     return this.#issueWithKey({ commonName: options.name, names, usage: 'clientAuth', days, now });
   }

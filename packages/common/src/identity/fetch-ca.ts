@@ -15,6 +15,8 @@ export async function fetchCaByFingerprint(options: {
   port: number;
   fingerprint: string;
   timeoutMs: number;
+  /** What the fingerprint is from, for errors. Default: `join token`. */
+  source?: string;
 }): Promise<string> {
   const chain = await presentedChain(options);
   const wanted = options.fingerprint.toLowerCase();
@@ -23,7 +25,7 @@ export async function fetchCaByFingerprint(options: {
   if (ca === undefined) {
     throw new ShoalError(
       'server-other-ca',
-      `the server at ${where} has a certificate from another CA than the join token`,
+      `the server at ${where} has a certificate from another CA than the ${options.source ?? 'join token'}`,
       {
         hint: 'The token belongs to another cluster, or the connection is being intercepted. Nothing was sent.',
       },

@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
-import type { DetailedPeerCertificate, TLSSocket } from 'node:tls';
+import type { ConnectionOptions, DetailedPeerCertificate, TLSSocket } from 'node:tls';
 import { connect } from 'node:tls';
 import { messageOf } from '../errors/message-of.js';
 import { ShoalError } from '../errors/shoal-error.js';
@@ -11,26 +11,32 @@ import { formatAddress } from '../rpc/address.js';
  */
 const maxChain = 3;
 
+interface TlsServer {
+  readonly host: string;
+  readonly port: number;
+  readonly timeoutMs: number;
+}
+
 /**
  * Gets the certificates that a TLS server presents, its own first, whether or not they are valid. No
  * application data is sent. Throws `unavailable` if it can't be reached, `deadline_exceeded` after
  * `timeoutMs`.
  */
-export function presentedChain({
-  host,
-  port,
-  timeoutMs,
-}: {
-  host: string;
-  port: number;
-  timeoutMs: number;
-}): Promise<X509Certificate[]> {
+export async function presentedChain(server: TlsServer): Promise<X509Certificate[]> {
+  return (await handshake(server, { ALPNProtocols: ['h2'] })).chain;
+}
+
+/** Like `presentedChain`. `refusal`: why the certificate isn't valid for this host by `ca`; undefined if it is. */
+export function handshake(
+  { host, port, timeoutMs }: TlsServer,
+  options: Pick<ConnectionOptions, 'ca' | 'ALPNProtocols'>,
+): Promise<{ chain: X509Certificate[]; refusal: string | undefined }> {
   const where = formatAddress({ host, port });
   return new Promise((resolve, reject) => {
     const socket: TLSSocket = connect({
       host,
       port,
-      ALPNProtocols: ['h2'],
+      ...options,
       rejectUnauthorized: false,
       ...(isIP(host) === 0 ? { servername: host } : {}),
     });
@@ -44,7 +50,8 @@ export function presentedChain({
     };
     socket.once('secureConnect', () => {
       const chain = chainOf(socket.getPeerCertificate(true));
-      finish(() => resolve(chain));
+      const refusal = socket.authorized ? undefined : String(socket.authorizationError);
+      finish(() => resolve({ chain, refusal }));
     });
     socket.once('error', (cause: NodeJS.ErrnoException) => {
       const message = `can't reach ${where} by TLS: ${cause.code ?? messageOf(cause)}`;

@@ -6,13 +6,17 @@ import { clockHint } from '../rpc/clock-error.js';
 /** Roles in operator certificates. Each includes the ones before it. */
 export type OperatorRole = 'viewer' | 'operator' | 'admin';
 
-/** The node or operator that a certificate identifies. */
+/** Who a certificate identifies. An operator's contains a role; a user's is from `shoal login` and has none. */
 export interface Principal {
-  readonly kind: 'node' | 'operator';
+  readonly kind: 'node' | 'operator' | 'user';
   readonly clusterId: string;
   readonly name: string;
   /** Only for operators. */
   readonly role?: OperatorRole;
+  /** Only for operators whose earlier certificates were revoked: higher than that of all those. */
+  readonly generation?: number;
+  /** Only for users: the certificate's fingerprint, by which their session is found. */
+  readonly fingerprint?: string;
   /** Hex, as issued. */
   readonly serial: string;
   /** End of validity, ms since the epoch. */
@@ -29,10 +33,20 @@ export function operatorUri(clusterId: string, name: string, role: OperatorRole)
   return `shoal://${clusterId}/operator/${name}?role=${role}`;
 }
 
+/** The URI that identifies a user. The name is encoded, because it can be in any script. */
+export function userUri(clusterId: string, name: string): string {
+  return `shoal://${clusterId}/user/${Buffer.from(name).toString('base64url')}`;
+}
+
+/** An operator's generation. It is a URI of its own, which older controllers ignore. */
+export function generationUri(clusterId: string, generation: number): string {
+  return `shoal://${clusterId}/generation/${generation}`;
+}
+
 /**
  * Identifies the holder of a certificate at `now` (ms since the epoch). `caPem` can contain several CAs.
  * Throws `unauthenticated` if the certificate is from another CA, not valid at that time, or identifies
- * neither a node nor an operator.
+ * nobody.
  */
 export function identify(certificateDer: Buffer, caPem: string, now: number): Principal {
   const certificate = parse(certificateDer);
@@ -61,7 +75,8 @@ export function identify(certificateDer: Buffer, caPem: string, now: number): Pr
       clockHint,
     );
   }
-  return { ...nameOf(certificate), serial: certificate.serialNumber.toLowerCase(), notAfter };
+  const holder = userOf(certificate) ?? { ...nameOf(certificate), ...generationOf(certificate) };
+  return { ...holder, serial: certificate.serialNumber.toLowerCase(), notAfter };
 }
 
 /** SHA-256 of a certificate's DER, 64 hex digits. */
@@ -80,6 +95,19 @@ function parse(der: Buffer): X509Certificate {
   } catch (thrown) {
     throw new ShoalError('certificate-unreadable', "certificate can't be read", { cause: thrown });
   }
+}
+
+function userOf(certificate: X509Certificate): Omit<Principal, 'serial' | 'notAfter'> | undefined {
+  const [, clusterId, encoded] =
+    /^URI:shoal:\/\/([a-z0-9-]+)\/user\/([\w-]+)$/.exec(certificate.subjectAltName ?? '') ?? [];
+  if (clusterId === undefined || encoded === undefined) return undefined;
+  const name = Buffer.from(encoded, 'base64url').toString();
+  return { kind: 'user', clusterId, name, fingerprint: certificateFingerprint(certificate) };
+}
+
+function generationOf({ subjectAltName = '' }: X509Certificate): Pick<Principal, 'generation'> {
+  const [, digits] = /, URI:shoal:\/\/[a-z0-9-]+\/generation\/(\d+)$/.exec(subjectAltName) ?? [];
+  return digits === undefined ? {} : { generation: Number(digits) };
 }
 
 function nameOf(certificate: X509Certificate): Pick<Principal, 'kind' | 'clusterId' | 'name' | 'role'> {

@@ -3,6 +3,7 @@ import { useEffect, useId, useRef, useState } from 'preact/hooks';
 import { logOut, type User } from '../api/session.js';
 import { refreshSession } from '../state/session.js';
 import { Icon } from './icon.js';
+import { Link } from './link.js';
 
 /**
  * The current user and the logout button. It closes on Escape, on a click outside, or when it loses the
@@ -54,6 +55,7 @@ export function UserMenu({ user }: { user: User }): JSX.Element {
           <br />
           <span class="muted">Role: {user.role}</span>
         </p>
+        <Link to="/cli-login">Command line</Link>
         <button type="button" class="button" onClick={() => void leave()}>
           Log out
         </button>

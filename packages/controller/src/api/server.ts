@@ -10,6 +10,7 @@ import { hashOf, isSecretOf } from '../access/secrets.js';
 import type { Sessions } from '../access/sessions.js';
 import type { Users } from '../access/users.js';
 import type { ApiTokens } from '../api-tokens/api-tokens.js';
+import type { CliLogins } from '../cli-login/cli-logins.js';
 import { listenFailure } from '../cluster/listen-failure.js';
 import type { Dispatcher } from '../operations/dispatcher.js';
 import { restPrefix } from '../operations/table.js';
@@ -18,6 +19,7 @@ import type { SingleSignOn } from '../sso/single-sign-on.js';
 import type { Store } from '../store/store.js';
 import type { Timeline } from '../timeline/timeline.js';
 import { type Authentication, createAuthentication } from './authentication.js';
+import { addCliLoginRoutes } from './cli-login-routes.js';
 import { addConsoleFiles, securityHeaders } from './console-files.js';
 import { createErrorHandler } from './error-reply.js';
 import type { Metrics } from './metrics.js';
@@ -44,6 +46,7 @@ export interface ApiServerOptions extends OriginOptions {
   readonly loginFactors: LoginFactors;
   readonly sessions: Sessions;
   readonly sso?: SingleSignOn | undefined;
+  readonly cliLogins?: CliLogins;
   readonly metrics: Metrics;
   /** Gets the logins. */
   readonly timeline: Pick<Timeline, 'add'>;
@@ -111,6 +114,7 @@ export async function createApiServer(options: ApiServerOptions): Promise<ApiSer
       headers: securityHeaders,
     });
   });
+  addCliLoginRoutes(app, { ...options, audit: options.dispatcher.audit });
   await addOwnRoutes(app, options, authentication);
   await addConsoleFiles(app, options.consoleDir);
   await listen(app, options.listen);

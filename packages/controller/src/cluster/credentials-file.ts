@@ -8,6 +8,10 @@ import { type CertificateAuthority, writeFileAtomic } from '@shoal/common';
 export interface AdminCredentials {
   /** host:port of the controller's gRPC. */
   readonly server: string;
+  /** Addresses to try if `server` doesn't answer. */
+  readonly otherServers?: readonly string[];
+  /** The certificate's generation. Absent: 0. */
+  readonly generation?: number;
   /** The host's name, and the address for commands there. Absent if that is `server`. */
   readonly local?: { readonly host: string; readonly server: string };
   readonly clusterId: string;
@@ -41,6 +45,8 @@ function isGood(
   if (
     present.server !== wanted.server ||
     JSON.stringify(present.local) !== JSON.stringify(wanted.local) ||
+    String(present.otherServers) !== String(wanted.otherServers) ||
+    present.generation !== wanted.generation ||
     present.clusterId !== wanted.clusterId ||
     present.caPem !== wanted.caPem
   )
@@ -54,12 +60,14 @@ function isGood(
 
 /**
  * Maintains `<dataDir>/admin-credentials.json` (mode 0600) with the administrator's client certificate for
- * the `shoal` command. It is written at the first start, when the server's address changes, and after two
+ * the `shoal` command. It is written at the first start, when addresses or generation change, and after two
  * thirds of the certificate's lifetime. Returns the path.
  */
 export async function keepCredentialsFile(options: {
   dataDir: string;
   server: string;
+  otherServers?: readonly string[];
+  generation?: number;
   /** Default: `server`. */
   localServer?: string;
   clusterId: string;
@@ -70,13 +78,22 @@ export async function keepCredentialsFile(options: {
   const { dataDir, server, localServer = server, clusterId, authority, ttlMs, now } = options;
   const path = join(dataDir, credentialsFile);
   const local = localServer === server ? {} : { local: { host: hostname(), server: localServer } };
-  const wanted = { server, ...local, clusterId, caPem: authority.certificatePem };
+  const { otherServers = [], generation = 0 } = options;
+  const wanted = {
+    server,
+    ...(otherServers.length === 0 ? {} : { otherServers }),
+    ...(generation === 0 ? {} : { generation }),
+    ...local,
+    clusterId,
+    caPem: authority.certificatePem,
+  };
   const present = await readCredentials(path);
   if (present !== undefined && isGood(present, wanted, ttlMs, now)) return path;
   const issued = await authority.issueOperator({
     clusterId,
     name: 'admin',
     role: 'admin',
+    generation,
     days: ttlMs / dayMs,
     now,
   });

@@ -48,7 +48,7 @@ export class Callers {
         'client-certificate-missing',
         'The client presented no certificate from this cluster',
         {
-          hint: 'Nodes get one when they enroll with a join token. Operators find theirs in admin-credentials.json.',
+          hint: 'Nodes get one when they enroll with a join token. People run `shoal login`, and programs send an API token.',
         },
       );
     }

@@ -1,4 +1,5 @@
 import { type ClusterOperations, parseDuration, ShoalError } from '@shoal/common';
+import { rightsOf } from '../access/rights.js';
 import type { Rows } from './definition.js';
 import { watchCluster } from './watches.js';
 
@@ -45,7 +46,7 @@ export const clusterOperations: Rows<ClusterOperations> = {
     scope: 'open',
     stream: false,
     http: { method: 'GET', path: '/whoami' },
-    run: async (_input, { actor }) => ({ name: actor.name, role: actor.role }),
+    run: async (_input, { actor }) => ({ name: actor.name, ...rightsOf(actor) }),
   },
   'token.create': {
     name: 'token.create',

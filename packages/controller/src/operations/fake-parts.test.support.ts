@@ -4,6 +4,7 @@ import { BoundedQueue } from '../store/bounded-queue.js';
 import { fakeApiTokens } from './fake-api-tokens.test.support.js';
 import { fakeAuditKeeper } from './fake-audit.test.support.js';
 import { fakeBackups } from './fake-backups.test.support.js';
+import { fakeCliLogin } from './fake-cli-login.test.support.js';
 import { fakeFactors } from './fake-factors.test.support.js';
 import { fakeMaintenance } from './fake-maintenance.test.support.js';
 import { fakeTraffic } from './fake-traffic.test.support.js';
@@ -364,6 +365,7 @@ export function createFakeParts(): FakeParts {
     ...fakeTelemetry(note, followers),
     ...fakeTraffic(note),
     ...fakeMaintenance,
+    ...fakeCliLogin,
     takeover: { view: () => controllerView, takeOver: async () => controllerView },
     upgrades: fakeUpgrades,
     ...fakeTimeline(note),

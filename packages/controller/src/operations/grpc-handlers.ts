@@ -1,13 +1,14 @@
+import { setTimeout as pause } from 'node:timers/promises';
 import type { ServerUnaryCall, ServerWritableStream, sendUnaryData } from '@grpc/grpc-js';
 import {
   type OperationRequest__Output,
   type OperationResponse,
   type OperationsHandlers,
-  type Principal,
   ShoalError,
   toServiceError,
   whenWritable,
 } from '@shoal/common';
+import { sameRights } from '../access/rights.js';
 import type { Actor } from '../audit/actor.js';
 import type { Dispatcher } from './dispatcher.js';
 
@@ -19,26 +20,12 @@ export type OperationsCall =
 /** What the gRPC service needs. */
 export interface OperationsHandlersComponents {
   readonly dispatcher: Dispatcher;
-  /**
-   * The owner of the client certificate. Throws `unauthenticated` if it is missing, expired, revoked or from
-   * another CA.
-   */
-  readonly principalOf: (call: OperationsCall) => Principal | Promise<Principal>;
+  /** Identifies the caller, or throws why it is refused. */
+  readonly identify: (call: OperationsCall) => Promise<Actor>;
 }
 
-/** The actor for an operator's certificate. Nodes can't use operations. */
-export function actorOf(principal: Principal): Actor {
-  if (principal.kind === 'operator') {
-    if (principal.role !== undefined) return { name: principal.name, role: principal.role, door: 'grpc' };
-    throw new ShoalError(
-      'certificate-without-role',
-      `The client certificate of ${principal.name} doesn't contain a role`,
-    );
-  }
-  throw new ShoalError('node-not-an-operator', `The node ${principal.name} can't use operations`, {
-    hint: 'Use the credentials of an operator',
-  });
-}
+/** How often the caller of an open stream is identified again, ms. */
+const recheckMs = 5000;
 
 function inputOf(request: OperationRequest__Output): unknown {
   if (request.inputJson.length === 0) return {};
@@ -59,15 +46,28 @@ function abortWith(call: OperationsCall): AbortController {
   return abort;
 }
 
+/** Rejects when the credential has ended, its rights have changed, or `signal` aborts. */
+async function keepChecking(
+  identify: () => Promise<Actor>,
+  first: Actor,
+  signal: AbortSignal,
+): Promise<never> {
+  do await pause(recheckMs, undefined, { signal, ref: false });
+  while (sameRights(first, await identify()));
+  throw new ShoalError('stream-rights-changed', 'Your rights have changed', {
+    hint: 'Run the command again.',
+  });
+}
+
 /** The implementation of the service `shoal.v1.Operations`. */
 export function createOperationsHandlers(components: OperationsHandlersComponents): OperationsHandlers {
-  const { dispatcher, principalOf } = components;
+  const { dispatcher, identify } = components;
 
   const answer = async (
     call: ServerUnaryCall<OperationRequest__Output, OperationResponse>,
   ): Promise<OperationResponse> => {
-    const actor = actorOf(await principalOf(call));
     const { signal } = abortWith(call);
+    const actor = await identify(call);
     return respond(await dispatcher.call(call.request.operation, inputOf(call.request), actor, signal));
   };
 
@@ -75,16 +75,21 @@ export function createOperationsHandlers(components: OperationsHandlersComponent
     call: ServerWritableStream<OperationRequest__Output, OperationResponse>,
   ): Promise<void> => {
     const abort = abortWith(call);
+    const fail = (thrown: unknown): void => {
+      if (!abort.signal.aborted) call.emit('error', toServiceError(thrown));
+      abort.abort();
+    };
     try {
-      const actor = actorOf(await principalOf(call));
+      const actor = await identify(call);
+      keepChecking(() => identify(call), actor, abort.signal).catch(fail);
       const outputs = dispatcher.watch(call.request.operation, inputOf(call.request), actor, abort.signal);
       for await (const output of outputs) {
         if (abort.signal.aborted) return;
         if (!call.write(respond(output))) await whenWritable(call, abort.signal);
       }
-      call.end();
+      if (!abort.signal.aborted) call.end();
     } catch (thrown) {
-      if (!abort.signal.aborted) call.emit('error', toServiceError(thrown));
+      fail(thrown);
     } finally {
       abort.abort();
     }

@@ -6,6 +6,8 @@ import type { BlueprintLibrary } from '../blueprints/blueprint-library.js';
 import type { NodeChanges } from '../changes/node-changes.js';
 import type { SpecChanges } from '../changes/spec-changes.js';
 import type { SpecPlanner } from '../changes/spec-planner.js';
+import type { AdminCredentialsKeeper } from '../cli-login/admin-credentials.js';
+import type { CliLogins } from '../cli-login/cli-logins.js';
 import type { Membership } from '../cluster/membership.js';
 import type { Tokens } from '../enrol/tokens.js';
 import type { GossipKeys } from '../gossip-keys/gossip-keys.js';
@@ -47,6 +49,8 @@ export interface OperationParts {
   >;
   readonly planner: Pick<SpecPlanner, 'plan' | 'removalWarnings'>;
   readonly takeover: Pick<Takeover, 'view' | 'takeOver'>;
+  readonly cliLogins: Pick<CliLogins, 'fingerprint' | 'get' | 'decide' | 'issue' | 'logOut'>;
+  readonly adminCredentials: Pick<AdminCredentialsKeeper, 'rotate'>;
   readonly specChanges: Pick<SpecChanges, 'apply' | 'restore'>;
   readonly secrets: Pick<Secrets, 'set' | 'list' | 'remove'>;
   readonly accountFactors: Pick<AccountFactors, keyof AccountFactors>;

@@ -3,7 +3,6 @@ import {
   compileSchema,
   createLogger,
   fromServiceError,
-  type Principal,
   services as protoServices,
   type Role,
   ShoalError,
@@ -14,7 +13,7 @@ import type { AnyOperation } from './definition.js';
 import { operationSchemas, viewSchemas } from './generated/schemas.js';
 import { createOperationsHandlers } from './grpc-handlers.js';
 import { openApiDocument } from './openapi.js';
-import { changes, findOperation, operations } from './table.js';
+import { changes, operations } from './table.js';
 
 const roles: readonly Role[] = ['viewer', 'operator', 'admin'];
 
@@ -37,6 +36,9 @@ const inputs: Readonly<Record<string, Record<string, unknown>>> = {
   'gossip-key.ignore': { nodes: ['web1'] },
   'gossip-key.use': { fingerprint: 'beef1234' },
   'gossip-key.remove': { fingerprint: 'beef1234', ignore: ['web1', 'web2'] },
+  'account.cli-login.get': { code: 'BCDF-GHJK' },
+  'account.cli-login.approve': { code: 'BCDF-GHJK' },
+  'account.cli-login.deny': { code: 'BCDF-GHJK' },
   'member.list': { node: 'web1' },
   'drift.list': { node: 'web1' },
   'drift.repair': { node: 'web1', service: 'web' },
@@ -116,14 +118,12 @@ async function httpDoor(api: FakeApi): Promise<Door> {
 
 async function grpcDoor(test: Test, api: FakeApi): Promise<Door> {
   const server = new Server();
-  const principalOf = (call: { metadata: { get(key: string): unknown[] } }): Principal => {
+  const identify = async (call: { metadata: { get(key: string): unknown[] } }) => {
     const [role] = call.metadata.get('role');
     if (role === undefined) throw new ShoalError('unauthenticated', 'no client certificate');
-    const common = { clusterId: 'c1', name: `${String(role)}-user`, serial: '1', notAfter: 9 };
-    if (role === 'node') return { ...common, kind: 'node' };
-    return { ...common, kind: 'operator', role: role as Role };
+    return { name: `${String(role)}-user`, role: role as Role, door: 'grpc' } as const;
   };
-  const handlers = createOperationsHandlers({ dispatcher: api.dispatcher, principalOf });
+  const handlers = createOperationsHandlers({ dispatcher: api.dispatcher, identify });
   server.addService(protoServices().Operations.service, handlers);
   const port = await new Promise<number>((resolve, reject) => {
     server.bindAsync('127.30.1.1:0', ServerCredentials.createInsecure(), (error, bound) =>
@@ -210,11 +210,6 @@ t.test('every operation, as every role, over gRPC and HTTP', async (t) => {
       });
     }
   }
-  t.test("nodes can't use operations", async (t) => {
-    const row = findOperation('status.get');
-    const [, [, ask]] = doors as [[string, Door], [string, Door]];
-    if (row !== undefined) t.same(await ask(row, 'node' as Role), { code: 'permission_denied' });
-  });
   t.equal(api.parts.readers(), 0, 'all streams are closed');
 });
 
@@ -228,7 +223,7 @@ t.test('gRPC and HTTP return the same', async (t) => {
     const middle = api.parts.asked.length;
     t.same(await grpc(row, 'admin'), first, row.name);
     const strip = (asked: readonly { what: string; input: unknown }[]) =>
-      JSON.parse(JSON.stringify(asked).replaceAll(/"actor":\{[^}]*\}/g, '"actor":{}')) as unknown;
+      JSON.parse(JSON.stringify(asked, (key, value) => (key === 'actor' ? {} : value))) as unknown;
     t.same(
       strip(api.parts.asked.slice(middle)),
       strip(api.parts.asked.slice(before, middle)),

@@ -6,6 +6,7 @@ import { backupOperations } from './backup-operations.js';
 import { blueprintOperations } from './blueprint-operations.js';
 import { changeOperations } from './change-operations.js';
 import { scopeRuleOf } from './check-permission.js';
+import { cliLoginOperations } from './cli-login-operations.js';
 import { clusterOperations } from './cluster-operations.js';
 import type { AnyOperation, OperationTable } from './definition.js';
 import { driftOperations } from './drift-operations.js';
@@ -37,6 +38,7 @@ export const operationTable: OperationTable = {
   ...driftOperations,
   ...gossipKeyOperations,
   ...takeoverOperations,
+  ...cliLoginOperations,
   ...changeOperations,
   ...secretOperations,
   ...apiTokenOperations,

@@ -15,6 +15,8 @@ export const keys = {
   controllers: 'cluster/controllers',
   ssoClient: 'cluster/sso-client',
   peers: 'cluster/peers',
+  adminGeneration: 'cluster/admin-generation',
+  cliLogins: 'cli-logins/',
   alerts: 'cluster/alerts',
   auditChain: 'audit-chain',
   auditSyslog: 'audit-syslog',

@@ -1445,6 +1445,19 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     required: ['host', 'addresses'],
     additionalProperties: false,
   },
+  CliLogin: {
+    description: 'A `shoal login` that waits for approval.',
+    type: 'object',
+    properties: {
+      code: { type: 'string', description: 'As the terminal shows it: `BCDF-GHJK`.' },
+      client: { type: 'string', description: '`user@host`, as the command reports it. Not verified.' },
+      address: { type: 'string', description: 'The IP address that the request came from.' },
+      sameAddress: { type: 'boolean', description: 'Whether the browser has the same address.' },
+      createdAt: { type: 'number', description: 'ms since the epoch.' },
+    },
+    required: ['code', 'client', 'address', 'sameAddress', 'createdAt'],
+    additionalProperties: false,
+  },
   Plan: {
     description: 'What applying a spec would change.',
     type: 'object',
@@ -3432,6 +3445,95 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
       description: 'The input of an operation that needs none.',
     },
     output: { $ref: '#/components/schemas/Controller' },
+  },
+  'account.cli-login.setup': {
+    description: "`fingerprint`: SHA-256 of the cluster's CA, 64 hex digits.",
+    input: {
+      type: 'object',
+      properties: {},
+      additionalProperties: false,
+      description: 'The input of an operation that needs none.',
+    },
+    output: {
+      type: 'object',
+      properties: { fingerprint: { type: 'string' } },
+      required: ['fingerprint'],
+      additionalProperties: false,
+    },
+  },
+  'account.cli-login.get': {
+    input: {
+      type: 'object',
+      properties: {
+        code: {
+          type: 'string',
+          description: 'The code that `shoal login` shows. Case, spaces and dashes are ignored.',
+          maxLength: 40,
+        },
+      },
+      required: ['code'],
+      additionalProperties: false,
+    },
+    output: { $ref: '#/components/schemas/CliLogin' },
+  },
+  'account.cli-login.approve': {
+    input: {
+      type: 'object',
+      properties: {
+        code: {
+          type: 'string',
+          description: 'The code that `shoal login` shows. Case, spaces and dashes are ignored.',
+          maxLength: 40,
+        },
+      },
+      required: ['code'],
+      additionalProperties: false,
+    },
+    output: { $ref: '#/components/schemas/CliLogin' },
+  },
+  'account.cli-login.deny': {
+    input: {
+      type: 'object',
+      properties: {
+        code: {
+          type: 'string',
+          description: 'The code that `shoal login` shows. Case, spaces and dashes are ignored.',
+          maxLength: 40,
+        },
+      },
+      required: ['code'],
+      additionalProperties: false,
+    },
+    output: { $ref: '#/components/schemas/CliLogin' },
+  },
+  'account.logout': {
+    input: {
+      type: 'object',
+      properties: {},
+      additionalProperties: false,
+      description: 'The input of an operation that needs none.',
+    },
+    output: {
+      type: 'object',
+      properties: { name: { type: 'string' } },
+      required: ['name'],
+      additionalProperties: false,
+    },
+  },
+  'controller.rotate-credentials': {
+    description: "`file`: the new credentials on the controller's host.",
+    input: {
+      type: 'object',
+      properties: {},
+      additionalProperties: false,
+      description: 'The input of an operation that needs none.',
+    },
+    output: {
+      type: 'object',
+      properties: { file: { type: 'string' } },
+      required: ['file'],
+      additionalProperties: false,
+    },
   },
   'spec.plan': {
     input: {

@@ -1,0 +1,37 @@
+/** A `shoal login` that waits for approval. */
+export interface CliLoginView {
+  /** As the terminal shows it: `BCDF-GHJK`. */
+  readonly code: string;
+  /** `user@host`, as the command reports it. Not verified. */
+  readonly client: string;
+  /** The IP address that the request came from. */
+  readonly address: string;
+  /** Whether the browser has the same address. */
+  readonly sameAddress: boolean;
+  /** ms since the epoch. */
+  readonly createdAt: number;
+}
+
+/** The response to `POST /cli-login/start`. */
+export interface CliLoginStarted {
+  /** For the person to type or compare. */
+  readonly code: string;
+  /** For `POST /cli-login/finish`. */
+  readonly secret: string;
+  readonly expiresInSeconds: number;
+  /** How long to wait between requests to finish. */
+  readonly intervalSeconds: number;
+  readonly clusterId: string;
+  readonly clusterName: string;
+  readonly caPem: string;
+}
+
+/** What an approved login receives. */
+export interface CliLoginGrant {
+  readonly user: string;
+  readonly certificatePem: string;
+  /** ms since the epoch. */
+  readonly expiresAt: number;
+  /** The controller's gRPC addresses, host:port, the preferred one first. */
+  readonly servers: readonly string[];
+}
