@@ -4,7 +4,7 @@ import { FirstRunPage } from './pages/first-run-page.js';
 import { LoginPage } from './pages/login-page.js';
 import { Shell } from './shell.js';
 import { location } from './state/router.js';
-import { refreshSession, session } from './state/session.js';
+import { refreshSession, rightsKey, session } from './state/session.js';
 import { useStore } from './state/store.js';
 import { ErrorNotice } from './ui/notice.js';
 
@@ -31,5 +31,6 @@ export function App(): JSX.Element {
   }
   const { user, firstRun } = state.session;
   if (user === null) return <LoginPage firstRun={firstRun} />;
-  return <Shell user={user} />;
+  // With other rights, everything is loaded again.
+  return <Shell key={rightsKey(user)} user={user} />;
 }

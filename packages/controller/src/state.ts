@@ -31,6 +31,7 @@ import { readClocks } from './rollout/clock.js';
 import { RolloutDriver } from './rollout/driver.js';
 import { Rollouts } from './rollout/rollouts.js';
 import { StepEvents } from './rollout/step-events.js';
+import { Scopes } from './scopes/scopes.js';
 import { SerialQueue } from './store/serial-queue.js';
 import type { Store } from './store/store.js';
 import { Secrets } from './vault/secrets.js';
@@ -85,6 +86,7 @@ export interface ControllerState {
   readonly library: BlueprintLibrary;
   readonly vault: Vault;
   readonly secrets: Secrets;
+  readonly scopes: Scopes;
   stop(): Promise<void>;
 }
 
@@ -200,8 +202,10 @@ export async function openState(parts: StateComponents): Promise<ControllerState
     vault,
     drains,
   });
+  const scopes = new Scopes({ manifests, nodes, targets, rollouts, vault });
   const specChanges = new SpecChanges({
     losses,
+    scopes,
     checker,
     revisions,
     manifests,
@@ -259,6 +263,7 @@ export async function openState(parts: StateComponents): Promise<ControllerState
     library,
     vault,
     secrets,
+    scopes,
     stop: async () => {
       await maintenance.stop();
       await driver.stop();

@@ -1,10 +1,9 @@
-import type { FactorChallengeView, FactorKind, FactorProof, FactorSetupView, Role } from '@shoal/common';
+import type { FactorChallengeView, FactorKind, FactorProof, FactorSetupView, Rights } from '@shoal/common';
 import { requestJson } from './http.js';
 
 /** The user who is logged in. */
-export interface User {
+export interface User extends Rights {
   readonly name: string;
-  readonly role: Role;
 }
 
 /** The response of `GET /api/v1/session`. */

@@ -14,6 +14,7 @@ import { Section } from '../ui/page.js';
 import { Badge, type Look, look } from '../ui/status.js';
 import { type Column, Table } from '../ui/table.js';
 import { Time } from '../ui/text.js';
+import { UnlessScoped } from '../ui/unless-scoped.js';
 import { StartUpdate } from './start-update.js';
 
 function updatesLook({ updates }: NodeView): Look {
@@ -77,7 +78,9 @@ export function HostUpdates({ mayChange, isBusy, onChange }: HostUpdatesProps): 
         {error !== undefined && <ErrorNotice error={error} />}
         {silent.length > 0 && <Notice tone="warn" title={`No answer from ${listed(silent, 5)}.`} />}
         {nodes.length === 0 ? (
-          <p class="empty">No nodes yet.</p>
+          <UnlessScoped what="nodes">
+            <p class="empty">No nodes yet.</p>
+          </UnlessScoped>
         ) : (
           <Table caption="Hosts by name" columns={columns} rows={nodes} rowKey={({ name }) => name} />
         )}

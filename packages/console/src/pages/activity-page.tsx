@@ -16,6 +16,7 @@ import { JoinHelp } from '../ui/join-help.js';
 import { Link } from '../ui/link.js';
 import { ErrorNotice } from '../ui/notice.js';
 import { Loading, Page } from '../ui/page.js';
+import { UnlessScoped } from '../ui/unless-scoped.js';
 
 const totalNote = 'A request that passes several services, such as a load balancer, counts once in each.';
 
@@ -56,10 +57,12 @@ export function ActivityPage(_: PageProps): JSX.Element {
           })}
     >
       {isEmpty ? (
-        <p class="empty">
-          {count(nodes, 'node')} joined, and nothing runs there yet. To run the first service,{' '}
-          <Link to="/apply">apply a change</Link>.
-        </p>
+        <UnlessScoped what="services">
+          <p class="empty">
+            {count(nodes, 'node')} joined, and nothing runs there yet. To run the first service,{' '}
+            <Link to="/apply">apply a change</Link>.
+          </p>
+        </UnlessScoped>
       ) : (
         <TrafficPanel
           divisions={['all', 'service', 'node', 'backend', 'route', 'client']}

@@ -1,3 +1,4 @@
+import { scopeText } from '@shoal/common/scope';
 import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { ApiError } from '../api/api-error.js';
@@ -9,6 +10,7 @@ import { type Draft, draft, isEdited } from '../state/draft.js';
 import { may } from '../state/roles.js';
 import { location, navigate } from '../state/router.js';
 import { useStore } from '../state/store.js';
+import { Link } from '../ui/link.js';
 import { ErrorNotice, Notice } from '../ui/notice.js';
 import { Loading, Page } from '../ui/page.js';
 
@@ -27,11 +29,18 @@ export function ApplyPage({ user }: PageProps): JSX.Element {
   return (
     <Page title="Apply a change">
       {!may(user.role, 'operator') && (
-        <Notice tone="warn" title="Your role can view the spec, but not change it." />
+        <Notice tone="warn" title="Your role can view the spec, but not change it.">
+          <p>
+            <Link to="/revisions">Show the revisions</Link>
+          </p>
+        </Notice>
+      )}
+      {may(user.role, 'operator') && user.scope !== undefined && (
+        <p class="lead muted">You can apply changes that affect only your scope: {scopeText(user.scope)}.</p>
       )}
       {error !== undefined && <ErrorNotice error={error} />}
       {value === undefined && error === undefined && <Loading what="the spec" />}
-      {value !== undefined && (
+      {value !== undefined && may(user.role, 'operator') && (
         <ChangeEditor
           value={value}
           reload={() => reload().catch((thrown) => setError(ApiError.from(thrown)))}

@@ -5,7 +5,9 @@ import { usePoll } from '../lib/use-poll.js';
 import { HostUpdates } from '../maintenance/host-updates.js';
 import { RunPanel } from '../maintenance/run-panel.js';
 import type { PageProps } from '../shell.js';
+import { cluster } from '../state/cluster.js';
 import { may } from '../state/roles.js';
+import { useStore } from '../state/store.js';
 import { ErrorNotice } from '../ui/notice.js';
 import { Page } from '../ui/page.js';
 import { UpgradePanel } from '../upgrade/upgrade-panel.js';
@@ -17,14 +19,18 @@ export function MaintenancePage({ user }: PageProps): JSX.Element {
   const [requests, setRequests] = useState(0);
   const { data, error } = usePoll((signal) => call('maintenance.get', {}, signal), pollMs, [requests]);
   const run = data?.run ?? null;
+  const nodes = useStore(cluster, (state) => state.nodes);
+  const isRunInScope =
+    user.scope === undefined ||
+    (run?.kind === 'system-update' && run.nodes.every(({ node }) => nodes.has(node)));
   const controls = {
-    mayChange: may(user.role, 'operator'),
+    mayChange: may(user.role, 'operator') && user.scope?.services === undefined,
     onChange: () => setRequests((count) => count + 1),
   };
   return (
     <Page title="Maintenance">
       {error !== undefined && <ErrorNotice error={error} />}
-      {run !== null && <RunPanel run={run} {...controls} />}
+      {run !== null && <RunPanel run={run} {...controls} mayChange={controls.mayChange && isRunInScope} />}
       <UpgradePanel isAdmin={may(user.role, 'admin')} />
       <HostUpdates isBusy={run?.endedAt === null} {...controls} />
     </Page>

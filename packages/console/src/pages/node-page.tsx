@@ -8,6 +8,7 @@ import { LogPanel } from '../logs/log-panel.js';
 import type { PageProps } from '../shell.js';
 import { cluster } from '../state/cluster.js';
 import { may } from '../state/roles.js';
+import { useRights } from '../state/session.js';
 import { useStore } from '../state/store.js';
 import { DrainDialog, DrainNotice } from '../ui/drain.js';
 import { Drifts } from '../ui/drifts.js';
@@ -29,7 +30,8 @@ export function NodePage({ user, params }: PageProps): JSX.Element {
       <Page title={name}>
         {loaded ? (
           <p>
-            There is no node <code>{name}</code> in this cluster. <Link to="/nodes">Show all nodes</Link>
+            There is no node <code>{name}</code> in {user.scope === undefined ? 'this cluster' : 'your scope'}
+            . <Link to="/nodes">Show all nodes</Link>
           </p>
         ) : (
           <Loading what="the node" />
@@ -51,9 +53,14 @@ interface NodeContentProps {
 function NodeContent({ node, mayRemove, mayOperate }: NodeContentProps): JSX.Element {
   const [removing, setRemoving] = useState(false);
   const [draining, setDraining] = useState<{ readonly service: string | undefined }>();
+  const hasWholeNode = useRights().scope?.services === undefined;
+  // With one service, the button for the whole node does the same.
+  const drainsServices = hasWholeNode
+    ? node.services.length > 1 && node.drainAsked.length === 0
+    : !node.drainAsked.includes('*');
   const actions = (
     <>
-      {mayOperate && !node.drainAsked.includes('*') && (
+      {mayOperate && hasWholeNode && !node.drainAsked.includes('*') && (
         <button type="button" class="button" onClick={() => setDraining({ service: undefined })}>
           Drain…
         </button>
@@ -87,7 +94,9 @@ function NodeContent({ node, mayRemove, mayOperate }: NodeContentProps): JSX.Ele
       <Section title="Services">
         <Services
           node={node}
-          {...(mayOperate ? { onDrain: (service: string) => setDraining({ service }) } : {})}
+          {...(mayOperate && drainsServices
+            ? { onDrain: (service: string) => setDraining({ service }) }
+            : {})}
         />
       </Section>
       <ChartPanel node={node.name} />

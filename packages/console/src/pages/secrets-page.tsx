@@ -17,6 +17,7 @@ import { QueryResult } from '../ui/query-result.js';
 import { WordBadge } from '../ui/status.js';
 import { type Column, Table } from '../ui/table.js';
 import { Time } from '../ui/text.js';
+import { UnlessScoped } from '../ui/unless-scoped.js';
 
 type OpenDialog =
   | { readonly kind: 'set'; readonly secret: SecretView | undefined }
@@ -112,9 +113,11 @@ const columns: readonly Column<SecretView>[] = [
 function Secrets({ secrets, onOpen }: SecretsProps): JSX.Element {
   if (secrets.length === 0) {
     return (
-      <p class="empty">
-        No secrets yet. Set one here or run <code>shoal secret set NAME</code>.
-      </p>
+      <UnlessScoped what="secrets">
+        <p class="empty">
+          No secrets yet. Set one here or run <code>shoal secret set NAME</code>.
+        </p>
+      </UnlessScoped>
     );
   }
   const actions: readonly Column<SecretView>[] =
@@ -131,7 +134,8 @@ function Secrets({ secrets, onOpen }: SecretsProps): JSX.Element {
 
 const actionsOf = (onOpen: (dialog: OpenDialog) => void) =>
   function Actions(secret: SecretView): JSX.Element {
-    const { name } = secret;
+    const { name, isShared } = secret;
+    if (isShared) return <span class="muted">Also used outside your scope</span>;
     return (
       <>
         <button type="button" class="button small" onClick={() => onOpen({ kind: 'set', secret })}>

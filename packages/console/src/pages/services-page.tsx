@@ -5,6 +5,7 @@ import type { PageProps } from '../shell.js';
 import { Link } from '../ui/link.js';
 import { ErrorNotice } from '../ui/notice.js';
 import { Loading, Page } from '../ui/page.js';
+import { UnlessScoped } from '../ui/unless-scoped.js';
 
 /** All services with their traffic and problems, live. */
 export function ServicesPage(_: PageProps): JSX.Element {
@@ -14,9 +15,11 @@ export function ServicesPage(_: PageProps): JSX.Element {
       {error !== undefined && <ErrorNotice error={error} />}
       {services === undefined && error === undefined && <Loading what="the services" />}
       {services?.length === 0 && (
-        <p class="empty">
-          No services yet. To run the first one, <Link to="/apply">apply a change</Link>.
-        </p>
+        <UnlessScoped what="services">
+          <p class="empty">
+            No services yet. To run the first one, <Link to="/apply">apply a change</Link>.
+          </p>
+        </UnlessScoped>
       )}
       {services !== undefined && services.length > 0 && <ServiceTable services={services} withNotices />}
     </Page>

@@ -11,6 +11,7 @@ import type {
 import { call } from '../api/operations.js';
 import { watch } from '../api/watch.js';
 import { repeatWhileVisible } from '../lib/repeat.js';
+import { refreshRights } from './session.js';
 import { createStore, type Store } from './store.js';
 
 /** The state of the live connection. */
@@ -121,6 +122,8 @@ export function followCluster(signal: AbortSignal): void {
       onOpen: () => {
         updated = new Set();
         void readAll(updated, signal);
+        // The controller ends the stream when the user's rights change.
+        void refreshRights();
       },
       onData: (event) => {
         if (event.type === 'node') updated.add(event.node.name);
@@ -136,8 +139,10 @@ export function followCluster(signal: AbortSignal): void {
       },
       onLost: (error, retryAt) =>
         cluster.update((state) => ({ ...state, connection: lost(state.connection, error.message, retryAt) })),
-      onRefused: (error) =>
-        cluster.update((state) => ({ ...state, connection: lost(state.connection, error.message, 0) })),
+      onRefused: (error) => {
+        void refreshRights();
+        cluster.update((state) => ({ ...state, connection: lost(state.connection, error.message, 0) }));
+      },
     },
     signal,
   );

@@ -1,8 +1,2 @@
-import type { Role } from '@shoal/common';
-
-const ranks: Readonly<Record<Role, number>> = { viewer: 0, operator: 1, admin: 2 };
-
-/** True if `role` includes `needed`. This only hides controls; the controller checks the permissions. */
-export function may(role: Role, needed: Role): boolean {
-  return ranks[role] >= ranks[needed];
-}
+/** True if a role includes another. This only hides controls; the controller checks the permissions. */
+export { hasRole as may } from '@shoal/common/scope';

@@ -1,8 +1,9 @@
+import type { Rights } from '@shoal/common';
 import { ApiError } from '../api/api-error.js';
 import { setUnauthenticatedHandler } from '../api/http.js';
 import { forgetOperations } from '../api/routes.js';
 import { readSession, type Session } from '../api/session.js';
-import { createStore, type Store } from './store.js';
+import { createStore, type Store, useStore } from './store.js';
 
 export type SessionState =
   | { readonly kind: 'loading' }
@@ -17,6 +18,25 @@ setUnauthenticatedHandler(() => {
     session.set({ kind: 'known', session: { user: null, firstRun: false } });
   }
 });
+
+/** The rights of the user who is logged in. */
+export function useRights(): Rights {
+  const state = useStore(session);
+  return (state.kind === 'known' ? state.session.user : null) ?? { role: 'viewer' };
+}
+
+/** Identifies a user's rights: it changes when they do. */
+export function rightsKey({ role, scope }: Rights): string {
+  return JSON.stringify([role, scope]);
+}
+
+/** Picks up changed rights. If the controller can't be reached, the session stays as it is. */
+export async function refreshRights(): Promise<void> {
+  const fresh = await readSession().catch(() => undefined);
+  const state = session.get();
+  if (state.kind !== 'known' || state.session.user === null || fresh?.user == null) return;
+  if (rightsKey(fresh.user) !== rightsKey(state.session.user)) session.set({ kind: 'known', session: fresh });
+}
 
 /** Loads the current session from the controller. */
 export async function refreshSession(): Promise<void> {

@@ -4,6 +4,7 @@ import { call } from '../api/operations.js';
 import { drainState, servedElsewhere } from '../lib/draining.js';
 import { useRequest } from '../lib/use-request.js';
 import { applyEvent, cluster } from '../state/cluster.js';
+import { useRights } from '../state/session.js';
 import { useStore } from '../state/store.js';
 import { Dialog } from './dialog.js';
 import { ErrorNotice, Notice } from './notice.js';
@@ -11,18 +12,24 @@ import { ErrorNotice, Notice } from './notice.js';
 /** Says that a node or some of its services are drained, and why. Operators can undrain it. */
 export function DrainNotice({ node, mayDrain }: { node: NodeView; mayDrain: boolean }): JSX.Element | null {
   const { busy, error, run } = useRequest();
+  const hasWholeNode = useRights().scope?.services === undefined;
+  const requests = hasWholeNode
+    ? [{}]
+    : node.drainAsked.filter((service) => service !== '*').map((service) => ({ service }));
   const state = drainState(node);
   if (state === undefined) return null;
   const undrain = () =>
     run(async () => {
-      const view = await call('node.undrain', { name: node.name });
-      cluster.update((state) => applyEvent(state, { type: 'node', node: view }));
+      for (const request of requests) {
+        const view = await call('node.undrain', { name: node.name, ...request });
+        cluster.update((state) => applyEvent(state, { type: 'node', node: view }));
+      }
     });
   return (
     <Notice tone={state.isRequested ? 'warn' : 'busy'} title={state.title}>
       {state.detail !== '' && <p>{state.detail}</p>}
       {error !== undefined && <ErrorNotice error={error} />}
-      {mayDrain && state.isRequested && (
+      {mayDrain && state.isRequested && requests.length > 0 && (
         <div class="actions">
           <button type="button" class="button" disabled={busy} onClick={() => void undrain()}>
             {busy ? 'Undraining…' : 'Undrain'}
@@ -44,6 +51,7 @@ interface DrainDialogProps {
 export function DrainDialog({ node, service, onClose }: DrainDialogProps): JSX.Element {
   const nodes = useStore(cluster, (state) => state.nodes);
   const { busy, error, run } = useRequest();
+  const seesAllSites = useRights().scope?.sites === undefined;
   const affected = service === undefined ? node.services.map((one) => one.service) : [service];
   const unserved = affected.filter((name) => !servedElsewhere(name, node.name, nodes.values()));
   const drain = () =>
@@ -67,8 +75,14 @@ export function DrainDialog({ node, service, onClose }: DrainDialogProps): JSX.E
       </p>
       {!node.connected && <p>The node is offline. It will receive the change when it reconnects.</p>}
       {unserved.length > 0 && (
-        <Notice tone="warn" title={`No other node serves ${unserved.join(', ')}.`}>
-          <p>Load balancers never empty a pool, so they will keep sending requests to this node.</p>
+        <Notice
+          tone="warn"
+          title={`No other node ${seesAllSites ? '' : 'in your scope '}serves ${unserved.join(', ')}.`}
+        >
+          <p>
+            Load balancers never empty a pool, so they will keep sending requests to this node
+            {seesAllSites ? '' : ' unless another site serves them'}.
+          </p>
         </Notice>
       )}
       {error !== undefined && <ErrorNotice error={error} />}

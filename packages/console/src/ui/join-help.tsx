@@ -2,30 +2,34 @@ import type { JSX } from 'preact';
 import { Link } from './link.js';
 import { Section } from './page.js';
 import { Scrollable } from './scrollable.js';
+import { UnlessScoped } from './unless-scoped.js';
 
 /** How to add the first node. */
 export function JoinHelp(): JSX.Element {
   return (
-    <Section title="No nodes have joined yet" class="join">
-      <ol class="how">
-        <li>
-          <p>
-            Create a join token on the <Link to="/tokens">Tokens</Link> page, or on the controller’s host:
-          </p>
-          <pre class="snippet">shoal token create</pre>
-        </li>
-        <li>
-          <p>
-            On the new host, add the controller’s address and the token to <code>/etc/shoal/agent.yaml</code>:
-          </p>
-          <AgentSnippet token="shoal1.…" />
-        </li>
-        <li>
-          <p>Start the agent. The node then appears here.</p>
-          <pre class="snippet">systemctl enable --now shoal-agent</pre>
-        </li>
-      </ol>
-    </Section>
+    <UnlessScoped what="nodes">
+      <Section title="No nodes have joined yet" class="join">
+        <ol class="how">
+          <li>
+            <p>
+              Create a join token on the <Link to="/tokens">Tokens</Link> page, or on the controller’s host:
+            </p>
+            <pre class="snippet">shoal token create</pre>
+          </li>
+          <li>
+            <p>
+              On the new host, add the controller’s address and the token to{' '}
+              <code>/etc/shoal/agent.yaml</code>:
+            </p>
+            <AgentSnippet token="shoal1.…" />
+          </li>
+          <li>
+            <p>Start the agent. The node then appears here.</p>
+            <pre class="snippet">systemctl enable --now shoal-agent</pre>
+          </li>
+        </ol>
+      </Section>
+    </UnlessScoped>
   );
 }
 

@@ -81,7 +81,7 @@ export function Services({
             {node.draining.includes(service.service) && (
               <WordBadge word="draining" title="Load balancers send no new requests here" stale={stale} />
             )}
-            {onDrain !== undefined && services.length > 1 && node.drainAsked.length === 0 && (
+            {onDrain !== undefined && !node.drainAsked.includes(service.service) && (
               <button type="button" class="button small quiet" onClick={() => onDrain(service.service)}>
                 <span>
                   Drain<span class="visually-hidden"> {service.service}</span>…

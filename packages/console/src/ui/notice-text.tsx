@@ -1,10 +1,9 @@
-import type { Notice, NoticeAction } from '@shoal/common';
+import type { Notice, NoticeAction, Rights } from '@shoal/common';
 import type { JSX } from 'preact';
 import { withFullStop } from '../lib/format.js';
 import { localText } from '../lib/notices.js';
 import { may } from '../state/roles.js';
-import { session } from '../state/session.js';
-import { useStore } from '../state/store.js';
+import { useRights } from '../state/session.js';
 import { Link } from './link.js';
 
 interface NoticeTextProps {
@@ -32,12 +31,7 @@ export function NoticeText({ notice, plain = false }: NoticeTextProps): JSX.Elem
 /** A link to the page for an action. If there is none, or the user's role doesn't allow it: the command. */
 function ActionText({ action, plain }: { action: NoticeAction; plain: boolean }): JSX.Element | null {
   const { code, text, command, link } = action;
-  const isAdmin = useStore(
-    session,
-    (state) => state.kind === 'known' && may(state.session.user?.role ?? 'viewer', 'admin'),
-  );
-  // Only administrators can change licenses.
-  const isAllowed = isAdmin || !link?.startsWith('/license?');
+  const isAllowed = mayOpen(useRights(), link ?? '');
   if (link === window.location.pathname && !plain) return null;
   if (link !== null && isAllowed && !plain) {
     return <Link to={link}>{code === 'see' ? seeWords(link) : text}</Link>;
@@ -47,6 +41,12 @@ function ActionText({ action, plain }: { action: NoticeAction; plain: boolean })
       {text}: <code>{command}</code>
     </>
   );
+}
+
+function mayOpen({ role, scope }: Rights, link: string): boolean {
+  if (link.startsWith('/license?')) return may(role, 'admin');
+  if (link.startsWith('/recovery')) return may(role, 'operator') && scope === undefined;
+  return !link.startsWith('/apply') || may(role, 'operator');
 }
 
 /** `See node-2`: what a link shows, because several of them can be in a row. */

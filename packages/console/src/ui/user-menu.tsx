@@ -1,3 +1,4 @@
+import { scopeText } from '@shoal/common/scope';
 import type { JSX } from 'preact';
 import { useEffect, useId, useRef, useState } from 'preact/hooks';
 import { logOut, type User } from '../api/session.js';
@@ -54,6 +55,8 @@ export function UserMenu({ user }: { user: User }): JSX.Element {
           Logged in as <strong>{user.name}</strong>
           <br />
           <span class="muted">Role: {user.role}</span>
+          <br />
+          <span class="muted">Scope: {scopeText(user.scope)}</span>
         </p>
         <Link to="/cli-login">Command line</Link>
         <button type="button" class="button" onClick={() => void leave()}>

@@ -107,9 +107,11 @@ export class Alerts {
     await this.#file.idle();
   }
 
-  /** Active alerts, critical ones first, and receivers that fail. */
-  notices(): readonly Notice[] {
-    const shown = this.#alerts.filter((alert) => isActive(alert) && !alert.isConsequence).map(alertNotice);
+  /** Active alerts, critical ones first, and receivers that fail. `isShown`: which alerts; default: all. */
+  notices(isShown: (alert: Alert) => boolean = () => true): readonly Notice[] {
+    const shown = this.#alerts
+      .filter((alert) => isActive(alert) && !alert.isConsequence && isShown(alert))
+      .map(alertNotice);
     const isCritical = ({ severity }: Notice) => severity === 'critical';
     return [
       ...shown.filter(isCritical),

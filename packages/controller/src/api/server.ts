@@ -18,11 +18,12 @@ import type { LoginFactors } from '../second-factor/login-factors.js';
 import type { SingleSignOn } from '../sso/single-sign-on.js';
 import type { Store } from '../store/store.js';
 import type { Timeline } from '../timeline/timeline.js';
-import { type Authentication, createAuthentication } from './authentication.js';
+import { type Authentication, createAuthentication, requiredActor } from './authentication.js';
 import { addCliLoginRoutes } from './cli-login-routes.js';
 import { addConsoleFiles, securityHeaders } from './console-files.js';
 import { createErrorHandler } from './error-reply.js';
 import type { Metrics } from './metrics.js';
+import { checkMetricsPermission } from './metrics-permission.js';
 import { readMetricsToken } from './metrics-token.js';
 import { addOperationRoutes } from './operation-routes.js';
 import { addOriginChecks, bearerOf, type OriginOptions, transportHeaders } from './request-origin.js';
@@ -186,14 +187,17 @@ function createApp(options: ApiServerOptions): FastifyInstance {
 
 async function addOwnRoutes(
   app: FastifyInstance,
-  { dataDir, metrics }: ApiServerOptions,
+  { dataDir, metrics, dispatcher, now }: ApiServerOptions,
   authentication: Authentication,
 ): Promise<void> {
   const tokenHash = hashOf(await readMetricsToken(dataDir));
   app.get('/healthz', async () => ({ status: 'ok' }));
   app.get('/metrics', async (request, reply) => {
     const bearer = bearerOf(request);
-    if (bearer === undefined || !isSecretOf(bearer, tokenHash)) await authentication.require(request);
+    if (bearer === undefined || !isSecretOf(bearer, tokenHash)) {
+      await authentication.require(request);
+      await checkMetricsPermission(requiredActor(request), dispatcher.audit, now());
+    }
     return reply.type(metrics.registry.contentType).send(await metrics.registry.metrics());
   });
 }

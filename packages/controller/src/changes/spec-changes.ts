@@ -15,6 +15,7 @@ import type { RevisionRecord, Revisions } from '../manifests/revisions.js';
 import { policyOf } from '../rollout/policy.js';
 import type { Rollouts } from '../rollout/rollouts.js';
 import { beginRollout } from '../rollout/state.js';
+import type { Scopes } from '../scopes/scopes.js';
 import { putJson } from '../store/json.js';
 import { keys } from '../store/keys.js';
 import type { SerialQueue } from '../store/serial-queue.js';
@@ -29,6 +30,7 @@ const wanted: readonly RolloutStatus[] = ['running', 'paused', 'awaiting-promoti
 export interface SpecChangesComponents {
   readonly checker: SpecChecker;
   readonly losses: Pick<Losses, 'check'>;
+  readonly scopes: Pick<Scopes, 'admit'>;
   readonly revisions: Pick<Revisions, 'head' | 'record' | 'list'>;
   readonly manifests: Pick<Manifests, 'content'>;
   readonly rollouts: Pick<Rollouts, 'newest' | 'commit'>;
@@ -115,7 +117,8 @@ export class SpecChanges {
     const { latest, active } = head.value;
     await this.#checkBase(input.basedOn, latest);
     const snapshot = snapshotBlueprints(spec, blueprints);
-    const versions = input.secrets ?? newestSecrets(spec, vault);
+    const content = { spec, blueprints, secrets: input.secrets ?? newestSecrets(spec, vault) };
+    const versions = await this.#parts.scopes.admit(content, actor, input.secrets !== undefined);
     const record: RevisionRecord = {
       number: latest + 1,
       createdAt: now(),

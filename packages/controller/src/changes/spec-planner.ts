@@ -12,7 +12,7 @@ import {
   unknownServiceWarnings,
 } from '@shoal/common';
 import type { CompiledManifest, SpecCompiler } from '../manifests/compiler.js';
-import type { Manifests, NodePlace } from '../manifests/manifests.js';
+import type { Manifests, NodePlace, RevisionContent, SecretVersions } from '../manifests/manifests.js';
 import type { RevisionRecord, Revisions } from '../manifests/revisions.js';
 import { unifiedDiff } from '../manifests/unified-diff.js';
 import type { DrainRequests } from '../nodes/drain-requests.js';
@@ -46,6 +46,14 @@ export interface SpecPlannerComponents {
   readonly drains: Pick<DrainRequests, 'all'>;
 }
 
+interface PlanRequest extends SpecText {
+  readonly onNodes: boolean;
+  readonly nodes?: readonly string[];
+  readonly author?: string;
+  /** For callers with a scope: see `Scopes.admit`. */
+  readonly admit?: (content: RevisionContent) => Promise<SecretVersions>;
+}
+
 /** Shows what a spec would change, without changing anything. */
 export class SpecPlanner {
   readonly #parts: SpecPlannerComponents;
@@ -58,9 +66,7 @@ export class SpecPlanner {
    * With `onNodes`, the nodes do a dry run; `nodes` limits that to some of them.
    * @throws ShoalError like `SpecChecker.check`, `not_found` for an unknown node
    */
-  async plan(
-    input: SpecText & { onNodes: boolean; nodes?: readonly string[]; author?: string },
-  ): Promise<Plan> {
+  async plan(input: PlanRequest): Promise<Plan> {
     const { checker, revisions, nodes, manifests, rollouts, vault } = this.#parts;
     const { spec, blueprints, warnings } = await checker.check(input);
     const { latest } = (await revisions.head()).value;
@@ -70,13 +76,20 @@ export class SpecPlanner {
     // Throws for unknown nodes.
     for (const name of input.nodes ?? []) nodes.view(name);
     const isAsked = (name: string): boolean => input.onNodes && (input.nodes?.includes(name) ?? true);
-    const compiler = manifests.compiler({ spec, blueprints, secrets: newestSecrets(spec, vault) });
+    const wanted = { spec, blueprints, secrets: newestSecrets(spec, vault) };
+    const secrets = (await input.admit?.(wanted)) ?? wanted.secrets;
+    const compiler = manifests.compiler({ ...wanted, secrets });
     const next = nodes.places().map((place) => compiled(place, compiler));
     const planned = await Promise.all(
       next.map(([place, manifest]) => this.#planNode(place, manifest, isAsked(place.name))),
     );
-    const forSecrets = planSecrets(spec, blueprints, vault, before?.secrets ?? {});
     const losses = await this.#parts.losses.of(spec, input.author ?? '');
+    const forSecrets = planSecrets(
+      spec,
+      blueprints,
+      { newest: (name) => secrets[name] },
+      before?.secrets ?? {},
+    );
     return {
       basedOn: latest,
       against:

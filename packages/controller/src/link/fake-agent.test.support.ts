@@ -238,13 +238,18 @@ export class FakeAgent {
   }
 
   /** Sends one batch of log lines. Resolves with the acknowledgment. */
-  async shipLogs(spoolId: string, sequences: readonly number[]): Promise<BatchAck__Output> {
+  async shipLogs(
+    spoolId: string,
+    sequences: readonly number[],
+    fields: object = {},
+  ): Promise<BatchAck__Output> {
     const records = sequences.map((sequence) => ({
       sequence,
       atMs: 1000 + sequence,
       service: 'web',
       source: 'access',
       line: `line ${sequence}`,
+      ...fields,
     }));
     return ship(this.#link.ShipLogs(), { spoolId, records });
   }

@@ -157,13 +157,17 @@ export class Maintenance {
   }
 
   /**
-   * Stops the run. `now`: without waiting for the nodes in progress.
+   * Stops the run. `now`: without waiting for the nodes in progress. `check` may refuse.
    * @throws ShoalError `failed_precondition` if none is in progress
    */
-  abort({ now = false, by = 'the controller' }: { now?: boolean; by?: string }): Promise<MaintenanceRunView> {
+  abort(
+    { now = false, by = 'the controller' }: { now?: boolean; by?: string },
+    check?: (run: MaintenanceRunView) => void,
+  ): Promise<MaintenanceRunView> {
     return this.#parts.queue.run(async () => {
       if (this.#run?.endedAt !== null)
         throw new ShoalError('maintenance-none', 'No maintenance is in progress');
+      check?.(this.#view(this.#run));
       const cause = `Aborted by ${by}`;
       const run = now ? abortNow(this.#run, cause, this.#parts.now()) : abort(this.#run, cause);
       await this.#put(run);

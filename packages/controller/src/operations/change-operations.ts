@@ -15,6 +15,7 @@ export const changeOperations: Rows<ChangeOperations> = {
     name: 'spec.plan',
     summary: 'Show what a spec would change, without changing anything',
     role: 'operator',
+    scope: 'checked',
     stream: false,
     http: { method: 'POST', path: '/spec/plan' },
     run: ({ spec, file = 'cluster.yaml', onNodes = false, nodes }, { parts, actor }) =>
@@ -30,6 +31,7 @@ export const changeOperations: Rows<ChangeOperations> = {
     name: 'spec.apply',
     summary: 'Commit a spec as the next revision and roll it out',
     role: 'operator',
+    scope: 'checked',
     stream: false,
     http: { method: 'POST', path: '/spec/apply' },
     audit: {
@@ -43,6 +45,7 @@ export const changeOperations: Rows<ChangeOperations> = {
     name: 'spec.restore',
     summary: 'Restore the spec of an earlier revision as the next revision and roll it out',
     role: 'operator',
+    scope: 'checked',
     stream: false,
     http: { method: 'POST', path: '/spec/restore' },
     audit: { input: (input) => input, writtenByPart: ({ changed }) => changed },

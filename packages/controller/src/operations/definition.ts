@@ -45,7 +45,10 @@ interface Row<N extends OperationName> {
   readonly summary: string;
   /** The least role that may use it. */
   readonly role: Role;
-  /** What it does for callers with a scope. Default: `personal` for `account.*`, otherwise `refused`. */
+  /**
+   * What it does for callers with a scope. Default: `personal` for `account.*`, otherwise `refused`. Unless it is
+   * `open`, the row must use only parts that `scoped-parts.ts` limits.
+   */
   readonly scope?: Exclude<ScopeRule, 'personal' | 'refused'>;
   readonly http: HttpRoute;
 }

@@ -8,6 +8,7 @@ export const driftOperations: Rows<DriftOperations> = {
     name: 'drift.list',
     summary: 'List configuration drift with its differences',
     role: 'viewer',
+    scope: 'filtered',
     stream: false,
     http: { method: 'GET', path: '/drifts' },
     run: async ({ node }, { parts }) => ({
@@ -18,6 +19,7 @@ export const driftOperations: Rows<DriftOperations> = {
     name: 'drift.repair',
     summary: 'Repair the drift on a node once, whatever the spec says about repairs',
     role: 'operator',
+    scope: 'checked',
     stream: false,
     http: { method: 'POST', path: '/nodes/:node/repair' },
     audit: { input: ({ node, service }) => ({ node, service }) },

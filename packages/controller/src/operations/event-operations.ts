@@ -28,6 +28,7 @@ export const eventOperations: Rows<EventOperations> = {
     name: 'event.list',
     summary: 'List what happened in the cluster, newest first',
     role: 'viewer',
+    scope: 'filtered',
     stream: false,
     http: { method: 'GET', path: '/timeline' },
     run: async ({ limit = 100, ...filter }, { parts }) => {
@@ -40,6 +41,7 @@ export const eventOperations: Rows<EventOperations> = {
     name: 'event.follow',
     summary: 'Show the latest events, then new ones as they happen',
     role: 'viewer',
+    scope: 'filtered',
     stream: true,
     http: { method: 'GET', path: '/timeline/watch' },
     watch: (input, { parts, signal }) => follow({ backlog: 20, ...input }, parts, signal),

@@ -7,6 +7,7 @@ import { fakeBackups } from './fake-backups.test.support.js';
 import { fakeCliLogin } from './fake-cli-login.test.support.js';
 import { fakeFactors } from './fake-factors.test.support.js';
 import { fakeMaintenance } from './fake-maintenance.test.support.js';
+import { fakeScopes } from './fake-scopes.test.support.js';
 import { fakeTraffic } from './fake-traffic.test.support.js';
 import { fakeUpgrades } from './fake-upgrades.test.support.js';
 import {
@@ -369,6 +370,7 @@ export function createFakeParts(): FakeParts {
     takeover: { view: () => controllerView, takeOver: async () => controllerView },
     upgrades: fakeUpgrades,
     ...fakeTimeline(note),
+    scopes: fakeScopes,
     events: { subscribe: (signal) => queueIn(queues, signal) },
     resetConsole: async () => 'http://127.0.0.1:9897/first-run?token=t',
     recovery: {

@@ -22,6 +22,7 @@ import type { Recovery } from '../recovery/recovery.js';
 import type { CanaryComparison } from '../rollout/canary-traffic.js';
 import type { RolloutDriver } from '../rollout/driver.js';
 import type { Rollouts } from '../rollout/rollouts.js';
+import type { Scopes } from '../scopes/scopes.js';
 import type { AccountFactors } from '../second-factor/account-factors.js';
 import type { ClusterStatus } from '../status/cluster-status.js';
 import type { Services } from '../status/services.js';
@@ -52,6 +53,7 @@ export interface OperationParts {
   readonly cliLogins: Pick<CliLogins, 'fingerprint' | 'get' | 'decide' | 'issue' | 'logOut'>;
   readonly adminCredentials: Pick<AdminCredentialsKeeper, 'rotate'>;
   readonly specChanges: Pick<SpecChanges, 'apply' | 'restore'>;
+  readonly scopes: Pick<Scopes, 'reach' | 'admit' | 'checkRollout' | 'checkSecret' | 'usableSecrets'>;
   readonly secrets: Pick<Secrets, 'set' | 'list' | 'remove'>;
   readonly accountFactors: Pick<AccountFactors, keyof AccountFactors>;
   readonly backups: Pick<Backups, 'create' | 'list' | 'download' | 'confirm' | 'exportKey'>;

@@ -17,6 +17,7 @@ import { licenseOperations } from './license-operations.js';
 import { maintenanceOperations } from './maintenance-operations.js';
 import { recoveryOperations } from './recovery-operations.js';
 import { rolloutOperations } from './rollout-operations.js';
+import { withScopedParts } from './scoped-parts.js';
 import { secondFactorOperations } from './second-factor-operations.js';
 import { secretOperations } from './secret-operations.js';
 import { systemUpdateOperations } from './system-update-operations.js';
@@ -58,7 +59,7 @@ export const operationTable: OperationTable = {
 };
 
 /** All rows, in the order in which they are listed. */
-export const operations: readonly AnyOperation[] = Object.values(operationTable);
+export const operations: readonly AnyOperation[] = Object.values(operationTable).map(withScopedParts);
 
 const byName = new Map<string, AnyOperation>(operations.map((row) => [row.name, row]));
 

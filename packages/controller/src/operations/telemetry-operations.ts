@@ -35,6 +35,7 @@ export const telemetryOperations: Rows<TelemetryOperations> = {
     name: 'log.search',
     summary: 'Search the logs of all nodes; returns the newest matches, oldest first',
     role: 'viewer',
+    scope: 'filtered',
     stream: false,
     http: { method: 'GET', path: '/logs' },
     run: async (input, { parts }) => {
@@ -47,6 +48,7 @@ export const telemetryOperations: Rows<TelemetryOperations> = {
     name: 'log.watch',
     summary: 'Show the latest log lines, then new ones as they arrive',
     role: 'viewer',
+    scope: 'filtered',
     stream: true,
     http: { method: 'GET', path: '/logs/watch' },
     watch: (input, { parts, signal }) => follow({ backlog: 20, ...input }, parts, signal),
@@ -55,6 +57,7 @@ export const telemetryOperations: Rows<TelemetryOperations> = {
     name: 'stat.query',
     summary: 'Show metrics over time, averaged to a limited number of points',
     role: 'viewer',
+    scope: 'filtered',
     stream: false,
     http: { method: 'GET', path: '/stats' },
     run: async (input, { parts }) => {
@@ -66,6 +69,7 @@ export const telemetryOperations: Rows<TelemetryOperations> = {
     name: 'stat.latest',
     summary: 'Show the latest metrics of each node',
     role: 'viewer',
+    scope: 'filtered',
     stream: false,
     http: { method: 'GET', path: '/stats/latest' },
     run: async ({ node }, { parts }) => {

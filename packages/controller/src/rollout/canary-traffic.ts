@@ -33,8 +33,11 @@ export class CanaryComparison {
     this.#parts = parts;
   }
 
-  /** Undefined if the rollout isn't at its canary. */
-  async of(rollout: RolloutView): Promise<CanaryView | undefined> {
+  /** Undefined if the rollout isn't at its canary. `isShown`: which traffic counts; default: all. */
+  async of(
+    rollout: RolloutView,
+    isShown: (traffic: RecentTraffic) => boolean = () => true,
+  ): Promise<CanaryView | undefined> {
     const canary = canaryOf(rollout);
     if (canary.length === 0) return undefined;
     const now = this.#parts.now();
@@ -42,7 +45,10 @@ export class CanaryComparison {
     const ms = Math.min(Math.max(now - completeAt, stepMs), longestMs);
     const services = await this.#changed(rollout.revision, canary);
     const names = new Set(canary.map(({ node }) => node));
-    return { since: now - ms, services: compareTraffic(this.#parts.traffic.recent(ms), services, names) };
+    return {
+      since: now - ms,
+      services: compareTraffic(this.#parts.traffic.recent(ms).filter(isShown), services, names),
+    };
   }
 
   /** Services that the revision changes on the canary. */

@@ -107,11 +107,16 @@ export class RolloutDriver {
 
   /**
    * Applies an operator's request to the newest rollout. The audit record is part of the same transaction.
+   * `check` runs first in the queue, and may refuse.
    *
    * @throws ShoalError `not_found` without a rollout, `conflict` if `revision` isn't the newest,
    * `failed_precondition` if the request isn't possible now
    */
-  request({ what, revision, keep = false }: RolloutRequest, actor: Actor): Promise<RolloutView> {
+  request(
+    { what, revision, keep = false }: RolloutRequest,
+    actor: Actor,
+    check?: () => Promise<void>,
+  ): Promise<RolloutView> {
     const { rollouts, queue } = this.#parts;
     return queue.run(async () => {
       const present = rollouts.newest;
@@ -119,6 +124,7 @@ export class RolloutDriver {
       if (revision !== undefined && revision !== present.revision) {
         throw await this.#notNewest(revision, present.revision);
       }
+      await check?.();
       const { state, observation } = await this.#observe(present);
       const { at } = observation;
       const next = applyRequest(state, { what, by: actor.name, at, keep }, observation);

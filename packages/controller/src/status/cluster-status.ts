@@ -21,6 +21,8 @@ import type { Nodes } from '../nodes/nodes.js';
 import { attentionNotice } from '../rollout/notice.js';
 import type { Rollouts } from '../rollout/rollouts.js';
 import { rolloutView } from '../rollout/view.js';
+import type { Reach } from '../scopes/reach.js';
+import { scopedDrains } from '../scopes/scoped-views.js';
 import { updateNotices } from '../system-update/notices.js';
 import { takeoverNotices } from '../takeover/notices.js';
 import type { Takeover } from '../takeover/takeover.js';
@@ -30,12 +32,13 @@ import type { Vault } from '../vault/vault.js';
 import { hostNotices } from './host-notices.js';
 import { nodeNotices } from './node-notices.js';
 import { rotationNotices } from './rotation-notice.js';
+import { scopedSources } from './scoped-sources.js';
 
 export interface StatusComponents {
   readonly cluster: { readonly id: string; readonly name: string };
   readonly startedAt: number;
   readonly license: Pick<LicenseKeeper, 'view'>;
-  readonly nodes: Pick<Nodes, 'views' | 'copies'>;
+  readonly nodes: Pick<Nodes, 'views'> & { readonly copies: Pick<Nodes['copies'], 'notices'> };
   readonly holds: Pick<Holds, 'notices'>;
   readonly drains: Pick<DrainRequests, 'all'>;
   readonly rollouts: Pick<Rollouts, 'newest' | 'head'>;
@@ -62,7 +65,9 @@ export class ClusterStatus {
     this.#parts = parts;
   }
 
-  async view(): Promise<StatusView> {
+  /** `reach`: only these nodes and services; `rollout` stays complete. */
+  async view(reach?: Reach): Promise<StatusView> {
+    if (reach !== undefined) return new ClusterStatus(within(this.#parts, reach)).view();
     const { cluster, startedAt, license, nodes, drains, rollouts, stats, now } = this.#parts;
     const refusals = await refusedRequests(stats, now());
     const access = await this.#parts.accessNotices();
@@ -121,6 +126,26 @@ export class ClusterStatus {
       ...(vault.problem === undefined ? [] : [vaultNotice(vault.problem)]),
     ];
   }
+}
+
+function within(parts: StatusComponents, reach: Reach): StatusComponents {
+  const sources = scopedSources(parts, reach);
+  const copies = {
+    notices: () => parts.nodes.copies.notices().filter(({ subject }) => reach.touches(subject.name)),
+  };
+  const drained = parts.drains
+    .all()
+    .map((drain) => ({ ...drain, services: scopedDrains(drain.node, drain.services, reach) }));
+  return {
+    ...parts,
+    ...sources,
+    nodes: { ...sources.nodes, copies },
+    drains: { all: () => drained.filter(({ services }) => services.length > 0) },
+    hosts: () => parts.hosts().filter(({ name }) => reach.touches(name)),
+    // The others quote the host that failed.
+    maintenance: { notices: () => parts.maintenance.notices().filter(({ severity }) => severity === 'info') },
+    backups: { view: () => parts.backups.view(), notices: () => [] },
+  };
 }
 
 /** Whether an alert reports the same, with more details. */

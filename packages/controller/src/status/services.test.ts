@@ -117,7 +117,7 @@ function services(change: Partial<ServicesComponents> = {}): Services {
       recent: () => recent,
       query: async () => ({ since: 0, until: 1, stepMs: 1, groups }) satisfies TrafficView,
     },
-    stats: { latest: () => [{ node: 'lb-1', at: 100_000, values }] },
+    stats: { query: async () => [], latest: () => [{ node: 'lb-1', at: 100_000, values }] },
     now: () => 100_000,
     ...change,
   });

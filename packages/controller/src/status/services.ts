@@ -5,12 +5,16 @@ import {
   type ServiceView,
   ShoalError,
   type Spec,
+  scopeListHas,
 } from '@shoal/common';
 import type { Alerts } from '../alerts/alerts.js';
 import type { Manifests } from '../manifests/manifests.js';
 import type { Nodes } from '../nodes/nodes.js';
 import type { Rollouts } from '../rollout/rollouts.js';
+import { outsideScope } from '../scopes/outside-scope.js';
+import type { Reach } from '../scopes/reach.js';
 import type { StatStorage, TrafficStorage } from '../telemetry/storage.js';
+import { scopedSources } from './scoped-sources.js';
 import { backendsOf } from './service-backends.js';
 import { type KnownServices, serviceView } from './service-view.js';
 
@@ -19,7 +23,7 @@ export interface ServicesComponents {
   readonly rollouts: Pick<Rollouts, 'head'>;
   readonly nodes: Pick<Nodes, 'views'>;
   readonly traffic: Pick<TrafficStorage, 'query' | 'recent'>;
-  readonly stats: Pick<StatStorage, 'latest'>;
+  readonly stats: Pick<StatStorage, 'query' | 'latest'>;
   readonly alerts: Pick<Alerts, 'notices'>;
   /** ms since the epoch. */
   readonly now: () => number;
@@ -39,19 +43,24 @@ export class Services {
     this.#parts = parts;
   }
 
-  async list(): Promise<readonly ServiceSummary[]> {
-    const { services, known } = await this.#all();
-    return services.map(([name, service]) => {
-      const { nodes: _nodes, backends: _backends, ...summary } = serviceView(name, service, known);
-      return summary;
-    });
+  /** `reach`: only these nodes and services. */
+  async list(reach?: Reach): Promise<readonly ServiceSummary[]> {
+    const { services, known } = await this.#all(reach);
+    return services
+      .map(([name, service]) => serviceView(name, service, known))
+      .filter((view) => isShown(view, reach))
+      .map(({ nodes: _nodes, backends: _backends, ...summary }) => summary);
   }
 
-  /** @throws ShoalError `not_found` */
-  async get(name: string): Promise<ServiceView> {
-    const { services, known } = await this.#all();
+  /** @throws ShoalError `not_found`, `permission_denied` outside `reach` */
+  async get(name: string, reach?: Reach): Promise<ServiceView> {
+    const { services, known } = await this.#all(reach);
     const found = services.find(([other]) => other === name);
-    if (found !== undefined) return serviceView(...found, known);
+    if (found !== undefined) {
+      const view = serviceView(...found, known);
+      if (reach === undefined || isShown(view, reach)) return view;
+      throw outsideScope(reach.caller, `service ${name}`);
+    }
     const near = nearest(
       name,
       services.map(([other]) => other),
@@ -60,18 +69,26 @@ export class Services {
     throw new ShoalError('service-unknown', `There is no service "${name}"`, { hint });
   }
 
-  async #all(): Promise<{
+  async #all(reach: Reach | undefined): Promise<{
     readonly services: readonly (readonly [name: string, service: ServiceSpec])[];
     readonly known: KnownServices;
   }> {
-    const { manifests, rollouts, nodes: all, traffic: storage, stats, alerts, now } = this.#parts;
+    const { manifests, rollouts, traffic: storage, now } = this.#parts;
+    const {
+      nodes: all,
+      stats,
+      alerts,
+    } = reach === undefined ? this.#parts : scopedSources(this.#parts, reach);
     const { latest } = rollouts.head;
     const none = { spec: { services: {} } as Pick<Spec, 'services'>, blueprints: noBlueprints };
     const { spec, blueprints } = latest === 0 ? none : await manifests.content(latest);
     const since = now() - minuteMs;
-    const { groups } = await storage.query({ by: 'service', since, points: 6, limit: mostServices });
+    const { groups } = await storage.query(
+      { by: 'service', since, points: 6, limit: mostServices },
+      reach?.scope,
+    );
     const nodes = all.views().sort((a, b) => natural.compare(a.name, b.name));
-    const traffic = storage.recent(minuteMs);
+    const traffic = storage.recent(minuteMs).filter(({ node, service }) => reach?.has(node, service) ?? true);
     const metrics = stats.latest().filter(({ at }) => at >= since);
     const known = {
       alerts: alerts.notices(),
@@ -83,6 +100,11 @@ export class Services {
     };
     return { services: Object.entries(spec.services).sort(([a], [b]) => natural.compare(a, b)), known };
   }
+}
+
+function isShown({ name, nodes }: ServiceView, reach: Reach | undefined): boolean {
+  const { sites, services } = reach?.scope ?? {};
+  return scopeListHas(services, name) && (sites === undefined || nodes.length > 0);
 }
 
 const noBlueprints = { get: () => undefined, list: () => [] };

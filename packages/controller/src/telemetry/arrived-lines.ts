@@ -3,7 +3,7 @@ import { blockAt, blocksOf, recordsOf } from './block.js';
 import type { Journal } from './journal.js';
 import type { JournalSet } from './journal-set.js';
 import { createLineMatcher } from './line-matcher.js';
-import { cursorOf, fits, type StoredLine, toLogLine } from './log-line.js';
+import { cursorOf, fits, fitsNode, type StoredLine, toLogLine } from './log-line.js';
 import type { Segment } from './segment.js';
 import type { LogQuery } from './storage.js';
 import { Turns } from './turns.js';
@@ -18,14 +18,10 @@ interface Place {
   readonly received: number;
 }
 
-async function placesOf(
-  journals: JournalSet<StoredLine>,
-  node: string | undefined,
-  since: number,
-): Promise<Place[]> {
+async function placesOf(journals: JournalSet<StoredLine>, query: LogQuery, since: number): Promise<Place[]> {
   const places: Place[] = [];
   const turns = new Turns();
-  for (const name of node === undefined ? journals.nodes : [node]) {
+  for (const name of journals.nodes.filter((node) => fitsNode(node, query))) {
     const journal = journals.get(name);
     let received = since;
     for (const segment of (journal?.segments ?? []).map((found) => ({ ...found }))) {
@@ -51,7 +47,7 @@ export async function* arrivedLines(
   since: number,
 ): AsyncGenerator<LogLine> {
   const matcher = query.grep === undefined ? undefined : createLineMatcher(query.grep);
-  for (const { node, journal, segment, offset, end } of await placesOf(journals, query.node, since)) {
+  for (const { node, journal, segment, offset, end } of await placesOf(journals, query, since)) {
     const data = await journal.read(segment, offset, end);
     const block = blockAt(data, 0, false);
     if (block === undefined) continue;

@@ -49,11 +49,17 @@ export function compareLines(a: LogLine, b: LogLine): number {
   return a.at - b.at || (a.cursor < b.cursor ? -1 : a.cursor > b.cursor ? 1 : 0);
 }
 
+/** Whether a query includes the lines of a node. */
+export function fitsNode(node: string, query: LogQuery): boolean {
+  return (query.node === undefined || query.node === node) && (query.within?.hasNode(node) ?? true);
+}
+
 /** Whether a line matches a query, except for its pattern and node. */
 export function fits(stored: StoredLine, query: LogQuery): boolean {
   const [, at, service, source] = stored;
   return (
     (query.service === undefined || query.service === service) &&
+    (query.within?.services?.includes(service) ?? true) &&
     (query.source === undefined || query.source === source) &&
     (query.since === undefined || at >= query.since) &&
     (query.until === undefined || at <= query.until)

@@ -3,7 +3,7 @@ import { blocksOf, type PlacedBlock, recordsOf } from './block.js';
 import type { Journal } from './journal.js';
 import type { JournalSet } from './journal-set.js';
 import { createLineMatcher } from './line-matcher.js';
-import { compareLines, cursorOf, fits, type StoredLine, toLogLine } from './log-line.js';
+import { compareLines, cursorOf, fits, fitsNode, type StoredLine, toLogLine } from './log-line.js';
 import { Newest } from './newest.js';
 import type { Segment } from './segment.js';
 import type { LogQuery } from './storage.js';
@@ -30,7 +30,7 @@ interface Search {
 function placesOf(journals: JournalSet<StoredLine>, query: LogQuery): Place[] {
   const { since = Number.NEGATIVE_INFINITY, until = Number.POSITIVE_INFINITY } = query;
   const places: Place[] = [];
-  for (const node of query.node === undefined ? journals.nodes : [query.node]) {
+  for (const node of journals.nodes.filter((name) => fitsNode(name, query))) {
     const journal = journals.get(node);
     if (journal === undefined) continue;
     for (const segment of journal.segments) {
@@ -54,9 +54,9 @@ function mayHold(data: Buffer, block: PlacedBlock, { query, newest }: Search): b
   if (query.until !== undefined && min > query.until) return false;
   if (tooOld(newest, max)) return false;
   const payload = data.subarray(block.payloadStart, block.end);
-  return [query.service, query.source].every(
-    (name) => name === undefined || payload.includes(JSON.stringify(name)),
-  );
+  const occurs = (name: string | undefined): boolean =>
+    name === undefined || payload.includes(JSON.stringify(name));
+  return occurs(query.service) && occurs(query.source) && (query.within?.services?.some(occurs) ?? true);
 }
 
 function searchBlock(data: Buffer, block: PlacedBlock, place: Place, search: Search): void {

@@ -4,7 +4,7 @@ import { arrivedLines } from './arrived-lines.js';
 import type { StoredBatch } from './journal.js';
 import { JournalSet, type Retention } from './journal-set.js';
 import { createLineMatcher } from './line-matcher.js';
-import { cursorOf, fits, type StoredLine, toJournalRecord, toLogLine } from './log-line.js';
+import { cursorOf, fits, fitsNode, type StoredLine, toJournalRecord, toLogLine } from './log-line.js';
 import { searchLogs } from './log-search.js';
 import type { DiskIo } from './segment-writer.js';
 import type { FollowQuery, LogQuery, LogStorage } from './storage.js';
@@ -115,7 +115,7 @@ class FileLogStorage implements OpenLogStorage {
   #subscribe(query: LogQuery): { queue: BoundedQueue<LogLine>; stop: () => void } {
     const matcher = query.grep === undefined ? undefined : createLineMatcher(query.grep, followBudgetMs);
     const follower: Follower = (node, { segment, offset, records }) => {
-      if (query.node !== undefined && query.node !== node) return;
+      if (!fitsNode(node, query)) return;
       const lines = records.flatMap(({ item }, index) =>
         fits(item, query) ? [toLogLine(node, item, cursorOf(node, segment, offset, index))] : [],
       );

@@ -2,6 +2,7 @@ import type {
   LogLine,
   LogRecord__Output,
   OperationInput,
+  Scope,
   StatSample__Output,
   StatSeries,
   TrafficFigures,
@@ -16,6 +17,8 @@ export interface LogQuery {
   readonly since?: number;
   readonly until?: number;
   readonly limit?: number;
+  /** Which lines the caller may read. Default: all. */
+  readonly within?: { readonly hasNode: (node: string) => boolean; readonly services: Scope['services'] };
 }
 
 export interface FollowQuery extends LogQuery {
@@ -68,7 +71,8 @@ export interface RecentTraffic extends RecentCounts {
 
 /** Traffic of all nodes over time. `StatStorage` passes on what nodes send. */
 export interface TrafficStorage {
-  query(query: OperationInput<'traffic.query'>): Promise<TrafficView>;
+  /** `within`: only requests in this scope. */
+  query(query: OperationInput<'traffic.query'>, within?: Scope): Promise<TrafficView>;
   /**
    * The last `ms` milliseconds (at most 15 minutes), from memory: cheap enough for every status request.
    * `service`: only this one; default: all.

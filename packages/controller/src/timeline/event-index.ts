@@ -10,6 +10,8 @@ export interface EventFilter {
   /** First and last time, ms since the epoch. */
   readonly since?: number;
   readonly until?: number;
+  /** Which events the caller may read. Default: all. */
+  readonly isShown?: (event: IndexedEvent) => boolean;
 }
 
 /** The part of an event that filters use. */
@@ -21,10 +23,14 @@ export interface IndexedEvent extends Pick<EventContent, 'kind' | 'node' | 'node
 /** An event about this many nodes counts as two, because their names take space. */
 const nodesPerCount = 50;
 
-export function fits(event: IndexedEvent, { node, service, kinds, since, until }: EventFilter): boolean {
+export function fits(
+  event: IndexedEvent,
+  { node, service, kinds, since, until, isShown }: EventFilter,
+): boolean {
   if (node !== undefined && event.node !== node && event.nodes?.includes(node) !== true) return false;
   if (service !== undefined && event.service !== service) return false;
   if (kinds !== undefined && !kinds.includes(event.kind)) return false;
+  if (isShown?.(event) === false) return false;
   return event.at >= (since ?? 0) && event.at <= (until ?? Number.POSITIVE_INFINITY);
 }
 

@@ -81,9 +81,11 @@ export class Secrets {
     this.#parts = parts;
   }
 
-  set(name: string, value: string, actor: Actor): Promise<SecretView> {
+  /** `check` runs first in the queue, and may refuse. */
+  set(name: string, value: string, actor: Actor, check?: () => Promise<void>): Promise<SecretView> {
     const { vault, queue, logger } = this.#parts;
     return queue.run(async () => {
+      await check?.();
       const uses = await this.#uses(name);
       await vault.set(name, value, actor.name, new Set(uses.map(({ version }) => version)));
       logger.info({ secretName: name, version: vault.newest(name), by: actor.name }, 'secret set');
@@ -96,11 +98,19 @@ export class Secrets {
   }
 
   /**
-   * Removes a secret. Returns the revisions that need it, which can't be restored any more.
+   * Removes a secret. Returns the revisions that need it, which can't be restored any more. `check`: see `set`.
    * @throws ShoalError `not_found`, `failed_precondition`
    */
-  remove(name: string, force: boolean, actor: Actor): Promise<readonly number[]> {
-    return this.#parts.queue.run(() => this.#remove(name, force, actor));
+  remove(
+    name: string,
+    force: boolean,
+    actor: Actor,
+    check?: () => Promise<void>,
+  ): Promise<readonly number[]> {
+    return this.#parts.queue.run(async () => {
+      await check?.();
+      return this.#remove(name, force, actor);
+    });
   }
 
   async #remove(name: string, force: boolean, actor: Actor): Promise<readonly number[]> {

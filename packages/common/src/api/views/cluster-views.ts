@@ -36,6 +36,8 @@ export interface SecretView {
   readonly usedBy: readonly { readonly service: string; readonly nodes: readonly string[] }[];
   /** The newest revision uses an older value. Applying the spec again rolls out the newest. */
   readonly isPending: boolean;
+  /** It is also used outside the caller's scope, so the caller can't change it. */
+  readonly isShared?: boolean;
   /** Revisions whose values are kept, oldest first, including the newest revision if it uses the secret. */
   readonly revisions: readonly Integer[];
 }

@@ -1787,6 +1787,10 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         type: 'boolean',
         description: 'The newest revision uses an older value. Applying the spec again rolls out the newest.',
       },
+      isShared: {
+        type: 'boolean',
+        description: "It is also used outside the caller's scope, so the caller can't change it.",
+      },
       revisions: {
         type: 'array',
         items: { type: 'integer' },

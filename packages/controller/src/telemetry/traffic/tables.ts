@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { OperationInput } from '@shoal/common';
+import { type OperationInput, type Scope, scopeListHas } from '@shoal/common';
 import type { CountRow, Selection } from './period-counts.js';
 import type { ReceivedTraffic } from './traffic-intake.js';
 
@@ -65,6 +65,29 @@ export function placeOf(
       : {}),
     group: by === 'node' ? (_service, name) => (isAsked(name) ? name : undefined) : groupName(by),
   };
+}
+
+/** The parts of the answer to a query that are in a scope: one for each of its sites. All are in the same archive. */
+export function placesWithin(
+  query: OperationInput<'traffic.query'>,
+  { sites, services }: Scope,
+  siteOf: (node: string) => string | undefined,
+): Place[] {
+  const queries =
+    sites === undefined
+      ? [query]
+      : [...new Set(sites)]
+          .filter((site) => site === (query.site ?? site))
+          .map((site) => ({ ...query, site }));
+  return queries.map((one) => {
+    const { archive, table, selection, group } = placeOf(one, siteOf);
+    return {
+      archive,
+      table,
+      selection,
+      group: (service, name) => (scopeListHas(services, service) ? group(service, name) : undefined),
+    };
+  });
 }
 
 function groupName(by: string | (() => string)): (service: string, name: string) => string {

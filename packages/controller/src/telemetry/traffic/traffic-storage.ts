@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import type { Logger, OperationInput, StatSample__Output, TrafficView } from '@shoal/common';
+import type { Logger, OperationInput, Scope, StatSample__Output, TrafficView } from '@shoal/common';
 import type { Retention } from '../journal-set.js';
 import type { DiskIo } from '../segment-writer.js';
 import type { RecentCounts, RecentTraffic, TrafficStorage } from '../storage.js';
@@ -8,7 +8,7 @@ import { recentErrors } from './recent-errors.js';
 import { keptSlotsMs, slotMs } from './recent-slots.js';
 import { recentTraffic } from './recent-traffic.js';
 import { stepFor, stepsIn } from './steps.js';
-import { clusterTables, placeOf } from './tables.js';
+import { clusterTables, placeOf, placesWithin } from './tables.js';
 import { TrafficArchive } from './traffic-archive.js';
 import { TrafficGroups } from './traffic-groups.js';
 import { type ReceivedTraffic, TrafficIntake } from './traffic-intake.js';
@@ -83,23 +83,29 @@ class FileTrafficStorage implements OpenTrafficStorage {
     for (const { atMs } of samples) this.#last.add(node, atMs);
   }
 
-  async query(query: OperationInput<'traffic.query'>): Promise<TrafficView> {
+  async query(query: OperationInput<'traffic.query'>, within?: Scope): Promise<TrafficView> {
     const now = this.#options.now();
     const { points = 90, limit = 20, until = now, since = until - quarterHourMs } = query;
-    const { archive: of, table, selection, whole, group } = placeOf(query, this.#options.siteOf);
-    const archive = of === 'nodes' ? this.#nodes : this.#cluster;
+    const { siteOf } = this.#options;
+    const places = within === undefined ? [placeOf(query, siteOf)] : placesWithin(query, within, siteOf);
+    const whole = places[0]?.whole;
+    const archive = places[0]?.archive === 'nodes' ? this.#nodes : this.#cluster;
     const wanted = stepFor(until - since, Math.min(points, Math.floor(mostPoints / limit)));
-    const source = archive.source(table, selection.by, { since, until }, wanted);
+    const source = places
+      .map(({ table, selection }) => archive.source(table, selection.by, { since, until }, wanted))
+      .reduce((coarsest, one) => (one.stepMs >= coarsest.stepMs ? one : coarsest), archive.slots);
     const known = this.#last.knownUntilOf(this.#nodesOf(query, now), now) - readMs;
     const steps = stepsIn(since, until, Math.max(wanted, source.stepMs), known);
     const groups = new TrafficGroups(steps, known);
     // There is always one group then, also without requests.
     if (query.by === 'all')
       groups.add(steps.since, '', { requests: 0, errors: 0, refused: 0, latencies: '' });
-    await archive.read(source, table, steps, selection, (at, service, name, counts) => {
-      const found = group(service, name);
-      if (found !== undefined) groups.add(at, found, counts);
-    });
+    for (const { table, selection, group } of places) {
+      await archive.read(source, table, steps, selection, (at, service, name, counts) => {
+        const found = group(service, name);
+        if (found !== undefined) groups.add(at, found, counts);
+      });
+    }
     if (whole !== undefined && groups.size > limit) {
       const all = archive.source(whole.table, 'all', steps, steps.stepMs);
       await archive.read(all, whole.table, steps, whole.selection, (at, _service, _name, counts) =>

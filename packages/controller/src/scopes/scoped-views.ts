@@ -1,0 +1,92 @@
+import {
+  type FailureView,
+  type MaintenanceRunView,
+  type NodeView,
+  noticeText,
+  type Plan,
+  type RolloutNodeView,
+  type RolloutView,
+} from '@shoal/common';
+import type { Reach } from './reach.js';
+
+const hidden = 'The details are outside your scope';
+
+/** The nodes that have something in the scope, without what is outside. */
+export function scopedNodes(nodes: readonly NodeView[], reach: Reach): NodeView[] {
+  return nodes.filter(({ name }) => reach.touches(name)).map((node) => scopedNode(node, reach));
+}
+
+/** A node without the services that are outside the scope. */
+export function scopedNode(view: NodeView, reach: Reach): NodeView {
+  const { retry, certificates, failed, ...node } = view;
+  const isOwn = ({ service }: { readonly service: string }): boolean => reach.has(node.name, service);
+  return {
+    ...node,
+    services: node.services.filter(isOwn),
+    drifts: node.drifts.filter(isOwn),
+    draining: scopedDrains(node.name, node.draining, reach),
+    drainAsked: scopedDrains(node.name, node.drainAsked, reach),
+    failed: failed && { ...failed, failure: scopedFailure(node.name, failed.failure, reach) },
+    ...(retry !== undefined && isOwn(retry) ? { retry } : {}),
+    ...(certificates === undefined ? {} : { certificates: certificates.filter(isOwn) }),
+  };
+}
+
+/** The drained services of a node that are in the scope. `*` means all. */
+export function scopedDrains(node: string, services: readonly string[], reach: Reach): string[] {
+  return services.filter((service) => (service === '*' ? reach.touches(node) : reach.has(node, service)));
+}
+
+function scopedFailure(node: string, failure: FailureView, reach: Reach): FailureView {
+  return reach.has(node, failure.service) ? failure : { ...failure, message: hidden, output: '' };
+}
+
+/** A rollout with the progress of all nodes, but only the messages in the scope. */
+export function scopedRollout(rollout: RolloutView, reach: Reach, mayAct: boolean): RolloutView {
+  const nodes = rollout.nodes.map(
+    ({ retry, ...node }): RolloutNodeView => ({
+      ...node,
+      failure: node.failure && scopedFailure(node.node, node.failure, reach),
+      ...(retry !== undefined && reach.has(node.node, retry.service) ? { retry } : {}),
+    }),
+  );
+  // The notice quotes why a node is retrying.
+  const quotesOthers = rollout.nodes.some(
+    ({ node, retry }) => retry !== undefined && !reach.has(node, retry.service),
+  );
+  const notice = rollout.notice && {
+    ...rollout.notice,
+    ...(quotesOthers && rollout.status === 'running' ? { text: `A node is retrying. ${hidden}` } : {}),
+    ...(mayAct ? {} : { actions: [] }),
+  };
+  return {
+    ...rollout,
+    nodes,
+    possible: mayAct ? rollout.possible : [],
+    notice,
+    message: notice === null ? '' : `${noticeText(notice)}.`,
+  };
+}
+
+/** A maintenance run with the progress of all hosts, but only the messages in the scope. */
+export function scopedRun(run: MaintenanceRunView, reach: Reach): MaintenanceRunView {
+  const failedOutside = run.nodes.some(({ node }) => !reach.has(node) && run.cause.startsWith(`${node}:`));
+  return {
+    ...run,
+    cause: failedOutside ? hidden : run.cause,
+    nodes: run.nodes.map((node) => (reach.has(node.node) ? node : { ...node, message: '', output: '' })),
+  };
+}
+
+/** A plan without what nodes report about services outside the scope, such as their drift. */
+export function scopedPlan(plan: Plan, reach: Reach): Plan {
+  const nodes = plan.nodes.map((planned) => {
+    const { node, refused, differences } = planned;
+    return {
+      ...planned,
+      differences: differences.filter(({ service }) => reach.has(node, service)),
+      refused: refused === '' || reach.has(node, refused.split('/')[0]) ? refused : hidden,
+    };
+  });
+  return { ...plan, nodes };
+}

@@ -1,0 +1,31 @@
+import { inScope } from '@shoal/common';
+import type { Alerts } from '../alerts/alerts.js';
+import type { Nodes } from '../nodes/nodes.js';
+import type { Reach } from '../scopes/reach.js';
+import { scopedStats } from '../scopes/scoped-telemetry.js';
+import { scopedNodes } from '../scopes/scoped-views.js';
+import type { StatStorage } from '../telemetry/storage.js';
+
+/** What the views of the cluster and of its services are made from. */
+interface Sources {
+  readonly nodes: Pick<Nodes, 'views'>;
+  readonly stats: Pick<StatStorage, 'query' | 'latest'>;
+  readonly alerts: Pick<Alerts, 'notices'>;
+}
+
+/** Limits the sources instead of the views, so that no count or notice can reveal what is outside the scope. */
+export function scopedSources({ nodes, stats, alerts }: Sources, reach: Reach): Sources {
+  return {
+    nodes: { views: () => scopedNodes(nodes.views(), reach) },
+    stats: scopedStats(stats, reach),
+    alerts: {
+      notices: () =>
+        alerts.notices(({ code, subject: { kind, name }, nodes: measuredBy }) => {
+          if (kind === 'node') return code === 'node-unhealthy' ? reach.has(name) : reach.touches(name);
+          return measuredBy.length === 0
+            ? inScope(reach.scope, { service: name })
+            : measuredBy.every((node) => reach.has(node, name));
+        }),
+    },
+  };
+}
