@@ -172,6 +172,7 @@ test('a demo with the service on this machine: start, stop and start again', asy
       'status operations whoami account/cli-login tokens nodes members license gossip-keys drifts audit secrets';
     const changes = 'revisions revision revision/diff rollout rollouts timeline';
     const measured = 'logs stats stats/latest traffic services services/web';
+    for (const path of ['users', 'sessions', 'account']) await api.request('GET', `${base}/${path}`);
     const operated = 'controller recovery maintenance upgrade nodes/node-1/removal';
     for (const path of `${lists} ${changes} ${measured} ${operated}`.split(' '))
       await api.request('GET', `${base}/${path}`);

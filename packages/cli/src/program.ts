@@ -26,6 +26,7 @@ import { addAgentCommand } from './commands/run-agent.js';
 import { addControllerCommand } from './commands/run-controller.js';
 import { addSecretCommands } from './commands/secret.js';
 import { addServiceCommands } from './commands/service.js';
+import { addSessionCommands } from './commands/session.js';
 import { addSpecCommands } from './commands/spec.js';
 import { addStatsCommand } from './commands/stats.js';
 import { addStatusCommand } from './commands/status.js';
@@ -33,6 +34,7 @@ import { addSystemUpdateCommand } from './commands/system-update.js';
 import { addTokenCommands } from './commands/token.js';
 import { addTrafficCommand } from './commands/traffic.js';
 import { addUpgradeCommands } from './commands/upgrade.js';
+import { addUserCommands } from './commands/user.js';
 import { addVersionCommand } from './commands/version.js';
 
 const examples = `
@@ -78,6 +80,8 @@ export function createProgram(): Command {
   addLoginCommands(program);
   addContextCommands(program);
   addConsoleCommands(program);
+  addUserCommands(program);
+  addSessionCommands(program);
   addGossipKeyCommands(program);
   addLicenseCommands(program);
   addSpecCommands(program);

@@ -1,6 +1,7 @@
 import type { JSX } from 'preact';
 import { useEffect } from 'preact/hooks';
 import { FirstRunPage } from './pages/first-run-page.js';
+import { InvitationPage } from './pages/invitation-page.js';
 import { LoginPage } from './pages/login-page.js';
 import { Shell } from './shell.js';
 import { location } from './state/router.js';
@@ -15,6 +16,7 @@ export function App(): JSX.Element {
   useEffect(() => {
     void refreshSession();
   }, []);
+  if (path === '/invitation') return <InvitationPage />;
   if (path === '/first-run') return <FirstRunPage />;
   if (state.kind === 'loading') return <div class="gate" />;
   if (state.kind === 'failed') {

@@ -43,6 +43,7 @@ export const settings: NavigationSection = {
     { to: '/secrets', label: 'Secrets', role: 'viewer' },
     { to: '/tokens', label: 'Tokens', role: 'admin' },
     { to: '/license', label: 'License', role: 'viewer' },
+    { to: '/users', label: 'Users', role: 'admin' },
     { to: '/account', label: 'Account', role: 'viewer' },
   ],
 };

@@ -25,6 +25,7 @@ import { SecretsPage } from './pages/secrets-page.js';
 import { ServicePage } from './pages/service-page.js';
 import { ServicesPage } from './pages/services-page.js';
 import { TokensPage } from './pages/tokens-page.js';
+import { UsersPage } from './pages/users-page.js';
 import { followCluster } from './state/cluster.js';
 import { location, matchPath } from './state/router.js';
 import { useStore } from './state/store.js';
@@ -57,6 +58,7 @@ const routes: readonly (readonly [string, ComponentType<PageProps>])[] = [
   ['/blueprints/:name', BlueprintPage],
   ['/maintenance', MaintenancePage],
   ['/secrets', SecretsPage],
+  ['/users', UsersPage],
   ['/tokens', TokensPage],
   ['/license', LicensePage],
   ['/account', AccountPage],

@@ -13,7 +13,6 @@ import {
   type TrustedLicenseKeys,
   version,
 } from '@shoal/common';
-import { repeatFirstRun } from './access/first-run.js';
 import { Alerts } from './alerts/alerts.js';
 import { createReceivers } from './alerts/delivery/create-receiver.js';
 import { addAccessMetrics } from './api/access-metrics.js';
@@ -218,7 +217,7 @@ async function openCore(
   });
   await upgrades.open();
   stops.add('upgrades', () => upgrades.stop());
-  const access = await openAccess({ config, store, cluster, logger, now });
+  const access = await openAccess({ config, timeline, store, cluster, logger, now });
   const alerts = new Alerts({
     ...state,
     isMuted: () => takeover.role !== 'active',
@@ -257,7 +256,6 @@ async function openCore(
     upgrades,
     recovery,
     backups,
-    resetConsole: () => repeatFirstRun(store, access.consoleAddress.url),
     systemUpdates: new SystemUpdates({ ...state, now }),
     canary: new CanaryComparison({ ...state, traffic, now }),
     services: new Services({ ...state, stats, traffic, alerts, now }),

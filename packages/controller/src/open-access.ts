@@ -1,6 +1,8 @@
 import { ignoreDiskFull, type Logger, type Notice } from '@shoal/common';
+import { Account } from './access/account.js';
 import type { ConsoleAddress } from './access/console-address.js';
 import { createLogin, type Login } from './access/login.js';
+import { People } from './access/people.js';
 import { Proxies } from './access/proxies.js';
 import { createSessions, type Sessions } from './access/sessions.js';
 import { createUsers, type Users } from './access/users.js';
@@ -16,12 +18,14 @@ import { LoginFactors } from './second-factor/login-factors.js';
 import { openSingleSignOn, type SingleSignOn } from './sso/single-sign-on.js';
 import type { Store } from './store/store.js';
 import { consoleAddressOf } from './surroundings.js';
+import type { Timeline } from './timeline/timeline.js';
 import { openSealingKey } from './vault/sealing-key.js';
 
 export interface AccessComponents {
   readonly config: ControllerConfig;
   readonly cluster: ClusterIdentity;
   readonly store: Store;
+  readonly timeline: Pick<Timeline, 'add'>;
   readonly logger: Logger;
   readonly now: () => number;
 }
@@ -39,12 +43,21 @@ export interface Access extends CliAccess {
   /** Undefined: not configured. */
   readonly sso: SingleSignOn | undefined;
   readonly users: Users;
+  readonly people: People;
+  readonly account: Account;
   readonly sessions: Sessions;
   readonly checkLogin: Login;
 }
 
 /** Creates the parts that identify callers, for operations and both servers. */
-export async function openAccess({ config, cluster, store, logger, now }: AccessComponents): Promise<Access> {
+export async function openAccess({
+  config,
+  cluster,
+  store,
+  logger,
+  timeline,
+  now,
+}: AccessComponents): Promise<Access> {
   const users = createUsers(store);
   const sessions = createSessions(store, now);
   const checkLogin = createLogin(users, now, logger);
@@ -79,6 +92,8 @@ export async function openAccess({ config, cluster, store, logger, now }: Access
       ...(await tokenNotices(store, users, now())),
     ],
     ...createCliAccess({ config, store, sessions, cluster, now }, config.grpc),
+    people: new People({ store, users, sessions, consoleAddress, timeline, now }),
+    account: new Account({ store, users, sessions, checkLogin, timeline, now }),
     apiTokens: new ApiTokens({ store, cluster, audit: createAuditLog(store), now }),
     sso,
     users,

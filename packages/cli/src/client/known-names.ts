@@ -39,7 +39,15 @@ export async function sourceNames(client: ControllerClient, service?: string): P
 }
 
 /** Kinds of names that only the controller knows. */
-export type NameKind = 'nodes' | 'services' | 'sources' | 'secrets' | 'revisions' | 'blueprints';
+export type NameKind =
+  | 'nodes'
+  | 'sites'
+  | 'users'
+  | 'services'
+  | 'sources'
+  | 'secrets'
+  | 'revisions'
+  | 'blueprints';
 
 /** Number of recent revisions that completion suggests. */
 const newestRevisions = 20;
@@ -49,6 +57,10 @@ export async function namesOf(client: ControllerClient, kind: NameKind, service?
   switch (kind) {
     case 'nodes':
       return sorted((await client.call('node.list', {})).nodes.map(({ name }) => name));
+    case 'sites':
+      return sorted((await client.call('node.list', {})).nodes.map(({ site }) => site));
+    case 'users':
+      return (await client.call('user.list', {})).users.map(({ name }) => name);
     case 'services':
       return serviceNames(client);
     case 'sources':

@@ -23,6 +23,8 @@ const flagKinds: Readonly<Record<string, NameKind | 'contexts'>> = {
   '--context': 'contexts',
   '--node': 'nodes',
   '--ignore': 'nodes',
+  '--site': 'sites',
+  '--user': 'users',
   '--service': 'services',
   '--source': 'sources',
   '--revision': 'revisions',
@@ -51,6 +53,13 @@ const argumentKinds: Readonly<Record<string, readonly (NameKind | 'contexts' | '
   'token revoke': ['nothing'],
   'secret set': ['secrets'],
   'secret rm': ['secrets'],
+  'user add': ['nothing'],
+  'user set-role': ['users'],
+  'user reset-password': ['users'],
+  'user disable': ['users'],
+  'user enable': ['users'],
+  'user rm': ['users'],
+  'session end': ['nothing'],
   'blueprint show': ['blueprints'],
   'blueprint rm': ['blueprints'],
   'revision show': ['revisions'],
@@ -116,7 +125,7 @@ function argumentValue(command: Command, path: string, given: number): Pick<Want
   const last = taken.at(-1);
   const place = last?.variadic === true ? Math.min(given, taken.length - 1) : given;
   if (place >= taken.length) return { words: [] };
-  const fixed = fixedWords[path];
+  const fixed = fixedWords[path] ?? taken[place]?.argChoices;
   if (fixed !== undefined) return { words: fixed };
   const kind = argumentKinds[path]?.[place] ?? 'files';
   return kind === 'nothing' ? { words: [] } : { words: [], kind };

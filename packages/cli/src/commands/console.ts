@@ -3,9 +3,13 @@ import { action, type CommandContext } from '../context.js';
 import { confirm } from '../output/confirm.js';
 
 async function reset(context: CommandContext, { yes }: { readonly yes?: boolean }): Promise<void> {
-  if (!yes) await confirm("Remove the console's administrator and end all sessions?");
+  if (!yes)
+    await confirm('Create a link for a new admin? If there is only one user, that user is removed now.');
   const answer = await context.withClient((client) => client.call('console.reset', {}));
-  if (!context.json) context.note('Open this link to create the administrator again. It works once.');
+  if (!context.json)
+    context.note(
+      'Open this link to create an admin, or to replace the user whose name you enter. It works once.',
+    );
   context.show(answer, ({ url }) => `${url}\n`);
 }
 
@@ -15,7 +19,7 @@ export function addConsoleCommands(program: Command): void {
     .command('console')
     .description('Regain access to the web console')
     .command('reset')
-    .description("Replace a lost password: remove the console's administrator and print a new first-run link")
+    .description("Print a new first-run link when no admin can log in; a team's other users stay")
     .option('-y, --yes', "Don't ask for confirmation")
     .action(action(reset));
 }

@@ -13,6 +13,7 @@ export const eventKinds: readonly EventKind[] = Object.keys({
   'drain-ended': true,
   drift: true,
   license: true,
+  user: true,
   login: true,
   'login-failed': true,
   maintenance: true,

@@ -20,6 +20,11 @@ export async function readSecret(name: string, file: string | undefined): Promis
   return textOf(await readStandardInputBytes(largestFile), where).replace(/\r?\n$/, '');
 }
 
+/** Reads a user's current password: hidden terminal input, or standard input. */
+export function readPassword(user: string): Promise<string> {
+  return process.stdin.isTTY ? ask(`Password of ${user}: `) : readSecret(user, undefined);
+}
+
 /**
  * A note about line ends and spaces at the end of a file's value, which are probably unintended. Undefined if
  * there are none.

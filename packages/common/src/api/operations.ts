@@ -25,6 +25,7 @@ import type { TakeoverOperations } from './operations/takeover-operations.js';
 import type { TelemetryOperations } from './operations/telemetry-operations.js';
 import type { TrafficOperations } from './operations/traffic-operations.js';
 import type { UpgradeOperations } from './operations/upgrade-operations.js';
+import type { UserOperations } from './operations/user-operations.js';
 
 export type {
   AlertOperations,
@@ -52,6 +53,7 @@ export type {
   TelemetryOperations,
   TrafficOperations,
   UpgradeOperations,
+  UserOperations,
 };
 
 /**
@@ -81,6 +83,7 @@ export interface OperationTypes
     TelemetryOperations,
     TrafficOperations,
     UpgradeOperations,
+    UserOperations,
     EventOperations,
     AuditOperations,
     AlertOperations {}

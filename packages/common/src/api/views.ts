@@ -26,3 +26,4 @@ export type * from './views/rollout-views.js';
 export type * from './views/second-factor-views.js';
 export type * from './views/traffic-views.js';
 export type * from './views/upgrade-views.js';
+export type * from './views/user-views.js';

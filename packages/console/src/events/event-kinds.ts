@@ -24,7 +24,7 @@ export const eventTopics = {
     ],
   },
   services: { name: 'Services', kinds: ['service-unhealthy', 'service-restarted', 'service-healthy'] },
-  access: { name: 'Logins', kinds: ['login', 'login-failed'] },
+  access: { name: 'Users and logins', kinds: ['user', 'login', 'login-failed'] },
   cluster: { name: 'Other', kinds: ['backup', 'controller-changed', 'controller-started', 'license'] },
 } as const satisfies Readonly<Record<string, { name: string; kinds: readonly EventKind[] }>>;
 

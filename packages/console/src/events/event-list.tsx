@@ -23,6 +23,7 @@ const icons: Readonly<Partial<Record<EventView['kind'], IconName>>> = {
   recovery: 'sync',
   'change-rejected': 'cross',
   drain: 'down',
+  user: 'user',
   login: 'user',
   'login-failed': 'user',
   'rollout-ended': 'end',

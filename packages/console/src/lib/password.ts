@@ -5,7 +5,7 @@ export type Strength = 'too short' | 'weak' | 'fair' | 'strong';
 
 /**
  * A rough estimate of a password's strength, mainly by its length, then by its variety of characters. It is
- * only a hint: the controller checks nothing but the length.
+ * only a hint: the controller has its own rules.
  */
 export function passwordStrength(password: string, userName: string): Strength {
   if (password.length < minPasswordLength) return 'too short';

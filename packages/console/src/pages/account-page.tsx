@@ -1,17 +1,27 @@
 import { rightsText } from '@shoal/common/words';
 import type { JSX } from 'preact';
+import { call } from '../api/operations.js';
+import { useQuery } from '../lib/use-query.js';
 import { SecondFactorPanel } from '../second-factor/second-factor-panel.js';
 import type { PageProps } from '../shell.js';
 import { Page } from '../ui/page.js';
+import { QueryResult } from '../ui/query-result.js';
+import { PasswordPanel } from '../users/password-panel.js';
+import { SessionsPanel } from '../users/sessions-panel.js';
 
 /** The settings of the user who is logged in. */
 export function AccountPage({ user }: PageProps): JSX.Element {
+  const query = useQuery((signal) => call('account.get', {}, signal), []);
   return (
     <Page title="Account">
       <p class="lead muted">
         You are logged in as <bdi>{user.name}</bdi>, with the role {rightsText(user)}.
       </p>
-      <SecondFactorPanel onChange={() => {}} />
+      <QueryResult query={query} what="your account">
+        {(account) => <PasswordPanel user={account.user} onChanged={query.reload} />}
+      </QueryResult>
+      <SecondFactorPanel onChange={query.reload} />
+      {query.data !== undefined && <SessionsPanel {...query.data} onChanged={query.reload} />}
     </Page>
   );
 }

@@ -2,13 +2,12 @@ import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { ApiError } from '../api/api-error.js';
 import { firstRun } from '../api/session.js';
-import { count } from '../lib/format.js';
-import { minPasswordLength, passwordStrength } from '../lib/password.js';
 import { location, navigate } from '../state/router.js';
 import { refreshSession } from '../state/session.js';
 import { Field } from '../ui/field.js';
 import { Mark } from '../ui/icon.js';
 import { ErrorNotice, Notice } from '../ui/notice.js';
+import { useNewPassword } from '../users/new-password.js';
 
 /** Reads the token and removes it from the address, so that it isn't kept in the history. */
 function takeToken(): string {
@@ -44,15 +43,12 @@ export function FirstRunPage(): JSX.Element {
 
 function AdminForm({ token }: { token: string }): JSX.Element {
   const [name, setName] = useState('admin');
-  const [password, setPassword] = useState('');
-  const [again, setAgain] = useState('');
+  const { password, isReady, fields } = useNewPassword(name, 'Password');
   const [error, setError] = useState<ApiError>();
   const [busy, setBusy] = useState(false);
-  const strength = passwordStrength(password, name);
-  const differs = again !== '' && again !== password;
   const submit = async (event: Event) => {
     event.preventDefault();
-    if (password.length < minPasswordLength || again !== password) return;
+    if (!isReady) return;
     setBusy(true);
     setError(undefined);
     try {
@@ -66,7 +62,10 @@ function AdminForm({ token }: { token: string }): JSX.Element {
   };
   return (
     <>
-      <p>Choose a name and password for the first administrator. This link works only once.</p>
+      <p>
+        Choose a name and password for the administrator. If a user has that name, the account is replaced.
+        This link works only once.
+      </p>
       {error !== undefined && <ErrorNotice error={error} />}
       <form class="form" onSubmit={(event) => void submit(event)}>
         <Field
@@ -77,56 +76,11 @@ function AdminForm({ token }: { token: string }): JSX.Element {
           value={name}
           onInput={setName}
         />
-        <Field
-          label="Password"
-          name="password"
-          type="password"
-          autocomplete="new-password"
-          minLength={minPasswordLength}
-          required
-          value={password}
-          onInput={setPassword}
-          hint={
-            password === '' ? (
-              `At least ${minPasswordLength} characters, for example a few random words`
-            ) : (
-              <Meter strength={strength} missing={minPasswordLength - password.length} />
-            )
-          }
-        />
-        <Field
-          label="Repeat password"
-          name="password-again"
-          type="password"
-          autocomplete="new-password"
-          required
-          value={again}
-          onInput={setAgain}
-          error={differs ? 'The passwords don’t match' : undefined}
-        />
-        <button
-          type="submit"
-          class="button primary wide"
-          disabled={busy || strength === 'too short' || again !== password}
-        >
+        {fields}
+        <button type="submit" class="button primary wide" disabled={busy || !isReady}>
           {busy ? 'Creating…' : 'Create administrator'}
         </button>
       </form>
     </>
-  );
-}
-
-function Meter({
-  strength,
-  missing,
-}: {
-  strength: ReturnType<typeof passwordStrength>;
-  missing: number;
-}): JSX.Element {
-  return (
-    <span class={`meter meter-${strength.replace(' ', '-')}`}>
-      <span class="meter-bar" aria-hidden="true" />
-      {strength === 'too short' ? count(missing, 'more character') : `Strength: ${strength}`}
-    </span>
   );
 }

@@ -2,6 +2,7 @@ import { scopeText } from '@shoal/common/scope';
 import type { JSX } from 'preact';
 import { useEffect, useId, useRef, useState } from 'preact/hooks';
 import { logOut, type User } from '../api/session.js';
+import { navigate } from '../state/router.js';
 import { refreshSession } from '../state/session.js';
 import { Icon } from './icon.js';
 import { Link } from './link.js';
@@ -31,6 +32,10 @@ export function UserMenu({ user }: { user: User }): JSX.Element {
   const onFocusOut = (event: FocusEvent) => {
     if (event.relatedTarget instanceof Node && !ref.current?.contains(event.relatedTarget)) setOpen(false);
   };
+  const openAccount = () => {
+    setOpen(false);
+    navigate('/account');
+  };
   const leave = async () => {
     const ended = await logOut().catch(() => undefined);
     if (ended?.redirect !== undefined) window.location.assign(ended.redirect);
@@ -59,6 +64,9 @@ export function UserMenu({ user }: { user: User }): JSX.Element {
           <span class="muted">Scope: {scopeText(user.scope)}</span>
         </p>
         <Link to="/cli-login">Command line</Link>
+        <button type="button" class="button" onClick={openAccount}>
+          Your account
+        </button>
         <button type="button" class="button" onClick={() => void leave()}>
           Log out
         </button>

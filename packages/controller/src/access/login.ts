@@ -20,12 +20,7 @@ export type Login = (name: string, password: string, address: string) => Promise
  * Creates the check. It throws `unauthenticated` for a wrong name or password and for a disabled user, without
  * revealing which. After too many failures it throws `resource_exhausted` with the time to wait.
  */
-export function createLogin(
-  users: Users,
-  now: () => number,
-  logger: Logger,
-  verify: typeof verifyPassword = verifyPassword,
-): Login {
+export function createLogin(users: Users, now: () => number, logger: Logger): Login {
   const pairs = new RateLimiter(perPair, windowMs);
   const names = new RateLimiter(perName, windowMs);
   const addresses = new RateLimiter(perAddress, windowMs);
@@ -47,7 +42,7 @@ export function createLogin(
     // Counted first, so that simultaneous attempts can't bypass the limit.
     for (const [limiter, key] of limits) limiter.count(key, at);
     const user = await users.get(name);
-    if (!(await verify(password, user?.password)) || user === undefined || user.disabled) {
+    if (!(await verifyPassword(password, user?.password)) || user === undefined || user.disabled) {
       logger.warn({ address }, 'login failed');
       throw loginWrong();
     }

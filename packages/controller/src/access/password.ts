@@ -1,5 +1,5 @@
 import { randomBytes, scrypt, timingSafeEqual } from 'node:crypto';
-import { type ErrorReason, ShoalError } from '@shoal/common';
+import { ShoalError } from '@shoal/common';
 
 /**
  * A stored password: scrypt (RFC 7914) with its parameters, so that they can be increased later. Bytes are in
@@ -14,11 +14,9 @@ export interface PasswordHash {
   readonly hash: string;
 }
 
-/** These need 32 MiB and about a tenth of a second per attempt. */
-const parameters = { cost: 2 ** 15, blockSize: 8, parallelization: 1 };
+/** What OWASP recommends for 32 MiB per attempt. */
+const parameters = { cost: 2 ** 15, blockSize: 8, parallelization: 3 };
 const hashBytes = 32;
-const shortest = 12;
-const longest = 256;
 /** How many passwords are checked at the same time, and how many can wait, to limit the memory for logins. */
 const atOnce = 2;
 const maxWaiting = 16;
@@ -56,22 +54,6 @@ function derive(password: string, salt: Buffer, { cost, blockSize, parallelizati
   );
 }
 
-/**
- * Checks a new password: 12 to 256 characters, not similar to the name.
- * @throws ShoalError `invalid_input`
- */
-export function checkPassword(password: string, name: string): void {
-  const refuse = (cause: ErrorReason, message: string): never => {
-    throw new ShoalError(cause, message, { problems: [{ path: '/password', message }] });
-  };
-  const { length } = password;
-  if (length < shortest)
-    refuse('password-too-short', `The password has ${length} characters, but needs at least ${shortest}`);
-  if (length > longest) refuse('password-too-long', `The password has more than ${longest} characters`);
-  if (password.toLowerCase().includes(name.toLowerCase()) && length < name.length + shortest)
-    refuse('password-like-name', 'The password is too similar to the user name');
-}
-
 export async function hashPassword(password: string): Promise<PasswordHash> {
   const salt = randomBytes(16);
   const hash = await derive(password, salt, parameters);
@@ -101,6 +83,6 @@ const unknownUser: PasswordHash = {
 /** Whether the password is correct. Without `stored` it returns false after the same time. */
 export async function verifyPassword(password: string, stored: PasswordHash | undefined): Promise<boolean> {
   const against = stored ?? unknownUser;
-  const hash = await derive(password.slice(0, longest), Buffer.from(against.salt, 'base64'), against);
+  const hash = await derive(password, Buffer.from(against.salt, 'base64'), against);
   return timingSafeEqual(hash, Buffer.from(against.hash, 'base64')) && stored !== undefined;
 }

@@ -78,7 +78,7 @@ export interface Sessions {
   update(id: string, change: (session: Session) => Session | undefined): Promise<Session | undefined>;
   end(id: string): Promise<void>;
   /** Ends a user's sessions, and returns their number. */
-  endAll(user: Pick<User, 'id'>, options?: { readonly except?: string }): Promise<number>;
+  endAll(user: Pick<User, 'id'> | 'everyone', options?: { readonly except?: string }): Promise<number>;
   /** Deletes expired sessions. */
   prune(): Promise<void>;
 }
@@ -187,8 +187,10 @@ class StoredSessions implements Sessions {
     return this.#delete([{ id }]);
   }
 
-  async endAll(user: Pick<User, 'id'>, { except }: { readonly except?: string } = {}) {
-    const ended = (await this.#all()).filter(({ id, userId }) => userId === user.id && id !== except);
+  async endAll(user: Pick<User, 'id'> | 'everyone', { except }: { readonly except?: string } = {}) {
+    const ended = (await this.#all()).filter(
+      ({ id, userId }) => (user === 'everyone' || userId === user.id) && id !== except,
+    );
     await this.#delete(ended);
     return ended.filter((session) => this.#lasts(session)).length;
   }

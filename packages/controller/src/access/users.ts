@@ -93,6 +93,21 @@ export function isLocalAdmin(user: User): boolean {
   return user.role === 'admin' && user.disabled !== true && user.password !== undefined;
 }
 
+/** A user with another password, or with none. */
+export function withPassword(user: User, password: PasswordHash | undefined, now: number): User {
+  const { password: _, passwordChangedAt = 0, ...rest } = user;
+  // The time always rises, because logins in progress notice the change by it.
+  return { ...rest, ...(password && { password }), passwordChangedAt: Math.max(now, passwordChangedAt + 1) };
+}
+
+/** @throws ShoalError `user-from-provider` if single sign-on manages the user */
+export function requireLocal(user: User, what: 'role' | 'password'): User {
+  if (user.provider === undefined) return user;
+  throw new ShoalError('user-from-provider', `${user.name} logs in by single sign-on`, {
+    hint: `Change the ${what} at the provider, ${user.provider.issuer}`,
+  });
+}
+
 /** A user with a new id, and the comparison and write that create it if the name isn't taken. */
 export function newUser(fields: Omit<User, 'id'>): { user: User; compare: Compare; write: Write } {
   const user = { ...fields, id: randomUUID() };

@@ -22,6 +22,7 @@ import { type Authentication, createAuthentication, requiredActor } from './auth
 import { addCliLoginRoutes } from './cli-login-routes.js';
 import { addConsoleFiles, securityHeaders } from './console-files.js';
 import { createErrorHandler } from './error-reply.js';
+import { addInvitationRoutes } from './invitation-routes.js';
 import type { Metrics } from './metrics.js';
 import { checkMetricsPermission } from './metrics-permission.js';
 import { readMetricsToken } from './metrics-token.js';
@@ -116,6 +117,7 @@ export async function createApiServer(options: ApiServerOptions): Promise<ApiSer
     });
   });
   addCliLoginRoutes(app, { ...options, audit: options.dispatcher.audit });
+  addInvitationRoutes(app, { ...options, audit: options.dispatcher.audit });
   await addOwnRoutes(app, options, authentication);
   await addConsoleFiles(app, options.consoleDir);
   await listen(app, options.listen);

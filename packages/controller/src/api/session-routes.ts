@@ -46,7 +46,7 @@ export function addSessionRoutes(app: FastifyInstance, components: SessionRoutes
     }
     firstRuns.count(request.ip, now());
     const { token = '', name = '', password = '' } = bodyOf(request, firstRunBody);
-    const user = await completeFirstRun(store, { token, name, password }, now()).catch(
+    const user = await completeFirstRun(store, { token, name, password, address: request.ip }, now()).catch(
       async (thrown: unknown) => {
         const actor = { name: '', door: 'http', address: request.ip } as const;
         await audit.record({

@@ -141,12 +141,12 @@ export const clusterOperations: Rows<ClusterOperations> = {
   },
   'console.reset': {
     name: 'console.reset',
-    summary: "Remove the console's users and sessions, and create a new first-run link",
+    summary: 'Create a new first-run link, which adds or replaces an admin',
     role: 'admin',
     stream: false,
     http: { method: 'POST', path: '/console/reset' },
     audit: { input: () => ({}) },
-    run: async (_input, { parts }) => ({ url: await parts.resetConsole() }),
+    run: async (_input, { parts, actor }) => ({ url: await parts.people.resetConsole(actor) }),
   },
   'member.list': {
     name: 'member.list',

@@ -10,6 +10,7 @@ import { fakeMaintenance } from './fake-maintenance.test.support.js';
 import { fakeScopes } from './fake-scopes.test.support.js';
 import { fakeTraffic } from './fake-traffic.test.support.js';
 import { fakeUpgrades } from './fake-upgrades.test.support.js';
+import { fakeUsers } from './fake-users.test.support.js';
 import {
   blueprint,
   blueprintView,
@@ -372,7 +373,7 @@ export function createFakeParts(): FakeParts {
     ...fakeTimeline(note),
     scopes: fakeScopes,
     events: { subscribe: (signal) => queueIn(queues, signal) },
-    resetConsole: async () => 'http://127.0.0.1:9897/first-run?token=t',
+    ...fakeUsers,
     recovery: {
       view: async () => ({ ahead: [], restored: 1, newer: null, warnings: [] }),
       decide: async () => ({ revision: 4, rollout: 'none' }),

@@ -1,3 +1,5 @@
+import type { Account } from '../access/account.js';
+import type { People } from '../access/people.js';
 import type { Alerts } from '../alerts/alerts.js';
 import type { ApiTokens } from '../api-tokens/api-tokens.js';
 import type { AuditKeeper } from '../audit/audit-keeper.js';
@@ -60,8 +62,8 @@ export interface OperationParts {
   readonly library: Pick<BlueprintLibrary, 'list' | 'get' | 'add' | 'remove'>;
   readonly revisions: Pick<Revisions, 'list' | 'get' | 'diff'>;
   readonly rollouts: Pick<Rollouts, 'get' | 'list'>;
-  /** Removes the console's users, and returns a new first-run link. */
-  readonly resetConsole: () => Promise<string>;
+  readonly people: Pick<People, keyof People>;
+  readonly account: Pick<Account, keyof Account>;
   readonly recovery: Pick<Recovery, 'view' | 'decide'>;
   readonly driver: Pick<RolloutDriver, 'request'>;
   readonly systemUpdates: Pick<SystemUpdates, 'check' | 'plan' | 'start'>;

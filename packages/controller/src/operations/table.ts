@@ -25,6 +25,7 @@ import { takeoverOperations } from './takeover-operations.js';
 import { telemetryOperations } from './telemetry-operations.js';
 import { trafficOperations } from './traffic-operations.js';
 import { upgradeOperations } from './upgrade-operations.js';
+import { userOperations } from './user-operations.js';
 
 /** Prefix of all REST routes. */
 export const restPrefix = '/api/v1';
@@ -54,6 +55,7 @@ export const operationTable: OperationTable = {
   ...trafficOperations,
   ...upgradeOperations,
   ...auditOperations,
+  ...userOperations,
   ...eventOperations,
   ...alertOperations,
 };

@@ -42,6 +42,11 @@ export function subjectOf({ operation, input }: ChangeRequest): string | undefin
   return typeof name === 'string' ? `node ${name}` : undefined;
 }
 
+/** A change of a user. `action` continues the sentence: `disabled the user bo`. */
+export function userEvent(by: string, action: string): EventDraft {
+  return { kind: 'user', by, text: `${by} ${action}` };
+}
+
 export function loginEvent(user: string): EventDraft {
   return { kind: 'login', by: user, text: `${user} logged in` };
 }

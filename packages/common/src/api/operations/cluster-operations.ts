@@ -54,7 +54,10 @@ export interface ClusterOperations {
     };
   };
   'node.check-removal': { input: { name: Name }; output: { warnings: readonly string[] } };
-  /** The link is a secret. It works once, until the controller's next start. */
+  /**
+   * The link is a secret. It works once, until the controller's next start. If there is only one user, that user
+   * is removed. Otherwise the link expires after an hour, and replaces only the user whose name is entered.
+   */
   'console.reset': { input: NoInput; output: { url: string } };
   'member.list': {
     input: {

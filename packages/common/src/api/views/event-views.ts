@@ -13,6 +13,7 @@ export type EventKind =
   | 'drain-ended'
   | 'drift'
   | 'license'
+  | 'user'
   | 'login'
   | 'login-failed'
   | 'maintenance'

@@ -2768,6 +2768,71 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     required: ['from', 'to', 'nodes'],
     additionalProperties: false,
   },
+  User: {
+    description: 'A person. Times are ms since the epoch.',
+    type: 'object',
+    properties: {
+      role: {
+        type: 'string',
+        enum: ['viewer', 'operator', 'admin'],
+        description: 'The role of a user. Each role includes those before it.',
+      },
+      scope: {
+        type: 'object',
+        properties: {
+          sites: { type: 'array', items: { type: 'string' }, minItems: 1, maxItems: 100 },
+          services: { type: 'array', items: { type: 'string' }, minItems: 1, maxItems: 100 },
+        },
+        additionalProperties: false,
+        description: 'Absent: the whole cluster. Administrators have no scope.',
+      },
+      name: { type: 'string' },
+      state: {
+        type: 'string',
+        enum: ['active', 'invited', 'link-expired', 'disabled'],
+        description: '`invited`: must set a password with a link. `link-expired`: needs a new link for that.',
+      },
+      provider: {
+        anyOf: [{ type: 'string' }, { type: 'null' }],
+        description: 'The issuer of the single sign-on provider. Null: the user logs in with a password.',
+      },
+      createdAt: { type: 'number' },
+      lastLoginAt: { anyOf: [{ type: 'number' }, { type: 'null' }] },
+    },
+    required: ['role', 'name', 'state', 'provider', 'createdAt', 'lastLoginAt'],
+    additionalProperties: false,
+  },
+  Invitation: {
+    description: 'A one-time link with which a user sets a password.',
+    type: 'object',
+    properties: {
+      user: { $ref: '#/components/schemas/User' },
+      url: { type: 'string', description: 'A secret. It is returned only once.' },
+      expiresAt: { type: 'number', description: 'ms since the epoch' },
+    },
+    required: ['user', 'url', 'expiresAt'],
+    additionalProperties: false,
+  },
+  Session: {
+    description: 'A login by browser or `shoal login`. Times are ms since the epoch.',
+    type: 'object',
+    properties: {
+      id: { type: 'string' },
+      user: { type: 'string' },
+      kind: { type: 'string', enum: ['browser', 'cli'] },
+      address: { type: 'string', description: 'The IP address of the login. Empty if unknown.' },
+      client: {
+        type: 'string',
+        description: 'The program, according to the client: `Firefox on Linux`. Empty if unknown.',
+      },
+      createdAt: { type: 'number' },
+      usedAt: { type: 'number', description: 'Accurate to five minutes.' },
+      expiresAt: { type: 'number', description: "When it ends if it isn't used again." },
+      isCurrent: { type: 'boolean', description: 'Whether this request came from it.' },
+    },
+    required: ['id', 'user', 'kind', 'address', 'client', 'createdAt', 'usedAt', 'expiresAt', 'isCurrent'],
+    additionalProperties: false,
+  },
   Event: {
     description:
       'An entry of the timeline. Programs should use the other fields, never `text`: its wording may change.',
@@ -2788,6 +2853,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
           'drain-ended',
           'drift',
           'license',
+          'user',
           'login',
           'login-failed',
           'maintenance',
@@ -3171,7 +3237,8 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
     },
   },
   'console.reset': {
-    description: "The link is a secret. It works once, until the controller's next start.",
+    description:
+      "The link is a secret. It works once, until the controller's next start. If there is only one user, that user is removed. Otherwise the link expires after an hour, and replaces only the user whose name is entered.",
     input: {
       type: 'object',
       properties: {},
@@ -4609,6 +4676,207 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
     },
     output: { $ref: '#/components/schemas/Upgrade' },
   },
+  'user.list': {
+    input: {
+      type: 'object',
+      properties: {},
+      additionalProperties: false,
+      description: 'The input of an operation that needs none.',
+    },
+    output: {
+      type: 'object',
+      properties: { users: { type: 'array', items: { $ref: '#/components/schemas/User' } } },
+      required: ['users'],
+      additionalProperties: false,
+    },
+  },
+  'user.add': {
+    input: {
+      type: 'object',
+      properties: {
+        name: { type: 'string', minLength: 1, maxLength: 200 },
+        role: {
+          type: 'string',
+          enum: ['viewer', 'operator', 'admin'],
+          description: 'The role of a user. Each role includes those before it.',
+        },
+        scope: {
+          type: 'object',
+          properties: {
+            sites: { type: 'array', items: { type: 'string' }, minItems: 1, maxItems: 100 },
+            services: { type: 'array', items: { type: 'string' }, minItems: 1, maxItems: 100 },
+          },
+          additionalProperties: false,
+          description: 'Default: the whole cluster.',
+        },
+        ttl: {
+          type: 'string',
+          description: 'How long the link is valid: 1m to 7d.',
+          maxLength: 20,
+          default: '24h',
+        },
+      },
+      required: ['name', 'role'],
+      additionalProperties: false,
+    },
+    output: { $ref: '#/components/schemas/Invitation' },
+  },
+  'user.set-role': {
+    description: 'Replaces role and scope. This also applies to open sessions.',
+    input: {
+      type: 'object',
+      properties: {
+        name: { type: 'string', minLength: 1, maxLength: 200 },
+        role: {
+          type: 'string',
+          enum: ['viewer', 'operator', 'admin'],
+          description: 'The role of a user. Each role includes those before it.',
+        },
+        scope: {
+          type: 'object',
+          properties: {
+            sites: { type: 'array', items: { type: 'string' }, minItems: 1, maxItems: 100 },
+            services: { type: 'array', items: { type: 'string' }, minItems: 1, maxItems: 100 },
+          },
+          additionalProperties: false,
+          description: 'Default: the whole cluster.',
+        },
+      },
+      required: ['name', 'role'],
+      additionalProperties: false,
+    },
+    output: { $ref: '#/components/schemas/User' },
+  },
+  'user.reset-password': {
+    description:
+      "Ends the user's sessions and earlier links. The old password stops working, except for the last admin, who keeps it until the link is used. A second factor stays.",
+    input: {
+      type: 'object',
+      properties: {
+        name: { type: 'string', minLength: 1, maxLength: 200 },
+        ttl: {
+          type: 'string',
+          description: 'How long the link is valid: 1m to 7d.',
+          maxLength: 20,
+          default: '24h',
+        },
+      },
+      required: ['name'],
+      additionalProperties: false,
+    },
+    output: { $ref: '#/components/schemas/Invitation' },
+  },
+  'user.disable': {
+    input: {
+      type: 'object',
+      properties: { name: { type: 'string', minLength: 1, maxLength: 200 } },
+      required: ['name'],
+      additionalProperties: false,
+    },
+    output: { $ref: '#/components/schemas/User' },
+  },
+  'user.enable': {
+    input: {
+      type: 'object',
+      properties: { name: { type: 'string', minLength: 1, maxLength: 200 } },
+      required: ['name'],
+      additionalProperties: false,
+    },
+    output: { $ref: '#/components/schemas/User' },
+  },
+  'user.remove': {
+    description:
+      'A user of single sign-on is added again at the next login. To prevent that, disable the user instead.',
+    input: {
+      type: 'object',
+      properties: { name: { type: 'string', minLength: 1, maxLength: 200 } },
+      required: ['name'],
+      additionalProperties: false,
+    },
+    output: { $ref: '#/components/schemas/User' },
+  },
+  'user.sessions': {
+    input: {
+      type: 'object',
+      properties: {
+        name: { type: 'string', minLength: 1, maxLength: 200, description: 'Default: all users.' },
+      },
+      additionalProperties: false,
+    },
+    output: {
+      type: 'object',
+      properties: { sessions: { type: 'array', items: { $ref: '#/components/schemas/Session' } } },
+      required: ['sessions'],
+      additionalProperties: false,
+    },
+  },
+  'user.end-sessions': {
+    description: "Needs either `name` or `all`. The caller's own session continues.",
+    input: {
+      type: 'object',
+      properties: { name: { type: 'string', minLength: 1, maxLength: 200 }, all: { type: 'boolean' } },
+      additionalProperties: false,
+    },
+    output: {
+      type: 'object',
+      properties: { ended: { type: 'integer' } },
+      required: ['ended'],
+      additionalProperties: false,
+    },
+  },
+  'account.get': {
+    input: {
+      type: 'object',
+      properties: {},
+      additionalProperties: false,
+      description: 'The input of an operation that needs none.',
+    },
+    output: {
+      type: 'object',
+      properties: {
+        user: { $ref: '#/components/schemas/User' },
+        sessions: { type: 'array', items: { $ref: '#/components/schemas/Session' } },
+      },
+      required: ['user', 'sessions'],
+      additionalProperties: false,
+    },
+  },
+  'account.change-password': {
+    description: "Ends the caller's other sessions.",
+    input: {
+      type: 'object',
+      properties: {
+        currentPassword: { type: 'string', maxLength: 1024, writeOnly: true },
+        newPassword: { type: 'string', maxLength: 1024, writeOnly: true },
+      },
+      required: ['currentPassword', 'newPassword'],
+      additionalProperties: false,
+    },
+    output: {
+      type: 'object',
+      properties: { ended: { type: 'integer' } },
+      required: ['ended'],
+      additionalProperties: false,
+    },
+  },
+  'account.end-sessions': {
+    description: 'Needs either `id` or `others`. Users who have a password must send it.',
+    input: {
+      type: 'object',
+      properties: {
+        id: { type: 'string', minLength: 1, maxLength: 200 },
+        others: { type: 'boolean' },
+        password: { type: 'string', maxLength: 1024, writeOnly: true },
+      },
+      additionalProperties: false,
+    },
+    output: {
+      type: 'object',
+      properties: { ended: { type: 'integer' } },
+      required: ['ended'],
+      additionalProperties: false,
+    },
+  },
   'event.list': {
     input: {
       type: 'object',
@@ -4635,6 +4903,7 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
               'drain-ended',
               'drift',
               'license',
+              'user',
               'login',
               'login-failed',
               'maintenance',
@@ -4704,6 +4973,7 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
               'drain-ended',
               'drift',
               'license',
+              'user',
               'login',
               'login-failed',
               'maintenance',

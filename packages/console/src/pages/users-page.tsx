@@ -1,0 +1,96 @@
+import type { UserView } from '@shoal/common';
+import { scopeText } from '@shoal/common/scope';
+import type { JSX } from 'preact';
+import { useState } from 'preact/hooks';
+import { call } from '../api/operations.js';
+import { useQuery } from '../lib/use-query.js';
+import type { PageProps } from '../shell.js';
+import { refreshSession } from '../state/session.js';
+import { Page } from '../ui/page.js';
+import { QueryResult } from '../ui/query-result.js';
+import { Badge, type Look, look } from '../ui/status.js';
+import { type Column, Table } from '../ui/table.js';
+import { Time } from '../ui/text.js';
+import { UserActions } from '../users/user-actions.js';
+import { ChangeRole, InviteUser } from '../users/user-dialogs.js';
+
+type OpenDialog = { readonly kind: 'invite' } | { readonly kind: 'role' | 'manage'; readonly user: UserView };
+
+const looks: Readonly<Record<UserView['state'], Look>> = {
+  active: look('good', 'check', 'active', 'Can log in'),
+  invited: look('busy', 'dot', 'invited', 'Must set a password with their link'),
+  'link-expired': look('warn', 'alert', 'link expired', 'Needs a new link to set a password'),
+  disabled: look('quiet', 'cross', 'disabled', 'Can’t log in'),
+};
+
+const columns = (open: (dialog: OpenDialog) => void): readonly Column<UserView>[] => [
+  { heading: 'Name', kind: 'name', cell: ({ name }) => <bdi class="user-name">{name}</bdi> },
+  { heading: 'State', kind: 'status', cell: ({ state }) => <Badge shown={looks[state]} /> },
+  { heading: 'Role', cell: ({ role }) => role },
+  { heading: 'Scope', cell: ({ scope }) => scopeText(scope) },
+  { heading: 'Login', cell: ({ provider }) => (provider === null ? 'password' : 'single sign-on') },
+  { heading: 'Last login', cell: ({ lastLoginAt }) => <Time at={lastLoginAt} /> },
+  {
+    heading: 'Actions',
+    kind: 'actions',
+    cell: (user) => (
+      <>
+        {user.provider === null && (
+          <button
+            type="button"
+            class="button small"
+            aria-label={`Change role of ${user.name}`}
+            onClick={() => open({ kind: 'role', user })}
+          >
+            Change role…
+          </button>
+        )}{' '}
+        <button
+          type="button"
+          class="button small"
+          aria-label={`Manage ${user.name}`}
+          onClick={() => open({ kind: 'manage', user })}
+        >
+          Manage…
+        </button>
+      </>
+    ),
+  },
+];
+
+/** Lists, invites and changes users. */
+export function UsersPage({ user: self }: PageProps): JSX.Element {
+  const query = useQuery((signal) => call('user.list', {}, signal), []);
+  const [dialog, setDialog] = useState<OpenDialog>();
+  const isSelf = dialog !== undefined && 'user' in dialog && dialog.user.name === self.name;
+  const close = () => {
+    setDialog(undefined);
+    query.reload();
+    if (isSelf) void refreshSession();
+  };
+  const invite = (
+    <button type="button" class="button primary" onClick={() => setDialog({ kind: 'invite' })}>
+      Invite user…
+    </button>
+  );
+  return (
+    <Page title="Users" actions={self.role === 'admin' ? invite : undefined}>
+      <p class="lead muted">
+        These people can use the console and <code>shoal login</code>. Changes also apply to open sessions.
+      </p>
+      <QueryResult query={query} what="the users">
+        {({ users }) => (
+          <Table
+            caption="Users by name"
+            columns={columns(setDialog)}
+            rows={users}
+            rowKey={({ name }) => name}
+          />
+        )}
+      </QueryResult>
+      {dialog?.kind === 'invite' && <InviteUser onClose={close} />}
+      {dialog?.kind === 'role' && <ChangeRole user={dialog.user} onClose={close} />}
+      {dialog?.kind === 'manage' && <UserActions user={dialog.user} isSelf={isSelf} onClose={close} />}
+    </Page>
+  );
+}

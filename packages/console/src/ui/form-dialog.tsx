@@ -1,0 +1,46 @@
+import type { ComponentChildren, JSX } from 'preact';
+import { useRequest } from '../lib/use-request.js';
+import { Dialog } from './dialog.js';
+import { ErrorNotice } from './notice.js';
+
+interface FormDialogProps {
+  readonly title: string;
+  /** Label of the button that submits it. */
+  readonly action: string;
+  readonly disabled?: boolean;
+  readonly submit: () => Promise<void>;
+  readonly onClose: () => void;
+  readonly children: ComponentChildren;
+}
+
+/** A form in a dialog. It shows the error if `submit` fails. */
+export function FormDialog({
+  title,
+  action,
+  disabled = false,
+  submit,
+  onClose,
+  children,
+}: FormDialogProps): JSX.Element {
+  const { busy, error, run } = useRequest();
+  const onSubmit = (event: Event) => {
+    event.preventDefault();
+    void run(submit);
+  };
+  return (
+    <Dialog title={title} onClose={onClose} closable={!busy}>
+      <form class="form" onSubmit={onSubmit}>
+        {children}
+        {error !== undefined && <ErrorNotice error={error} />}
+        <div class="dialog-actions">
+          <button type="button" class="button" onClick={onClose} disabled={busy}>
+            Cancel
+          </button>
+          <button type="submit" class="button primary" disabled={busy || disabled}>
+            {action}
+          </button>
+        </div>
+      </form>
+    </Dialog>
+  );
+}

@@ -1,0 +1,48 @@
+import { execFile } from 'node:child_process';
+import { createLogger } from '@shoal/common';
+import { programFile } from '@shoal/common/testing/program';
+import { startController } from '@shoal/controller';
+import t from 'tap';
+
+const password = 'correct horse battery';
+
+t.test('users and their sessions are managed on the command line', async (t) => {
+  const free = { listen: '127.0.0.1:0' };
+  const controller = await startController({
+    config: { dataDir: t.testdir(), http: free, grpc: free, gossip: free },
+    logger: createLogger({ name: 'test', level: 'silent' }),
+  });
+  t.teardown(() => controller.stop());
+  const shoal = (line: string) =>
+    new Promise<{ code: unknown; stdout: string; stderr: string }>((resolve) => {
+      const args = [programFile(), '--credentials', controller.credentialsFile, ...line.split(' ')];
+      execFile(process.execPath, args, (error, stdout, stderr) => {
+        resolve({ code: error?.code ?? 0, stdout, stderr });
+      });
+    });
+  const post = async (path: string, body: object) => {
+    const headers = { 'content-type': 'application/json', 'x-shoal-csrf': '1' };
+    const url = `http://${controller.addresses.http}/api/v1/${path}`;
+    return (await fetch(url, { method: 'POST', headers, body: JSON.stringify(body) })).status;
+  };
+
+  const added = await shoal('user add Zoë --role operator --site berlin,paris --service web');
+  t.match(added.stderr, 'the cluster has no site berlin yet');
+  const invitation = { token: new URL(added.stdout).hash.slice(1), password };
+  t.same([await post('invitation', invitation), await post('invitation', invitation)], [200, 403]);
+  t.equal(await post('login', { name: 'zoë', password }), 200);
+  t.match((await shoal('user ls')).stdout, /Zoë +operator +sites berlin, paris; service web +active/);
+  t.match((await shoal('session ls --all')).stdout, /Zoë +browser +node +127.0.0.1/);
+  t.match(await shoal('session end'), { code: 2, stderr: 'exactly one of' });
+  t.equal((await shoal('session end --user zoë')).stdout, 'ended 1 session\n');
+  t.match(await shoal('user set-role zoë operator --site='), { code: 2, stderr: 'empty or invalid site' });
+  t.match((await shoal('user disable zoë')).stdout, 'disabled Zoë');
+  t.match((await shoal('user enable zoë')).stdout, 'enabled Zoë');
+  t.match((await shoal('user set-role zoë admin')).stdout, 'Zoë is now admin');
+  t.match(await shoal('user rm zoë --yes'), { code: 5, stderr: 'is the last admin' });
+  t.match(await shoal('user reset-password zoë'), {
+    stdout: '/invitation#',
+    stderr: 'keep the old password',
+  });
+  t.match((await shoal('events --kind user')).stdout, 'admin invited Zoë as operator');
+});
