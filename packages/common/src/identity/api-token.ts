@@ -32,7 +32,8 @@ export function encodeApiToken({ clusterId, caFingerprint, secret, name }: ApiTo
 export function parseApiToken(text: string): ApiToken {
   const word = text.trim();
   if (!isApiToken(word)) {
-    const found = /^shoal\d+\./.test(word) ? 'a join token' : `${word.length} other characters`;
+    const other = word === '' ? 'nothing' : `${word.length} other characters`;
+    const found = /^shoal\d+\./.test(word) ? 'a join token' : other;
     throw new ShoalError('api-token-malformed', `Expected an API token (${prefix}...), found ${found}`, {
       hint: 'Create one: shoal api-token create NAME --role ROLE',
     });

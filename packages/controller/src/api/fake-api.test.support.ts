@@ -6,7 +6,7 @@ import { hashPassword } from '../access/password.js';
 import { Proxies } from '../access/proxies.js';
 import { createSessions } from '../access/sessions.js';
 import { createUsers, newUser } from '../access/users.js';
-import { ApiTokens } from '../api-tokens/api-tokens.js';
+import { ApiTokens, type ApiTokensComponents } from '../api-tokens/api-tokens.js';
 import { FixedMembership } from '../cluster/membership.js';
 import { createDispatcher, type Dispatcher } from '../operations/dispatcher.js';
 import { createFakeParts, type FakeParts } from '../operations/fake-parts.test.support.js';
@@ -43,7 +43,11 @@ export interface FakeApi {
   cookieOf(role: Role): Promise<string>;
 }
 
-const cluster = { id: 'c'.repeat(20), authority: { fingerprint: 'f'.repeat(64) } };
+/** The cluster of API tokens. */
+export const cluster: ApiTokensComponents['cluster'] = {
+  id: 'c'.repeat(20),
+  authority: { fingerprint: 'f'.repeat(64) },
+};
 
 export const password = 'correct horse battery';
 

@@ -39,7 +39,8 @@ export function isSecure({ protocol, server, headers }: FastifyRequest): boolean
 
 /** How the request arrived if it came through a proxy; undefined if nothing shows that. */
 export function proxiedArrival(request: FastifyRequest): Arrival | undefined {
-  const { origin, host } = request.headers;
+  // The redirect from a single sign-on has no origin, but always goes to the public URL.
+  const { origin = request.method === 'GET' ? request.server.publicUrl : undefined, host } = request.headers;
   const arrival = arrivalOf(request);
   const isRewritten = origin !== undefined && origin !== `${request.protocol}://${host}`;
   return isRewritten || arrival.forwardedFor !== undefined ? arrival : undefined;

@@ -10,6 +10,7 @@ import {
   readTextFile,
   ShoalError,
   utcTime,
+  withPlainLineEnds,
 } from '@shoal/common';
 import type { HttpSettings } from '../config/http-settings.js';
 import type { ServerIdentity } from './server-certificate.js';
@@ -123,7 +124,7 @@ async function readPem(path: string): Promise<string> {
   try {
     const file = await stat(path);
     if (!file.isFile() || file.size > largestFile) throw unusable(`${path} isn't a file of at most 1 MiB`);
-    return await readTextFile(path);
+    return withPlainLineEnds(await readTextFile(path));
   } catch (thrown) {
     const { code } = thrown as NodeJS.ErrnoException;
     if (code === 'ENOENT') throw unusable(`${path} doesn't exist`);

@@ -1,0 +1,37 @@
+import t, { type Test } from 'tap';
+import { ApiTokens } from '../api-tokens/api-tokens.js';
+import { cluster, createFakeApi } from './fake-api.test.support.js';
+
+async function setUp(t: Test) {
+  const api = await createFakeApi(t, { heartbeatMs: 20 });
+  const tokens = new ApiTokens({ store: api.store, cluster, audit: api.dispatcher.audit, now: Date.now });
+  const { token } = await tokens.create(
+    { name: 'ci', role: 'operator' },
+    { name: 'ann', role: 'admin', door: 'grpc' },
+  );
+  return { api, tokens, headers: { authorization: `bearer ${token}` } };
+}
+
+t.test('a token needs no CSRF header, and revoking it ends its streams', async (t) => {
+  const { api, tokens, headers } = await setUp(t);
+  const drain = () => api.request('/api/v1/nodes/web1/drain', { method: 'POST', headers, csrf: false });
+  t.equal((await drain()).status, 200);
+  t.equal((await api.request('/metrics', { headers })).status, 200);
+  const stream = await api.request('/api/v1/events', { headers });
+  await tokens.revoke('ci');
+  t.match(await stream.text(), /event: error\n.*unauthenticated/);
+  t.match(await (await drain()).json(), { error: { reason: 'api-token-revoked' } });
+});
+
+t.test("beside a cookie, an API token decides alone, and a proxy's own token is ignored", async (t) => {
+  const { api, tokens, headers } = await setUp(t);
+  const cookie = await api.cookieOf('admin');
+  const whoami = async (request: object) => (await api.request('/api/v1/whoami', request)).json();
+  t.match(await whoami({ cookie, headers }), { name: 'token:ci' });
+  await tokens.revoke('ci');
+  t.match(await whoami({ cookie, headers }), { error: { code: 'unauthenticated' } });
+  const proxied = { cookie, headers: { authorization: 'Bearer from-the-proxy' } };
+  t.match(await whoami(proxied), { name: 'admin-user' });
+  t.equal((await api.request('/api/v1/tokens', { ...proxied, method: 'POST', csrf: false })).status, 403);
+  t.match(await whoami({ headers: { authorization: 'Bearer ' } }), { error: { message: 'found nothing' } });
+});
