@@ -79,7 +79,7 @@ async function stuckRotation(t: Test, story: Story): Promise<void> {
 }
 
 async function revokeToken(t: Test, { page }: Story): Promise<void> {
-  await goTo(page, 'Tokens');
+  await goTo(page, 'Join tokens');
   await page.getByRole('button', { name: 'Create token' }).click();
   await page.getByRole('button', { name: 'Create', exact: true }).click();
   await page.getByRole('button', { name: 'Done' }).click();

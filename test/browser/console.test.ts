@@ -47,7 +47,7 @@ async function firstRun(t: Test, { page, cluster }: Story): Promise<void> {
 }
 
 async function joinNodes(t: Test, { page, cluster }: Story): Promise<void> {
-  await goTo(page, 'Tokens');
+  await goTo(page, 'Join tokens');
   await page.getByText('No tokens yet').waitFor();
   await page.getByRole('button', { name: 'Create token' }).click();
   await page.getByLabel('Number of nodes that can join').fill('3');
@@ -62,7 +62,7 @@ async function joinNodes(t: Test, { page, cluster }: Story): Promise<void> {
   await goTo(page, 'Nodes');
   for (const name of names) await cluster.join(name, token);
   for (const name of names) await row(page, name).getByText('connected').waitFor();
-  await goTo(page, 'Tokens');
+  await goTo(page, 'Join tokens');
   await page.getByRole('cell', { name: '0 of 3' }).waitFor();
   await checkLooks(t, page, 'tokens');
 }

@@ -42,7 +42,8 @@ export const section = (page: Page, name: string): ReturnType<Page['getByRole']>
 /** The sections of pages that the navigation shows in a second row. */
 const sectionOf: Readonly<Record<string, string>> = {
   ...{ Apply: 'Changes', Revisions: 'Changes', Rollouts: 'Changes' },
-  ...{ Blueprints: 'Settings', Secrets: 'Settings', Tokens: 'Settings', License: 'Settings' },
+  ...{ 'Join tokens': 'Settings', 'API tokens': 'Settings' },
+  ...{ Blueprints: 'Settings', Secrets: 'Settings', License: 'Settings' },
 };
 
 /** Opens a page through the navigation. */

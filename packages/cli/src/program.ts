@@ -1,6 +1,7 @@
 import { version } from '@shoal/common';
 import { Command } from 'commander';
 import { addAlertCommands } from './commands/alert.js';
+import { addApiTokenCommands } from './commands/api-token.js';
 import { addAuditCommands } from './commands/audit.js';
 import { addBackupCommands } from './commands/backup.js';
 import { addBlueprintCommands } from './commands/blueprint.js';
@@ -76,6 +77,7 @@ export function createProgram(): Command {
   addTrafficCommand(program);
   addNodeCommands(program);
   addMembersCommand(program);
+  addApiTokenCommands(program);
   addTokenCommands(program);
   addLoginCommands(program);
   addContextCommands(program);

@@ -41,7 +41,8 @@ export const settings: NavigationSection = {
   pages: [
     { to: '/blueprints', label: 'Blueprints', role: 'viewer' },
     { to: '/secrets', label: 'Secrets', role: 'viewer' },
-    { to: '/tokens', label: 'Tokens', role: 'admin' },
+    { to: '/tokens', label: 'Join tokens', role: 'admin' },
+    { to: '/api-tokens', label: 'API tokens', role: 'admin' },
     { to: '/license', label: 'License', role: 'viewer' },
     { to: '/users', label: 'Users', role: 'admin' },
     { to: '/account', label: 'Account', role: 'viewer' },

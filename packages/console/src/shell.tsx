@@ -5,6 +5,7 @@ import { Header, SectionPages } from './header.js';
 import { LicenseBanner } from './license/license-banner.js';
 import { AccountPage } from './pages/account-page.js';
 import { ActivityPage } from './pages/activity-page.js';
+import { ApiTokensPage } from './pages/api-tokens-page.js';
 import { ApplyPage } from './pages/apply-page.js';
 import { BlueprintPage } from './pages/blueprint-page.js';
 import { BlueprintsPage } from './pages/blueprints-page.js';
@@ -60,6 +61,7 @@ const routes: readonly (readonly [string, ComponentType<PageProps>])[] = [
   ['/secrets', SecretsPage],
   ['/users', UsersPage],
   ['/tokens', TokensPage],
+  ['/api-tokens', ApiTokensPage],
   ['/license', LicensePage],
   ['/account', AccountPage],
 ];

@@ -45,6 +45,7 @@ export type NameKind =
   | 'users'
   | 'services'
   | 'sources'
+  | 'api-tokens'
   | 'secrets'
   | 'revisions'
   | 'blueprints';
@@ -63,6 +64,8 @@ export async function namesOf(client: ControllerClient, kind: NameKind, service?
       return (await client.call('user.list', {})).users.map(({ name }) => name);
     case 'services':
       return serviceNames(client);
+    case 'api-tokens':
+      return (await client.call('api-token.list', {})).tokens.map(({ name }) => name);
     case 'sources':
       return sourceNames(client, service);
     case 'secrets':

@@ -16,6 +16,7 @@ t.test('secrets are removed from settings and logs, and the rest stays', async (
     '{"err":{"keyPem":"planted","gossipKeys":["planted"]},"output":"planted","difference":"+planted"}',
     'refused planted-id with planted/s3+key, planted%2Fs3%2Bkey at https://planted.example.com',
     'an old token shoal1.plantedplantedplanted.0123456789ab, AGE-SECRET-KEY-1PLANTED, AKIAPLANTED123456789',
+    'an API token shoal_api_planted-planted_planted',
     '-----BEGIN PRIVATE KEY-----\nplanted\n-----END PRIVATE KEY-----',
     'postgres://ann:planted@db:5432 and Authorization: Bearer planted and password=planted',
     'controller.yaml:3:1: expected a mapping, found string "planted"',

@@ -9,7 +9,7 @@ const shortestSecret = 6;
 /** Secrets that can be recognized in any text. The first group stays. */
 const patterns: readonly RegExp[] = [
   /()-----BEGIN [A-Z ]*PRIVATE KEY-----[\s\S]*?(?:-----END [A-Z ]*-----|$)/g,
-  /()\b(?:shoal\d+\.[\w.-]{20,}|AGE-SECRET-KEY-[\w-]+|A[KS]IA[A-Z0-9]{16}|eyJ[\w-]+\.[\w.-]+)/g,
+  /()\b(?:shoal(?:\d+\.|_api_)[\w.-]{20,}|AGE-SECRET-KEY-[\w-]+|A[KS]IA[A-Z0-9]{16}|eyJ[\w-]+\.[\w.-]+)/g,
   // Login, path and query of an address: webhooks, signed downloads, the link for the first user.
   /(:\/\/)[^\s/"]+(?=@)/g,
   /(:\/\/[^\s/?"]+[/?])[^\s"]+/g,

@@ -12,7 +12,7 @@ export function JoinHelp(): JSX.Element {
         <ol class="how">
           <li>
             <p>
-              Create a join token on the <Link to="/tokens">Tokens</Link> page, or on the controller’s host:
+              Create a token on the <Link to="/tokens">Join tokens</Link> page, or on the controller’s host:
             </p>
             <pre class="snippet">shoal token create</pre>
           </li>

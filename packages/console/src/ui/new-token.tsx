@@ -1,6 +1,6 @@
 import type { TokenView } from '@shoal/common';
 import type { JSX } from 'preact';
-import { useId, useState } from 'preact/hooks';
+import { useState } from 'preact/hooks';
 import { ApiError } from '../api/api-error.js';
 import { call } from '../api/operations.js';
 import { count } from '../lib/format.js';
@@ -10,6 +10,7 @@ import { Field } from './field.js';
 import { AgentSnippet, agentYaml } from './join-help.js';
 import { ErrorNotice } from './notice.js';
 import { Scrollable } from './scrollable.js';
+import { SelectField } from './select-field.js';
 import { Time } from './text.js';
 
 type Created = TokenView & { readonly token: string };
@@ -43,7 +44,6 @@ function TokenForm({
   onClose: () => void;
   onCreated: (token: Created) => void;
 }): JSX.Element {
-  const id = useId();
   const [ttl, setTtl] = useState('1h');
   const [uses, setUses] = useState('1');
   const [error, setError] = useState<ApiError>();
@@ -62,16 +62,7 @@ function TokenForm({
   return (
     <form class="form" onSubmit={(event) => void submit(event)}>
       {error !== undefined && <ErrorNotice error={error} />}
-      <div class="field">
-        <label for={id}>Valid for</label>
-        <select id={id} value={ttl} onChange={(event) => setTtl(event.currentTarget.value)}>
-          {lifetimes.map(([value, label]) => (
-            <option key={value} value={value}>
-              {label}
-            </option>
-          ))}
-        </select>
-      </div>
+      <SelectField label="Valid for" options={lifetimes} value={ttl} onChange={setTtl} />
       <Field
         label="Number of nodes that can join"
         type="number"

@@ -171,6 +171,7 @@ const serviceTones: Readonly<Record<string, readonly [Tone, IconName]>> = {
   failed: ['bad', 'cross'],
   stopped: ['warn', 'minus'],
   used: ['quiet', 'check'],
+  expiring: ['warn', 'behind'],
   expired: ['quiet', 'behind'],
   revoked: ['quiet', 'cross'],
   'in use': ['good', 'check'],

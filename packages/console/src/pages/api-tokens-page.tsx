@@ -1,0 +1,116 @@
+import type { ApiTokenUse, ApiTokenView } from '@shoal/common';
+import { rightsText } from '@shoal/common/words';
+import type { JSX } from 'preact';
+import { useState } from 'preact/hooks';
+import { call } from '../api/operations.js';
+import { CreateApiToken, RevokeApiToken, RotateApiToken } from '../api-tokens/dialogs.js';
+import { useQuery } from '../lib/use-query.js';
+import type { PageProps } from '../shell.js';
+import { clock } from '../state/clock.js';
+import { useStore } from '../state/store.js';
+import { Page } from '../ui/page.js';
+import { QueryResult } from '../ui/query-result.js';
+import { WordBadge } from '../ui/status.js';
+import { type Column, Table } from '../ui/table.js';
+import { Time } from '../ui/text.js';
+
+type Open = { readonly action: 'Create' } | { readonly action: 'Rotate' | 'Revoke'; readonly name: string };
+
+/** Lists, creates, rotates and revokes API tokens. */
+export function ApiTokensPage(_: PageProps): JSX.Element {
+  const tick = useStore(clock, (now) => Math.floor(now / 30_000));
+  const query = useQuery((signal) => call('api-token.list', {}, signal), [tick]);
+  const [open, setOpen] = useState<Open>();
+  const close = () => {
+    setOpen(undefined);
+    query.reload();
+  };
+  return (
+    <Page
+      title="API tokens"
+      actions={
+        <button type="button" class="button primary" onClick={() => setOpen({ action: 'Create' })}>
+          Create API token…
+        </button>
+      }
+    >
+      <p class="lead muted">
+        Give each pipeline or program its own token. History and audit log show it as <code>token:NAME</code>.
+      </p>
+      <QueryResult query={query} what="the API tokens">
+        {({ tokens }) => <ApiTokens tokens={tokens} onOpen={setOpen} />}
+      </QueryResult>
+      {open?.action === 'Create' && <CreateApiToken onClose={close} />}
+      {open?.action === 'Rotate' && <RotateApiToken name={open.name} onClose={close} />}
+      {open?.action === 'Revoke' && <RevokeApiToken name={open.name} onClose={close} />}
+    </Page>
+  );
+}
+
+function Use({ use }: { use: ApiTokenUse | null }): JSX.Element {
+  return use === null ? (
+    <span>never</span>
+  ) : (
+    <span>
+      <Time at={use.at} /> from {use.address}
+    </span>
+  );
+}
+
+function withOldValue(current: JSX.Element, old: JSX.Element | null): JSX.Element {
+  return (
+    <div>
+      {current}
+      {old !== null && <div class="muted">Old value: {old}</div>}
+    </div>
+  );
+}
+
+const columns: readonly Column<ApiTokenView>[] = [
+  { heading: 'Name', kind: 'name', cell: ({ name }) => name },
+  { heading: 'State', kind: 'status', cell: ({ state }) => <WordBadge word={state} /> },
+  { heading: 'Rights', cell: rightsText },
+  {
+    heading: 'Expires',
+    cell: ({ expiresAt, previous }) =>
+      withOldValue(<Time at={expiresAt} />, previous && <Time at={previous.expiresAt} />),
+  },
+  {
+    heading: 'Last used',
+    cell: ({ lastUse, previous }) =>
+      withOldValue(<Use use={lastUse} />, previous && <Use use={previous.lastUse} />),
+  },
+  { heading: 'Issued by', cell: ({ issuedBy }) => issuedBy },
+];
+
+interface ApiTokensProps {
+  readonly tokens: readonly ApiTokenView[];
+  readonly onOpen: (open: Open) => void;
+}
+
+function ApiTokens({ tokens, onOpen }: ApiTokensProps): JSX.Element {
+  if (tokens.length === 0) {
+    return (
+      <p class="empty">
+        No API tokens yet. Create one here, or run <code>shoal api-token create NAME</code>.
+      </p>
+    );
+  }
+  const buttons = ({ name }: ApiTokenView) =>
+    (['Rotate', 'Revoke'] as const).map((action) => (
+      <button key={action} type="button" class="button small" onClick={() => onOpen({ action, name })}>
+        <span>
+          {action}
+          <span class="visually-hidden"> {name}</span>…
+        </span>
+      </button>
+    ));
+  return (
+    <Table
+      caption="API tokens"
+      columns={[...columns, { heading: 'Actions', kind: 'actions', cell: buttons }]}
+      rows={tokens}
+      rowKey={({ name }) => name}
+    />
+  );
+}
