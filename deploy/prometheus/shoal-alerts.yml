@@ -236,6 +236,21 @@ groups:
           summary: "Single sign-on to {{ $labels.instance }} is failing"
           description: "Run shoal status to see why. Local users can still log in."
 
+      - alert: ShoalApiTokenExpiring
+        expr: shoal_api_tokens_expiring > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "API tokens of {{ $labels.instance }} expire soon or have expired"
+          description: "Run shoal api-token ls, then rotate or revoke them."
+
+      - alert: ShoalConsoleCertificate
+        expr: shoal_console_certificate_problems > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "The console's certificate on {{ $labels.instance }} needs attention"
+          description: "Run shoal status to see why."
+
       - alert: ShoalClocksDiffer
         expr: abs(shoal_clock_offset_seconds) > 30
         for: 5m

@@ -282,6 +282,15 @@ tests:
           - labels: 'ALERTS{alertname="ShoalSingleSignOnFailing",alertstate="firing",severity="warning"}'
             value: 1
 
+  - name: an API token expires, and the console's certificate is half replaced for a minute, then for good
+    interval: 1m
+    input_series:
+      - { series: shoal_api_tokens_expiring, values: "0x10 1x20" }
+      - { series: shoal_console_certificate_problems, values: "1x1 0x8 1x20" }
+    promql_expr_test:
+      - { expr: 'ALERTS{alertstate="firing"}', eval_time: 1m, exp_samples: [] }
+      - { expr: 'count(ALERTS{alertstate="firing"})', eval_time: 25m, exp_samples: [{ value: 2 }] }
+
   - name: maintenance that fails again when it is repeated
     interval: 1m
     input_series:
