@@ -59,11 +59,11 @@ export function createProgram(): Command {
   const program = new Command('shoal')
     .description('Manage clusters of gateways and identity servers on plain Linux hosts')
     .version(version, '-V, --version', 'Show the version')
+    .option('--context <name>', 'Use this login (default: SHOAL_CONTEXT, then the current context)')
     .option(
       '--credentials <file>',
       'Use this credentials file (default: SHOAL_CREDENTIALS, then the usual locations)',
     )
-    .option('--context <name>', 'Use this login (default: SHOAL_CONTEXT, then the current context)')
     .option('--json', 'Print JSON instead of text')
     .helpOption('-h, --help', 'Show help')
     .helpCommand('help [command]', 'Show help for a command')

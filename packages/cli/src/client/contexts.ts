@@ -1,7 +1,14 @@
+import { existsSync } from 'node:fs';
 import { mkdir, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { didYouMean, messageOf, ShoalError, writeFileAtomic } from '@shoal/common';
-import { type Credentials, configDirectory, parseCredentials, readIfThere } from './credentials.js';
+import {
+  type Credentials,
+  configDirectory,
+  installedCredentialsFile,
+  parseCredentials,
+  readIfThere,
+} from './credentials.js';
 
 /** A cluster that this computer has logged in to. After a logout, certificate and key are empty. */
 export interface Context extends Credentials {
@@ -17,8 +24,12 @@ const namePattern = /^[\p{L}\p{N}][\p{L}\p{M}\p{N}._@-]{0,59}$/u;
 
 /** The error for a login that can't be used any more. `how`: `has expired`. */
 export function loginEnded({ name, url }: Context, how: string): ShoalError {
+  // Root on the controller's host may have lost the password that a login needs.
+  const asAdmin = existsSync(installedCredentialsFile)
+    ? `\nTo act as admin instead, add --credentials ${installedCredentialsFile}`
+    : '';
   return new ShoalError('cli-login-ended', `Your login to ${url} ${how}`, {
-    hint: `Log in again: shoal login --context ${name}`,
+    hint: `Log in again: shoal login --context ${name}${asAdmin}`,
   });
 }
 

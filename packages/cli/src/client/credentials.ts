@@ -25,6 +25,9 @@ export interface FoundCredentials extends Credentials {
   readonly file: string;
 }
 
+/** The credentials of a controller that was installed from its package. */
+export const installedCredentialsFile = '/var/lib/shoal/controller/admin-credentials.json';
+
 /** Data directory of `shoal demo`, relative to the working directory. */
 export const demoDirectory = '.shoal-demo';
 
@@ -42,11 +45,7 @@ export function demoCredentialsFile(cwd: string): string {
  * Files that are searched for credentials, in this order, unless `--credentials` or SHOAL_CREDENTIALS is set.
  */
 export function defaultCredentialFiles(env: NodeJS.ProcessEnv, cwd: string): string[] {
-  return [
-    demoCredentialsFile(cwd),
-    join(configDirectory(env), 'credentials.json'),
-    '/var/lib/shoal/controller/admin-credentials.json',
-  ];
+  return [demoCredentialsFile(cwd), join(configDirectory(env), 'credentials.json'), installedCredentialsFile];
 }
 
 const fields = ['server', 'clusterId', 'caPem', 'certificatePem', 'keyPem'] as const;

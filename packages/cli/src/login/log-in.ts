@@ -129,9 +129,8 @@ export async function logIn(output: Output, options: LoginOptions): Promise<stri
   const grant = await approval(output, trusted, started);
 
   const replaced = known.find((other) => other.name === name);
-  const candidates = given ?? [
-    ...new Set([replaced?.url === url.origin ? replaced.server : [], serversFor(url, grant)].flat()),
-  ];
+  // The earlier address is last: it may be from --server, but also that of a former controller.
+  const candidates = given ?? [...new Set([serversFor(url, grant), replaced?.server ?? []].flat())];
   const answering = await answeringServer(candidates, caPem);
   const [server = '', ...otherServers] = answering === undefined ? candidates : [answering];
   if (replaced !== undefined) await endSession(name);

@@ -63,7 +63,9 @@ export function UserMenu({ user }: { user: User }): JSX.Element {
           <br />
           <span class="muted">Scope: {scopeText(user.scope)}</span>
         </p>
-        <Link to="/cli-login">Command line</Link>
+        <Link to="/cli-login" class="button">
+          Command line
+        </Link>
         <button type="button" class="button" onClick={openAccount}>
           Your account
         </button>
