@@ -11,7 +11,7 @@ import {
 import type { User } from '../access/users.js';
 import type { ApiTokens } from '../api-tokens/api-tokens.js';
 import type { Actor } from '../audit/actor.js';
-import { type AuditLog, outcomeOf } from '../audit/audit.js';
+import { type RefusalComponents, recordRefusal } from './record-refusal.js';
 import { bearerOf, isSecure, proxiedArrival } from './request-origin.js';
 
 const cookieName = 'shoal_session';
@@ -36,12 +36,10 @@ export interface Authentication {
   logOut(request: FastifyRequest, reply: FastifyReply): Promise<void>;
 }
 
-export interface AuthenticationComponents {
+export interface AuthenticationComponents extends RefusalComponents {
   readonly sessions: Sessions;
   readonly apiTokens: Pick<ApiTokens, 'verify'>;
   readonly proxies: Pick<Proxies, 'loggedInThrough'>;
-  readonly audit: Pick<AuditLog, 'record'>;
-  readonly now: () => number;
 }
 
 function cookieOptions(request: FastifyRequest) {
@@ -55,7 +53,7 @@ function tokenOf(request: FastifyRequest): string | undefined {
 }
 
 export function createAuthentication(components: AuthenticationComponents): Authentication {
-  const { sessions, apiTokens, proxies, audit, now } = components;
+  const { sessions, apiTokens, proxies } = components;
   const sessionOf = async (request: FastifyRequest, touch: boolean) => {
     const secret = request.cookies[cookieName];
     return secret === undefined ? undefined : sessions.find('browser', secret, { touch });
@@ -81,9 +79,7 @@ export function createAuthentication(components: AuthenticationComponents): Auth
       request.actor = await identify(request, true);
       if (request.actor !== undefined) return;
       const error = new ShoalError('not-logged-in', 'You are not logged in', { hint: 'Log in first.' });
-      const actor = { name: '', door: 'http', address: request.ip } as const;
-      const input = { route: `${request.method} ${request.routeOptions.url}` };
-      await audit.record({ at: now(), actor, operation: 'authenticate', input, outcome: outcomeOf(error) });
+      await recordRefusal(request, error, components);
       throw error;
     },
     async logIn(reply, user, details) {

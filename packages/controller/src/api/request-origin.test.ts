@@ -15,6 +15,9 @@ t.test('with a public URL, only its origin may log in, and browsers must keep us
     t.equal((await logIn(api, { origin, 'x-forwarded-host': new URL(origin).host })).status, 403, origin);
   }
   t.equal((await logIn(api, { origin: publicUrl, 'sec-fetch-site': 'same-site' })).status, 403);
+  t.match(await api.dispatcher.audit.list(1), [
+    { input: { route: 'POST /api/v1/login' }, outcome: 'another site' },
+  ]);
 });
 
 t.test(

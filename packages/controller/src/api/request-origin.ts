@@ -1,6 +1,7 @@
 import { plainText, ShoalError } from '@shoal/common';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import type { Arrival, Proxies } from '../access/proxies.js';
+import { type RefusalComponents, recordRefusal } from './record-refusal.js';
 
 declare module 'fastify' {
   interface FastifyInstance {
@@ -17,12 +18,18 @@ export interface OriginOptions {
 }
 
 /** For all routes: sets `request.ip` to the client behind trusted proxies, and refuses changes from other sites. */
-export function addOriginChecks(app: FastifyInstance, { publicUrl, proxies }: OriginOptions): void {
+export function addOriginChecks(app: FastifyInstance, options: OriginOptions & RefusalComponents): void {
+  const { publicUrl, proxies } = options;
   app.decorate('publicUrl', publicUrl);
   app.addHook('onRequest', async (request) => {
     // Fastify's `trustProxy` would pass on any text in the header, also a port that differs each time.
     Object.defineProperty(request, 'ip', { value: proxies.clientOf(arrivalOf(request)) });
-    refuseCrossSite(request);
+    try {
+      refuseCrossSite(request);
+    } catch (thrown) {
+      await recordRefusal(request, thrown, options);
+      throw thrown;
+    }
   });
 }
 

@@ -179,7 +179,7 @@ function createApp(options: ApiServerOptions): FastifyInstance {
     // Checks the route instead of the address, which can be written differently: `/%61pi/`.
     if (request.routeOptions.url?.startsWith(`${restPrefix}/`)) reply.header('cache-control', 'no-store');
   });
-  addOriginChecks(app, options);
+  addOriginChecks(app, { ...options, audit: options.dispatcher.audit });
   app.addHook('onResponse', async (request, reply) => {
     const route = request.routeOptions.url ?? 'none';
     metrics.observeHttp(request.method, route, reply.statusCode, reply.elapsedTime / 1000);
