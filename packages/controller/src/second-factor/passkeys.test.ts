@@ -1,3 +1,4 @@
+import 'reflect-metadata';
 import { createHash, generateKeyPairSync, randomBytes, sign } from 'node:crypto';
 import type { WebAuthnData } from '@shoal/common';
 import { isoCBOR } from '@simplewebauthn/server/helpers';

@@ -3,8 +3,8 @@ import { ShoalError, type WebAuthnData } from '@shoal/common';
 import type { AuthenticationResponseJSON, RegistrationResponseJSON } from '@simplewebauthn/server';
 import type { StoredPasskey } from '../access/factor-record.js';
 
-/** Loaded on first use, because it is large. */
-const webAuthn = () => import('@simplewebauthn/server');
+/** Loaded on first use, because it is large. Its certificate library needs the Reflect metadata API. */
+const webAuthn = () => import('reflect-metadata').then(() => import('@simplewebauthn/server'));
 
 /** How long a passkey has to answer a challenge. */
 export const challengeMs: number = 5 * 60_000;
