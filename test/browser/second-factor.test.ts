@@ -1,4 +1,7 @@
+import { execFile } from 'node:child_process';
+import { promisify } from 'node:util';
 import { createLogger } from '@shoal/common';
+import { programFile } from '@shoal/common/testing/program';
 import { startController } from '@shoal/controller';
 import { TOTP } from 'otpauth';
 import type { Page } from 'playwright-core';
@@ -12,7 +15,7 @@ async function enterPassword(page: Page, url: string): Promise<void> {
   await page.context().clearCookies();
   await page.goto(`${url}/account`);
   await page.getByLabel('User name').fill('anna');
-  await page.getByLabel('Password').fill(password);
+  await page.locator('[type=password][autocomplete=current-password]').fill(password);
   await button(page, 'Log in').click();
 }
 
@@ -97,9 +100,21 @@ test('second factors in the console', { skip: skipReason ?? false }, async (t) =
     await button(page, 'Add authenticator app').waitFor();
   });
 
+  await t.test('a later password change needs the passkey', async (t) => {
+    now += 600_000;
+    await button(page, 'Change password').click();
+    for (const label of ['Current password', /^New password/, /^Repeat/])
+      await page.getByLabel(label).fill(password);
+    t.equal(await page.locator('[type=password][autocomplete$=password]').count(), 3);
+    await button(page, 'Save').click();
+    await button(page, 'Use a passkey').click();
+    await page.getByText('Your password was changed').waitFor();
+  });
+
   await t.test("a recovery code logs in where the passkey doesn't work", async (t) => {
     await button(page, 'New recovery codes').click();
     await confirm(page);
+    await button(page, 'Use a passkey').click();
     const recovery = (await recoveryCodes.first().textContent()) ?? '';
     await checkLooks(t, page, 'factor-codes');
     await enterPassword(page, `http://${controller.addresses.http}`);
@@ -107,6 +122,26 @@ test('second factors in the console', { skip: skipReason ?? false }, async (t) =
     await enterCode(page, recovery);
     await panel.getByText('9 recovery codes left').waitFor();
     t.ok(await button(page, 'Add passkey').isDisabled());
+  });
+
+  await t.test("after a reset on the controller's host, a passkey can be the first factor", async (t) => {
+    const shoal = (line: string) =>
+      promisify(execFile)(process.execPath, [
+        programFile(),
+        '--credentials',
+        controller.credentialsFile,
+        ...line.split(' '),
+      ]);
+    t.match((await shoal('user ls')).stdout, /anna .* two factors/);
+    t.match(await shoal('user reset-second-factor anna --yes'), {
+      stdout: 'removed the second factor of anna',
+      stderr: 'at their next login',
+    });
+    await enterPassword(page, url);
+    await page.getByLabel('Passkey or security key').check();
+    await checkLooks(t, page, 'factor-choice');
+    for (const name of ['Continue', 'Create passkey', 'I have saved them']) await button(page, name).click();
+    await panel.getByText('Passkey, added').waitFor();
   });
   t.same(problems, []);
 });

@@ -81,7 +81,7 @@ export async function openAccess({
   await loginFactors.enforce().catch(ignoreDiskFull);
   return {
     loginFactors,
-    accountFactors: new AccountFactors(factorParts),
+    accountFactors: new AccountFactors({ ...factorParts, timeline }),
     consoleAddress,
     consoleCertificate,
     proxies,

@@ -2,7 +2,7 @@ import type { FactorSetupView } from '@shoal/common';
 import t from 'tap';
 import { cookieIn } from './api/fake-api.test.support.js';
 import type { RunningController } from './controller.js';
-import { fixture, start } from './controller.test.support.js';
+import { admin, fixture, start } from './controller.test.support.js';
 import { codeAt, password } from './second-factor/factors.test.support.js';
 
 const anna = { name: 'anna', password };
@@ -66,6 +66,11 @@ t.test('a session needs both factors, and attempts are audited without secrets',
     ],
   );
   t.notMatch(JSON.stringify(entries), new RegExp(`${password}|${secret}`));
+
+  const { url } = await controller.parts.people.resetPassword({ name: 'anna' }, admin);
+  const link = { token: new URL(url).hash.slice(1), password };
+  t.hasStrict(await send('/invitation', link), { status: 200, cookie: '' }, "a reset link doesn't log in");
+  t.hasStrict(await send('/login', anna), refused('second-factor-needed'), 'and keeps the factor');
 });
 
 t.test('once a factor is required, users get a session only by setting it up', async (t) => {

@@ -59,6 +59,7 @@ const argumentKinds: Readonly<Record<string, readonly (NameKind | 'contexts' | '
   'user add': ['nothing'],
   'user set-role': ['users'],
   'user reset-password': ['users'],
+  'user reset-second-factor': ['users'],
   'user disable': ['users'],
   'user enable': ['users'],
   'user rm': ['users'],

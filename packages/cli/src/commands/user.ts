@@ -1,5 +1,6 @@
 import {
   type InvitationView,
+  loginText,
   type Role,
   rightsText,
   type Scope,
@@ -13,6 +14,7 @@ import { action, type CommandContext } from '../context.js';
 import { confirm } from '../output/confirm.js';
 import { formatTable } from '../output/table.js';
 import { ago, localTime, printable } from '../output/text.js';
+import { addResetSecondFactor } from './reset-second-factor.js';
 import {
   addRightsOptions,
   addScopeOptions,
@@ -27,7 +29,7 @@ function userTable(users: readonly UserView[]): string {
     { heading: 'ROLE', cell: (u) => u.role },
     { heading: 'SCOPE', cell: (u) => printable(scopeText(u.scope)) },
     { heading: 'STATE', cell: (u) => u.state },
-    { heading: 'LOGIN', cell: (u) => (u.provider === null ? 'password' : 'single sign-on') },
+    { heading: 'LOGIN', cell: loginText },
     { heading: 'LAST LOGIN', cell: (u) => ago(u.lastLoginAt) },
   ]);
 }
@@ -114,7 +116,7 @@ async function remove(context: CommandContext, name: string, { yes }: { yes?: bo
     context.note('They can log in again as long as the single sign-on provider gives them a role.');
 }
 
-/** `shoal user ls|add|set-role|reset-password|disable|enable|rm`. */
+/** `shoal user ls|add|set-role|reset-password|reset-second-factor|disable|enable|rm`. */
 export function addUserCommands(program: Command): void {
   const ttl = new Option('--ttl <duration>', 'How long the link is valid (1m to 7d)').default('24h');
   const user = program.command('user').description('Manage the people who can log in');
@@ -132,6 +134,7 @@ export function addUserCommands(program: Command): void {
     .description("End a user's sessions and print a one-time link to set a new password")
     .addOption(ttl)
     .action(action(resetPassword));
+  addResetSecondFactor(user);
   user.command('disable <name>').description('Block a user and end their sessions').action(action(disable));
   user.command('enable <name>').description('Let a disabled user log in again').action(action(enable));
   user

@@ -20,7 +20,7 @@ export function AccountPage({ user }: PageProps): JSX.Element {
       <QueryResult query={query} what="your account">
         {(account) => <PasswordPanel user={account.user} onChanged={query.reload} />}
       </QueryResult>
-      <SecondFactorPanel onChange={query.reload} />
+      {query.data?.user.provider === null && <SecondFactorPanel onChange={query.reload} />}
       {query.data !== undefined && <SessionsPanel {...query.data} onChanged={query.reload} />}
     </Page>
   );

@@ -1,5 +1,6 @@
 import type { UserView } from '@shoal/common';
 import { scopeText } from '@shoal/common/scope';
+import { loginText } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { call } from '../api/operations.js';
@@ -28,7 +29,7 @@ const columns = (open: (dialog: OpenDialog) => void): readonly Column<UserView>[
   { heading: 'State', kind: 'status', cell: ({ state }) => <Badge shown={looks[state]} /> },
   { heading: 'Role', cell: ({ role }) => role },
   { heading: 'Scope', cell: ({ scope }) => scopeText(scope) },
-  { heading: 'Login', cell: ({ provider }) => (provider === null ? 'password' : 'single sign-on') },
+  { heading: 'Login', cell: loginText },
   { heading: 'Last login', cell: ({ lastLoginAt }) => <Time at={lastLoginAt} /> },
   {
     heading: 'Actions',

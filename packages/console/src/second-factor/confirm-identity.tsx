@@ -1,12 +1,10 @@
-import type { FactorChallengeView, IdentityProof } from '@shoal/common';
+import type { IdentityProof } from '@shoal/common';
 import type { ComponentChildren, JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import { ApiError } from '../api/api-error.js';
-import { call } from '../api/operations.js';
 import { useRequest } from '../lib/use-request.js';
 import { Field } from '../ui/field.js';
-import { AskFactor } from './ask-factor.js';
 import { StepForm } from './step-form.js';
+import { useFactorAgain } from './use-factor-again.js';
 
 interface ConfirmIdentityProps {
   readonly action: string;
@@ -16,31 +14,12 @@ interface ConfirmIdentityProps {
   readonly children: ComponentChildren;
 }
 
-const challenge = () => call('account.factor.challenge', {});
-
 /** Asks for the password before a change, and for the second factor if the controller needs it. */
 export function ConfirmIdentity({ action, change, onCancel, children }: ConfirmIdentityProps): JSX.Element {
   const [password, setPassword] = useState('');
-  const [offered, setOffered] = useState<FactorChallengeView>();
   const request = useRequest();
-  const submit = () =>
-    change({ password }).catch(async (thrown: unknown) => {
-      if (ApiError.from(thrown).reason !== 'second-factor-needed-again') throw thrown;
-      setOffered(await challenge());
-    });
-  if (offered !== undefined) {
-    return (
-      <>
-        <p>Confirm this change with your current second factor.</p>
-        <AskFactor
-          offered={offered}
-          challenge={challenge}
-          prove={(proof) => change({ ...proof, password })}
-          onCancel={onCancel}
-        />
-      </>
-    );
-  }
+  const { submit, prompt } = useFactorAgain((proof) => change({ ...proof, password }));
+  if (prompt !== undefined) return prompt;
   return (
     <StepForm action={action} request={request} submit={submit} onCancel={onCancel}>
       {children}

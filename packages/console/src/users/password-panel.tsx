@@ -2,6 +2,8 @@ import type { UserView } from '@shoal/common';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { call } from '../api/operations.js';
+import { useFactorAgain } from '../second-factor/use-factor-again.js';
+import { Dialog } from '../ui/dialog.js';
 import { Field } from '../ui/field.js';
 import { FormDialog } from '../ui/form-dialog.js';
 import { Notice } from '../ui/notice.js';
@@ -43,8 +45,16 @@ export function PasswordPanel({ user, onChanged }: { user: UserView; onChanged: 
 function ChangePassword(props: { name: string; onChanged: () => void; onClose: () => void }): JSX.Element {
   const [currentPassword, setCurrentPassword] = useState('');
   const { password: newPassword, isReady, fields } = useNewPassword(props.name, 'New password');
-  const submit = () =>
-    call('account.change-password', { currentPassword, newPassword }).then(props.onChanged);
+  const { submit, prompt } = useFactorAgain((proof) =>
+    call('account.change-password', { ...proof, currentPassword, newPassword }).then(props.onChanged),
+  );
+  if (prompt !== undefined) {
+    return (
+      <Dialog title="Change your password" onClose={props.onClose}>
+        {prompt}
+      </Dialog>
+    );
+  }
   return (
     <FormDialog
       title="Change your password"

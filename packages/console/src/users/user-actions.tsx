@@ -32,6 +32,12 @@ const actions = [
     isFor: ({ state }) => state === 'invited' || state === 'link-expired',
   },
   {
+    operation: 'user.reset-second-factor',
+    label: 'Reset second factor',
+    effect: 'Their app, passkeys, recovery codes and sessions stop working. Verify who is asking first.',
+    isFor: ({ hasSecondFactor }, isSelf) => hasSecondFactor && !isSelf,
+  },
+  {
     operation: 'user.disable',
     label: 'Disable',
     effect: 'Their sessions end, and they can’t log in until an admin enables them.',

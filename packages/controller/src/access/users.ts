@@ -101,7 +101,7 @@ export function withPassword(user: User, password: PasswordHash | undefined, now
 }
 
 /** @throws ShoalError `user-from-provider` if single sign-on manages the user */
-export function requireLocal(user: User, what: 'role' | 'password'): User {
+export function requireLocal(user: User, what: 'role' | 'password' | 'second factor'): User {
   if (user.provider === undefined) return user;
   throw new ShoalError('user-from-provider', `${user.name} logs in by single sign-on`, {
     hint: `Change the ${what} at the provider, ${user.provider.issuer}`,

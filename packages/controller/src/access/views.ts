@@ -1,5 +1,6 @@
 import type { SessionView, UserView } from '@shoal/common';
 import type { Actor } from '../audit/actor.js';
+import { hasFactor } from './factor-record.js';
 import { rightsOf } from './rights.js';
 import { endOf, type Session } from './sessions.js';
 import type { User } from './users.js';
@@ -11,6 +12,7 @@ export function userView(user: User, hasLink = false): UserView {
     ...rightsOf(user),
     state: stateOf(user, hasLink),
     provider: user.provider?.issuer ?? null,
+    hasSecondFactor: hasFactor(user.secondFactor),
     createdAt: user.createdAt,
     lastLoginAt: user.lastLoginAt ?? null,
   };

@@ -11,5 +11,6 @@ export const fakeFactors: OperationParts['accountFactors'] = {
   confirm: async () => [],
   remove: async () => view,
   renewCodes: async () => ['abcdef'],
+  checkAgain: async () => {},
   reset: async (name) => ({ name, hadFactor: true, isRequired: false }),
 };

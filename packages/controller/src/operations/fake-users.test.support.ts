@@ -6,6 +6,7 @@ const user: UserView = {
   role: 'viewer',
   state: 'active',
   provider: null,
+  hasSecondFactor: false,
   createdAt: 1,
   lastLoginAt: 2,
 };

@@ -97,7 +97,10 @@ export const userOperations: Rows<UserOperations> = {
     stream: false,
     http: { method: 'POST', path: '/account/password' },
     audit: { input: () => ({}) },
-    run: (input, { parts, actor }) => parts.account.changePassword(input, actor),
+    run: async (input, { parts, actor }) => {
+      await parts.accountFactors.checkAgain({ ...input, password: input.currentPassword }, actor);
+      return parts.account.changePassword(input, actor);
+    },
   },
   'account.end-sessions': {
     name: 'account.end-sessions',

@@ -24,7 +24,7 @@ t.test('every change needs the password, and the factor unless the login is rece
   const { code, codes } = await addApp();
   const input = { password, kind: 'app', id: (await account.list(actor)).factors[0]?.id ?? '' } as const;
   const again = refused('second-factor-needed-again');
-  for (const change of ['add', 'renewCodes', 'remove'] as const) {
+  for (const change of ['checkAgain', 'add', 'renewCodes', 'remove'] as const) {
     const run = (proof: IdentityProof, by: Actor): Promise<unknown> =>
       account[change]({ ...input, ...proof }, by);
     clock.now += 600_000;
@@ -76,5 +76,5 @@ t.test("an admin resets another user's factor", async (t) => {
     createdAt: 0,
     provider: { issuer: 'i', subject: 's' },
   });
-  await t.rejects(account.reset('ben', host), refused('second-factor-at-provider'));
+  await t.rejects(account.reset('ben', host), refused('user-from-provider'));
 });

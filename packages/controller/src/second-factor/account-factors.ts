@@ -12,8 +12,10 @@ import { confirmPassword } from '../access/confirm-password.js';
 import { factorsIn, hasFactor, noFactors } from '../access/factor-record.js';
 import type { Login } from '../access/login.js';
 import type { ActiveSession } from '../access/sessions.js';
-import type { User } from '../access/users.js';
+import { requireLocal } from '../access/users.js';
 import type { Actor } from '../audit/actor.js';
+import { userEvent } from '../timeline/request-events.js';
+import type { Timeline } from '../timeline/timeline.js';
 import { beginFactor, confirmFactor } from './add-factor.js';
 import { changeFactors } from './factor-records.js';
 import type { LoginFactorsComponents } from './login-factors.js';
@@ -26,17 +28,7 @@ const recentLoginMs = 10 * 60_000;
 
 export interface AccountFactorsComponents extends LoginFactorsComponents {
   readonly checkLogin: Login;
-}
-
-function checkLocal(user: User): void {
-  if (user.provider === undefined) return;
-  throw new ShoalError('second-factor-at-provider', `${user.name} logs in with single sign-on`, {
-    hint: 'Manage the second factor at the identity provider.',
-  });
-}
-
-function noSuchFactor(): ShoalError {
-  return new ShoalError('second-factor-unknown', 'You have no such authenticator app or passkey');
+  readonly timeline: Pick<Timeline, 'add'>;
 }
 
 /** Manages the second factors of users who are logged in. */
@@ -72,6 +64,7 @@ export class AccountFactors {
     const { user, session } = await this.#parts.sessions.ofActor(actor);
     const { recoveryCodes } = await confirmFactor(this.#parts, user, proof);
     await this.#parts.sessions.endAll(user, { except: session.id });
+    this.#parts.timeline.add(userEvent(user.name, 'added a second factor'));
     return recoveryCodes;
   }
 
@@ -80,7 +73,8 @@ export class AccountFactors {
     const { users, sessions, isRequired } = this.#parts;
     const { user, session } = await this.#confirmIdentity(input, actor);
     await changeFactors(users, user, (record) => {
-      if (!factorsIn(record).some(({ id }) => id === input.id)) throw noSuchFactor();
+      if (!factorsIn(record).some(({ id }) => id === input.id))
+        throw new ShoalError('second-factor-unknown', 'You have no such authenticator app or passkey');
       const app = record.app?.id === input.id ? undefined : record.app;
       const left = { ...record, app, passkeys: record.passkeys.filter(({ id }) => id !== input.id) };
       if (hasFactor(left)) return left;
@@ -90,6 +84,7 @@ export class AccountFactors {
       });
     });
     await sessions.endAll(user, { except: session.id });
+    this.#parts.timeline.add(userEvent(user.name, 'removed a second factor'));
     return this.list(actor);
   }
 
@@ -109,8 +104,7 @@ export class AccountFactors {
   /** Removes all factors of another user, and ends that user's sessions. */
   async reset(name: string, actor: Actor): Promise<OperationOutput<'user.reset-second-factor'>> {
     const { users, sessions, isRequired } = this.#parts;
-    const user = await users.require(name);
-    checkLocal(user);
+    const user = requireLocal(await users.require(name), 'second factor');
     if (actor.credential?.kind === 'session' && actor.name === user.name) {
       throw new ShoalError('second-factor-own', "You can't reset your own second factor", {
         hint: "Change it on the Account page, ask another administrator, or run this on the controller's host.",
@@ -118,19 +112,30 @@ export class AccountFactors {
     }
     const hadFactor = hasFactor(user.secondFactor);
     await changeFactors(users, user, () => noFactors);
-    if (hadFactor) await sessions.endAll(user);
+    if (hadFactor) {
+      await sessions.endAll(user);
+      this.#parts.timeline.add(userEvent(actor.name, `reset the second factor of ${user.name}`));
+    }
     return { name: user.name, hadFactor, isRequired };
   }
 
+  /** Demands the second factor before another change of the account, which checks the password itself. */
+  async checkAgain(proof: IdentityProof, actor: Actor): Promise<void> {
+    if (this.#needsProof(await this.#parts.sessions.ofActor(actor)))
+      await this.#confirmIdentity(proof, actor);
+  }
+
+  #needsProof({ user, session }: ActiveSession): boolean {
+    const isRecent =
+      session.kind === 'browser' && this.#parts.now() - session.authenticatedAt < recentLoginMs;
+    return hasFactor(user.secondFactor) && !isRecent;
+  }
+
   async #confirmIdentity(proof: IdentityProof, actor: Actor): Promise<ActiveSession> {
-    const { sessions, checkLogin, now } = this.#parts;
-    const { user, session } = await sessions.ofActor(actor);
-    checkLocal(user);
-    await confirmPassword(checkLogin, user, proof.password, actor);
-    const isRecent = session.kind === 'browser' && now() - session.authenticatedAt < recentLoginMs;
-    if (!hasFactor(user.secondFactor) || isRecent || (await proveFactor(this.#parts, user, proof))) {
-      return { user, session };
-    }
+    const active = await this.#parts.sessions.ofActor(actor);
+    const user = requireLocal(active.user, 'second factor');
+    await confirmPassword(this.#parts.checkLogin, user, proof.password, actor);
+    if (!this.#needsProof(active) || (await proveFactor(this.#parts, user, proof))) return active;
     throw new ShoalError('second-factor-needed-again', 'Confirm this change with your second factor', {
       hint: 'Send a code from your authenticator app, or a recovery code, as "code".',
     });

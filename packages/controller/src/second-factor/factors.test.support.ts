@@ -39,6 +39,7 @@ export async function createWorld(name = 'anna'): Promise<World> {
     users,
     sessions: createSessions(store, now),
     checkLogin: (who, typed) => (typed === password ? users.require(who) : Promise.reject(loginWrong())),
+    timeline: { add: () => {} },
     sealingKey: randomBytes(32),
     consoleAddress: { url: 'https://shoal.example' },
     clusterName: 'harbor',

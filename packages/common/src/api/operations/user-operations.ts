@@ -2,6 +2,7 @@ import type { Integer } from '../views/numbers.js';
 import type { Role, Scope } from '../views/operation-views.js';
 import type { InvitationView, SessionView, UserView } from '../views/user-views.js';
 import type { Name, NoInput } from './inputs.js';
+import type { FactorProof } from './second-factor-operations.js';
 
 /** @maxLength 1024 @writeOnly */
 type TypedPassword = string;
@@ -46,7 +47,7 @@ export interface UserOperations {
   'account.get': { input: NoInput; output: { user: UserView; sessions: readonly SessionView[] } };
   /** Ends the caller's other sessions. */
   'account.change-password': {
-    input: { currentPassword: TypedPassword; newPassword: TypedPassword };
+    input: FactorProof & { currentPassword: TypedPassword; newPassword: TypedPassword };
     output: { ended: Integer };
   };
   /** Needs either `id` or `others`. Users who have a password must send it. */

@@ -7,6 +7,7 @@ export interface UserView extends Rights {
   readonly state: 'active' | 'invited' | 'link-expired' | 'disabled';
   /** The issuer of the single sign-on provider. Null: the user logs in with a password. */
   readonly provider: string | null;
+  readonly hasSecondFactor: boolean;
   readonly createdAt: number;
   readonly lastLoginAt: number | null;
 }

@@ -27,7 +27,6 @@ export const controllerReasons = {
   'second-factor-unknown': 'not_found',
   'second-factor-last': 'failed_precondition',
   'second-factor-own': 'failed_precondition',
-  'second-factor-at-provider': 'failed_precondition',
   'passkey-needs-host-name': 'failed_precondition',
   'passkeys-too-many': 'resource_exhausted',
   'login-busy': 'resource_exhausted',

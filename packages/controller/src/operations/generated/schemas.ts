@@ -2796,10 +2796,11 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         anyOf: [{ type: 'string' }, { type: 'null' }],
         description: 'The issuer of the single sign-on provider. Null: the user logs in with a password.',
       },
+      hasSecondFactor: { type: 'boolean' },
       createdAt: { type: 'number' },
       lastLoginAt: { anyOf: [{ type: 'number' }, { type: 'null' }] },
     },
-    required: ['role', 'name', 'state', 'provider', 'createdAt', 'lastLoginAt'],
+    required: ['role', 'name', 'state', 'provider', 'hasSecondFactor', 'createdAt', 'lastLoginAt'],
     additionalProperties: false,
   },
   Invitation: {
@@ -4846,6 +4847,13 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
     input: {
       type: 'object',
       properties: {
+        code: {
+          type: 'string',
+          description: 'A code from the authenticator app, or a recovery code.',
+          maxLength: 1024,
+          writeOnly: true,
+        },
+        passkey: { type: 'object', additionalProperties: {}, description: 'The response of a passkey.' },
         currentPassword: { type: 'string', maxLength: 1024, writeOnly: true },
         newPassword: { type: 'string', maxLength: 1024, writeOnly: true },
       },
