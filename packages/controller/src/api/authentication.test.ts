@@ -1,4 +1,5 @@
 import t, { type Test } from 'tap';
+import { createUsers } from '../access/users.js';
 import { ApiTokens } from '../api-tokens/api-tokens.js';
 import { cluster, createFakeApi } from './fake-api.test.support.js';
 
@@ -34,4 +35,15 @@ t.test("beside a cookie, an API token decides alone, and a proxy's own token is 
   t.match(await whoami(proxied), { name: 'admin-user' });
   t.equal((await api.request('/api/v1/tokens', { ...proxied, method: 'POST', csrf: false })).status, 403);
   t.match(await whoami({ headers: { authorization: 'Bearer ' } }), { error: { message: 'found nothing' } });
+});
+
+t.test('a stream closes when the rights of its user change, so that the console reconnects', async (t) => {
+  const { api } = await setUp(t);
+  const cookie = await api.cookieOf('viewer');
+  const stream = await api.request('/api/v1/events', { cookie, signal: AbortSignal.timeout(30_000) });
+  await createUsers(api.store).update({ name: 'viewer-user' }, (user) => ({
+    ...user,
+    scope: { sites: ['a'] },
+  }));
+  t.notMatch(await stream.text(), 'event: error');
 });

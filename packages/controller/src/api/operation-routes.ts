@@ -1,5 +1,6 @@
 import { ShoalError } from '@shoal/common';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import { sameRights } from '../access/rights.js';
 import { beginIteration } from '../operations/begin-iteration.js';
 import type { AnyOperation } from '../operations/definition.js';
 import type { Dispatcher } from '../operations/dispatcher.js';
@@ -69,7 +70,12 @@ async function answerStream(
       abort,
       heartbeatMs,
       headers,
-      stillAllowed: async () => (await authentication.actorOf(request, { touch: false })) !== undefined,
+      stillAllowed: async () => {
+        const current = await authentication.actorOf(request, { touch: false });
+        // Without an error, so that the client reconnects with its new rights.
+        if (current !== undefined && !sameRights(current, actor)) abort.abort();
+        return current !== undefined;
+      },
     });
     return reply;
   } finally {
