@@ -220,6 +220,21 @@ groups:
         annotations:
           summary: "The agent on {{ $labels.instance }} isn't connected to the controller"
 
+      - alert: ShoalAuditLogDamaged
+        expr: shoal_audit_problems > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "The audit log of {{ $labels.instance }} failed its check"
+          description: "Run shoal audit verify to see which entries are affected."
+
+      - alert: ShoalAuditSyslogBehind
+        expr: shoal_audit_syslog_pending > 0
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: "Audit entries of {{ $labels.instance }} are waiting for syslog"
+          description: "Run shoal status to see why."
+
       - alert: ShoalBackupFailing
         expr: shoal_backup_failing == 1
         for: 30m

@@ -258,6 +258,23 @@ tests:
             value: 1
       - { expr: ALERTS, eval_time: 40m, exp_samples: [] }
 
+  - name: a damaged audit log, then a syslog outage
+    interval: 1m
+    input_series:
+      - { series: shoal_audit_problems, values: "1x10 0x40" }
+      - { series: shoal_audit_syslog_pending, values: "0x10 3x40" }
+    promql_expr_test:
+      - expr: ALERTS
+        eval_time: 5m
+        exp_samples:
+          - labels: 'ALERTS{alertname="ShoalAuditLogDamaged",alertstate="firing",severity="critical"}'
+            value: 1
+      - expr: ALERTS
+        eval_time: 45m
+        exp_samples:
+          - labels: 'ALERTS{alertname="ShoalAuditSyslogBehind",alertstate="firing",severity="warning"}'
+            value: 1
+
   - name: backups that keep failing
     interval: 1m
     input_series:

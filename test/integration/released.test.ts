@@ -30,13 +30,24 @@ async function opened(t: Test): Promise<RunningController> {
       http: { listen: `${network}.1:0` },
       grpc: { listen: `${network}.1:0` },
       gossip: { listen: `${network}.1:9896` },
-      retention: { logs: { age: '36500d', bytes: '1GiB' }, stats: { age: '36500d', bytes: '1GiB' } },
+      retention: {
+        audit: { age: '36500d', bytes: '1GiB' },
+        logs: { age: '36500d', bytes: '1GiB' },
+        stats: { age: '36500d', bytes: '1GiB' },
+      },
     },
     logger: createLogger({ name: 'test', level: 'silent' }),
   });
   t.teardown(() => controller.stop());
   return controller;
 }
+
+t.test('released audit entries are imported into the chain', async (t) => {
+  const { auditKeeper } = (await opened(t)).parts;
+  const { problems, imported } = await auditKeeper.verify();
+  t.same(problems, []);
+  t.ok(imported >= 3);
+});
 
 t.test('every command and flag still exists', async (t) => {
   const present = new Set<string>();

@@ -45,6 +45,7 @@ export const settings: NavigationSection = {
     { to: '/api-tokens', label: 'API tokens', role: 'admin' },
     { to: '/license', label: 'License', role: 'viewer' },
     { to: '/users', label: 'Users', role: 'admin' },
+    { to: '/audit', label: 'Audit log', role: 'admin' },
     { to: '/account', label: 'Account', role: 'viewer' },
   ],
 };

@@ -7,6 +7,7 @@ import { AccountPage } from './pages/account-page.js';
 import { ActivityPage } from './pages/activity-page.js';
 import { ApiTokensPage } from './pages/api-tokens-page.js';
 import { ApplyPage } from './pages/apply-page.js';
+import { AuditPage } from './pages/audit-page.js';
 import { BlueprintPage } from './pages/blueprint-page.js';
 import { BlueprintsPage } from './pages/blueprints-page.js';
 import { CliLoginPage } from './pages/cli-login-page.js';
@@ -48,6 +49,7 @@ const routes: readonly (readonly [string, ComponentType<PageProps>])[] = [
   ['/nodes/:name', NodePage],
   ['/logs', LogsPage],
   ['/events', EventsPage],
+  ['/audit', AuditPage],
   ['/apply', ApplyPage],
   ['/cli-login', CliLoginPage],
   ['/recovery', RecoveryPage],

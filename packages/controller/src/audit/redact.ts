@@ -9,6 +9,13 @@ export function redact(text: string): string {
   return text.replace(recognizable, '[redacted]');
 }
 
+/** The fields that name what a read is about. Others, such as a search, can contain anything. */
+export function targetIn(input: unknown): Record<string, string> {
+  const fields = Object(input) as Record<string, unknown>;
+  const named = ['name', 'node', 'service', 'site'].map((name) => [name, fields[name]]);
+  return Object.fromEntries(named.filter(([, value]) => typeof value === 'string'));
+}
+
 function textsIn(value: unknown): string[] {
   if (typeof value === 'string') return value === '' ? [] : [value];
   return typeof value === 'object' && value !== null ? Object.values(value).flatMap(textsIn) : [];

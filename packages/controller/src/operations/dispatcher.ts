@@ -2,7 +2,7 @@ import { didYouMean, type Logger, ShoalError } from '@shoal/common';
 import type { Actor } from '../audit/actor.js';
 import { type AuditLog, createAuditLog, outcomeOf } from '../audit/audit.js';
 import { resultOf } from '../audit/entries.js';
-import { outcomeWithout } from '../audit/redact.js';
+import { outcomeWithout, targetIn } from '../audit/redact.js';
 import { RefusedChanges } from '../audit/refused-changes.js';
 import type { Holds } from '../nodes/holds.js';
 import type { Store } from '../store/store.js';
@@ -89,11 +89,17 @@ export function createDispatcher(components: DispatcherComponents): Dispatcher {
   const audit = createAuditLog(store);
   const recording = { ...components, refusedChanges: new RefusedChanges(components.now) };
 
-  /** Reads are only recorded if they are refused. Their input is left out: a search can contain anything. */
-  const recordRefusedRead = async (row: AnyOperation, actor: Actor, thrown: unknown): Promise<void> => {
-    const outcome = outcomeOf(thrown);
-    if (changes(row) || resultOf(outcome) !== 'refused') return;
-    await audit.record({ at: components.now(), actor, operation: row.name, input: null, outcome });
+  /** Reads are only recorded if they are refused. */
+  const recordRefusedRead = async (
+    row: AnyOperation,
+    input: unknown,
+    actor: Actor,
+    thrown: unknown,
+  ): Promise<void> => {
+    if (changes(row) || resultOf(outcomeOf(thrown)) !== 'refused') return;
+    const target = targetIn(input);
+    const outcome = outcomeWithout(thrown, input, target);
+    await audit.record({ at: components.now(), actor, operation: row.name, input: target, outcome });
   };
 
   const observed = ({ name: operation, stream }: AnyOperation, actor: Actor) => {
@@ -132,7 +138,7 @@ export function createDispatcher(components: DispatcherComponents): Dispatcher {
         done('ok');
         return output;
       } catch (thrown) {
-        await recordRefusedRead(row, actor, thrown);
+        await recordRefusedRead(row, input, actor, thrown);
         throw failed(row, thrown, done);
       }
     },
@@ -145,7 +151,7 @@ export function createDispatcher(components: DispatcherComponents): Dispatcher {
         if (row.stream) yield* row.watch(input as never, contextOf(actor, signal));
         done('ok');
       } catch (thrown) {
-        await recordRefusedRead(row, actor, thrown);
+        await recordRefusedRead(row, input, actor, thrown);
         throw failed(row, thrown, done);
       }
     },

@@ -1,0 +1,47 @@
+import type { JSX } from 'preact';
+import { call } from '../api/operations.js';
+import { AuditEntries } from '../audit/audit-entries.js';
+import { AuditFilters, useAuditFilter } from '../audit/audit-filters.js';
+import { ChainState } from '../audit/chain-state.js';
+import { downloadAudit } from '../audit/download-audit.js';
+import { useQuery } from '../lib/use-query.js';
+import { useRequest } from '../lib/use-request.js';
+import type { PageProps } from '../shell.js';
+import { ErrorNotice } from '../ui/notice.js';
+import { Page } from '../ui/page.js';
+import { QueryResult } from '../ui/query-result.js';
+
+/** Who did what, and whether the log is intact. */
+export function AuditPage(_: PageProps): JSX.Element {
+  const filter = useAuditFilter();
+  const status = useQuery((signal) => call('audit.status', {}, signal), []);
+  const verifying = useRequest();
+  const downloading = useRequest();
+  const verify = () => verifying.run(() => call('audit.verify', {}).then(status.reload));
+  const download = () => downloading.run(() => downloadAudit(filter));
+  const error = verifying.error ?? downloading.error;
+  const actions = status.data && (
+    <>
+      <button type="button" class="button" disabled={verifying.busy} onClick={() => void verify()}>
+        {verifying.busy ? 'Verifying…' : 'Verify now'}
+      </button>
+      <button type="button" class="button" disabled={downloading.busy} onClick={() => void download()}>
+        {downloading.busy ? 'Downloading…' : 'Download'}
+      </button>
+    </>
+  );
+  return (
+    <Page title="Audit log" actions={actions}>
+      {error !== undefined && <ErrorNotice error={error} />}
+      <QueryResult query={status} what="the audit log">
+        {(data) => (
+          <>
+            <ChainState status={data} />
+            <AuditFilters />
+            <AuditEntries key={JSON.stringify([filter, data.sequence])} filter={filter} />
+          </>
+        )}
+      </QueryResult>
+    </Page>
+  );
+}
