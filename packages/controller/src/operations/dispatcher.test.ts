@@ -242,7 +242,7 @@ t.test('rollout.watch returns one rollout until it ends', async (t) => {
 t.test('a flood of changes that are refused after their start becomes a count', async (t) => {
   const { dispatcher, parts } = createFixture();
   for (let attempt = 0; attempt < 300; attempt += 1) {
-    parts.failNext(new ShoalError('permission_denied', 'not your node'));
+    parts.failNext(new ShoalError(attempt < 50 ? 'outside-scope' : 'login-rate-limited', 'no'));
     await dispatcher.call('node.remove', { name: 'web1' }, actor('admin'), signal).catch(() => undefined);
   }
   await dispatcher.audit.flush();

@@ -205,8 +205,8 @@ async function callAudited(
     throw thrown;
   }
   const recorded = row.audit.input(input as never);
-  const record = (outcome: string, id?: string) =>
-    audit.record({ ...request, at: now(), input: recorded, outcome }, id);
+  const record = (outcome: string, id?: string, refused = false) =>
+    audit.record({ ...request, at: now(), input: recorded, outcome, refused }, id);
   const own = row.audit.writtenByPart;
   const id = own === undefined ? await record('started') : undefined;
   requested?.({ operation: row.name, input: recorded, actor });
@@ -217,9 +217,11 @@ async function callAudited(
     return output;
   } catch (thrown) {
     const outcome = outcomeWithout(thrown, input, recorded);
-    if (id !== undefined && resultOf(outcome) === 'refused') refusedChanges.count(request);
+    const refused =
+      resultOf(outcome) === 'refused' || ShoalError.from(thrown).reason.endsWith('-rate-limited');
+    if (id !== undefined && refused) refusedChanges.count(request);
     report(thrown, recorded);
-    await record(outcome, id);
+    await record(outcome, id, refused);
     throw thrown;
   }
 }
