@@ -1,5 +1,6 @@
 import { execFile } from 'node:child_process';
-import { createLogger } from '@shoal/common';
+import { readFile, writeFile } from 'node:fs/promises';
+import { createKeyAndCsr, createLogger } from '@shoal/common';
 import { programFile } from '@shoal/common/testing/program';
 import { startController } from '@shoal/controller';
 import t from 'tap';
@@ -13,12 +14,12 @@ t.test('users and their sessions are managed on the command line', async (t) => 
     logger: createLogger({ name: 'test', level: 'silent' }),
   });
   t.teardown(() => controller.stop());
-  const shoal = (line: string) =>
+  const shoal = (line: string, credentials = controller.credentialsFile, input = '') =>
     new Promise<{ code: unknown; stdout: string; stderr: string }>((resolve) => {
-      const args = [programFile(), '--credentials', controller.credentialsFile, ...line.split(' ')];
+      const args = [programFile(), '--credentials', credentials, ...line.split(' ')];
       execFile(process.execPath, args, (error, stdout, stderr) => {
         resolve({ code: error?.code ?? 0, stdout, stderr });
-      });
+      }).stdin?.end(input);
     });
   const post = async (path: string, body: object) => {
     const headers = { 'content-type': 'application/json', 'x-shoal-csrf': '1' };
@@ -33,6 +34,20 @@ t.test('users and their sessions are managed on the command line', async (t) => 
   t.equal(await post('login', { name: 'zoë', password }), 200);
   t.match((await shoal('user ls')).stdout, /Zoë +operator +sites berlin, paris; service web +active/);
   t.match((await shoal('session ls --all')).stdout, /Zoë +browser +node +127.0.0.1/);
+
+  const own = `${controller.credentialsFile}.own`;
+  const { keyPem, csrPem } = await createKeyAndCsr();
+  const user = await controller.access.users.require('zoë');
+  const { certificatePem } = await controller.parts.cliLogins.issue(user, {
+    csrPem,
+    client: '',
+    address: '',
+  });
+  const cluster = JSON.parse(await readFile(controller.credentialsFile, 'utf8'));
+  await writeFile(own, JSON.stringify({ ...cluster, certificatePem, keyPem }));
+  t.match((await shoal('session ls', own)).stdout, /Zoë +cli .* this session/);
+  t.equal((await shoal('session end --others', own, `${password}\n`)).stdout, 'ended 1 session\n');
+
   t.match(await shoal('session end'), { code: 2, stderr: 'exactly one of' });
   t.equal((await shoal('session end --user zoë')).stdout, 'ended 1 session\n');
   t.match(await shoal('user set-role zoë operator --site='), { code: 2, stderr: 'empty or invalid site' });

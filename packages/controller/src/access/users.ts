@@ -103,7 +103,7 @@ export function withPassword(user: User, password: PasswordHash | undefined, now
 /** @throws ShoalError `user-from-provider` if single sign-on manages the user */
 export function requireLocal(user: User, what: 'role' | 'password' | 'second factor'): User {
   if (user.provider === undefined) return user;
-  throw new ShoalError('user-from-provider', `${user.name} logs in by single sign-on`, {
+  throw new ShoalError('user-from-provider', `User ${user.name} logs in by single sign-on`, {
     hint: `Change the ${what} at the provider, ${user.provider.issuer}`,
   });
 }
@@ -179,7 +179,7 @@ async function conditions(store: Store, present: Stored<User>, next?: User): Pro
     const other = page.find((entry) => entry.key !== unchanged.key && isLocalAdmin(decodeJson<User>(entry)));
     if (other !== undefined) return [unchanged, { key: other.key, modRevision: other.modRevision }];
   }
-  throw new ShoalError('last-admin', `${name} is the last admin who can log in with a password`, {
+  throw new ShoalError('last-admin', `User ${name} is the last admin who can log in with a password`, {
     hint: 'Add another admin first, and wait until they have set a password: shoal user add NAME --role admin',
   });
 }
