@@ -27,7 +27,6 @@ import type { Metrics } from './metrics.js';
 import { checkMetricsPermission } from './metrics-permission.js';
 import { readMetricsToken } from './metrics-token.js';
 import { addOperationRoutes } from './operation-routes.js';
-import { recordCrossSite } from './record-cross-site.js';
 import { addOriginChecks, bearerOf, type OriginOptions, transportHeaders } from './request-origin.js';
 import { addSessionRoutes } from './session-routes.js';
 import { addSsoRoutes } from './sso-routes.js';
@@ -181,7 +180,6 @@ function createApp(options: ApiServerOptions): FastifyInstance {
     if (request.routeOptions.url?.startsWith(`${restPrefix}/`)) reply.header('cache-control', 'no-store');
   });
   addOriginChecks(app, { ...options, audit: options.dispatcher.audit });
-  recordCrossSite(app, options.dispatcher.audit, options.now);
   app.addHook('onResponse', async (request, reply) => {
     const route = request.routeOptions.url ?? 'none';
     metrics.observeHttp(request.method, route, reply.statusCode, reply.elapsedTime / 1000);

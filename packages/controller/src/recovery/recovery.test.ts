@@ -63,6 +63,7 @@ t.test(
     ]);
 
     t.same(await scene.parts.recovery.decide('adopt', admin), { revision: 4, rollout: 'none' });
+    t.same((await scene.parts.auditKeeper.verify()).problems, []);
     await scene.agent('b').ended();
     t.notOk(gotAnything(scene.agent('b')), 'the removed node gets no keys');
     await scene.connect('c');
