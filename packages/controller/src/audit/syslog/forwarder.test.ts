@@ -21,10 +21,11 @@ const authority = await CertificateAuthority.create({ clusterName: 'logs', now: 
 const server = await authority.issueServer({ hosts: [host], days: 1 });
 const client = await authority.issueOperator({ clusterId: 'c1', name: 'shoal', role: 'viewer', days: 1 });
 const directory = t.testdir({
+  empty: '',
   ca: authority.certificatePem,
   'server.crt': server.certificatePem,
   'server.key': server.keyPem,
-  'client.crt': client.certificatePem,
+  'client.crt': client.certificatePem.replaceAll('\n', '\r'),
   'client.key': client.keyPem,
 });
 const file = (name: string) => join(directory, name);
@@ -114,6 +115,7 @@ t.test('nothing is sent to a server that is not trusted', { skip }, async (t) =>
   const { keeper } = forward(t, audit, { url });
   await until('distrust', () => /certificate/.test(keeper.notices()[0]?.text ?? ''));
   t.match(await forward(t, audit, { url, caFile: file('none') }).failure(), /ENOENT/);
+  t.match(await forward(t, audit, { url, caFile: file('empty') }).failure(), /contains no certificate/);
   t.same(lines(), []);
 });
 

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { connect, isIP, type Socket } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { connect as connectTls } from 'node:tls';
-import { type Address, readTextFile } from '@shoal/common';
+import { type Address, readTextFile, ShoalError } from '@shoal/common';
 import { type SyslogSettings, syslogTarget } from '../../config/audit-settings.js';
 
 /** How long a server gets to refuse what was sent. */
@@ -62,6 +62,13 @@ async function sendStream(
   }
 }
 
+/** With an empty text as the CA, Node.js would trust the public CAs. */
+async function readPem(file: string): Promise<string> {
+  const text = await readTextFile(file);
+  if (text.includes('-----BEGIN ')) return text.replace(/\r\n?/g, '\n');
+  throw new ShoalError('syslog-settings-invalid', `${file} contains no certificate or key in PEM format`);
+}
+
 /** Sends ASCII messages, and rejects if they may not have arrived. Certificates are read each time. */
 export async function sendToSyslog(
   settings: SyslogSettings,
@@ -73,7 +80,7 @@ export async function sendToSyslog(
   if (protocol === 'tcp') return sendStream(connect(address), 'connect', messages, signal);
   const files = [settings.caFile, settings.certificateFile, settings.keyFile];
   const [ca, cert, key] = await Promise.all(
-    files.map((file) => (file === undefined ? undefined : readTextFile(file))),
+    files.map((file) => (file === undefined ? undefined : readPem(file))),
   );
   const name = isIP(address.host) === 0 ? { servername: address.host } : {};
   return sendStream(connectTls({ ...address, ...name, ca, cert, key }), 'secureConnect', messages, signal);
