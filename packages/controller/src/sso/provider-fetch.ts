@@ -21,7 +21,7 @@ export interface ProviderFetchOptions {
   readonly isPlain: boolean;
   /** For a whole request, including its answer. */
   readonly timeoutMs: number;
-  /** Cancels requests that only read. */
+  /** Prevents new requests, and cancels those that only read. */
   readonly stopping: AbortSignal;
 }
 

@@ -34,6 +34,8 @@ export async function registeredClient(
   // The token's file may be deleted once it has been used.
   if (usable && (typeof token !== 'string' || hashOf(token) === usable.tokenHash)) return usable.client;
   if (ShoalError.is(token)) throw token;
+  // On a full disk this fails first. Otherwise each try would leave another client at the provider.
+  await store.transact({ writes: [putJson(keys.ssoClient, stored ?? '')] });
   const client = await register(components, { ...options, ...(token && { initialAccessToken: token }) });
   const registration = sealed.seal({ client, tokenHash: token && hashOf(token) });
   await store.transact({ writes: [putJson(keys.ssoClient, registration)] });
