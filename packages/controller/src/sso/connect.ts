@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto';
-import { messageOf, readTextFile, ShoalError } from '@shoal/common';
+import { messageOf, readTextFile, ShoalError, splitPem } from '@shoal/common';
 import * as oidc from 'openid-client';
 import { readSecretFile } from '../alerts/delivery/secret-file.js';
 import type { SsoSettings } from '../config/sso-settings.js';
@@ -45,8 +45,8 @@ export async function connect(components: SsoComponents, stopping: AbortSignal):
 
 async function readCertificates(path: string): Promise<string> {
   try {
-    const blocks = (await readTextFile(path)).match(/-{5}BEGIN CERTIFICATE-{5}[^-]+-{5}END CERTIFICATE-{5}/g);
-    if (blocks === null) throw new Error('expected certificates in PEM format');
+    const blocks = splitPem(await readTextFile(path));
+    if (blocks.length === 0) throw new Error('expected certificates in PEM format');
     return blocks
       .map((block) => new X509Certificate(block.replace(/\s*[\r\n]\s*/g, '\n')).toString())
       .join('');

@@ -71,7 +71,7 @@ export class SingleSignOn {
       const { signal } = this.#stopping;
       const provider = await this.#connect().catch(ShoalError.from);
       const [problem] = await this.#checks.run(provider, signal).catch((thrown) => [ShoalError.from(thrown)]);
-      if (!signal.aborted) this.#report(ShoalError.is(provider) ? provider : problem);
+      if (!ShoalError.is(provider)) this.#report(problem);
     });
   }
 
@@ -122,6 +122,10 @@ export class SingleSignOn {
   #connect(): Promise<Provider> {
     this.#connecting ??= import('./connect.js')
       .then(({ connect }) => connect(this.#components, this.#stopping.signal))
+      .catch((thrown: unknown) => {
+        this.#report(ShoalError.from(thrown));
+        throw thrown;
+      })
       .finally(() => {
         this.#connecting = undefined;
       });
@@ -131,7 +135,7 @@ export class SingleSignOn {
   #report(error: ShoalError | undefined): void {
     const { logger, now } = this.#components;
     const message = error && plainText(error.message, 500);
-    if (message === this.#problem?.message) return;
+    if (message === this.#problem?.message || this.#stopping.signal.aborted) return;
     this.#problem = message === undefined ? undefined : { since: this.#problem?.since ?? now(), message };
     if (message === undefined) logger.info('single sign-on works again');
     else logger.warn({ why: message }, 'single sign-on is failing');
