@@ -9,9 +9,9 @@ import { onExit } from './on-exit.js';
 
 const script = join(import.meta.dirname, '../../../scripts/keycloak.mjs');
 const admin = { username: 'admin', password: 'only for this test' };
-/** A short run gains nothing from the optimizing compiler or a parallel garbage collector. */
+/** A short run gains nothing from the optimizing compiler, a parallel garbage collector or bytecode checks. */
 const javaOptions =
-  '-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xms512m -Xmx1g -Djava.net.preferIPv4Stack=true';
+  '-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xverify:none -Xms512m -Xmx1g -Djava.net.preferIPv4Stack=true';
 
 /** A real Keycloak in development mode, with an empty database. */
 export interface Keycloak {
@@ -33,6 +33,8 @@ export async function startKeycloak(t: Test, host: string): Promise<Keycloak> {
     env: {
       ...process.env,
       JAVA_OPTS: javaOptions,
+      // It would otherwise look for SSSD on the machine's own D-Bus.
+      DBUS_SYSTEM_BUS_ADDRESS: `unix:path=${home}/no-bus`,
       KC_BOOTSTRAP_ADMIN_USERNAME: admin.username,
       KC_BOOTSTRAP_ADMIN_PASSWORD: admin.password,
     },
