@@ -37,6 +37,13 @@ t.test('logging in', async (t) => {
       t.equal((await world.logIn('ann', page)).location, `${publicUrl}/`, JSON.stringify(page.slice(0, 20)));
   });
 
+  await t.test("can't be started by another site", async (t) => {
+    const visitor = new Visitor(world);
+    visitor.site = 'cross-site';
+    await visitor.begin('ann', '/nodes');
+    t.same([visitor.location, visitor.cookies.size], [`${publicUrl}/nodes`, 0]);
+  });
+
   await t.test('keeps out people without a role, and disabled users', async (t) => {
     world.setGroups('guest', ['visitors']);
     t.equal((await world.logIn('guest', '/nodes')).location, `${publicUrl}/nodes?sso-error=sso-no-role`);
@@ -45,7 +52,7 @@ t.test('logging in', async (t) => {
     t.equal(await users.get('sso:guest'), undefined);
     world.setGroups('guest', 'berlin');
     t.has(await (await world.logIn('guest')).user(), { role: 'operator' }, 'a string instead of a list');
-    await users.update({ name: 'sso:guest' }, (user) => ({ ...user, disabled: true }));
+    await ann.open('users/sso:guest/disable', {});
     t.equal((await world.logIn('guest')).error, 'sso-user-disabled');
   });
 

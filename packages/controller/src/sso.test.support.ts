@@ -75,6 +75,8 @@ export class SsoWorld {
 export class Visitor {
   cookies: Map<string, string> = new Map();
   location: string = publicUrl;
+  /** Where its requests come from. */
+  site = 'same-origin';
   readonly #world: SsoWorld;
 
   constructor(world: SsoWorld) {
@@ -92,7 +94,12 @@ export class Visitor {
     const cookie = [...this.cookies].map((pair) => pair.join('=')).join('; ');
     const response = await fetch(`http://${this.#world.controller.addresses.http}${pathname}${search}`, {
       redirect: 'manual',
-      headers: { cookie, 'x-shoal-csrf': '1', 'content-type': 'application/json' },
+      headers: {
+        cookie,
+        'sec-fetch-site': this.site,
+        'x-shoal-csrf': '1',
+        'content-type': 'application/json',
+      },
       ...(body && { method: 'POST', body: JSON.stringify(body) }),
     });
     for (const header of response.headers.getSetCookie()) {

@@ -72,6 +72,9 @@ export function addSsoRoutes(app: FastifyInstance, components: SsoRoutesComponen
   app.get(loginPath, (request, reply) => {
     const page = localPage(queryOf(request).get('next') ?? '/');
     return redirect(reply, page, async () => {
+      // A link on another site leads to the login page, so that nobody is logged in without a click there.
+      const site = request.headers['sec-fetch-site'];
+      if (site === 'cross-site' || site === 'same-site') return `${consoleAddress.url}${page}`;
       const attempt = sso.attempts.create(page, (await authentication.actorOf(request))?.credential?.id);
       const url = await sso.loginUrl(attempt);
       const { name, options } = attemptCookie(consoleAddress.url, attempt.state);
