@@ -1,5 +1,5 @@
 import type { AgentStatus } from '@shoal/agent';
-import { type Notice, noticeText, type StatusView } from '@shoal/common';
+import { type Notice, noticeText, type StatusView, scopeText } from '@shoal/common';
 import type { Command } from 'commander';
 import { askAgent } from '../client/agent-socket.js';
 import type { CommandContext } from '../context.js';
@@ -15,13 +15,15 @@ import { paintStatus } from './node.js';
 const shownDrained = 8;
 
 function statusText(s: StatusView, paint: Palette): string {
+  const none = s.scope === undefined ? 'none yet (shoal token create)' : 'none in your scope';
   const nodes = Object.entries(s.nodes).filter(([, count]) => count > 0);
   const lines = [
     `cluster     ${paint.bold(s.clusterName)} (${s.clusterId})`,
     `license     ${licenseLine(s.license, paint)}`,
     `controller  ${s.version}, up ${lasting(s.startedAt)}`,
     `revision    running ${s.revision.running || '-'}, latest ${s.revision.latest || '-'}`,
-    `nodes       ${nodes.length === 0 ? 'none yet (shoal token create)' : nodes.map(([word, count]) => `${count} ${paintStatus(word, paint)}`).join(', ')}`,
+    ...(s.scope === undefined ? [] : [`your scope  ${scopeText(s.scope)}`]),
+    `nodes       ${nodes.length === 0 ? none : nodes.map(([word, count]) => `${count} ${paintStatus(word, paint)}`).join(', ')}`,
   ];
   const leases = Object.entries(s.leases).filter(([, count]) => count > 0);
   if (leases.length > 0)

@@ -137,7 +137,7 @@ function rolloutParts(
     status: {
       async view() {
         const view = await status.view(reach);
-        return { ...view, rollout: view.rollout && (await show(view.rollout)) };
+        return { ...view, scope: reach.scope, rollout: view.rollout && (await show(view.rollout)) };
       },
     },
     events: {

@@ -84,7 +84,11 @@ export function scopedPlan(plan: Plan, reach: Reach): Plan {
     const { node, refused, differences } = planned;
     return {
       ...planned,
-      differences: differences.filter(({ service }) => reach.has(node, service)),
+      differences: differences.flatMap((found) => {
+        if (reach.has(node, found.service)) return [found];
+        // The node would refuse the whole change, so that must be shown.
+        return found.problem === '' ? [] : [{ ...found, difference: '', problem: hidden }];
+      }),
       refused: refused === '' || reach.has(node, refused.split('/')[0]) ? refused : hidden,
     };
   });

@@ -69,7 +69,8 @@ export function changesOutsideAt(
     if (outside.length === 0) return [];
     const [was, will] = [effectsOf(before, service), effectsOf(after, service)];
     for (const place of outside) {
-      const aspect = aspects.find((one) => was(place)[one] !== will(place)[one]);
+      const [old, next] = [was(place), will(place)];
+      const aspect = aspects.find((one) => old[one] !== next[one]);
       if (aspect === undefined) continue;
       const where = scopeListHas(scope.services, service) ? ` ${placeText(place)}` : '';
       return [`${aspectTexts[aspect]}service ${service}${where}`];

@@ -5,6 +5,7 @@ import type { LicenseChange, LicenseView } from './license-views.js';
 import type { MemberView, NodeView } from './node-views.js';
 import type { Notice } from './notice.js';
 import type { Integer, Timestamp } from './numbers.js';
+import type { Scope } from './operation-views.js';
 import type { RevisionView } from './revision-views.js';
 import type { RolloutView, StepEventView } from './rollout-views.js';
 
@@ -88,6 +89,8 @@ export interface StatusView {
   readonly tier: Tier;
   readonly license: LicenseView;
   readonly revision: { readonly running: Integer; readonly latest: Integer };
+  /** The caller's scope, to which nodes and notices are limited. Absent: the whole cluster. */
+  readonly scope?: Scope;
   /** Number of nodes by `status`. */
   readonly nodes: Readonly<Record<string, Integer>>;
   /** Number of nodes by the state of their lease; nodes that don't report one are left out. */

@@ -25,6 +25,15 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         required: ['running', 'latest'],
         additionalProperties: false,
       },
+      scope: {
+        type: 'object',
+        properties: {
+          sites: { type: 'array', items: { type: 'string' }, minItems: 1, maxItems: 100 },
+          services: { type: 'array', items: { type: 'string' }, minItems: 1, maxItems: 100 },
+        },
+        additionalProperties: false,
+        description: "The caller's scope, to which nodes and notices are limited. Absent: the whole cluster.",
+      },
       nodes: {
         type: 'object',
         additionalProperties: { type: 'integer' },

@@ -1,0 +1,45 @@
+import type { MaintenanceRunView, Plan, RolloutView } from '@shoal/common';
+import t from 'tap';
+import { Reach } from './reach.js';
+import { scopedPlan, scopedRollout, scopedRun } from './scoped-views.js';
+
+const layout = { siteOf: (node: string) => (node === 'b1' ? 'berlin' : 'paris'), runs: () => true };
+const berlin = new Reach({ name: 'bea', scope: { sites: ['berlin'] } }, layout);
+const web = new Reach({ name: 'wim', scope: { services: ['web'] } }, layout);
+
+t.test('a dry run shows that another service would refuse the change, but not its files', async (t) => {
+  const differences = [
+    { service: 'web', step: 'conf', difference: '+mine', problem: '' },
+    { service: 'db', step: 'conf', difference: '+theirs', problem: '' },
+    { service: 'db', step: 'check', difference: '+theirs', problem: 'theirs' },
+  ];
+  const plan = scopedPlan(
+    { nodes: [{ node: 'b1', differences, refused: 'db/check: theirs' }] } as unknown as Plan,
+    web,
+  );
+  t.notMatch(JSON.stringify(plan), 'theirs');
+  t.match(plan.nodes[0]?.differences, [
+    { difference: '+mine' },
+    { step: 'check', problem: /outside your scope/ },
+  ]);
+});
+
+t.test("a rollout doesn't quote why another service is retrying", async (t) => {
+  const rollout = {
+    status: 'running',
+    notice: { text: 'b1 is retrying (locked)', actions: [] },
+    nodes: [{ node: 'b1', failure: null, retry: { service: 'db', message: 'locked' } }],
+  } as unknown as RolloutView;
+  t.notMatch(JSON.stringify(scopedRollout(rollout, web, false)), 'locked');
+  t.match(scopedRollout(rollout, berlin, false).message, 'locked');
+});
+
+t.test('a system update shows the output of hosts in the scope only', async (t) => {
+  const nodes = [
+    { node: 'b1', message: 'mine', output: 'mine' },
+    { node: 'p1', message: 'theirs', output: 'theirs' },
+  ];
+  const run = scopedRun({ cause: 'p1: theirs', nodes } as unknown as MaintenanceRunView, berlin);
+  t.notMatch(JSON.stringify(run), 'theirs');
+  t.same(run.nodes[0], nodes[0]);
+});
