@@ -76,9 +76,10 @@ export function specChanging(...changed: readonly Cell[]): string {
 /** A real controller with fake agents at two sites. */
 export interface TwoSites {
   readonly controller: RunningController;
-  readonly agents: readonly FakeAgent[];
   /** Applies a spec as administrator, and waits for its rollout unless the agents hold it. Returns the revision. */
   rollOut(spec: string, behavior?: Behavior): Promise<number>;
+  /** From now on, the agents accept system updates, but never finish them. */
+  acceptUpdates(): Promise<void>;
   /** Sends new log lines, metrics and step output of every service. */
   report(): Promise<void>;
 }
@@ -107,7 +108,17 @@ export async function twoSites(t: Test): Promise<TwoSites> {
   let round = 0;
   const world: TwoSites = {
     controller,
-    agents,
+    async acceptUpdates() {
+      for (const agent of agents) agent.sendReport({ tasks: { kinds: ['system-update'] } });
+      await until(
+        'the nodes can be updated',
+        async () =>
+          (await parts.systemUpdates.plan({ allowDowntime: true })).nodes.every(
+            ({ status }) => status === 'pending',
+          ),
+        20_000,
+      );
+    },
     async rollOut(spec, behavior = 'converge') {
       for (const agent of agents) agent.behavior = behavior;
       const { revision } = await parts.specChanges.apply(

@@ -167,6 +167,7 @@ export class FakeAgent {
       const differences = [{ service: 'web', step: 'conf', difference: '+new' }];
       this.send({ checkResult: { id: message.check.id, differences } });
     }
+    if (message.repair !== null) this.send({ repairResult: { id: message.repair.id } });
     if (message.offer !== null) this.#offered(message.offer);
   }
 

@@ -1,0 +1,26 @@
+import type { Rights } from '@shoal/common';
+import { hashPassword } from './access/password.js';
+import { certificateOf } from './cli-login.test.support.js';
+import type { AdminCredentials } from './cluster/credentials-file.js';
+import type { RunningController } from './controller.js';
+import type { Access } from './open-access.js';
+
+export type { AdminCredentials };
+
+/** The password of all users from `loggedIn`. */
+export const password = 'seven herrings in a row';
+const hashed = await hashPassword(password);
+
+/** Logs a user in, in a browser and on the command line. Creates the user first if needed. */
+export async function loggedIn(
+  controller: RunningController,
+  name: string,
+  rights: Rights,
+): Promise<{ readonly cookie: string; readonly certificate: AdminCredentials }> {
+  const { users, sessions } = controller.parts as unknown as Access;
+  const user =
+    (await users.get(name)) ??
+    (await users.create({ name, ...rights, password: hashed, createdAt: Date.now() }));
+  const { secret } = await sessions.create(user, { kind: 'browser' });
+  return { cookie: secret, certificate: await certificateOf(controller, user) };
+}

@@ -1,0 +1,153 @@
+import { password } from '@shoal/controller/testing/callers';
+import {
+  admin,
+  type Cell,
+  secretOf,
+  specChanging,
+  specWith,
+  type TwoSites,
+} from '@shoal/controller/testing/two-sites';
+
+type Input = Readonly<Record<string, unknown>>;
+
+/** How to try an operation. */
+export interface Case {
+  /** A request that names nothing in particular. */
+  readonly input?: Input;
+  /** Prepares a request that names or affects one service on one node. It runs again after each change. */
+  readonly aim?: (target: Cell, world: TwoSites) => Input | Promise<Input>;
+  /** The part of the target that `aim` names. Default: all. */
+  readonly names?: 'node' | 'service';
+  /** With `input`, the output contains what every service in the scope has reported. */
+  readonly reports?: true;
+  /** Reasons with which an allowed request may end, because the cluster isn't ready for it or has no such thing. */
+  readonly fails?: RegExp;
+  /** The caller must log in again after it. */
+  readonly logsOut?: true;
+}
+
+const plain: Case = { input: {} };
+const reporting: Case = { input: {}, reports: true };
+const byNode: Case = { aim: ({ node }) => ({ node }), names: 'node' };
+const byBoth: Case = { aim: ({ node, service }) => ({ node, service }) };
+const failing = (fails: RegExp, input: Input = {}): Case => ({ input, fails });
+const each = (names: string, one: Case): Record<string, Case> =>
+  Object.fromEntries(names.split(' ').map((name) => [name, one]));
+
+async function change(target: Cell, world: TwoSites): Promise<Input> {
+  await world.rollOut(specWith());
+  return { spec: specChanging(target) };
+}
+
+async function rollout(target: Cell, world: TwoSites, behavior: 'hold' | 'converge'): Promise<Input> {
+  await world.rollOut(specWith());
+  return { revision: await world.rollOut(specChanging(target), behavior) };
+}
+
+/** Keeps the newest rollout if it has this target, which is faster than starting one. */
+async function inProgress(target: Cell, world: TwoSites, status: 'running' | 'paused'): Promise<Input> {
+  const { revisions, rollouts, driver } = world.controller.parts;
+  const { spec } = await revisions.get(undefined);
+  if (spec !== specChanging(target) || (await rollouts.get()).endedAt !== null)
+    await rollout(target, world, 'hold');
+  if ((await rollouts.get()).status !== status)
+    await driver.request({ what: status === 'paused' ? 'pause' : 'resume' }, admin);
+  return {};
+}
+
+async function update({ node }: Cell, world: TwoSites): Promise<Input> {
+  await world.controller.parts.maintenance.abort({ now: true }).catch(() => undefined);
+  await world.rollOut(specWith());
+  return { nodes: [node], allowDowntime: true };
+}
+
+const nobody = { name: 'nobody' };
+
+/** A case for every operation, in the order in which they run. */
+export const cases: Readonly<Record<string, Case>> = {
+  ...each('status.get operations.list whoami.get member.list service.list license.get controller.get', plain),
+  ...each('gossip-key.list gossip-key.watch revision.list revision.get secret.list rollout.list', plain),
+  ...each('maintenance.get blueprint.list upgrade.get recovery.get', plain),
+  ...each('node.list event.watch rollout.get rollout.watch', reporting),
+  ...each('drift.list stat.query stat.latest', { ...reporting, ...byNode }),
+  ...each('log.search event.list', { ...reporting, ...byBoth }),
+  ...each('log.watch event.follow', { ...reporting, ...byBoth, input: { backlog: 1000 } }),
+  'traffic.query': { ...reporting, ...byBoth, input: { by: 'route' } },
+  'node.get': { aim: ({ node }) => ({ name: node }), names: 'node' },
+  'service.get': { aim: ({ service }) => ({ name: service }), names: 'service' },
+  'revision.diff': { input: { from: 0, to: 1 } },
+  'blueprint.get': { input: { name: 'web' } },
+  'upgrade.plan': failing(/^upgrade-/),
+
+  ...each('node.drain node.undrain', { aim: ({ node, service }) => ({ name: node, service }) }),
+  'drift.repair': byBoth,
+  'spec.plan': { aim: async (...at) => ({ ...(await change(...at)), onNodes: true }) },
+  'spec.apply': { aim: async (...at) => ({ ...(await change(...at)), confirmed: true }) },
+  'spec.restore': {
+    async aim(target, world) {
+      await world.rollOut(specChanging(target));
+      return { revision: 1 };
+    },
+  },
+  'rollout.pause': { aim: (...at) => inProgress(...at, 'running') },
+  'rollout.resume': { aim: (...at) => inProgress(...at, 'paused') },
+  'rollout.abort': { aim: (...at) => rollout(...at, 'hold') },
+  'rollout.promote': { aim: (...at) => rollout(...at, 'hold'), fails: /not-awaiting-promotion/ },
+  'rollout.retry': { aim: (...at) => rollout(...at, 'converge'), fails: /nothing-to-retry/ },
+  'secret.set': { aim: (target) => ({ name: secretOf(target), value: 'another value' }) },
+  'secret.remove': { aim: (target) => ({ name: secretOf(target) }), fails: /secret-in-use/ },
+  'system-update.check': { ...plain, aim: ({ node }) => ({ nodes: [node] }) },
+  ...each('system-update.plan system-update.start', { aim: update }),
+  'maintenance.abort': {
+    async aim(target, world) {
+      await world.acceptUpdates();
+      await world.controller.parts.systemUpdates.start(await update(target, world), admin);
+      return { now: true };
+    },
+  },
+
+  ...each('account.get account.factor.list account.cli-login.setup', plain),
+  'account.factor.challenge': plain,
+  'account.factor.confirm': failing(/factor/, { code: 'none' }),
+  'account.factor.add': { input: { kind: 'app', password } },
+  'account.factor.remove': failing(/factor/, { id: 'none', password }),
+  'account.factor.renew-codes': failing(/factor/, { password }),
+  'account.change-password': failing(/^password-/, { currentPassword: password, newPassword: 'short' }),
+  'account.end-sessions': failing(/^session-/, { id: 'none', password }),
+  ...each(
+    'account.cli-login.get account.cli-login.approve account.cli-login.deny',
+    failing(/cli-login-(code-unknown|rate-limited)/, { code: 'BBBB-BBBB' }),
+  ),
+  'account.logout': { ...plain, logsOut: true },
+
+  ...each('token.create token.list api-token.list user.list user.sessions backup.download backup.key', plain),
+  ...each('audit.list audit.status audit.verify', plain),
+  'audit.follow': { input: { after: 0 } },
+  'audit.accept': failing(/^audit-/),
+  'token.revoke': failing(/join-token-unknown/, { id: 'none' }),
+  'api-token.create': { input: { name: 'new', role: 'viewer' }, fails: /exists/ },
+  'api-token.rotate': { input: { name: 'new' } },
+  'api-token.revoke': failing(/^api-token-/, { name: 'new' }),
+  'user.add': { input: { name: 'new', role: 'viewer' }, fails: /user-exists/ },
+  'user.set-role': { input: { name: 'new', role: 'operator' } },
+  ...each('user.reset-password user.reset-second-factor user.end-sessions user.disable user.enable', {
+    input: { name: 'new' },
+  }),
+  'user.remove': failing(/user-not-found/, { name: 'new' }),
+  'node.check-removal': { input: { name: 'b1' } },
+  'node.remove': failing(/node-unknown/, nobody),
+  ...each('recovery.adopt recovery.apply', failing(/^recovery-/)),
+  'alert.test': failing(/^alert/),
+  ...each('backup.create backup.list', failing(/^backup-/)),
+  'backup.confirm': failing(/^backup-/, { sha256: '0'.repeat(64) }),
+  'upgrade.start': failing(/^(upgrade|maintenance)-/, { version: '0.0.1' }),
+  ...each('license.preview license.install', failing(/^license-/, { text: 'no license' })),
+  'license.remove': failing(/^license-/, { id: 'none' }),
+  ...each('gossip-key.install gossip-key.rotate gossip-key.abort', failing(/gossip|rotation/)),
+  'gossip-key.ignore': failing(/gossip|rotation/, { nodes: ['b1'] }),
+  ...each('gossip-key.use gossip-key.remove', failing(/gossip|rotation/, { fingerprint: 'beef1234' })),
+  'blueprint.add': failing(/^blueprint-/),
+  'blueprint.remove': failing(/^blueprint-/, nobody),
+  ...each('controller.take-over controller.rotate-credentials', plain),
+  'console.reset': { ...plain, logsOut: true },
+};

@@ -1,0 +1,102 @@
+import { credentials, Metadata } from '@grpc/grpc-js';
+import { controllerChannelOptions, fromServiceError, services } from '@shoal/common';
+import type { AdminCredentials } from '@shoal/controller/testing/callers';
+import type { DocumentedRow } from './rights-table.js';
+
+/** What an operation returned: its output, or the first outputs of a stream. */
+export interface Answer {
+  readonly outputs: readonly unknown[];
+  readonly error?: { readonly code: string; readonly reason?: string; readonly message: string };
+}
+
+/** A request. `isEnough`: for streams, when to stop reading. */
+export interface Request {
+  readonly row: DocumentedRow;
+  readonly input: Readonly<Record<string, unknown>>;
+  readonly isEnough?: (outputs: readonly unknown[]) => boolean;
+}
+
+/** One way into the controller, with one caller's credentials. */
+export interface Door {
+  ask(request: Request): Promise<Answer>;
+  close(): void;
+}
+
+/** A stream that stays silent fails the test after this time. */
+const patienceMs = 60_000;
+
+/** REST, with these headers. */
+export function restDoor(address: string, headers: Readonly<Record<string, string>>): Door {
+  return {
+    close: () => undefined,
+    async ask({ row: { method, path }, input, isEnough }) {
+      const rest = Object.entries(input).filter(([key]) => !path.split('/').includes(`:${key}`));
+      const url = new URL(
+        `http://${address}/api/v1${path.replaceAll(/:(\w+)/g, (_, key: string) => String(input[key]))}`,
+      );
+      if (method === 'GET')
+        url.search = String(
+          new URLSearchParams(rest.map(([key, value]): [string, string] => [key, String(value)])),
+        );
+      const response = await fetch(url, {
+        method,
+        headers: { ...headers, 'content-type': 'application/json' },
+        signal: AbortSignal.timeout(patienceMs),
+        ...(method === 'GET' ? {} : { body: JSON.stringify(Object.fromEntries(rest)) }),
+      });
+      if (!response.ok) return { outputs: [], ...((await response.json()) as object) };
+      return isEnough === undefined ? { outputs: [await response.json()] } : readEvents(response, isEnough);
+    },
+  };
+}
+
+async function readEvents(response: Response, isEnough: NonNullable<Request['isEnough']>): Promise<Answer> {
+  let text = '';
+  let outputs: object[] = [];
+  for await (const chunk of response.body ?? []) {
+    text += Buffer.from(chunk).toString();
+    outputs = [...text.matchAll(/^data: (.*)\n/gm)].map(([, data = '']) => JSON.parse(data));
+    if (/^event: error\ndata: .*\n/m.test(text)) return { outputs: [], ...outputs.at(-1) };
+    if (outputs.length > 0 && isEnough(outputs)) break;
+  }
+  return { outputs };
+}
+
+/** gRPC, with the certificate, or with a token instead. */
+export function grpcDoor(
+  address: string,
+  { caPem, keyPem, certificatePem }: AdminCredentials,
+  token?: string,
+): Door {
+  const [ca, key, certificate] = [caPem, keyPem, certificatePem].map((pem) => Buffer.from(pem));
+  const tls = token === undefined ? credentials.createSsl(ca, key, certificate) : credentials.createSsl(ca);
+  const client = new (services().Operations)(address, tls, controllerChannelOptions);
+  const metadata = new Metadata();
+  if (token !== undefined) metadata.set('authorization', `Bearer ${token}`);
+  return {
+    close: () => client.close(),
+    ask: ({ row, input, isEnough }) =>
+      new Promise((resolve) => {
+        const request = { operation: row.name, inputJson: Buffer.from(JSON.stringify(input)) };
+        const options = { deadline: Date.now() + patienceMs };
+        const failed = (error: unknown) => resolve({ outputs: [], error: fromServiceError(error) });
+        if (isEnough === undefined) {
+          client.Call(request, metadata, options, (error, response) =>
+            response === undefined
+              ? failed(error)
+              : resolve({ outputs: [JSON.parse(response.outputJson.toString())] }),
+          );
+          return;
+        }
+        const outputs: unknown[] = [];
+        const call = client.Watch(request, metadata, options);
+        call.on('error', failed).on('end', () => resolve({ outputs }));
+        call.on('data', ({ outputJson }: { outputJson: Buffer }) => {
+          outputs.push(JSON.parse(outputJson.toString()));
+          if (!isEnough(outputs)) return;
+          resolve({ outputs });
+          call.cancel();
+        });
+      }),
+  };
+}
