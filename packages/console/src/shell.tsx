@@ -28,7 +28,7 @@ import { ServicePage } from './pages/service-page.js';
 import { ServicesPage } from './pages/services-page.js';
 import { TokensPage } from './pages/tokens-page.js';
 import { UsersPage } from './pages/users-page.js';
-import { followCluster } from './state/cluster.js';
+import { cluster, followCluster } from './state/cluster.js';
 import { location, matchPath } from './state/router.js';
 import { useStore } from './state/store.js';
 import { ConnectionBanner } from './ui/connection-banner.js';
@@ -71,6 +71,8 @@ const routes: readonly (readonly [string, ComponentType<PageProps>])[] = [
 /** The frame around every page after the login. It keeps the live connection open. */
 export function Shell({ user }: { user: User }): JSX.Element {
   const { path } = useStore(location);
+  // With nodes, the first page shows the warnings itself.
+  const isEmpty = useStore(cluster, ({ loaded, nodes }) => loaded && nodes.size === 0);
   useEffect(() => {
     const abort = new AbortController();
     followCluster(abort.signal);
@@ -86,7 +88,7 @@ export function Shell({ user }: { user: User }): JSX.Element {
       <ConnectionBanner />
       <LicenseBanner path={path} />
       <RolloutBanner path={path} />
-      {path !== '/' && <Warnings />}
+      {(path !== '/' || isEmpty) && <Warnings />}
       <CurrentPage path={path} user={user} />
     </>
   );

@@ -135,3 +135,11 @@ test('JSON access logs are shortened, other lines are shown unchanged', async (t
   const evil = { ...log, fields: { ...fields, path: '/\u001b[2J' } };
   t.match(logLineText(evil, plain, false), /\\x1b\[2J/, 'a path cannot reach the terminal either');
 });
+
+test('names in any script are aligned', async (t) => {
+  const columns = [
+    { heading: 'NAME', cell: (name: string) => name },
+    { heading: 'X', cell: () => 'x' },
+  ];
+  t.equal(formatTable(['運用', 'cafe\u0301'], columns), 'NAME  X\n運用  x\ncafe\u0301  x\n');
+});

@@ -1,3 +1,5 @@
+import { eastAsianWidth } from 'get-east-asian-width';
+
 /** A table column. `right`: align the text to the right, for numbers. */
 export interface Column<Row> {
   readonly heading: string;
@@ -7,9 +9,10 @@ export interface Column<Row> {
 
 const escapeSequence = new RegExp(`${String.fromCharCode(27)}\\[[0-9;]*m`, 'g');
 
-/** The width of a text in a terminal, where color codes take no space. */
+/** The width of a text in a terminal, where color codes and accents take no space, and Chinese characters two. */
 function width(text: string): number {
-  return [...text.replace(escapeSequence, '')].length;
+  const visible = text.replace(escapeSequence, '').replace(/\p{Mn}/gu, '');
+  return [...visible].reduce((sum, character) => sum + eastAsianWidth(character.codePointAt(0) ?? 0), 0);
 }
 
 /** Formats rows as aligned columns with headings and a final line end; `(none)` if there are no rows. */
