@@ -1,6 +1,7 @@
 # Words for the keys of controller.yaml. Defaults come from the code.
 cluster: The cluster that it controls.
 cluster.name: Stands in every spec; can't be changed once the data directory is made.
+name: Tells this controller from the others on etcd. By default the host name.
 dataDir: "The controller's state: keep it as you keep keys."
 http: "Console, REST and /metrics."
 http.listen: Address and port.

@@ -26,7 +26,7 @@ const layers = {
     ['manifests', 'cluster'],
     ['audit'],
     ['telemetry'],
-    ['store'],
+    ['store', 'roster'],
     ['config'],
   ],
   agent: [

@@ -46,6 +46,8 @@ export interface EventRetentionConfig {
  */
 export interface ControllerConfig {
   readonly cluster: { readonly name: string };
+  /** Tells this controller from the others on etcd. Default: the host name. */
+  readonly name?: string;
   readonly dataDir: string;
   readonly http: HttpSettings;
   readonly grpc: { readonly listen: string; readonly advertise: readonly string[] };
@@ -139,6 +141,11 @@ export const controllerConfigSchema: JsonSchema = {
         expected: "1 to 63 of a-z, 0-9 and '-', beginning with a letter or digit",
       },
     }),
+    name: {
+      ...text,
+      pattern: '^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$',
+      expected: "1 to 64 letters, digits, '.', '_' and '-', beginning with a letter or digit",
+    },
     dataDir: { ...text, pattern: '^/', expected: 'an absolute path' },
     http: section({
       listen: address,

@@ -2,6 +2,7 @@ import { hostname } from 'node:os';
 import type { Logger } from '@shoal/common';
 import type { ControllerConfig } from './config.js';
 import type { Foundation } from './foundation.js';
+import type { LeaderBase } from './leader-base.js';
 import type { ControllerState } from './state.js';
 import { placeText, standbyError, standbyNotice } from './takeover/notices.js';
 import { addressesOf, holderOf } from './takeover/own-place.js';
@@ -9,7 +10,8 @@ import { type RoleChange, Takeover } from './takeover/takeover.js';
 import type { Timeline } from './timeline/timeline.js';
 
 interface Components
-  extends Pick<Foundation, 'store' | 'cluster' | 'membership'>,
+  extends Pick<Foundation, 'cluster'>,
+    Pick<LeaderBase, 'store' | 'membership'>,
     Pick<ControllerState, 'nodes' | 'holds'> {
   readonly config: ControllerConfig;
   readonly timeline: Pick<Timeline, 'add'>;

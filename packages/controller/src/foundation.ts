@@ -1,50 +1,62 @@
 import { chmod, mkdir } from 'node:fs/promises';
-import { type Logger, lockDirectory, type Parts, version } from '@shoal/common';
-import { type ChainedStore, openChainedStore } from './audit/chained-store.js';
+import { type Logger, lockDirectory, type Parts } from '@shoal/common';
 import { openStore } from './backup/store-copies.js';
 import { type ClusterIdentity, openClusterIdentity } from './cluster/cluster-identity.js';
-import { GossipMembership } from './cluster/gossip-membership.js';
 import { hostsOf, ServerCertificate } from './cluster/server-certificate.js';
 import type { ControllerConfig } from './config.js';
-import { KeyStore } from './gossip-keys/key-store.js';
+import type { ControllerOptions } from './controller-options.js';
+import { openTelemetry, type Telemetry } from './open-telemetry.js';
+import type { Roster } from './roster/roster.js';
+import type { Store } from './store/store.js';
 import { undoMigration } from './upgrade/after-rollback.js';
-import { openSealingKey } from './vault/sealing-key.js';
 
-/** What the rest of the controller builds on. */
-export interface Foundation extends ChainedStore {
-  readonly cluster: ClusterIdentity;
-  readonly membership: GossipMembership;
-  readonly certificate: ServerCertificate;
-  readonly keyStore: KeyStore;
+/** What a controller has before it opens anything. */
+export interface Setup {
+  readonly config: ControllerConfig;
+  readonly options: ControllerOptions;
+  readonly logger: Logger;
+  readonly now: () => number;
 }
 
-/** Opens the data directory, store, identity, gossip and certificate. */
-export async function openFoundation(
-  config: ControllerConfig,
-  logger: Logger,
-  now: () => number,
-  stops: Parts,
-): Promise<Foundation> {
+/** The cluster in its store. */
+export interface StoredCluster {
+  /** For reading. Changes need a `Leadership`. */
+  readonly store: Store;
+  readonly cluster: ClusterIdentity;
+  /** Undefined with the embedded store. */
+  readonly roster?: Roster | undefined;
+}
+
+/** What lives as long as the process, whether it leads or not. */
+export interface Foundation extends Setup, StoredCluster {
+  readonly certificate: ServerCertificate;
+  readonly telemetry: Telemetry;
+  /** Finds a node's site. It is set once the state is open. */
+  readonly sites: { of: (node: string) => string | undefined };
+}
+
+/** Creates and locks the data directory. */
+export async function openDataDirectory({ config }: Setup, stops: Parts): Promise<void> {
   await mkdir(config.dataDir, { recursive: true, mode: 0o700 });
   const lock = await lockDirectory(config.dataDir);
   stops.add('lock', () => lock.release());
   await chmod(config.dataDir, 0o700);
+}
+
+/** Opens the store in the data directory. The first start creates the cluster's identity. */
+export async function openEmbeddedStore(
+  { config, logger, now }: Setup,
+  stops: Parts,
+): Promise<StoredCluster> {
   await undoMigration(config.dataDir, logger, now());
-  const plain = await openStore(config.dataDir, logger, now());
-  stops.add('store', () => plain.close());
-  const { store, chain } = await openChainedStore(plain, await openSealingKey(config.dataDir, plain));
-  stops.add('audit chain', () => store.close());
-  const cluster = await openClusterIdentity(store, config.cluster.name, now());
-  const keyStore = await KeyStore.open(store, now());
-  const membership = await GossipMembership.start({
-    listen: config.gossip.listen,
-    advertise: config.gossip.advertise,
-    keys: config.gossip.encrypt ? keyStore.keys() : [],
-    tags: { role: 'controller', id: cluster.id, version },
-    store,
-    logger: logger.child({ part: 'gossip' }),
-  });
-  stops.add('gossip', () => membership.stop());
+  const store = await openStore(config.dataDir, logger, now());
+  stops.add('store', () => store.close());
+  return { store, cluster: await openClusterIdentity(store, config.cluster.name, now()) };
+}
+
+/** Opens the parts that every controller needs. */
+export async function openFoundation(base: Setup & StoredCluster, stops: Parts): Promise<Foundation> {
+  const { config, cluster, logger, now } = base;
   const { publicUrl } = config.http;
   const certificate = await ServerCertificate.issue({
     authority: cluster.authority,
@@ -61,5 +73,7 @@ export async function openFoundation(
     logger,
   });
   stops.add('certificate', () => certificate.stop());
-  return { store, chain, cluster, membership, certificate, keyStore };
+  const sites: Foundation['sites'] = { of: () => undefined };
+  const telemetry = await openTelemetry({ ...base, siteOf: (node) => sites.of(node) }, stops);
+  return { ...base, certificate, telemetry, sites };
 }

@@ -24,6 +24,7 @@ import type { Recovery } from '../recovery/recovery.js';
 import type { CanaryComparison } from '../rollout/canary-traffic.js';
 import type { RolloutDriver } from '../rollout/driver.js';
 import type { Rollouts } from '../rollout/rollouts.js';
+import type { Roster } from '../roster/roster.js';
 import type { Scopes } from '../scopes/scopes.js';
 import type { AccountFactors } from '../second-factor/account-factors.js';
 import type { ClusterStatus } from '../status/cluster-status.js';
@@ -52,6 +53,8 @@ export interface OperationParts {
   >;
   readonly planner: Pick<SpecPlanner, 'plan' | 'removalWarnings'>;
   readonly takeover: Pick<Takeover, 'view' | 'takeOver'>;
+  /** Undefined with the embedded store. */
+  readonly roster?: Roster | undefined;
   readonly cliLogins: Pick<CliLogins, 'fingerprint' | 'get' | 'decide' | 'issue' | 'logOut'>;
   readonly adminCredentials: Pick<AdminCredentialsKeeper, 'rotate'>;
   readonly specChanges: Pick<SpecChanges, 'apply' | 'restore'>;

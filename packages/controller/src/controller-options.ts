@@ -1,0 +1,17 @@
+import type { Logger, TrustedLicenseKeys } from '@shoal/common';
+import type { ControllerConfigSources } from './config.js';
+
+/** How to start a controller; by default from `/etc/shoal/controller.yaml` alone. */
+export interface ControllerOptions extends ControllerConfigSources {
+  /** Default: JSON lines on standard output. */
+  readonly logger?: Logger;
+  /** Wall clock, ms since the epoch; for tests. */
+  readonly now?: () => number;
+  /**
+   * How long a rotation keeps the old gossip key after all members use the new one, ms. Default: 10000; for
+   * tests.
+   */
+  readonly gossipKeySettleMs?: number;
+  /** Keys of trusted vendors. Default: those of the build; for tests. */
+  readonly trustedLicenseKeys?: TrustedLicenseKeys;
+}

@@ -1,0 +1,44 @@
+import { type Parts, version } from '@shoal/common';
+import { type ChainedStore, openChainedStore } from './audit/chained-store.js';
+import { GossipMembership } from './cluster/gossip-membership.js';
+import type { Foundation } from './foundation.js';
+import { KeyStore } from './gossip-keys/key-store.js';
+import type { Store } from './store/store.js';
+import { openSealingKey } from './vault/sealing-key.js';
+
+/** The right to change the cluster. With the embedded store it never ends. */
+export interface Leadership {
+  /** 0 with the embedded store. */
+  readonly term: number;
+  /** Refuses writes once another controller leads. */
+  readonly store: Store;
+  /** False from the moment that another controller could lead. */
+  isHeld(): boolean;
+}
+
+/** What a leader's state builds on. */
+export interface LeaderBase extends ChainedStore {
+  readonly membership: GossipMembership;
+  readonly keyStore: KeyStore;
+}
+
+/** Continues the audit chain and joins the gossip. */
+export async function openLeaderBase(
+  { config, cluster, logger, now }: Foundation,
+  { store: plain }: Leadership,
+  stops: Parts,
+): Promise<LeaderBase> {
+  const { store, chain } = await openChainedStore(plain, await openSealingKey(config.dataDir, plain));
+  stops.add('audit chain', () => store.close());
+  const keyStore = await KeyStore.open(store, now());
+  const membership = await GossipMembership.start({
+    listen: config.gossip.listen,
+    advertise: config.gossip.advertise,
+    keys: config.gossip.encrypt ? keyStore.keys() : [],
+    tags: { role: 'controller', id: cluster.id, version },
+    store,
+    logger: logger.child({ part: 'gossip' }),
+  });
+  stops.add('gossip', () => membership.stop());
+  return { store, chain, membership, keyStore };
+}

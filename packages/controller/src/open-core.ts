@@ -1,0 +1,238 @@
+import {
+  builtinBlueprintsDir,
+  type ClockReading,
+  type Logger,
+  loadTrustedLicenseKeys,
+  type Parts,
+  problemsError,
+  readClock,
+  ShoalError,
+  stagedDirectory,
+  version,
+} from '@shoal/common';
+import { Alerts } from './alerts/alerts.js';
+import { createReceivers } from './alerts/delivery/create-receiver.js';
+import { addAccessMetrics } from './api/access-metrics.js';
+import { addAuditMetrics } from './api/audit-metrics.js';
+import { addHostMetrics } from './api/host-metrics.js';
+import { createMetrics, type Metrics } from './api/metrics.js';
+import { AuditKeeper } from './audit/audit-keeper.js';
+import { Backups } from './backup/backups.js';
+import type { BlueprintLibrary } from './blueprints/blueprint-library.js';
+import { configFileOf } from './config.js';
+import type { ControllerOptions } from './controller-options.js';
+import { createTakeover } from './create-takeover.js';
+import type { Foundation } from './foundation.js';
+import { type Leadership, openLeaderBase } from './leader-base.js';
+import { LiveTraffic } from './nodes/live-traffic.js';
+import { openAccess } from './open-access.js';
+import type { GrpcServerComponents } from './open-grpc-server.js';
+import { createDispatcher } from './operations/dispatcher.js';
+import type { OperationParts } from './operations/parts.js';
+import { Recovery } from './recovery/recovery.js';
+import { CanaryComparison } from './rollout/canary-traffic.js';
+import { openState } from './state.js';
+import { ClusterStatus } from './status/cluster-status.js';
+import { hostConditions } from './status/host-conditions.js';
+import { Services } from './status/services.js';
+import { SystemUpdates } from './system-update/system-updates.js';
+import { Timeline } from './timeline/timeline.js';
+import { controllerHost } from './upgrade/controller-host.js';
+import { Upgrades } from './upgrade/upgrades.js';
+
+/** Logs problems with blueprints at the start. Specs that use these blueprints will be refused. */
+async function checkBlueprints(library: BlueprintLibrary, logger: Logger): Promise<void> {
+  try {
+    const { blueprints, problems } = await library.list();
+    logger.info({ blueprints: blueprints.map(({ name, version: v }) => `${name}@${v}`) }, 'blueprints');
+    for (const { name, version: v, note } of blueprints)
+      if (note !== '') logger.warn({ blueprint: `${name}@${v}` }, note);
+    if (problems.length > 0) throw problemsError(problems);
+  } catch (error) {
+    logger.error(
+      { err: error, problems: ShoalError.from(error).problems },
+      'blueprints have problems: no spec can be applied',
+    );
+  }
+}
+
+/** The controller without its servers. */
+export interface Core extends Omit<GrpcServerComponents, 'config' | 'certificate'> {
+  readonly timeline: Timeline;
+  readonly parts: OperationParts;
+  readonly metrics: Metrics;
+  readonly auditKeeper: AuditKeeper;
+}
+
+/** A wall clock from a test is assumed to be correct. */
+function clockOf({ now }: ControllerOptions): () => ClockReading {
+  return now === undefined ? readClock : () => ({ wall: now(), bootId: 'test', bootTime: now() });
+}
+
+/** Opens the state and the operations on it, from what is in the store. */
+export async function openCore(foundation: Foundation, leadership: Leadership, stops: Parts): Promise<Core> {
+  const { config, options, cluster, roster, logger, now } = foundation;
+  const { store, chain, membership, keyStore } = await openLeaderBase(foundation, leadership, stops);
+  const { dataDir, retention } = config;
+  const startedAt = now();
+  const blueprintDirs = { builtin: builtinBlueprintsDir(), directories: config.blueprints };
+  const { logs, stats, traffic } = foundation.telemetry;
+  const auditKeeper = new AuditKeeper({
+    ...config.audit,
+    store,
+    chain,
+    retention: retention.audit,
+    logger,
+    now,
+  });
+  await stops.start('audit', auditKeeper);
+  const state = await openState({
+    config,
+    blueprintDirs,
+    store,
+    cluster,
+    membership,
+    keyStore,
+    ...(options.gossipKeySettleMs === undefined ? {} : { gossipKeySettleMs: options.gossipKeySettleMs }),
+    trustedLicenseKeys: options.trustedLicenseKeys ?? (await loadTrustedLicenseKeys()),
+    readClock: clockOf(options),
+    logger,
+    now,
+  });
+  foundation.sites.of = (node) => state.nodes.place(node)?.site;
+  stops.add('state', () => state.stop());
+  await checkBlueprints(state.library, logger);
+  const timeline = await Timeline.open({
+    ...state,
+    store,
+    membership,
+    retention: retention.events,
+    logger,
+    now,
+  });
+  stops.add('timeline', () => timeline.stop());
+  state.maintenance.onEvent((event) => timeline.add(event));
+  const recovery = await Recovery.open({ ...state, store, cluster, keyStore, timeline, logger, now });
+  stops.add('recovery', () => recovery.stop());
+  const takeover = await createTakeover({
+    ...state,
+    config,
+    store,
+    cluster,
+    membership,
+    timeline,
+    logger,
+    now,
+  });
+  stops.add('takeover', () => takeover.stop());
+  const isPaused = () => takeover.role !== 'active' || state.holds.isHeld;
+  const configFile = configFileOf(options);
+  const backups = new Backups({ config, configFile, isPaused, store, cluster, timeline, logger, now });
+  await stops.start('backups', backups);
+  const upgrades = new Upgrades({
+    ...state,
+    store,
+    timeline,
+    host: controllerHost(),
+    directory: stagedDirectory,
+    version,
+    logger,
+    now,
+  });
+  await upgrades.open();
+  stops.add('upgrades', () => upgrades.stop());
+  const access = await openAccess({ config, timeline, store, cluster, logger, now });
+  const alerts = new Alerts({
+    ...state,
+    isMuted: () => takeover.role !== 'active',
+    settings: config.alerts,
+    receivers: createReceivers(config.alerts.receivers, now),
+    cluster,
+    console: () => config.alerts.console?.replace(/\/+$/, '') ?? access.consoleAddress.url,
+    traffic,
+    stats,
+    timeline,
+    store,
+    logger: logger.child({ part: 'alerts' }),
+    now,
+  });
+  await alerts.start();
+  stops.add('alerts', () => alerts.stop());
+  const hosts = () => hostConditions(dataDir, membership, state.nodes, now());
+  const status = new ClusterStatus({
+    ...state,
+    accessNotices: access.accessNotices,
+    backups,
+    hosts,
+    auditKeeper,
+    upgrades,
+    takeover,
+    cluster,
+    startedAt,
+    stats,
+    alerts,
+    now,
+  });
+  const parts: OperationParts = {
+    ...state,
+    ...access,
+    roster,
+    status,
+    upgrades,
+    recovery,
+    backups,
+    systemUpdates: new SystemUpdates({ ...state, now }),
+    canary: new CanaryComparison({ ...state, traffic, now }),
+    services: new Services({ ...state, stats, traffic, alerts, now }),
+    membership,
+    logs,
+    stats,
+    traffic,
+    takeover,
+    auditKeeper,
+    liveTraffic: new LiveTraffic(state.nodes, now),
+    timeline,
+    alerts,
+  };
+  const metrics = createMetrics({
+    ...state,
+    backups,
+    takeover,
+    store,
+    membership,
+    logs,
+    stats,
+    traffic,
+    alerts,
+  });
+  addAuditMetrics(metrics.registry, auditKeeper);
+  addHostMetrics(metrics.registry, hosts);
+  addAccessMetrics(metrics.registry, access.accessNotices);
+  const dispatcher = createDispatcher({
+    holds: state.holds,
+    parts,
+    store,
+    logger,
+    now,
+    observe: (observation) => metrics.observeOperation(observation),
+    requested: (request) => timeline.requested(request),
+  });
+  return {
+    cluster,
+    state,
+    access,
+    recovery,
+    store,
+    membership,
+    dispatcher,
+    takeover,
+    logs,
+    stats,
+    logger,
+    now,
+    parts,
+    metrics,
+    auditKeeper,
+    timeline,
+  };
+}
