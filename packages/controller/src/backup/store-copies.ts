@@ -14,6 +14,7 @@ import {
 import { checkSpace, namesIn, openToRead } from './disk.js';
 import { timeStamp } from './names.js';
 import { applyStagedData, stageData } from './replace-data.js';
+import { refuseStorePointer } from './store-pointer.js';
 
 const keptCopies = 3;
 
@@ -44,14 +45,22 @@ async function copiesIn(dataDir: string): Promise<string[]> {
   return names.reverse().map((name) => join(dataDir, 'copies', name));
 }
 
-/** `content` names the store's state, so that a start that keeps failing doesn't displace other copies. */
-async function keepCopy(dataDir: string, content: string, now: number): Promise<string> {
+/**
+ * Adds the directory that `write` fills to the copies, and returns its path. `content` names the store's state, so
+ * that a start that keeps failing doesn't displace other copies.
+ */
+export async function keepCopy(
+  dataDir: string,
+  content: string,
+  now: number,
+  write: (directory: string) => Promise<unknown>,
+): Promise<string> {
   const copies = join(dataDir, 'copies');
   const [partial, path] = [join(copies, '.partial'), join(copies, `${timeStamp(now)}-${content}`)];
   const earlier = await copiesIn(dataDir);
   try {
     await rm(partial, { recursive: true, force: true });
-    await copyStore(dataDir, partial);
+    await write(partial);
     await rename(partial, path);
     for (const directory of [copies, dataDir]) await syncDirectory(directory);
   } catch (thrown) {
@@ -76,10 +85,13 @@ export async function openStore(
   program: Program = thisProgram,
 ): Promise<LmdbStore> {
   await applyStagedData(dataDir);
+  refuseStorePointer(dataDir);
   const store = await LmdbStore.open(join(dataDir, 'store'));
   try {
     await migrateStore(store, program, async ({ version }) => {
-      const copy = await keepCopy(dataDir, `${version}-${await store.revision()}`, now);
+      const copy = await keepCopy(dataDir, `${version}-${await store.revision()}`, now, (to) =>
+        copyStore(dataDir, to),
+      );
       logger.info({ copy, from: version, to: program.version }, 'store copied before this version uses it');
     });
     return store;

@@ -8,6 +8,7 @@ export const keys = {
   version: 'cluster/version',
   backups: 'cluster/backups',
   restored: 'cluster/restored',
+  move: 'cluster/move',
   users: 'users/',
   userIdentities: 'user-identities/',
   userLink: (userId: string): string => `user-links/${userId}`,
