@@ -2,11 +2,10 @@ import type { NewApiTokenView, Rights } from '@shoal/common';
 import type { ComponentChildren, JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { call } from '../api/operations.js';
-import { useRequest } from '../lib/use-request.js';
 import { CopyButton } from '../ui/copy-button.js';
 import { Dialog } from '../ui/dialog.js';
 import { Field } from '../ui/field.js';
-import { ErrorNotice } from '../ui/notice.js';
+import { FormDialog } from '../ui/form-dialog.js';
 import { RemovalDialog } from '../ui/removal-dialog.js';
 import { RightsField } from '../ui/rights-field.js';
 import { Scrollable } from '../ui/scrollable.js';
@@ -98,27 +97,11 @@ interface IssueDialogProps {
 
 function IssueDialog({ title, action, issue, onClose, children }: IssueDialogProps): JSX.Element {
   const [issued, setIssued] = useState<NewApiTokenView>();
-  const { busy, error, run } = useRequest();
-  const submit = (event: Event) => {
-    event.preventDefault();
-    void run(async () => setIssued(await issue()));
-  };
   if (issued !== undefined) return <ShownOnce issued={issued} onClose={onClose} />;
   return (
-    <Dialog title={title} onClose={onClose} closable={!busy}>
-      <form class="form" onSubmit={submit}>
-        {children}
-        {error !== undefined && <ErrorNotice error={error} />}
-        <div class="dialog-actions">
-          <button type="button" class="button" onClick={onClose} disabled={busy}>
-            Cancel
-          </button>
-          <button type="submit" class="button primary" disabled={busy}>
-            {action}
-          </button>
-        </div>
-      </form>
-    </Dialog>
+    <FormDialog title={title} action={action} submit={() => issue().then(setIssued)} onClose={onClose}>
+      {children}
+    </FormDialog>
   );
 }
 
