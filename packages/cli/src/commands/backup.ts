@@ -39,6 +39,8 @@ function restoredText({ replaced, configuration, running }: RestoreResult): stri
     ...(configuration === null
       ? []
       : [`The configuration is unchanged. The one from the backup is ${configuration}`]),
+    'Users, passwords and tokens are as in the backup. If you changed or removed any since, do it again.',
+    'If you revoked admin-credentials.json since, run again: shoal controller rotate-credentials',
     running
       ? 'The controller is running with the restored data. Check the nodes: shoal status'
       : "The controller isn't running. Start it: systemctl start shoal-controller",

@@ -70,6 +70,17 @@ t.test('a new host gets the cluster with its secrets and its license file', asyn
   }
 });
 
+t.test('admin credentials that were revoked after the backup stay revoked', async (t) => {
+  const directory = fixture(t);
+  await restore(directory);
+  const before = await start(t, directory);
+  await before.access.adminCredentials.rotate();
+  const generation = await before.access.adminCredentials.generation();
+  await before.stop();
+  await restore(directory);
+  t.equal(await (await start(t, directory)).access.adminCredentials.generation(), generation);
+});
+
 t.test('damaged and foreign files change nothing', async (t) => {
   const directory = t.testdir();
   const [file, good] = [join(directory, 'file'), await readFile(backup)];

@@ -3,7 +3,7 @@ import { mkdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { type BackupContentView, lockDirectory, lockHolder, messageOf, ShoalError } from '@shoal/common';
-import { credentialsFile } from '../cluster/credentials-file.js';
+import { credentialsFile, readCredentials } from '../cluster/credentials-file.js';
 import { type ControllerConfig, type ControllerConfigSources, readControllerConfig } from '../config.js';
 import { checkSpace } from './disk.js';
 import { inspect } from './inspect.js';
@@ -99,15 +99,22 @@ async function restoreFrom(
           ...(options.keyFile === undefined ? {} : { savedKey: usedKey }),
         };
   const hasLicenseFile = config.license !== undefined && existsSync(config.license);
+  const adminGeneration = await adminGenerationIn(dataDir, content.clusterId);
   let configuration: string | null = null;
   const replaced = await stageData(dataDir, at, async (directory) => {
-    await writeData(directory, source.records(), { at, by, content, state, hasLicenseFile });
+    await writeData(directory, source.records(), { at, by, content, state, hasLicenseFile, adminGeneration });
     if (existsSync(join(directory, restoredConfigFile))) configuration = join(dataDir, restoredConfigFile);
     if (present === undefined || present.id === content.clusterId) return;
     // Another cluster's telemetry is moved away with its data.
     for (const name of ['logs', 'stats', 'traffic']) await mkdir(join(directory, name), { mode: 0o700 });
   });
   return { ...content, replaced, configuration, running: await activate(dataDir) };
+}
+
+/** From the file, because the store may be damaged or in use. */
+async function adminGenerationIn(dataDir: string, clusterId: string): Promise<number> {
+  const credentials = await readCredentials(join(dataDir, credentialsFile));
+  return credentials?.clusterId === clusterId ? (credentials.generation ?? 0) : 0;
 }
 
 /** Sends a signal; false if the process has ended. */

@@ -32,6 +32,8 @@ export interface Restoration {
   readonly state: BackupState;
   /** Without a license file on this host, the one from the backup is installed. */
   readonly hasLicenseFile: boolean;
+  /** Admin credentials with a lower generation stay revoked. 0: this host knows of none. */
+  readonly adminGeneration: number;
 }
 
 const batch = { writes: 5000, bytes: 4 * 1024 * 1024 };
@@ -42,7 +44,7 @@ export function writeData(
   records: AsyncIterable<BackupRecord>,
   restoration: Restoration,
 ): Promise<void> {
-  const { at, by, content, state, hasLicenseFile } = restoration;
+  const { at, by, content, state, hasLicenseFile, adminGeneration } = restoration;
   const last: Write[] = [
     putJson(keys.restored, { at, by, backupAt: content.createdAt } satisfies RestoredMark),
     auditWrite({
@@ -73,6 +75,9 @@ export function writeData(
       bytes = 0;
     }
     await store.transact({ writes });
+    await updateJson<number>(store, keys.adminGeneration, (stored = 0) =>
+      adminGeneration > stored ? adminGeneration : undefined,
+    );
     if (license !== undefined) last.push(...(await installFileWrites(store, license, at, by)));
     const chained = await openChainedStore(store, await openSealingKey(directory, store));
     await updateJson<BackupState>(chained.store, keys.backups, (stored) => ({ ...stored, ...state }), last);
