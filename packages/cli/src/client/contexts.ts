@@ -33,6 +33,12 @@ export function loginEnded({ name, url }: Context, how: string): ShoalError {
   });
 }
 
+function parseContext(text: string, file: string): Omit<Context, 'name'> {
+  const context = parseCredentials(text, file, ['url', 'user']) as Context;
+  if (typeof context.expiresAt === 'number') return context;
+  throw new ShoalError('credentials-invalid', `${file}: "expiresAt" must be a number`);
+}
+
 /** The user's contexts: `~/.config/shoal/contexts/NAME.json`, and the name in `current` beside them. */
 export class Contexts {
   readonly #directory: string;
@@ -65,7 +71,7 @@ export class Contexts {
     const file = this.fileOf(name);
     try {
       const text = await readIfThere(file);
-      if (text !== undefined) return { ...(parseCredentials(text, file, ['url', 'user']) as Context), name };
+      if (text !== undefined) return { ...parseContext(text, file), name };
     } catch (cause) {
       throw new ShoalError('credentials-invalid', messageOf(cause), {
         hint: `Remove it with \`shoal context rm ${name}\`, then log in again.`,

@@ -35,7 +35,9 @@ t.test('unusable credentials are an error, and never replaced by others', async 
     code: 'not_found',
     reason: 'context-unknown',
   });
-  for (const text of ['', 'null', '{"keyPem": secret', '{}', '\0\0\0']) {
+  const texts = { url: '', user: '', server: '', clusterId: '', caPem: '', certificatePem: '', keyPem: 'k' };
+  const badExpiries = ['n/a', null].map((expiresAt) => JSON.stringify({ ...texts, expiresAt }));
+  for (const text of [...badExpiries, '', 'null', '{"keyPem": secret', '{}', '\0\0\0']) {
     await writeFile(contexts.fileOf('prüfung'), text);
     await t.rejects(findTarget({ context: 'prüfung' }, { env }), {
       code: 'invalid_input',
