@@ -22,7 +22,7 @@ test("an uploaded blueprint runs, and its versions can't change", async (t) => {
 
   await shoal(cwd, 'blueprint', 'new', 'gw');
   t.match(await shoal(cwd, 'blueprint', 'add', 'gw'), { code: 0, stdout: 'gw@0.1.0 added\n' });
-  const applied = await shoal(cwd, 'apply', 'gw.yaml');
+  const applied = await shoal(cwd, 'apply', 'gw.yaml', '--yes');
   t.equal(applied.code, 0, applied.stdout + applied.stderr);
   // The demo's nodes share this host, so each server only listens on its node's address.
   for (const n of [1, 2, 3]) t.equal(await (await fetch(`http://127.83.0.${n}:18081/`)).text(), 'hello\n');

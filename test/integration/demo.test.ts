@@ -295,7 +295,7 @@ test('a killed demo leaves no process, and starts again with the applied spec', 
     own,
     'cluster: demo\nservices:\n  site: { blueprint: gateway, nodes: [node-1], params: { port: 8085 } }\n',
   );
-  t.match(await shoal(cwd, 'apply', own, '--reason', 'another service'), { code: 0 });
+  t.match(await shoal(cwd, 'apply', own, '--reason', 'another service', '--yes'), { code: 0 });
   demo.kill('SIGKILL');
   const deadline = Date.now() + 60_000;
   while (processesWith(cwd).length > 0 && Date.now() < deadline) await new Promise((r) => setImmediate(r));
