@@ -50,6 +50,15 @@ retention.traffic.bytes: Disk for those of all nodes together; at least 1MiB.
 retention.audit: Records of who did what.
 retention.audit.age: How old they get.
 retention.audit.bytes: Their size; at least 1MiB. Refused and started attempts may use another quarter of it.
+store: Where the cluster's state is kept. By default, in the data directory.
+store.etcd: An etcd that several controllers share.
+store.etcd.endpoints: The client URLs of its members.
+store.etcd.prefix: All keys of this cluster start with it. By default /shoal/.
+store.etcd.caFile: The CA that signed etcd's certificates, in PEM format. By default, the public CAs.
+store.etcd.certificateFile: A client certificate in PEM format. It is read again when it changes.
+store.etcd.keyFile: The key of the client certificate.
+store.etcd.user: A user of etcd with readwrite on the prefix.
+store.etcd.passwordFile: A file with that user's password.
 audit: Where else the audit log goes.
 audit.syslog: A syslog server that gets every audit entry.
 audit.syslog.url:

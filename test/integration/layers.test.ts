@@ -26,6 +26,7 @@ const layers = {
     ['manifests', 'cluster'],
     ['audit'],
     ['telemetry'],
+    ['etcd'],
     ['store', 'roster'],
     ['config'],
   ],

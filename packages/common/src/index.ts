@@ -101,7 +101,7 @@ export * from './rpc/when-writable.js';
 export * from './secrets/context.js';
 export * from './secrets/redactor.js';
 export * from './secrets/references.js';
-export { openText, type SealContext, sealKeyBytes, sealText } from './secrets/seal.js';
+export { openBytes, openText, type SealContext, sealBytes, sealKeyBytes, sealText } from './secrets/seal.js';
 export * from './secrets/seal-for-node.js';
 export * from './secrets/secret-name.js';
 export * from './secrets/secret-uses.js';

@@ -26,6 +26,7 @@ import {
 } from './config/backup-settings.js';
 import { type HttpSettings, publicHttpProperties, readHttpSettings } from './config/http-settings.js';
 import { readSsoSettings, type SsoFile, type SsoSettings, ssoSchema } from './config/sso-settings.js';
+import { checkEtcdSettings, type StoreSettings, storeSchema } from './config/store-settings.js';
 
 /** How much is kept. Older data is deleted, and the oldest if the total is too large. */
 export interface RetentionConfig {
@@ -49,6 +50,7 @@ export interface ControllerConfig {
   /** Tells this controller from the others on etcd. Default: the host name. */
   readonly name?: string;
   readonly dataDir: string;
+  readonly store?: StoreSettings;
   readonly http: HttpSettings;
   readonly grpc: { readonly listen: string; readonly advertise: readonly string[] };
   readonly gossip: {
@@ -147,6 +149,7 @@ export const controllerConfigSchema: JsonSchema = {
       expected: "1 to 64 letters, digits, '.', '_' and '-', beginning with a letter or digit",
     },
     dataDir: { ...text, pattern: '^/', expected: 'an absolute path' },
+    store: storeSchema,
     http: section({
       listen: address,
       tls: { enum: ['auto', 'off'] },
@@ -282,6 +285,7 @@ export async function readControllerConfig(sources: ControllerConfigSources): Pr
     defaults: controllerConfigDefaults,
   });
   if (read.audit?.syslog !== undefined) syslogTarget(read.audit.syslog);
+  if (read.store?.etcd !== undefined) checkEtcdSettings(read.store.etcd);
   const { leaseTtl, certificateTtl, retention: kept, alerts, sso, ...rest } = read;
   return {
     ...rest,

@@ -51,7 +51,11 @@ export function requireSpace(path: string, bytes: number): void {
 export function isDiskFull(thrown: unknown): boolean {
   const { code, reason } = (thrown ?? {}) as { code?: unknown; reason?: unknown };
   return (
-    code === 'ENOSPC' || code === 'EDQUOT' || reason === 'disk-full' || reason === 'controller-disk-full'
+    code === 'ENOSPC' ||
+    code === 'EDQUOT' ||
+    reason === 'disk-full' ||
+    reason === 'controller-disk-full' ||
+    reason === 'etcd-full'
   );
 }
 

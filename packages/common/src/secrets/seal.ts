@@ -17,10 +17,15 @@ export type SealContext = readonly string[];
  * nonce (12 bytes), the tag (16 bytes) and the ciphertext.
  */
 export function sealText(text: string, key: Uint8Array, context: SealContext): Buffer {
+  return sealBytes(Buffer.from(text, 'utf8'), key, context);
+}
+
+/** Like `sealText`, for any bytes. */
+export function sealBytes(bytes: Uint8Array, key: Uint8Array, context: SealContext): Buffer {
   const nonce = randomBytes(nonceBytes);
   const sealing = createCipheriv(cipher, key, nonce, { authTagLength: tagBytes });
   sealing.setAAD(associated(context));
-  const sealed = Buffer.concat([sealing.update(text, 'utf8'), sealing.final()]);
+  const sealed = Buffer.concat([sealing.update(bytes), sealing.final()]);
   return Buffer.concat([Buffer.of(format), nonce, sealing.getAuthTag(), sealed]);
 }
 
@@ -29,17 +34,23 @@ export function sealText(text: string, key: Uint8Array, context: SealContext): B
  * the message if that fails.
  */
 export function openText(sealed: Uint8Array, key: Uint8Array, context: SealContext, what: string): string {
+  const bytes = openBytes(sealed, key, context);
+  if (bytes === undefined) throw notOpened(what);
+  return bytes.toString('utf8');
+}
+
+/** Decrypts the output of `sealBytes`. Undefined if it was altered, or if key or context differ. */
+export function openBytes(sealed: Uint8Array, key: Uint8Array, context: SealContext): Buffer | undefined {
   const bytes = Buffer.from(sealed);
-  if (bytes.length <= nonceBytes + tagBytes || bytes[0] !== format) throw notOpened(what);
+  if (bytes.length <= nonceBytes + tagBytes || bytes[0] !== format) return undefined;
   try {
     const nonce = bytes.subarray(1, 1 + nonceBytes);
     const opening = createDecipheriv(cipher, key, nonce, { authTagLength: tagBytes });
     opening.setAAD(associated(context));
     opening.setAuthTag(bytes.subarray(1 + nonceBytes, 1 + nonceBytes + tagBytes));
-    const text = Buffer.concat([opening.update(bytes.subarray(1 + nonceBytes + tagBytes)), opening.final()]);
-    return text.toString('utf8');
+    return Buffer.concat([opening.update(bytes.subarray(1 + nonceBytes + tagBytes)), opening.final()]);
   } catch {
-    throw notOpened(what);
+    return undefined;
   }
 }
 

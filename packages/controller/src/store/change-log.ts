@@ -43,6 +43,13 @@ export class ChangeLog {
     }
   }
 
+  /** Continues after a revision that another process committed. */
+  skipTo(revision: number): void {
+    if (revision === this.#revision) return;
+    this.#revision = revision;
+    this.#forget();
+  }
+
   #publish(changes: readonly Change[]): void {
     if (this.#watchers.size === 0) {
       this.#forget();

@@ -1,6 +1,7 @@
+import { applyTransaction } from './apply-transaction.js';
 import { ChangeLog } from './change-log.js';
 import { checkKey, checkListLimit, checkTransaction, closedError } from './checks.js';
-import type { Change, Entry, ListOptions, Store, Transaction, TransactionResult, Write } from './store.js';
+import type { Change, Entry, ListOptions, Store, Transaction, TransactionResult } from './store.js';
 
 /** Compares keys by their UTF-8 bytes, which differs from comparing strings above U+D800. */
 function compareBytes(a: string, b: string): number {
@@ -52,32 +53,10 @@ export class MemoryStore implements Store {
   async transact(transaction: Transaction): Promise<TransactionResult> {
     this.#checkOpen();
     checkTransaction(transaction);
-    const compare = transaction.compare ?? [];
-    if (compare.some(({ key, modRevision }) => (this.#entries.get(key)?.modRevision ?? 0) !== modRevision)) {
-      const entries = new Map(compare.map(({ key }) => [key, this.#entries.get(key)]));
-      return { committed: false, revision: this.#revision, entries };
-    }
-    if (transaction.writes.length > 0) {
-      this.#revision += 1;
-      this.#log.committed(
-        this.#revision,
-        transaction.writes.map((write) => this.#write(write)),
-      );
-    }
-    return { committed: true, revision: this.#revision };
-  }
-
-  #write(write: Write): Change {
-    const revision = this.#revision;
-    const { key } = write;
-    if (write.type === 'delete') {
-      this.#entries.delete(key);
-      return { key, entry: undefined, revision };
-    }
-    const createRevision = this.#entries.get(key)?.createRevision ?? revision;
-    const entry = { key, value: Uint8Array.from(write.value), createRevision, modRevision: revision };
-    this.#entries.set(key, entry);
-    return { key, entry, revision };
+    const { result, changes } = applyTransaction(this.#entries, this.#revision, transaction);
+    this.#revision = result.revision;
+    if (changes.length > 0) this.#log.committed(result.revision, changes);
+    return result;
   }
 
   watch(
