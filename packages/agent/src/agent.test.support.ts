@@ -9,7 +9,7 @@ import type { ConvergeListener, TemplateFacts } from './converge/converger.js';
 import type { AgentSeams } from './create-parts.js';
 import { FakeController } from './fake-controller.test.support.js';
 import { FakeConverger } from './fake-converger.test.support.js';
-import { Backoff } from './host/backoff.js';
+import { Backoff, type BackoffLimits } from './host/backoff.js';
 
 const network = await ownNetwork('127.50');
 let nextHost = 1;
@@ -38,7 +38,7 @@ export interface World {
 /** A controller, and agents that are started one after another on the same data directory. */
 export async function world(
   t: Test,
-  options: { certificateDays?: number; gossipKeys?: readonly Buffer[] } = {},
+  options: { certificateDays?: number; gossipKeys?: readonly Buffer[]; backoff?: BackoffLimits } = {},
 ): Promise<World> {
   const host = `${network}.${nextHost++}`;
   const controller = await FakeController.start({ host, ...options });
@@ -60,7 +60,7 @@ export async function world(
         return converger;
       },
       gossip: { profile: 'local' },
-      backoff: () => new Backoff({ first: 50, longest: 200 }),
+      backoff: () => new Backoff(options.backoff ?? { first: 50, longest: 200 }),
     };
     const config = await readAgentConfig({
       configFile: await fileOf(t, yaml ?? '{}\n'),

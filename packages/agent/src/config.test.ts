@@ -21,6 +21,18 @@ t.test('every key has a default', async (t) => {
   t.equal(config.cluster, undefined);
 });
 
+t.test('cluster.controller takes a list, and each address is checked', async (t) => {
+  const configFile = join(t.testdir(), 'a.yaml');
+  const read = async (value: string) => {
+    await writeFile(configFile, `cluster: {controller: ${value}}\n`);
+    return (await readAgentConfig({ configFile })).cluster;
+  };
+  t.strictSame(await read('[a]'), { controller: 'a' });
+  t.strictSame(await read('[a, "b:1"]'), { controller: 'a', alternatives: ['b:1'] });
+  for (const bad of ['[]', '[a, ""]', '[a, [b]]', '[a, "b:x"]', '{a: b}'])
+    await t.rejects(read(bad), { code: 'invalid_input', message: /cluster\.controller/ }, bad);
+});
+
 t.test('flags override environment, file and defaults', async (t) => {
   const configFile = join(
     t.testdir({

@@ -48,11 +48,14 @@ export interface AgentConfig {
 export interface ClusterConfig {
   /** host:port of the controller's gRPC server. */
   readonly controller: string;
+  /** The further addresses, if `controller` is a list in the file. */
+  readonly alternatives?: readonly string[];
   readonly token?: string;
   readonly tokenFile?: string;
 }
 
-interface ConfigFile extends Omit<AgentConfig, 'spool' | 'stats' | 'drift' | 'updates'> {
+interface ConfigFile extends Omit<AgentConfig, 'cluster' | 'spool' | 'stats' | 'drift' | 'updates'> {
+  readonly cluster?: Pick<ClusterConfig, 'token' | 'tokenFile'> & { readonly controller: string | string[] };
   readonly spool: { readonly maxBytes: string | number };
   readonly stats: { readonly interval: string };
   readonly drift: { readonly interval: string };
@@ -62,6 +65,14 @@ interface ConfigFile extends Omit<AgentConfig, 'spool' | 'stats' | 'drift' | 'up
 const text = { type: 'string', minLength: 1 };
 const interval = { ...text, pattern: durationPattern, expected: durationExpected };
 const address = { ...text, pattern: addressPattern, expected: addressExpected };
+const controllers = {
+  ...text,
+  type: ['string', 'array'],
+  items: text,
+  minItems: 1,
+  maxItems: 16,
+  expected: 'an address or a list of addresses',
+};
 
 function section(properties: Record<string, unknown>, required: readonly string[] = []): unknown {
   return { type: 'object', additionalProperties: false, properties, required };
@@ -74,7 +85,7 @@ export const agentConfigSchema: JsonSchema = {
   properties: {
     node: section({ name: { ...text, pattern: nodeNamePattern, expected: nodeNameExpected }, site: text }),
     dataDir: { ...text, pattern: '^/', expected: 'an absolute path' },
-    cluster: section({ controller: text, token: text, tokenFile: text }, ['controller']),
+    cluster: section({ controller: controllers, token: text, tokenFile: text }, ['controller']),
     gossip: section({ listen: address, advertise: address }),
     supervisor: { enum: ['systemd', 'process'] },
     metrics: section({
@@ -148,7 +159,7 @@ export function agentConfigDefaults(): object {
   };
 }
 
-function complete(read: ConfigFile): AgentConfig {
+function complete({ cluster, ...read }: ConfigFile): AgentConfig {
   const maxBytes = parseBytes(read.spool.maxBytes);
   if (maxBytes < smallestSpool) throw tooSmall('spool.maxBytes', '1MiB or more');
   const intervalMs = parseDuration(read.stats.interval);
@@ -158,8 +169,21 @@ function complete(read: ConfigFile): AgentConfig {
   const updates = { intervalMs: parseDuration(read.updates.interval) };
   if (updates.intervalMs > 0 && updates.intervalMs < 3_600_000)
     throw tooSmall('updates.interval', '1h or more, or 0s');
-  if (read.cluster !== undefined) checkController(read.cluster.controller);
-  return { ...read, spool: { maxBytes }, stats: { intervalMs }, drift: { intervalMs: driftMs }, updates };
+  return {
+    ...read,
+    ...(cluster === undefined ? {} : { cluster: clusterOf(cluster) }),
+    spool: { maxBytes },
+    stats: { intervalMs },
+    drift: { intervalMs: driftMs },
+    updates,
+  };
+}
+
+function clusterOf(read: NonNullable<ConfigFile['cluster']>): ClusterConfig {
+  const addresses = [read.controller].flat();
+  addresses.forEach(checkController);
+  const [controller = '', ...alternatives] = addresses;
+  return { ...read, controller, ...(alternatives.length === 0 ? {} : { alternatives }) };
 }
 
 /** The port is optional here. */

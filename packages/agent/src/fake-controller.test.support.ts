@@ -41,7 +41,7 @@ export interface FakeOptions {
 export class FakeController {
   readonly clusterId: string = 'c-test';
   readonly secret: string = 'secret-of-the-token';
-  readonly signing: ReturnType<typeof createSigningKey> = createSigningKey();
+  readonly signing: ReturnType<typeof createSigningKey>;
   readonly ca: CertificateAuthority;
   readonly enrolled: EnrollRequest__Output[] = [];
   /** Messages from agents on all control streams. */
@@ -64,13 +64,20 @@ export class FakeController {
   removes = false;
   /** An offer that is sent with each welcome. */
   offer: ControllerMessage['offer'] | undefined;
+  /** Added to the first message of each control stream. */
+  first: ControllerMessage = {};
+  /** Ends each control stream after its first message. */
+  isFollower = false;
+  /** Leaves log batches unanswered, and collects here what would acknowledge them. */
+  lateAcks: (() => void)[] | undefined;
   readonly #options: FakeOptions;
   #port = 0;
   #server: Server | undefined;
   #control: ControlCall | undefined;
   #sequence = 0;
 
-  private constructor(options: FakeOptions, ca: CertificateAuthority) {
+  private constructor(options: FakeOptions, ca: CertificateAuthority, signing = createSigningKey()) {
+    this.signing = signing;
     this.#options = options;
     this.ca = ca;
   }
@@ -80,6 +87,13 @@ export class FakeController {
       options,
       await CertificateAuthority.create({ clusterName: 'test', now: Date.now() }),
     );
+    await fake.up();
+    return fake;
+  }
+
+  /** Starts another controller of the same cluster. */
+  async another(): Promise<FakeController> {
+    const fake = new FakeController(this.#options, this.ca, this.signing);
     await fake.up();
     return fake;
   }
@@ -136,7 +150,8 @@ export class FakeController {
   /** Sends a message on the control stream. */
   send(message: ControllerMessage, sequence?: number): void {
     this.#sequence += 1;
-    this.#control?.write({ ...message, sequence: sequence ?? this.#sequence });
+    const first = this.#sequence === 1 ? this.first : {};
+    this.#control?.write({ ...first, ...message, sequence: sequence ?? this.#sequence });
   }
 
   /** An offer with a signed manifest. */
@@ -222,6 +237,11 @@ export class FakeController {
   }
 
   #welcome(): void {
+    if (this.isFollower) {
+      this.send({});
+      this.#control?.end();
+      return;
+    }
     if (this.removes) {
       this.send({ removed: true });
       return;
@@ -244,7 +264,9 @@ export class FakeController {
         this.lines.set(record.sequence, record.line);
         this.lineFields.set(record.sequence, record.fields);
       }
-      call.write({ spoolId: batch.spoolId, sequence: batch.records.at(-1)?.sequence ?? 0 });
+      const ack = () => call.write({ spoolId: batch.spoolId, sequence: batch.records.at(-1)?.sequence ?? 0 });
+      if (this.lateAcks === undefined) ack();
+      else this.lateAcks.push(ack);
     });
     call.on('end', () => call.end());
     call.on('error', () => undefined);

@@ -3,6 +3,7 @@ import type { Logger } from '@shoal/common';
 import type { ControllerConfig } from './config.js';
 import type { Foundation } from './foundation.js';
 import type { LeaderBase } from './leader-base.js';
+import type { Roster } from './roster/roster.js';
 import type { ControllerState } from './state.js';
 import { placeText, standbyError, standbyNotice } from './takeover/notices.js';
 import { addressesOf, holderOf } from './takeover/own-place.js';
@@ -14,6 +15,7 @@ interface Components
     Pick<LeaderBase, 'store' | 'membership'>,
     Pick<ControllerState, 'nodes' | 'holds'> {
   readonly config: ControllerConfig;
+  readonly roster: Roster | undefined;
   readonly timeline: Pick<Timeline, 'add'>;
   readonly logger: Logger;
   readonly now: () => number;
@@ -21,7 +23,7 @@ interface Components
 
 /** Connects the controller's role with the parts that follow it. It isn't started yet. */
 export async function createTakeover(parts: Components): Promise<Takeover> {
-  const { config, membership, nodes } = parts;
+  const { config, membership, nodes, roster } = parts;
   const holder = await holderOf(config.dataDir);
   const takeover: Takeover = new Takeover({
     ...parts,
@@ -31,6 +33,7 @@ export async function createTakeover(parts: Components): Promise<Takeover> {
       host: hostname(),
       addresses: addressesOf(grpc, config.grpc.advertise),
       gossipAddresses: addressesOf(membership.bound, [config.gossip.advertise ?? []].flat()),
+      ...(roster === undefined ? {} : { storeId: roster.storeId, followers: followersOf(roster) }),
     }),
     changed: (change) => {
       follow(parts, change, takeover.claim);
@@ -42,6 +45,10 @@ export async function createTakeover(parts: Components): Promise<Takeover> {
     nodes.gossipAddresses().flatMap((node) => (node.connected ? node.address : [])),
   );
   return takeover;
+}
+
+function followersOf(roster: Roster): string[] {
+  return roster.members().flatMap(({ name, grpc }) => (name === roster.self.name ? [] : grpc));
 }
 
 function follow(
@@ -60,7 +67,7 @@ function follow(
   }
 }
 
-function report({ logger, timeline }: Components, { before, after, by }: RoleChange): void {
+function report({ logger, timeline, roster }: Components, { before, after, by }: RoleChange): void {
   const { role, term, addresses } = after;
   const kind = 'controller-changed';
   if (role === 'standby') {
@@ -71,6 +78,7 @@ function report({ logger, timeline }: Components, { before, after, by }: RoleCha
     return;
   }
   logger.info({ term, addresses }, 'this controller manages the cluster');
-  if (term > Math.max(before.term, 1))
+  // An election has its own event.
+  if (term > Math.max(before.term, 1) && (roster === undefined || by !== null))
     timeline.add({ kind, by, text: `The controller on ${placeText(after)} took over` });
 }

@@ -115,6 +115,7 @@ export async function openCore(foundation: Foundation, leadership: Leadership, s
   const recovery = await Recovery.open({ ...state, store, cluster, keyStore, timeline, logger, now });
   stops.add('recovery', () => recovery.stop());
   const takeover = await createTakeover({
+    roster,
     ...state,
     config,
     store,
@@ -125,6 +126,8 @@ export async function openCore(foundation: Foundation, leadership: Leadership, s
     now,
   });
   stops.add('takeover', () => takeover.stop());
+  const unsubscribe = roster?.onChange(() => takeover.followersChanged());
+  stops.add('addresses of followers', () => unsubscribe?.());
   const isPaused = () => takeover.role !== 'active' || state.holds.isHeld;
   const configFile = configFileOf(options);
   const backups = new Backups({ config, configFile, isPaused, store, cluster, timeline, logger, now });

@@ -14,6 +14,7 @@ export function findController(options: ClusterOptions, moved: () => void): Cont
   const { config, cluster, identity, membership, logger } = options;
   return new ControllerAddresses({
     configured: cluster.controller,
+    alternatives: cluster.alternatives ?? [],
     identity: identity.enrolled,
     logger,
     moved,

@@ -49,16 +49,18 @@ export async function enrollUntilDone(options: EnrollOptions): Promise<Enrolled>
   const { logger, signal, refusedMs = 60_000 } = options;
   const backoff = options.backoff ?? new Backoff();
   let lastRejection = '';
-  for (;;) {
+  const addresses = [options.cluster.controller, ...(options.cluster.alternatives ?? [])];
+  for (let attempt = 0; ; attempt += 1) {
     signal.throwIfAborted();
+    const controller = addresses[attempt % addresses.length] ?? options.cluster.controller;
     try {
-      const enrolled = await enrollOnce(options);
+      const enrolled = await enrollOnce({ ...options, cluster: { ...options.cluster, controller } });
       await options.keep(enrolled.identity);
       options.problem?.clear();
       return enrolled;
     } catch (thrown) {
       signal.throwIfAborted();
-      const error = await explainConnection(ShoalError.from(thrown), options.cluster.controller);
+      const error = await explainConnection(ShoalError.from(thrown), controller);
       const away = error.code === 'unavailable' || error.code === 'deadline_exceeded';
       options.problem?.set('joining the cluster', error);
       const waitMs = away ? backoff.next() : refusedMs;

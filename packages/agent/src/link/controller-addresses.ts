@@ -1,17 +1,22 @@
 import {
   type ClaimMessage,
+  formatAddress,
   type Logger,
+  parseAddress,
   readClaim,
   ShoalError,
   type SignedClaim,
   supersedes,
 } from '@shoal/common';
+import { defaultControllerPort } from '../enrol/channel.js';
 import { confirmedAddress, type KnownController, type NodeIdentity } from '../enrol/stored-identity.js';
 
 /** What the addresses need. */
 export interface ControllerAddressesOptions {
   /** cluster.controller */
   readonly configured: string;
+  /** The further addresses, if that is a list. */
+  readonly alternatives?: readonly string[];
   readonly identity: Pick<NodeIdentity, 'clusterId' | 'manifestPublicKeyPem' | 'controller'>;
   readonly logger: Logger;
   /** Must not reject. */
@@ -34,6 +39,8 @@ export class ControllerAddresses {
   readonly #failed = new Map<string, number>();
   #attempts = 0;
   #address: string;
+  /** Ends the wait for probes, which a newer claim makes pointless. */
+  #interrupt: () => void = () => undefined;
 
   constructor(options: ControllerAddressesOptions) {
     const { configured, identity } = options;
@@ -57,7 +64,9 @@ export class ControllerAddresses {
   /** Chooses the address for the next attempt to connect: the most preferred one at which a controller listens. */
   async choose(): Promise<void> {
     this.#attempts += 1;
-    if (this.#attempts === 1 && this.#confirmed === this.#options.configured) return;
+    const { configured, alternatives = [] } = this.#options;
+    const isSingle = alternatives.length === 0 && this.#claim?.storeId === undefined;
+    if (this.#attempts === 1 && this.#confirmed === configured && isSingle) return;
     let claim: SignedClaim | undefined;
     do {
       claim = this.#claim;
@@ -88,10 +97,12 @@ export class ControllerAddresses {
     if (claim === undefined || claim.text === text) return undefined;
     // Older versions send no claim. The present controller may have been downgraded to one.
     if (text === undefined && (claim.term === 1 || this.#address === this.#confirmed)) return undefined;
+    const former = readClaim(text, this.#options.identity.manifestPublicKeyPem);
+    const wasVotedOut = claim.storeId !== undefined && claim.storeId === former?.storeId;
     return new ShoalError(
       'controller-replaced',
       `the controller at ${this.#address} was replaced by the one on ${claim.host}`,
-      { hint: 'stop it, or run `shoal controller take-over` on its host' },
+      wasVotedOut ? {} : { hint: 'stop it, or run `shoal controller take-over` on its host' },
     );
   }
 
@@ -104,10 +115,13 @@ export class ControllerAddresses {
   }
 
   #candidates(): string[] {
-    const { configured } = this.#options;
-    const { term = 1, addresses = [] } = this.#claim ?? {};
-    // Until the first takeover, the operator's choice of network comes first.
-    const all = [term === 1 ? configured : undefined, this.#confirmed, ...addresses, configured];
+    const configured = [this.#options.configured, ...(this.#options.alternatives ?? [])];
+    const { term = 1, addresses = [], followers } = this.#claim ?? {};
+    const leads = (address: string) =>
+      addresses.includes(formatAddress(parseAddress(address, defaultControllerPort)));
+    // The operator's choice of network comes first, if it is known to lead to the claim's holder.
+    const chosen = configured.filter((address) => (followers === undefined ? term === 1 : leads(address)));
+    const all = [...chosen, this.#confirmed, ...addresses, ...configured, ...(followers ?? [])];
     return [...new Set(all.filter((address) => address !== undefined))];
   }
 
@@ -118,8 +132,11 @@ export class ControllerAddresses {
     const probes = [...candidates]
       .sort((a, b) => failedAt(a) - failedAt(b))
       .map((address) => ({ address, listens: this.#options.listens(address) }));
+    const interrupted = new Promise<false>((resolve) => {
+      this.#interrupt = () => resolve(false);
+    });
     for (const { address, listens } of probes) {
-      if (!(await listens)) continue;
+      if (!(await Promise.race([interrupted, listens]))) continue;
       // It counts as failed until it is confirmed.
       this.#failed.set(address, this.#attempts);
       return address;
@@ -138,7 +155,10 @@ export class ControllerAddresses {
     if (claim === undefined || !supersedes(claim, before)) return false;
     const { term, host, addresses, holder } = claim;
     if (holder !== before?.holder) this.#confirmed = undefined;
+    // The new leader may have refused this node a moment ago, as a follower.
+    if (term !== before?.term) this.#failed.clear();
     this.#claim = claim;
+    this.#interrupt();
     this.#options.logger.info({ term, host, addresses }, "received the controller's addresses");
     this.#save();
     return true;

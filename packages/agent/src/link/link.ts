@@ -94,6 +94,8 @@ export class ControllerLink {
   #running: Promise<void> | undefined;
   #wake: () => void = () => undefined;
   #lastError = '';
+  /** The newest claim when the last connection was dialed, or when its controller last sent something. */
+  #linkClaim: string | undefined;
 
   constructor(options: LinkOptions) {
     const { backoff = new Backoff(), converger, logger } = options;
@@ -186,7 +188,8 @@ export class ControllerLink {
       if (this.#stopped) break;
       if (welcomed) this.#backoff.reset();
       else this.#options.controller.search(error);
-      const waitMs = this.#backoff.next(retryAfterMs, this.#options.longestWait?.());
+      const hasMoved = retryAfterMs === 0 && this.#linkClaim !== this.#options.controller.claim;
+      const waitMs = hasMoved ? 0 : this.#backoff.next(retryAfterMs, this.#options.longestWait?.());
       this.#state = 'waiting';
       // Start the wait first, so that no wake-up is lost while the error is examined.
       const waited = this.#pause(waitMs);
@@ -211,6 +214,7 @@ export class ControllerLink {
   async #connectOnce(): Promise<StreamEnd> {
     const { controller } = this.#options;
     const identity = this.#options.identity();
+    this.#linkClaim = controller.claim;
     const client = linkClient(this.address, identity);
     const stream = new ControlStream({
       client,
@@ -251,6 +255,7 @@ export class ControllerLink {
   /** `identity`: the one of this connection. A renewed one is used from the next connection on. */
   #received(message: ControllerMessage__Output, identity: NodeIdentity): void {
     const { converger } = this.#options;
+    if (this.#state === 'connected') this.#linkClaim = this.#options.controller.claim;
     if (message.removed) {
       this.#options.removed();
       return;

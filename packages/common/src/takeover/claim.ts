@@ -3,11 +3,11 @@ import { signDocument, verifyDocument } from '../identity/signing.js';
 /** Which controller manages a cluster, and where it is. Signed with the cluster's key, which no node has. */
 export interface ControllerClaim {
   readonly kind: 'controller-claim';
-  /** Starts at 1 and rises with each takeover. */
+  /** Starts at 1 and rises with each takeover and each election. */
   readonly term: number;
   /** Orders the claims of one term, ms since the epoch. Rises with each claim, whatever the clock says. */
   readonly issuedAt: number;
-  /** Identifies one copy of the cluster's data. Controllers that share their data share a claim. */
+  /** Identifies the controller by its machine and data directory. */
   readonly holder: string;
   /** Host name, for people. */
   readonly host: string;
@@ -15,6 +15,10 @@ export interface ControllerClaim {
   readonly addresses: readonly string[];
   /** Where other controllers exchange claims with the holder, host:port. */
   readonly gossipAddresses: readonly string[];
+  /** Identifies the store that the holder shares with other controllers. Absent with the embedded store. */
+  readonly storeId?: string;
+  /** Where those other controllers listen, host:port. They direct agents to the leader. */
+  readonly followers?: readonly string[];
 }
 
 /** A verified claim, with the text in which it is stored and passed on. */

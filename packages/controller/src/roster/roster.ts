@@ -36,6 +36,8 @@ export interface Leader extends Member {
 
 /** The controllers that share a store. While etcd is unavailable, it has the last known values. */
 export interface Roster {
+  /** Identifies the store. A copy of its data in another store has another id. */
+  readonly storeId: string;
   readonly self: Member;
   /** By name, including this one. A dead controller stays until it is removed. */
   members(): readonly Member[];

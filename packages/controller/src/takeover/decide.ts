@@ -25,22 +25,50 @@ export interface Decision {
 
 /** Whether a claim names exactly this place. */
 export function isClaimOf(place: Place, claim: ControllerClaim | undefined): boolean {
-  const text = ({ holder, host, addresses, gossipAddresses }: Place) =>
-    JSON.stringify([holder, host, addresses, gossipAddresses]);
+  const text = ({ holder, host, addresses, gossipAddresses, storeId, followers }: Place) =>
+    JSON.stringify([holder, host, addresses, gossipAddresses, storeId, followers]);
   return claim !== undefined && text(claim) === text(place);
+}
+
+/** Whether a claim is from a controller that shares its store with the one at this place. */
+export function sharesStore(place: Place, claim: ControllerClaim | undefined): boolean {
+  return place.storeId !== undefined && place.storeId === claim?.storeId;
+}
+
+/** Controllers that were replaced may still hold elections. Their terms must never catch up. */
+const termsForElections = 1_000_000;
+
+/** The term in which the controller at this place replaces the holder of a claim. */
+export function termAfter(place: Place, claim: ControllerClaim): number {
+  return claim.term + (claim.storeId === undefined || sharesStore(place, claim) ? 1 : termsForElections);
+}
+
+/** Whether this controller is one of those that a claim names, and has changed to another store since. */
+export function hasChangedStore(place: Place, claim: ControllerClaim | undefined): boolean {
+  if (claim === undefined || claim.storeId === place.storeId) return false;
+  const { holder, addresses } = place;
+  const wasFollower =
+    addresses.length > 0 && addresses.every((address) => claim.followers?.includes(address));
+  return wasFollower || claim.holder === holder;
 }
 
 /** What a controller does without an operator. Only an operator ends a standby. */
 export function decide(situation: Situation): Decision {
-  const { place, claim, isNews, role, hasRival, isExpected, startedAt } = situation;
+  const { place, claim, isNews, role, hasRival, isExpected } = situation;
   if (role === 'standby' || hasRival) return { role: 'standby' };
-  if (isClaimOf(place, claim)) return { role: 'active' };
-  if (claim?.holder === place.holder) {
-    // Either this host's address has changed, or a clone of the machine issued the claim while this one ran.
-    const isFromClone = isNews && claim.issuedAt >= startedAt;
-    return isFromClone ? { role: 'standby' } : { role: 'active', term: claim.term };
-  }
+  const next: Decision = { role: 'active', term: claim === undefined ? 1 : termAfter(place, claim) };
+  // The election has decided. The store refuses the claim of a controller that has lost it since.
+  if (sharesStore(place, claim) && (role === 'waiting' || isNews)) return next;
+  if (claim?.holder === place.holder && claim.storeId === place.storeId)
+    return withOwnClaim(situation, claim);
   if (isNews) return { role: 'standby' };
   // A backup that was only restored for a test must not draw the nodes to itself.
-  return isExpected ? { role: 'active', term: (claim?.term ?? 0) + 1 } : { role: 'waiting' };
+  return isExpected || hasChangedStore(place, claim) ? next : { role: 'waiting' };
+}
+
+function withOwnClaim({ place, isNews, startedAt }: Situation, claim: ControllerClaim): Decision {
+  if (isClaimOf(place, claim)) return { role: 'active' };
+  // Either an address has changed, or a clone of the machine issued the claim while this one ran.
+  const isFromClone = isNews && claim.issuedAt >= startedAt;
+  return isFromClone ? { role: 'standby' } : { role: 'active', term: claim.term };
 }

@@ -4,7 +4,7 @@ import { hostname, networkInterfaces } from 'node:os';
 import { type ControllerClaim, formatAddress, isWildcard, parseAddress } from '@shoal/common';
 
 /** The part of a claim that says who and where a controller is. */
-export type Place = Pick<ControllerClaim, 'holder' | 'host' | 'addresses' | 'gossipAddresses'>;
+export type Place = Omit<ControllerClaim, 'kind' | 'term' | 'issuedAt'>;
 
 /** Most addresses in a claim. */
 const maxAddresses = 16;

@@ -16,16 +16,17 @@ import { keys } from '../store/keys.js';
 import { SerialQueue } from '../store/serial-queue.js';
 import type { Store } from '../store/store.js';
 import { Contacts } from './contacts.js';
-import { decide, isClaimOf } from './decide.js';
+import { decide, hasChangedStore, isClaimOf, sharesStore, termAfter } from './decide.js';
 import { standbyError } from './notices.js';
 import type { Place } from './own-place.js';
 
 /** Pause between two rounds of calls to disconnected nodes and other controllers, ms. */
 const roundMs = 10_000;
 
-interface StoredClaim {
+/** What the store holds under `keys.controllers`. */
+export interface StoredClaim {
   readonly claim: string | undefined;
-  /** The holder that is on standby. A copy of its data isn't. */
+  /** The holder, or the shared store, that is on standby. A copy of its data isn't. */
   readonly standby?: string;
 }
 
@@ -96,7 +97,10 @@ export class Takeover {
     };
   }
 
-  /** Finds this controller's role. Call it as soon as the gRPC server is bound to `grpc`: agents wait for it. */
+  /**
+   * Finds this controller's role. Call it as soon as the gRPC server is bound to `grpc`: agents wait for it.
+   * @throws ShoalError if an elected leader can't store its claim
+   */
   async start(grpc: string): Promise<void> {
     const { store, cluster, nodes, place } = this.#parts;
     this.#grpc = grpc;
@@ -104,7 +108,8 @@ export class Takeover {
     await this.#queue.run(async () => {
       const stored = (await getJson<StoredClaim>(store, keys.controllers))?.value;
       this.#claim = readClaim(stored?.claim, cluster.signingKey.publicKeyPem);
-      if (stored?.standby === this.#place.holder) this.#use('standby', this.#claim);
+      const { holder, storeId = holder } = this.#place;
+      if (stored?.standby === holder || stored?.standby === storeId) this.#use('standby', this.#claim);
       else await this.#review([], nodes.gossipAddresses().length === 0);
     });
     this.#callIn(0);
@@ -116,10 +121,19 @@ export class Takeover {
     await this.#queue.idle();
   }
 
+  /** Issues the claim again if controllers were added or removed. */
+  followersChanged(): void {
+    if (this.#grpc === '') return;
+    const { followers = [] } = this.#parts.place(this.#grpc);
+    if (followers.join() === (this.#place.followers ?? []).join()) return;
+    this.#place = { ...this.#place, followers };
+    void this.#queueReview([]);
+  }
+
   /** An agent connects with the newest claim that it knows. Check `role` afterwards. Never rejects. */
   async agentArrived(claim: string | undefined): Promise<void> {
     if (this.#role !== 'active' || this.#newest([claim]) !== this.#claim)
-      await this.#queue.run(() => this.#review([claim], true));
+      await this.#queueReview([claim], true);
   }
 
   /** @throws ShoalError `failed_precondition` on standby */
@@ -131,8 +145,7 @@ export class Takeover {
   async answer(request: ClaimMessage): Promise<ClaimMessage | undefined> {
     if (request.clusterId !== this.#parts.cluster.id || this.#grpc === '') return undefined;
     // Not awaited, because the review may call the sender.
-    if (this.#newest([request.claim]) !== this.#claim)
-      void this.#queue.run(() => this.#review([request.claim]));
+    if (this.#newest([request.claim]) !== this.#claim) void this.#queueReview([request.claim]);
     return this.#contacts.answer(request);
   }
 
@@ -149,7 +162,7 @@ export class Takeover {
       const newest = this.#newest(claims);
       if (this.#role === 'active' && newest === this.#claim) return;
       // Data from before the first claim may have a copy that has begun term 1.
-      const claim = this.#issue((newest?.term ?? 1) + 1, newest);
+      const claim = this.#issue(newest === undefined ? 2 : termAfter(this.#place, newest), newest);
       await this.#store('active', claim);
       this.#use('active', claim, by);
     });
@@ -157,7 +170,13 @@ export class Takeover {
     return this.view();
   }
 
-  /** Decides on the role again, with claims from other members. Must run in the queue. Never rejects. */
+  async #queueReview(received: readonly (string | undefined)[], isExpected = false): Promise<void> {
+    await this.#queue
+      .run(() => this.#review(received, isExpected))
+      .catch((err: unknown) => this.#notStored(err));
+  }
+
+  /** Decides on the role again, with claims from other members. Must run in the queue. */
   async #review(received: readonly (string | undefined)[], isExpected = false): Promise<void> {
     if (this.#stopping.signal.aborted) return;
     const place = this.#place;
@@ -165,20 +184,32 @@ export class Takeover {
     const facts = { place, role: this.#role, isExpected, startedAt: this.#startedAt };
     const decideOn = (claim: SignedClaim | undefined, hasRival: boolean) =>
       decide({ ...facts, claim, hasRival, isNews: claim !== this.#claim });
-    const isClear = isClaimOf(place, known) || decideOn(known, false).role === 'standby';
-    const { claims, rivals } = await this.#contacts.call(isClear ? [] : (known?.gossipAddresses ?? []));
+    const isClear =
+      isClaimOf(place, known) || sharesStore(place, known) || decideOn(known, false).role === 'standby';
+    const { claims, rivals } = await this.#contacts.call(isClear ? [] : this.#witnesses(known));
     const newest = this.#newest([...received, ...claims]);
     const { role, term } = decideOn(newest, rivals.includes(newest?.text));
     const claim = term === undefined ? newest : this.#issue(term, newest);
     if (role === this.#role && claim === this.#claim) return;
-    const isStored = role === 'active' && claim === this.#claim;
+    // Only the store knows for certain that this controller still leads.
+    const isFenced = term !== undefined && place.storeId !== undefined;
+    if (isFenced) await this.#store(role, claim);
+    const isStored = isFenced || (role === 'active' && claim === this.#claim);
     // A full disk must not keep a former controller active. Nodes deliver the claim again after a restart.
     this.#use(role, claim);
     this.#callIn(0);
     if (isStored) return;
-    await this.#store(role, claim).catch((err: unknown) =>
-      this.#parts.logger.error({ err }, "the controller's claim was not stored"),
-    );
+    await this.#store(role, claim).catch((err: unknown) => this.#notStored(err));
+  }
+
+  #notStored(err: unknown): void {
+    this.#parts.logger.error({ err }, "the controller's claim was not stored");
+  }
+
+  /** Who can show that a claim is outdated or still in use. Only the nodes know of later elections elsewhere. */
+  #witnesses(claim: SignedClaim | undefined): string[] {
+    const mayHaveElected = claim?.storeId !== undefined && hasChangedStore(this.#place, claim);
+    return [...(claim?.gossipAddresses ?? []), ...(mayHaveElected ? this.#missing() : [])];
   }
 
   #newest(texts: readonly (string | undefined)[]): SignedClaim | undefined {
@@ -200,7 +231,7 @@ export class Takeover {
   }
 
   async #store(role: ControllerRole, claim: SignedClaim | undefined): Promise<void> {
-    const standby = role === 'standby' ? { standby: this.#place.holder } : {};
+    const standby = role === 'standby' ? { standby: this.#place.storeId ?? this.#place.holder } : {};
     const stored: StoredClaim = { claim: claim?.text, ...standby };
     await this.#parts.store.transact({ writes: [putJson(keys.controllers, stored)] });
   }
@@ -242,6 +273,6 @@ export class Takeover {
     const place = this.#parts.place(this.#grpc);
     // Only a new address counts. One that is missing may belong to a card whose cable is out for a while.
     if (place.addresses.some((address) => !this.#place.addresses.includes(address))) this.#place = place;
-    await this.#queue.run(() => this.#review(claims));
+    await this.#queueReview(claims);
   }
 }

@@ -7,6 +7,7 @@ export const agentReasons = {
   'agent-token-missing': 'failed_precondition',
   'agent-token-unreadable': 'failed_precondition',
   'controller-closed-stream': 'unavailable',
+  'controller-is-follower': 'unavailable',
   'controller-message-lost': 'unavailable',
   'controller-other-cluster': 'permission_denied',
   'controller-replaced': 'failed_precondition',
