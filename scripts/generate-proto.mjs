@@ -10,7 +10,7 @@ const root = new URL('..', import.meta.url).pathname;
 const require = createRequire(join(root, 'packages/common/package.json'));
 const protobuf = createRequire(require.resolve('@grpc/proto-loader'))('protobufjs');
 const target = join(root, 'packages/common/src/proto/generated');
-const files = ['enrollment', 'link', 'operations'].map((name) => `shoal/v1/${name}.proto`);
+const files = ['enrollment', 'link', 'operations', 'peers'].map((name) => `shoal/v1/${name}.proto`);
 
 function generate(out) {
   execFileSync(

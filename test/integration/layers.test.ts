@@ -9,6 +9,7 @@ import { t } from 'tap';
 const layers = {
   controller: [
     ['.'],
+    ['front'],
     ['api', 'link'],
     ['operations'],
     ['enrol', 'changes', 'recovery', 'status'],
@@ -26,6 +27,7 @@ const layers = {
     ['manifests', 'cluster'],
     ['audit'],
     ['telemetry'],
+    ['peers'],
     ['etcd'],
     ['store', 'roster'],
     ['config'],

@@ -5,6 +5,7 @@ import { type ClusterIdentity, openClusterIdentity } from './cluster/cluster-ide
 import { hostsOf, ServerCertificate } from './cluster/server-certificate.js';
 import type { ControllerConfig } from './config.js';
 import type { ControllerOptions } from './controller-options.js';
+import { openServers, type Servers } from './open-servers.js';
 import { openTelemetry, type Telemetry } from './open-telemetry.js';
 import type { Roster } from './roster/roster.js';
 import type { Store } from './store/store.js';
@@ -29,7 +30,7 @@ export interface StoredCluster {
 
 /** What lives as long as the process, whether it leads or not. */
 export interface Foundation extends Setup, StoredCluster {
-  readonly certificate: ServerCertificate;
+  readonly servers: Servers;
   readonly telemetry: Telemetry;
   /** Finds a node's site. It is set once the state is open. */
   readonly sites: { of: (node: string) => string | undefined };
@@ -75,5 +76,6 @@ export async function openFoundation(base: Setup & StoredCluster, stops: Parts):
   stops.add('certificate', () => certificate.stop());
   const sites: Foundation['sites'] = { of: () => undefined };
   const telemetry = await openTelemetry({ ...base, siteOf: (node) => sites.of(node) }, stops);
-  return { ...base, certificate, telemetry, sites };
+  const servers = await openServers({ ...base, certificate }, stops);
+  return { ...base, servers, telemetry, sites };
 }

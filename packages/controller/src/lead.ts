@@ -1,4 +1,4 @@
-import { formatAddress, type Logger, type Parts } from '@shoal/common';
+import type { Logger, Parts } from '@shoal/common';
 import type { Foundation } from './foundation.js';
 import type { Leadership } from './leader-base.js';
 import { renewLeases } from './license/cluster-license.js';
@@ -51,23 +51,23 @@ function renewRegularly(
 
 /** Opens the core and serves it, until `stops` is stopped. */
 export async function lead(foundation: Foundation, leadership: Leadership, stops: Parts): Promise<Leading> {
-  const { config, certificate } = foundation;
+  const { config, servers } = foundation;
   const core = await openCore(foundation, leadership, stops);
   const { state, parts, membership, timeline, logger } = core;
-  const grpc = await openGrpcServer({ ...core, config, certificate });
+  const grpc = await openGrpcServer({ ...core, config, servers });
   stops.add('grpc', () => grpc.stop());
   await core.takeover.start(grpc.address);
   core.access.commandAddresses.listening(grpc.address);
   const keepCredentials = (): Promise<string> => core.access.adminCredentials.keep();
   const credentialsFile = await keepCredentials();
   renewRegularly(state, keepCredentials, logger, stops);
-  const http = await openHttpServer({ ...core, config, certificate });
+  const http = await openHttpServer({ ...core, config, servers });
   stops.add('http', () => http.close());
   stops.add('followers of the audit log', () => core.auditKeeper.interrupt());
   core.access.sso?.start();
   stops.add('single sign-on', () => core.access.sso?.stop());
   stops.add('followers of events', () => timeline.endFollowers());
-  const addresses = { http: formatAddress(http.address), grpc: grpc.address, gossip: membership.address };
+  const addresses = { ...servers.addresses, gossip: membership.address };
   const link = http.firstRunUrl === undefined ? {} : { firstRunUrl: http.firstRunUrl };
   const reload = (): Promise<void> =>
     core.access.consoleCertificate.reload().then(() => state.license.reload());

@@ -11,7 +11,7 @@ import { tokenNotices } from './api-tokens/token-notices.js';
 import { createAuditLog } from './audit/audit.js';
 import { type CliAccess, createCliAccess } from './cli-login/create-cli-access.js';
 import type { ClusterIdentity } from './cluster/cluster-identity.js';
-import { ConsoleCertificate } from './cluster/console-certificate.js';
+import type { ConsoleCertificate } from './cluster/console-certificate.js';
 import type { ControllerConfig } from './config.js';
 import { AccountFactors } from './second-factor/account-factors.js';
 import { LoginFactors } from './second-factor/login-factors.js';
@@ -24,6 +24,7 @@ import { openSealingKey } from './vault/sealing-key.js';
 export interface AccessComponents {
   readonly config: ControllerConfig;
   readonly cluster: ClusterIdentity;
+  readonly consoleCertificate: ConsoleCertificate;
   readonly store: Store;
   readonly timeline: Pick<Timeline, 'add'>;
   readonly logger: Logger;
@@ -53,6 +54,7 @@ export interface Access extends CliAccess {
 export async function openAccess({
   config,
   cluster,
+  consoleCertificate,
   store,
   logger,
   timeline,
@@ -62,7 +64,6 @@ export async function openAccess({
   const sessions = createSessions(store, now);
   const checkLogin = createLogin(users, now, logger);
   const consoleAddress = consoleAddressOf(config);
-  const consoleCertificate = new ConsoleCertificate(config.http, logger, now);
   const proxies = new Proxies(config.http.trustedProxies, now);
   const sealingKey = await openSealingKey(config.dataDir, store);
   const sso = await openSingleSignOn(config.sso, {

@@ -57,7 +57,7 @@ async function checkBlueprints(library: BlueprintLibrary, logger: Logger): Promi
 }
 
 /** The controller without its servers. */
-export interface Core extends Omit<GrpcServerComponents, 'config' | 'certificate'> {
+export interface Core extends Omit<GrpcServerComponents, 'config' | 'servers'> {
   readonly timeline: Timeline;
   readonly parts: OperationParts;
   readonly metrics: Metrics;
@@ -144,7 +144,8 @@ export async function openCore(foundation: Foundation, leadership: Leadership, s
   });
   await upgrades.open();
   stops.add('upgrades', () => upgrades.stop());
-  const access = await openAccess({ config, timeline, store, cluster, logger, now });
+  const { consoleCertificate } = foundation.servers;
+  const access = await openAccess({ config, consoleCertificate, timeline, store, cluster, logger, now });
   const alerts = new Alerts({
     ...state,
     isMuted: () => takeover.role !== 'active',

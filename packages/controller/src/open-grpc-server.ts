@@ -7,15 +7,14 @@ import {
 } from '@shoal/common';
 import type { ClusterIdentity } from './cluster/cluster-identity.js';
 import type { Membership } from './cluster/membership.js';
-import type { ServerCertificate } from './cluster/server-certificate.js';
 import type { ControllerConfig } from './config.js';
 import { Admission } from './link/admission.js';
 import { Callers } from './link/callers.js';
-import { type GrpcService, type RunningGrpcServer, startGrpcServer, unary } from './link/grpc-server.js';
+import { type GrpcService, type RunningGrpcServer, unary } from './link/grpc-server.js';
 import { createLinkHandlers } from './link/link-service.js';
-import { MutualTlsCredentials } from './link/mutual-tls.js';
 import { Operators } from './link/operators.js';
 import type { Access } from './open-access.js';
+import type { Servers } from './open-servers.js';
 import type { Dispatcher } from './operations/dispatcher.js';
 import { createOperationsHandlers } from './operations/grpc-handlers.js';
 import type { Recovery } from './recovery/recovery.js';
@@ -35,7 +34,7 @@ export interface GrpcServerComponents {
   readonly recovery: Recovery;
   readonly store: Store;
   readonly membership: Membership;
-  readonly certificate: ServerCertificate;
+  readonly servers: Servers;
   readonly takeover: Takeover;
   readonly dispatcher: Dispatcher;
   readonly logs: LogStorage;
@@ -86,12 +85,12 @@ function enrollment(parts: GrpcServerComponents, callers: Callers): GrpcService 
 }
 
 /**
- * Starts the gRPC server: enrollment, agents, operations. Stopping it notifies all agents, so that they
+ * Serves the gRPC port: enrollment, agents, operations. Stopping it notifies all agents, so that they
  * reconnect later.
  */
 export async function openGrpcServer(parts: GrpcServerComponents): Promise<RunningGrpcServer> {
   const stopping = new AbortController();
-  const { cluster, state, certificate, now } = parts;
+  const { cluster, state, servers, now } = parts;
   const { nodes, drains, leases, stepEvents, events } = state;
   const callers = new Callers({
     clusterId: cluster.id,
@@ -124,26 +123,20 @@ export async function openGrpcServer(parts: GrpcServerComponents): Promise<Runni
   const { dispatcher, access } = parts;
   const operators = new Operators({ ...access, callers, audit: dispatcher.audit, now });
   const operations = createOperationsHandlers({ dispatcher, identify: (call) => operators.identify(call) });
-  const credentials = new MutualTlsCredentials(certificate.current, cluster.authority.certificatePem);
-  certificate.onRenewed((identity) => credentials.replace(identity));
-  const server = await startGrpcServer({
-    listen: parts.config.grpc.listen,
-    credentials,
-    services: [
-      enrollment(parts, callers),
-      { definition: proto().Link.service, handlers: link },
-      { definition: proto().Operations.service, handlers: operations },
-    ],
-  });
+  const detach = servers.grpc.attach([
+    enrollment(parts, callers),
+    { definition: proto().Link.service, handlers: link },
+    { definition: proto().Operations.service, handlers: operations },
+  ]);
   return {
-    address: server.address,
+    address: servers.addresses.grpc,
     stop: async () => {
       stopping.abort();
       for (const session of nodes.sessions()) {
         session.close(new ShoalError('controller-stopping', 'The controller is stopping'));
       }
       events.close();
-      await server.stop();
+      await detach();
     },
   };
 }

@@ -1,27 +1,21 @@
 import { parseAddress } from '@shoal/common';
 import { type ApiServer, type ApiServerOptions, createApiServer } from './api/server.js';
-import type { ServerCertificate } from './cluster/server-certificate.js';
 import type { ControllerConfig } from './config.js';
 import type { Access } from './open-access.js';
-import { consoleDirectory, usesTls } from './surroundings.js';
+import type { Servers } from './open-servers.js';
+import { consoleDirectory } from './surroundings.js';
 
 export interface HttpServerComponents
   extends Pick<ApiServerOptions, 'dispatcher' | 'store' | 'metrics' | 'timeline' | 'logger' | 'now'> {
   readonly config: Pick<ControllerConfig, 'http' | 'dataDir'>;
   readonly access: Access;
-  readonly certificate: ServerCertificate;
+  readonly servers: Servers;
 }
 
-/** How often the operator's certificate is read again, ms. */
-const reloadMs = 60_000;
-
-/** Starts the HTTP server: console and API. */
+/** Serves console and API on the HTTP port, until it is closed. */
 export async function openHttpServer(parts: HttpServerComponents): Promise<ApiServer> {
-  const { config, certificate, dispatcher, store, metrics, timeline, logger, now } = parts;
-  const tls = usesTls(config.http);
-  const own = parts.access.consoleCertificate;
-  await own.reload();
-  const identity = () => own.current ?? certificate.current;
+  const { config, servers, dispatcher, store, metrics, timeline, logger, now } = parts;
+  parts.access.consoleAddress.listensOn(parseAddress(servers.addresses.http).port);
   const consoleDir = consoleDirectory();
   const server = await createApiServer({
     ...parts.access,
@@ -31,14 +25,15 @@ export async function openHttpServer(parts: HttpServerComponents): Promise<ApiSe
     timeline,
     logger,
     now,
-    listen: parseAddress(config.http.listen),
     publicUrl: config.http.publicUrl,
     dataDir: config.dataDir,
-    ...(tls ? { tls: identity() } : {}),
     ...(consoleDir === undefined ? {} : { consoleDir }),
   });
-  if (!tls) return server;
-  for (const source of [own, certificate]) source.onRenewed(() => server.renewTls(identity()));
-  const reloading = setInterval(() => void own.reload(), reloadMs).unref();
-  return { ...server, close: () => server.close().finally(() => clearInterval(reloading)) };
+  const detach = servers.http.attach(server.handle);
+  return {
+    ...server,
+    close: async () => {
+      await Promise.all([detach(), server.close()]);
+    },
+  };
 }

@@ -5,7 +5,14 @@ import { ShoalError } from '../errors/shoal-error.js';
 import { toPem } from './certificate-request.js';
 import { validateNodeName } from './node-name.js';
 import type { OperatorRole } from './principal.js';
-import { certificateFingerprint, generationUri, nodeUri, operatorUri, userUri } from './principal.js';
+import {
+  certificateFingerprint,
+  controllerUri,
+  generationUri,
+  nodeUri,
+  operatorUri,
+  userUri,
+} from './principal.js';
 import { controllerServerName } from './server-name.js';
 import { loadX509 } from './x509.js';
 
@@ -182,6 +189,18 @@ export class CertificateAuthority {
       names.push({ type: 'url', value: generationUri(options.clusterId, options.generation) });
     const { days, now = Date.now() } = options;
     return this.#issueWithKey({ commonName: options.name, names, usage: 'clientAuth', days, now });
+  }
+
+  /** Issues a client certificate with its key, for a controller's calls to the other controllers. */
+  issueController(options: {
+    clusterId: string;
+    name: string;
+    days: number;
+    now: number;
+  }): Promise<IssuedIdentity> {
+    const { clusterId, name, days, now } = options;
+    const names = [{ type: 'url', value: controllerUri(clusterId, name) } as const];
+    return this.#issueWithKey({ commonName: `controller ${name}`, names, usage: 'clientAuth', days, now });
   }
 
   async #issueWithKey(leaf: Leaf): Promise<IssuedIdentity> {

@@ -38,6 +38,11 @@ export function userUri(clusterId: string, name: string): string {
   return `shoal://${clusterId}/user/${Buffer.from(name).toString('base64url')}`;
 }
 
+/** The URI that identifies a controller to the other controllers. */
+export function controllerUri(clusterId: string, name: string): string {
+  return `shoal://${clusterId}/controller/${encodeURIComponent(name)}`;
+}
+
 /** An operator's generation. It is a URI of its own, which older controllers ignore. */
 export function generationUri(clusterId: string, generation: number): string {
   return `shoal://${clusterId}/generation/${generation}`;

@@ -5,6 +5,7 @@ import { descriptorJson } from './generated/descriptor.js';
 import type { ProtoGrpcType as EnrollmentTypes } from './generated/enrollment.js';
 import type { ProtoGrpcType as LinkTypes } from './generated/link.js';
 import type { ProtoGrpcType as OperationsTypes } from './generated/operations.js';
+import type { ProtoGrpcType as PeersTypes } from './generated/peers.js';
 import { serviceDescriptor } from './service-descriptor.js';
 
 export type { AgentMessage, AgentMessage__Output } from './generated/shoal/v1/AgentMessage.js';
@@ -34,6 +35,8 @@ export type { Offer, Offer__Output } from './generated/shoal/v1/Offer.js';
 export type { OperationRequest__Output } from './generated/shoal/v1/OperationRequest.js';
 export type { OperationResponse, OperationResponse__Output } from './generated/shoal/v1/OperationResponse.js';
 export type { OperationsClient, OperationsHandlers } from './generated/shoal/v1/Operations.js';
+export type { PeerData, PeerData__Output } from './generated/shoal/v1/PeerData.js';
+export type { PeersClient, PeersHandlers } from './generated/shoal/v1/Peers.js';
 export type { RenewRequest__Output } from './generated/shoal/v1/RenewRequest.js';
 export type { RepairRequest__Output } from './generated/shoal/v1/RepairRequest.js';
 export type { RepairResult, RepairResult__Output } from './generated/shoal/v1/RepairResult.js';
@@ -49,7 +52,10 @@ export type { TrafficCounts, TrafficCounts__Output } from './generated/shoal/v1/
 export type { TrafficSlot, TrafficSlot__Output } from './generated/shoal/v1/TrafficSlot.js';
 export type { Welcome, Welcome__Output } from './generated/shoal/v1/Welcome.js';
 
-type Services = EnrollmentTypes['shoal']['v1'] & LinkTypes['shoal']['v1'] & OperationsTypes['shoal']['v1'];
+type Services = EnrollmentTypes['shoal']['v1'] &
+  LinkTypes['shoal']['v1'] &
+  OperationsTypes['shoal']['v1'] &
+  PeersTypes['shoal']['v1'];
 
 const loaded = new Map<string, unknown>();
 
@@ -81,13 +87,16 @@ const all = {
   get Operations() {
     return load('Operations') as Services['Operations'];
   },
+  get Peers() {
+    return load('Peers') as Services['Peers'];
+  },
 };
 
 /**
  * The services of `proto/shoal/v1` for grpc-js: client constructors, whose `.service` is the server
  * definition. Each is loaded on first use.
  */
-export function services(): Pick<Services, 'Enrollment' | 'Link' | 'Operations'> {
+export function services(): Pick<Services, 'Enrollment' | 'Link' | 'Operations' | 'Peers'> {
   return all;
 }
 

@@ -1,5 +1,5 @@
 import type { ServiceError } from '@grpc/grpc-js';
-import { Metadata } from '@grpc/grpc-js';
+import { Metadata, status } from '@grpc/grpc-js';
 import type { Problem, ShoalErrorJson } from '../errors/shoal-error.js';
 import { ShoalError } from '../errors/shoal-error.js';
 import { codeOfGrpcStatus, errorStatus } from '../errors/status.js';
@@ -32,6 +32,13 @@ export function fromServiceError(error: unknown): ShoalError {
   if (typeof code !== 'number') return ShoalError.from(error);
   const message = details === undefined || details === '' ? `gRPC status ${code}` : reasonIn(details);
   return new ShoalError(codeOfGrpcStatus(code), message, { cause: error });
+}
+
+/** Whether a grpc-js call ended without an answer from the server. */
+export function isConnectionFailure(error: unknown): boolean {
+  const { code = status.OK, metadata } = error as Partial<ServiceError>;
+  const unanswered = [status.UNAVAILABLE, status.CANCELLED, status.INTERNAL, status.DEADLINE_EXCEEDED];
+  return unanswered.includes(code) && !metadata?.get(errorMetadataKey).length;
 }
 
 /**

@@ -66,7 +66,7 @@ function writeError(response: ServerResponse, thrown: unknown): void {
 }
 
 /** Waits until the client has read what was written. One that reads nothing for a minute is disconnected. */
-async function caughtUp(response: ServerResponse, signal: AbortSignal): Promise<void> {
+export async function caughtUp(response: ServerResponse, signal: AbortSignal): Promise<void> {
   const stalled = setTimeout(() => response.destroy(), stalledMs);
   await whenWritable(response, signal);
   clearTimeout(stalled);

@@ -1,4 +1,4 @@
-import { createLogger, type Logger, type Role } from '@shoal/common';
+import { type Address, createLogger, formatAddress, type Logger, type Role } from '@shoal/common';
 import type { Test } from 'tap';
 import { ConsoleAddress } from '../access/console-address.js';
 import { createLogin } from '../access/login.js';
@@ -14,6 +14,7 @@ import { LoginFactors } from '../second-factor/login-factors.js';
 import { MemoryStore } from '../store/memory-store.js';
 import type { Store } from '../store/store.js';
 import type { EventDraft } from '../timeline/event-draft.js';
+import { type HttpListener, type HttpTls, listenHttp } from './http-listener.js';
 import { createMetrics } from './metrics.js';
 import { type ApiServer, type ApiServerOptions, createApiServer } from './server.js';
 
@@ -32,7 +33,7 @@ export interface FakeApi {
   readonly parts: FakeParts;
   readonly store: Store;
   readonly dispatcher: Dispatcher;
-  readonly server: ApiServer;
+  readonly server: ApiServer & Omit<HttpListener, 'close'> & { readonly url: string };
   readonly dataDir: string;
   /** Events that the server added to the timeline. */
   readonly events: readonly EventDraft[];
@@ -52,6 +53,8 @@ export const cluster: ApiTokensComponents['cluster'] = {
 export const password = 'correct horse battery';
 
 type FakeApiOptions = Partial<Omit<ApiServerOptions, 'dispatcher' | 'metrics' | 'timeline' | 'now'>> & {
+  readonly listen?: Address;
+  readonly tls?: HttpTls;
   readonly clock?: { now: number };
 };
 
@@ -91,15 +94,18 @@ export async function createFakeApi(t: Test, options: FakeApiOptions): Promise<F
   const dispatcher = createDispatcher({ parts, store, logger, now, observe: metrics.observeOperation });
   const dataDir = options.dataDir ?? t.testdir({});
   const events: EventDraft[] = [];
-  const server = await createApiServer({
+  const { listen = { host: '127.30.0.1', port: 0 }, tls } = options;
+  const listener = await listenHttp(listen, tls, (request, response) => routes.handle(request, response));
+  t.teardown(() => listener.close());
+  const url = `${tls === undefined ? 'http' : 'https'}://${formatAddress(listener.address)}`;
+  const routes: ApiServer = await createApiServer({
     consoleAddress: new ConsoleAddress({
-      listen: '127.30.0.1:0',
+      listen: formatAddress(listener.address),
       advertise: [],
       tls: options.tls !== undefined,
     }),
     proxies: new Proxies([], now),
     apiTokens: new ApiTokens({ store, cluster, audit: dispatcher.audit, now }),
-    listen: { host: '127.30.0.1', port: 0 },
     users: createUsers(store),
     checkLogin: createLogin(createUsers(store), now, logger),
     sessions: createSessions(store, now),
@@ -121,6 +127,7 @@ export async function createFakeApi(t: Test, options: FakeApiOptions): Promise<F
     now,
     dataDir,
   });
+  const server = { ...listener, ...routes, url };
   t.teardown(() => server.close());
   const request: FakeApi['request'] = (path, { method = 'GET', cookie, body, headers, csrf, signal } = {}) =>
     fetch(`${server.url}${path}`, {

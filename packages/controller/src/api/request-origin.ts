@@ -54,7 +54,7 @@ export function proxiedArrival(request: FastifyRequest): Arrival | undefined {
 }
 
 /** The text after `Authorization: Bearer`, which may be empty. Other schemes are meant for a proxy. */
-export function bearerOf({ headers }: FastifyRequest): string | undefined {
+export function bearerOf({ headers }: Pick<FastifyRequest, 'headers'>): string | undefined {
   return /^Bearer(?: +|$)(.*)$/i.exec(headers.authorization ?? '')?.[1];
 }
 

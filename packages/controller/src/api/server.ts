@@ -1,7 +1,6 @@
-import type { AddressInfo } from 'node:net';
-import { hostname } from 'node:os';
+import type { RequestListener } from 'node:http';
 import cookie from '@fastify/cookie';
-import { type Address, formatAddress, ignoreDiskFull, type Logger } from '@shoal/common';
+import { ignoreDiskFull, type Logger } from '@shoal/common';
 import { type FastifyInstance, type FastifyReply, type FastifyRequest, fastify } from 'fastify';
 import type { ConsoleAddress } from '../access/console-address.js';
 import { firstRunLink, offerFirstRun } from '../access/first-run.js';
@@ -11,7 +10,6 @@ import type { Sessions } from '../access/sessions.js';
 import type { Users } from '../access/users.js';
 import type { ApiTokens } from '../api-tokens/api-tokens.js';
 import type { CliLogins } from '../cli-login/cli-logins.js';
-import { listenFailure } from '../cluster/listen-failure.js';
 import type { Dispatcher } from '../operations/dispatcher.js';
 import { restPrefix } from '../operations/table.js';
 import type { LoginFactors } from '../second-factor/login-factors.js';
@@ -32,12 +30,6 @@ import { addSessionRoutes } from './session-routes.js';
 import { addSsoRoutes } from './sso-routes.js';
 import { defaultStreamLimits, StreamLimiter, type StreamLimits } from './stream-limiter.js';
 
-/** Certificate chain and key of the HTTP server. */
-export interface HttpTls {
-  readonly certificatePem: string;
-  readonly keyPem: string;
-}
-
 export interface ApiServerOptions extends OriginOptions {
   readonly consoleAddress: ConsoleAddress;
   readonly apiTokens: Pick<ApiTokens, 'verify'>;
@@ -55,10 +47,6 @@ export interface ApiServerOptions extends OriginOptions {
   readonly logger: Logger;
   /** Wall clock, ms since the epoch. */
   readonly now: () => number;
-  /** Port 0: any free one. */
-  readonly listen: Address;
-  /** Undefined: plain HTTP. */
-  readonly tls?: HttpTls;
   /** Holds `metrics-token`. */
   readonly dataDir: string;
   /** Built files of the console. Undefined: no console, the API alone. */
@@ -68,24 +56,20 @@ export interface ApiServerOptions extends OriginOptions {
   readonly heartbeatMs?: number;
 }
 
-/** The running HTTP server. */
+/** The leader's HTTP routes. */
 export interface ApiServer {
-  readonly address: Address;
-  /** Where it listens: `http://127.0.0.1:9897`. Links for people use `consoleAddress`. */
-  readonly url: string;
+  readonly handle: RequestListener;
   /**
    * The one-time link for creating the first administrator; undefined if there are users. It is also logged.
    */
   readonly firstRunUrl: string | undefined;
-  /** Uses a renewed certificate for new connections. */
-  renewTls(tls: HttpTls): void;
-  /** Ends all streams and connections. */
+  /** Ends all streams. */
   close(): Promise<void>;
 }
 
 const pruneMs = 3_600_000;
 
-/** Starts the HTTP server: console, REST, events, login, health, metrics. */
+/** Creates the HTTP routes: console, REST, events, login, health, metrics. */
 export async function createApiServer(options: ApiServerOptions): Promise<ApiServer> {
   const { store, users, sessions, logger, now } = options;
   const authentication = createAuthentication({ ...options, audit: options.dispatcher.audit });
@@ -120,21 +104,14 @@ export async function createApiServer(options: ApiServerOptions): Promise<ApiSer
   addInvitationRoutes(app, { ...options, audit: options.dispatcher.audit });
   await addOwnRoutes(app, options, authentication);
   await addConsoleFiles(app, options.consoleDir);
-  await listen(app, options.listen);
+  await app.ready();
   const pruning = setInterval(() => {
     sessions.prune().catch((err: unknown) => logger.warn({ err }, 'ended sessions not deleted'));
   }, pruneMs);
   pruning.unref();
-  const { port } = app.server.address() as AddressInfo;
-  options.consoleAddress.listensOn(port);
   return {
-    address: { host: options.listen.host, port },
-    url: urlOf(port, options),
+    handle: app.routing,
     firstRunUrl: await announceFirstRun(store, options.consoleAddress.url, logger),
-    renewTls({ certificatePem: cert, keyPem: key }) {
-      const { server } = app;
-      if ('setSecureContext' in server) (server as TlsServer).setSecureContext({ cert, key });
-    },
     async close() {
       clearInterval(pruning);
       streams.close();
@@ -143,42 +120,40 @@ export async function createApiServer(options: ApiServerOptions): Promise<ApiSer
   };
 }
 
-interface TlsServer {
-  setSecureContext(context: { cert: string; key: string }): void;
+/** The headers of all responses. */
+export function commonHeaders(publicUrl: string | undefined): Record<string, string> {
+  return { ...securityHeaders, ...transportHeaders(publicUrl) };
 }
 
-function createApp(options: ApiServerOptions): FastifyInstance {
-  const { tls, logger, metrics } = options;
-  const headers = { ...securityHeaders, ...transportHeaders(options.publicUrl) };
+/** An app without routes that sends the common headers, and errors as JSON. */
+export function createBareApp(publicUrl: string | undefined, logger: Logger): FastifyInstance {
+  const headers = commonHeaders(publicUrl);
   const answerError = createErrorHandler(logger);
-  const common = {
+  const app = fastify({
     exposeHeadRoutes: false,
-    forceCloseConnections: true,
-    requestTimeout: 30_000,
     // As long as Node accepts, so that the operation's schema refuses names that are too long.
     routerOptions: { maxParamLength: 16_384 },
     // For requests without a route, such as an address that can't be decoded. Hooks don't run for them.
     frameworkErrors: (thrown: unknown, request: FastifyRequest, reply: FastifyReply): void => {
       answerError(thrown, request, reply.headers(headers));
     },
-  };
-  const app: FastifyInstance =
-    tls === undefined
-      ? fastify(common)
-      : (fastify({
-          ...common,
-          https: { cert: tls.certificatePem, key: tls.keyPem },
-        }) as unknown as FastifyInstance);
+  });
   // Accepts only JSON, because forms on other sites can send plain text.
   app.removeContentTypeParser('text/plain');
-  app.decorateRequest('actor', undefined);
   app.setErrorHandler(answerError);
-  void app.register(cookie);
   app.addHook('onRequest', async (request, reply) => {
     reply.headers(headers);
     // Checks the route instead of the address, which can be written differently: `/%61pi/`.
     if (request.routeOptions.url?.startsWith(`${restPrefix}/`)) reply.header('cache-control', 'no-store');
   });
+  return app;
+}
+
+function createApp(options: ApiServerOptions): FastifyInstance {
+  const { publicUrl, logger, metrics } = options;
+  const app = createBareApp(publicUrl, logger);
+  app.decorateRequest('actor', undefined);
+  void app.register(cookie);
   addOriginChecks(app, { ...options, audit: options.dispatcher.audit });
   app.addHook('onResponse', async (request, reply) => {
     const route = request.routeOptions.url ?? 'none';
@@ -202,20 +177,6 @@ async function addOwnRoutes(
     }
     return reply.type(metrics.registry.contentType).send(await metrics.registry.metrics());
   });
-}
-
-async function listen(app: FastifyInstance, address: Address): Promise<void> {
-  try {
-    await app.listen({ host: address.host, port: address.port });
-  } catch (thrown) {
-    await app.close();
-    throw listenFailure('http.listen', formatAddress(address), thrown) ?? thrown;
-  }
-}
-
-function urlOf(port: number, { listen: { host }, tls }: ApiServerOptions): string {
-  const name = host === '0.0.0.0' || host === '::' ? hostname() : host;
-  return `${tls === undefined ? 'http' : 'https'}://${formatAddress({ host: name, port })}`;
 }
 
 async function announceFirstRun(store: Store, url: string, logger: Logger): Promise<string | undefined> {

@@ -1,0 +1,134 @@
+import {
+  formatAddress,
+  type Logger,
+  type Parts,
+  type PeersHandlers,
+  parseAddress,
+  services as proto,
+} from '@shoal/common';
+import { addConsoleFiles } from './api/console-files.js';
+import { listenHttp } from './api/http-listener.js';
+import { readMetricsToken } from './api/metrics-token.js';
+import { commonHeaders, createBareApp } from './api/server.js';
+import type { ClusterIdentity } from './cluster/cluster-identity.js';
+import { ConsoleCertificate } from './cluster/console-certificate.js';
+import type { ServerCertificate } from './cluster/server-certificate.js';
+import type { ControllerConfig } from './config.js';
+import type { Follower, FrontComponents } from './front/follower.js';
+import { leadingCall } from './front/forward-grpc.js';
+import { notLeading } from './front/front-errors.js';
+import { GrpcFront } from './front/grpc-front.js';
+import { HttpFront, type HttpFrontComponents } from './front/http-front.js';
+import { createReadiness } from './front/readiness.js';
+import { Router } from './front/router.js';
+import { type GrpcService, startGrpcServer } from './link/grpc-server.js';
+import { MutualTlsCredentials } from './link/mutual-tls.js';
+import { GrpcPeers } from './peers/grpc-peers.js';
+import type { Peers } from './peers/peers.js';
+import type { Roster } from './roster/roster.js';
+import { consoleDirectory, usesTls } from './surroundings.js';
+
+export interface ServersComponents {
+  readonly config: Pick<ControllerConfig, 'http' | 'grpc' | 'dataDir'>;
+  readonly cluster: Pick<ClusterIdentity, 'id' | 'authority'>;
+  readonly certificate: ServerCertificate;
+  /** Undefined with the embedded store. */
+  readonly roster?: Roster | undefined;
+  readonly logger: Logger;
+  readonly now: () => number;
+  /** How long requests wait for a leader, ms; for tests. */
+  readonly leaderWaitMs?: number;
+}
+
+/** Both ports. They are open for the life of the process; the leader attaches its handlers. */
+export interface Servers {
+  /** With the actual ports, host:port. */
+  readonly addresses: { readonly http: string; readonly grpc: string };
+  readonly grpc: Pick<GrpcFront, 'attach'>;
+  readonly http: Pick<HttpFront, 'attach'>;
+  /** Undefined with the embedded store. */
+  readonly peers: Peers | undefined;
+  readonly follower: Follower;
+  readonly consoleCertificate: ConsoleCertificate;
+}
+
+/** How often the operator's certificate is read again, ms. */
+const reloadMs = 60_000;
+
+/**
+ * Opens the gRPC and HTTP ports.
+ * @throws ShoalError `failed_precondition` if it can't listen
+ */
+export async function openServers(parts: ServersComponents, stops: Parts): Promise<Servers> {
+  const { config, cluster, roster, logger, now } = parts;
+  const shared = roster && { roster, peers: new GrpcPeers({ roster, cluster, now }) };
+  stops.add('peers', () => shared?.peers.connections.close());
+  const follower: Follower = {};
+  const front: FrontComponents = { router: new Router(roster, parts.leaderWaitMs), follower, shared };
+  const grpc = new GrpcFront(front);
+  const http: HttpFront = new HttpFront({
+    ...front,
+    headers: commonHeaders(config.http.publicUrl),
+    readiness: createReadiness(front, () => http.isAttached),
+    own: shared && (await followerRoutes(parts)),
+  });
+  const { Enrollment, Link, Operations } = proto();
+  const services = [Enrollment, Link, Operations].map(({ service }) => grpc.service(service));
+  if (shared !== undefined) {
+    const handlers: PeersHandlers = {
+      Ask: (call) => void shared.peers.answer(call),
+      Http: (call) => http.accept(call, shared),
+    };
+    services.push({ definition: proto().Peers.service, handlers });
+    shared.peers.handle(leadingCall, async () => {
+      if (!grpc.isAttached) throw notLeading(shared.roster.self.name);
+    });
+  }
+  const consoleCertificate = new ConsoleCertificate(config.http, logger, now);
+  const addresses = {
+    grpc: await openGrpcPort(parts, services, stops),
+    http: await openHttpPort(parts, http, consoleCertificate, stops),
+  };
+  return { addresses, grpc, http, peers: shared?.peers, follower, consoleCertificate };
+}
+
+async function followerRoutes({ config, logger }: ServersComponents): Promise<HttpFrontComponents['own']> {
+  const app = createBareApp(config.http.publicUrl, logger);
+  app.get('/healthz', async () => ({ status: 'ok' }));
+  await addConsoleFiles(app, consoleDirectory());
+  await app.ready();
+  return { pages: app.routing, metricsToken: await readMetricsToken(config.dataDir) };
+}
+
+async function openGrpcPort(
+  { config, cluster, certificate }: ServersComponents,
+  services: readonly GrpcService[],
+  stops: Parts,
+): Promise<string> {
+  const credentials = new MutualTlsCredentials(certificate.current, cluster.authority.certificatePem);
+  certificate.onRenewed((identity) => credentials.replace(identity));
+  const server = await startGrpcServer({ listen: config.grpc.listen, credentials, services });
+  stops.add('gRPC port', () => server.stop());
+  return server.address;
+}
+
+async function openHttpPort(
+  { config, certificate }: ServersComponents,
+  front: HttpFront,
+  own: ConsoleCertificate,
+  stops: Parts,
+): Promise<string> {
+  await own.reload();
+  const identity = () => own.current ?? certificate.current;
+  const tls = usesTls(config.http) ? identity() : undefined;
+  const listener = await listenHttp(parseAddress(config.http.listen), tls, (request, response) =>
+    front.handle(request, response),
+  );
+  for (const source of [own, certificate]) source.onRenewed(() => listener.renewTls(identity()));
+  const reloading = tls && setInterval(() => void own.reload(), reloadMs).unref();
+  stops.add('HTTP port', () => {
+    clearInterval(reloading);
+    listener.close();
+  });
+  return formatAddress(listener.address);
+}
