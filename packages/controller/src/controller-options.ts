@@ -12,6 +12,12 @@ export interface ControllerOptions extends ControllerConfigSources {
    * tests.
    */
   readonly gossipKeySettleMs?: number;
+  /** The host's clock, which other controllers can outvote, unlike `now`; for tests. */
+  readonly hostClock?: () => number;
+  /** Lifetime of the controller's lease in etcd, seconds; for tests. */
+  readonly electionLeaseS?: number;
+  /** Ends a start that waits for etcd. */
+  readonly signal?: AbortSignal;
   /** Keys of trusted vendors. Default: those of the build; for tests. */
   readonly trustedLicenseKeys?: TrustedLicenseKeys;
 }

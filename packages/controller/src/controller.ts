@@ -1,16 +1,37 @@
 import { createLogger, Parts, version } from '@shoal/common';
 import { type ControllerConfig, readControllerConfig } from './config.js';
 import type { ControllerOptions } from './controller-options.js';
-import { openDataDirectory, openEmbeddedStore, openFoundation } from './foundation.js';
+import { openDataDirectory, openEmbeddedStore, openFoundation, type Setup } from './foundation.js';
 import { type Leading, lead } from './lead.js';
+import { soleLeadership } from './roster/leadership.js';
+import type { Roster } from './roster/roster.js';
 
 export type { ControllerOptions };
 
-/** A running controller. */
+/** A running controller. `parts` and `access` throw unless it leads. */
 export interface RunningController extends Leading {
   readonly config: ControllerConfig;
+  readonly cluster: { readonly id: string; readonly name: string };
+  readonly isLeading: boolean;
+  /** Absent with the embedded store. */
+  readonly roster?: Roster;
+  /** On etcd: resolves when it is stopped, and rejects when it stops by itself, for example after its removal. */
+  readonly ended?: Promise<void>;
   /** Stops gracefully: first the servers, then the state. Safe to call twice. */
   stop(): Promise<void>;
+}
+
+async function startSoleController(setup: Setup, stops: Parts): Promise<RunningController> {
+  const stored = await openEmbeddedStore(setup, stops);
+  const foundation = await openFoundation({ ...setup, ...stored }, stops);
+  const leading = await lead(foundation, soleLeadership(stored.store), stops);
+  return {
+    ...leading,
+    config: setup.config,
+    cluster: stored.cluster,
+    isLeading: true,
+    stop: () => stops.stop(),
+  };
 }
 
 /**
@@ -27,22 +48,25 @@ export async function startController(options: ControllerOptions = {}): Promise<
   try {
     const setup = { config, options, logger, now };
     await openDataDirectory(setup, stops);
-    const stored = await openEmbeddedStore(setup, stops);
-    const foundation = await openFoundation({ ...setup, ...stored }, stops);
-    const running = await lead(foundation, { term: 0, store: stored.store, isHeld: () => true }, stops);
+    const etcd = config.store?.etcd;
+    const running =
+      etcd === undefined
+        ? await startSoleController(setup, stops)
+        : await (await import('./shared-controller.js')).startSharedController(setup, etcd, stops);
     const { addresses, firstRunUrl } = running;
-    const { id: clusterId, name: clusterName } = foundation.cluster;
+    const { id: clusterId, name: clusterName } = running.cluster;
     logger.info(
       {
         version,
         clusterId,
         clusterName,
+        leader: running.roster?.leader()?.name,
         ...addresses,
         ...(firstRunUrl === undefined ? {} : { firstRunUrl }),
       },
       'controller started',
     );
-    return { ...running, config, stop: () => stops.stop() };
+    return running;
   } catch (error) {
     await stops.stop();
     throw error;

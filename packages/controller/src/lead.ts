@@ -1,12 +1,12 @@
 import type { Logger, Parts } from '@shoal/common';
 import type { Foundation } from './foundation.js';
-import type { Leadership } from './leader-base.js';
 import { renewLeases } from './license/cluster-license.js';
 import type { Access } from './open-access.js';
 import { openCore } from './open-core.js';
 import { openGrpcServer } from './open-grpc-server.js';
 import { openHttpServer } from './open-http-server.js';
 import type { OperationParts } from './operations/parts.js';
+import type { Leadership } from './roster/leadership.js';
 import type { ControllerState } from './state.js';
 
 /** How often due leases and the administrator's credentials are renewed, ms. */
@@ -20,7 +20,7 @@ export interface Leading {
   /** What identifies callers, for tests. */
   readonly access: Access;
   /** One-time link for creating the console's first administrator; undefined if there are users. Secret. */
-  readonly firstRunUrl?: string;
+  readonly firstRunUrl?: string | undefined;
   /** The listen addresses with the actual ports, host:port. */
   readonly addresses: { readonly http: string; readonly grpc: string; readonly gossip: string };
   /** The administrator's credentials for the `shoal` command. */

@@ -3,18 +3,8 @@ import { type ChainedStore, openChainedStore } from './audit/chained-store.js';
 import { GossipMembership } from './cluster/gossip-membership.js';
 import type { Foundation } from './foundation.js';
 import { KeyStore } from './gossip-keys/key-store.js';
-import type { Store } from './store/store.js';
+import type { Leadership } from './roster/leadership.js';
 import { openSealingKey } from './vault/sealing-key.js';
-
-/** The right to change the cluster. With the embedded store it never ends. */
-export interface Leadership {
-  /** 0 with the embedded store. */
-  readonly term: number;
-  /** Refuses writes once another controller leads. */
-  readonly store: Store;
-  /** False from the moment that another controller could lead. */
-  isHeld(): boolean;
-}
 
 /** What a leader's state builds on. */
 export interface LeaderBase extends ChainedStore {

@@ -20,10 +20,9 @@ import { AuditKeeper } from './audit/audit-keeper.js';
 import { Backups } from './backup/backups.js';
 import type { BlueprintLibrary } from './blueprints/blueprint-library.js';
 import { configFileOf } from './config.js';
-import type { ControllerOptions } from './controller-options.js';
 import { createTakeover } from './create-takeover.js';
 import type { Foundation } from './foundation.js';
-import { type Leadership, openLeaderBase } from './leader-base.js';
+import { openLeaderBase } from './leader-base.js';
 import { LiveTraffic } from './nodes/live-traffic.js';
 import { openAccess } from './open-access.js';
 import type { GrpcServerComponents } from './open-grpc-server.js';
@@ -31,6 +30,7 @@ import { createDispatcher } from './operations/dispatcher.js';
 import type { OperationParts } from './operations/parts.js';
 import { Recovery } from './recovery/recovery.js';
 import { CanaryComparison } from './rollout/canary-traffic.js';
+import type { Leadership } from './roster/leadership.js';
 import { openState } from './state.js';
 import { ClusterStatus } from './status/cluster-status.js';
 import { hostConditions } from './status/host-conditions.js';
@@ -65,8 +65,10 @@ export interface Core extends Omit<GrpcServerComponents, 'config' | 'servers'> {
 }
 
 /** A wall clock from a test is assumed to be correct. */
-function clockOf({ now }: ControllerOptions): () => ClockReading {
-  return now === undefined ? readClock : () => ({ wall: now(), bootId: 'test', bootTime: now() });
+function clockOf({ options, now }: Foundation): () => ClockReading {
+  return options.now === undefined
+    ? () => ({ ...readClock(), wall: now() })
+    : () => ({ wall: now(), bootId: 'test', bootTime: now() });
 }
 
 /** Opens the state and the operations on it, from what is in the store. */
@@ -95,7 +97,7 @@ export async function openCore(foundation: Foundation, leadership: Leadership, s
     keyStore,
     ...(options.gossipKeySettleMs === undefined ? {} : { gossipKeySettleMs: options.gossipKeySettleMs }),
     trustedLicenseKeys: options.trustedLicenseKeys ?? (await loadTrustedLicenseKeys()),
-    readClock: clockOf(options),
+    readClock: clockOf(foundation),
     logger,
     now,
   });

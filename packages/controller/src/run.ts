@@ -12,20 +12,25 @@ import { SerialQueue } from './store/serial-queue.js';
  */
 export async function runController(options: ControllerOptions): Promise<void> {
   await runUntilSignal(
-    () => startRestartable(options),
+    (signal, fail) => startRestartable({ ...options, signal }, fail),
     (controller) => controller.reload(),
   );
 }
 
-async function startRestartable(options: ControllerOptions) {
+async function startRestartable(options: ControllerOptions, fail: (error: unknown) => void) {
+  const start = async () => {
+    const started = await startController(options);
+    started.ended?.catch((error: unknown) => started.stop().then(() => fail(error)));
+    return started;
+  };
   const queue = new SerialQueue();
-  let controller = await startController(options);
+  let controller = await start();
   let isStopping = false;
   const reload = async (): Promise<void> => {
     if (isStopping) return;
     if (!hasStagedData(controller.config.dataDir)) return controller.reload();
     await controller.stop();
-    controller = await startController(options);
+    controller = await start();
   };
   return {
     reload: () => queue.run(reload),

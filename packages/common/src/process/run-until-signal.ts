@@ -11,15 +11,16 @@ export interface Stoppable {
  * takes effect once startup is complete, so that everything is stopped. A second signal ends the process
  * immediately with code 1. A start that fails because of a full disk waits for space.
  *
+ * @param start - may give up when `stopping` aborts. `fail` ends the run with an error
  * @param reload - reloads configuration on SIGHUP, once startup is complete. Without it,
  * SIGHUP ends the process
  * @throws errors of `start`, `reload` and `stop`
  */
 export async function runUntilSignal<T extends Stoppable>(
-  start: () => Promise<T>,
+  start: (stopping: AbortSignal, fail: (error: unknown) => void) => Promise<T>,
   reload?: (running: T) => Promise<void>,
 ): Promise<void> {
-  let asked = false;
+  const stopping = new AbortController();
   let running: T | undefined;
   let isStale = false;
   // Keeps the process alive even if all other timers and sockets are unreferenced.
@@ -29,8 +30,8 @@ export async function runUntilSignal<T extends Stoppable>(
   const signaled = new Promise<void>((resolve, reject) => {
     fail = reject;
     stop = () => {
-      if (asked) process.exit(1);
-      asked = true;
+      if (stopping.signal.aborted) process.exit(1);
+      stopping.abort();
       resolve();
     };
   });
@@ -42,7 +43,13 @@ export async function runUntilSignal<T extends Stoppable>(
   if (reload !== undefined) process.on('SIGHUP', hangUp);
   try {
     const report = (text: string): void => createLogger({ name: 'shoal' }).error(text);
-    running = await startWithSpace(start, { stopped: signaled.catch(() => undefined), report });
+    const attempt = () =>
+      start(stopping.signal, fail).catch((thrown: unknown) => {
+        if (stopping.signal.aborted && thrown instanceof Error && thrown.name === 'AbortError')
+          return undefined;
+        throw thrown;
+      });
+    running = await startWithSpace(attempt, { stopped: signaled.catch(() => undefined), report });
     if (running === undefined) return;
     if (isStale) hangUp();
     await signaled;

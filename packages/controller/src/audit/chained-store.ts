@@ -1,5 +1,6 @@
 import { ignoreDiskFull, ShoalError } from '@shoal/common';
 import type { Store, Write } from '../store/store.js';
+import { wrapStore } from '../store/wrap-store.js';
 import { Chain } from './chain.js';
 import { auditPrefix, type StoredEntry } from './entries.js';
 
@@ -19,12 +20,7 @@ export async function openChainedStore(plain: Store, secret: Buffer | ShoalError
   if (ShoalError.is(secret)) return { store: plain, chain: secret };
   const chain = new Chain(plain, secret);
   await chain.importEarlier().catch(ignoreDiskFull);
-  const store: Store = {
-    revision: () => plain.revision(),
-    get: (key) => plain.get(key),
-    list: (prefix, options) => plain.list(prefix, options),
-    snapshot: () => plain.snapshot(),
-    watch: (prefix, options) => plain.watch(prefix, options),
+  const store = wrapStore(plain, {
     close: () => chain.idle().then(() => plain.close()),
     transact(transaction) {
       const { writes } = transaction;
@@ -34,6 +30,6 @@ export async function openChainedStore(plain: Store, secret: Buffer | ShoalError
       if (entries.length === 0) return plain.transact(transaction);
       return chain.commit({ ...transaction, writes: writes.filter((write) => !isEntry(write)) }, entries);
     },
-  };
+  });
   return { store, chain };
 }

@@ -34,7 +34,7 @@ export async function openSealingKey(dataDir: string, store: Store): Promise<Buf
   if (known === undefined || isEmpty) {
     if (ShoalError.is(found)) return found;
     const key = found ?? randomBytes(sealKeyBytes);
-    if (found === undefined) await writeFileAtomic(path, `${key.toString('base64')}\n`, { mode: 0o600 });
+    if (found === undefined) await writeKey(path, key);
     const fingerprint = fingerprintOf(key);
     if (known !== fingerprint) await store.transact({ writes: [putJson(keys.secretsKey, { fingerprint })] });
     return key;
@@ -49,7 +49,13 @@ export async function openSealingKey(dataDir: string, store: Store): Promise<Buf
       });
 }
 
-async function readKey(path: string): Promise<Buffer | ShoalError | undefined> {
+/** Writes a key file that only its owner can read. */
+export async function writeKey(path: string, key: Buffer): Promise<void> {
+  await writeFileAtomic(path, `${key.toString('base64')}\n`, { mode: 0o600 });
+}
+
+/** Reads a key file. Undefined: it is missing. An error: it is damaged. */
+export async function readKey(path: string): Promise<Buffer | ShoalError | undefined> {
   const text = await readIfExists(path);
   if (text === undefined) return undefined;
   const key = Buffer.from(text.trim(), 'base64');

@@ -1,0 +1,292 @@
+import { randomUUID } from 'node:crypto';
+import { setTimeout as delay } from 'node:timers/promises';
+import { ShoalError } from '@shoal/common';
+import type { Leader, Member, Roster } from '../roster/roster.js';
+import { putJson } from '../store/json.js';
+import {
+  boardKeys,
+  type Candidate,
+  type MemberRecord,
+  putLeased,
+  type Standing,
+  unchanged,
+  valueIn,
+} from './board.js';
+import { Registration, type RegistrationComponents, removeMember } from './registration.js';
+import { chooseSuccessor, waitBeforeStanding } from './successor.js';
+import { Term, type TermComponents } from './term.js';
+
+/** Time between two renewals of the lease, ms. */
+const roundMs = 500;
+/** A leader stops acting this long before its lease can end, ms. */
+const marginMs = 500;
+/** How long a controller that failed to lead leaves it to others, ms. */
+const restMs = 5000;
+/** Time for the answer to `stepDown` to reach its caller, ms. */
+const answerMs = 200;
+/** With these, the process must end. */
+const fatal: readonly string[] = ['controller-removed', 'controller-name-in-use'];
+
+export interface ElectionComponents extends RegistrationComponents, Pick<TermComponents, 'lead'> {
+  readonly self: MemberRecord;
+}
+
+/** Keeps this controller on the board, and leads whenever it has the leader key. See docs/decisions/0038. */
+export class Election implements Roster {
+  readonly #parts: ElectionComponents;
+  readonly #registration: Registration;
+  readonly #listeners = new Set<() => void>();
+  #standing: Standing = { revision: 0, members: [], leader: undefined, entries: new Map() };
+  #self: MemberRecord;
+  #storeProblem: ShoalError | undefined;
+  #term: Term | undefined;
+  #successor: string | undefined;
+  #restUntil = 0;
+  #ledAt = performance.now();
+  #announced = '';
+  #pause = new AbortController();
+  #running: Promise<void> | undefined;
+  readonly #stopping = new AbortController();
+
+  constructor(parts: ElectionComponents) {
+    this.#parts = parts;
+    this.#self = parts.self;
+    this.#registration = new Registration(parts);
+  }
+
+  get self(): Member {
+    return { ...this.#self, problem: this.#term?.failure?.message, alive: true };
+  }
+
+  get storeId(): string {
+    return valueIn<string>(this.#standing, boardKeys.storeId) ?? '';
+  }
+
+  /** Whether it is on the board and knows its role, or knows why it can't. */
+  get isSettled(): boolean {
+    if (this.#storeProblem !== undefined || this.#term?.failure !== undefined) return true;
+    const { members, leader } = this.#standing;
+    if (leader === undefined || !members.some((member) => this.#isOwn(member))) return false;
+    return !this.#isOwn(leader) || this.#term?.phase === 'open';
+  }
+
+  members(): readonly (Member & Pick<Candidate, 'joined'>)[] {
+    const { members } = this.#standing;
+    const { self } = this;
+    return members.some(({ name }) => name === self.name)
+      ? members
+      : [...members, { ...self, joined: Number.POSITIVE_INFINITY }];
+  }
+
+  leader(): Leader | undefined {
+    const { leader } = this.#standing;
+    // The key of a killed process outlives it by a few seconds.
+    return leader?.name === this.self.name && !this.isLeading() ? undefined : leader;
+  }
+
+  isLeading(): boolean {
+    return this.#term?.isOver === false;
+  }
+
+  storeProblem(): ShoalError | undefined {
+    return this.#storeProblem;
+  }
+
+  onChange(listener: () => void): () => void {
+    this.#listeners.add(listener);
+    return () => this.#listeners.delete(listener);
+  }
+
+  async remove(name: string): Promise<void> {
+    await removeMember(this.#parts.board, name);
+    this.#standing = {
+      ...this.#standing,
+      members: this.#standing.members.filter((one) => one.name !== name),
+    };
+    this.#changed();
+  }
+
+  stepDown(to?: string): string {
+    if (this.#storeProblem !== undefined) throw this.#storeProblem;
+    const term = this.#term;
+    const successor = chooseSuccessor(this.members(), this.self.name, to);
+    if (successor === this.self.name) return successor;
+    this.#successor = successor;
+    this.#parts.logger.info({ successor }, 'stepping down');
+    setTimeout(() => void term?.finish(), answerMs);
+    return successor;
+  }
+
+  /** Reads the board once, before `run`. */
+  async look(): Promise<void> {
+    this.#standing = await this.#parts.board.read();
+  }
+
+  /** Changes what this controller publishes about itself. */
+  describe(change: Partial<MemberRecord>): void {
+    this.#self = { ...this.#self, ...change };
+  }
+
+  /** Another controller reports this leader. It counts while this one can't ask etcd. */
+  heardOf({ name, term }: Pick<Leader, 'name' | 'term'>): void {
+    const { members, revision } = this.#standing;
+    const member = members.find((one) => one.name === name);
+    if (this.#storeProblem === undefined || term <= revision || member === undefined) return;
+    this.#standing = { ...this.#standing, revision: term, leader: { ...member, term } };
+    this.#abandon(`controller ${name} leads now`);
+    this.#announce();
+  }
+
+  /**
+   * Takes part until `stop`.
+   * @throws ShoalError `controller-removed`, `controller-name-in-use`
+   */
+  run(): Promise<void> {
+    this.#running ??= this.#run();
+    return this.#running;
+  }
+
+  /** Stops leading and ends the lease, so that another controller takes over at once. */
+  async stop(): Promise<void> {
+    this.#stopping.abort();
+    if (this.#storeProblem !== undefined) this.#term?.abandon();
+    const closed = this.#term?.finish();
+    this.#wake();
+    await this.#running?.catch(() => undefined);
+    await this.#registration.withdraw();
+    await closed;
+  }
+
+  async #run(): Promise<void> {
+    this.#parts.board.watch(this.#stopping.signal, () => this.#wake());
+    while (!this.#stopping.signal.aborted || this.isLeading()) {
+      this.#pause = new AbortController();
+      const due = performance.now() + roundMs;
+      const problem = await this.#round().then(
+        () => undefined,
+        (thrown: unknown) => ShoalError.from(thrown),
+      );
+      if (problem !== undefined && fatal.includes(problem.reason)) throw problem;
+      this.#setProblem(problem);
+      this.#announce();
+      await delay(Math.max(0, due - performance.now()), undefined, { signal: this.#pause.signal }).catch(
+        () => undefined,
+      );
+    }
+  }
+
+  async #round(): Promise<void> {
+    // From before the request, because etcd counts from some moment after it.
+    const heldUntil = performance.now() + this.#parts.ttlS * 1000 - marginMs;
+    const standing = await this.#registration.renew();
+    const loss = this.#lossIn(standing);
+    this.#standing = standing;
+    if (loss === undefined) this.#term?.confirm(heldUntil);
+    else this.#abandon(loss);
+    if (this.#stopping.signal.aborted) return;
+    const { alive: _, ...record } = this.self;
+    const entry = await this.#registration.publish(standing, record);
+    if (entry === 'written') this.#wake();
+    if (standing.entries.has(boardKeys.leader)) this.#ledAt = performance.now();
+    if (entry === 'current' && !this.isLeading() && !this.#stopping.signal.aborted)
+      await this.#stand(standing, heldUntil);
+  }
+
+  /** Why the term can't continue. */
+  #lossIn({ leader, revision }: Standing): string | undefined {
+    if (revision < this.#standing.revision) return 'etcd has returned to older data';
+    if (!this.#isOwn(leader) || leader?.term !== this.#term?.number) return 'its lease in etcd has ended';
+    return this.#term?.doubt?.message;
+  }
+
+  async #stand(standing: Standing, heldUntil: number): Promise<void> {
+    const { leader, entries } = standing;
+    const { lease } = this.#registration;
+    const isIdle = this.#term === undefined || this.#term.phase === 'closed';
+    if (leader !== undefined && this.#isOwn(leader))
+      return isIdle && leader.term !== this.#term?.number
+        ? this.#begin(leader.term, heldUntil)
+        : this.#resign(standing);
+    const due = this.#ledAt + waitBeforeStanding(this.self, valueIn(standing, boardKeys.next));
+    if (entries.has(boardKeys.leader) || !isIdle || lease === undefined) return;
+    if (performance.now() < Math.max(due, this.#restUntil)) return;
+    await this.#parts.board.commit(
+      [boardKeys.leader, boardKeys.storeId].map((key) => unchanged(standing, key)),
+      [
+        putLeased(boardKeys.leader, lease, lease),
+        putJson(boardKeys.storeId, this.storeId || randomUUID()),
+        { type: 'delete', key: boardKeys.next },
+      ],
+    );
+    this.#wake();
+  }
+
+  async #resign(standing: Standing): Promise<void> {
+    const { board, logger } = this.#parts;
+    const failure = this.#term?.failure;
+    if (failure !== undefined) {
+      this.#restUntil = performance.now() + restMs;
+      logger.error({ err: failure }, "this controller can't lead; leaving it to another one");
+    }
+    const next = standing.members.filter(({ name, alive }) => alive && name === this.#successor);
+    this.#successor = undefined;
+    await board.commit(
+      [unchanged(standing, boardKeys.leader)],
+      [
+        { type: 'delete', key: boardKeys.leader },
+        ...next.map(({ name, lease }) => putLeased(boardKeys.next, name, lease)),
+      ],
+    );
+    this.#wake();
+  }
+
+  #begin(number: number, heldUntil: number): void {
+    this.#successor = undefined;
+    this.#term = new Term(number, heldUntil, {
+      ...this.#parts,
+      storeProblem: () => this.#storeProblem,
+      changed: () => this.#changed(),
+    });
+  }
+
+  #abandon(reason: string): void {
+    if (!this.isLeading()) return;
+    this.#parts.logger.warn({ reason }, 'this controller stopped leading');
+    this.#term?.abandon();
+  }
+
+  #isOwn(member: Candidate | undefined): boolean {
+    return member !== undefined && member.lease === this.#registration.lease;
+  }
+
+  #setProblem(problem: ShoalError | undefined): void {
+    const { logger } = this.#parts;
+    const isSame = problem?.reason === this.#storeProblem?.reason;
+    this.#storeProblem = problem;
+    if (isSame) return;
+    if (problem === undefined) logger.info('etcd is usable again');
+    else logger.error({ reason: problem.reason, hint: problem.hint }, problem.message);
+  }
+
+  /** Starts the next round now. */
+  #wake(): void {
+    this.#pause.abort();
+  }
+
+  #changed(): void {
+    this.#wake();
+    this.#announce();
+  }
+
+  #announce(): void {
+    const state = JSON.stringify([
+      this.members(),
+      this.leader(),
+      this.#term?.phase,
+      this.#storeProblem?.reason,
+    ]);
+    if (state === this.#announced) return;
+    this.#announced = state;
+    for (const listener of [...this.#listeners]) listener();
+  }
+}

@@ -1,0 +1,21 @@
+import type { ShoalError } from '@shoal/common';
+import type { Store } from '../store/store.js';
+
+/** Says whether a controller may act on the cluster. */
+export interface Permit {
+  /** False from shortly before another controller could lead. It becomes true again if none did. */
+  isHeld(): boolean;
+  /** Calls the listener with the reason when the permit lapses, and without one when it is back. Returns a function that removes it. */
+  onChange(listener: (lapse: ShoalError | undefined) => void): () => void;
+}
+
+/** The right to change the cluster. */
+export interface Leadership extends Permit {
+  /** Refuses writes once another controller leads. */
+  readonly store: Store;
+}
+
+/** The leadership of the only controller of a store, which never ends. */
+export function soleLeadership(store: Store): Leadership {
+  return { store, isHeld: () => true, onChange: () => () => undefined };
+}

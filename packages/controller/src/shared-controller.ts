@@ -1,0 +1,139 @@
+import { hostname } from 'node:os';
+import { type Parts, ShoalError, version } from '@shoal/common';
+import { ConsoleAddress } from './access/console-address.js';
+import { prepareSharedStore } from './backup/shared-store.js';
+import { AdminCredentialsKeeper } from './cli-login/admin-credentials.js';
+import { CommandAddresses } from './cli-login/command-addresses.js';
+import type { EtcdSettings } from './config/store-settings.js';
+import type { ControllerConfig } from './config.js';
+import type { RunningController } from './controller.js';
+import { Board, type MemberRecord } from './election/board.js';
+import { ClusterClock } from './election/cluster-clock.js';
+import { Election } from './election/election.js';
+import { Greetings } from './election/greetings.js';
+import { type Foundation, openFoundation, type Setup } from './foundation.js';
+import { joinCluster, waitForEtcd } from './join-cluster.js';
+import { type Leading, lead } from './lead.js';
+import type { Servers } from './open-servers.js';
+import type { Leadership } from './roster/leadership.js';
+import { usesTls } from './surroundings.js';
+import { addressesOf } from './takeover/own-place.js';
+
+/** Lifetime of a controller's lease in etcd. See docs/decisions/0038. */
+const leaseS = 5;
+/** How often a follower checks whether the leader has revoked its admin credentials, ms. */
+const credentialsMs = 5000;
+
+function addressesOfSelf(
+  { grpc, gossip, http }: ControllerConfig,
+  bound: Servers['addresses'],
+): Pick<MemberRecord, 'grpc' | 'gossip' | 'url'> {
+  return {
+    grpc: addressesOf(bound.grpc, grpc.advertise),
+    gossip: addressesOf(gossip.listen, [gossip.advertise ?? []].flat()),
+    url: new ConsoleAddress({ ...http, listen: bound.http, tls: usesTls(http) }).url,
+  };
+}
+
+function describeSelf({ config, now }: Setup, name: string, id: string): MemberRecord {
+  const addresses = addressesOfSelf(config, { grpc: config.grpc.listen, http: config.http.listen });
+  return {
+    name,
+    id,
+    host: hostname(),
+    version,
+    ...addresses,
+    startedAt: now(),
+    clockOffsetMs: 0,
+    settings: {},
+  };
+}
+
+/** Keeps `admin-credentials.json` valid while another controller leads. Returns its path. */
+async function keepCredentials(foundation: Foundation, election: Election, stops: Parts): Promise<string> {
+  const { config, servers, logger } = foundation;
+  const commandAddresses = new CommandAddresses({ ...config.grpc, listen: servers.addresses.grpc });
+  const keeper = new AdminCredentialsKeeper({ ...foundation, commandAddresses });
+  const path = await waitForEtcd(foundation, () => keeper.keep());
+  const timer = setInterval(() => {
+    if (election.isLeading() || election.storeProblem() !== undefined) return;
+    keeper.keep().catch((err: unknown) => logger.error({ err }, 'admin credentials not renewed'));
+  }, credentialsMs);
+  stops.add('admin credentials', () => clearInterval(timer));
+  return path;
+}
+
+function settled(election: Election, signal: AbortSignal | undefined): Promise<void> {
+  return new Promise((resolve) => {
+    const remove = election.onChange(() => {
+      if (!election.isSettled) return;
+      remove();
+      resolve();
+    });
+    signal?.addEventListener('abort', () => resolve(), { once: true });
+  });
+}
+
+/** Starts a controller on etcd. Resolves when it leads or follows. */
+export async function startSharedController(
+  given: Setup,
+  settings: EtcdSettings,
+  stops: Parts,
+): Promise<RunningController> {
+  const { config, options, logger } = given;
+  const name = config.name ?? hostname();
+  const clock = new ClusterClock(name, options.hostClock ?? Date.now);
+  const setup = { ...given, now: options.now ?? (() => clock.now()) };
+  const { id, client, store, cluster, checkCluster } = await joinCluster(setup, settings, stops);
+  const self = describeSelf(setup, name, id);
+  let leading: Leading | undefined;
+  const startLeading = async (leadership: Leadership, termStops: Parts): Promise<void> => {
+    await checkCluster();
+    await prepareSharedStore(leadership.store, config.dataDir, logger, setup.now());
+    leading = await lead(foundation, leadership, termStops);
+    termStops.add('leading', () => {
+      leading = undefined;
+    });
+    logger.info({ controller: name, firstRunUrl: leading.firstRunUrl }, 'this controller leads');
+  };
+  const board = new Board(client);
+  const ttlS = options.electionLeaseS ?? leaseS;
+  const election = new Election({ board, self, ttlS, checkCluster, lead: startLeading, logger });
+  await waitForEtcd(setup, () => election.look());
+  const foundation = await openFoundation({ ...setup, store, cluster, roster: election }, stops);
+  const { peers, addresses, consoleCertificate } = foundation.servers;
+  if (peers !== undefined) await stops.start('greetings', new Greetings({ peers, election, clock, logger }));
+  election.describe({ ...addressesOfSelf(config, addresses), startedAt: setup.now() });
+  const credentialsFile = await keepCredentials(foundation, election, stops);
+  stops.add('election', () => election.stop());
+  const ended = election.run().finally(() => void stops.stop());
+  await Promise.race([settled(election, options.signal), ended]);
+  const led = (): Leading => {
+    if (leading === undefined) throw new ShoalError('internal', `Controller ${name} doesn't lead`);
+    return leading;
+  };
+  return {
+    config,
+    cluster,
+    credentialsFile,
+    roster: election,
+    ended,
+    get isLeading() {
+      return leading !== undefined;
+    },
+    get parts() {
+      return led().parts;
+    },
+    get access() {
+      return led().access;
+    },
+    get firstRunUrl() {
+      return leading?.firstRunUrl;
+    },
+    get addresses() {
+      return leading?.addresses ?? { ...addresses, gossip: config.gossip.listen };
+    },
+    reload: () => (leading ?? consoleCertificate).reload(),
+    stop: () => stops.stop(),
+  };
+}
