@@ -217,7 +217,7 @@ class StoredSessions implements Sessions {
 /** Throws the error for a login whose write to the user's record failed. */
 export function explainFailedLogin(cause: unknown): never {
   if (ShoalError.from(cause).reason === 'user-not-found') throw loginWrong();
-  if (!isDiskFull(cause)) throw cause;
+  if (!isDiskFull(cause) || ShoalError.from(cause).reason === 'etcd-full') throw cause;
   throw new ShoalError('controller-disk-full', "You can't log in while the controller's disk is full", {
     hint: 'Free some space on its host, then try again. To see which disk it is: shoal status',
     cause,

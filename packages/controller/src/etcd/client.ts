@@ -5,6 +5,7 @@ import { readCredentials } from './credentials.js';
 import { hasReason } from './errors.js';
 import { KeySpace, type KeyValue } from './key-space.js';
 import { type Found, targets } from './wire.js';
+import { WriteTimes } from './write-times.js';
 
 /** A key must have this revision of etcd. 0: it must not exist. */
 export type Condition =
@@ -44,13 +45,12 @@ export interface Read {
 
 /** Operations per request. By default etcd allows 128, and some are needed for bookkeeping. */
 export const maximumOperations = 120;
-const timedWrites = 9;
 
 /** Keys and leases of one cluster in etcd. Keys are relative to its prefix, and values are encrypted. */
 export class EtcdClient {
   readonly connection: Connection;
   readonly keys: KeySpace;
-  #writeTimes: readonly number[] = [];
+  readonly writeTimes: WriteTimes = new WriteTimes();
 
   private constructor(connection: Connection, keys: KeySpace) {
     this.connection = connection;
@@ -67,11 +67,6 @@ export class EtcdClient {
     return new EtcdClient(connection, new KeySpace(prefixOf(settings), secretsKey));
   }
 
-  /** Median duration of the last writes, ms. */
-  get writeMs(): number | undefined {
-    return this.#writeTimes.toSorted((a, b) => a - b)[this.#writeTimes.length >> 1];
-  }
-
   async get(key: string, options?: CallOptions): Promise<KeyValue | undefined> {
     return this.#first(await this.read({ from: this.keys.full(key) }, 0, options));
   }
@@ -84,7 +79,7 @@ export class EtcdClient {
 
   /** Reads without decrypting, at a revision of etcd. 0: the newest. */
   read(read: Read, revision: number, options?: CallOptions): Promise<Found> {
-    return this.connection.call('KV/Range', { ...read, revision }, options);
+    return this.connection.call('KV/Range', { ...read, revision, local: options?.local }, options);
   }
 
   /** Like `read`, for any number of reads at the same revision. */
@@ -99,7 +94,7 @@ export class EtcdClient {
       while (found.length < reads.length) {
         const steps = reads
           .slice(found.length, found.length + maximumOperations)
-          .map((read) => ({ read: { ...read, revision } }));
+          .map((read) => ({ read: { ...read, revision, local: options?.local } }));
         const { header, results } = await this.connection.call('KV/Txn', { steps }, options);
         revision ||= header.revision;
         found.push(...results.map((result) => result.found));
@@ -137,7 +132,7 @@ export class EtcdClient {
       ...options,
       onDoubt,
     });
-    this.#writeTimes = [...this.#writeTimes, performance.now() - start].slice(-timedWrites);
+    if (writes.length < maximumOperations) this.writeTimes.add(start, performance.now());
     const found = succeeded ? [] : results.map((result) => this.#first(result.found));
     return { succeeded, revision: header.revision, found, resent };
   }

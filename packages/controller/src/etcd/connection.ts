@@ -4,15 +4,14 @@ import type { ShoalError } from '@shoal/common';
 import type { EtcdSettings } from '../config/store-settings.js';
 import { closedError } from '../store/checks.js';
 import { type Credentials, readCredentials } from './credentials.js';
-import { Endpoint } from './endpoint.js';
+import { Endpoint, type SendOptions } from './endpoint.js';
 import { causeOf, expiredError, mayHaveArrived, outageError, refusalOf } from './errors.js';
 import type { Answers, Method } from './wire.js';
 
 /** Limits of one call. */
-export interface CallOptions {
+export interface CallOptions extends SendOptions {
   /** For all attempts together. Default: 15000. */
   readonly timeoutMs?: number;
-  readonly signal?: AbortSignal;
   /** Called for each failed attempt that etcd may have applied. */
   readonly onDoubt?: () => void;
 }
@@ -64,7 +63,7 @@ export class Connection {
         const endpoint = this.current;
         const limit = Math.min(patience, timeoutMs - elapsed());
         try {
-          return await endpoint.call(method, request, limit, signal);
+          return await endpoint.call(method, request, limit, options);
         } catch (thrown) {
           const refusal = refusalOf(thrown, this.settings);
           if (refusal?.reason === 'etcd-access-denied' && (await this.reload())) continue;

@@ -8,7 +8,8 @@ export interface Credentials {
   readonly cert: string | undefined;
   readonly key: string | undefined;
   readonly password: string | undefined;
-  /** When the client certificate expires, ms since 1970. */
+  /** When the client certificate is valid, ms since 1970. */
+  readonly issuedAt: number | undefined;
   readonly expiresAt: number | undefined;
 }
 
@@ -46,6 +47,7 @@ export async function readCredentials(settings: EtcdSettings): Promise<Credentia
     cert: cert?.text,
     key: key?.text,
     password: (await read('passwordFile', 'a password', String))?.text,
+    issuedAt: cert && Date.parse(cert.parsed.validFrom),
     expiresAt: cert && Date.parse(cert.parsed.validTo),
   };
 }

@@ -31,6 +31,13 @@ function connect(url: string, { ca, cert, key }: Credentials): Client {
   });
 }
 
+/** How to send a request. */
+export interface SendOptions {
+  readonly signal?: AbortSignal;
+  /** The member answers from its own data. That needs no quorum, but the data may be outdated. */
+  readonly local?: boolean;
+}
+
 /** The connection to one member of etcd. Its calls throw gRPC's errors. */
 export class Endpoint {
   readonly url: string;
@@ -50,17 +57,17 @@ export class Endpoint {
     method: M,
     request: object,
     timeoutMs: number,
-    signal?: AbortSignal,
+    options: SendOptions = {},
   ): Promise<Answers[M]> {
     const deadline = Date.now() + timeoutMs;
-    if (this.#login === undefined) return this.#send(method, request, deadline, signal);
+    if (this.#login === undefined) return this.#send(method, request, deadline, options);
     try {
-      if (this.#token !== undefined) return await this.#send(method, request, deadline, signal);
+      if (this.#token !== undefined) return await this.#send(method, request, deadline, options);
     } catch (thrown) {
       if (!isStaleToken(thrown)) throw thrown;
     }
-    this.#token = (await this.#send('Auth/Authenticate', this.#login, deadline, signal)).token;
-    return this.#send(method, request, deadline, signal);
+    this.#token = (await this.#send('Auth/Authenticate', this.#login, deadline, options)).token;
+    return this.#send(method, request, deadline, options);
   }
 
   /** Watches a range. Resolves at the first change, when the watch fails, or after the timeout. */
@@ -89,19 +96,19 @@ export class Endpoint {
     method: M,
     request: object,
     deadline: number,
-    signal?: AbortSignal,
+    options: SendOptions = {},
   ): Promise<Answers[M]> {
     return new Promise((resolve, reject) => {
       const call = this.#grpc.makeUnaryRequest(
         ...wireOf(method),
         request,
-        this.#metadata(method),
+        this.#metadata(method, options.local),
         { deadline },
         (error, answer) => (answer === undefined ? reject(error) : resolve(answer)),
       );
       call.on(
         'status',
-        this.#track(() => call.cancel(), signal),
+        this.#track(() => call.cancel(), options.signal),
       );
     });
   }
@@ -116,10 +123,10 @@ export class Endpoint {
     };
   }
 
-  #metadata(method: Method): Metadata {
+  #metadata(method: Method, local = false): Metadata {
     const metadata = new Metadata();
     // With this, a member that is cut off from the others refuses at once instead of letting the call wait.
-    if (method !== 'Maintenance/Status') metadata.set('hasleader', 'true');
+    if (!local) metadata.set('hasleader', 'true');
     if (this.#token !== undefined && method !== 'Auth/Authenticate') metadata.set('token', this.#token);
     return metadata;
   }

@@ -19,8 +19,7 @@ export function mayHaveArrived(thrown: unknown): boolean {
   return !/^No connection established|^Name resolution failed|etcdserver: no leader/.test(detailsOf(thrown));
 }
 
-/** How to get space back. */
-export const freeSpaceHint: string =
+const freeSpaceHint =
   'Run etcdctl compact REVISION, etcdctl defrag --cluster and etcdctl alarm disarm. To prevent it, start etcd with --auto-compaction-retention=1h.';
 
 /** The error for an etcd that has reached its quota. */
@@ -49,11 +48,7 @@ export function refusalOf(thrown: unknown, settings: EtcdSettings): ShoalError |
       hint: "Shoal needs at least etcd's default limits: --max-txn-ops=128 and --max-request-bytes=1572864.",
     });
   const { code } = thrown as ServiceError;
-  if (
-    code === status.INVALID_ARGUMENT ||
-    code === status.OUT_OF_RANGE ||
-    details.includes('lease already exists')
-  )
+  if (code === status.INVALID_ARGUMENT || details.includes('lease already exists'))
     return new ShoalError('etcd-refused', `etcd refused a request: ${details}`);
   return undefined;
 }
@@ -82,12 +77,17 @@ export function expiredError({ certificateFile }: EtcdSettings, expiresAt: numbe
   );
 }
 
-/** The error after all attempts have failed. `causes`: by endpoint. */
-export function outageError(causes: ReadonlyMap<string, string>): ShoalError {
-  const list = [...causes]
+/** Endpoints, and why each can't be used. */
+export function listCauses(causes: ReadonlyMap<string, string>): string {
+  return [...causes]
     .map(([url, cause]) => `${url}: ${cause}`)
     .sort()
     .join('; ');
+}
+
+/** The error after all attempts have failed. `causes`: by endpoint. */
+export function outageError(causes: ReadonlyMap<string, string>): ShoalError {
+  const list = listCauses(causes);
   return [...causes.values()].includes('no leader')
     ? new ShoalError('etcd-no-quorum', `etcd has no quorum (${list})`, {
         hint: 'Start or reconnect its members: more than half of them must be up. Services keep running meanwhile.',

@@ -68,6 +68,7 @@ export class EtcdStore implements Store {
   readonly #waiting: Waiting[] = [];
   readonly #log = new ChangeLog(0);
   #lost: ShoalError | undefined;
+  #committed = 0;
   #closed = false;
 
   private constructor(client: EtcdClient, options: EtcdStoreOptions) {
@@ -76,13 +77,14 @@ export class EtcdStore implements Store {
     this.#client = client;
     this.#options = options;
     this.#call = { signal, ...(options.timeoutMs !== undefined && { timeoutMs: options.timeoutMs }) };
-    this.#reader = new Reader(client, this.#call);
+    this.#reader = new Reader(client, { ...this.#call, local: options.fence !== undefined });
   }
 
   /** Opens the store without writing. Closing it leaves the client open. */
   static async open(client: EtcdClient, options: EtcdStoreOptions = {}): Promise<EtcdStore> {
     const store = new EtcdStore(client, options);
-    store.#log.skipTo(await store.revision());
+    store.#committed = await store.revision();
+    store.#log.skipTo(store.#committed);
     return store;
   }
 
@@ -174,8 +176,21 @@ export class EtcdStore implements Store {
 
   async #commit(transactions: readonly Transaction[]): Promise<Applied[]> {
     const used = transactions.flatMap(({ compare = [], writes }) => [...compare, ...writes]);
-    const { view, entries } = await this.#reader.entries([...new Set(used.map(({ key }) => key))]);
+    // This read needs a quorum, so most outages fail here, where it is certain that nothing was written.
+    const { view, entries } = await new Reader(this.#client, this.#call).entries([
+      ...new Set(used.map(({ key }) => key)),
+    ]);
     let { revision } = view.head;
+    if (this.#options.fence !== undefined && revision < this.#committed) {
+      // A snapshot of etcd also brings back the leader's key and lease, so the fence doesn't notice it.
+      throw new ShoalError(
+        'etcd-fenced',
+        "etcd was restored to an earlier state, so the leader's memory is outdated",
+        {
+          hint: 'Nothing was changed. Try again.',
+        },
+      );
+    }
     this.#log.skipTo(revision);
     // etcd refuses a request that writes a key twice, so only the last write of each key is sent.
     const writes = new Map<string, Write>();
@@ -191,6 +206,8 @@ export class EtcdStore implements Store {
         [...writes.values()],
         revision,
       );
+    this.#committed = revision;
+    this.#reader.saw(revision);
     return all;
   }
 }

@@ -8,7 +8,9 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { until } from '@shoal/common/testing/until';
 import type { EtcdSettings } from '../config/store-settings.js';
+import type { CertificateFiles } from './certificates.test.support.js';
 import { EtcdClient } from './client.js';
+import type { Fence } from './writer.js';
 
 /** One process of etcd. */
 export class EtcdMember {
@@ -62,6 +64,8 @@ export interface TestEtcd {
   settings(prefix?: string): EtcdSettings;
   /** A client that is closed with the test. Default: a new prefix, and always the same key. */
   client(settings?: EtcdSettings, key?: Uint8Array): Promise<EtcdClient>;
+  /** Drops all history. */
+  compact(): Promise<void>;
   /** Runs etcdctl and returns its output. */
   ctl(...args: string[]): Promise<string>;
 }
@@ -72,7 +76,7 @@ export interface TestEtcdOptions {
   readonly members?: number;
   readonly flags?: readonly string[];
   /** Creates the files with which etcd serves TLS on an address. Clients use the same ones by default. */
-  readonly tls?: (host: string) => Promise<{ caFile: string; certificateFile: string; keyFile: string }>;
+  readonly tls?: (host: string) => Promise<CertificateFiles>;
 }
 
 /** Starts the `etcd` in PATH with its default limits, on a random loopback address, until the test ends. */
@@ -126,6 +130,10 @@ export async function startEtcd(
       clients.push(client);
       return client;
     },
+    async compact() {
+      const { header } = JSON.parse(await etcd.ctl('get', 'any', '--write-out=json'));
+      await etcd.ctl('compact', '--physical', String(header.revision));
+    },
     async ctl(...args) {
       const files = tls
         ? [`--cacert=${tls.caFile}`, `--cert=${tls.certificateFile}`, `--key=${tls.keyFile}`]
@@ -148,4 +156,13 @@ export async function startEtcd(
   });
   probe.close();
   return etcd;
+}
+
+/** Creates the key `leader` with a long lease. */
+export async function takeFence(client: EtcdClient): Promise<Fence> {
+  const lease = await client.grant(600);
+  const { revision } = await client.txn({
+    writes: [{ type: 'put', key: 'leader', value: Buffer.of(), lease }],
+  });
+  return { key: 'leader', createRevision: revision };
 }

@@ -24,19 +24,34 @@ export class Reader {
   readonly #options: CallOptions;
   #cached: { readonly revision: number; readonly journal: View['journal'] } | undefined;
 
+  /** The newest revision of the store that this process has read or written. */
+  #newest: number | undefined;
+
+  /** With `options.local`, any member that has the newest known revision may answer. Only the leader knows it. */
   constructor(client: EtcdClient, options: CallOptions) {
     this.#client = client;
     this.#options = options;
   }
 
+  /** Later reads will return nothing older than this revision. */
+  saw(revision: number): void {
+    this.#newest = Math.max(this.#newest ?? 0, revision);
+  }
+
   /** The current state, with the results of some reads in it. */
   async view(reads: readonly Read[] = []): Promise<View> {
+    const newest = this.#newest;
+    const local = this.#options.local === true && newest !== undefined;
+    let view = await this.#view(reads, local);
+    if (local && view.head.revision < newest) view = await this.#view(reads, false);
+    this.saw(view.head.revision);
+    return view;
+  }
+
+  async #view(reads: readonly Read[], local: boolean): Promise<View> {
     const { keys } = this.#client;
-    const { revision: at, found } = await this.#client.readAll(
-      [{ from: keys.full(headKey) }, ...reads],
-      0,
-      this.#options,
-    );
+    const all = [{ from: keys.full(headKey) }, ...reads];
+    const { revision: at, found } = await this.#client.readAll(all, 0, { ...this.#options, local });
     const pair = found.shift()?.pairs[0];
     const head = pair ? decodeJson<Head>(keys.open(pair)) : { revision: 0, request: '' };
     return { at, head, headAt: pair?.modRevision ?? 0, journal: await this.#journal(head, at), found };

@@ -17,6 +17,7 @@ const messages: Record<string, Record<string, readonly [number, string, 'repeate
     to: [2, 'bytes'],
     limit: [3, 'int64'],
     revision: [4, 'int64'],
+    local: [7, 'bool'],
     keysOnly: [8, 'bool'],
   },
   Found: { header: [1, 'Header'], pairs: [2, 'Pair', 'repeated'], count: [4, 'int64'] },
