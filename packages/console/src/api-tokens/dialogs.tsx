@@ -2,6 +2,7 @@ import type { NewApiTokenView, Rights } from '@shoal/common';
 import type { ComponentChildren, JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { call } from '../api/operations.js';
+import { useRequest } from '../lib/use-request.js';
 import { CopyButton } from '../ui/copy-button.js';
 import { Dialog } from '../ui/dialog.js';
 import { Field } from '../ui/field.js';
