@@ -6,14 +6,15 @@ import { startController } from '@shoal/controller';
 import { TOTP } from 'otpauth';
 import type { Page } from 'playwright-core';
 import { test } from 'tap';
+import { loginCode, onLaptop } from '../laptop.js';
 import { launchBrowser, openPage, skipReason } from './browser.js';
 import { checkLooks } from './looks.js';
 import { button, heading, password } from './story.js';
 import { region } from './visit.js';
 
-async function enterPassword(page: Page, url: string): Promise<void> {
+async function enterPassword(page: Page, url: string, path = '/account'): Promise<void> {
   await page.context().clearCookies();
-  await page.goto(`${url}/account`);
+  await page.goto(`${url}${path}`);
   await page.getByLabel('User name').fill('anna');
   await page.locator('[type=password][autocomplete=current-password]').fill(password);
   await button(page, 'Log in').click();
@@ -73,6 +74,21 @@ test('second factors in the console', { skip: skipReason ?? false }, async (t) =
     await button(page, 'I have saved them').click();
     await panel.getByText('10 recovery codes left').waitFor();
     t.equal(await panel.getByRole('button', { name: 'Remove' }).count(), 0);
+  });
+
+  await t.test('shoal login can only be approved after the second factor', async (t) => {
+    now += 30_000;
+    const login = onLaptop(t, t.testdir(), `login http://${controller.addresses.http}`);
+    const data = { code: await login.printed(loginCode) };
+    await enterPassword(page, url, `/cli-login?code=${data.code}`);
+    await button(page, 'Verify').waitFor();
+    const headers = { 'x-shoal-csrf': '1' };
+    const early = await context.request.post(`${url}/api/v1/account/cli-login/approve`, { headers, data });
+    t.equal(early.status(), 401);
+    await enterCode(page, code());
+    await button(page, 'Approve').click();
+    t.match(await login.ended, { code: 0, text: /Name +anna/ });
+    await page.goto(`${url}/account`);
   });
 
   await t.test('adding a passkey later needs password and code', async (t) => {
