@@ -24,6 +24,12 @@ t.test('a token needs no CSRF header, and revoking it ends its streams', async (
   t.match(await (await drain()).json(), { error: { reason: 'api-token-revoked' } });
 });
 
+t.test('a logout with a token ends nothing, so none is recorded', async (t) => {
+  const { api, headers } = await setUp(t);
+  t.equal((await api.request('/api/v1/logout', { method: 'POST', headers })).status, 200);
+  t.same((await api.dispatcher.audit.search({ operation: 'session.logout' })).entries, []);
+});
+
 t.test("beside a cookie, an API token decides alone, and a proxy's own token is ignored", async (t) => {
   const { api, tokens, headers } = await setUp(t);
   const cookie = await api.cookieOf('admin');

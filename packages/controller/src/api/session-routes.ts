@@ -35,7 +35,7 @@ export function addSessionRoutes(app: FastifyInstance, components: SessionRoutes
     const actor = await authentication.actorOf(request);
     const redirect = actor && (await components.sso?.logOut(actor));
     await authentication.logOut(request, reply);
-    if (actor !== undefined)
+    if (actor?.credential?.kind === 'session')
       await audit.record({ at: now(), actor, operation: 'session.logout', input: {}, outcome: 'ok' });
     return { redirect };
   });
