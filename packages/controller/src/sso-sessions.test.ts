@@ -42,6 +42,18 @@ t.test('sessions follow the provider', async (t) => {
     t.equal(await left(), 0);
   });
 
+  await t.test("an admin's invitations end when the provider takes the role away", async (t) => {
+    const { people } = world.controller.access;
+    await logIn();
+    const credential = { kind: 'session', id: '' } as const;
+    await people.add({ name: 'bo', role: 'admin' }, { ...(await user()), door: 'http', credential });
+    const state = async () => (await people.list()).find(({ name }) => name === 'bo')?.state;
+    t.equal(await state(), 'invited');
+    world.setGroups('ann', undefined);
+    await world.check();
+    t.equal(await state(), 'link-expired');
+  });
+
   await t.test('a removed user is out', async (t) => {
     const ann = await logIn();
     provider.people.delete('ann');

@@ -36,6 +36,17 @@ async function end(
   }
 }
 
+/** Logs out a user who has no role left. An admin is also demoted, or their invitations would stay valid. */
+async function dismiss(
+  components: SsoComponents,
+  user: User,
+  own: readonly Session[],
+  reason: string,
+): Promise<void> {
+  await end(components, own, reason);
+  if (user.role === 'admin') await updateRights(components, user, { role: 'viewer' });
+}
+
 /** The provider's users who are logged in, each with their sessions, newest first. */
 async function loggedIn({ users, sessions }: Ending): Promise<{ user: User; own: Session[] }[]> {
   const all = (await sessions.list()).sort((a, b) => b.createdAt - a.createdAt);
@@ -95,7 +106,7 @@ export class SessionChecks {
       .map(async (session) => ({ session, ...(await this.#check(provider, session)) }));
     const results = await Promise.all(checks);
     const noRole = results.find(({ error }) => error?.reason === 'sso-no-role')?.error;
-    if (noRole !== undefined) return end(components, own, noRole.message);
+    if (noRole !== undefined) return dismiss(components, user, own, noRole.message);
     for (const { session, error, lasts } of results) {
       if (error === undefined) continue;
       if (lasts) report(error);
