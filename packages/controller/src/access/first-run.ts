@@ -29,10 +29,13 @@ export async function offerFirstRun(store: Store): Promise<string | undefined> {
  */
 export async function repeatFirstRun(store: Store, actor: Actor, now: number): Promise<string> {
   const [user, ...others] = await createUsers(store).list();
-  if (user === undefined) return createToken(store, {}, []);
+  const origin = await creatorOf(store, actor);
+  if (user === undefined) return createToken(store, origin, []);
   if (others.length > 0 || !isLocalAdmin(user))
-    return createToken(store, { expiresAt: now + resetMs, ...(await creatorOf(store, actor)) }, []);
-  const token = await createToken(store, {}, deletions([userKey(user.name), ...ownedKeys(user)]));
+    return createToken(store, { expiresAt: now + resetMs, ...origin }, []);
+  // A person who asks is the user that is removed, so the link can't depend on them.
+  const { creator: _, ...credential } = origin;
+  const token = await createToken(store, credential, deletions([userKey(user.name), ...ownedKeys(user)]));
   await createSessions(store, () => now).endAll(user);
   return token;
 }

@@ -13,23 +13,44 @@ export interface Link {
   readonly expiresAt?: number;
   /** The person who created it, and therefore knows it. */
   readonly creator?: UserReference;
+  /** The API token that created it, with the start of its value's hash. */
+  readonly apiToken?: { readonly name: string; readonly id: string };
+  /** The generation of the admin credentials that created it. */
+  readonly adminGeneration?: number;
 }
+
+/** The part of a stored API token that identifies its values. */
+type TokenHashes = Partial<Record<'current' | 'previous', { readonly hash: string }>>;
 
 /** A link with which a user sets a password. A user has one at most. */
 export interface UserLink extends Link {
   readonly name: string;
 }
 
-/** The `creator` of a new link. Tokens and `admin-credentials.json` aren't people. */
-export async function creatorOf(store: Store, actor: Actor): Promise<Pick<Link, 'creator'>> {
-  if (actor.credential?.kind !== 'session') return {};
+/** Admin credentials with a lower generation are revoked. 0: none are. */
+export async function adminGenerationOf(store: Store): Promise<number> {
+  return (await getJson<number>(store, keys.adminGeneration))?.value ?? 0;
+}
+
+/** The fields of a new link that say who created it. */
+export async function creatorOf(store: Store, actor: Actor): Promise<Omit<Link, 'hash' | 'expiresAt'>> {
+  const { credential } = actor;
+  if (credential?.kind === 'token')
+    return { apiToken: { name: actor.name.replace(/^token:/, ''), id: credential.id } };
+  if (credential?.kind !== 'session') return { adminGeneration: await adminGenerationOf(store) };
   const { name, id } = await createUsers(store).require(actor.name);
   return { creator: { name, id } };
 }
 
-/** Whether a link hasn't expired, and its creator is still an admin. */
-export async function isLinkValid(store: Store, { expiresAt, creator }: Link, now: number): Promise<boolean> {
+/** Whether a link hasn't expired, and its creator wasn't demoted, removed or revoked. */
+export async function isLinkValid(store: Store, link: Link, now: number): Promise<boolean> {
+  const { expiresAt, creator, apiToken, adminGeneration } = link;
   if (expiresAt !== undefined && now >= expiresAt) return false;
+  if (adminGeneration !== undefined) return adminGeneration >= (await adminGenerationOf(store));
+  if (apiToken !== undefined) {
+    const token = (await getJson<TokenHashes>(store, keys.apiToken(apiToken.name)))?.value;
+    return [token?.current, token?.previous].some((value) => value?.hash.startsWith(apiToken.id));
+  }
   if (creator === undefined) return true;
   const user = await createUsers(store).get(creator.name);
   return user?.role === 'admin' && user.id === creator.id && !user.disabled;

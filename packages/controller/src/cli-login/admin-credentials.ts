@@ -1,6 +1,7 @@
+import { adminGenerationOf } from '../access/links.js';
 import type { ClusterIdentity } from '../cluster/cluster-identity.js';
 import { keepCredentialsFile } from '../cluster/credentials-file.js';
-import { getJson, updateJson } from '../store/json.js';
+import { updateJson } from '../store/json.js';
 import { keys } from '../store/keys.js';
 import { SerialQueue } from '../store/serial-queue.js';
 import type { Store } from '../store/store.js';
@@ -24,8 +25,8 @@ export class AdminCredentialsKeeper {
   }
 
   /** Certificates with a lower generation are revoked. 0: none are. */
-  async generation(): Promise<number> {
-    return (await getJson<number>(this.#parts.store, keys.adminGeneration))?.value ?? 0;
+  generation(): Promise<number> {
+    return adminGenerationOf(this.#parts.store);
   }
 
   /** Writes the file if it is missing or out of date. Returns its path. */
