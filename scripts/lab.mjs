@@ -11,7 +11,15 @@ import { sumUp } from './tap-totals.mjs';
 
 const root = join(import.meta.dirname, '..');
 const compiled = 'test/dist/lab';
-const needed = ['systemd-container', 'debootstrap', 'iproute2', 'nftables', 'dpkg-dev'];
+const needed = [
+  'systemd-container',
+  'debootstrap',
+  'iproute2',
+  'nftables',
+  'dpkg-dev',
+  'etcd-server',
+  'etcd-client',
+];
 /** Seconds that one test file may take: SHOAL_LAB_TIMEOUT, for those that can be made longer. */
 const timeout = Number(process.env.SHOAL_LAB_TIMEOUT ?? 600);
 const jobs = Number(process.env.SHOAL_LAB_JOBS ?? 2);

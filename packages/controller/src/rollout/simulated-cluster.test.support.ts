@@ -7,13 +7,13 @@ import type { ObservedNode, Presence } from '../nodes/observed-node.js';
 import { Targets } from '../nodes/targets.js';
 import { putJson } from '../store/json.js';
 import { keys } from '../store/keys.js';
-import { MemoryStore } from '../store/memory-store.js';
 import { SerialQueue } from '../store/serial-queue.js';
-import type { Store, Transaction, TransactionResult } from '../store/store.js';
+import type { Transaction, TransactionResult } from '../store/store.js';
 import { RolloutDriver } from './driver.js';
 import { policyOf } from './policy.js';
 import { Rollouts } from './rollouts.js';
 import { type Behavior, SimulatedAgent, SimulatedLink } from './simulated-agent.test.support.js';
+import { type Leaders, SimulatedStore } from './simulated-store.test.support.js';
 import { beginRollout, type RolloutState } from './state.js';
 
 /** When the controller is killed during a transition. */
@@ -56,6 +56,8 @@ class Controller {
   readonly rollouts: Rollouts;
   readonly driver: RolloutDriver;
   isKilled = false;
+  /** The transaction that the kill prevented. */
+  unsent: Transaction | undefined;
   /** Transactions so far. */
   transactions = 0;
   #killAt: { readonly transaction: number; readonly point: KillPoint } | undefined;
@@ -82,7 +84,7 @@ class Controller {
     };
     this.rollouts = new Rollouts({
       ...common,
-      store: this.#store(),
+      store: cluster.store.withTransact((transaction) => this.#transact(transaction)),
       nodes: { targetsChanged: async (names) => this.#act(names) },
       stepEvents: { list: async () => [] },
       events: { publish: () => undefined },
@@ -99,7 +101,7 @@ class Controller {
           this.changed = listener;
         },
       },
-      clocks: () => ({ at: cluster.wall, elapsed: cluster.tick * 1000, boot: 'one' }),
+      clocks: () => ({ at: cluster.wall, elapsed: cluster.tick * 1000, boot: cluster.store.host }),
       monotonic: () => 0,
     });
   }
@@ -109,29 +111,17 @@ class Controller {
     void this.driver.stop();
   }
 
-  #store(): Store {
-    const { store } = this.#cluster;
-    return new Proxy(store, {
-      get: (target, property) => {
-        if (property === 'transact') return (transaction: Transaction) => this.#transact(transaction);
-        const value: unknown = Reflect.get(target, property);
-        return typeof value === 'function' ? value.bind(target) : value;
-      },
-    });
-  }
-
   #isDue(point: KillPoint): boolean {
     return this.#killAt?.point === point && this.#killAt.transaction === this.transactions;
   }
 
   async #transact(transaction: Transaction): Promise<TransactionResult> {
-    if (this.#isDoomed) this.kill();
-    if (this.isKilled) return never;
-    if (this.#isDue('before the write')) {
-      this.kill();
+    if (this.#isDoomed || this.#isDue('before the write')) this.kill();
+    if (this.isKilled) {
+      this.unsent ??= transaction;
       return never;
     }
-    const result = await this.#cluster.store.transact(transaction);
+    const result = await this.#cluster.store.current.transact(transaction);
     this.#isDoomed = this.#isDue('acted');
     if (this.#isDue('after the write')) {
       this.kill();
@@ -198,7 +188,7 @@ function compiled(_place: NodePlace, revision: number): CompiledManifest | undef
 /** A cluster in virtual time: agents, a store, and a controller that is restarted after each kill. */
 export class SimulatedCluster {
   readonly agents: Map<string, SimulatedAgent> = new Map();
-  readonly store: MemoryStore = new MemoryStore();
+  readonly store: SimulatedStore;
   readonly scenario: Scenario;
   tick = 0;
   /** By how much the wall clock was changed, ms. */
@@ -211,7 +201,12 @@ export class SimulatedCluster {
   /** Problems found. */
   readonly problems: string[] = [];
 
-  constructor(scenario: Scenario, plan: readonly { transaction: number; point: KillPoint }[] = []) {
+  constructor(
+    scenario: Scenario,
+    plan: readonly { transaction: number; point: KillPoint }[],
+    leaders?: Leaders,
+  ) {
+    this.store = new SimulatedStore(leaders);
     this.scenario = scenario;
     this.#plan = [...plan];
     for (const [index, node] of scenario.nodes.entries()) {
@@ -223,7 +218,7 @@ export class SimulatedCluster {
   }
 
   async head(): Promise<{ latest: number; active: number }> {
-    const entry = await this.store.get(keys.head);
+    const entry = await this.store.current.get(keys.head);
     return JSON.parse(Buffer.from(entry?.value ?? '').toString()) as { latest: number; active: number };
   }
 
@@ -246,12 +241,13 @@ export class SimulatedCluster {
   }
 
   async #start(): Promise<void> {
+    if (this.#controller !== undefined) await this.store.open(this.#controller.unsent);
     const controller = new Controller(this, this.#plan.shift());
     this.#controller = controller;
-    await controller.targets.load(this.store);
+    await controller.targets.load(this.store.current);
     // It may be killed during a transition at its start.
     void controller.driver.start();
-    await turn();
+    await this.store.settled();
   }
 
   /**
@@ -270,7 +266,8 @@ export class SimulatedCluster {
       at: this.wall,
       policy: rollout,
     });
-    await this.store.transact({
+    await this.store.open();
+    await this.store.current.transact({
       writes: [...writes, putJson(keys.head, head), putJson(keys.rollout(2), header)],
     });
     for (let quiet = 0; quiet < 12 && this.tick < 600; quiet = (await this.#pass()) ? 0 : quiet + 1) {
@@ -299,7 +296,7 @@ export class SimulatedCluster {
       this.#link(controller, agent, isNew);
     }
     controller.changed('');
-    await turn();
+    await this.store.settled();
     await this.#operate(controller);
     this.#check(controller);
     return isBusy || controller.isKilled || before !== this.state || !this.#isOver();
@@ -341,8 +338,8 @@ export class SimulatedCluster {
     controller.driver
       .request({ what, keep }, actor)
       .catch((error: unknown) => this.problems.push(`${what} was refused: ${String(error)}`));
-    await turn();
-    const entry = await this.store.get(keys.rollout(2));
+    await this.store.settled();
+    const entry = await this.store.current.get(keys.rollout(2));
     const stored = JSON.parse(Buffer.from(entry?.value ?? '').toString()) as RolloutState;
     if (stored.request?.what === what && stored.request.at === this.wall) this.#asked += 1;
   }
@@ -364,11 +361,4 @@ export class SimulatedCluster {
         this.problems.push(`tick ${this.tick}: ${name} was offered what failed there, unasked`);
     }
   }
-}
-
-/** Resolves when everything that doesn't need time has happened. */
-function turn(): Promise<void> {
-  return new Promise((resolve) => {
-    setImmediate(resolve);
-  });
 }

@@ -1,6 +1,7 @@
 import { seededRandom } from '@shoal/gossip/sim';
 import { type History, planHistory, type SimEvent } from './history.js';
 import { SimHost } from './host.js';
+import { type LeaseLeaders, LedController } from './led-controller.js';
 import { judge, restoredWithinMs } from './oracle.js';
 import { type OpenBook, SimAgent } from './sim-agent.js';
 import { SimController } from './sim-controller.js';
@@ -26,15 +27,35 @@ export function playHistory(
   seed: number,
   options: { readonly trace?: boolean; readonly open?: OpenBook } = {},
 ): Played {
-  const world = new World(planHistory(seed), options.trace === true, options.open);
+  const history = planHistory(seed);
+  const world = new World(history, new SimController(history), options.trace === true, options.open);
   let violation: string | undefined;
   try {
-    violation = world.play();
+    const transitions = world.play();
+    let step = transitions.next();
+    while (!step.done) step = transitions.next();
+    violation = step.value;
   } catch (thrown) {
     violation = `it threw: ${thrown instanceof Error ? (thrown.stack ?? thrown.message) : String(thrown)}`;
   }
   return { seed, violation, ...world.result };
 }
+
+/** Plays a history with leases from real controllers. Another one leads after each transition. */
+export async function playWithLeaders(seed: number, leaders: LeaseLeaders): Promise<Played> {
+  const history = planHistory(seed);
+  const controller = new LedController(history, leaders);
+  const world = new World(history, controller, false, undefined);
+  const transitions = world.play();
+  for (let step = transitions.next(); ; step = transitions.next()) {
+    if (step.done) return { seed, violation: step.value, ...world.result };
+    await controller.changeLeader(step.value);
+    world.breakLink();
+  }
+}
+
+/** Pauses with the time after each event and each change of the node's state. Ends with the violation. */
+type Transitions = Generator<number, string | undefined>;
 
 class World {
   readonly #history: History;
@@ -54,9 +75,9 @@ class World {
   #restored = 0;
   #looks = 0;
 
-  constructor(history: History, isTraced: boolean, open: OpenBook | undefined) {
+  constructor(history: History, controller: SimController, isTraced: boolean, open: OpenBook | undefined) {
     this.#history = history;
-    this.#controller = new SimController(history);
+    this.#controller = controller;
     this.#host = new SimHost(history.drift);
     this.#open = open;
     this.#random = seededRandom(history.seed + 0x5f3759df);
@@ -76,16 +97,27 @@ class World {
    * Plays the history and returns the broken invariant, if any. At the end everything that is down starts
    * again, which must restore the node.
    */
-  play(): string | undefined {
+  *play(): Transitions {
+    yield this.#now;
     this.#startAgent();
     const { events, endMs } = this.#history;
-    return this.#playTo(endMs, events) ?? this.#playTo(endMs + 2 * restoredWithinMs, peace(endMs));
+    return (
+      (yield* this.#playTo(endMs, events)) ??
+      (yield* this.#playTo(endMs + 2 * restoredWithinMs, peace(endMs)))
+    );
   }
 
-  #playTo(endMs: number, events: readonly SimEvent[]): string | undefined {
+  breakLink(): void {
+    if (this.#agent?.isLinked !== true) return;
+    this.#agent.lost(this.#now);
+    this.#contactSince = this.#now;
+  }
+
+  *#playTo(endMs: number, events: readonly SimEvent[]): Transitions {
     let next = 0;
     while (this.#now < endMs) {
       const event = events[next];
+      const state = this.#state;
       const { tickAt, linkAt } = this.#agent ?? { tickAt: endMs, linkAt: endMs };
       const deadline = this.#deadline();
       this.#now = Math.min(event?.at ?? endMs, tickAt, linkAt, deadline, endMs);
@@ -98,6 +130,7 @@ class World {
       else this.#agent?.tick(this.#now);
       const wrong = this.#violation();
       if (wrong !== undefined) return `${this.#at()}: ${wrong}`;
+      if (event !== events[next] || state !== this.#state) yield this.#now;
     }
     return undefined;
   }
@@ -151,7 +184,7 @@ class World {
         return;
       case 'controller-restore':
         controller.restore();
-        if (this.#agent?.isLinked === true) this.#agent.lost(this.#now);
+        this.breakLink();
         this.#contactSince = this.#now;
         return;
       case 'grants':
