@@ -95,6 +95,7 @@ export { isWildcard } from './rpc/address.js';
 export * from './rpc/channel-options.js';
 export * from './rpc/clock-error.js';
 export * from './rpc/connection-error.js';
+export * from './rpc/outcome-unknown.js';
 export { routedAddress } from './rpc/routed-address.js';
 export * from './rpc/service-error.js';
 export * from './rpc/when-writable.js';

@@ -32,18 +32,24 @@ export interface Leading {
 /** Starts the regular renewal of leases and the administrator's credentials. */
 function renewRegularly(
   state: ControllerState,
+  roster: Foundation['roster'],
   keepCredentials: () => Promise<unknown>,
   logger: Logger,
   stops: Parts,
 ): void {
   const { leases, nodes } = state;
   const renewal = setInterval(() => renewLeases({ leases, nodes, logger }, leases.renewAfterMs), renewalMs);
-  const credentials = setInterval(() => {
+  const keep = (): void => {
+    if (roster?.storeProblem() !== undefined) return;
     keepCredentials().catch((error: unknown) =>
       logger.error({ err: error }, 'admin credentials not renewed'),
     );
-  }, credentialsMs);
+  };
+  const credentials = setInterval(keep, credentialsMs);
+  // The file lists all controllers.
+  const unsubscribe = roster?.onChange(keep);
   stops.add('housekeeping', () => {
+    unsubscribe?.();
     clearInterval(renewal);
     clearInterval(credentials);
   });
@@ -60,7 +66,7 @@ export async function lead(foundation: Foundation, leadership: Leadership, stops
   core.access.commandAddresses.listening(grpc.address);
   const keepCredentials = (): Promise<string> => core.access.adminCredentials.keep();
   const credentialsFile = await keepCredentials();
-  renewRegularly(state, keepCredentials, logger, stops);
+  renewRegularly(state, foundation.roster, keepCredentials, logger, stops);
   const http = await openHttpServer({ ...core, config, servers });
   stops.add('http', () => http.close());
   stops.add('followers of the audit log', () => core.auditKeeper.interrupt());

@@ -13,6 +13,7 @@ import { type CliAccess, createCliAccess } from './cli-login/create-cli-access.j
 import type { ClusterIdentity } from './cluster/cluster-identity.js';
 import type { ConsoleCertificate } from './cluster/console-certificate.js';
 import type { ControllerConfig } from './config.js';
+import type { Roster } from './roster/roster.js';
 import { AccountFactors } from './second-factor/account-factors.js';
 import { LoginFactors } from './second-factor/login-factors.js';
 import { openSingleSignOn, type SingleSignOn } from './sso/single-sign-on.js';
@@ -25,6 +26,7 @@ export interface AccessComponents {
   readonly config: ControllerConfig;
   readonly cluster: ClusterIdentity;
   readonly consoleCertificate: ConsoleCertificate;
+  readonly roster: Roster | undefined;
   readonly store: Store;
   readonly timeline: Pick<Timeline, 'add'>;
   readonly logger: Logger;
@@ -55,6 +57,7 @@ export async function openAccess({
   config,
   cluster,
   consoleCertificate,
+  roster,
   store,
   logger,
   timeline,
@@ -92,7 +95,7 @@ export async function openAccess({
       ...(sso?.notices() ?? []),
       ...(await tokenNotices(store, users, now())),
     ],
-    ...createCliAccess({ config, store, sessions, cluster, now }, config.grpc),
+    ...createCliAccess({ config, store, sessions, cluster, now }, config.grpc, roster),
     people: new People({ store, users, sessions, consoleAddress, timeline, now }),
     account: new Account({ store, users, sessions, checkLogin, timeline, now }),
     apiTokens: new ApiTokens({ store, cluster, audit: createAuditLog(store), now }),

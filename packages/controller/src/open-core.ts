@@ -147,7 +147,16 @@ export async function openCore(foundation: Foundation, leadership: Leadership, s
   await upgrades.open();
   stops.add('upgrades', () => upgrades.stop());
   const { consoleCertificate } = foundation.servers;
-  const access = await openAccess({ config, consoleCertificate, timeline, store, cluster, logger, now });
+  const access = await openAccess({
+    roster,
+    config,
+    consoleCertificate,
+    timeline,
+    store,
+    cluster,
+    logger,
+    now,
+  });
   const alerts = new Alerts({
     ...state,
     isMuted: () => takeover.role !== 'active',

@@ -14,6 +14,7 @@ import type { ClusterIdentity } from './cluster/cluster-identity.js';
 import { ConsoleCertificate } from './cluster/console-certificate.js';
 import type { ServerCertificate } from './cluster/server-certificate.js';
 import type { ControllerConfig } from './config.js';
+import { hasAdminCredentials } from './front/admin-check.js';
 import type { Follower, FrontComponents } from './front/follower.js';
 import { leadingCall } from './front/forward-grpc.js';
 import { notLeading } from './front/front-errors.js';
@@ -63,7 +64,7 @@ export async function openServers(parts: ServersComponents, stops: Parts): Promi
   const { config, cluster, roster, logger, now } = parts;
   const shared = roster && { roster, peers: new GrpcPeers({ roster, cluster, now }) };
   stops.add('peers', () => shared?.peers.connections.close());
-  const follower: Follower = {};
+  const follower: Follower = { isAdmin: (call) => hasAdminCredentials(call, config.dataDir, now()) };
   const front: FrontComponents = { router: new Router(roster, parts.leaderWaitMs), follower, shared };
   const grpc = new GrpcFront(front);
   const http: HttpFront = new HttpFront({

@@ -52,7 +52,7 @@ function describeSelf({ config, now }: Setup, name: string, id: string): MemberR
 /** Keeps `admin-credentials.json` valid while another controller leads. Returns its path. */
 async function keepCredentials(foundation: Foundation, election: Election, stops: Parts): Promise<string> {
   const { config, servers, logger } = foundation;
-  const commandAddresses = new CommandAddresses({ ...config.grpc, listen: servers.addresses.grpc });
+  const commandAddresses = new CommandAddresses({ ...config.grpc, listen: servers.addresses.grpc }, election);
   const keeper = new AdminCredentialsKeeper({ ...foundation, commandAddresses });
   const path = await waitForEtcd(foundation, () => keeper.keep());
   const timer = setInterval(() => {

@@ -1,4 +1,4 @@
-import { credentials as grpcCredentials, Metadata } from '@grpc/grpc-js';
+import { connectivityState, credentials as grpcCredentials, Metadata } from '@grpc/grpc-js';
 import type {
   OperationInput,
   OperationOutput,
@@ -10,15 +10,22 @@ import {
   controllerChannelOptions,
   explainConnectionError,
   fromServiceError,
+  isConnectionFailure,
   ShoalError,
   services,
 } from '@shoal/common';
+import { answeringServer } from './answering-server.js';
 import { type Context, loginEnded } from './contexts.js';
+import { type Connection, withFailover } from './failover.js';
 
 /** A controller, and how to prove one's identity to it: by certificate and key, or by API token. */
 export interface Target {
   /** host:port */
   readonly server: string;
+  /** More addresses of the same controller. */
+  readonly otherServers?: readonly string[];
+  /** The addresses of each other controller of the cluster. Absent if there is only one. */
+  readonly otherControllers?: readonly (readonly string[])[];
   readonly caPem: string;
   readonly certificatePem?: string;
   readonly keyPem?: string;
@@ -31,6 +38,8 @@ export interface Target {
 
 /** Calls the controller's operations, with types. Failures are ShoalErrors. */
 export interface ControllerClient {
+  /** Whether it goes to another controller when one fails. */
+  readonly hasFailover?: boolean;
   call<N extends UnaryOperationName>(operation: N, input: OperationInput<N>): Promise<OperationOutput<N>>;
   /** Ends when the controller ends it or `signal` aborts. */
   watch<N extends StreamOperationName>(
@@ -45,7 +54,7 @@ function toRequest(operation: string, input: unknown): { operation: string; inpu
   return { operation, inputJson: Buffer.from(JSON.stringify(input)) };
 }
 
-async function explain(error: unknown, { server, context }: Target): Promise<ShoalError> {
+async function explain(error: unknown, { server, context, otherControllers }: Target): Promise<ShoalError> {
   const known = await explainConnectionError(fromServiceError(error), {
     address: server,
     otherCa: {
@@ -56,7 +65,11 @@ async function explain(error: unknown, { server, context }: Target): Promise<Sho
   if (context !== undefined && known.reason === 'certificate-expired')
     return loginEnded(context, 'has expired');
   if (context !== undefined && known.reason === 'cli-login-ended') return loginEnded(context, 'was ended');
-  if (known.code === 'unavailable' && known.hint === undefined) {
+  const isLost =
+    otherControllers === undefined
+      ? known.code === 'unavailable'
+      : isConnectionFailure(error) && known.code !== 'deadline_exceeded';
+  if (isLost && known.hint === undefined) {
     return new ShoalError(
       'server-unreachable',
       `The controller at ${server} can't be reached: ${known.message}`,
@@ -88,6 +101,24 @@ export async function withConnection<T>(
  * Calls time out after `timeoutMs` (default: 30 s).
  */
 export function connect(to: Target, options: { timeoutMs?: number } = {}): ControllerClient {
+  const { otherServers = [], otherControllers, caPem } = to;
+  const { timeoutMs = 30_000 } = options;
+  if (otherControllers === undefined) return connectToOne(to, timeoutMs);
+  return withFailover({
+    controllers: [[to.server, ...otherServers], ...otherControllers],
+    choose: (servers) => answeringServer(servers, caPem, Math.min(timeoutMs, 5000)),
+    open: (server) => connectToOne({ ...to, server }, timeoutMs),
+  });
+}
+
+/** A controller that is frozen or without power is left within 7 s. */
+const failoverOptions = {
+  'grpc.keepalive_time_ms': 2000,
+  'grpc.keepalive_timeout_ms': 5000,
+  'grpc.use_local_subchannel_pool': 1,
+} as const;
+
+function connectToOne(to: Target, timeoutMs: number): Connection {
   const channel = grpcCredentials.createSsl(
     Buffer.from(to.caPem),
     to.keyPem === undefined ? null : Buffer.from(to.keyPem),
@@ -95,17 +126,21 @@ export function connect(to: Target, options: { timeoutMs?: number } = {}): Contr
   );
   const client: OperationsClient = new (services().Operations)(to.server, channel, {
     ...controllerChannelOptions,
+    ...(to.otherControllers && failoverOptions),
     'grpc.max_receive_message_length': 64 * 1024 * 1024,
     'grpc.max_send_message_length': 16 * 1024 * 1024,
   });
   const metadata = new Metadata();
   if (to.token !== undefined) metadata.set('authorization', `Bearer ${to.token}`);
-  const timeoutMs = options.timeoutMs ?? 30_000;
+  let wasAnswered = false;
   return {
+    isBroken: () =>
+      wasAnswered && client.getChannel().getConnectivityState(false) !== connectivityState.READY,
     call: (operation, input) =>
       new Promise((resolve, reject) => {
         const deadline = new Date(Date.now() + timeoutMs);
         client.Call(toRequest(operation, input), metadata.clone(), { deadline }, (error, response) => {
+          wasAnswered = true;
           if (error !== null) explain(error, to).then(reject, reject);
           else resolve(JSON.parse((response?.outputJson ?? Buffer.from('null')).toString('utf8')));
         });

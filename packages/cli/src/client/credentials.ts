@@ -12,6 +12,8 @@ export interface Credentials {
   readonly server: string;
   /** Addresses to try if `server` doesn't answer. */
   readonly otherServers?: readonly string[];
+  /** The addresses of each other controller of the cluster. Absent if there is only one. */
+  readonly otherControllers?: readonly (readonly string[])[];
   /** The controller's host name, and its address for commands on that host. */
   readonly local?: { readonly host: string; readonly server: string };
   readonly clusterId: string;
@@ -71,13 +73,23 @@ export function parseCredentials(text: string, file: string, more: readonly stri
       );
     }
   }
+  const { otherControllers = [] } = record ?? {};
+  const isAddresses = (list: unknown) =>
+    Array.isArray(list) && list.every((item) => typeof item === 'string');
+  if (!Array.isArray(otherControllers) || !otherControllers.every(isAddresses))
+    throw new ShoalError(
+      'credentials-invalid',
+      `${file}: "otherControllers" must be a list of address lists`,
+    );
   return value as Credentials;
 }
 
 /** On the controller's own host, the advertised name may lead elsewhere: to a router, or a former controller. */
 function preferLocal(credentials: Credentials, file: string): Credentials {
   const { local } = credentials;
-  const isOriginal = local?.host === hostname() && existsSync(join(dirname(file), 'store'));
+  const isOriginal =
+    local?.host === hostname() &&
+    ['store', 'controller.json'].some((name) => existsSync(join(dirname(file), name)));
   return isOriginal ? { ...credentials, server: local.server, otherServers: [] } : credentials;
 }
 

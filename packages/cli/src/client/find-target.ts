@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
-import { fetchCaByFingerprint, formatAddress, parseAddress, parseApiToken, ShoalError } from '@shoal/common';
-import { answeringServer } from './answering-server.js';
+import { formatAddress, parseAddress, parseApiToken, ShoalError } from '@shoal/common';
+import { answeringServer, firstWithCa } from './answering-server.js';
 import type { Target } from './client.js';
 import { Contexts, loginEnded } from './contexts.js';
 import { type Credentials, demoCredentialsFile, findCredentials } from './credentials.js';
@@ -72,7 +72,9 @@ export async function findTarget(choice: Choice, surroundings: Surroundings = {}
 }
 
 async function withAnsweringServer(credentials: Credentials, timeoutMs: number): Promise<Target> {
-  const { server, otherServers, caPem } = credentials;
+  const { server, otherServers, otherControllers, caPem } = credentials;
+  // With several controllers, the client chooses one for each connection.
+  if (otherControllers !== undefined) return credentials;
   if (!Array.isArray(otherServers) || otherServers.length === 0) return credentials;
   return {
     ...credentials,
@@ -83,14 +85,17 @@ async function withAnsweringServer(credentials: Credentials, timeoutMs: number):
 async function tokenTarget(token: string, server: string | undefined, timeoutMs: number): Promise<Target> {
   if (token === '') throw new ShoalError('argument-missing', 'SHOAL_SERVER is set, but SHOAL_TOKEN is empty');
   const { caFingerprint: fingerprint } = parseApiToken(token);
-  const hint = "Set SHOAL_SERVER to the controller's gRPC address, such as controller.example.com:9898.";
-  if (!server)
+  const hint =
+    "Set SHOAL_SERVER to the controller's gRPC address, such as controller.example.com:9898. Separate several controllers with commas.";
+  const listed = server?.split(/[\s,]+/).filter(Boolean) ?? [];
+  if (listed.length === 0)
     throw new ShoalError('argument-missing', "SHOAL_TOKEN is set, but SHOAL_SERVER isn't", { hint });
-  if (server.includes('/'))
+  if (server?.includes('/'))
     throw new ShoalError('argument-invalid', 'SHOAL_SERVER: expected host or host:port, found a URL', {
       hint,
     });
-  const address = parseAddress(server, 9898);
-  const caPem = await fetchCaByFingerprint({ ...address, fingerprint, timeoutMs, source: 'API token' });
-  return { server: formatAddress(address), caPem, token };
+  const servers = listed.map((address) => formatAddress(parseAddress(address, 9898)));
+  const found = await firstWithCa(servers, { fingerprint, timeoutMs, source: 'API token' });
+  const otherControllers = servers.filter((other) => other !== found.server).map((other) => [other]);
+  return { ...found, token, ...(otherControllers.length > 0 && { otherControllers }) };
 }

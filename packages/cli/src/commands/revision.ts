@@ -15,6 +15,7 @@ import { formatTable } from '../output/table.js';
 import type { Palette } from '../output/text.js';
 import { localTime, printable } from '../output/text.js';
 import { followApplied } from './applied.js';
+import { commitOnce } from './commit-once.js';
 
 function revisionTable(revisions: readonly RevisionView[]): string {
   return formatTable(revisions, [
@@ -70,7 +71,11 @@ async function restore(context: CommandContext, number: string, flags: RestoreFl
       const { rollout } = parseSpec(spec, `revision ${revision}`);
       context.progress(() => strategyLine(rollout, revision, flags.strategy));
     }
-    await followApplied(context, client, await client.call('spec.restore', input), flags);
+    const applied = await commitOnce(context, client, {
+      send: () => client.call('spec.restore', input),
+      specHash: async () => (await client.call('revision.get', { number: revision })).specHash,
+    });
+    await followApplied(context, client, applied, flags);
   });
 }
 

@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import type { Plan, RolloutStrategy } from '@shoal/common';
 import { readStandardInput, readTextFile, ShoalError, withPlainLineEnds } from '@shoal/common';
 import type { Command } from 'commander';
@@ -7,6 +8,7 @@ import { positiveInteger } from '../output/arguments.js';
 import { planText } from '../output/plan.js';
 import { strategyOption } from '../output/strategy.js';
 import { followApplied } from './applied.js';
+import { commitOnce } from './commit-once.js';
 import { reviewChange } from './review-change.js';
 
 /** Time limit for a dry run, which waits for all nodes, in ms. */
@@ -73,7 +75,10 @@ async function apply(context: CommandContext, file: string, flags: ApplyFlags): 
   };
   await context.withClient(async (client) => {
     const change = await reviewChange(context, client, input, flags.yes === true);
-    const applied = await client.call('spec.apply', change);
+    const applied = await commitOnce(context, client, {
+      send: () => client.call('spec.apply', change),
+      specHash: async () => createHash('sha256').update(change.spec).digest('hex'),
+    });
     await followApplied(context, client, applied, flags);
   });
 }

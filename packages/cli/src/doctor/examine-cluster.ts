@@ -10,6 +10,7 @@ import {
   type StatusView,
   version,
 } from '@shoal/common';
+import { answeringServer } from '../client/answering-server.js';
 import { connect, type Target } from '../client/client.js';
 import { type Check, type Examination, failed, ok, problem, type Topic, warning } from './check.js';
 import { checkSecretFiles } from './files.js';
@@ -27,7 +28,9 @@ const topics: Readonly<Record<string, Topic>> = {
 
 /** Checks an operator's credentials, the way to the controller, and what it reports about all nodes. */
 export async function examineCluster(credentials: Target): Promise<Examination> {
-  const { file = 'SHOAL_TOKEN', server, caPem } = credentials;
+  const { file = 'SHOAL_TOKEN', otherServers = [], otherControllers, caPem } = credentials;
+  const all = otherControllers && [credentials.server, ...otherServers, ...otherControllers.flat()];
+  const server = (all && (await answeringServer(all, caPem))) ?? credentials.server;
   const reach = await checkReach(server, certificateFingerprint(certificateIn(file, caPem)));
   const checks = [...(await credentialChecks(credentials)), ...reach];
   if (reach.some(({ status }) => status === 'problem')) return { scope: 'cluster', checks };

@@ -134,7 +134,7 @@ export async function logIn(output: Output, options: LoginOptions): Promise<stri
   const answering = await answeringServer(candidates, caPem);
   const [server = '', ...otherServers] = answering === undefined ? candidates : [answering];
   if (replaced !== undefined) await endSession(name);
-  const { user, certificatePem, expiresAt } = grant;
+  const { user, certificatePem, expiresAt, otherControllers } = grant;
   await contexts.save({
     name,
     url: url.origin,
@@ -142,13 +142,14 @@ export async function logIn(output: Output, options: LoginOptions): Promise<stri
     expiresAt,
     server,
     otherServers,
+    ...(otherControllers && { otherControllers }),
     clusterId,
     caPem,
     certificatePem,
     keyPem,
   });
   await contexts.use(name);
-  if (answering !== undefined) return name;
+  if (answering ?? (await answeringServer(otherControllers?.flat() ?? [], caPem))) return name;
   throw new ShoalError(
     'server-unreachable',
     `You are logged in, but the controller's gRPC port doesn't answer at ${candidates.join(', ')}`,

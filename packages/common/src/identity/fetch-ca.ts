@@ -15,6 +15,8 @@ export async function fetchCaByFingerprint(options: {
   port: number;
   fingerprint: string;
   timeoutMs: number;
+  /** Closes the connection early. */
+  signal?: AbortSignal;
   /** What the fingerprint is from, for errors. Default: `join token`. */
   source?: string;
 }): Promise<string> {

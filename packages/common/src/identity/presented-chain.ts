@@ -15,6 +15,8 @@ interface TlsServer {
   readonly host: string;
   readonly port: number;
   readonly timeoutMs: number;
+  /** Closes the connection early. */
+  readonly signal?: AbortSignal;
 }
 
 /**
@@ -28,7 +30,7 @@ export async function presentedChain(server: TlsServer): Promise<X509Certificate
 
 /** Like `presentedChain`. `refusal`: why the certificate isn't valid for this host by `ca`; undefined if it is. */
 export function handshake(
-  { host, port, timeoutMs }: TlsServer,
+  { host, port, timeoutMs, signal }: TlsServer,
   options: Pick<ConnectionOptions, 'ca' | 'ALPNProtocols'>,
 ): Promise<{ chain: X509Certificate[]; refusal: string | undefined }> {
   const where = formatAddress({ host, port });
@@ -48,6 +50,7 @@ export function handshake(
       socket.destroy();
       settle();
     };
+    signal?.addEventListener('abort', () => finish(() => reject(signal.reason)));
     socket.once('secureConnect', () => {
       const chain = chainOf(socket.getPeerCertificate(true));
       const refusal = socket.authorized ? undefined : String(socket.authorizationError);

@@ -38,6 +38,7 @@ export class AdminCredentialsKeeper {
         dataDir: config.dataDir,
         server,
         otherServers,
+        ...commandAddresses.others,
         localServer: commandAddresses.local,
         generation: await this.generation(),
         clusterId: cluster.id,

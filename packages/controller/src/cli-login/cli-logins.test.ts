@@ -27,7 +27,7 @@ async function setUp() {
     );
   const cluster = { id: 'c1', name: 'harbor', authority };
   const open = () =>
-    new CliLogins({ store, sessions, cluster, commandAddresses: { all: ['ctl:9898'] }, now });
+    new CliLogins({ store, sessions, cluster, commandAddresses: { others: {}, all: ['ctl:9898'] }, now });
   return { clock, store, sessions, user, actorBy, open, logins: open(), browser: await actorBy('browser') };
 }
 

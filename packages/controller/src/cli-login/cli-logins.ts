@@ -27,7 +27,7 @@ export interface CliLoginsComponents {
   readonly store: Store;
   readonly sessions: Sessions;
   readonly cluster: Pick<ClusterIdentity, 'id' | 'name' | 'authority'>;
-  readonly commandAddresses: Pick<CommandAddresses, 'all'>;
+  readonly commandAddresses: Pick<CommandAddresses, 'all' | 'others'>;
   readonly now: () => number;
 }
 
@@ -141,7 +141,13 @@ export class CliLogins {
       address,
       expiresAt: notAfter,
     });
-    return { user: user.name, certificatePem, expiresAt: session.expiresAt, servers: commandAddresses.all };
+    return {
+      user: user.name,
+      certificatePem,
+      expiresAt: session.expiresAt,
+      servers: commandAddresses.all,
+      ...commandAddresses.others,
+    };
   }
 
   /** Ends the caller's session. */

@@ -1,3 +1,4 @@
+import type { Roster } from '../roster/roster.js';
 import { type AdminCredentialsComponents, AdminCredentialsKeeper } from './admin-credentials.js';
 import { CliLogins, type CliLoginsComponents } from './cli-logins.js';
 import { CommandAddresses } from './command-addresses.js';
@@ -13,8 +14,9 @@ export interface CliAccess {
 export function createCliAccess(
   components: Omit<CliLoginsComponents & AdminCredentialsComponents, 'commandAddresses'>,
   grpc: ConstructorParameters<typeof CommandAddresses>[0],
+  roster?: Roster,
 ): CliAccess {
-  const commandAddresses = new CommandAddresses(grpc);
+  const commandAddresses = new CommandAddresses(grpc, roster);
   const parts = { ...components, commandAddresses };
   return {
     commandAddresses,

@@ -10,6 +10,8 @@ export interface AdminCredentials {
   readonly server: string;
   /** Addresses to try if `server` doesn't answer. */
   readonly otherServers?: readonly string[];
+  /** The addresses of each other controller of the cluster. Absent if there is only one. */
+  readonly otherControllers?: readonly (readonly string[])[];
   /** The certificate's generation. Absent: 0. */
   readonly generation?: number;
   /** The host's name, and the address for commands there. Absent if that is `server`. */
@@ -46,6 +48,7 @@ function isGood(
     present.server !== wanted.server ||
     JSON.stringify(present.local) !== JSON.stringify(wanted.local) ||
     String(present.otherServers) !== String(wanted.otherServers) ||
+    String(present.otherControllers) !== String(wanted.otherControllers) ||
     present.generation !== wanted.generation ||
     present.clusterId !== wanted.clusterId ||
     present.caPem !== wanted.caPem
@@ -67,6 +70,7 @@ export async function keepCredentialsFile(options: {
   dataDir: string;
   server: string;
   otherServers?: readonly string[];
+  otherControllers?: AdminCredentials['otherControllers'];
   generation?: number;
   /** Default: `server`. */
   localServer?: string;
@@ -78,10 +82,11 @@ export async function keepCredentialsFile(options: {
   const { dataDir, server, localServer = server, clusterId, authority, ttlMs, now } = options;
   const path = join(dataDir, credentialsFile);
   const local = localServer === server ? {} : { local: { host: hostname(), server: localServer } };
-  const { otherServers = [], generation = 0 } = options;
+  const { otherServers = [], otherControllers, generation = 0 } = options;
   const wanted = {
     server,
     ...(otherServers.length === 0 ? {} : { otherServers }),
+    ...(otherControllers && { otherControllers }),
     ...(generation === 0 ? {} : { generation }),
     ...local,
     clusterId,

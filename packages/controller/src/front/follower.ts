@@ -12,7 +12,7 @@ export interface Follower {
   /** `controller.list` for when no leader answers. */
   list?: () => object | Promise<object>;
   /** Whether the caller has a valid `admin-credentials.json`. It must work without the store. */
-  isAdmin?: (call: AuthenticatedCall) => Promise<boolean>;
+  readonly isAdmin: (call: AuthenticatedCall) => Promise<boolean>;
   metrics?: Pick<Registry, 'contentType' | 'metrics'>;
 }
 

@@ -1,18 +1,11 @@
-import { ShoalError } from '@shoal/common';
+import { outcomeUnknown, ShoalError } from '@shoal/common';
 
 /** The error for a request that ended with its leader. */
 export function interrupted(isRead: boolean): ShoalError {
-  if (isRead)
-    return new ShoalError('leader-changed', 'The leader of the controllers stopped answering', {
-      hint: 'Try again.',
-    });
-  return new ShoalError(
-    'change-outcome-unknown',
-    'The controller stopped before it answered. The change may or may not have been made',
-    {
-      hint: 'Check the result before you repeat it. `shoal events` shows recent changes.',
-    },
-  );
+  if (!isRead) return outcomeUnknown();
+  return new ShoalError('leader-changed', 'The leader of the controllers stopped answering', {
+    hint: 'Try again.',
+  });
 }
 
 /** The error for a request that no leader has carried out. */

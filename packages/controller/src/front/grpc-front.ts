@@ -85,7 +85,7 @@ export class GrpcFront {
     const left = new AbortController();
     call.once('cancelled', () => left.abort());
     const isOwnList =
-      callback !== undefined && operationOf(call) === 'controller.list' && (await follower.isAdmin?.(call));
+      callback !== undefined && operationOf(call) === 'controller.list' && (await follower.isAdmin(call));
     const list = isOwnList ? follower.list : undefined;
     try {
       await router.route(this.#local, {

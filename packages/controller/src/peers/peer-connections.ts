@@ -4,7 +4,10 @@ import {
   controllerChannelOptions,
   fromServiceError,
   isConnectionFailure,
+  messageOf,
   type PeersClient,
+  parseAddress,
+  presentedChain,
   ShoalError,
   services,
 } from '@shoal/common';
@@ -83,7 +86,9 @@ export class PeerConnections {
     const identity = await this.#credentials();
     const clients = addresses.map((address) => new (services().Peers)(address, identity, channelOptions));
     try {
-      const client = await Promise.any(clients.map((each) => expectName(each, controller)));
+      const client = await Promise.any(
+        clients.map((each, index) => expectName(each, addresses[index] ?? '', controller)),
+      );
       if (!this.#isClosed) this.#ready.set(controller, client);
       return client;
     } catch (thrown) {
@@ -107,7 +112,11 @@ export class PeerConnections {
 }
 
 /** An address can lead to another controller: that of a balancer, or of a bridge that every host has. */
-async function expectName(client: PeersClient, controller: string): Promise<PeersClient> {
+async function expectName(client: PeersClient, address: string, controller: string): Promise<PeersClient> {
+  // grpc-js never gives up a handshake, so each attempt would leave a socket to a frozen controller open.
+  await presentedChain({ ...parseAddress(address), timeoutMs: connectMs }).catch((thrown: unknown) => {
+    throw unreachable(controller, messageOf(thrown));
+  });
   const request = { name: nameCall, inputJson: Buffer.from('null') };
   const [answer] = await client.Ask(request, { deadline: Date.now() + connectMs }).toArray();
   const found: unknown = JSON.parse(String(answer.data));

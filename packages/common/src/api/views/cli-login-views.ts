@@ -34,4 +34,6 @@ export interface CliLoginGrant {
   readonly expiresAt: number;
   /** The controller's gRPC addresses, host:port, the preferred one first. */
   readonly servers: readonly string[];
+  /** The addresses of each other controller of the cluster. Absent if there is only one. */
+  readonly otherControllers?: readonly (readonly string[])[];
 }
