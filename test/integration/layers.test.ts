@@ -26,6 +26,7 @@ const layers = {
     ['vault', 'blueprints'],
     ['manifests', 'cluster', 'election'],
     ['audit'],
+    ['history'],
     ['telemetry'],
     ['peers'],
     ['etcd'],

@@ -1,5 +1,6 @@
 export * from './api/access-text.js';
 export * from './api/create-notice.js';
+export { cursorSeries } from './api/log-cursor.js';
 export { memberView } from './api/member-view.js';
 export * from './api/notice-text.js';
 export type * from './api/operations.js';

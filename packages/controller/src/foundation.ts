@@ -5,8 +5,8 @@ import { type ClusterIdentity, openClusterIdentity } from './cluster/cluster-ide
 import { hostsOf, ServerCertificate } from './cluster/server-certificate.js';
 import type { ControllerConfig } from './config.js';
 import type { ControllerOptions } from './controller-options.js';
+import { type History, openHistory } from './history/history.js';
 import { openServers, type Servers } from './open-servers.js';
-import { openTelemetry, type Telemetry } from './open-telemetry.js';
 import type { Roster } from './roster/roster.js';
 import type { Store } from './store/store.js';
 import { undoMigration } from './upgrade/after-rollback.js';
@@ -31,7 +31,7 @@ export interface StoredCluster {
 /** What lives as long as the process, whether it leads or not. */
 export interface Foundation extends Setup, StoredCluster {
   readonly servers: Servers;
-  readonly telemetry: Telemetry;
+  readonly history: History;
   /** Finds a node's site. It is set once the state is open. */
   readonly sites: { of: (node: string) => string | undefined };
 }
@@ -75,7 +75,11 @@ export async function openFoundation(base: Setup & StoredCluster, stops: Parts):
   });
   stops.add('certificate', () => certificate.stop());
   const sites: Foundation['sites'] = { of: () => undefined };
-  const telemetry = await openTelemetry({ ...base, siteOf: (node) => sites.of(node) }, stops);
   const servers = await openServers({ ...base, certificate }, stops);
-  return { ...base, servers, telemetry, sites };
+  const { roster } = base;
+  const { peers } = servers;
+  const others = roster &&
+    peers && { peers, list: () => roster.members().filter(({ name }) => name !== roster.self.name) };
+  const history = await openHistory({ ...base, others, siteOf: (node) => sites.of(node) }, stops);
+  return { ...base, servers, history, sites };
 }

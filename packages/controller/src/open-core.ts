@@ -78,7 +78,7 @@ export async function openCore(foundation: Foundation, leadership: Leadership, s
   const { dataDir, retention } = config;
   const startedAt = now();
   const blueprintDirs = { builtin: builtinBlueprintsDir(), directories: config.blueprints };
-  const { logs, stats, traffic } = foundation.telemetry;
+  const { logs, stats, traffic } = foundation.history.lead();
   const auditKeeper = new AuditKeeper({
     ...config.audit,
     store,
@@ -215,9 +215,7 @@ export async function openCore(foundation: Foundation, leadership: Leadership, s
     takeover,
     store,
     membership,
-    logs,
-    stats,
-    traffic,
+    ...foundation.history.own,
     alerts,
   });
   addAuditMetrics(metrics.registry, auditKeeper);

@@ -21,7 +21,7 @@ export function createShippers(
     new Shipper({
       spool: stats,
       open: () => link.client?.shipStats(),
-      batch: statBatch,
+      batch: (spoolId, records, firstNew) => ({ ...statBatch(spoolId, records), firstNew }),
       logger,
       what: 'stats',
     }),

@@ -10,7 +10,8 @@ export interface ShipperOptions<T, B> {
   readonly spool: Spool<T>;
   /** Opens a stream on the current connection; undefined if there is none. */
   open(): ClientDuplexStream<B, BatchAck__Output> | undefined;
-  batch(spoolId: string, records: readonly SpoolRecord<T>[]): B;
+  /** `firstNew`: records from this sequence number on were never sent before. */
+  batch(spoolId: string, records: readonly SpoolRecord<T>[], firstNew: number): B;
   readonly logger: Logger;
   /** Name in logs: `logs`, `stats`. */
   readonly what: string;
@@ -31,6 +32,8 @@ export class Shipper<T, B> {
   readonly #stopListening: () => void;
   #stream: ClientDuplexStream<B, BatchAck__Output> | undefined;
   #sent = 0;
+  /** The highest sequence number that any stream may have carried, also before a restart. */
+  #everSent: number;
   #pumping = false;
   #retry: NodeJS.Timeout | undefined;
   #ackTimer: NodeJS.Timeout | undefined;
@@ -39,6 +42,7 @@ export class Shipper<T, B> {
 
   constructor(options: ShipperOptions<T, B>) {
     this.#options = options;
+    this.#everSent = options.spool.durable;
     this.#backoff = options.backoff ?? new Backoff({ first: 500, longest: 15_000 });
     this.#stopListening = options.spool.onDurable(() => this.#pump());
   }
@@ -137,7 +141,8 @@ export class Shipper<T, B> {
       if (last === undefined) break;
       if (stream !== this.#stream) return;
       this.#sent = last.sequence;
-      const hasRoom = stream.write(this.#options.batch(spool.id, records));
+      const hasRoom = stream.write(this.#options.batch(spool.id, records, this.#everSent + 1));
+      this.#everSent = Math.max(this.#everSent, this.#sent);
       if (!hasRoom) break;
     }
     if (stream === this.#stream && this.#sent > spool.acked) this.#expectAck(stream);

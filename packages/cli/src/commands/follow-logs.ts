@@ -1,4 +1,4 @@
-import type { LogLine, OperationInput } from '@shoal/common';
+import { cursorSeries, type LogLine, missingHistoryText, type OperationInput } from '@shoal/common';
 import type { ControllerClient } from '../client/client.js';
 import type { CommandContext } from '../context.js';
 import { keepFollowing } from './keep-following.js';
@@ -23,7 +23,7 @@ export async function followLogs(
   // Fails if the controller can't be reached now.
   await connect();
   const startedAt = now();
-  /** The last line of each node: its cursors grow in the order in which lines arrive. */
+  /** The last line of each series: its cursors grow in the order in which lines arrive. */
   const shown = new Map<string, string>();
   let before: ReadonlyMap<string, string> | undefined;
   let connectedUntil = startedAt;
@@ -41,9 +41,11 @@ export async function followLogs(
     }
   }
   await keepFollowing(context, open, (line) => {
-    const { node, cursor } = line;
-    if (cursor <= (before?.get(node) ?? '')) return;
-    if (cursor > (shown.get(node) ?? '')) shown.set(node, cursor);
+    const { cursor, missing } = line;
+    const series = cursorSeries(line);
+    if (missing !== undefined) context.note(missingHistoryText(missing, 'log lines'));
+    if (cursor <= (before?.get(series) ?? '')) return;
+    if (cursor > (shown.get(series) ?? '')) shown.set(series, cursor);
     show(line);
   });
 }

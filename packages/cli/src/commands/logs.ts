@@ -1,5 +1,5 @@
 import type { LogLine } from '@shoal/common';
-import { parseDuration, ShoalError } from '@shoal/common';
+import { missingHistoryText, parseDuration, ShoalError } from '@shoal/common';
 import type { Command } from 'commander';
 import type { ControllerClient } from '../client/client.js';
 import { serviceNames, sourceNames } from '../client/known-names.js';
@@ -98,6 +98,7 @@ async function logs(context: CommandContext, flags: LogFlags): Promise<void> {
     const answer = await client.call('log.search', input);
     if (answer.lines.length === 0) await warnAboutUnknown(context, client, flags);
     for (const l of answer.lines) context.showLine(l, line);
+    if (answer.missing !== undefined) context.note(missingHistoryText(answer.missing, 'log lines'));
     if (answer.truncated) context.note(truncationNote(answer.lines.length, flags.lines ?? defaultLines));
   });
 }

@@ -1,5 +1,10 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { OperationInput, TrafficGrouping, TrafficView } from '@shoal/common';
+import {
+  missingHistoryText,
+  type OperationInput,
+  type TrafficGrouping,
+  type TrafficView,
+} from '@shoal/common';
 import { type Command, Option } from 'commander';
 import type { ControllerClient } from '../client/client.js';
 import type { CommandContext } from '../context.js';
@@ -54,7 +59,9 @@ async function ask(client: ControllerClient, flags: TrafficFlags): Promise<Traff
 }
 
 async function traffic(context: CommandContext, flags: TrafficFlags): Promise<void> {
-  const table = ({ groups }: TrafficView): string => trafficTable(groups, flags.by, context.paint);
+  const table = ({ groups, missing }: TrafficView): string =>
+    trafficTable(groups, flags.by, context.paint) +
+    (missing === undefined ? '' : `${context.paint.warn(missingHistoryText(missing, 'requests'))}\n`);
   await context.withClient(async (client) => {
     if (flags.watch !== true) {
       context.show(await ask(client, flags), table);

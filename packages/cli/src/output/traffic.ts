@@ -1,5 +1,5 @@
 import type { ServiceSummary, ServiceView, TrafficFigures, TrafficGroup } from '@shoal/common';
-import { latencyText, noticeText } from '@shoal/common';
+import { latencyText, newLeaderText, noticeText } from '@shoal/common';
 import { type Column, formatTable } from './table.js';
 import { ago, type Palette, printable } from './text.js';
 
@@ -64,6 +64,10 @@ function noticeLines({ notices }: ServiceSummary, paint: Palette): string[] {
   });
 }
 
+function periodLine(service: ServiceSummary | undefined): string {
+  return service?.trafficSince === undefined ? '' : `${newLeaderText}\n`;
+}
+
 /** The answer of `shoal service ls`. */
 export function serviceTable(services: readonly ServiceSummary[], paint: Palette): string {
   const table = formatTable(services, [
@@ -78,7 +82,9 @@ export function serviceTable(services: readonly ServiceSummary[], paint: Palette
     { heading: 'P95', cell: ({ traffic }) => latencyText(traffic.p95), right: true },
     { heading: 'PROBLEMS', cell: (service) => problemText(service, paint) },
   ]);
-  return [table, ...services.flatMap((service) => noticeLines(service, paint))].join('');
+  return [table, periodLine(services[0]), ...services.flatMap((service) => noticeLines(service, paint))].join(
+    '',
+  );
 }
 
 /** The answer of `shoal service show`. */
@@ -103,6 +109,7 @@ export function serviceText(service: ServiceView, paint: Palette): string {
   ]);
   return [
     `${paint.bold(name)} (${blueprint}${about}), traffic of the last minute\n`,
+    periodLine(service),
     ...noticeLines(service, paint),
     `\n${members}`,
     ...(backends.length === 0 ? [] : [`\n${servers}`]),

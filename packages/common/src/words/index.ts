@@ -7,6 +7,7 @@ export * from './alike-nodes.js';
 export * from './capitalized.js';
 export * from './drained-words.js';
 export * from './escape-invisible.js';
+export * from './history-words.js';
 export * from './latency-text.js';
 export * from './listed.js';
 export * from './maintenance-words.js';

@@ -3,6 +3,7 @@ import type { JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 import { call } from '../api/operations.js';
 import { type Poll, usePoll } from '../lib/use-poll.js';
+import { MissingHistory } from '../ui/missing-history.js';
 import { ErrorNotice } from '../ui/notice.js';
 import { Loading, Section } from '../ui/page.js';
 import { Segments } from '../ui/segments.js';
@@ -21,6 +22,7 @@ const readEveryMs = 10_000;
 
 interface Samples {
   readonly series: readonly StatSeries[];
+  readonly missing?: readonly string[];
   readonly from: number;
   readonly to: number;
 }
@@ -38,7 +40,8 @@ export function ChartPanel({ node }: { node: string }): JSX.Element {
     >
       {error !== undefined && samples === undefined && <ErrorNotice error={error} />}
       {error === undefined && samples === undefined && <Loading what="the samples" />}
-      {samples !== undefined && groups.length === 0 && (
+      <MissingHistory missing={samples?.missing} what="samples" />
+      {samples !== undefined && samples.missing === undefined && groups.length === 0 && (
         <p class="muted">
           No samples in this time range. The agent sends them every few seconds while it is connected.
         </p>
@@ -58,8 +61,8 @@ function useSamples(node: string, range: number): Poll<Samples> {
     async (signal) => {
       const to = Date.now();
       const from = to - range;
-      const { series } = await call('stat.query', { node, since: from, until: to, points: 240 }, signal);
-      return { series, from, to };
+      const answer = await call('stat.query', { node, since: from, until: to, points: 240 }, signal);
+      return { ...answer, from, to };
     },
     readEveryMs,
     [node, range],

@@ -1,5 +1,6 @@
 import type { LogLine } from '@shoal/common';
 import type { ApiError } from '../api/api-error.js';
+import { call } from '../api/operations.js';
 import { watch } from '../api/watch.js';
 import { LogBuffer } from './log-buffer.js';
 import { logRow, noteRow } from './log-rows.js';
@@ -15,6 +16,8 @@ export interface LogFilter {
 export interface FollowerHandlers {
   readonly onState: (state: 'connecting' | 'live' | 'lost') => void;
   readonly onRefused: (error: ApiError) => void;
+  /** The controllers whose lines are left out. */
+  readonly onMissing: (controllers: readonly string[] | undefined) => void;
   /** Number of lines that arrived while paused. */
   readonly onWaiting: (count: number) => void;
   /** Number of lines shown. */
@@ -67,6 +70,12 @@ export class LogFollower {
           if (lost) this.#queue(noteRow('reconnected'));
           lost = false;
           this.#handlers.onState('live');
+          this.#handlers.onMissing(undefined);
+          // The stream names missing controllers with a line, but there may be none. It reports errors by itself.
+          call('log.search', { until: 1, limit: 1 }, this.#abort.signal).then(
+            (found) => this.#noteMissing(found),
+            () => undefined,
+          );
         },
         onData: (line) => this.#line(line),
         onLost: () => {
@@ -95,7 +104,12 @@ export class LogFollower {
     this.#scroller.scrollTop = this.#scroller.scrollHeight;
   }
 
+  #noteMissing({ missing }: Pick<LogLine, 'missing'>): void {
+    if (missing !== undefined) this.#handlers.onMissing(missing);
+  }
+
   #line(line: LogLine): void {
+    this.#noteMissing(line);
     if (this.#seen.add(line)) this.#queue(logRow(line, this.#filter.node === ''));
   }
 

@@ -3,6 +3,7 @@ import { useEffect, useRef, useState } from 'preact/hooks';
 import type { ApiError } from '../api/api-error.js';
 import { count } from '../lib/format.js';
 import { Icon } from '../ui/icon.js';
+import { MissingHistory } from '../ui/missing-history.js';
 import { ErrorNotice } from '../ui/notice.js';
 import { LogFilters } from './log-filters.js';
 import { type LogFilter, LogFollower, rowLimit } from './log-follower.js';
@@ -53,6 +54,7 @@ export function LogPanel({ node, initial }: LogPanelProps): JSX.Element {
         </div>
       </div>
       {view.refused !== undefined && <ErrorNotice error={view.refused} />}
+      <MissingHistory missing={view.missing} what="log lines" />
       <div
         ref={view.scroller}
         class={raw ? 'log-scroller raw' : 'log-scroller'}
@@ -82,6 +84,7 @@ function useFollower(filter: LogFilter) {
   const follower = useRef<LogFollower>(null);
   const [state, setState] = useState<'connecting' | 'live' | 'lost'>('connecting');
   const [refused, setRefused] = useState<ApiError>();
+  const [missing, setMissing] = useState<readonly string[]>();
   const [paused, setPaused] = useState(false);
   const [waiting, setWaiting] = useState(0);
   const [shown, setShown] = useState(0);
@@ -91,6 +94,7 @@ function useFollower(filter: LogFilter) {
     const made = new LogFollower(scroller.current, filter, {
       onState: setState,
       onRefused: setRefused,
+      onMissing: setMissing,
       onWaiting: setWaiting,
       onShown: setShown,
     });
@@ -111,5 +115,5 @@ function useFollower(filter: LogFilter) {
     setAtEnd(end);
   };
   const toEnd = () => follower.current?.toEnd();
-  return { scroller, state, refused, paused, setPaused, waiting, shown, atEnd, onScroll, toEnd };
+  return { scroller, state, refused, missing, paused, setPaused, waiting, shown, atEnd, onScroll, toEnd };
 }

@@ -1,4 +1,5 @@
 import type { ServiceView } from '@shoal/common';
+import { newLeaderText } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
 import { call } from '../api/operations.js';
@@ -72,6 +73,7 @@ function ServiceContent({ service }: { service: ServiceView }): JSX.Element {
       }
     >
       <NoticeList notices={service.notices} />
+      {service.trafficSince !== undefined && <p class="hint">{newLeaderText}</p>}
       <ServiceFlow service={service} front={front} behind={behind} />
       {hasTraffic ? (
         <TrafficPanel

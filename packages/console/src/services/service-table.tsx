@@ -1,4 +1,5 @@
 import type { ServiceSummary } from '@shoal/common';
+import { newLeaderText } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { servicePath } from '../state/router.js';
 import { trafficColumns } from '../traffic/traffic-table.js';
@@ -53,11 +54,14 @@ interface ServiceTableProps {
 /** Services with their traffic in the last minute, problems first. */
 export function ServiceTable({ services, withNotices = false }: ServiceTableProps): JSX.Element {
   return (
-    <Table
-      caption="Services, with their traffic in the last minute"
-      columns={withNotices ? withProblems : columns}
-      rows={sortServices(services)}
-      rowKey={({ name }) => name}
-    />
+    <>
+      <Table
+        caption="Services, with their traffic in the last minute"
+        columns={withNotices ? withProblems : columns}
+        rows={sortServices(services)}
+        rowKey={({ name }) => name}
+      />
+      {services[0]?.trafficSince !== undefined && <p class="hint">{newLeaderText}</p>}
+    </>
   );
 }

@@ -24,7 +24,14 @@ export function TopGroups({ title, service, by }: TopGroupsProps): JSX.Element {
   );
   const hasRequests = data?.groups.some(({ total }) => total.requests > 0) ?? false;
   return (
-    <Section title={title} aside={<span class="hint">last 15 min</span>}>
+    <Section
+      title={title}
+      aside={
+        <span class="hint">
+          last 15 min{data?.missing !== undefined && `, without controller ${data.missing.join(', ')}`}
+        </span>
+      }
+    >
       {data === undefined && error !== undefined && <ErrorNotice error={error} />}
       {data === undefined && error === undefined && <Loading what="the requests" />}
       {data !== undefined && !hasRequests && <p class="muted">No requests.</p>}

@@ -8,6 +8,7 @@ import { usePointerTime } from '../charts/pointer.js';
 import { markedKinds, marksOf } from '../events/event-kinds.js';
 import { type Poll, usePoll } from '../lib/use-poll.js';
 import { useChoice } from '../state/parameter.js';
+import { MissingHistory } from '../ui/missing-history.js';
 import { ErrorNotice } from '../ui/notice.js';
 import { Loading, Section } from '../ui/page.js';
 import { Segments } from '../ui/segments.js';
@@ -59,7 +60,8 @@ export function TrafficPanel({ service, divisions, empty, note }: TrafficPanelPr
     >
       {error !== undefined && <ErrorNotice error={error} />}
       {data === undefined && error === undefined && <Loading what="the traffic" />}
-      {data !== undefined && !hasRequests && (
+      <MissingHistory missing={data?.view.missing} what="requests" />
+      {data !== undefined && data.view.missing === undefined && !hasRequests && (
         <div class="empty">
           <p>
             <strong>No requests in the last {periods[period].name}.</strong>

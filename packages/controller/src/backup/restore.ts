@@ -106,7 +106,8 @@ async function restoreFrom(
     if (existsSync(join(directory, restoredConfigFile))) configuration = join(dataDir, restoredConfigFile);
     if (present === undefined || present.id === content.clusterId) return;
     // Another cluster's telemetry is moved away with its data.
-    for (const name of ['logs', 'stats', 'traffic']) await mkdir(join(directory, name), { mode: 0o700 });
+    for (const name of ['logs', 'stats', 'traffic', 'history'])
+      await mkdir(join(directory, name), { mode: 0o700 });
   });
   return { ...content, replaced, configuration, running: await activate(dataDir) };
 }

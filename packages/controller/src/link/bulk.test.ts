@@ -37,7 +37,13 @@ function serve(
   stopping: AbortSignal = new AbortController().signal,
 ): Promise<void> {
   const stream = call as unknown as ServerDuplexStream<Batch, BatchAck>;
-  return serveBulk(stream, (batch) => batch, append, logger, stopping);
+  return serveBulk(
+    stream,
+    (batch) => batch,
+    ({ spoolId, records }) => append(spoolId, records),
+    logger,
+    stopping,
+  );
 }
 
 t.test("a batch is acknowledged once it is stored, and the next one isn't read before", async (t) => {

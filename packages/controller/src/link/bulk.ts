@@ -2,9 +2,9 @@ import type { ServerDuplexStream } from '@grpc/grpc-js';
 import { type BatchAck, type Logger, ShoalError, toServiceError, whenWritable } from '@shoal/common';
 
 /** A batch of a bulk stream: logs or stats. */
-interface Batch<R> {
+interface Batch {
   readonly spoolId: string;
-  readonly records: readonly R[];
+  readonly records: readonly unknown[];
 }
 
 /**
@@ -12,10 +12,10 @@ interface Batch<R> {
  * stored, so that a slow disk slows the sender down instead of filling memory. If storing fails, the stream
  * ends, and the sender keeps what wasn't acknowledged. `stopping` also ends it.
  */
-export async function serveBulk<M, R>(
+export async function serveBulk<M, B extends Batch>(
   call: ServerDuplexStream<M, BatchAck>,
-  batchOf: (message: M) => Batch<R>,
-  append: (spoolId: string, records: readonly R[]) => Promise<number>,
+  batchOf: (message: M) => B,
+  append: (batch: B) => Promise<number>,
   logger: Logger,
   stopping: AbortSignal,
 ): Promise<void> {
@@ -32,9 +32,10 @@ export async function serveBulk<M, R>(
   try {
     // By default the iterator destroys the stream at its end, and no status would be sent.
     for await (const message of call.iterator({ destroyOnReturn: false })) {
-      const { spoolId, records } = batchOf(message as M);
+      const batch = batchOf(message as M);
+      const { spoolId, records } = batch;
       if (records.length === 0) continue;
-      const sequence = await append(spoolId, records);
+      const sequence = await append(batch);
       if (gone.signal.aborted) return;
       if (!call.write({ spoolId, sequence })) await whenWritable(call, gone.signal);
     }

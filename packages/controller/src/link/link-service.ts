@@ -23,6 +23,7 @@ import { Session, type SessionListener } from '../nodes/session.js';
 import type { Recovery } from '../recovery/recovery.js';
 import type { StepEvents } from '../rollout/step-events.js';
 import type { Takeover } from '../takeover/takeover.js';
+import { FirstNew } from '../telemetry/first-new.js';
 import { NodeClock } from '../telemetry/node-clock.js';
 import type { LogStorage, StatStorage } from '../telemetry/storage.js';
 import { readPackagePart } from '../upgrade/package-parts.js';
@@ -80,12 +81,10 @@ export function createLinkHandlers(parts: LinkComponents): LinkHandlers {
     ShipLogs: (call) => {
       refusing(call, () => {
         const { name } = callers.node(call);
-        const append = (spoolId: string, records: Parameters<LogStorage['append']>[2]): Promise<number> =>
-          stillNode(name, parts, () => logs.append(name, spoolId, records));
         void serveBulk(
           call,
           ({ spoolId, records }) => ({ spoolId, records }),
-          append,
+          ({ spoolId, records }) => stillNode(name, parts, () => logs.append(name, spoolId, records)),
           logger.child({ node: name, bulk: 'logs' }),
           stopping,
         );
@@ -94,13 +93,17 @@ export function createLinkHandlers(parts: LinkComponents): LinkHandlers {
     ShipStats: (call) => {
       refusing(call, () => {
         const { name } = callers.node(call);
-        const append = (spoolId: string, samples: Parameters<StatStorage['append']>[2]): Promise<number> =>
-          stillNode(name, parts, () => stats.append(name, spoolId, samples));
+        const firstNew = new FirstNew();
         const clock = new NodeClock();
         void serveBulk(
           call,
-          (batch) => ({ spoolId: batch.spoolId, records: clock.correct(batch, now()) }),
-          append,
+          (batch) => ({
+            spoolId: batch.spoolId,
+            records: clock.correct(batch, now()),
+            first: firstNew.of(batch),
+          }),
+          ({ spoolId, records, first }) =>
+            stillNode(name, parts, () => stats.append(name, spoolId, records, first)),
           logger.child({ node: name, bulk: 'stats' }),
           stopping,
         );

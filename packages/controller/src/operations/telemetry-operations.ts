@@ -15,8 +15,8 @@ async function refuseUnknownNode(
   try {
     nodes.view(node);
   } catch (unknown) {
-    const { lines } = await logs.search({ node, limit: 1 });
-    if (lines.length === 0) throw unknown;
+    const { lines, missing } = await logs.search({ node, limit: 1 });
+    if (lines.length === 0 && missing === undefined) throw unknown;
   }
 }
 
@@ -62,7 +62,11 @@ export const telemetryOperations: Rows<TelemetryOperations> = {
     http: { method: 'GET', path: '/stats' },
     run: async (input, { parts }) => {
       checkRange(input.since, input.until);
-      return { series: await parts.stats.query({ points: 360, ...input }) };
+      const incomplete: { missing?: readonly string[] } = {};
+      const series = await parts.stats.query({ points: 360, ...input }, (missing) => {
+        incomplete.missing = missing;
+      });
+      return { series, ...incomplete };
     },
   },
   'stat.latest': {

@@ -29,9 +29,9 @@ export function scopedStats(stats: Stats, reach: Reach): Stats {
   const isShown = (node: string, metric: string): boolean =>
     metric.startsWith('service.') ? reach.has(node, metric.split('.')[1]) : reach.touches(node);
   return {
-    async query(query) {
+    async query(query, onMissing) {
       reach.check(query);
-      return (await stats.query(query)).filter(({ node, metric }) => isShown(node, metric));
+      return (await stats.query(query, onMissing)).filter(({ node, metric }) => isShown(node, metric));
     },
     latest(only) {
       reach.check({ node: only });

@@ -21,6 +21,8 @@ export interface KnownServices {
   readonly blueprints: BlueprintSet;
   readonly nodes: readonly NodeView[];
   readonly traffic: readonly RecentTraffic[];
+  /** See `ServiceSummary`. */
+  readonly trafficSince?: number;
   /** The traffic of all nodes by service. */
   readonly totals: ReadonlyMap<string, TrafficFigures>;
   readonly backends: readonly FoundBackend[];
@@ -44,6 +46,7 @@ export function serviceView(name: string, service: ServiceSpec, known: KnownServ
     members,
     hasTraffic: blueprint?.logs?.some(({ traffic }) => traffic !== undefined) ?? false,
     traffic: known.totals.get(name) ?? noRequests,
+    ...(known.trafficSince === undefined ? {} : { trafficSince: known.trafficSince }),
     notices: noticesOf(name, nodes, backends, known.alerts),
     nodes,
     backends: backends.map(({ services: _, ...backend }) => backend),

@@ -174,3 +174,16 @@ t.test('a service without a serving node is a critical problem', async (t) => {
   const [, , found] = await services({ nodes: { views: () => [down] } }).list();
   t.match(found?.notices, [{ code: 'service-down', severity: 'critical', text: /web-1 \(offline\)/ }]);
 });
+
+t.test("without the former leader, a service's rate is that of the new leader's time", async (t) => {
+  const web = (receivingSince: number, gaps: Pick<TrafficView, 'missing'>) => {
+    const query = async ({ since = 0 }) => {
+      const groups = [{ name: 'web', total: figures((100_000 - since) / 1000), points: [] }];
+      return { since, until: 100_000, stepMs: 1, groups, ...gaps };
+    };
+    return services({ traffic: { receivingSince, recent: () => [], query } }).get('web');
+  };
+  t.match(await web(80_000, { missing: ['c1'] }), { trafficSince: 80_000, traffic: { requests: 20 } });
+  t.match(await web(80_000, {}), { trafficSince: 80_000, traffic: { requests: 60 } });
+  t.equal((await web(30_000, { missing: ['c1'] })).trafficSince, undefined);
+});

@@ -22,7 +22,7 @@ export interface ServicesComponents {
   readonly manifests: Pick<Manifests, 'content'>;
   readonly rollouts: Pick<Rollouts, 'head'>;
   readonly nodes: Pick<Nodes, 'views'>;
-  readonly traffic: Pick<TrafficStorage, 'query' | 'recent'>;
+  readonly traffic: Pick<TrafficStorage, 'query' | 'recent' | 'receivingSince'>;
   readonly stats: Pick<StatStorage, 'query' | 'latest'>;
   readonly alerts: Pick<Alerts, 'notices'>;
   /** ms since the epoch. */
@@ -69,6 +69,22 @@ export class Services {
     throw new ShoalError('service-unknown', `There is no service "${name}"`, { hint });
   }
 
+  async #totals(
+    since: number,
+    reach: Reach | undefined,
+  ): Promise<Pick<KnownServices, 'totals' | 'trafficSince'>> {
+    const { traffic } = this.#parts;
+    const { receivingSince = 0 } = traffic;
+    const isNew = receivingSince > since;
+    const query = (from: number) =>
+      traffic.query({ by: 'service', since: from, points: 6, limit: mostServices }, reach?.scope);
+    const whole = await query(since);
+    // Without the former leader's part, the rate of the whole minute would be too low.
+    const { groups } = isNew && whole.missing !== undefined ? await query(receivingSince) : whole;
+    const totals = new Map(groups.map(({ name, total }) => [name, total]));
+    return isNew ? { totals, trafficSince: receivingSince } : { totals };
+  }
+
   async #all(reach: Reach | undefined): Promise<{
     readonly services: readonly (readonly [name: string, service: ServiceSpec])[];
     readonly known: KnownServices;
@@ -83,10 +99,7 @@ export class Services {
     const none = { spec: { services: {} } as Pick<Spec, 'services'>, blueprints: noBlueprints };
     const { spec, blueprints } = latest === 0 ? none : await manifests.content(latest);
     const since = now() - minuteMs;
-    const { groups } = await storage.query(
-      { by: 'service', since, points: 6, limit: mostServices },
-      reach?.scope,
-    );
+    const totals = await this.#totals(since, reach);
     const nodes = all.views().sort((a, b) => natural.compare(a.name, b.name));
     const traffic = storage.recent(minuteMs).filter(({ node, service }) => reach?.has(node, service) ?? true);
     const metrics = stats.latest().filter(({ at }) => at >= since);
@@ -95,7 +108,7 @@ export class Services {
       blueprints,
       nodes,
       traffic,
-      totals: new Map(groups.map(({ name, total }) => [name, total])),
+      ...totals,
       backends: backendsOf({ spec, blueprints, nodes, traffic, metrics }),
     };
     return { services: Object.entries(spec.services).sort(([a], [b]) => natural.compare(a, b)), known };

@@ -3,10 +3,17 @@ import { blockAt, blocksOf, recordsOf } from './block.js';
 import type { Journal } from './journal.js';
 import type { JournalSet } from './journal-set.js';
 import { createLineMatcher } from './line-matcher.js';
-import { cursorOf, fits, fitsNode, type StoredLine, toLogLine } from './log-line.js';
+import { fitsNode, linesOf, type StoredLine } from './log-line.js';
 import type { Segment } from './segment.js';
 import type { LogQuery } from './storage.js';
 import { Turns } from './turns.js';
+
+/** Lines that arrived together. */
+export interface Arrival {
+  /** How long after the start of the period, ms. */
+  readonly afterMs: number;
+  readonly lines: readonly LogLine[];
+}
 
 interface Place {
   readonly node: string;
@@ -45,17 +52,15 @@ export async function* arrivedLines(
   journals: JournalSet<StoredLine>,
   query: LogQuery,
   since: number,
-): AsyncGenerator<LogLine> {
+): AsyncGenerator<Arrival> {
   const matcher = query.grep === undefined ? undefined : createLineMatcher(query.grep);
-  for (const { node, journal, segment, offset, end } of await placesOf(journals, query, since)) {
+  for (const { node, journal, segment, offset, end, received } of await placesOf(journals, query, since)) {
     const data = await journal.read(segment, offset, end);
     const block = blockAt(data, 0, false);
     if (block === undefined) continue;
-    const lines = recordsOf<StoredLine>(data, block).flatMap((stored, index) =>
-      fits(stored, query) ? [toLogLine(node, stored, cursorOf(node, segment.number, offset, index))] : [],
-    );
+    const place = { header: block.header, segment: segment.number, offset };
+    const lines = linesOf(node, place, recordsOf<StoredLine>(data, block), query);
     const matches = matcher?.(lines);
-    for (const [index, line] of lines.entries())
-      if (matches === undefined || matches[index] === true) yield line;
+    yield { afterMs: received - since, lines: lines.filter((_, index) => matches?.[index] ?? true) };
   }
 }

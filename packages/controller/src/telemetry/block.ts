@@ -13,6 +13,10 @@ export interface BlockHeader {
   readonly spool: string;
   /** Highest sequence number in the block. */
   readonly upto: number;
+  /** The journal got all records from this sequence number up to `upto`. Default: 1. */
+  readonly from?: number;
+  /** Other controllers may have the same records. */
+  readonly shared?: true;
   /** Number of records. */
   readonly count: number;
   /** Length of the payload in bytes. */

@@ -13,6 +13,8 @@ export interface Checkpoint {
   readonly format: 1;
   readonly held: Readonly<Record<string, HeldSpool>>;
   readonly segments: readonly Segment[];
+  /** When the newest deleted batch was received, ms since the epoch. Absent: unknown. */
+  readonly deletedUntil?: number | undefined;
 }
 
 const file = 'checkpoint.json';

@@ -1,17 +1,26 @@
+import type { BlockHeader } from './block.js';
+import type { Run } from './holdings.js';
+
 /** How many spools of a node are tracked. An agent only creates a new one if it loses its data directory. */
 const spoolsOfNode = 32;
+/** How many runs of a spool are tracked. Each time that this controller becomes the leader adds one. */
+const mostRuns = 256;
 
 /**
- * What was stored from a spool: everything up to `upto`. `at`: when that last changed, ms since the epoch.
+ * What was stored from a spool: records up to `upto`. `at`: when that last changed, ms since the epoch.
  */
 export interface HeldSpool {
   readonly upto: number;
   readonly at: number;
+  /** Oldest first. Default: everything from 1 on. */
+  readonly runs?: readonly Run[];
 }
 
 /** The highest stored sequence number of each spool, so that repeated batches are stored once. */
 export class Held {
   readonly #spools = new Map<string, HeldSpool>();
+  /** The latest run that each spool sent. It can end with records that weren't worth storing. */
+  readonly #sent = new Map<string, Run>();
   readonly #most: number;
 
   /** `most`: how many spools are tracked. */
@@ -25,18 +34,60 @@ export class Held {
     return this.#spools.get(spool)?.upto ?? 0;
   }
 
+  #runs(spool: string): readonly Run[] {
+    const held = this.#spools.get(spool);
+    return held === undefined ? [] : (held.runs ?? [[1, held.upto]]);
+  }
+
+  /** What was stored from each spool. */
+  get runs(): (readonly [spool: string, runs: readonly Run[]])[] {
+    return [...this.#spools.keys()].map((spool) => [spool, this.#runs(spool)]);
+  }
+
+  #lastRun(spool: string): Run {
+    return this.#sent.get(spool) ?? this.#runs(spool).at(-1) ?? [1, 0];
+  }
+
+  /** The start of the run that a batch continues or begins. */
+  startOf(spool: string, [first]: Run): number {
+    const [from, upto] = this.#lastRun(spool);
+    return first <= upto + 1 ? from : first;
+  }
+
+  /** Notes a batch of which nothing remains to be stored. */
+  note(spool: string, sent: Run): void {
+    if (this.#spools.has(spool))
+      this.#sent.set(spool, [this.startOf(spool, sent), Math.max(sent[1], this.#lastRun(spool)[1])]);
+  }
+
   /**
    * Increases the sequence number of a spool, and never lowers it. If there are too many spools, the least
    * recently used one is dropped.
    */
-  raise(spool: string, upto: number, at: number): void {
-    if (upto > this.upto(spool)) this.#spools.set(spool, { upto, at });
+  raise({
+    spool,
+    from = 1,
+    upto,
+    received: at,
+  }: Pick<BlockHeader, 'spool' | 'from' | 'upto' | 'received'>): void {
+    if (upto <= this.upto(spool)) return;
+    const runs = extended(this.#runs(spool), [from, upto]);
+    this.#spools.set(spool, runs.at(-1)?.[0] === 1 ? { upto, at } : { upto, at, runs });
+    this.#sent.delete(spool);
     if (this.#spools.size <= this.#most) return;
     const [oldest] = [...this.#spools].sort(([, a], [, b]) => a.at - b.at);
-    if (oldest !== undefined) this.#spools.delete(oldest[0]);
+    if (oldest === undefined) return;
+    this.#spools.delete(oldest[0]);
+    this.#sent.delete(oldest[0]);
   }
 
   toJSON(): Readonly<Record<string, HeldSpool>> {
     return Object.fromEntries(this.#spools);
   }
+}
+
+function extended(runs: readonly Run[], run: Run): readonly Run[] {
+  const last = runs.at(-1);
+  if (last === undefined || run[0] > last[1] + 1) return [...runs, run].slice(-mostRuns);
+  return [...runs.slice(0, -1), [last[0], run[1]]];
 }

@@ -1,7 +1,9 @@
 import { mkdir, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Logger, ShoalError, validateNodeName } from '@shoal/common';
-import { Journal, type JournalRecord, type StoredBatch } from './journal.js';
+import { type Holdings, type Run, spoolKey } from './holdings.js';
+import { Journal, type StoredBatch } from './journal.js';
+import type { JournalRecord } from './new-blocks.js';
 import type { Segment } from './segment.js';
 import { type DiskIo, realDisk } from './segment-writer.js';
 
@@ -25,6 +27,8 @@ export interface JournalSetOptions<T> {
   readonly segmentMs?: number;
   /** Logs a warning if deleting old records fails. */
   readonly logger: Logger;
+  /** See `JournalOptions`. */
+  readonly isShared?: boolean;
   readonly onStored: (node: string, batch: StoredBatch<T>) => void;
 }
 
@@ -69,9 +73,23 @@ export class JournalSet<T> {
     return this.#journals.get(node);
   }
 
-  async append(node: string, spool: string, records: readonly JournalRecord<T>[]): Promise<number> {
+  /** What was stored from one node, or from all. */
+  held(only?: string): Holdings {
+    const nodes = this.nodes.filter((node) => node === (only ?? node));
+    const held = nodes.flatMap((node) =>
+      (this.get(node)?.runs ?? []).map(([spool, runs]) => [spoolKey(node, spool), runs] as const),
+    );
+    return Object.fromEntries(held);
+  }
+
+  async append(
+    node: string,
+    spool: string,
+    records: readonly JournalRecord<T>[],
+    sent?: Run,
+  ): Promise<number> {
     if (this.#closed) throw new ShoalError('telemetry-closed', 'The telemetry storage is closed');
-    return (await this.#journal(node)).append(spool, records);
+    return (await this.#journal(node)).append(spool, records, sent);
   }
 
   async #journal(node: string): Promise<Journal<T>> {
@@ -82,6 +100,7 @@ export class JournalSet<T> {
     const opening = Journal.open<T>({
       dir: join(this.#options.dir, node),
       now: this.#options.now,
+      isShared: this.#options.isShared === true,
       io: { ...realDisk, ...this.#options.io },
       segmentBytes:
         this.#options.segmentBytes ?? Math.min(8 * mib, Math.ceil(this.#options.retention.bytes / 8)),

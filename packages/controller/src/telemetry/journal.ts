@@ -1,28 +1,17 @@
 import { mkdir, open, readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { diskError, diskFullBytes, requireSpace, ShoalError } from '@shoal/common';
-import { type BlockHeader, blocksOf, encodeBlock } from './block.js';
+import { type BlockHeader, blocksOf } from './block.js';
 import { type Checkpoint, readCheckpoint, writeCheckpoint } from './checkpoint.js';
 import { Held } from './held.js';
+import type { Run } from './holdings.js';
+import { type Batch, type JournalRecord, newBlocks } from './new-blocks.js';
 import { addBlock, emptySegment, type Segment, segmentFile, segmentNumber, summarize } from './segment.js';
 import { type DiskIo, SegmentWriter } from './segment-writer.js';
 
-/** A record to store. */
-export interface JournalRecord<T> {
-  /** Increases within its spool. */
-  readonly sequence: number;
-  /** ms since the epoch. */
-  readonly at: number;
-  /** Start of the period that it is about, which ends at `at`. Default: `at`. */
-  readonly from?: number;
-  /** The stored text: JSON on one line. */
-  readonly text: string;
-  /** The original item, passed to `onStored`. */
-  readonly item: T;
-}
-
 /** Durable records and their position. */
 export interface StoredBatch<T> {
+  readonly header: Pick<BlockHeader, 'spool' | 'shared'>;
   readonly segment: number;
   readonly offset: number;
   readonly records: readonly JournalRecord<T>[];
@@ -36,22 +25,16 @@ export interface JournalOptions<T> {
   readonly segmentBytes: number;
   /** How many spools are tracked. Default: enough for one node. */
   readonly maxSpools?: number;
+  /** Whether other controllers may get the same records. Default: false. */
+  readonly isShared?: boolean;
   readonly onStored: (batch: StoredBatch<T>) => void;
   /** Called when a segment was closed. */
   readonly onClosed: () => void;
 }
 
-interface Pending<T> {
-  readonly spool: string;
-  readonly records: readonly JournalRecord<T>[];
+interface Pending<T> extends Batch<T> {
   readonly resolve: (upto: number) => void;
   readonly reject: (error: unknown) => void;
-}
-
-interface Prepared<T> {
-  readonly header: Omit<BlockHeader, 'bytes' | 'count'>;
-  readonly records: readonly JournalRecord<T>[];
-  readonly data: Buffer;
 }
 
 /**
@@ -73,6 +56,7 @@ export class Journal<T> {
   #pending: Pending<T>[] = [];
   #busy: Promise<void> | undefined;
   #stopped = false;
+  #deletedUntil: number | undefined;
 
   private constructor(
     options: JournalOptions<T>,
@@ -89,6 +73,13 @@ export class Journal<T> {
     this.#closed = reopen ? segments.slice(0, -1) : [...segments];
     const highest = Math.max(0, ...this.#checkpointed, last?.number ?? 0);
     this.#nextNumber = highest + 1;
+    this.#deletedUntil = checkpoint.deletedUntil;
+    const present = new Set(segments.map(({ number }) => number));
+    for (const segment of checkpoint.segments) if (!present.has(segment.number)) this.#noteDeleted(segment);
+  }
+
+  #noteDeleted({ received }: Readonly<Segment>): void {
+    this.#deletedUntil = Math.max(this.#deletedUntil ?? 0, received);
   }
 
   /**
@@ -109,7 +100,7 @@ export class Journal<T> {
         continue;
       }
       const blocks = blocksOf(await readFile(join(options.dir, segmentFile(number))), true);
-      for (const { header } of blocks) held.raise(header.spool, header.upto, header.received);
+      for (const { header } of blocks) held.raise(header);
       if (blocks.length > 0 || number === numbers.at(-1)) segments.push(summarize(number, blocks));
     }
     return new Journal(options, checkpoint, segments, held);
@@ -128,6 +119,19 @@ export class Journal<T> {
   /** The highest stored sequence number of a spool; 0: none. */
   upto(spool: string): number {
     return this.#held.upto(spool);
+  }
+
+  /** What was stored from each spool. */
+  get runs(): Held['runs'] {
+    return this.#held.runs;
+  }
+
+  /** Nothing that was received since this time has been deleted. */
+  get completeSince(): number {
+    if (this.#deletedUntil !== undefined) return this.#deletedUntil + 1;
+    const [first] = this.segments;
+    // Segments are numbered from 1.
+    return first === undefined || first.number === 1 ? 0 : first.firstReceived;
   }
 
   get bytes(): number {
@@ -149,13 +153,13 @@ export class Journal<T> {
 
   /**
    * Stores new records. Once they are durable, it resolves with the highest stored sequence number of the
-   * spool.
+   * spool. `sent`: see `Batch`.
    */
-  append(spool: string, records: readonly JournalRecord<T>[]): Promise<number> {
+  append(spool: string, records: readonly JournalRecord<T>[], sent?: Run): Promise<number> {
     if (this.#stopped)
       return Promise.reject(new ShoalError('telemetry-closed', 'The telemetry storage is closed'));
     return new Promise((resolve, reject) => {
-      this.#pending.push({ spool, records, resolve, reject });
+      this.#pending.push({ spool, records, sent, resolve, reject });
       this.#busy ??= this.#work();
     });
   }
@@ -173,7 +177,7 @@ export class Journal<T> {
       this.#pending = [];
       try {
         await this.#write(group);
-        for (const { spool, resolve } of group) resolve(this.#held.upto(spool));
+        for (const pending of group) this.#confirm(pending);
       } catch (thrown) {
         const error = diskError(thrown, this.#options.dir);
         for (const { reject } of group) reject(error);
@@ -183,8 +187,14 @@ export class Journal<T> {
     if (failure !== undefined) throw failure;
   }
 
+  #confirm({ spool, sent, resolve }: Pending<T>): void {
+    if (sent !== undefined) this.#held.note(spool, sent);
+    resolve(this.#held.upto(spool));
+  }
+
   async #write(group: readonly Pending<T>[]): Promise<void> {
-    const prepared = this.#prepare(group);
+    const { now, isShared } = this.#options;
+    const prepared = newBlocks(group, this.#held, { received: now(), ...(isShared ? { shared: true } : {}) });
     if (prepared.length === 0) return;
     // Logs and stats can wait on the nodes. The controller's state needs the last space.
     requireSpace(this.#options.dir, diskFullBytes);
@@ -193,42 +203,10 @@ export class Journal<T> {
     for (const { header, records, data } of prepared) {
       const offset = segment.bytes;
       addBlock(segment, { ...header, count: records.length, bytes: data.length }, data.length);
-      this.#held.raise(header.spool, header.upto, header.received);
-      this.#options.onStored({ segment: segment.number, offset, records });
+      this.#held.raise(header);
+      this.#options.onStored({ header, segment: segment.number, offset, records });
     }
     if (segment.bytes >= this.#options.segmentBytes) await this.#close();
-  }
-
-  /** Creates blocks of the new records, skipping duplicates within the group as well. */
-  #prepare(group: readonly Pending<T>[]): readonly Prepared<T>[] {
-    const upto = new Map<string, number>();
-    const prepared: Prepared<T>[] = [];
-    for (const { spool, records: offered } of group) {
-      let last = upto.get(spool) ?? this.#held.upto(spool);
-      const records = offered.filter(({ sequence }) => {
-        if (sequence <= last) return false;
-        last = sequence;
-        return true;
-      });
-      if (records.length === 0) continue;
-      upto.set(spool, last);
-      let min = Number.POSITIVE_INFINITY;
-      let max = Number.NEGATIVE_INFINITY;
-      for (const { at, from = at } of records) {
-        if (from < min) min = from;
-        if (at > max) max = at;
-      }
-      const header = { spool, upto: last, min, max, received: this.#options.now() };
-      prepared.push({
-        header,
-        records,
-        data: encodeBlock(
-          header,
-          records.map(({ text }) => text),
-        ),
-      });
-    }
-    return prepared;
   }
 
   async #open(): Promise<{ segment: Segment; writer: SegmentWriter }> {
@@ -261,7 +239,12 @@ export class Journal<T> {
   async #checkpoint(): Promise<void> {
     const segments = [...this.#closed];
     try {
-      await writeCheckpoint(this.#options.dir, { format: 1, held: this.#held.toJSON(), segments });
+      await writeCheckpoint(this.#options.dir, {
+        format: 1,
+        held: this.#held.toJSON(),
+        segments,
+        deletedUntil: this.#deletedUntil,
+      });
       this.#checkpointed = new Set(segments.map(({ number }) => number));
     } catch (thrown) {
       if (!ShoalError.is(thrown)) throw thrown;
@@ -290,6 +273,7 @@ export class Journal<T> {
     const index = this.#closed.findIndex(({ number }) => number === segment.number);
     if (index === -1 || !this.#checkpointed.has(segment.number)) return;
     this.#closed.splice(index, 1);
+    this.#noteDeleted(segment);
     await rm(join(this.#options.dir, segmentFile(segment.number)), { force: true });
   }
 

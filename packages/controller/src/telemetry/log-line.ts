@@ -1,5 +1,7 @@
 import type { LogLine, LogRecord__Output } from '@shoal/common';
-import type { JournalRecord } from './journal.js';
+import { holds } from './holdings.js';
+import type { StoredBatch } from './journal.js';
+import type { JournalRecord } from './new-blocks.js';
 import type { LogQuery } from './storage.js';
 
 /** Longest stored line, in characters; agents already cut lines at 64 KiB. */
@@ -26,11 +28,20 @@ export function toJournalRecord(record: LogRecord__Output, now: number): Journal
   return { sequence: record.sequence, at, text: JSON.stringify(item), item };
 }
 
+/** Where a block of lines is. */
+export type BlockPlace = Omit<StoredBatch<StoredLine>, 'records'>;
+
 /**
- * The position of a line: segment, block, index in the block, node. For each node, later lines have greater
- * cursors when compared as text.
+ * The position of a line: segment, block, index in the block, node. With several controllers, it is the position
+ * in the node's spool, which is the same on all of them. See `cursorSeries` for the order.
  */
-export function cursorOf(node: string, segment: number, offset: number, index: number): string {
+function cursorOf(
+  node: string,
+  { header, segment, offset }: BlockPlace,
+  index: number,
+  sequence: number,
+): string {
+  if (header.shared) return `s${header.spool}:${String(sequence).padStart(16, '0')}@${node}`;
   const place = [
     String(segment).padStart(10, '0'),
     String(offset).padStart(10, '0'),
@@ -39,9 +50,20 @@ export function cursorOf(node: string, segment: number, offset: number, index: n
   return `${place.join('.')}@${node}`;
 }
 
-export function toLogLine(node: string, stored: StoredLine, cursor: string): LogLine {
-  const [, at, service, source, line, fields = {}] = stored;
-  return { node, service, source, at, line, fields, cursor };
+/** The lines of a block that match a query, except for its pattern and node. */
+export function linesOf(
+  node: string,
+  place: BlockPlace,
+  block: readonly StoredLine[],
+  query: LogQuery,
+): LogLine[] {
+  const lines: LogLine[] = [];
+  block.forEach((stored, index) => {
+    if (!fits(stored, query) || holds(query.skip, node, place.header.spool, stored[0])) return;
+    const [sequence, at, service, source, line, fields = {}] = stored;
+    lines.push({ node, service, source, at, line, fields, cursor: cursorOf(node, place, index, sequence) });
+  });
+  return lines;
 }
 
 /** Sorts lines by time, then by position. */
@@ -54,8 +76,7 @@ export function fitsNode(node: string, query: LogQuery): boolean {
   return (query.node === undefined || query.node === node) && (query.within?.hasNode(node) ?? true);
 }
 
-/** Whether a line matches a query, except for its pattern and node. */
-export function fits(stored: StoredLine, query: LogQuery): boolean {
+function fits(stored: StoredLine, query: LogQuery): boolean {
   const [, at, service, source] = stored;
   return (
     (query.service === undefined || query.service === service) &&

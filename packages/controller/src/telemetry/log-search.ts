@@ -3,10 +3,10 @@ import { blocksOf, type PlacedBlock, recordsOf } from './block.js';
 import type { Journal } from './journal.js';
 import type { JournalSet } from './journal-set.js';
 import { createLineMatcher } from './line-matcher.js';
-import { compareLines, cursorOf, fits, fitsNode, type StoredLine, toLogLine } from './log-line.js';
+import { compareLines, fitsNode, linesOf, type StoredLine } from './log-line.js';
 import { Newest } from './newest.js';
 import type { Segment } from './segment.js';
-import type { LogQuery } from './storage.js';
+import type { FoundLines, LogQuery } from './storage.js';
 import { Turns } from './turns.js';
 
 const defaultLimit = 200;
@@ -61,12 +61,13 @@ function mayHold(data: Buffer, block: PlacedBlock, { query, newest }: Search): b
 
 function searchBlock(data: Buffer, block: PlacedBlock, place: Place, search: Search): void {
   const { query, matcher, newest } = search;
-  const candidates: LogLine[] = [];
-  recordsOf<StoredLine>(data, block).forEach((stored, index) => {
-    if (!fits(stored, query) || tooOld(newest, stored[1])) return;
-    const cursor = cursorOf(place.node, place.segment.number, block.offset, index);
-    candidates.push(toLogLine(place.node, stored, cursor));
-  });
+  const least = newest.full ? newest.least : undefined;
+  const candidates = linesOf(
+    place.node,
+    { ...block, segment: place.segment.number },
+    recordsOf<StoredLine>(data, block),
+    least === undefined ? query : { ...query, since: least.at },
+  );
   const matches = matcher?.(candidates);
   candidates.forEach((line, index) => {
     if (matches === undefined || matches[index] === true) newest.add(line);
@@ -77,17 +78,9 @@ function searchBlock(data: Buffer, block: PlacedBlock, place: Place, search: Sea
  * Returns the newest `limit` matching lines, oldest first; fewer if they are long. Segments and their blocks
  * are searched from the latest to the earliest, until no remaining line can be newer than those found.
  */
-export async function searchLogs(
-  journals: JournalSet<StoredLine>,
-  query: LogQuery,
-): Promise<{ lines: readonly LogLine[]; truncated: boolean }> {
+export async function searchLogs(journals: JournalSet<StoredLine>, query: LogQuery): Promise<FoundLines> {
   const limit = query.limit ?? defaultLimit;
-  const newest = new Newest<LogLine>({
-    limit: limit + 1,
-    size: longestAnswerBytes,
-    compare: compareLines,
-    sizeOf: (line) => Buffer.byteLength(JSON.stringify(line)),
-  });
+  const newest = newestLines(limit);
   const matcher = query.grep === undefined ? undefined : createLineMatcher(query.grep);
   const search: Search = { query, matcher, newest };
   const startedAt = performance.now();
@@ -105,7 +98,34 @@ export async function searchLogs(
       if (outOfTime) break;
     }
   }
+  return resultOf(newest, limit, outOfTime);
+}
+
+/** Combines the results of several storages, which have no line in common. */
+export function mergeSearches(results: readonly FoundLines[], limit: number = defaultLimit): FoundLines {
+  const cut = results.filter(({ truncated }) => truncated);
+  // Before the first line of a truncated result, there would be gaps.
+  const first = cut
+    .flatMap(({ lines }) => lines.slice(0, 1))
+    .sort(compareLines)
+    .at(-1);
+  const newest = newestLines(limit);
+  for (const line of results.flatMap(({ lines }) => lines))
+    if (first === undefined || compareLines(line, first) >= 0) newest.add(line);
+  return resultOf(newest, limit, cut.length > 0);
+}
+
+function newestLines(limit: number): Newest<LogLine> {
+  return new Newest<LogLine>({
+    limit: limit + 1,
+    size: longestAnswerBytes,
+    compare: compareLines,
+    sizeOf: (line) => Buffer.byteLength(JSON.stringify(line)),
+  });
+}
+
+function resultOf(newest: Newest<LogLine>, limit: number, isCut: boolean): FoundLines {
   const lines = newest.sorted();
-  const truncated = lines.length > limit || newest.overflowed || outOfTime;
+  const truncated = lines.length > limit || newest.overflowed || isCut;
   return { lines: lines.slice(-limit), truncated };
 }

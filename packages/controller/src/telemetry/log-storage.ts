@@ -1,10 +1,11 @@
-import { type Logger, type LogLine, type LogRecord__Output, ShoalError } from '@shoal/common';
+import { cursorSeries, type Logger, type LogLine, type LogRecord__Output, ShoalError } from '@shoal/common';
 import { BoundedQueue } from '../store/bounded-queue.js';
-import { arrivedLines } from './arrived-lines.js';
+import { type Arrival, arrivedLines } from './arrived-lines.js';
+import { type Holdings, runOf } from './holdings.js';
 import type { StoredBatch } from './journal.js';
 import { JournalSet, type Retention } from './journal-set.js';
 import { createLineMatcher } from './line-matcher.js';
-import { cursorOf, fits, fitsNode, type StoredLine, toJournalRecord, toLogLine } from './log-line.js';
+import { fitsNode, linesOf, type StoredLine, toJournalRecord } from './log-line.js';
 import { searchLogs } from './log-search.js';
 import type { DiskIo } from './segment-writer.js';
 import type { FollowQuery, LogQuery, LogStorage } from './storage.js';
@@ -17,6 +18,8 @@ export interface LogStorageOptions {
   readonly now: () => number;
   /** Logs a warning if deleting old records fails. */
   readonly logger: Logger;
+  /** Whether other controllers may get the same lines. Default: false. */
+  readonly isShared?: boolean;
   /** For tests that make the disk fail. */
   readonly io?: Partial<DiskIo>;
   /** For tests. */
@@ -29,6 +32,12 @@ export interface OpenLogStorage extends LogStorage {
   readonly counts: { readonly lines: number; readonly duplicates: number };
   /** Size on disk. */
   readonly bytes: number;
+  /** What was stored from one node, or from all. */
+  held(node?: string): Holdings;
+  /** The lines that were received since a time, ms since the epoch, in that order. */
+  arrived(query: LogQuery, since: number): AsyncIterable<Arrival>;
+  /** `existing`: the lines that come first. Default: those of this storage. */
+  follow(query: FollowQuery, signal: AbortSignal, existing?: AsyncIterable<LogLine>): AsyncIterable<LogLine>;
   /** Deletes lines beyond the retention; done automatically every minute. */
   retain(): Promise<void>;
   /** Ends all followers. Appended lines are durable. */
@@ -37,11 +46,16 @@ export interface OpenLogStorage extends LogStorage {
 
 /** How many lines a follower can be behind. */
 const maxLag = 10_000;
-const defaultBacklog = 20;
+/** How many existing lines a follower gets first. */
+export const defaultBacklog = 20;
 /** Time limit for a follower's pattern, ms; lower than for a search, because it runs for all new lines. */
 const followBudgetMs = 100;
 
 type Follower = (node: string, batch: StoredBatch<StoredLine>) => void;
+
+function isAfter(line: LogLine, last: ReadonlyMap<string, string>): boolean {
+  return last.size === 0 || line.cursor > (last.get(cursorSeries(line)) ?? '');
+}
 
 class FileLogStorage implements OpenLogStorage {
   readonly #now: () => number;
@@ -71,7 +85,7 @@ class FileLogStorage implements OpenLogStorage {
   async append(node: string, spoolId: string, records: readonly LogRecord__Output[]): Promise<number> {
     const now = this.#now();
     const converted = records.map((record) => toJournalRecord(record, now));
-    const upto = await this.#journals.append(node, spoolId, converted);
+    const upto = await this.#journals.append(node, spoolId, converted, runOf(records));
     this.#offered += records.length;
     return upto;
   }
@@ -80,7 +94,19 @@ class FileLogStorage implements OpenLogStorage {
     return searchLogs(this.#journals, query);
   }
 
-  async *follow(query: FollowQuery, signal: AbortSignal): AsyncGenerator<LogLine> {
+  held(node?: string): Holdings {
+    return this.#journals.held(node);
+  }
+
+  arrived(query: LogQuery, since: number): AsyncIterable<Arrival> {
+    return arrivedLines(this.#journals, query, since);
+  }
+
+  async *follow(
+    query: FollowQuery,
+    signal: AbortSignal,
+    existing: AsyncIterable<LogLine> = this.#existing(query),
+  ): AsyncGenerator<LogLine> {
     const { queue, stop } = this.#subscribe(query);
     signal.addEventListener('abort', stop, { once: true });
     try {
@@ -88,14 +114,14 @@ class FileLogStorage implements OpenLogStorage {
       // Lines stored while the existing ones were read are in both.
       const sent = new Set<string>();
       const last = new Map<string, string>();
-      for await (const line of this.#existing(query)) {
+      for await (const line of existing) {
         if (signal.aborted) return;
         if (query.arrivedWithin === undefined) sent.add(line.cursor);
-        else last.set(line.node, line.cursor);
+        else last.set(cursorSeries(line), line.cursor);
         yield line;
       }
       for await (const line of queue) {
-        if (line.cursor > (last.get(line.node) ?? '') && !sent.delete(line.cursor)) yield line;
+        if (isAfter(line, last) && !sent.delete(line.cursor)) yield line;
       }
     } finally {
       signal.removeEventListener('abort', stop);
@@ -108,17 +134,17 @@ class FileLogStorage implements OpenLogStorage {
     arrivedWithin,
     ...query
   }: FollowQuery): AsyncGenerator<LogLine> {
-    if (arrivedWithin !== undefined) yield* arrivedLines(this.#journals, query, this.#now() - arrivedWithin);
+    if (arrivedWithin !== undefined)
+      for await (const { lines } of this.arrived(query, this.#now() - arrivedWithin)) yield* lines;
     else if (limit > 0) yield* (await this.search({ ...query, limit })).lines;
   }
 
   #subscribe(query: LogQuery): { queue: BoundedQueue<LogLine>; stop: () => void } {
     const matcher = query.grep === undefined ? undefined : createLineMatcher(query.grep, followBudgetMs);
-    const follower: Follower = (node, { segment, offset, records }) => {
+    const follower: Follower = (node, { records, ...place }) => {
       if (!fitsNode(node, query)) return;
-      const lines = records.flatMap(({ item }, index) =>
-        fits(item, query) ? [toLogLine(node, item, cursorOf(node, segment, offset, index))] : [],
-      );
+      const stored = records.map(({ item }) => item);
+      const lines = linesOf(node, place, stored, query);
       const matches = matcher?.(lines);
       for (const [index, line] of lines.entries()) {
         if (matches === undefined || matches[index] === true) queue.push(line);

@@ -1,7 +1,22 @@
 import { ShoalError, type StatSeries } from '@shoal/common';
+import type { StatQuery } from './storage.js';
 
 /** How many values a result can contain. */
 const maxPoints = 500_000;
+
+const hourMs = 3_600_000;
+
+/** A query with its defaults filled in. */
+export type StatQuestion = StatQuery & Required<Pick<StatQuery, 'since' | 'until' | 'points'>>;
+
+/** Fills in the defaults. `now`: ms since the epoch. */
+export function statQuestion(query: StatQuery, now: number): StatQuestion {
+  const { until = now, since = until - hourMs, points = 360 } = query;
+  return { ...query, since, until, points };
+}
+
+/** The mean of `count` samples in one bucket. */
+export type StatMean = readonly [node: string, metric: string, at: number, value: number, count: number];
 
 interface Bucket {
   index: number;
@@ -21,21 +36,23 @@ export class StatBuckets {
   readonly #series = new Map<string, { node: string; metric: string; buckets: Map<number, Bucket> }>();
   #size = 0;
 
-  constructor(since: number, until: number, points: number) {
+  constructor({ since, until, points }: StatQuestion) {
     this.#since = since;
     this.#until = until;
     this.#points = points;
   }
 
-  add(node: string, metric: string, at: number, value: number): void {
+  /** Adds a sample, or the mean of `count` samples. */
+  add(node: string, metric: string, at: number, value: number, count: number = 1): void {
     if (at < this.#since || at > this.#until) return;
     const width = (this.#until - this.#since) / this.#points;
     const index = width === 0 ? 0 : Math.min(this.#points - 1, Math.floor((at - this.#since) / width));
     const bucket = this.#bucket(node, metric, index);
-    bucket.count += 1;
+    bucket.count += count;
+    const parts = bucket.count / count;
     // Running means, because sums of byte counters would lose precision.
-    bucket.time += (at - bucket.time) / bucket.count;
-    bucket.value += (value - bucket.value) / bucket.count;
+    bucket.time += (at - bucket.time) / parts;
+    bucket.value += (value - bucket.value) / parts;
   }
 
   #bucket(node: string, metric: string, index: number): Bucket {
@@ -57,6 +74,13 @@ export class StatBuckets {
       }
     }
     return bucket;
+  }
+
+  /** The buckets, for adding them to those of other storages. */
+  means(): StatMean[] {
+    return [...this.#series.values()].flatMap(({ node, metric, buckets }) =>
+      [...buckets.values()].map(({ time, value, count }): StatMean => [node, metric, time, value, count]),
+    );
   }
 
   /** By node, then metric. */

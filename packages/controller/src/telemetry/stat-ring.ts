@@ -11,12 +11,15 @@ export interface Sample {
 export class StatRing {
   readonly #capacity: number;
   readonly #times: Float64Array;
+  readonly #sequences: Float64Array;
+  readonly #spools: string[] = [];
   readonly #columns = new Map<string, Float64Array>();
   #count = 0;
 
   constructor(capacity: number) {
     this.#capacity = capacity;
     this.#times = new Float64Array(capacity);
+    this.#sequences = new Float64Array(capacity);
   }
 
   /** Whether older samples were dropped. */
@@ -24,10 +27,12 @@ export class StatRing {
     return this.#count > this.#capacity;
   }
 
-  add({ at, values }: Sample): void {
+  add({ at, values }: Sample, spool: string, sequence: number): void {
     const slot = this.#count % this.#capacity;
     this.#count += 1;
     this.#times[slot] = at;
+    this.#sequences[slot] = sequence;
+    this.#spools[slot] = spool;
     for (const column of this.#columns.values()) column[slot] = Number.NaN;
     for (const [metric, value] of Object.entries(values)) {
       let column = this.#columns.get(metric);
@@ -51,13 +56,18 @@ export class StatRing {
   /** Calls `take` for all values of these metrics (undefined: all), oldest sample first. */
   each(
     metrics: ReadonlySet<string> | undefined,
+    isSkipped: (spool: string, sequence: number) => boolean,
     take: (metric: string, at: number, value: number) => void,
   ): void {
     const held = Math.min(this.#count, this.#capacity);
+    const slots: number[] = [];
+    for (let index = this.#count - held; index < this.#count; index += 1) {
+      const slot = index % this.#capacity;
+      if (!isSkipped(this.#spools[slot] ?? '', this.#sequences[slot] ?? 0)) slots.push(slot);
+    }
     for (const [metric, column] of this.#columns) {
       if (metrics !== undefined && !metrics.has(metric)) continue;
-      for (let index = this.#count - held; index < this.#count; index += 1) {
-        const slot = index % this.#capacity;
+      for (const slot of slots) {
         const value = column[slot] ?? Number.NaN;
         if (!Number.isNaN(value)) take(metric, this.#times[slot] ?? 0, value);
       }

@@ -1,10 +1,12 @@
 import type { Logger, StatSample__Output, StatSeries } from '@shoal/common';
 import { blocksOf, recordsOf } from './block.js';
-import type { Journal, JournalRecord } from './journal.js';
+import { type Holdings, holds, runOf } from './holdings.js';
+import type { Journal } from './journal.js';
 import { JournalSet, type Retention } from './journal-set.js';
+import type { JournalRecord } from './new-blocks.js';
 import { isRepeated } from './repeated-sample.js';
 import type { DiskIo } from './segment-writer.js';
-import { StatBuckets } from './stat-buckets.js';
+import { StatBuckets, type StatQuestion, statQuestion } from './stat-buckets.js';
 import { type Sample, StatRing } from './stat-ring.js';
 import type { StatQuery, StatStorage } from './storage.js';
 import type { OpenTrafficStorage } from './traffic/traffic-storage.js';
@@ -33,13 +35,16 @@ export interface OpenStatStorage extends StatStorage {
   readonly samples: number;
   /** Size on disk. */
   readonly bytes: number;
+  /** What was stored from one node, or from all. */
+  held(node?: string): Holdings;
+  /** Averages the samples that aren't in `skip`. */
+  buckets(question: StatQuestion, skip?: Holdings): Promise<StatBuckets>;
   /** Deletes samples beyond the retention; done automatically every minute. */
   retain(): Promise<void>;
   close(): Promise<void>;
 }
 
 const hourMs = 3_600_000;
-const defaultPoints = 360;
 
 type StoredSample = readonly [sequence: number, at: number, values: Readonly<Record<string, number>>];
 
@@ -56,8 +61,8 @@ class Recent {
     this.ring = new StatRing(capacity);
   }
 
-  add(sample: Sample): void {
-    this.ring.add(sample);
+  add(sample: Sample, spool: string, sequence: number): void {
+    this.ring.add(sample, spool, sequence);
     this.stored = sample;
     this.show(sample);
   }
@@ -98,13 +103,18 @@ class FileStatStorage implements OpenStatStorage {
     return this.#journals.bytes;
   }
 
-  async append(node: string, spoolId: string, samples: readonly StatSample__Output[]): Promise<number> {
+  async append(
+    node: string,
+    spoolId: string,
+    samples: readonly StatSample__Output[],
+    firstNew?: number,
+  ): Promise<number> {
     const now = this.#options.now();
     const records = samples.map((sample) => toRecord(sample, now));
     // If one of them fails, the batch is repeated, and the other one drops it.
     const [upto] = await Promise.all([
-      this.#journals.append(node, spoolId, this.#measured(node, records)),
-      this.#options.traffic?.append(node, spoolId, samples),
+      this.#journals.append(node, spoolId, this.#measured(node, records), runOf(records)),
+      this.#options.traffic?.append(node, spoolId, samples, firstNew),
     ]);
     const last = records.at(-1);
     if (last === undefined) return upto;
@@ -123,24 +133,33 @@ class FileStatStorage implements OpenStatStorage {
   }
 
   async query(query: StatQuery): Promise<readonly StatSeries[]> {
-    const until = query.until ?? this.#options.now();
-    const since = query.since ?? until - hourMs;
-    const buckets = new StatBuckets(since, until, query.points ?? defaultPoints);
+    return (await this.buckets(statQuestion(query, this.#options.now()))).series();
+  }
+
+  held(node?: string): Holdings {
+    return this.#journals.held(node);
+  }
+
+  async buckets(query: StatQuestion, skip?: Holdings): Promise<StatBuckets> {
+    const { since, until } = query;
+    const buckets = new StatBuckets(query);
     const wanted = query.metrics === undefined ? undefined : new Set(query.metrics);
     for (const node of query.node === undefined ? this.#journals.nodes : [query.node]) {
       const recent = this.#recent.get(node);
       const journal = this.#journals.get(node);
+      const isSkipped = (spool: string, sequence: number): boolean => holds(skip, node, spool, sequence);
       if (recent?.covers(since)) {
-        recent.ring.each(wanted, (metric, at, value) => buckets.add(node, metric, at, value));
+        recent.ring.each(wanted, isSkipped, (metric, at, value) => buckets.add(node, metric, at, value));
       } else if (journal !== undefined) {
-        await eachSample(journal, since, until, ({ at, values }) => {
+        await eachSample(journal, since, until, ({ at, values }, spool, sequence) => {
+          if (isSkipped(spool, sequence)) return;
           for (const [metric, value] of Object.entries(values)) {
-            if (wanted === undefined || wanted.has(metric)) buckets.add(node, metric, at, value);
+            if (wanted?.has(metric) !== false) buckets.add(node, metric, at, value);
           }
         });
       }
     }
-    return buckets.series();
+    return buckets;
   }
 
   latest(node?: string): readonly { node: string; at: number; values: Readonly<Record<string, number>> }[] {
@@ -176,14 +195,15 @@ async function eachSample(
   journal: Journal<Sample>,
   since: number,
   until: number,
-  take: (sample: Sample) => void,
+  take: (sample: Sample, spool: string, sequence: number) => void,
 ): Promise<void> {
   for (const segment of [...journal.segments]) {
     if (segment.max < since || segment.min > until) continue;
     const data = await journal.read(segment);
     for (const block of blocksOf(data, false)) {
       if (block.header.max < since || block.header.min > until) continue;
-      for (const [, at, values] of recordsOf<StoredSample>(data, block)) take({ at, values });
+      for (const [sequence, at, values] of recordsOf<StoredSample>(data, block))
+        take({ at, values }, block.header.spool, sequence);
     }
   }
 }
@@ -199,9 +219,9 @@ export async function openStatStorage(options: StatStorageOptions): Promise<Open
   };
   const journals = await JournalSet.open<Sample>({
     ...options,
-    onStored: (node, { records }) => {
+    onStored: (node, { header, records }) => {
       stored.samples += records.length;
-      for (const { item } of records) recentOf(node).add(item);
+      for (const { item, sequence } of records) recentOf(node).add(item, header.spool, sequence);
     },
   });
   const since = options.now() - hourMs;
@@ -210,7 +230,7 @@ export async function openStatStorage(options: StatStorageOptions): Promise<Open
     if (journal === undefined) continue;
     const held = recentOf(node);
     held.complete = journal.segments.every((segment) => segment.records === 0 || segment.min >= since);
-    await eachSample(journal, since, Number.POSITIVE_INFINITY, (sample) => held.add(sample));
+    await eachSample(journal, since, Number.POSITIVE_INFINITY, (...sample) => held.add(...sample));
   }
   return new FileStatStorage(options, journals, recent, stored);
 }

@@ -2,12 +2,14 @@ import type {
   LogLine,
   LogRecord__Output,
   OperationInput,
+  OperationOutput,
   Scope,
   StatSample__Output,
   StatSeries,
   TrafficFigures,
   TrafficView,
 } from '@shoal/common';
+import type { Holdings } from './holdings.js';
 
 export interface LogQuery {
   readonly node?: string;
@@ -19,7 +21,12 @@ export interface LogQuery {
   readonly limit?: number;
   /** Which lines the caller may read. Default: all. */
   readonly within?: { readonly hasNode: (node: string) => boolean; readonly services: Scope['services'] };
+  /** Lines to leave out, because another storage has them. */
+  readonly skip?: Holdings;
 }
+
+/** The result of a search. */
+export type FoundLines = OperationOutput<'log.search'>;
 
 export interface FollowQuery extends LogQuery {
   /** How many existing lines come first. */
@@ -44,14 +51,24 @@ export interface LogStorage {
    * before the acknowledgment. Returns the highest stored sequence number.
    */
   append(node: string, spoolId: string, records: readonly LogRecord__Output[]): Promise<number>;
-  search(query: LogQuery): Promise<{ lines: readonly LogLine[]; truncated: boolean }>;
+  search(query: LogQuery): Promise<FoundLines>;
   follow(query: FollowQuery, signal: AbortSignal): AsyncIterable<LogLine>;
 }
 
 /** Storage of samples by node, like `LogStorage`. */
 export interface StatStorage {
-  append(node: string, spoolId: string, samples: readonly StatSample__Output[]): Promise<number>;
-  query(query: StatQuery): Promise<readonly StatSeries[]>;
+  /** `firstNew`: samples with lower sequence numbers may have been sent before. Default: none was. */
+  append(
+    node: string,
+    spoolId: string,
+    samples: readonly StatSample__Output[],
+    firstNew?: number,
+  ): Promise<number>;
+  /** `onMissing` gets the names of the controllers that didn't answer, if there are any. */
+  query(
+    query: StatQuery,
+    onMissing?: (controllers: readonly string[]) => void,
+  ): Promise<readonly StatSeries[]>;
   latest(node?: string): readonly { node: string; at: number; values: Readonly<Record<string, number>> }[];
 }
 
@@ -71,6 +88,8 @@ export interface RecentTraffic extends RecentCounts {
 
 /** Traffic of all nodes over time. `StatStorage` passes on what nodes send. */
 export interface TrafficStorage {
+  /** Before this time, another controller may have received the requests. Default: 0. */
+  readonly receivingSince?: number;
   /** `within`: only requests in this scope. */
   query(query: OperationInput<'traffic.query'>, within?: Scope): Promise<TrafficView>;
   /**

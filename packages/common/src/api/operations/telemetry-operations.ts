@@ -33,6 +33,8 @@ export interface TelemetryOperations {
       lines: readonly LogLine[];
       /** There are more matching lines; these are the newest. */
       truncated: boolean;
+      /** Controllers that didn't answer, so what they received is left out. Absent if all answered. */
+      missing?: readonly string[];
     };
   };
   'log.watch': {
@@ -64,7 +66,11 @@ export interface TelemetryOperations {
       /** Maximum number of points in each series. @minimum 1 @maximum 5000 @default 360 */
       points?: Integer;
     };
-    output: { series: readonly StatSeries[] };
+    output: {
+      series: readonly StatSeries[];
+      /** Controllers that didn't answer, so what they received is left out. Absent if all answered. */
+      missing?: readonly string[];
+    };
   };
   'stat.latest': {
     input: {

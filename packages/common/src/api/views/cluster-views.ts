@@ -53,6 +53,8 @@ export interface LogLine {
   readonly fields: Readonly<Record<string, string>>;
   /** Position in the controller's log storage. It orders lines with the same `at`. */
   readonly cursor: string;
+  /** Only in `log.watch`, on the next line after controllers didn't answer: their names. */
+  readonly missing?: readonly string[];
 }
 
 /** The values of one metric of one node over time. */

@@ -48,6 +48,8 @@ export interface TrafficView {
   readonly stepMs: Integer;
   /** Most requests first, `other` last. */
   readonly groups: readonly TrafficGroup[];
+  /** Controllers that didn't answer, so what they received is left out. Absent if all answered. */
+  readonly missing?: readonly string[];
 }
 
 /** A node that runs a service, or should. */
@@ -94,6 +96,8 @@ export interface ServiceSummary {
   readonly hasTraffic: boolean;
   /** The last minute, of all nodes. */
   readonly traffic: TrafficFigures;
+  /** Only in the first minute of a new leader: traffic figures may cover no more than the time since then. */
+  readonly trafficSince?: Timestamp;
   /** What needs attention. */
   readonly notices: readonly Notice[];
 }

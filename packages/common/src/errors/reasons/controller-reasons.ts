@@ -182,6 +182,8 @@ export const controllerReasons = {
   'pattern-nested-repeat': 'invalid_input',
   'pattern-too-slow': 'invalid_input',
   'stats-too-many-points': 'resource_exhausted',
+  'history-changing': 'failed_precondition',
+  'history-invalid': 'invalid_input',
   'telemetry-closed': 'unavailable',
   'reader-too-slow': 'resource_exhausted',
   'store-changes-dropped': 'not_found',

@@ -2490,6 +2490,11 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         type: 'string',
         description: "Position in the controller's log storage. It orders lines with the same `at`.",
       },
+      missing: {
+        type: 'array',
+        items: { type: 'string' },
+        description: "Only in `log.watch`, on the next line after controllers didn't answer: their names.",
+      },
     },
     required: ['node', 'service', 'source', 'at', 'line', 'fields', 'cursor'],
     additionalProperties: false,
@@ -2535,6 +2540,12 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         type: 'array',
         items: { $ref: '#/components/schemas/TrafficGroup' },
         description: 'Most requests first, `other` last.',
+      },
+      missing: {
+        type: 'array',
+        items: { type: 'string' },
+        description:
+          "Controllers that didn't answer, so what they received is left out. Absent if all answered.",
       },
     },
     required: ['since', 'until', 'stepMs', 'groups'],
@@ -2621,6 +2632,12 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         description: 'Its access log reports requests, so there are figures, and rollouts can judge them.',
       },
       traffic: { $ref: '#/components/schemas/TrafficFigures', description: 'The last minute, of all nodes.' },
+      trafficSince: {
+        type: 'integer',
+        description:
+          'Only in the first minute of a new leader: traffic figures may cover no more than the time since then.',
+        minimum: 0,
+      },
       notices: {
         type: 'array',
         items: { $ref: '#/components/schemas/Notice' },
@@ -2646,6 +2663,12 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         description: 'Its access log reports requests, so there are figures, and rollouts can judge them.',
       },
       traffic: { $ref: '#/components/schemas/TrafficFigures', description: 'The last minute, of all nodes.' },
+      trafficSince: {
+        type: 'integer',
+        description:
+          'Only in the first minute of a new leader: traffic figures may cover no more than the time since then.',
+        minimum: 0,
+      },
       notices: {
         type: 'array',
         items: { $ref: '#/components/schemas/Notice' },
@@ -4489,6 +4512,12 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
       properties: {
         lines: { type: 'array', items: { $ref: '#/components/schemas/LogLine' } },
         truncated: { type: 'boolean', description: 'There are more matching lines; these are the newest.' },
+        missing: {
+          type: 'array',
+          items: { type: 'string' },
+          description:
+            "Controllers that didn't answer, so what they received is left out. Absent if all answered.",
+        },
       },
       required: ['lines', 'truncated'],
       additionalProperties: false,
@@ -4563,7 +4592,15 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
     },
     output: {
       type: 'object',
-      properties: { series: { type: 'array', items: { $ref: '#/components/schemas/StatSeries' } } },
+      properties: {
+        series: { type: 'array', items: { $ref: '#/components/schemas/StatSeries' } },
+        missing: {
+          type: 'array',
+          items: { type: 'string' },
+          description:
+            "Controllers that didn't answer, so what they received is left out. Absent if all answered.",
+        },
+      },
       required: ['series'],
       additionalProperties: false,
     },

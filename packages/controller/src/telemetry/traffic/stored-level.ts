@@ -168,9 +168,7 @@ export class StoredLevel {
 
   /** Whether everything since `since` is still on disk. */
   covers(table: string, _by: Selection['by'], since: number): boolean {
-    const first = this.#journals.get(table)?.segments[0];
-    // Segments are numbered from 1, so nothing was deleted yet.
-    return first === undefined || first.number === 1 || first.firstReceived <= since;
+    return (this.#journals.get(table)?.completeSince ?? 0) <= since;
   }
 
   /** About how much has to be read from disk. */

@@ -18,7 +18,10 @@ export interface TableRows {
  * The tables in which the cluster's archive counts a node's requests: one for each division and one for each site.
  * So a query reads only what it needs. The table `node` has all requests by node.
  */
-export function clusterTables({ node, site }: ReceivedTraffic, rows: readonly CountRow[]): TableRows[] {
+export function clusterTables(
+  { node, site }: Pick<ReceivedTraffic, 'node' | 'site'>,
+  rows: readonly CountRow[],
+): TableRows[] {
   const of = (by: string): TableRows => ({ table: by, rows: rows.filter((row) => row[1] === by) });
   const byNode = of('all').rows.map(
     ([service, , , ...counts]): CountRow => [service, 'node', node, ...counts],

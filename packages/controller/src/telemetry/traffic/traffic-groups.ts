@@ -1,10 +1,13 @@
 import type { TrafficGroup, TrafficPoint } from '@shoal/common';
 import { Turns } from '../turns.js';
 import { CountTable } from './count-table.js';
-import { figuresOf, type ReadCounts } from './counts.js';
+import { type Counts, figuresOf, type ReadCounts } from './counts.js';
 import { otherName } from './period-counts.js';
 import { RequestSum } from './request-sum.js';
 import { type Steps, stepCount } from './steps.js';
+
+/** The requests of a group in one step. */
+export type StepCounts = readonly [at: number, name: string, counts: Counts];
 
 /** All counts with one name. */
 interface Named {
@@ -92,6 +95,27 @@ export class TrafficGroups {
       points.push({ at, ...figuresOf(part, seconds, part.latencies) });
     }
     return { name, total: figuresOf(total, allSeconds, total.latencies), points };
+  }
+
+  /** All groups with their histograms: a small group can be large together with those of other storages. */
+  async sums(): Promise<StepCounts[]> {
+    const sums: StepCounts[] = [];
+    const sum = new RequestSum();
+    const turns = new Turns();
+    for (const group of this.#groups.values()) {
+      if (turns.isOver) await turns.next();
+      for (const [step, cell] of this.#cells([group]).entries()) {
+        if (cell.length === 0) continue;
+        sum.clear();
+        for (const row of cell) {
+          this.#table.countIn(sum, row);
+          sum.latencies.add(this.#table.latencies(row));
+        }
+        const at = this.#steps.since + step * this.#steps.stepMs;
+        sums.push([at, group.name, { ...sum, latencies: sum.latencies.text() }]);
+      }
+    }
+    return sums;
   }
 
   /** Rows of the table by step. */

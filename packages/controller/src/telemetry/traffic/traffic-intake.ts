@@ -1,7 +1,9 @@
 import { mkdir } from 'node:fs/promises';
 import type { StatSample__Output } from '@shoal/common';
 import { blocksOf, recordsOf } from '../block.js';
-import { Journal, type JournalRecord } from '../journal.js';
+import { type Holdings, runOf, spoolKey } from '../holdings.js';
+import { Journal } from '../journal.js';
+import type { JournalRecord } from '../new-blocks.js';
 import { type DiskIo, realDisk } from '../segment-writer.js';
 import type { PeriodRows } from './period-counts.js';
 import { slotsOf } from './sample-slots.js';
@@ -72,8 +74,12 @@ export class TrafficIntake {
 
   /** Nothing is missing since this time. */
   get completeSince(): number {
-    const [first] = this.#journal.segments;
-    return first === undefined || first.number === 1 ? 0 : first.firstReceived;
+    return this.#journal.completeSince;
+  }
+
+  /** The samples that were counted. */
+  get held(): Holdings {
+    return Object.fromEntries(this.#journal.runs);
   }
 
   /** Passes on all samples that are still kept. New ones get numbers above `upto` and theirs. */
@@ -102,7 +108,7 @@ export class TrafficIntake {
       const slots = slotsOf(sample.traffic, now, this.#options.ageMs);
       return slots.length === 0 ? [] : [this.#record(sample.sequence, now, { node, site, slots })];
     });
-    if (records.length > 0) await this.#journal.append(`${node} ${spoolId}`, records);
+    await this.#journal.append(spoolKey(node, spoolId), records, runOf(samples));
   }
 
   #record(

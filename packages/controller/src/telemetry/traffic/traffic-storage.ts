@@ -1,17 +1,21 @@
 import { join } from 'node:path';
 import type { Logger, OperationInput, Scope, StatSample__Output, TrafficView } from '@shoal/common';
+import type { Holdings } from '../holdings.js';
 import type { Retention } from '../journal-set.js';
 import type { DiskIo } from '../segment-writer.js';
 import type { RecentCounts, RecentTraffic, TrafficStorage } from '../storage.js';
 import { LastSamples } from './last-samples.js';
+import type { TakeCounts } from './period-counts.js';
 import { recentErrors } from './recent-errors.js';
 import { keptSlotsMs, slotMs } from './recent-slots.js';
 import { recentTraffic } from './recent-traffic.js';
-import { stepFor, stepsIn } from './steps.js';
-import { clusterTables, placeOf, placesWithin } from './tables.js';
+import { ResentTraffic } from './resent-traffic.js';
+import type { Steps } from './steps.js';
+import { clusterTables, type Place } from './tables.js';
 import { TrafficArchive } from './traffic-archive.js';
-import { TrafficGroups } from './traffic-groups.js';
+import { type StepCounts, TrafficGroups } from './traffic-groups.js';
 import { type ReceivedTraffic, TrafficIntake } from './traffic-intake.js';
+import { answerTraffic, placesOf, type TrafficQuestion, trafficQuestion } from './traffic-question.js';
 
 export interface TrafficStorageOptions {
   readonly dir: string;
@@ -21,16 +25,38 @@ export interface TrafficStorageOptions {
   /** ms since the epoch. */
   readonly now: () => number;
   readonly logger: Logger;
+  /** Whether other controllers may get the same samples. Default: false. */
+  readonly isShared?: boolean;
   /** For tests that make the disk fail. */
   readonly io?: Partial<DiskIo>;
+}
+
+/** What a storage can contribute to an answer. */
+export interface TrafficInventory {
+  /** Its resent samples. */
+  readonly held: Holdings;
+  /** The samples in its sums. */
+  readonly counted: Holdings;
+  /** Length of the periods that it would read, ms. */
+  readonly stepMs: number;
 }
 
 /** An open traffic storage. */
 export interface OpenTrafficStorage extends TrafficStorage {
   /** Size on disk. */
   readonly bytes: number;
-  /** Stores the requests of new samples, and resolves once they are durable. */
-  append(node: string, spoolId: string, samples: readonly StatSample__Output[]): Promise<void>;
+  /** Stores the requests of new samples, and resolves once they are durable. `firstNew`: see `StatStorage`. */
+  append(
+    node: string,
+    spoolId: string,
+    samples: readonly StatSample__Output[],
+    firstNew?: number,
+  ): Promise<void>;
+  inventory(question: TrafficQuestion): TrafficInventory;
+  /** Adds up the requests in these places, without the resent samples in `skip`. */
+  sums(places: readonly Place[], steps: Steps, skip: Holdings): Promise<StepCounts[]>;
+  /** The time up to which nodes have sent these requests. */
+  knownUntil(question: TrafficQuestion): number;
   /** Writes counts that are due and deletes old ones; done automatically every ten seconds. */
   maintain(): Promise<void>;
   /** Deletes counts beyond the retention; done automatically every minute. */
@@ -44,14 +70,15 @@ const maintainMs = 10_000;
 const recentMs = 1000;
 /** Nodes read their access logs about that often, so the newest requests of a sample are a little older, ms. */
 const readMs = 250;
-/** How many points a query returns at most, in all groups. */
-const mostPoints = 40_000;
+/** The part of the size limit that resent samples can use in addition. */
+const resentShare = 0.1;
 
 class FileTrafficStorage implements OpenTrafficStorage {
   readonly #options: TrafficStorageOptions;
   readonly #intake: TrafficIntake;
   readonly #cluster: TrafficArchive;
   readonly #nodes: TrafficArchive;
+  readonly #resent: ResentTraffic;
   readonly #last: LastSamples;
   readonly #timer: NodeJS.Timeout;
   readonly #recent = new Map<string, { readonly at: number; readonly traffic: readonly RecentTraffic[] }>();
@@ -62,58 +89,89 @@ class FileTrafficStorage implements OpenTrafficStorage {
   constructor(
     options: TrafficStorageOptions,
     intake: TrafficIntake,
-    archives: { readonly cluster: TrafficArchive; readonly nodes: TrafficArchive },
+    archives: {
+      readonly cluster: TrafficArchive;
+      readonly nodes: TrafficArchive;
+      readonly resent: ResentTraffic;
+    },
     last: LastSamples,
   ) {
     this.#options = options;
     this.#intake = intake;
     this.#cluster = archives.cluster;
     this.#nodes = archives.nodes;
+    this.#resent = archives.resent;
     this.#last = last;
     this.#timer = setInterval(() => void this.maintain(), maintainMs);
     this.#timer.unref();
   }
 
   get bytes(): number {
-    return this.#intake.bytes + this.#cluster.bytes + this.#nodes.bytes;
+    return this.#intake.bytes + this.#cluster.bytes + this.#nodes.bytes + this.#resent.bytes;
   }
 
-  async append(node: string, spoolId: string, samples: readonly StatSample__Output[]): Promise<void> {
-    await this.#intake.append(node, this.#options.siteOf(node) ?? '', spoolId, samples);
+  async append(
+    node: string,
+    spoolId: string,
+    samples: readonly StatSample__Output[],
+    firstNew = 0,
+  ): Promise<void> {
+    const site = this.#options.siteOf(node) ?? '';
+    const resent = this.#options.isShared ? samples.filter(({ sequence }) => sequence < firstNew) : [];
+    if (resent.length > 0) await this.#resent.append(node, site, spoolId, resent);
+    await this.#intake.append(node, site, spoolId, samples.slice(resent.length));
     for (const { atMs } of samples) this.#last.add(node, atMs);
   }
 
   async query(query: OperationInput<'traffic.query'>, within?: Scope): Promise<TrafficView> {
-    const now = this.#options.now();
-    const { points = 90, limit = 20, until = now, since = until - quarterHourMs } = query;
-    const { siteOf } = this.#options;
-    const places = within === undefined ? [placeOf(query, siteOf)] : placesWithin(query, within, siteOf);
+    const question = trafficQuestion(query, within, this.#options.now());
+    const places = placesOf(question, this.#options.siteOf);
     const whole = places[0]?.whole;
-    const archive = places[0]?.archive === 'nodes' ? this.#nodes : this.#cluster;
-    const wanted = stepFor(until - since, Math.min(points, Math.floor(mostPoints / limit)));
-    const source = places
-      .map(({ table, selection }) => archive.source(table, selection.by, { since, until }, wanted))
-      .reduce((coarsest, one) => (one.stepMs >= coarsest.stepMs ? one : coarsest), archive.slots);
-    const known = this.#last.knownUntilOf(this.#nodesOf(query, now), now) - readMs;
-    const steps = stepsIn(since, until, Math.max(wanted, source.stepMs), known);
-    const groups = new TrafficGroups(steps, known);
-    // There is always one group then, also without requests.
-    if (query.by === 'all')
-      groups.add(steps.since, '', { requests: 0, errors: 0, refused: 0, latencies: '' });
-    for (const { table, selection, group } of places) {
-      await archive.read(source, table, steps, selection, (at, service, name, counts) => {
-        const found = group(service, name);
-        if (found !== undefined) groups.add(at, found, counts);
-      });
-    }
-    if (whole !== undefined && groups.size > limit) {
+    const { archive, stepMs, read } = this.#reader(places, question);
+    return await answerTraffic(question, stepMs, this.knownUntil(question), async (groups, steps) => {
+      await read(groups, steps);
+      if (whole === undefined || groups.size <= question.limit) return;
       const all = archive.source(whole.table, 'all', steps, steps.stepMs);
       await archive.read(all, whole.table, steps, whole.selection, (at, _service, _name, counts) =>
         groups.addWhole(at, counts),
       );
-    }
-    const { since: first, until: end, stepMs } = steps;
-    return { since: first, until: Math.min(end, known), stepMs, groups: await groups.view(limit) };
+    });
+  }
+
+  inventory(question: TrafficQuestion): TrafficInventory {
+    const held = this.#resent.held(question.node);
+    const { stepMs } = this.#reader(placesOf(question, this.#options.siteOf), question);
+    return { held, counted: this.#intake.held, stepMs };
+  }
+
+  async sums(places: readonly Place[], steps: Steps, skip: Holdings): Promise<StepCounts[]> {
+    const groups = new TrafficGroups(steps, steps.until);
+    await this.#reader(places, steps).read(groups, steps, skip);
+    return groups.sums();
+  }
+
+  /** Chooses where to read these places. */
+  #reader(places: readonly Place[], wanted: Steps) {
+    const archive = places[0]?.archive === 'nodes' ? this.#nodes : this.#cluster;
+    const source = places
+      .map(({ table, selection }) => archive.source(table, selection.by, wanted, wanted.stepMs))
+      .reduce((coarsest, one) => (one.stepMs >= coarsest.stepMs ? one : coarsest), archive.slots);
+    const read = async (groups: TrafficGroups, steps: Steps, skip?: Holdings): Promise<void> => {
+      for (const place of places) {
+        const take: TakeCounts = (at, service, name, counts) => {
+          const found = place.group(service, name);
+          if (found !== undefined) groups.add(at, found, counts);
+        };
+        await archive.read(source, place.table, steps, place.selection, take);
+        if (this.#resent.bytes > 0) await this.#resent.read(place, steps, skip ?? this.#intake.held, take);
+      }
+    };
+    return { archive, stepMs: source.stepMs, read };
+  }
+
+  knownUntil(question: TrafficQuestion): number {
+    const now = this.#options.now();
+    return this.#last.knownUntilOf(this.#nodesOf(question, now), now) - readMs;
   }
 
   /** The nodes that had such requests in the last minute. */
@@ -174,6 +232,7 @@ class FileTrafficStorage implements OpenTrafficStorage {
   async retain(): Promise<void> {
     await this.#cluster.retain();
     await this.#nodes.retain();
+    await this.#resent.retain();
   }
 
   async close(): Promise<void> {
@@ -183,6 +242,7 @@ class FileTrafficStorage implements OpenTrafficStorage {
     await this.#intake.close();
     await this.#cluster.close();
     await this.#nodes.close();
+    await this.#resent.close();
   }
 }
 
@@ -226,5 +286,7 @@ export async function openTrafficStorage(options: TrafficStorageOptions): Promis
   const nodes = await TrafficArchive.open({ ...shared, dir: join(dir, 'nodes'), slots: ['all', 'backend'] });
   Object.assign(archives, { cluster, nodes });
   await intake.replay(Math.max(cluster.storedUpto, nodes.storedUpto));
-  return new FileTrafficStorage(options, intake, { cluster, nodes }, last);
+  const retention = { ageMs, bytes: options.retention.bytes * resentShare };
+  const resent = await ResentTraffic.open({ ...options, dir: join(dir, 'resent'), retention });
+  return new FileTrafficStorage(options, intake, { cluster, nodes, resent }, last);
 }

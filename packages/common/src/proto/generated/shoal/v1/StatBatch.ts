@@ -11,6 +11,10 @@ export interface StatBatch {
    * from its own clock. 0: not sent.
    */
   'sentAtMs'?: (number | string | Long);
+  /**
+   * Samples from this sequence number on are sent for the first time. Another controller may have the earlier ones. 0: not sent.
+   */
+  'firstNew'?: (number | string | Long);
 }
 
 export interface StatBatch__Output {
@@ -21,4 +25,8 @@ export interface StatBatch__Output {
    * from its own clock. 0: not sent.
    */
   'sentAtMs': (number);
+  /**
+   * Samples from this sequence number on are sent for the first time. Another controller may have the earlier ones. 0: not sent.
+   */
+  'firstNew': (number);
 }

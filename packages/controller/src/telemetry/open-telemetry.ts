@@ -1,12 +1,17 @@
 import { join } from 'node:path';
 import type { Logger, Parts } from '@shoal/common';
-import type { ControllerConfig } from './config.js';
-import { type OpenLogStorage, openLogStorage } from './telemetry/log-storage.js';
-import { type OpenStatStorage, openStatStorage } from './telemetry/stat-storage.js';
-import { type OpenTrafficStorage, openTrafficStorage } from './telemetry/traffic/traffic-storage.js';
+import type { Retention } from './journal-set.js';
+import { type OpenLogStorage, openLogStorage } from './log-storage.js';
+import { type OpenStatStorage, openStatStorage } from './stat-storage.js';
+import { type OpenTrafficStorage, openTrafficStorage } from './traffic/traffic-storage.js';
 
 export interface TelemetryComponents {
-  readonly config: Pick<ControllerConfig, 'dataDir' | 'retention'>;
+  readonly config: {
+    readonly dataDir: string;
+    readonly retention: Readonly<Record<keyof Telemetry, Retention>>;
+  };
+  /** Whether other controllers may get the same records. Default: false. */
+  readonly isShared?: boolean;
   readonly siteOf: (node: string) => string | undefined;
   readonly logger: Logger;
   readonly now: () => number;
@@ -21,13 +26,14 @@ export interface Telemetry {
 
 /** Opens the storage of logs, stats and traffic. */
 export async function openTelemetry(
-  { config, siteOf, logger, now }: TelemetryComponents,
+  { config, siteOf, logger, now, isShared = false }: TelemetryComponents,
   stops: Parts,
 ): Promise<Telemetry> {
   const { dataDir, retention } = config;
   const logs = await openLogStorage({
     dir: join(dataDir, 'logs'),
     retention: retention.logs,
+    isShared,
     now,
     logger: logger.child({ part: 'logs' }),
   });
@@ -35,6 +41,7 @@ export async function openTelemetry(
   const traffic = await openTrafficStorage({
     dir: join(dataDir, 'traffic'),
     retention: retention.traffic,
+    isShared,
     siteOf,
     now,
     logger: logger.child({ part: 'traffic' }),

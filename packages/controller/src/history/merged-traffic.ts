@@ -1,0 +1,47 @@
+import { nodesOf } from '../telemetry/holdings.js';
+import type { TelemetryComponents } from '../telemetry/open-telemetry.js';
+import type { TrafficStorage } from '../telemetry/storage.js';
+import { slotMs } from '../telemetry/traffic/recent-slots.js';
+import { answerTraffic, trafficQuestion } from '../telemetry/traffic/traffic-question.js';
+import type { OpenTrafficStorage } from '../telemetry/traffic/traffic-storage.js';
+import { type AskedPart, Survey, type SurveyComponents } from './survey.js';
+
+/** The traffic of all controllers, for a leadership that begins now. */
+export function mergedTraffic(
+  own: OpenTrafficStorage,
+  components: SurveyComponents & Pick<TelemetryComponents, 'siteOf' | 'now'>,
+): TrafficStorage {
+  const { siteOf, now, others } = components;
+  const receivingSince = others === undefined ? 0 : now();
+  const sitesOf = ({ held, counted }: AskedPart) =>
+    nodesOf({ ...held, ...counted }).flatMap((node) => {
+      const site = siteOf(node);
+      return site === undefined ? [] : [[node, site] as const];
+    });
+  return {
+    receivingSince,
+    async query(query, within) {
+      const question = trafficQuestion(query, within, now());
+      const survey = await Survey.start(components, { of: 'traffic', question });
+      const storedMs = Math.max(...survey.parts.map(({ stepMs = 0 }) => stepMs));
+      const view = await answerTraffic(
+        question,
+        storedMs,
+        own.knownUntil(question),
+        async (groups, steps) => {
+          const sums = await survey.ask('traffic', (part) => ({
+            question,
+            steps,
+            skip: part.skip,
+            sites: sitesOf(part),
+          }));
+          for (const sum of sums.flat()) groups.add(...sum);
+        },
+      );
+      return { ...view, ...survey.gaps };
+    },
+    // Rates would be too low if they included time in which another controller got the requests.
+    recent: (ms, service) => own.recent(Math.min(ms, Math.max(slotMs, now() - receivingSince)), service),
+    recentErrors: (periodsMs) => own.recentErrors(periodsMs),
+  };
+}

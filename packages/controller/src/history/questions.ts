@@ -1,0 +1,90 @@
+import type { LatestSample, Scope } from '@shoal/common';
+import type { Arrival } from '../telemetry/arrived-lines.js';
+import type { Holdings } from '../telemetry/holdings.js';
+import type { Telemetry } from '../telemetry/open-telemetry.js';
+import type { StatMean, StatQuestion } from '../telemetry/stat-buckets.js';
+import type { FoundLines, LogQuery } from '../telemetry/storage.js';
+import type { Steps } from '../telemetry/traffic/steps.js';
+import type { StepCounts } from '../telemetry/traffic/traffic-groups.js';
+import { placesOf, type TrafficQuestion } from '../telemetry/traffic/traffic-question.js';
+import type { TrafficInventory } from '../telemetry/traffic/traffic-storage.js';
+import { chunksOf } from './chunks.js';
+
+/** The first question to a part: what does it have? */
+export type Topic =
+  | { readonly of: 'logs' | 'stats'; readonly node?: string | undefined }
+  | { readonly of: 'traffic'; readonly question: TrafficQuestion };
+
+/** The answer to it. */
+export type Inventory = Partial<TrafficInventory> & { readonly held: Holdings };
+
+/** Answers the first question, from memory. */
+export function inventoryOf(part: Telemetry, topic: Topic): Inventory {
+  return topic.of === 'traffic'
+    ? part.traffic.inventory(topic.question)
+    : { held: part[topic.of].held(topic.node) };
+}
+
+/** A `LogQuery` as JSON. */
+export interface LogQuestion extends Omit<LogQuery, 'within'> {
+  readonly within?: { readonly nodes: readonly string[]; readonly services: Scope['services'] };
+}
+
+/** The second question to a part, and the pieces of its answer. Both travel between versions, as JSON. */
+export interface Questions {
+  search: { input: LogQuestion; piece: FoundLines };
+  /** The period is relative, because the controllers' clocks can differ. */
+  arrived: { input: { query: LogQuestion; withinMs: number }; piece: Arrival };
+  stats: { input: { question: StatQuestion; skip: Holdings }; piece: readonly StatMean[] };
+  latest: { input: null; piece: LatestSample };
+  /** Only the leader knows the nodes' sites. */
+  traffic: {
+    input: {
+      question: TrafficQuestion;
+      steps: Steps;
+      skip: Holdings;
+      sites: readonly (readonly [string, string])[];
+    };
+    piece: readonly StepCounts[];
+  };
+}
+
+export type Kind = keyof Questions;
+
+/** A question to the part with this identity. */
+export interface Question<K extends Kind> {
+  readonly id: string;
+  readonly kind: K;
+  readonly input: Questions[K]['input'];
+}
+
+function queryOf({ within, ...query }: LogQuestion): LogQuery {
+  if (within === undefined) return query;
+  const nodes = new Set(within.nodes);
+  return { ...query, within: { hasNode: (node) => nodes.has(node), services: within.services } };
+}
+
+/** How a part answers. `now`: ms since the epoch. */
+export const answers: {
+  readonly [K in Kind]: (
+    part: Telemetry,
+    input: Questions[K]['input'],
+    now: number,
+  ) => AsyncIterable<Questions[K]['piece']>;
+} = {
+  async *search({ logs }, query) {
+    yield await logs.search(queryOf(query));
+  },
+  arrived: ({ logs }, { query, withinMs }, now) => logs.arrived(queryOf(query), now - withinMs),
+  async *stats({ stats }, { question, skip }) {
+    yield* chunksOf((await stats.buckets(question, skip)).means());
+  },
+  async *latest({ stats }) {
+    yield* stats.latest();
+  },
+  async *traffic({ traffic }, { question, steps, skip, sites }) {
+    const known = new Map(sites);
+    const places = placesOf(question, (node) => known.get(node));
+    yield* chunksOf(await traffic.sums(places, steps, skip));
+  },
+};

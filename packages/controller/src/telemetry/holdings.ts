@@ -1,0 +1,43 @@
+/** Consecutive sequence numbers of a spool; both ends are included. */
+export type Run = readonly [from: number, upto: number];
+
+/**
+ * Which records a storage has, by `spoolKey`. A controller only gets records while it leads, so there can be gaps.
+ */
+export type Holdings = Readonly<Record<string, readonly Run[]>>;
+
+/** Identifies a spool in the cluster. Node names contain no spaces. */
+export function spoolKey(node: string, spool: string): string {
+  return `${node} ${spool}`;
+}
+
+/** Whether a record is among these. */
+export function holds(
+  holdings: Holdings | undefined,
+  node: string,
+  spool: string,
+  sequence: number,
+): boolean {
+  return (
+    holdings?.[spoolKey(node, spool)]?.some(([from, upto]) => from <= sequence && sequence <= upto) === true
+  );
+}
+
+/** The records that are in any of these. */
+export function allHoldings(list: readonly Holdings[]): Holdings {
+  const all: Record<string, readonly Run[]> = {};
+  for (const holdings of list)
+    for (const [key, runs] of Object.entries(holdings)) all[key] = [...(all[key] ?? []), ...runs];
+  return all;
+}
+
+/** The nodes that these records are from. */
+export function nodesOf(holdings: Holdings): string[] {
+  return [...new Set(Object.keys(holdings).map((key) => key.slice(0, key.indexOf(' '))))];
+}
+
+/** From the first to the last record of a batch; undefined if it is empty. */
+export function runOf(records: readonly { readonly sequence: number }[]): Run | undefined {
+  const [first, last] = [records[0], records.at(-1)];
+  return first === undefined || last === undefined ? undefined : [first.sequence, last.sequence];
+}
