@@ -53,7 +53,7 @@ test("an uploaded blueprint runs, and its versions can't change", async (t) => {
     stderr: /circle.yaml:7:13: services need each other in a cycle: app -> gw -> app/,
   });
   await writeFile(join(cwd, 'app.yaml'), base);
-  const { code, stdout, stderr } = await shoal(cwd, 'apply', 'app.yaml');
+  const { code, stdout, stderr } = await shoal(cwd, 'apply', 'app.yaml', '--yes');
   t.equal(code, 0, stdout + stderr);
   t.match(await shoal(cwd, 'blueprint', 'rm', 'gw@0.1.0'), { code: 0, stdout: 'removed gw@0.1.0\n' });
 });

@@ -18,6 +18,8 @@ t.test('nodes get nothing during a hold, and everything after it', async (t) => 
   t.notOk(a.received.some(({ offer, drain, gossipKeys }) => offer || drain || gossipKeys.length > 0));
   t.match((await status.view()).notices, [notice]);
   t.throws(() => holds.check('spec.apply'), { reason: 'controller-on-hold', message: 'Wait' });
+  for (const harmless of ['user.disable', 'api-token.revoke', 'audit.accept'])
+    t.doesNotThrow(() => holds.check(harmless));
   t.doesNotThrow(() => holds.check('node.remove'));
   t.doesNotThrow(() => holds.check('alert.test'));
   holds.set({ notice: { ...notice, code: 'second', text: 'On standby' }, allows: [] });

@@ -1,7 +1,16 @@
 import { type Notice, noticeText, ShoalError } from '@shoal/common';
 
 /** Groups of operations that never change a node. */
-const harmless = ['account.', 'alert.', 'api-token.', 'backup.', 'console.', 'controller.', 'user.'];
+const harmless = [
+  'account.',
+  'alert.',
+  'api-token.',
+  'audit.',
+  'backup.',
+  'console.',
+  'controller.',
+  'user.',
+];
 
 /** A reason why this controller must not change any node. */
 export interface Hold {
