@@ -12,6 +12,7 @@ const layers = {
     ['front'],
     ['api', 'link'],
     ['operations'],
+    ['moving'],
     ['enrol', 'changes', 'recovery', 'status'],
     ['sso', 'second-factor', 'cli-login', 'api-tokens'],
     ['access'],

@@ -137,6 +137,8 @@ export const cases: Readonly<Record<string, Case>> = {
   'node.check-removal': { input: { name: 'b1' } },
   'node.remove': failing(/node-unknown/, nobody),
   ...each('recovery.adopt recovery.apply', failing(/^recovery-/)),
+  'controller.token': failing(/store-not-etcd/),
+  'controller.remove': failing(/store-not-etcd/, nobody),
   'alert.test': failing(/^alert/),
   ...each('backup.create backup.list', failing(/^backup-/)),
   'backup.confirm': failing(/^backup-/, { sha256: '0'.repeat(64) }),

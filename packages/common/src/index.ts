@@ -29,6 +29,7 @@ export * from './clock/read-clock.js';
 export type * from './clock/trusted-clock.js';
 export { formatPath, isSecretName } from './config/describe-mistake.js';
 export * from './config/duration.js';
+export * from './config/edit-yaml.js';
 export * from './config/nearest.js';
 export * from './config/problems.js';
 export * from './config/read-config.js';

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { JsonSchema } from '@shoal/common';
 import {
   addressExpected,
@@ -268,15 +269,10 @@ function atLeast(path: string, duration: string, smallest: string): number {
   );
 }
 
-/**
- * Reads the configuration. In order of priority: flags, settings, `SHOAL_CONTROLLER_*`, file, defaults.
- *
- * @throws ShoalError `invalid_input` with all problems at file:line:column
- */
-export async function readControllerConfig(sources: ControllerConfigSources): Promise<ControllerConfig> {
+function readLayers(sources: ControllerConfigSources): Promise<ConfigFile> {
   const inProcess = sources.config === undefined ? {} : flatten(sources.config);
   const file = configFileOf(sources);
-  const read = await readConfig<ConfigFile>({
+  return readConfig<ConfigFile>({
     validator,
     ...(file === undefined ? {} : { file }),
     fileRequired: sources.configFile !== undefined,
@@ -284,6 +280,24 @@ export async function readControllerConfig(sources: ControllerConfigSources): Pr
     flags: { ...inProcess, ...sources.flags },
     defaults: controllerConfigDefaults,
   });
+}
+
+/** The settings that differ from the defaults, as they were written, by dotted path. */
+export async function readControllerSettings(
+  sources: ControllerConfigSources,
+): Promise<Record<string, unknown>> {
+  const defaults = flatten(controllerConfigDefaults);
+  const all = Object.entries(flatten(await readLayers(sources)));
+  return Object.fromEntries(all.filter(([path, value]) => !isDeepStrictEqual(value, defaults[path])));
+}
+
+/**
+ * Reads the configuration. In order of priority: flags, settings, `SHOAL_CONTROLLER_*`, file, defaults.
+ *
+ * @throws ShoalError `invalid_input` with all problems at file:line:column
+ */
+export async function readControllerConfig(sources: ControllerConfigSources): Promise<ControllerConfig> {
+  const read = await readLayers(sources);
   if (read.audit?.syslog !== undefined) syslogTarget(read.audit.syslog);
   if (read.store?.etcd !== undefined) checkEtcdSettings(read.store.etcd);
   const { leaseTtl, certificateTtl, retention: kept, alerts, sso, ...rest } = read;

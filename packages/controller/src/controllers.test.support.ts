@@ -2,7 +2,7 @@ import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { until } from '@shoal/common/testing/until';
 import type { Test } from 'tap';
-import { readClusterFiles, writeClusterFiles } from './backup/shared-store.js';
+import { readClusterFiles, writeClusterFiles } from './backup/records.js';
 import type { EtcdSettings } from './config/store-settings.js';
 import { type ControllerOptions, type RunningController, startController } from './controller.js';
 import { fixture, options } from './controller.test.support.js';

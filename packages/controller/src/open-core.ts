@@ -23,6 +23,7 @@ import { configFileOf } from './config.js';
 import { createTakeover } from './create-takeover.js';
 import type { Foundation } from './foundation.js';
 import { openLeaderBase } from './leader-base.js';
+import { ControllerChanges } from './moving/controller-changes.js';
 import { LiveTraffic } from './nodes/live-traffic.js';
 import { openAccess } from './open-access.js';
 import type { GrpcServerComponents } from './open-grpc-server.js';
@@ -196,6 +197,14 @@ export async function openCore(foundation: Foundation, leadership: Leadership, s
     upgrades,
     recovery,
     backups,
+    controllerChanges: new ControllerChanges({
+      ...foundation,
+
+      tokens: state.tokens,
+      backups,
+      timeline,
+      store,
+    }),
     systemUpdates: new SystemUpdates({ ...state, now }),
     canary: new CanaryComparison({ ...state, traffic, now }),
     services: new Services({ ...state, stats, traffic, alerts, now }),

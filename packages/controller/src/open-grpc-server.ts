@@ -1,4 +1,5 @@
 import {
+  type AddControllerRequest__Output,
   type Logger,
   parseAddress,
   services as proto,
@@ -12,11 +13,12 @@ import { Admission } from './link/admission.js';
 import { Callers } from './link/callers.js';
 import { type GrpcService, type RunningGrpcServer, unary } from './link/grpc-server.js';
 import { createLinkHandlers } from './link/link-service.js';
-import { Operators } from './link/operators.js';
+import { addressOf, Operators } from './link/operators.js';
 import type { Access } from './open-access.js';
 import type { Servers } from './open-servers.js';
 import type { Dispatcher } from './operations/dispatcher.js';
 import { createOperationsHandlers } from './operations/grpc-handlers.js';
+import type { OperationParts } from './operations/parts.js';
 import type { Recovery } from './recovery/recovery.js';
 import type { ControllerState } from './state.js';
 import type { Store } from './store/store.js';
@@ -31,6 +33,7 @@ export interface GrpcServerComponents {
   readonly cluster: ClusterIdentity;
   readonly state: ControllerState;
   readonly access: Access;
+  readonly parts: Pick<OperationParts, 'controllerChanges'>;
   readonly recovery: Recovery;
   readonly store: Store;
   readonly membership: Membership;
@@ -75,6 +78,9 @@ function enrollment(parts: GrpcServerComponents, callers: Callers): GrpcService 
         parts.takeover.refuseOnStandby();
         return enrolment.enroll(call.request, gossipSeeds(parts, call.getHost()));
       }),
+      AddController: unary<AddControllerRequest__Output, object>(async (call) => ({
+        setupJson: JSON.stringify(await parts.parts.controllerChanges.admit(call.request, addressOf(call))),
+      })),
       Renew: unary<RenewRequest__Output, object>(async (call) => {
         const { name } = callers.node(call);
         parts.takeover.refuseOnStandby();

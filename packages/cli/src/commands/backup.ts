@@ -6,7 +6,7 @@ import { backupTable, backupText } from '../output/backup.js';
 import { confirm } from '../output/confirm.js';
 import { bytes } from '../output/text.js';
 import { downloadBackup, type SavedBackup } from './download-backup.js';
-import { addRunFlags, type RunFlags, runOptions } from './run-flags.js';
+import { addRunFlags, localUser, type RunFlags, runOptions } from './run-flags.js';
 
 interface OpenFlags extends RunFlags {
   readonly key?: string;
@@ -68,10 +68,10 @@ function addRestoreCommand(program: Command): void {
           backup,
           keyFile: flags.key,
           force: flags.force === true,
-          by: process.env['SUDO_USER'] ?? process.env['USER'] ?? `uid ${process.getuid?.()}`,
-          confirm: async (content, dataDir) => {
+          by: localUser(),
+          confirm: async (content, where) => {
             context.progress(() => backupText(content));
-            if (flags.yes !== true) await confirm(`Replace the data in ${dataDir} with this backup?`);
+            if (flags.yes !== true) await confirm(`Replace the data in ${where} with this backup?`);
             context.progress(() => 'Restoring ...\n');
           },
         });

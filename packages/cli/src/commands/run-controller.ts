@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import { addMoveCommands } from './move-controllers.js';
 import { addRotateCredentialsCommand } from './rotate-credentials.js';
 import { addRunFlags, type RunFlags, runOptions } from './run-flags.js';
 import { addTakeoverCommands } from './take-over.js';
@@ -16,4 +17,5 @@ export function addControllerCommand(program: Command): void {
     });
   addTakeoverCommands(controller);
   addRotateCredentialsCommand(controller);
+  addMoveCommands(controller);
 }

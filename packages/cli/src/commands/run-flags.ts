@@ -62,3 +62,8 @@ export function addRunFlags(command: Command, file: string): Command {
     .option('-c, --config <file>', `Use this configuration file (default: ${file} if it exists)`)
     .option('--set <key=value>', 'Set a configuration key, e.g. log.level=debug; can be repeated', setting);
 }
+
+/** Who runs a command that changes the controller's files, for the audit log. */
+export function localUser(): string {
+  return process.env['SUDO_USER'] ?? process.env['USER'] ?? `uid ${process.getuid?.()}`;
+}

@@ -13,6 +13,7 @@ function tokenTable(tokens: readonly TokenView[]): string {
     { heading: 'EXPIRES', cell: (t) => localTime(t.expiresAt) },
     { heading: 'CREATED', cell: (t) => ago(t.createdAt) },
     { heading: 'BY', cell: (t) => t.createdBy },
+    { heading: 'FOR', cell: (t) => t.for ?? 'nodes' },
   ]);
 }
 

@@ -25,6 +25,11 @@ export function readPassword(user: string): Promise<string> {
   return process.stdin.isTTY ? ask(`Password of ${user}: `) : readSecret(user, undefined);
 }
 
+/** Reads a token: a file's text, hidden terminal input, or standard input. */
+export function readToken(file: string | undefined): Promise<string> {
+  return file === undefined && process.stdin.isTTY ? ask('Token (not shown): ') : readSecret('token', file);
+}
+
 /**
  * A note about line ends and spaces at the end of a file's value, which are probably unintended. Undefined if
  * there are none.

@@ -6,6 +6,7 @@ import type { BlueprintOperations } from './operations/blueprint-operations.js';
 import type { ChangeOperations } from './operations/change-operations.js';
 import type { CliLoginOperations } from './operations/cli-login-operations.js';
 import type { ClusterOperations } from './operations/cluster-operations.js';
+import type { ControllerChangeOperations } from './operations/controller-change-operations.js';
 import type { DriftOperations } from './operations/drift-operations.js';
 import type { EventOperations } from './operations/event-operations.js';
 import type { GossipKeyOperations } from './operations/gossip-key-operations.js';
@@ -36,6 +37,7 @@ export type {
   ChangeOperations,
   CliLoginOperations,
   ClusterOperations,
+  ControllerChangeOperations,
   DriftOperations,
   EventOperations,
   FactorProof,
@@ -69,6 +71,7 @@ export interface OperationTypes
     DriftOperations,
     GossipKeyOperations,
     TakeoverOperations,
+    ControllerChangeOperations,
     CliLoginOperations,
     ChangeOperations,
     SecretOperations,

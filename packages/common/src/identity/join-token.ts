@@ -24,10 +24,10 @@ export function encodeJoinToken(token: JoinToken): string {
 
 /**
  * Decodes a join token. Throws `invalid_input` with the problem, but without any part of the token: not a
- * token, a newer format, truncated, or altered.
+ * token, a newer format, truncated, or altered. `command` creates a new one.
  */
-export function parseJoinToken(text: string): JoinToken {
-  const again = 'Copy the complete token again, or create a new one: shoal token create';
+export function parseJoinToken(text: string, command = 'shoal token create'): JoinToken {
+  const again = `Copy the complete token again, or create a new one: ${command}`;
   const parts = text.trim().split('.');
   const [format, payload, checksum] = parts;
   if (format === undefined || !/^shoal\d+$/.test(format)) {

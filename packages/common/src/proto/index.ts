@@ -8,6 +8,7 @@ import type { ProtoGrpcType as OperationsTypes } from './generated/operations.js
 import type { ProtoGrpcType as PeersTypes } from './generated/peers.js';
 import { serviceDescriptor } from './service-descriptor.js';
 
+export type { AddControllerRequest__Output } from './generated/shoal/v1/AddControllerRequest.js';
 export type { AgentMessage, AgentMessage__Output } from './generated/shoal/v1/AgentMessage.js';
 export type { BatchAck, BatchAck__Output } from './generated/shoal/v1/BatchAck.js';
 export type { CheckRequest, CheckRequest__Output } from './generated/shoal/v1/CheckRequest.js';

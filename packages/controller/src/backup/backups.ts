@@ -22,7 +22,7 @@ import { createDestination } from './create-destination.js';
 import type { Destination } from './destination.js';
 import { backupName, parseBackupName } from './names.js';
 import { type NewBackup, storeBackup, streamBackup } from './new-backup.js';
-import { recordsOf } from './records.js';
+import { readClusterFiles, recordsOf } from './records.js';
 import {
   type BackupFacts,
   type BackupFailure,
@@ -151,6 +151,12 @@ export class Backups {
     const { identity, recipient } = await this.#key();
     await this.#save({ savedKey: recipient, usedKey: recipient });
     return identity;
+  }
+
+  /** The files that another controller needs. This creates the key, so that all make backups with the same one. */
+  async clusterFiles(): Promise<Record<string, string>> {
+    await this.#key();
+    return readClusterFiles(this.#parts.config.dataDir);
   }
 
   #facts(): BackupFacts {

@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import { join } from 'node:path';
-import { readIfExists } from '@shoal/common';
+import { readIfExists, writeFileAtomic } from '@shoal/common';
 import type { Store } from '../store/store.js';
 import { readStoreVersion, type StoreVersion } from '../store/store-version.js';
 import { keyFile } from '../vault/sealing-key.js';
@@ -25,6 +25,25 @@ export type BackupRecord =
 /** The files of the data directory that belong to the cluster. */
 export const clusterFiles: readonly string[] = [keyFile, backupKeyFile, 'metrics-token'];
 
+/** The texts of the cluster's files that a data directory has, by name. */
+export async function readClusterFiles(dataDir: string): Promise<Record<string, string>> {
+  const files: Record<string, string> = {};
+  for (const name of clusterFiles) {
+    const text = await readIfExists(join(dataDir, name));
+    if (text !== undefined) files[name] = text;
+  }
+  return files;
+}
+
+/** Writes the cluster's files. Other names are ignored. */
+export async function writeClusterFiles(
+  directory: string,
+  files: Readonly<Record<string, string>>,
+): Promise<void> {
+  for (const [name, text] of Object.entries(files))
+    if (clusterFiles.includes(name)) await writeFileAtomic(join(directory, name), text);
+}
+
 /** Texts of files outside the data directory. */
 export interface HostFiles {
   readonly 'controller.yaml'?: string | undefined;
@@ -40,8 +59,7 @@ export async function* recordsOf(
 ): AsyncGenerator<BackupRecord> {
   const { format, version } = await readStoreVersion(store);
   yield { type: 'shoal-backup', layout: backupLayout, format, version, createdAt };
-  const files: Record<string, string | undefined> = { ...hostFiles };
-  for (const name of clusterFiles) files[name] = await readIfExists(join(dataDir, name));
+  const files = { ...hostFiles, ...(await readClusterFiles(dataDir)) };
   for (const [name, text] of Object.entries(files))
     if (text !== undefined) yield { type: 'file', name, text };
   for await (const { key, value } of store.snapshot()) {

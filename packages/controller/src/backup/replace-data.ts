@@ -54,6 +54,12 @@ export async function stageData(
   }
 }
 
+/** Makes staged data also replace the logs and metrics, because they are another cluster's. */
+export async function stageEmptyHistory(directory: string): Promise<void> {
+  for (const name of ['logs', 'stats', 'traffic', 'history'])
+    await mkdir(join(directory, name), { mode: 0o700 });
+}
+
 async function move(name: string, from: string, to: string): Promise<void> {
   if (!existsSync(join(from, name))) return;
   await rename(join(from, name), join(to, name));

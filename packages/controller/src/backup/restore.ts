@@ -1,14 +1,19 @@
 import { existsSync } from 'node:fs';
-import { mkdir, stat } from 'node:fs/promises';
+import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
-import { type BackupContentView, lockDirectory, lockHolder, messageOf, ShoalError } from '@shoal/common';
+import { type BackupContentView, messageOf, ShoalError } from '@shoal/common';
 import { credentialsFile, readCredentials } from '../cluster/credentials-file.js';
 import { type ControllerConfig, type ControllerConfigSources, readControllerConfig } from '../config.js';
+import { placeFile } from '../roster/roster.js';
+import { activate } from './activate.js';
+import { asDataOwner, isNotPermitted } from './data-owner.js';
 import { checkSpace } from './disk.js';
+import { refuseLocalController } from './etcd-access.js';
 import { inspect } from './inspect.js';
-import { applyStagedData, hasStagedData, stageData } from './replace-data.js';
+import { readClusterFiles, writeClusterFiles } from './records.js';
+import { hasStagedData, stageData, stageEmptyHistory } from './replace-data.js';
 import { checkRestore, presentCluster } from './restore-checks.js';
+import { finishRestoreToEtcd, restoreToEtcd } from './restore-to-etcd.js';
 import { type BackupChoice, openSource, type Source } from './source.js';
 import { restoredConfigFile, writeData } from './write-data.js';
 
@@ -19,7 +24,7 @@ export interface RestoreOptions extends BackupChoice, ControllerConfigSources {
   /** For the audit log. */
   readonly by: string;
   /** Called after all checks, before anything is changed. Throws to cancel. */
-  readonly confirm: (content: BackupContentView, dataDir: string) => Promise<void>;
+  readonly confirm: (content: BackupContentView, where: string) => Promise<void>;
 }
 
 /** A finished restore. */
@@ -31,8 +36,6 @@ export interface RestoreResult extends BackupContentView {
   /** Whether the controller runs with the restored data. */
   readonly running: boolean;
 }
-
-const restartMs = 120_000;
 
 /** Opens and checks a backup without changing anything. */
 export async function verifyBackup(
@@ -48,22 +51,15 @@ export async function verifyBackup(
 
 /**
  * Replaces the data of this host's controller, whether it runs or not. A process of root becomes the owner of
- * the data directory for good: files get the right owner, and root follows no links that this user planted.
+ * the data directory for good. On etcd, it replaces the data of all controllers, which must be stopped.
  */
 export async function restoreBackup(options: RestoreOptions): Promise<RestoreResult> {
   const config = await readControllerConfig(options);
   const source = await openSource(options, async () => config);
   try {
-    await mkdir(config.dataDir, { recursive: true, mode: 0o700 });
-    const { uid, gid } = await stat(config.dataDir);
-    if (process.getuid?.() === 0 && uid !== 0) {
-      process.setgroups?.([gid]);
-      process.setgid?.(gid);
-      process.setuid?.(uid);
-    }
-    return await restoreFrom(source, config, options);
+    return await asDataOwner(config.dataDir, () => restoreFrom(source, config, options), { forGood: true });
   } catch (cause) {
-    if (!['EACCES', 'EPERM', 'EROFS'].includes((cause as NodeJS.ErrnoException).code ?? '')) throw cause;
+    if (!isNotPermitted(cause)) throw cause;
     throw new ShoalError('restore-not-permitted', `The restore failed: ${messageOf(cause)}`, {
       hint: `Run it as root. Everything in ${config.dataDir}, and a directory to restore from, must belong to the controller's user.`,
       cause,
@@ -79,6 +75,8 @@ async function restoreFrom(
   options: RestoreOptions,
 ): Promise<RestoreResult> {
   const { dataDir } = config;
+  const etcd = config.store?.etcd;
+  if (etcd !== undefined) await refuseLocalController(dataDir);
   const { by, force = false } = options;
   const { content, storeBytes } = await inspect(source.records(), options.backup);
   // An interrupted restore is completed first.
@@ -87,7 +85,7 @@ async function restoreFrom(
   checkRestore(content, present, config.cluster.name, force);
   // LMDB's pages may be only half full.
   checkSpace(dataDir, 2 * storeBytes, 'restore the backup beside the current data');
-  await options.confirm(content, dataDir);
+  await options.confirm(content, etcd === undefined ? dataDir : 'etcd');
   const at = Date.now();
   const usedKey = source.key?.recipient;
   const state =
@@ -101,56 +99,25 @@ async function restoreFrom(
   const hasLicenseFile = config.license !== undefined && existsSync(config.license);
   const adminGeneration = await adminGenerationIn(dataDir, content.clusterId);
   let configuration: string | null = null;
+  let replacedInEtcd: string | undefined;
+  const isSameCluster = present?.id === content.clusterId;
   const replaced = await stageData(dataDir, at, async (directory) => {
+    // The copy of an embedded store has no keys.
+    if (etcd !== undefined && isSameCluster)
+      await writeClusterFiles(directory, await readClusterFiles(dataDir));
     await writeData(directory, source.records(), { at, by, content, state, hasLicenseFile, adminGeneration });
     if (existsSync(join(directory, restoredConfigFile))) configuration = join(dataDir, restoredConfigFile);
-    if (present === undefined || present.id === content.clusterId) return;
-    // Another cluster's telemetry is moved away with its data.
-    for (const name of ['logs', 'stats', 'traffic', 'history'])
-      await mkdir(join(directory, name), { mode: 0o700 });
+    if (etcd !== undefined) replacedInEtcd = await restoreToEtcd(etcd, directory, dataDir, at);
+    if (present !== undefined && !isSameCluster) await stageEmptyHistory(directory);
+    if (etcd === undefined || !isSameCluster) await rm(join(dataDir, placeFile), { force: true });
   });
-  return { ...content, replaced, configuration, running: await activate(dataDir) };
+  const running = await activate(dataDir);
+  if (etcd !== undefined) await finishRestoreToEtcd(etcd, dataDir);
+  return { ...content, replaced: replacedInEtcd ?? replaced, configuration, running };
 }
 
 /** From the file, because the store may be damaged or in use. */
 async function adminGenerationIn(dataDir: string, clusterId: string): Promise<number> {
   const credentials = await readCredentials(join(dataDir, credentialsFile));
   return credentials?.clusterId === clusterId ? (credentials.generation ?? 0) : 0;
-}
-
-/** Sends a signal; false if the process has ended. */
-function signal(pid: number, name: 'SIGHUP' | 0): boolean {
-  try {
-    return process.kill(pid, name);
-  } catch (thrown) {
-    if ((thrown as NodeJS.ErrnoException).code === 'ESRCH') return false;
-    throw thrown;
-  }
-}
-
-/** Moves staged data into place, or has the running controller do it. Returns whether one runs afterwards. */
-async function activate(dataDir: string): Promise<boolean> {
-  const deadline = performance.now() + restartMs;
-  let asked: number | undefined;
-  for (; performance.now() < deadline; await delay(100)) {
-    // The controller writes new credentials when it accepts requests.
-    if (!hasStagedData(dataDir) && existsSync(join(dataDir, credentialsFile))) return true;
-    if (asked !== undefined && signal(asked, 0)) continue;
-    asked = await lockHolder(dataDir);
-    if (asked !== undefined) signal(asked, 'SIGHUP');
-    else if (await applyUnlessLocked(dataDir)) return false;
-  }
-  throw new ShoalError('restore-unfinished', "The data is ready, but the controller didn't restart with it", {
-    hint: 'Restart it to finish the restore: systemctl restart shoal-controller',
-  });
-}
-
-async function applyUnlessLocked(dataDir: string): Promise<boolean> {
-  const lock = await lockDirectory(dataDir).catch((error: unknown) => {
-    if (ShoalError.from(error).reason === 'data-directory-in-use') return undefined;
-    throw error;
-  });
-  if (lock === undefined) return false;
-  await applyStagedData(dataDir).finally(() => lock.release());
-  return true;
 }

@@ -1,12 +1,12 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Logger, readIfExists, ShoalError, syncDirectory, writeFileAtomic } from '@shoal/common';
+import { type Logger, ShoalError, syncDirectory } from '@shoal/common';
 import { type CopyProgress, copyData, type DataSize } from '../store/copy.js';
 import { getJson } from '../store/json.js';
 import { keys } from '../store/keys.js';
 import type { Store } from '../store/store.js';
 import { migrateStore, type Program, thisProgram } from '../store/store-version.js';
-import { clusterFiles } from './records.js';
+import { readClusterFiles, writeClusterFiles } from './records.js';
 import { applyStagedData } from './replace-data.js';
 import { keepCopy, storeFileIn, withStore } from './store-copies.js';
 
@@ -48,28 +48,9 @@ export async function prepareDirectoryForEtcd(dataDir: string): Promise<void> {
     'store-not-migrated',
     `store.etcd is set, but ${dataDir} has a cluster in its embedded store`,
     {
-      hint: 'Move that cluster with "shoal controller migrate --to etcd", join another with "shoal controller add", or remove store.etcd.',
+      hint: 'Move that cluster with "shoal controller migrate --to etcd", join another with "shoal controller add", or finish a move back with "shoal controller migrate --to embedded".',
     },
   );
-}
-
-/** The texts of the cluster's files that a data directory has, by name. */
-export async function readClusterFiles(dataDir: string): Promise<Record<string, string>> {
-  const files: Record<string, string> = {};
-  for (const name of clusterFiles) {
-    const text = await readIfExists(join(dataDir, name));
-    if (text !== undefined) files[name] = text;
-  }
-  return files;
-}
-
-/** Writes the cluster's files. Other names are ignored. */
-export async function writeClusterFiles(
-  directory: string,
-  files: Readonly<Record<string, string>>,
-): Promise<void> {
-  for (const [name, text] of Object.entries(files))
-    if (clusterFiles.includes(name)) await writeFileAtomic(join(directory, name), text);
 }
 
 /** Copies a store and the cluster's files from `dataDir` into a directory that `shoal restore` accepts. */

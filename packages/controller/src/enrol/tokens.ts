@@ -9,7 +9,8 @@ import {
 } from '@shoal/common';
 import { getJson, listJson, putJson, type Stored, updateJson } from '../store/json.js';
 import { keys } from '../store/keys.js';
-import type { Store, Write } from '../store/store.js';
+import { isRestored } from '../store/restored.js';
+import type { Compare, Store, Write } from '../store/store.js';
 
 /** A stored join token. Its key is the hash of its secret, which isn't stored anywhere. */
 export interface TokenRecord {
@@ -22,12 +23,25 @@ export interface TokenRecord {
   readonly uses: number;
   readonly used: number;
   readonly revokedAt: number | null;
+  /** Absent: it is for nodes. */
+  readonly for?: 'controller';
+  /** Hash of the secret of the new controller that used it. */
+  readonly usedBy?: string;
 }
 
 /** The token as operations return it. */
 export function tokenView(record: TokenRecord, now: number): TokenView {
   const { id, createdAt, createdBy, expiresAt, uses, used } = record;
-  return { id, createdAt, createdBy, expiresAt, uses, usesLeft: uses - used, state: stateOf(record, now) };
+  return {
+    id,
+    createdAt,
+    createdBy,
+    expiresAt,
+    uses,
+    usesLeft: uses - used,
+    state: stateOf(record, now),
+    ...(record.for && { for: record.for }),
+  };
 }
 
 function stateOf(record: TokenRecord, now: number): 'active' | 'expired' | 'used' | 'revoked' {
@@ -36,16 +50,22 @@ function stateOf(record: TokenRecord, now: number): 'active' | 'expired' | 'used
   return now >= record.expiresAt ? 'expired' : 'active';
 }
 
-const createHint = 'Create a new one on the controller: shoal token create';
-
-function refused(cause: ErrorReason, message: string): ShoalError {
-  return new ShoalError(cause, message, { hint: createHint });
-}
-
 /** @throws ShoalError `unauthenticated` with the reason why the token can't be used */
-function checkUsable(record: TokenRecord | undefined, now: number, usedAlready: boolean): TokenRecord {
+function checkUsable(
+  record: TokenRecord | undefined,
+  now: number,
+  usedAlready: boolean,
+  use?: TokenRecord['for'],
+): TokenRecord {
+  const hint = `Create a new one on the controller: ${use ? 'shoal controller token' : 'shoal token create'}`;
+  const refused = (cause: ErrorReason, message: string) => new ShoalError(cause, message, { hint });
   if (record === undefined) throw refused('join-token-invalid', 'This controller has no such join token');
   const { id, uses, expiresAt } = record;
+  if (record.for !== use)
+    throw refused(
+      'join-token-invalid',
+      `The join token ${id} is for a ${record.for ?? 'node'}, not for a ${use ?? 'node'}`,
+    );
   const state = stateOf(usedAlready ? { ...record, used: 0 } : record, now);
   if (state === 'revoked') throw refused('join-token-revoked', `The join token ${id} was revoked`);
   if (state === 'used')
@@ -79,6 +99,7 @@ export class Tokens {
     ttlMs: number;
     uses: number;
     createdBy: string;
+    for?: 'controller';
   }): Promise<TokenView & { token: string }> {
     const secret = randomBytes(24).toString('base64url');
     const now = this.#now();
@@ -91,6 +112,7 @@ export class Tokens {
       uses: options.uses,
       used: 0,
       revokedAt: null,
+      ...(options.for && { for: options.for }),
     };
     await this.#store.transact({ writes: [putJson(keys.token(record.secretHash), record)] });
     const { id: clusterId, caFingerprint } = this.#cluster;
@@ -143,6 +165,27 @@ export class Tokens {
   /** The write that counts one use. Commit it with a comparison of the record's `modRevision`. */
   useWrite(record: TokenRecord): Write {
     return putJson(keys.token(record.secretHash), { ...record, used: record.used + 1 });
+  }
+
+  /**
+   * Checks a controller's token, and returns the change that binds it to one host.
+   * @throws ShoalError `unauthenticated`
+   */
+  async useForController(
+    secret: string,
+    hostSecret: string,
+  ): Promise<{ token: TokenRecord; compare: Compare; write: Write }> {
+    const [key, usedBy] = [keys.token(hashSecret(secret)), hashSecret(hostSecret)];
+    // It may have been used or revoked after the backup.
+    const stored = (await isRestored(this.#store, key))
+      ? undefined
+      : await getJson<TokenRecord>(this.#store, key);
+    const token = checkUsable(stored?.value, this.#now(), stored?.value.usedBy === usedBy, 'controller');
+    return {
+      token,
+      compare: { key, modRevision: stored?.modRevision ?? 0 },
+      write: putJson(key, { ...token, used: 1, usedBy }),
+    };
   }
 
   /** Deletes tokens that expired more than a week ago. */

@@ -24,8 +24,8 @@ export interface OperatorsComponents {
   readonly now: () => number;
 }
 
-/** grpc-js appends the port, also to IPv6 addresses without brackets. */
-function addressOf(call: OperationsCall): string {
+/** The caller's address. grpc-js appends the port, also to IPv6 addresses without brackets. */
+export function addressOf(call: Pick<OperationsCall, 'getPeer'>): string {
   return call
     .getPeer()
     .replace(/:\d+$/, '')

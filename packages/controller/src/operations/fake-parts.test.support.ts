@@ -5,6 +5,7 @@ import { fakeApiTokens } from './fake-api-tokens.test.support.js';
 import { fakeAuditKeeper } from './fake-audit.test.support.js';
 import { fakeBackups } from './fake-backups.test.support.js';
 import { fakeCliLogin } from './fake-cli-login.test.support.js';
+import { fakeControllerChanges } from './fake-controller-changes.test.support.js';
 import { fakeFactors } from './fake-factors.test.support.js';
 import { fakeMaintenance } from './fake-maintenance.test.support.js';
 import { fakeScopes } from './fake-scopes.test.support.js';
@@ -381,6 +382,7 @@ export function createFakeParts(): FakeParts {
     auditKeeper: fakeAuditKeeper,
     accountFactors: fakeFactors,
     backups: fakeBackups,
+    controllerChanges: fakeControllerChanges,
     alerts: { test: async () => [{ receiver: 'webhook chat.example.com', error: null }] },
   };
 }

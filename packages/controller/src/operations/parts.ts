@@ -16,6 +16,7 @@ import type { GossipKeys } from '../gossip-keys/gossip-keys.js';
 import type { LicenseKeeper } from '../license/license-keeper.js';
 import type { Maintenance } from '../maintenance/maintenance.js';
 import type { Revisions } from '../manifests/revisions.js';
+import type { ControllerChanges } from '../moving/controller-changes.js';
 import type { EventBus } from '../nodes/event-bus.js';
 import type { LiveTraffic } from '../nodes/live-traffic.js';
 import type { Nodes } from '../nodes/nodes.js';
@@ -59,6 +60,7 @@ export interface OperationParts {
   readonly adminCredentials: Pick<AdminCredentialsKeeper, 'rotate'>;
   readonly specChanges: Pick<SpecChanges, 'apply' | 'restore'>;
   readonly scopes: Pick<Scopes, 'reach' | 'admit' | 'checkRollout' | 'checkSecret' | 'usableSecrets'>;
+  readonly controllerChanges: Pick<ControllerChanges, 'createToken' | 'admit' | 'remove'>;
   readonly secrets: Pick<Secrets, 'set' | 'list' | 'remove'>;
   readonly accountFactors: Pick<AccountFactors, keyof AccountFactors>;
   readonly backups: Pick<Backups, 'create' | 'list' | 'download' | 'confirm' | 'exportKey'>;

@@ -31,6 +31,7 @@ const inputs: Readonly<Record<string, Record<string, unknown>>> = {
   'node.drain': { name: 'web1', service: 'web' },
   'node.undrain': { name: 'web1' },
   'node.check-removal': { name: 'web1' },
+  'controller.remove': { name: 'c2' },
   'node.remove': { name: 'web1', keepGossipKey: true },
   'gossip-key.rotate': { ignore: ['web1'] },
   'gossip-key.ignore': { nodes: ['web1'] },

@@ -8,6 +8,7 @@ import { changeOperations } from './change-operations.js';
 import { scopeRuleOf } from './check-permission.js';
 import { cliLoginOperations } from './cli-login-operations.js';
 import { clusterOperations } from './cluster-operations.js';
+import { controllerChangeOperations } from './controller-change-operations.js';
 import type { AnyOperation, OperationTable } from './definition.js';
 import { driftOperations } from './drift-operations.js';
 import { eventOperations } from './event-operations.js';
@@ -40,6 +41,7 @@ export const operationTable: OperationTable = {
   ...driftOperations,
   ...gossipKeyOperations,
   ...takeoverOperations,
+  ...controllerChangeOperations,
   ...cliLoginOperations,
   ...changeOperations,
   ...secretOperations,

@@ -34,6 +34,25 @@ export async function readStoreVersion(store: Store): Promise<StoreVersion & { r
   return { format: 1, version: '0.1.0', ...stored?.value, recorded: stored !== undefined };
 }
 
+/** Like `readStoreVersion`. @throws ShoalError `store-format-newer` if the program can't read the store */
+export async function checkStoreFormat(
+  store: Store,
+  program: Program = thisProgram,
+): ReturnType<typeof readStoreVersion> {
+  const target = program.migrations.length + 1;
+  const found = await readStoreVersion(store);
+  if (found.format > target) {
+    throw new ShoalError(
+      'store-format-newer',
+      `Shoal ${found.version} wrote the controller's data in format ${found.format}, but Shoal ${program.version} only reads formats up to ${target}`,
+      {
+        hint: `Nothing was changed. Install Shoal ${found.version} again, or restore the copy from before the upgrade, in the data directory: shoal restore copies/NAME`,
+      },
+    );
+  }
+  return found;
+}
+
 /**
  * Makes a store ready for a program. Each migration commits together with its format number, so an
  * interrupted run continues at the next start.
@@ -49,16 +68,7 @@ export async function migrateStore(
   const target = program.migrations.length + 1;
   const record = (format: number) => putJson(keys.version, { format, version: program.version });
   if ((await store.revision()) > 0) {
-    const found = await readStoreVersion(store);
-    if (found.format > target) {
-      throw new ShoalError(
-        'store-format-newer',
-        `Shoal ${found.version} wrote the controller's data in format ${found.format}, but Shoal ${program.version} only reads formats up to ${target}`,
-        {
-          hint: `Nothing was changed. Install Shoal ${found.version} again, or restore the copy from before the upgrade, in the data directory: shoal restore copies/NAME`,
-        },
-      );
-    }
+    const found = await checkStoreFormat(store, program);
     if (found.recorded && found.format === target && found.version === program.version) return;
     await copy(found);
     for (const [index, migration] of program.migrations.slice(found.format - 1).entries()) {

@@ -68,3 +68,16 @@ export async function readKey(path: string): Promise<Buffer | ShoalError | undef
     },
   );
 }
+
+/** @throws ShoalError `secrets-key-missing`, `secrets-key-damaged` */
+export async function requireSealingKey(dataDir: string): Promise<Buffer> {
+  const path = join(dataDir, keyFile);
+  const key = await readKey(path);
+  if (Buffer.isBuffer(key)) return key;
+  throw (
+    key ??
+    new ShoalError('secrets-key-missing', `${path} is missing`, {
+      hint: 'Check dataDir in controller.yaml, or copy the file from another controller.',
+    })
+  );
+}

@@ -18,6 +18,8 @@ export interface TokenView {
   readonly usesLeft: Integer;
   readonly uses: Integer;
   readonly state: 'active' | 'expired' | 'used' | 'revoked';
+  /** Absent: it is for nodes. */
+  readonly for?: 'controller';
 }
 
 /** A new join token. */

@@ -1,6 +1,8 @@
 import type * as grpc from '@grpc/grpc-js';
 import type { EnumTypeDefinition, MessageTypeDefinition } from '@grpc/proto-loader';
 
+import type { AddControllerRequest as _shoal_v1_AddControllerRequest, AddControllerRequest__Output as _shoal_v1_AddControllerRequest__Output } from './shoal/v1/AddControllerRequest.js';
+import type { AddControllerResponse as _shoal_v1_AddControllerResponse, AddControllerResponse__Output as _shoal_v1_AddControllerResponse__Output } from './shoal/v1/AddControllerResponse.js';
 import type { AgentMessage as _shoal_v1_AgentMessage, AgentMessage__Output as _shoal_v1_AgentMessage__Output } from './shoal/v1/AgentMessage.js';
 import type { BatchAck as _shoal_v1_BatchAck, BatchAck__Output as _shoal_v1_BatchAck__Output } from './shoal/v1/BatchAck.js';
 import type { Certificates as _shoal_v1_Certificates, Certificates__Output as _shoal_v1_Certificates__Output } from './shoal/v1/Certificates.js';
@@ -63,6 +65,8 @@ type SubtypeConstructor<Constructor extends new (...args: any) => any, Subtype> 
 export interface ProtoGrpcType {
   shoal: {
     v1: {
+      AddControllerRequest: MessageTypeDefinition<_shoal_v1_AddControllerRequest, _shoal_v1_AddControllerRequest__Output>
+      AddControllerResponse: MessageTypeDefinition<_shoal_v1_AddControllerResponse, _shoal_v1_AddControllerResponse__Output>
       AgentMessage: MessageTypeDefinition<_shoal_v1_AgentMessage, _shoal_v1_AgentMessage__Output>
       BatchAck: MessageTypeDefinition<_shoal_v1_BatchAck, _shoal_v1_BatchAck__Output>
       Certificates: MessageTypeDefinition<_shoal_v1_Certificates, _shoal_v1_Certificates__Output>
@@ -78,7 +82,7 @@ export interface ProtoGrpcType {
       /**
        * How a host becomes a node of the cluster, and how it stays one.
        * 
-       * Enroll is the only call that is answered without a client certificate. The caller must have compared the
+       * Enroll and AddController are answered without a client certificate. The caller must have compared the
        * controller's CA with the fingerprint in its join token before it sends the secret; the controller never
        * sees a secret from a caller that was talked into trusting another CA.
        */

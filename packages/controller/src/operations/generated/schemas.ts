@@ -735,6 +735,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       usesLeft: { type: 'integer' },
       uses: { type: 'integer' },
       state: { type: 'string', enum: ['active', 'expired', 'used', 'revoked'] },
+      for: { const: 'controller', description: 'Absent: it is for nodes.' },
       token: { type: 'string', description: 'The token itself. No other response contains it.' },
     },
     required: ['id', 'createdAt', 'createdBy', 'expiresAt', 'usesLeft', 'uses', 'state', 'token'],
@@ -751,6 +752,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       usesLeft: { type: 'integer' },
       uses: { type: 'integer' },
       state: { type: 'string', enum: ['active', 'expired', 'used', 'revoked'] },
+      for: { const: 'controller', description: 'Absent: it is for nodes.' },
     },
     required: ['id', 'createdAt', 'createdBy', 'expiresAt', 'usesLeft', 'uses', 'state'],
     additionalProperties: false,
@@ -1452,6 +1454,38 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       },
     },
     required: ['host', 'addresses'],
+    additionalProperties: false,
+  },
+  ControllerToken: {
+    description: 'A token for `shoal controller add`.',
+    type: 'object',
+    properties: {
+      id: { type: 'string' },
+      createdAt: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+      createdBy: { type: 'string' },
+      expiresAt: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+      usesLeft: { type: 'integer' },
+      uses: { type: 'integer' },
+      state: { type: 'string', enum: ['active', 'expired', 'used', 'revoked'] },
+      for: { const: 'controller', description: 'Absent: it is for nodes.' },
+      token: { type: 'string', description: 'The token itself. No other response contains it.' },
+      addresses: {
+        type: 'array',
+        items: { type: 'string' },
+        description: 'Where the leader can be reached, host:port.',
+      },
+    },
+    required: [
+      'id',
+      'createdAt',
+      'createdBy',
+      'expiresAt',
+      'usesLeft',
+      'uses',
+      'state',
+      'token',
+      'addresses',
+    ],
     additionalProperties: false,
   },
   CliLogin: {
@@ -3549,6 +3583,47 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
       description: 'The input of an operation that needs none.',
     },
     output: { $ref: '#/components/schemas/Controller' },
+  },
+  'controller.token': {
+    description:
+      "It is valid for 15 minutes. Anyone with it can get the cluster's keys. `token.revoke` revokes it.",
+    input: {
+      type: 'object',
+      properties: {},
+      additionalProperties: false,
+      description: 'The input of an operation that needs none.',
+    },
+    output: { $ref: '#/components/schemas/ControllerToken' },
+  },
+  'controller.remove': {
+    description: "The leader can't be removed. An interrupted copy continues at the next call.",
+    input: {
+      type: 'object',
+      properties: {
+        name: { type: 'string', minLength: 1, maxLength: 200 },
+        force: {
+          type: 'boolean',
+          description: 'Remove a controller that is down, without its logs and metrics.',
+          default: false,
+        },
+      },
+      required: ['name'],
+      additionalProperties: false,
+    },
+    output: {
+      type: 'object',
+      properties: {
+        name: { type: 'string' },
+        leader: { type: 'string' },
+        historyBytes: {
+          anyOf: [{ type: 'integer' }, { type: 'null' }],
+          description:
+            'Size of the logs and metrics that the leader took over; null if the controller was down.',
+        },
+      },
+      required: ['name', 'leader', 'historyBytes'],
+      additionalProperties: false,
+    },
   },
   'account.cli-login.setup': {
     description: "`fingerprint`: SHA-256 of the cluster's CA, 64 hex digits.",

@@ -1,0 +1,38 @@
+import type { Document } from 'yaml';
+import { withPlainLineEnds } from '../text/decode-text.js';
+import { loadYaml } from './lazy.js';
+
+/** The comment above a key may be about other things too, so it stays. */
+function remove(document: Document, name: string): void {
+  const { isMap, isScalar } = loadYaml();
+  const names = isMap(document.contents)
+    ? document.contents.items.map(({ key }) => key).filter(isScalar)
+    : [];
+  const index = names.findIndex(({ value }) => value === name);
+  if (index < 0) return;
+  const joined = (below?: string | null) =>
+    [names[index]?.commentBefore, below].filter(Boolean).join('\n') || null;
+  const next = names[index + 1];
+  if (next === undefined) document.comment = joined(document.comment);
+  else next.commentBefore = joined(next.commentBefore);
+  document.delete(name);
+}
+
+/**
+ * Changes a valid YAML mapping and keeps its comments.
+ * @param changes values by dotted path; undefined removes a top-level key
+ */
+export function editYaml(text: string, changes: Readonly<Record<string, unknown>>): string {
+  const { isMap, parseDocument } = loadYaml();
+  const plain = withPlainLineEnds(text);
+  // A file may have only comments.
+  const isEmpty = !isMap(parseDocument(plain).contents);
+  const document = parseDocument(isEmpty ? '' : plain, { merge: true });
+  for (const [path, value] of Object.entries(changes)) {
+    if (value === undefined) remove(document, path);
+    else document.setIn(path.split('.'), value);
+  }
+  // People can't add lines to a file that has "{}".
+  const edited = document.toString({ lineWidth: 0 }).replace(/^(\{\}|null)\n/m, '');
+  return isEmpty ? `${plain.trimEnd()}\n\n${edited}`.trimStart() : edited;
+}
