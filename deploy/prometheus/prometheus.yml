@@ -6,6 +6,7 @@ rule_files:
 scrape_configs:
   # The controller. /metrics needs the token in the file metrics-token of its data directory. Copy that file to the
   # Prometheus host, readable only by Prometheus. If the address isn't loopback, add "scheme: https" and the cluster's CA.
+  # With several controllers, list each one, not their load balancer.
   - job_name: shoal-controller
     authorization:
       credentials_file: /etc/prometheus/shoal-metrics-token

@@ -190,7 +190,10 @@ groups:
           description: 'Their services keep running. Degraded nodes have the limits of the free tier and have left the gossip. To list them: "shoal node ls".'
 
       - alert: ShoalControllerAbsent
-        expr: up{job="shoal-controller"} == 0
+        # While another controller leads, ShoalControllerOffline reports this one.
+        expr: >-
+          up{job="shoal-controller"} == 0 unless (last_over_time(shoal_controllers[1d]) > 1
+          and ignoring (instance) (shoal_controllers_offline > 0 and shoal_controller_is_leader == 1))
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -305,3 +308,78 @@ groups:
         annotations:
           summary: "The certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
           description: "Agents renew it long before, but this one couldn't. See its log."
+
+  # Only for controllers on etcd.
+  - name: shoal-controllers
+    rules:
+      - alert: ShoalNoLeader
+        expr: shoal_controller_has_leader == 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "The controller on {{ $labels.instance }} knows no leader"
+          description: "Services keep running, but changes fail. Run shoal controller ls on that host to see why."
+
+      - alert: ShoalControllerOffline
+        expr: shoal_controllers_offline > 0 and shoal_controller_is_leader == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $value }} controller(s) offline"
+          description: "Run shoal controller ls, then start or remove them."
+
+      - alert: ShoalControllerCannotLead
+        expr: shoal_controllers_failing > 0 and shoal_controller_is_leader == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $value }} controller(s) failed to lead"
+          description: "Run shoal controller ls to see why."
+
+      - alert: ShoalControllersDiffer
+        expr: shoal_controller_versions_differ + shoal_controller_settings_differ > 0 and shoal_controller_is_leader == 1
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: "The controllers have different versions or settings"
+          description: "Run shoal controller ls to see which."
+
+      - alert: ShoalEtcdUnavailable
+        expr: shoal_etcd_quorum == 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "etcd has no quorum, or {{ $labels.instance }} can't use it"
+          description: "Run shoal controller ls on that host to see why."
+
+      - alert: ShoalEtcdMemberOffline
+        expr: shoal_etcd_members_offline > 0 and shoal_controller_is_leader == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $value }} member(s) of etcd offline"
+          description: "Run shoal controller ls to see which."
+
+      - alert: ShoalEtcdNearlyFull
+        expr: shoal_etcd_size_bytes / shoal_etcd_quota_bytes > 0.8
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "etcd uses {{ $value | humanizePercentage }} of its quota"
+          description: "Compact and defragment etcd, or raise its quota."
+
+      - alert: ShoalEtcdSlow
+        expr: shoal_etcd_write_seconds > 0.15 and shoal_controller_is_leader == 1
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "Writes to etcd take {{ $value | humanizeDuration }}"
+          description: "Check the disks and the network of etcd's hosts."
+
+      - alert: ShoalEtcdCertificateExpiring
+        expr: shoal_etcd_certificate_expires_seconds - time() < 14 * 24 * 3600
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "The etcd client certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
+          description: "Renew the file in store.etcd.certificateFile."

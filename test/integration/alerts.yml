@@ -386,3 +386,70 @@ tests:
             exp_annotations:
               summary: The certificate of a expires in 6d 22h 50m 0s
               description: Agents renew it long before, but this one couldn't. See its log.
+
+  - name: the leader reports problems of controllers and etcd, and its follower doesn't repeat them
+    interval: 1m
+    input_series:
+      - { series: 'shoal_controller_is_leader{job="shoal-controller",instance="a"}', values: "1x90" }
+      - { series: 'shoal_controller_is_leader{job="shoal-controller",instance="b"}', values: "0x90" }
+      - { series: 'up{job="shoal-controller",instance="c"}', values: "1x15 0x75" }
+      - { series: 'shoal_controllers{job="shoal-controller",instance="c"}', values: "3x15" }
+      - { series: 'shoal_controllers_offline{job="shoal-controller",instance="a"}', values: "0x15 1x75" }
+      - { series: 'shoal_controllers_offline{job="shoal-controller",instance="b"}', values: "0x15 1x75" }
+      - { series: 'shoal_controllers_failing{job="shoal-controller",instance="a"}', values: "0x15 1x75" }
+      - { series: 'shoal_controllers_failing{job="shoal-controller",instance="b"}', values: "0x15 1x75" }
+      - {
+          series: 'shoal_controller_settings_differ{job="shoal-controller",instance="a"}',
+          values: "0x15 1x75",
+        }
+      - {
+          series: 'shoal_controller_settings_differ{job="shoal-controller",instance="b"}',
+          values: "0x15 1x75",
+        }
+      - { series: 'shoal_etcd_members_offline{job="shoal-controller",instance="a"}', values: "0x15 1x75" }
+      - { series: 'shoal_etcd_members_offline{job="shoal-controller",instance="b"}', values: "0x15 1x75" }
+      - { series: 'shoal_etcd_write_seconds{job="shoal-controller",instance="a"}', values: "0x15 1x75" }
+      - { series: 'shoal_etcd_write_seconds{job="shoal-controller",instance="b"}', values: "0x15 1x75" }
+      - { series: 'shoal_controller_versions_differ{job="shoal-controller",instance="a"}', values: "0x90" }
+      - { series: 'shoal_controller_versions_differ{job="shoal-controller",instance="b"}', values: "0x90" }
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 15m
+        exp_samples: []
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 90m
+        exp_samples:
+          - { labels: '{alertname="ShoalControllerOffline",instance="a"}', value: 1 }
+          - { labels: '{alertname="ShoalControllerCannotLead",instance="a"}', value: 1 }
+          - { labels: '{alertname="ShoalControllersDiffer",instance="a"}', value: 1 }
+          - { labels: '{alertname="ShoalEtcdMemberOffline",instance="a"}', value: 1 }
+          - { labels: '{alertname="ShoalEtcdSlow",instance="a"}', value: 1 }
+
+  - name: an election fires nothing, but an outage of etcd does
+    interval: 1m
+    input_series:
+      - {
+          series: 'shoal_controller_has_leader{job="shoal-controller",instance="a"}',
+          values: "1x9 0 1x4 0x20",
+        }
+      - { series: 'shoal_etcd_quorum{job="shoal-controller",instance="a"}', values: "1x15 0x20" }
+      - { series: 'shoal_etcd_size_bytes{job="shoal-controller",instance="a"}', values: "10x15 90x20" }
+      - { series: 'shoal_etcd_quota_bytes{job="shoal-controller",instance="a"}', values: "100x35" }
+      - {
+          series: 'shoal_etcd_certificate_expires_seconds{job="shoal-controller",instance="a"}',
+          values: "1210500x35",
+        }
+      - { series: 'up{job="shoal-controller",instance="c"}', values: "1x15 0x20" }
+      - { series: 'shoal_controllers{job="shoal-controller",instance="c"}', values: "3x15" }
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples: []
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - { labels: '{alertname="ShoalNoLeader",instance="a"}', value: 1 }
+          - { labels: '{alertname="ShoalEtcdUnavailable",instance="a"}', value: 1 }
+          - { labels: '{alertname="ShoalEtcdNearlyFull",instance="a"}', value: 1 }
+          - { labels: '{alertname="ShoalEtcdCertificateExpiring",instance="a"}', value: 1 }
+          - { labels: '{alertname="ShoalControllerAbsent",instance="c"}', value: 1 }

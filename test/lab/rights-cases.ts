@@ -65,6 +65,7 @@ const nobody = { name: 'nobody' };
 
 /** A case for every operation, in the order in which they run. */
 export const cases: Readonly<Record<string, Case>> = {
+  ...each('controller.list', plain),
   ...each('status.get operations.list whoami.get member.list service.list license.get controller.get', plain),
   ...each('gossip-key.list gossip-key.watch revision.list revision.get secret.list rollout.list', plain),
   ...each('maintenance.get blueprint.list upgrade.get recovery.get', plain),

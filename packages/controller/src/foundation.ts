@@ -8,6 +8,7 @@ import type { ControllerOptions } from './controller-options.js';
 import { type History, openHistory } from './history/history.js';
 import { openServers, type Servers } from './open-servers.js';
 import type { Roster } from './roster/roster.js';
+import type { SharedControllers } from './status/controllers.js';
 import type { Store } from './store/store.js';
 import { undoMigration } from './upgrade/after-rollback.js';
 
@@ -26,6 +27,7 @@ export interface StoredCluster {
   readonly cluster: ClusterIdentity;
   /** Undefined with the embedded store. */
   readonly roster?: Roster | undefined;
+  readonly etcdHealth?: SharedControllers['etcdHealth'];
 }
 
 /** What lives as long as the process, whether it leads or not. */

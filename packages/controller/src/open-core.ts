@@ -14,6 +14,7 @@ import { Alerts } from './alerts/alerts.js';
 import { createReceivers } from './alerts/delivery/create-receiver.js';
 import { addAccessMetrics } from './api/access-metrics.js';
 import { addAuditMetrics } from './api/audit-metrics.js';
+import { addControllersMetrics } from './api/controllers-metrics.js';
 import { addHostMetrics } from './api/host-metrics.js';
 import { createMetrics, type Metrics } from './api/metrics.js';
 import { AuditKeeper } from './audit/audit-keeper.js';
@@ -34,6 +35,7 @@ import { CanaryComparison } from './rollout/canary-traffic.js';
 import type { Leadership } from './roster/leadership.js';
 import { openState } from './state.js';
 import { ClusterStatus } from './status/cluster-status.js';
+import { listControllers, soleController } from './status/controllers.js';
 import { hostConditions } from './status/host-conditions.js';
 import { Services } from './status/services.js';
 import { SystemUpdates } from './system-update/system-updates.js';
@@ -90,6 +92,7 @@ export async function openCore(foundation: Foundation, leadership: Leadership, s
   });
   await stops.start('audit', auditKeeper);
   const state = await openState({
+    roster,
     config,
     blueprintDirs,
     store,
@@ -137,6 +140,7 @@ export async function openCore(foundation: Foundation, leadership: Leadership, s
   await stops.start('backups', backups);
   const upgrades = new Upgrades({
     ...state,
+    roster,
     store,
     timeline,
     host: controllerHost(),
@@ -175,8 +179,12 @@ export async function openCore(foundation: Foundation, leadership: Leadership, s
   await alerts.start();
   stops.add('alerts', () => alerts.stop());
   const hosts = () => hostConditions(dataDir, membership, state.nodes, now());
+  const shared = roster && { roster, etcdHealth: () => foundation.etcdHealth?.() };
+  const list = () =>
+    shared === undefined ? soleController(takeover.view(), config.name, startedAt) : listControllers(shared);
   const status = new ClusterStatus({
     ...state,
+    listControllers: list,
     accessNotices: access.accessNotices,
     backups,
     hosts,
@@ -194,6 +202,7 @@ export async function openCore(foundation: Foundation, leadership: Leadership, s
     ...access,
     roster,
     status,
+    listControllers: list,
     upgrades,
     recovery,
     backups,
@@ -227,6 +236,7 @@ export async function openCore(foundation: Foundation, leadership: Leadership, s
     ...foundation.history.own,
     alerts,
   });
+  addControllersMetrics(metrics.registry, shared);
   addAuditMetrics(metrics.registry, auditKeeper);
   addHostMetrics(metrics.registry, hosts);
   addAccessMetrics(metrics.registry, access.accessNotices);

@@ -11,11 +11,15 @@ import { Board, type MemberRecord } from './election/board.js';
 import { ClusterClock } from './election/cluster-clock.js';
 import { Election } from './election/election.js';
 import { Greetings } from './election/greetings.js';
+import { health } from './etcd/index.js';
 import { type Foundation, openFoundation, type Setup } from './foundation.js';
 import { joinCluster, waitForEtcd } from './join-cluster.js';
 import { type Leading, lead } from './lead.js';
 import type { Servers } from './open-servers.js';
 import type { Leadership } from './roster/leadership.js';
+import { serveAsFollower } from './serve-as-follower.js';
+import { settingDigests } from './setting-digests.js';
+import { watchEtcd } from './status/watch-etcd.js';
 import { usesTls } from './surroundings.js';
 import { addressesOf } from './takeover/own-place.js';
 
@@ -45,7 +49,7 @@ function describeSelf({ config, now }: Setup, name: string, id: string): MemberR
     ...addresses,
     startedAt: now(),
     clockOffsetMs: 0,
-    settings: {},
+    settings: settingDigests(config),
   };
 }
 
@@ -100,7 +104,9 @@ export async function startSharedController(
   const ttlS = options.electionLeaseS ?? leaseS;
   const election = new Election({ board, self, ttlS, checkCluster, lead: startLeading, logger });
   await waitForEtcd(setup, () => election.look());
-  const foundation = await openFoundation({ ...setup, store, cluster, roster: election }, stops);
+  const shared = { roster: election, etcdHealth: watchEtcd(() => health(client, setup.now()), stops) };
+  const foundation = await openFoundation({ ...setup, ...shared, store, cluster }, stops);
+  serveAsFollower(foundation, shared);
   const { peers, addresses, consoleCertificate } = foundation.servers;
   if (peers !== undefined) await stops.start('greetings', new Greetings({ peers, election, clock, logger }));
   election.describe({ ...addressesOfSelf(config, addresses), startedAt: setup.now() });

@@ -31,6 +31,7 @@ import { readClocks } from './rollout/clock.js';
 import { RolloutDriver } from './rollout/driver.js';
 import { Rollouts } from './rollout/rollouts.js';
 import { StepEvents } from './rollout/step-events.js';
+import type { Roster } from './roster/roster.js';
 import { Scopes } from './scopes/scopes.js';
 import { SerialQueue } from './store/serial-queue.js';
 import type { Store } from './store/store.js';
@@ -42,6 +43,8 @@ export interface StateComponents {
     ControllerConfig,
     'leaseTtlMs' | 'license' | 'certificateTtlMs' | 'gossip' | 'dataDir' | 'apply'
   >;
+  /** Undefined with the embedded store. */
+  readonly roster?: Pick<Roster, 'members'> | undefined;
   /** Keys of trusted vendors. */
   readonly trustedLicenseKeys: TrustedLicenseKeys;
   /** Reads the host's clocks. */

@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import { addListControllersCommand } from './list-controllers.js';
 import { addMoveCommands } from './move-controllers.js';
 import { addRotateCredentialsCommand } from './rotate-credentials.js';
 import { addRunFlags, type RunFlags, runOptions } from './run-flags.js';
@@ -15,6 +16,7 @@ export function addControllerCommand(program: Command): void {
       const { runController } = await import('@shoal/controller');
       await runController(runOptions(flags));
     });
+  addListControllersCommand(controller);
   addTakeoverCommands(controller);
   addRotateCredentialsCommand(controller);
   addMoveCommands(controller);

@@ -1,5 +1,5 @@
 import type { AgentStatus } from '@shoal/agent';
-import { type Notice, noticeText, type StatusView, scopeText } from '@shoal/common';
+import { type StatusView, scopeText } from '@shoal/common';
 import type { Command } from 'commander';
 import { askAgent } from '../client/agent-socket.js';
 import type { CommandContext } from '../context.js';
@@ -7,6 +7,7 @@ import { action } from '../context.js';
 import { backupLine } from '../output/backup.js';
 import { licenseLine } from '../output/license.js';
 import { localStatusText } from '../output/local-status.js';
+import { noticeLine } from '../output/notice-line.js';
 import type { Palette } from '../output/text.js';
 import { lasting, printable } from '../output/text.js';
 import { paintStatus } from './node.js';
@@ -21,6 +22,7 @@ function statusText(s: StatusView, paint: Palette): string {
     `cluster     ${paint.bold(s.clusterName)} (${s.clusterId})`,
     `license     ${licenseLine(s.license, paint)}`,
     `controller  ${s.version}, up ${lasting(s.startedAt)}`,
+    ...controllersLines(s, paint),
     `revision    running ${s.revision.running || '-'}, latest ${s.revision.latest || '-'}`,
     ...(s.scope === undefined ? [] : [`your scope  ${scopeText(s.scope)}`]),
     `nodes       ${nodes.length === 0 ? none : nodes.map(([word, count]) => `${count} ${paintStatus(word, paint)}`).join(', ')}`,
@@ -52,9 +54,11 @@ function statusText(s: StatusView, paint: Palette): string {
   return `${lines.join('\n')}\n`;
 }
 
-function noticeLine(notice: Notice, paint: Palette): string {
-  const word = notice.severity === 'critical' ? paint.bad('problem') : paint.warn('warning');
-  return `${word}     ${printable(noticeText(notice))}`;
+function controllersLines({ controllers }: StatusView, paint: Palette): string[] {
+  const words = controllers?.map(
+    ({ name, role }) => `${printable(name)} (${role === 'offline' ? paint.bad(role) : role})`,
+  );
+  return words === undefined ? [] : [`controllers ${words.join(', ')}`];
 }
 
 /** `shoal status`. */

@@ -31,6 +31,8 @@ Examples:
   shoal upgrade add shoal*_1.2.0_*.deb   Only stage them, to upgrade later or from the console
   shoal upgrade --dry-run                Show which hosts would be upgraded
   shoal maintenance abort                Upgrade no more agents
+
+On etcd, first upgrade the controllers with apt, one by one. Then run this on the leader.
 `;
 
 function trialSeconds(text: string): number {

@@ -2,6 +2,7 @@ import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { call } from '../api/operations.js';
 import { usePoll } from '../lib/use-poll.js';
+import { ControllersPanel } from '../maintenance/controllers-panel.js';
 import { HostUpdates } from '../maintenance/host-updates.js';
 import { RunPanel } from '../maintenance/run-panel.js';
 import type { PageProps } from '../shell.js';
@@ -20,6 +21,7 @@ export function MaintenancePage({ user }: PageProps): JSX.Element {
   const { data, error } = usePoll((signal) => call('maintenance.get', {}, signal), pollMs, [requests]);
   const run = data?.run ?? null;
   const nodes = useStore(cluster, (state) => state.nodes);
+  const isOnEtcd = useStore(cluster, (state) => state.status?.controllers !== undefined);
   const isRunInScope =
     user.scope === undefined ||
     (run?.kind === 'system-update' && run.nodes.every(({ node }) => nodes.has(node)));
@@ -31,6 +33,7 @@ export function MaintenancePage({ user }: PageProps): JSX.Element {
     <Page title="Maintenance">
       {error !== undefined && <ErrorNotice error={error} />}
       {run !== null && <RunPanel run={run} {...controls} mayChange={controls.mayChange && isRunInScope} />}
+      {isOnEtcd && <ControllersPanel />}
       <UpgradePanel isAdmin={may(user.role, 'admin')} />
       <HostUpdates isBusy={run?.endedAt === null} {...controls} />
     </Page>

@@ -1,5 +1,5 @@
 import { type NodeView, rolloutStatuses } from '@shoal/common';
-import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from 'prom-client';
+import { Counter, Gauge, Histogram, type Registry } from 'prom-client';
 import type { Alerts } from '../alerts/alerts.js';
 import type { Backups } from '../backup/backups.js';
 import type { Membership } from '../cluster/membership.js';
@@ -24,6 +24,7 @@ import { addBackupMetrics } from './backup-metrics.js';
 import { addLicenseMetrics } from './license-metrics.js';
 import { addMaintenanceMetrics, type MaintenanceMetricsComponents } from './maintenance-metrics.js';
 import { addGauge, addTotal } from './metric-kinds.js';
+import { registryWithProcessMetrics } from './process-metrics.js';
 import { addTakeoverMetrics } from './takeover-metrics.js';
 
 export interface MetricsComponents extends MaintenanceMetricsComponents {
@@ -214,8 +215,7 @@ function addOfferMetrics(registry: Registry, { nodes }: MetricsComponents): void
 }
 
 export function createMetrics(components: MetricsComponents): Metrics {
-  const registry = new Registry();
-  collectDefaultMetrics({ register: registry });
+  const registry = registryWithProcessMetrics();
   addClusterMetrics(registry, components);
   addGossipMetrics(registry, components);
   addOfferMetrics(registry, components);

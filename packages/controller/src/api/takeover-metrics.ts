@@ -4,7 +4,12 @@ import { addGauge } from './metric-kinds.js';
 
 /** Adds this controller's role, and what it knows about other controllers. */
 export function addTakeoverMetrics(registry: Registry, takeover: Pick<Takeover, 'view'>): void {
-  addGauge(registry, 'shoal_controller_term', 'Rises with each takeover.', () => takeover.view().term);
+  addGauge(
+    registry,
+    'shoal_controller_term',
+    'Rises with each takeover and each election.',
+    () => takeover.view().term,
+  );
   addGauge(
     registry,
     'shoal_controller_standby',

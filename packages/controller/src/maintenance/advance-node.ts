@@ -1,5 +1,6 @@
 import { formatDuration } from '@shoal/common';
 import { dependentService, exclusion, gateProblem } from './conditions.js';
+import { controllerObstacle } from './controller-hosts.js';
 import { isChanging, type Run, type RunNode, reportOf, type SeenNode, type Sight, stageOf } from './run.js';
 
 /** One node of a run at one moment. */
@@ -101,13 +102,16 @@ function startWork(turn: Turn): RunNode {
   // Its own time limit rests while it waits for others.
   const waiting = node.deadline === null ? node : { ...node, deadline: null };
   if (hasRelapse(run)) return waiting;
+  const waitFor = (message: string) => (node.message === message ? waiting : { ...waiting, message });
+  const obstacle = controllerObstacle(run, seen, sight);
+  if (obstacle !== undefined)
+    return obstacle.passes ? waitFor(obstacle.message) : end(turn, 'skipped', obstacle.message);
   const service = dependentService(run, seen, sight);
   if (service === undefined) return { ...enter(turn, 'working'), touched: true };
   const mayReturn =
     run.nodes.some(isChanging) || [...sight.nodes.values()].some(({ presence }) => presence === 'away');
   if (!mayReturn) return end(turn, 'skipped', `it is the last healthy node of ${service}`);
-  const message = `waiting for another node of ${service}`;
-  return node.message === message ? waiting : { ...waiting, message };
+  return waitFor(`waiting for another node of ${service}`);
 }
 
 /** A fault that only shows after the gate must not reach all other hosts. */

@@ -1,5 +1,6 @@
 import type { NodeView } from '@shoal/common';
 import { isHealthy } from '../nodes/report.js';
+import { controllerOn } from './controller-hosts.js';
 import { isChanging, type Run, type RunNode, type SeenNode, type Sight } from './run.js';
 
 function unhealthyService({ services }: NodeView): string | undefined {
@@ -15,8 +16,9 @@ function troubleOf({ drains }: Run, { view, presence }: SeenNode): string | unde
 }
 
 /** Why a changed node doesn't pass the gate now; undefined if it does. */
-export function gateProblem(run: Run, node: RunNode, seen: SeenNode, { kind }: Sight): string | undefined {
-  return troubleOf(run, seen) ?? kind.verify?.(seen.view, node.undo ?? run.params);
+export function gateProblem(run: Run, node: RunNode, seen: SeenNode, sight: Sight): string | undefined {
+  const offline = controllerOn(run, seen, sight)?.alive === false ? 'its controller is offline' : undefined;
+  return troubleOf(run, seen) ?? offline ?? sight.kind.verify?.(seen.view, node.undo ?? run.params);
 }
 
 /** The node's services that nobody has drained. */

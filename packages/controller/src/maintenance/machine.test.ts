@@ -29,6 +29,7 @@ class Scene {
     for (const name of names) {
       const view: Partial<NodeView> = {
         name,
+        facts: { hostname: name },
         agentVersion: '1',
         services: [web],
         drainAsked: [],
@@ -56,6 +57,13 @@ class Scene {
   set(name: string, view: Partial<NodeView>, rest: Partial<SeenNode> = {}): this {
     const seen = this.nodes.get(name) as SeenNode;
     this.nodes.set(name, { ...seen, ...rest, view: { ...seen.view, ...view } });
+    return this.wait(0);
+  }
+
+  /** Puts a controller on each of these nodes' hosts. */
+  controllers(names: string, offline = ''): this {
+    const controllers = [...names].map((name) => ({ name, host: name, alive: name !== offline }));
+    this.#sight = { ...this.#sight, controllers };
     return this.wait(0);
   }
 
@@ -88,6 +96,18 @@ t.test('a service keeps a healthy node, whatever the batch', async (t) => {
   );
   t.match(new Scene('a').run.nodes, [{ status: 'skipped', message: /only node of web/ }]);
   t.equal(new Scene('a', update, { allowDowntime: true }).pass('a').states, 'succeeded: done');
+});
+
+t.test('hosts of controllers go one at a time, and not while a controller is offline', async (t) => {
+  const scene = new Scene('abcd', update, { batch: 3 }).controllers('bc').pass('a');
+  t.equal(scene.answer('b').answer('c').answer('d').states, 'running: done working preparing working');
+  t.equal(scene.controllers('bc', 'b').answer('b').states, 'running: done working preparing working');
+  t.equal(scene.controllers('bc').answer('b').states, 'running: done done working working');
+  const states = (kind: MaintenanceKind, allowDowntime = false) =>
+    new Scene('ab', kind, { allowDowntime }).controllers('az', 'z').answer('a').states;
+  t.equal(states(update), 'running: skipped preparing');
+  t.equal(states(update, true), 'running: working pending');
+  t.equal(states(upgrade), 'running: working pending', 'an upgrade reboots nothing');
 });
 
 t.test('offline, removed and old agents are skipped; one that may reconnect is waited for', async (t) => {

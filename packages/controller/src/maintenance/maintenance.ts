@@ -15,6 +15,7 @@ import { gateOf, observationMs } from '../nodes/gate.js';
 import type { Nodes } from '../nodes/nodes.js';
 import type { Rollouts } from '../rollout/rollouts.js';
 import { WakeUp } from '../rollout/wake-up.js';
+import type { Roster } from '../roster/roster.js';
 import { keys } from '../store/keys.js';
 import { isRestored } from '../store/restored.js';
 import type { SerialQueue } from '../store/serial-queue.js';
@@ -33,6 +34,8 @@ const staleMs = 3_600_000;
 
 export interface MaintenanceComponents extends TaskSenderComponents {
   readonly store: Store;
+  /** Undefined with the embedded store. */
+  readonly roster?: Pick<Roster, 'members'> | undefined;
   readonly nodes: Nodes;
   readonly drains: Pick<DrainRequests, 'add' | 'forMaintenance'>;
   readonly rollouts: Pick<Rollouts, 'newest' | 'head'>;
@@ -206,6 +209,7 @@ export class Maintenance {
 
   #look(kind: MaintenanceKind): Sight {
     const { nodes, now } = this.#parts;
+    const controllers = this.#parts.roster?.members() ?? [];
     const seen = new Map<string, SeenNode>();
     for (const view of nodes.views()) {
       const { name } = view;
@@ -215,7 +219,7 @@ export class Maintenance {
         tasks: nodes.measured(name)?.tasks,
       });
     }
-    return { at: now(), elapsed: performance.now(), nodes: seen, kind };
+    return { at: now(), elapsed: performance.now(), nodes: seen, kind, controllers };
   }
 
   /** Returns the time spent on deciding, ms. */

@@ -1,6 +1,7 @@
 import type { MaintenanceNodeView, MaintenanceRunView, NodeView, TaskStage } from '@shoal/common';
 import type { Presence } from '../nodes/observed-node.js';
 import type { TaskReport } from '../nodes/task-report.js';
+import type { Member } from '../roster/roster.js';
 import type { MaintenanceKind, Params } from './kind.js';
 
 /** A node in a stored run. */
@@ -38,6 +39,8 @@ export interface Sight {
   /** A clock in ms that is never set, and only valid in this process. */
   readonly elapsed: number;
   readonly nodes: ReadonlyMap<string, SeenNode>;
+  /** The controllers on etcd. */
+  readonly controllers?: readonly Pick<Member, 'name' | 'host' | 'alive'>[];
   readonly kind: MaintenanceKind;
 }
 

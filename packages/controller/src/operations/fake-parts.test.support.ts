@@ -1,5 +1,6 @@
 import type { ClusterEvent, EventView, LogLine, MemberView } from '@shoal/common';
 import { ShoalError } from '@shoal/common';
+import { soleController } from '../status/controllers.js';
 import { BoundedQueue } from '../store/bounded-queue.js';
 import { fakeApiTokens } from './fake-api-tokens.test.support.js';
 import { fakeAuditKeeper } from './fake-audit.test.support.js';
@@ -369,6 +370,7 @@ export function createFakeParts(): FakeParts {
     ...fakeTraffic(note),
     ...fakeMaintenance,
     ...fakeCliLogin,
+    listControllers: () => soleController(controllerView, 'ctl', 0),
     takeover: { view: () => controllerView, takeOver: async () => controllerView },
     upgrades: fakeUpgrades,
     ...fakeTimeline(note),

@@ -1,3 +1,4 @@
+import type { ControllersView } from '@shoal/common';
 import type { Account } from '../access/account.js';
 import type { People } from '../access/people.js';
 import type { Alerts } from '../alerts/alerts.js';
@@ -53,6 +54,7 @@ export interface OperationParts {
     'view' | 'rotate' | 'ignore' | 'abort' | 'install' | 'use' | 'remove'
   >;
   readonly planner: Pick<SpecPlanner, 'plan' | 'removalWarnings'>;
+  readonly listControllers: () => ControllersView;
   readonly takeover: Pick<Takeover, 'view' | 'takeOver'>;
   /** Undefined with the embedded store. */
   readonly roster?: Roster | undefined;

@@ -12,6 +12,15 @@ export const takeoverOperations: Rows<TakeoverOperations> = {
     http: { method: 'GET', path: '/controller' },
     run: async (_input, { parts }) => parts.takeover.view(),
   },
+  'controller.list': {
+    name: 'controller.list',
+    summary: "List the controllers with their roles and versions, and etcd's members",
+    role: 'viewer',
+    scope: 'open',
+    stream: false,
+    http: { method: 'GET', path: '/controllers' },
+    run: async (_input, { parts }) => parts.listControllers(),
+  },
   'controller.take-over': {
     name: 'controller.take-over',
     summary: 'Make this controller the active one, and send its addresses to all nodes',

@@ -1,4 +1,5 @@
 import {
+  type ControllersView,
   createNotice,
   type NodeView,
   type Notice,
@@ -43,6 +44,7 @@ export interface StatusComponents {
   readonly drains: Pick<DrainRequests, 'all'>;
   readonly rollouts: Pick<Rollouts, 'newest' | 'head'>;
   readonly maintenance: Pick<Maintenance, 'notices'>;
+  readonly listControllers: () => ControllersView;
   readonly takeover: Pick<Takeover, 'view'>;
   readonly gossipKeys: Pick<GossipKeys, 'view'>;
   readonly backups: Pick<Backups, 'view' | 'notices'>;
@@ -74,7 +76,8 @@ export class ClusterStatus {
     const views = nodes.views();
     const licensed = license.view();
     const { newest, head } = rollouts;
-    const notices = this.#notices(views, refusals, access);
+    const listed = this.#parts.listControllers();
+    const notices = [...listed.notices, ...this.#notices(views, refusals, access)];
     return {
       clusterId: cluster.id,
       clusterName: cluster.name,
@@ -87,6 +90,7 @@ export class ClusterStatus {
       leases: countWords(views.flatMap(({ lease }) => lease?.state ?? [])),
       drained: drains.all(),
       backup: this.#parts.backups.view(),
+      ...(listed.store === 'etcd' ? { controllers: listed.controllers } : {}),
       rollout: newest === undefined ? null : rolloutView(newest),
       notices,
       warnings: [...licensed.warnings, ...notices].map(noticeText),

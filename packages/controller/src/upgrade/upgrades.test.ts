@@ -6,17 +6,19 @@ import {
 } from '@shoal/common';
 import { until } from '@shoal/common/testing/until';
 import t, { type Test } from 'tap';
+import type { Member } from '../roster/roster.js';
 import { putJson } from '../store/json.js';
 import { keys } from '../store/keys.js';
 import { MemoryStore } from '../store/memory-store.js';
 import { packagesOf } from './upgrade.test.support.js';
-import { Upgrades } from './upgrades.js';
+import { Upgrades, type UpgradesComponents } from './upgrades.js';
 
 const ann = { name: 'ann', door: 'grpc' } as const;
 
 /** A host with staged packages of version 2.0.0, on which controllers can be started. */
 function createHost(t: Test) {
-  const world: { state?: HostUpgradeState; run?: MaintenanceRunView; obstacle?: string } = {};
+  const world: { state?: HostUpgradeState; run?: MaintenanceRunView; obstacle?: string; isSlow?: boolean } =
+    {};
   const store = new MemoryStore();
   const directory = t.testdir({ 'index.json': JSON.stringify(packagesOf('2.0.0')) });
   const host: UpgradeHost = {
@@ -30,10 +32,15 @@ function createHost(t: Test) {
   };
   const start = async (request: object): Promise<MaintenanceRunView> => {
     if (world.obstacle) throw new Error(world.obstacle);
-    world.run = { ...request, id: 1, status: 'succeeded', nodes: [] } as unknown as MaintenanceRunView;
+    world.run = {
+      ...request,
+      id: 1,
+      status: world.isSlow ? 'running' : 'succeeded',
+      nodes: [],
+    } as unknown as MaintenanceRunView;
     return world.run;
   };
-  const open = async (version: string): Promise<Upgrades> => {
+  const open = async (version: string, own: Partial<UpgradesComponents> = {}): Promise<Upgrades> => {
     const upgrades = new Upgrades({
       store,
       directory,
@@ -46,11 +53,14 @@ function createHost(t: Test) {
         checkIdle() {},
         plan: start,
         start,
+        abort: async ({ by }) =>
+          Object.assign(world.run as MaintenanceRunView, { status: 'aborted', cause: by }),
         view: () => world.run ?? null,
       },
       timeline: { add() {} },
       logger: createLogger({ name: 'test', level: 'silent' }),
       now: Date.now,
+      ...own,
     });
     t.teardown(() => upgrades.stop());
     await upgrades.open();
@@ -115,3 +125,40 @@ t.test("hosts don't roll back while the spec's gate is still watching them", asy
   await until('the run', () => world.run !== undefined);
   t.equal(world.run?.params['seconds'], '420');
 });
+
+/** Controllers on etcd with these versions. The first one leads. */
+function rosterOf(...versions: string[]) {
+  const members = versions.map((version, index) => ({ name: `c${index + 1}`, host: 'h', version }) as Member);
+  return { self: members[0] as Member, members: () => members };
+}
+
+t.test('on etcd, no controller upgrades itself, and agents wait for all of them', async (t) => {
+  const { world, open } = createHost(t);
+  const old = await open('1.0.0', { roster: rosterOf('1.0.0', '2.0.0') });
+  await t.rejects(old.start({ version: '2.0.0' }, ann), { message: /first: c1 \(1.0.0\)$/, hint: /apt/ });
+  const mixed = await open('2.0.0', { roster: rosterOf('2.0.0', '1.0.0') });
+  await t.rejects(mixed.plan(), { message: /first: c2 \(1.0.0\)$/ });
+  t.strictSame(world, {});
+});
+
+for (const [when, obstacle] of [
+  ['during', ''],
+  ['before', 'a rollout'],
+] as const) {
+  t.test(`a new leader ${when} the agents' part continues only if it has the packages`, async (t) => {
+    const { world, open } = createHost(t);
+    Object.assign(world, { isSlow: true, obstacle });
+    const roster = rosterOf('2.0.0', '2.0.0');
+    const first = await open('2.0.0', { roster });
+    await first.start({ version: '2.0.0' }, ann);
+    await until('the run', () => obstacle !== '' || world.run !== undefined);
+    await first.stop();
+    const second = await open('2.0.0', { roster });
+    await second.stop();
+    t.match((await second.versions()).upgrade, { status: 'agents' });
+    t.not(world.run?.status, 'aborted');
+    const third = await open('2.0.0', { roster, directory: `${t.testdirName}/empty` });
+    await until('the end', async () => (await third.versions()).upgrade?.status === 'aborted');
+    t.match((await third.versions()).upgrade?.message, /new leader c1, which lacks the packages/);
+  });
+}

@@ -19,12 +19,14 @@ import type { Actor } from '../audit/actor.js';
 import type { Maintenance } from '../maintenance/maintenance.js';
 import type { RunEvent } from '../maintenance/messages.js';
 import { WakeUp } from '../rollout/wake-up.js';
+import type { Roster } from '../roster/roster.js';
 import { getJson, updateJson } from '../store/json.js';
 import { keys } from '../store/keys.js';
 import { isRestored } from '../store/restored.js';
 import { SerialQueue } from '../store/serial-queue.js';
 import type { Store } from '../store/store.js';
 import { storeFormat } from '../store/store-version.js';
+import { checkControllers } from './check-controllers.js';
 import { checkStaged } from './check-staged.js';
 import { nextStep, type StoredUpgrade, type UpgradeFacts } from './next-step.js';
 import { agentsRequest, upgradeKind } from './upgrade-kind.js';
@@ -32,10 +34,12 @@ import { upgradeNotices } from './upgrade-notices.js';
 
 export interface UpgradesComponents {
   readonly store: Store;
+  /** Undefined with the embedded store. */
+  readonly roster?: Pick<Roster, 'members' | 'self'> | undefined;
   readonly nodes: { views(): readonly Pick<NodeView, 'name' | 'agentVersion' | 'connected'>[] };
   readonly maintenance: Pick<
     Maintenance,
-    'register' | 'checkIdle' | 'plan' | 'start' | 'view' | 'requiredGateMs'
+    'register' | 'checkIdle' | 'plan' | 'start' | 'abort' | 'view' | 'requiredGateMs'
   >;
   readonly timeline: { add(event: RunEvent): void };
   /** undefined: the controller wasn't installed from packages. */
@@ -71,7 +75,22 @@ export class Upgrades {
     if (this.#upgrade?.view.endedAt === null && (await isRestored(this.#parts.store, keys.upgrade))) {
       await this.#change(this.#upgrade, { status: 'aborted', message: 'The controller was restored' });
     }
+    await this.#stopWithoutPackages();
     this.#wakeUp.now();
+  }
+
+  /** Packages are staged on one host. With another leader, downloads would fail and roll back all agents. */
+  async #stopWithoutPackages(): Promise<void> {
+    const { roster, directory, maintenance } = this.#parts;
+    const upgrade = this.#upgrade;
+    if (roster === undefined || upgrade?.view.endedAt !== null) return;
+    const staged = await readStagedPackages(directory).catch(() => []);
+    if (upgrade.packages.every(({ sha256 }) => staged.some((one) => one.sha256 === sha256))) return;
+    const { name, host } = roster.self;
+    const by = `the new leader ${name}, which lacks the packages. Stage them on ${host} with "shoal upgrade add FILE..."`;
+    const { run } = await this.#look(upgrade.view);
+    if (run === undefined) await this.#change(upgrade, { status: 'aborted', message: `Aborted by ${by}` });
+    else if (run.status === 'running') await maintenance.abort({ by });
   }
 
   async stop(): Promise<void> {
@@ -145,6 +164,7 @@ export class Upgrades {
     }
     maintenance.checkIdle();
     const packages = await readStagedPackages(directory);
+    if (packages[0] !== undefined) checkControllers(this.#parts.roster?.members() ?? [], packages[0].version);
     const to = checkStaged(packages, { version, arch: process.arch, isPackaged: host !== undefined });
     const view: UpgradeView = {
       id: randomBytes(8).toString('hex'),

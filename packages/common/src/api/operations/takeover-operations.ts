@@ -1,9 +1,10 @@
-import type { ControllerView } from '../views/controller-view.js';
+import type { ControllersView, ControllerView } from '../views/controller-view.js';
 import type { NoInput } from './inputs.js';
 
 /** Which controller manages the cluster. */
 export interface TakeoverOperations {
   'controller.get': { input: NoInput; output: ControllerView };
+  'controller.list': { input: NoInput; output: ControllersView };
   /** Nodes connect in the seconds after the answer. Can be repeated safely. */
   'controller.take-over': { input: NoInput; output: ControllerView };
 }

@@ -1,5 +1,6 @@
 import type { Tier } from '../../license/tiers.js';
 import type { BackupStatusView } from './backup-views.js';
+import type { ListedController } from './controller-view.js';
 import type { GossipKeysView } from './gossip-key-views.js';
 import type { LicenseChange, LicenseView } from './license-views.js';
 import type { MemberView, NodeView } from './node-views.js';
@@ -103,6 +104,8 @@ export interface StatusView {
   readonly drained: readonly DrainedNode[];
   /** Absent from older controllers. */
   readonly backup?: BackupStatusView;
+  /** Absent with the embedded store. */
+  readonly controllers?: readonly ListedController[];
   readonly rollout: RolloutView | null;
   /** What needs attention, except for the license: see `license.warnings`. */
   readonly notices: readonly Notice[];

@@ -50,6 +50,11 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         description: 'Sorted by node.',
       },
       backup: { $ref: '#/components/schemas/BackupStatus', description: 'Absent from older controllers.' },
+      controllers: {
+        type: 'array',
+        items: { $ref: '#/components/schemas/ListedController' },
+        description: 'Absent with the embedded store.',
+      },
       rollout: { anyOf: [{ $ref: '#/components/schemas/Rollout' }, { type: 'null' }] },
       notices: {
         type: 'array',
@@ -417,6 +422,29 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       },
     },
     required: ['lastGoodAt', 'destination', 'nextAt'],
+    additionalProperties: false,
+  },
+  ListedController: {
+    description: "One of the cluster's controllers.",
+    type: 'object',
+    properties: {
+      host: { type: 'string' },
+      addresses: {
+        type: 'array',
+        items: { type: 'string' },
+        description: 'Where agents connect, host:port.',
+      },
+      name: { type: 'string' },
+      role: {
+        type: 'string',
+        enum: ['leader', 'follower', 'offline', 'unknown', 'standby', 'waiting'],
+        description:
+          "`offline`: it is stopped, or can't reach etcd. `unknown`: the controller that answers can't use etcd.",
+      },
+      version: { type: 'string' },
+      startedAt: { type: 'integer', description: 'Its last start.', minimum: 0 },
+    },
+    required: ['host', 'addresses', 'name', 'role', 'version', 'startedAt'],
     additionalProperties: false,
   },
   Rollout: {
@@ -1428,7 +1456,10 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         description:
           "`active`: it manages the cluster. `waiting`: its data comes from elsewhere, and it hasn't taken over yet. `standby`: another controller manages the cluster, so this one changes nothing.",
       },
-      term: { type: 'number', description: 'Rises with each takeover; 0: none is known yet.' },
+      term: {
+        type: 'number',
+        description: 'Rises with each takeover and each election; 0: none is known yet.',
+      },
       active: {
         anyOf: [{ $ref: '#/components/schemas/ControllerPlace' }, { type: 'null' }],
         description: 'The controller of that term; null if none is known yet.',
@@ -1454,6 +1485,45 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       },
     },
     required: ['host', 'addresses'],
+    additionalProperties: false,
+  },
+  Controllers: {
+    description: 'All controllers, and their store.',
+    type: 'object',
+    properties: {
+      store: { type: 'string', enum: ['embedded', 'etcd'] },
+      answeredBy: {
+        type: 'string',
+        description: 'The controller that answers: the leader, if it can be reached.',
+      },
+      controllers: {
+        type: 'array',
+        items: { $ref: '#/components/schemas/ListedController' },
+        description: 'Sorted by name.',
+      },
+      etcd: {
+        type: 'array',
+        items: { $ref: '#/components/schemas/EtcdMember' },
+        description: 'Checked every 15 seconds. Empty with the embedded store, and before the first check.',
+      },
+      notices: { type: 'array', items: { $ref: '#/components/schemas/Notice' } },
+    },
+    required: ['store', 'answeredBy', 'controllers', 'etcd', 'notices'],
+    additionalProperties: false,
+  },
+  EtcdMember: {
+    description: 'One endpoint of etcd.',
+    type: 'object',
+    properties: {
+      endpoint: { type: 'string' },
+      role: { type: 'string', enum: ['leader', 'follower', 'offline'] },
+      version: {
+        anyOf: [{ type: 'string' }, { type: 'null' }],
+        description: 'Null while it is offline, like `sizeBytes`.',
+      },
+      sizeBytes: { anyOf: [{ type: 'integer' }, { type: 'null' }] },
+    },
+    required: ['endpoint', 'role', 'version', 'sizeBytes'],
     additionalProperties: false,
   },
   ControllerToken: {
@@ -3573,6 +3643,15 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
       description: 'The input of an operation that needs none.',
     },
     output: { $ref: '#/components/schemas/Controller' },
+  },
+  'controller.list': {
+    input: {
+      type: 'object',
+      properties: {},
+      additionalProperties: false,
+      description: 'The input of an operation that needs none.',
+    },
+    output: { $ref: '#/components/schemas/Controllers' },
   },
   'controller.take-over': {
     description: 'Nodes connect in the seconds after the answer. Can be repeated safely.',

@@ -1,0 +1,8 @@
+import { type Notice, noticeText } from '@shoal/common';
+import { type Palette, printable } from './text.js';
+
+/** A notice after the word `warning` or `problem`. */
+export function noticeLine(notice: Notice, paint: Palette): string {
+  const word = notice.severity === 'critical' ? paint.bad('problem') : paint.warn('warning');
+  return `${word}     ${printable(noticeText(notice))}`;
+}

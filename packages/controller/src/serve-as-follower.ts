@@ -1,0 +1,15 @@
+import { addControllersMetrics } from './api/controllers-metrics.js';
+import { registryWithProcessMetrics } from './api/process-metrics.js';
+import type { Foundation } from './foundation.js';
+import { createFollowerLink } from './link/follower-link.js';
+import { listControllers, type SharedControllers } from './status/controllers.js';
+
+/** Sets what this controller answers to agents, to Prometheus and about the controllers while it doesn't lead. */
+export function serveAsFollower(foundation: Foundation, shared: SharedControllers): void {
+  const { follower } = foundation.servers;
+  const registry = registryWithProcessMetrics();
+  addControllersMetrics(registry, shared);
+  follower.metrics = registry;
+  follower.link = createFollowerLink(foundation);
+  follower.list = () => listControllers(shared);
+}
