@@ -152,5 +152,6 @@ export const cases: Readonly<Record<string, Case>> = {
   'blueprint.add': failing(/^blueprint-/),
   'blueprint.remove': failing(/^blueprint-/, nobody),
   ...each('controller.take-over controller.rotate-credentials', plain),
+  'controller.step-down': failing(/^controller-no-successor/),
   'console.reset': { ...plain, logsOut: true },
 };

@@ -30,6 +30,7 @@ import { openAccess } from './open-access.js';
 import type { GrpcServerComponents } from './open-grpc-server.js';
 import { createDispatcher } from './operations/dispatcher.js';
 import type { OperationParts } from './operations/parts.js';
+import { pauseOnLapse } from './pause-on-lapse.js';
 import { Recovery } from './recovery/recovery.js';
 import { CanaryComparison } from './rollout/canary-traffic.js';
 import type { Leadership } from './roster/leadership.js';
@@ -91,27 +92,30 @@ export async function openCore(foundation: Foundation, leadership: Leadership, s
     now,
   });
   await stops.start('audit', auditKeeper);
-  const state = await openState({
-    roster,
-    config,
-    blueprintDirs,
-    store,
-    cluster,
-    membership,
-    keyStore,
-    ...(options.gossipKeySettleMs === undefined ? {} : { gossipKeySettleMs: options.gossipKeySettleMs }),
-    trustedLicenseKeys: options.trustedLicenseKeys ?? (await loadTrustedLicenseKeys()),
-    readClock: clockOf(foundation),
-    logger,
-    now,
-  });
+  const state = await openState(
+    {
+      config,
+      blueprintDirs,
+      store,
+      cluster,
+      membership,
+      keyStore,
+      ...(options.gossipKeySettleMs === undefined ? {} : { gossipKeySettleMs: options.gossipKeySettleMs }),
+      trustedLicenseKeys: options.trustedLicenseKeys ?? (await loadTrustedLicenseKeys()),
+      readClock: clockOf(foundation),
+      roster,
+      logger,
+      now,
+    },
+    stops,
+  );
   foundation.sites.of = (node) => state.nodes.place(node)?.site;
-  stops.add('state', () => state.stop());
   await checkBlueprints(state.library, logger);
   const timeline = await Timeline.open({
     ...state,
     store,
     membership,
+    leader: roster?.self.name,
     retention: retention.events,
     logger,
     now,
@@ -134,6 +138,7 @@ export async function openCore(foundation: Foundation, leadership: Leadership, s
   stops.add('takeover', () => takeover.stop());
   const unsubscribe = roster?.onChange(() => takeover.followersChanged());
   stops.add('addresses of followers', () => unsubscribe?.());
+  pauseOnLapse(leadership, { ...state, membership, takeover });
   const isPaused = () => takeover.role !== 'active' || state.holds.isHeld;
   const configFile = configFileOf(options);
   const backups = new Backups({ config, configFile, isPaused, store, cluster, timeline, logger, now });
@@ -164,7 +169,7 @@ export async function openCore(foundation: Foundation, leadership: Leadership, s
   });
   const alerts = new Alerts({
     ...state,
-    isMuted: () => takeover.role !== 'active',
+    isMuted: () => takeover.role !== 'active' || !leadership.isHeld(),
     settings: config.alerts,
     receivers: createReceivers(config.alerts.receivers, now),
     cluster,
@@ -258,6 +263,7 @@ export async function openCore(foundation: Foundation, leadership: Leadership, s
     membership,
     dispatcher,
     takeover,
+    permit: leadership,
     logs,
     stats,
     logger,

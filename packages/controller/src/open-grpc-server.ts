@@ -20,6 +20,7 @@ import type { Dispatcher } from './operations/dispatcher.js';
 import { createOperationsHandlers } from './operations/grpc-handlers.js';
 import type { OperationParts } from './operations/parts.js';
 import type { Recovery } from './recovery/recovery.js';
+import type { Permit } from './roster/leadership.js';
 import type { ControllerState } from './state.js';
 import type { Store } from './store/store.js';
 import type { Takeover } from './takeover/takeover.js';
@@ -39,6 +40,7 @@ export interface GrpcServerComponents {
   readonly membership: Membership;
   readonly servers: Servers;
   readonly takeover: Takeover;
+  readonly permit: Permit;
   readonly dispatcher: Dispatcher;
   readonly logs: LogStorage;
   readonly stats: StatStorage;
@@ -109,6 +111,7 @@ export async function openGrpcServer(parts: GrpcServerComponents): Promise<Runni
     clusterId: cluster.id,
     callers,
     takeover: parts.takeover,
+    permit: parts.permit,
     nodes,
     drains,
     leases,

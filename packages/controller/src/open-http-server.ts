@@ -7,7 +7,7 @@ import { consoleDirectory } from './surroundings.js';
 
 export interface HttpServerComponents
   extends Pick<ApiServerOptions, 'dispatcher' | 'store' | 'metrics' | 'timeline' | 'logger' | 'now'> {
-  readonly config: Pick<ControllerConfig, 'http' | 'dataDir'>;
+  readonly config: Pick<ControllerConfig, 'http' | 'dataDir' | 'store'>;
   readonly access: Access;
   readonly servers: Servers;
 }
@@ -27,6 +27,7 @@ export async function openHttpServer(parts: HttpServerComponents): Promise<ApiSe
     now,
     publicUrl: config.http.publicUrl,
     dataDir: config.dataDir,
+    keepsFirstRun: config.store?.etcd !== undefined,
     ...(consoleDir === undefined ? {} : { consoleDir }),
   });
   const detach = servers.http.attach(server.handle);

@@ -1,4 +1,10 @@
-import { type ClockReading, ignoreDiskFull, type Logger, type TrustedLicenseKeys } from '@shoal/common';
+import {
+  type ClockReading,
+  ignoreDiskFull,
+  type Logger,
+  type Parts,
+  type TrustedLicenseKeys,
+} from '@shoal/common';
 import type { LibraryComponents } from './blueprints/blueprint-library.js';
 import { BlueprintLibrary } from './blueprints/blueprint-library.js';
 import { usedBlueprints } from './changes/blueprint-changes.js';
@@ -90,7 +96,6 @@ export interface ControllerState {
   readonly vault: Vault;
   readonly secrets: Secrets;
   readonly scopes: Scopes;
-  stop(): Promise<void>;
 }
 
 function createEnrolment(
@@ -116,9 +121,10 @@ function createEnrolment(
 }
 
 /** Reads the state from the store and continues from there. */
-export async function openState(parts: StateComponents): Promise<ControllerState> {
+export async function openState(parts: StateComponents, stops: Parts): Promise<ControllerState> {
   const { config, store, cluster, membership, logger, now } = parts;
   const events = new EventBus();
+  stops.add('events', () => events.close());
   const revisions = new Revisions(store);
   const manifests = new Manifests(store, revisions, {
     id: cluster.id,
@@ -134,8 +140,11 @@ export async function openState(parts: StateComponents): Promise<ControllerState
   if (vault.problem !== undefined) logger.error({ err: vault.problem }, "secrets can't be decrypted or set");
   const nodes = new Nodes({ store, targets, drains, manifests, vault, membership, events, logger, now });
   await nodes.start();
+  stops.add('nodes', () => nodes.stop());
   const { holds } = nodes;
-  const { license, leases, growth } = await openClusterLicense({ ...parts, nodes, events });
+  const isShared = parts.roster !== undefined;
+  const { license, leases, growth } = await openClusterLicense({ ...parts, isShared, nodes, events });
+  stops.add('license', () => license.stop());
   const tokens = new Tokens(store, { id: cluster.id, caFingerprint: cluster.authority.fingerprint }, now);
   const gossipKeys = new GossipKeys({
     holds,
@@ -151,6 +160,8 @@ export async function openState(parts: StateComponents): Promise<ControllerState
   const enrolment = createEnrolment(parts, { nodes, leases, growth, tokens, gossipKeys });
   const moves = new NodeMoves({ store, nodes, growth, license, logger });
   const stepEvents = new StepEvents(store, logger);
+  stops.add('step events', () => stepEvents.stop());
+  stops.add('gossip keys', () => gossipKeys.stop());
   const queue = new SerialQueue();
   const rollouts = new Rollouts({
     store,
@@ -235,7 +246,9 @@ export async function openState(parts: StateComponents): Promise<ControllerState
     queue,
     logger,
   });
+  stops.add('rollouts', () => driver.stop());
   await driver.start();
+  stops.add('maintenance', () => maintenance.stop());
   await maintenance.open();
   gossipKeys.start();
   await tokens.prune().catch(ignoreDiskFull);
@@ -267,14 +280,5 @@ export async function openState(parts: StateComponents): Promise<ControllerState
     vault,
     secrets,
     scopes,
-    stop: async () => {
-      await maintenance.stop();
-      await driver.stop();
-      await gossipKeys.stop();
-      await stepEvents.stop();
-      await license.stop();
-      await nodes.stop();
-      events.close();
-    },
   };
 }

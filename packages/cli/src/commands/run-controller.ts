@@ -3,6 +3,7 @@ import { addListControllersCommand } from './list-controllers.js';
 import { addMoveCommands } from './move-controllers.js';
 import { addRotateCredentialsCommand } from './rotate-credentials.js';
 import { addRunFlags, type RunFlags, runOptions } from './run-flags.js';
+import { addStepDownCommand } from './step-down.js';
 import { addTakeoverCommands } from './take-over.js';
 
 /** `shoal controller run|show|take-over`. Loads the controller only when needed. */
@@ -18,6 +19,7 @@ export function addControllerCommand(program: Command): void {
     });
   addListControllersCommand(controller);
   addTakeoverCommands(controller);
+  addStepDownCommand(controller);
   addRotateCredentialsCommand(controller);
   addMoveCommands(controller);
 }

@@ -23,6 +23,12 @@ export async function offerFirstRun(store: Store): Promise<string | undefined> {
   return undefined;
 }
 
+/** Whether a link was handed out that somebody may still need. */
+export async function isFirstRunPending(store: Store): Promise<boolean> {
+  const link = (await getJson<Link>(store, key))?.value;
+  return link !== undefined && (link.expiresAt !== undefined || !(await createUsers(store).exist()));
+}
+
 /**
  * Returns a new token. If there is only one user, that user is removed at once, because the password may be
  * stolen. In a team, it isn't known whose password is meant until the link is used.

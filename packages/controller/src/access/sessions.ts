@@ -1,5 +1,6 @@
-import { ignoreDiskFull, isDiskFull, ShoalError } from '@shoal/common';
+import { isDiskFull, ShoalError } from '@shoal/common';
 import type { Actor } from '../audit/actor.js';
+import { ignoreUnwritable } from '../store/ignore-unwritable.js';
 import { getJson, listJson, putJson, updateJson } from '../store/json.js';
 import { keys } from '../store/keys.js';
 import type { Store, Write } from '../store/store.js';
@@ -149,7 +150,8 @@ class StoredSessions implements Sessions {
     if (active?.session.kind !== kind) return undefined;
     const touched = (session: Session) =>
       this.#now() - session.usedAt > touchMs ? { ...session, usedAt: this.#now() } : undefined;
-    if (touch && touched(active.session)) await this.update(active.session.id, touched).catch(ignoreDiskFull);
+    if (touch && touched(active.session))
+      await this.update(active.session.id, touched).catch(ignoreUnwritable);
     return active;
   }
 
@@ -158,7 +160,7 @@ class StoredSessions implements Sessions {
     if (session === undefined) return undefined;
     const user = await this.#users.get(session.user);
     if (user?.id === session.userId && !user?.disabled && this.#lasts(session)) return { session, user };
-    await this.end(id).catch(ignoreDiskFull);
+    await this.end(id).catch(ignoreUnwritable);
     return undefined;
   }
 

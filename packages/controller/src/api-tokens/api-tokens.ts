@@ -4,7 +4,6 @@ import {
   type ApiTokenView,
   didYouMean,
   encodeApiToken,
-  ignoreDiskFull,
   type NewApiTokenView,
   type OperationInput,
   parseApiToken,
@@ -16,6 +15,7 @@ import { checkRights } from '../access/rights.js';
 import { hashOf, isSecretOf } from '../access/secrets.js';
 import type { Actor } from '../audit/actor.js';
 import { type AuditLog, outcomeOf } from '../audit/audit.js';
+import { ignoreUnwritable } from '../store/ignore-unwritable.js';
 import { getJson, listJson, putJson, type Stored, updateJson } from '../store/json.js';
 import { keys } from '../store/keys.js';
 import type { Store } from '../store/store.js';
@@ -134,7 +134,7 @@ export class ApiTokens {
     const used = { ...sent, lastUse: { at: now(), address } };
     const write = putJson(key, { ...record, [sent === record.current ? 'current' : 'previous']: used });
     // Compared, so that a token that was just revoked isn't restored.
-    await store.transact({ compare: [{ key, modRevision }], writes: [write] }).catch(ignoreDiskFull);
+    await store.transact({ compare: [{ key, modRevision }], writes: [write] }).catch(ignoreUnwritable);
   }
 
   async #require(name: string): Promise<TokenRecord> {

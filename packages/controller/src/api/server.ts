@@ -3,7 +3,7 @@ import cookie from '@fastify/cookie';
 import { ignoreDiskFull, type Logger } from '@shoal/common';
 import { type FastifyInstance, type FastifyReply, type FastifyRequest, fastify } from 'fastify';
 import type { ConsoleAddress } from '../access/console-address.js';
-import { firstRunLink, offerFirstRun } from '../access/first-run.js';
+import { firstRunLink, isFirstRunPending, offerFirstRun } from '../access/first-run.js';
 import type { Login } from '../access/login.js';
 import { hashOf, isSecretOf } from '../access/secrets.js';
 import type { Sessions } from '../access/sessions.js';
@@ -49,6 +49,8 @@ export interface ApiServerOptions extends OriginOptions {
   readonly now: () => number;
   /** Holds `metrics-token`. */
   readonly dataDir: string;
+  /** An earlier first-run link stays valid, because nobody expects an election to end it. */
+  readonly keepsFirstRun?: boolean;
   /** Built files of the console. Undefined: no console, the API alone. */
   readonly consoleDir?: string;
   readonly streamLimits?: StreamLimits;
@@ -111,7 +113,7 @@ export async function createApiServer(options: ApiServerOptions): Promise<ApiSer
   pruning.unref();
   return {
     handle: app.routing,
-    firstRunUrl: await announceFirstRun(store, options.consoleAddress.url, logger),
+    firstRunUrl: await announceFirstRun(options),
     async close() {
       clearInterval(pruning);
       streams.close();
@@ -179,14 +181,16 @@ async function addOwnRoutes(
   });
 }
 
-async function announceFirstRun(store: Store, url: string, logger: Logger): Promise<string | undefined> {
+async function announceFirstRun(options: ApiServerOptions): Promise<string | undefined> {
+  const { store, consoleAddress, keepsFirstRun, logger } = options;
+  if (keepsFirstRun && (await isFirstRunPending(store))) return undefined;
   // On a full disk, the link of the previous start stays valid.
   const token = await offerFirstRun(store).catch(ignoreDiskFull);
   if (token === undefined) return undefined;
-  const firstRunUrl = firstRunLink(url, token);
+  const firstRunUrl = firstRunLink(consoleAddress.url, token);
   logger.info(
     { url: firstRunUrl },
-    'no user exists yet: open this link to create the first administrator; it works once, until the next start',
+    `no user exists yet: open this link to create the first administrator; it works once${keepsFirstRun ? '' : ', until the next start'}`,
   );
   return firstRunUrl;
 }

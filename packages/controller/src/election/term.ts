@@ -1,5 +1,5 @@
 import { type Logger, Parts, ShoalError } from '@shoal/common';
-import type { Leadership, Permit } from '../roster/leadership.js';
+import { type Leadership, type Permit, unconfirmedError } from '../roster/leadership.js';
 import type { Store } from '../store/store.js';
 import { wrapStore } from '../store/wrap-store.js';
 import type { Board } from './board.js';
@@ -116,7 +116,7 @@ export class Term implements Permit {
   }
 
   #lapse(): ShoalError {
-    return this.#parts.storeProblem() ?? unconfirmed();
+    return this.#parts.storeProblem() ?? unconfirmedError();
   }
 
   async #close(): Promise<void> {
@@ -157,10 +157,4 @@ export class Term implements Permit {
       logger.warn({ reason: (this.doubt ?? lapse).message }, 'leadership not confirmed; serving only reads');
     for (const listener of [...this.#listeners]) listener(lapse);
   }
-}
-
-function unconfirmed(): ShoalError {
-  return new ShoalError('leadership-unconfirmed', "etcd hasn't confirmed that this controller still leads", {
-    hint: 'Try again in a few seconds. If it persists, check etcd: shoal controller ls',
-  });
 }

@@ -9,12 +9,13 @@ const signingKey = createSigningKey();
 const logger = createLogger({ name: 'test', level: 'silent' });
 
 /** Starts the part of the controller that grants leases. Returns a function that grants one. */
-async function granting(w: World, store = w.store): Promise<(node: string) => Lease> {
+async function granting(w: World, store = w.store, isShared = false): Promise<(node: string) => Lease> {
   const { license, leases } = await openClusterLicense({
     config: { leaseTtlMs: undefined },
     trustedLicenseKeys: w.vendor.trust,
     readClock: w.host.read,
     store,
+    isShared,
     cluster: { id: 'c1', signingKey },
     nodes: { places: () => [], holds: new Holds(), measured: () => null, renewLeases: () => undefined },
     events: { publish: () => undefined },
@@ -41,4 +42,14 @@ t.test('a backup restored on another host grants leases with higher serials than
   const lease = (await granting(w, backup))('a');
   t.ok(lease.issuedAt < w.host.wall - 6 * hour, 'its time is behind, like after a long outage');
   t.ok(lease.serial > last, `${lease.serial} after ${last}`);
+});
+
+t.test('the trusted time keeps up through many elections on other hosts', async (t) => {
+  const w = await world(t);
+  for (let election = 0; election < 20; election += 1) {
+    await granting(w, w.store, true);
+    w.host.pass(40_000);
+    w.host.bootId = `host-${election}`;
+  }
+  t.equal((await granting(w, w.store, true))('a').issuedAt, w.host.read().wall);
 });

@@ -10,11 +10,19 @@ import { LicenseKeeper } from './license-keeper.js';
 import { Serials } from './serials.js';
 import { StoredClock } from './stored-clock.js';
 
+/**
+ * A new leader believes that this much time has passed since the last one stored its clock, ms. Otherwise a few
+ * elections in a day would add up to a jump.
+ */
+const handoverMs = 60_000;
+
 /** Parts that license management needs. */
 export interface ClusterLicenseComponents {
   readonly config: Pick<ControllerConfig, 'leaseTtlMs' | 'license'>;
   readonly trustedLicenseKeys: TrustedLicenseKeys;
   readonly readClock: () => ClockReading;
+  /** Whether several controllers share the store. */
+  readonly isShared?: boolean;
   readonly store: Store;
   readonly cluster: Pick<ClusterIdentity, 'id' | 'signingKey'>;
   readonly nodes: Pick<Nodes, 'places' | 'renewLeases' | 'holds' | 'measured'>;
@@ -36,11 +44,13 @@ export interface ClusterLicense {
 export async function openClusterLicense(parts: ClusterLicenseComponents): Promise<ClusterLicense> {
   const { config, store, cluster, nodes, events, logger } = parts;
   const clock = await StoredClock.open({ store, read: parts.readClock, logger });
+  if (parts.isShared) clock.bridge(handoverMs);
   const license = await LicenseKeeper.open({
     store,
     clusterId: cluster.id,
     trust: parts.trustedLicenseKeys,
     ...(config.license === undefined ? {} : { file: config.license }),
+    installsFile: parts.isShared === true,
     leaseTtlMs: config.leaseTtlMs,
     clock,
     places: () => nodes.places(),

@@ -18,6 +18,7 @@ interface KnownFile {
   /** Hash of its text. */
   readonly hash: string;
   readonly known: LicenseSummaryView;
+  readonly isInstalled?: boolean;
 }
 
 /**
@@ -26,16 +27,19 @@ interface KnownFile {
  */
 export class LicenseFile {
   readonly path: string;
+  readonly #installs: boolean;
   #known: KnownFile | undefined;
 
-  private constructor(path: string, known: KnownFile | undefined) {
+  private constructor(path: string, known: KnownFile | undefined, installs: boolean) {
+    this.#installs = installs;
     this.path = path;
     this.#known = known;
   }
 
-  static async open(store: Store, path: string): Promise<LicenseFile> {
+  /** `installs`: a valid license is also stored as an installed one. */
+  static async open(store: Store, path: string, installs = false): Promise<LicenseFile> {
     const known = (await getJson<KnownFile>(store, keys.licenseFile))?.value;
-    return new LicenseFile(path, known?.path === path ? known : undefined);
+    return new LicenseFile(path, known?.path === path ? known : undefined, installs);
   }
 
   /**
@@ -62,9 +66,11 @@ export class LicenseFile {
     const { license, problem } = judged;
     if (problem !== undefined)
       return { judged: isSame ? judged : { ...judged, problem: this.#replaced(problem) }, writes: [] };
-    if (license === undefined || isSame) return { judged, writes: [] };
-    this.#known = { path, hash, known: summaryOf(license) };
-    return { judged, writes: [putJson(keys.licenseFile, this.#known)] };
+    const isStored = isSame && (!this.#installs || this.#known?.isInstalled);
+    if (license === undefined || isStored) return { judged, writes: [] };
+    this.#known = { path, hash, known: summaryOf(license), ...(this.#installs && { isInstalled: true }) };
+    const install = this.#installs ? [installWrite(this.#known, text, context.now, 'controller')] : [];
+    return { judged, writes: [putJson(keys.licenseFile, this.#known), ...install] };
   }
 
   /** Adds the last valid license to the problem of a file whose content has changed. */
@@ -87,8 +93,10 @@ export async function installFileWrites(
   by: string,
 ): Promise<Write[]> {
   const file = (await getJson<KnownFile>(store, keys.licenseFile))?.value;
-  if (file?.hash !== textHash(text)) return [];
-  const { known, hash } = file;
+  return file?.hash === textHash(text) ? [installWrite(file, text, at, by)] : [];
+}
+
+function installWrite({ known, hash }: KnownFile, text: string, at: number, by: string): Write {
   const stored: StoredLicense = { id: known.licenseId, text, installedAt: at, installedBy: by, known };
-  return [putJson(keys.license(hash), stored)];
+  return putJson(keys.license(hash), stored);
 }

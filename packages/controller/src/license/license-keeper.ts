@@ -50,6 +50,8 @@ export interface LicenseKeeperComponents {
   readonly trust: TrustedLicenseKeys;
   /** Path of the license file in the configuration. */
   readonly file?: string;
+  /** Also installs each valid license in that file, for leaders on other hosts. */
+  readonly installsFile?: boolean;
   readonly clock: StoredClock;
   /** Upper limit for the term of leases from the configuration, ms. */
   readonly leaseTtlMs: number | undefined;
@@ -94,7 +96,8 @@ export class LicenseKeeper {
   /** Checks the installed licenses. The controller also starts if one is invalid. */
   static async open(parts: LicenseKeeperComponents): Promise<LicenseKeeper> {
     const { store, file } = parts;
-    const licenseFile = file === undefined ? undefined : await LicenseFile.open(store, file);
+    const licenseFile =
+      file === undefined ? undefined : await LicenseFile.open(store, file, parts.installsFile);
     const keeper = new LicenseKeeper(
       parts,
       await SeenLicenses.open(store),
@@ -218,6 +221,8 @@ export class LicenseKeeper {
       for (const listener of this.#changeListeners) listener(change);
     if (granted(before) !== granted(this.#effective)) for (const listener of this.#listeners) listener();
     await this.#keep(writes);
+    if (this.#parts.installsFile && known.length > 0)
+      this.#installed = await readInstalled(this.#parts.store);
     if (this.#timer !== undefined) this.start();
   }
 

@@ -73,6 +73,14 @@ export class StoredClock {
     return this.#clock.now;
   }
 
+  /** If another host stored the time, follows the wall clock by up to `gapMs`. Call it before the first `tick`. */
+  bridge(gapMs: number): void {
+    const { wall, bootId, hostId } = this.#parts.read();
+    const { state } = this.#clock;
+    const isSameHost = bootId === state.bootId || (hostId !== undefined && hostId === state.hostId);
+    if (!isSameHost) this.#clock.attest(Math.min(wall, state.floor + gapMs));
+  }
+
   /** Moves the clock forward to a time at which the vendor signed something. */
   attest(signedAt: number): void {
     this.#clock.attest(signedAt);

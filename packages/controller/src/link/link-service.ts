@@ -19,9 +19,11 @@ import type { LinkedAgent } from '../nodes/copies.js';
 import type { DrainRequests } from '../nodes/drain-requests.js';
 import type { EventBus } from '../nodes/event-bus.js';
 import type { Nodes } from '../nodes/nodes.js';
+import type { MessageSink } from '../nodes/outbox.js';
 import { Session, type SessionListener } from '../nodes/session.js';
 import type { Recovery } from '../recovery/recovery.js';
 import type { StepEvents } from '../rollout/step-events.js';
+import { type Permit, unconfirmedError } from '../roster/leadership.js';
 import type { Takeover } from '../takeover/takeover.js';
 import { FirstNew } from '../telemetry/first-new.js';
 import { NodeClock } from '../telemetry/node-clock.js';
@@ -41,6 +43,7 @@ export interface LinkComponents {
   readonly clusterId: string;
   readonly callers: Callers;
   readonly takeover: Pick<Takeover, 'role' | 'claim' | 'agentArrived' | 'refuseOnStandby'>;
+  readonly permit: Permit;
   readonly nodes: Nodes;
   readonly drains: DrainRequests;
   readonly recovery: Pick<Recovery, 'compare'>;
@@ -151,6 +154,7 @@ function redirectOnStandby(call: ControlStream, { takeover }: LinkComponents): v
 
 function serveControl(call: ControlStream, parts: LinkComponents): void {
   refusing(call, () => {
+    if (!parts.permit.isHeld()) throw unconfirmedError();
     const wasRemoved = parts.callers.wasRemoved(call);
     redirectOnStandby(call, parts);
     // The agent was offline when its node was removed. Once notified, it leaves the gossip and stops
@@ -181,7 +185,12 @@ class ControlLink implements SessionListener {
     this.#call = call;
     this.#node = node;
     this.#parts = parts;
-    this.#session = new Session(node, call, this, (reason) => this.#finish(reason), publicKeyOf(call));
+    const sink: MessageSink = {
+      write: (message) => call.write(message),
+      once: (event, listener) => call.once(event, listener),
+      permit: parts.permit,
+    };
+    this.#session = new Session(node, sink, this, (reason) => this.#finish(reason), publicKeyOf(call));
     this.#timer = setTimeout(() => {
       if (!this.#session.begun)
         this.#fail(new ShoalError('agent-hello-timeout', 'The agent sent no hello in time'));

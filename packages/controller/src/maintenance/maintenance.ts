@@ -72,6 +72,10 @@ export class Maintenance {
       if (this.#run?.endedAt === null) this.#wakeUp.now();
       else this.#send(name);
     });
+    nodes.holds.onReleased(() => {
+      // The time of a pause doesn't count against the nodes.
+      if (this.#run?.endedAt === null) this.#use(resume(this.#run));
+    });
     const stored = await readNewestRun(store);
     if (stored === undefined) return;
     const run = resume(stored.run);
@@ -242,7 +246,7 @@ export class Maintenance {
 
   #next(run: Run): Run {
     const { nodes, now } = this.#parts;
-    if (run.endedAt !== null) return run;
+    if (run.endedAt !== null || nodes.holds.isPaused) return run;
     if (run.id === this.#staleId) return abortNow(run, 'The controller was down for over an hour', now());
     // The run may be an outdated one from a copy of the data directory.
     if (nodes.holds.isHeld) return abortNow(run, 'The controller was put on hold', now());

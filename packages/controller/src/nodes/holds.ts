@@ -18,6 +18,8 @@ export interface Hold {
   readonly notice: Notice;
   /** Operations that stay possible, such as those that end the hold. */
   readonly allows: readonly string[];
+  /** Set if the data isn't in doubt and work only has to wait. Operations fail with it. */
+  readonly pause?: ShoalError;
 }
 
 /**
@@ -31,6 +33,11 @@ export class Holds {
 
   get isHeld(): boolean {
     return this.#byCode.size > 0;
+  }
+
+  /** Whether one of the holds is a pause. */
+  get isPaused(): boolean {
+    return [...this.#byCode.values()].some(({ pause }) => pause !== undefined);
   }
 
   /** Adds a hold, or replaces the one with the same code. */
@@ -61,6 +68,8 @@ export class Holds {
     const first = [...this.#byCode.values()].find(({ allows }) => !allows.includes(operation));
     if (first === undefined || harmless.some((group) => operation.startsWith(group))) return;
     const { text, actions } = first.notice;
-    throw new ShoalError('controller-on-hold', text, { hint: noticeText({ text: '', actions }) });
+    throw (
+      first.pause ?? new ShoalError('controller-on-hold', text, { hint: noticeText({ text: '', actions }) })
+    );
   }
 }

@@ -1,10 +1,13 @@
 import type { ControllerMessage } from '@shoal/common';
+import type { Permit } from '../roster/leadership.js';
 
 /** The destination of an outbox: the writable side of a grpc-js stream. */
 export interface MessageSink {
   /** False: wait for `drain` before the next. */
   write(message: ControllerMessage): boolean;
   once(event: 'drain', listener: () => void): unknown;
+  /** Messages wait while it isn't held. */
+  readonly permit?: Permit;
 }
 
 /** Parts of which only the latest is sent. */
@@ -24,9 +27,11 @@ export class Outbox {
   #scheduled = false;
   #blocked = false;
   #closed = false;
+  readonly #unsubscribe: (() => void) | undefined;
 
   constructor(sink: MessageSink) {
     this.#sink = sink;
+    this.#unsubscribe = sink.permit?.onChange(() => this.#schedule());
   }
 
   /** Merges these parts into the next message. */
@@ -45,6 +50,7 @@ export class Outbox {
   flush(): void {
     this.#scheduled = false;
     while (!this.#blocked && !this.#closed && (this.#state !== undefined || this.#requests.length > 0)) {
+      if (this.#sink.permit?.isHeld() === false) return;
       this.#sequence += 1;
       const message = { sequence: this.#sequence, ...this.#state, ...this.#requests.shift() };
       this.#state = undefined;
@@ -55,6 +61,7 @@ export class Outbox {
   /** Stops sending. */
   close(): void {
     this.#closed = true;
+    this.#unsubscribe?.();
   }
 
   #wait(): void {

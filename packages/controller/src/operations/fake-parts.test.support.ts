@@ -371,6 +371,7 @@ export function createFakeParts(): FakeParts {
     ...fakeMaintenance,
     ...fakeCliLogin,
     listControllers: () => soleController(controllerView, 'ctl', 0),
+    roster: { self: { name: 'c1' }, stepDown: () => 'c2' },
     takeover: { view: () => controllerView, takeOver: async () => controllerView },
     upgrades: fakeUpgrades,
     ...fakeTimeline(note),

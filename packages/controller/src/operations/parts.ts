@@ -57,7 +57,7 @@ export interface OperationParts {
   readonly listControllers: () => ControllersView;
   readonly takeover: Pick<Takeover, 'view' | 'takeOver'>;
   /** Undefined with the embedded store. */
-  readonly roster?: Roster | undefined;
+  readonly roster?: (Pick<Roster, 'stepDown'> & { readonly self: { readonly name: string } }) | undefined;
   readonly cliLogins: Pick<CliLogins, 'fingerprint' | 'get' | 'decide' | 'issue' | 'logOut'>;
   readonly adminCredentials: Pick<AdminCredentialsKeeper, 'rotate'>;
   readonly specChanges: Pick<SpecChanges, 'apply' | 'restore'>;

@@ -1,4 +1,4 @@
-import type { TakeoverOperations } from '@shoal/common';
+import { ShoalError, type TakeoverOperations } from '@shoal/common';
 import type { Rows } from './definition.js';
 
 /** Which controller manages the cluster. */
@@ -10,7 +10,24 @@ export const takeoverOperations: Rows<TakeoverOperations> = {
     scope: 'open',
     stream: false,
     http: { method: 'GET', path: '/controller' },
-    run: async (_input, { parts }) => parts.takeover.view(),
+    run: async (_input, { parts }) => ({
+      ...parts.takeover.view(),
+      ...(parts.roster && { leader: parts.roster.self.name }),
+    }),
+  },
+  'controller.step-down': {
+    name: 'controller.step-down',
+    summary: 'Let another controller lead',
+    role: 'admin',
+    stream: false,
+    http: { method: 'POST', path: '/controller/step-down' },
+    audit: { input: (input) => input },
+    run: async ({ to }, { parts: { roster } }) => {
+      if (roster !== undefined) return { from: roster.self.name, to: roster.stepDown(to) };
+      throw new ShoalError('controller-no-successor', 'This is the only controller', {
+        hint: 'Several controllers need etcd: shoal controller migrate --help',
+      });
+    },
   },
   'controller.list': {
     name: 'controller.list',

@@ -1,6 +1,7 @@
-import { ignoreDiskFull, type Rights, ShoalError } from '@shoal/common';
+import { type Rights, ShoalError } from '@shoal/common';
 import type { Session } from '../access/sessions.js';
 import type { User } from '../access/users.js';
+import { ignoreUnwritable } from '../store/ignore-unwritable.js';
 import type { SsoComponents } from './components.js';
 import type { Grant, Provider } from './provider.js';
 import { byController, requireRights, updateRights } from './provider-users.js';
@@ -150,7 +151,7 @@ export class SessionChecks {
       const error = ShoalError.from(thrown);
       return { error, lasts: error.reason !== 'sso-denied' && now() < before.at + settings.gracePeriodMs };
     } finally {
-      if (after !== before) await this.#save(session.id, after).catch(ignoreDiskFull);
+      if (after !== before) await this.#save(session.id, after).catch(ignoreUnwritable);
     }
   }
 

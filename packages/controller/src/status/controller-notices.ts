@@ -1,5 +1,6 @@
 import { createNotice, type Notice, seeAction } from '@shoal/common';
 import type { Member } from '../roster/roster.js';
+import { controllerClockNotices } from './host-notices.js';
 
 /** A warning about one controller, or with an empty name about all. */
 export function controllerNotice(code: string, name: string, text: string): Notice {
@@ -34,7 +35,7 @@ export function memberNotices(members: readonly Member[], reference: Member): No
     const text = `The controllers run different versions: ${versions}. Upgrade the older ones`;
     notices.push(controllerNotice('controller-versions-differ', '', text));
   }
-  return notices;
+  return [...notices, ...controllerClockNotices(members)];
 }
 
 function offlineNotice({ name, host }: Member): Notice {

@@ -11,6 +11,7 @@ import {
 } from '@shoal/common';
 import { controllerName } from '../cluster/node-record.js';
 import type { HostCondition } from '../nodes/host-reports.js';
+import type { Member } from '../roster/roster.js';
 
 /** Full disks, wrong clocks and blocked UDP. */
 export function hostNotices(hosts: readonly HostCondition[]): Notice[] {
@@ -46,6 +47,17 @@ function clockNotice(name: string, text: string, where: string): Notice {
     link: null,
   };
   return createNotice({ code: 'clock-wrong', subject: subjectOf(name), text, actions: [action] });
+}
+
+/** Controllers whose clocks the others have outvoted. */
+export function controllerClockNotices(members: readonly Member[]): Notice[] {
+  return members
+    .filter(({ alive, clockOffsetMs }) => alive && clockOffsetMs !== 0)
+    .map(({ name, host, clockOffsetMs }) => {
+      const text = `The clock of controller ${name} is ${clockOffsetText(clockOffsetMs)} the cluster's time, which it uses instead`;
+      const notice = clockNotice(controllerName, text, members.length === 2 ? 'both controllers' : host);
+      return { ...notice, subject: { kind: 'controller', name } };
+    });
 }
 
 /** If most nodes agree with each other and not with the controller, its clock is the wrong one. */

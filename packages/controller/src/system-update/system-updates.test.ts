@@ -9,6 +9,7 @@ import { startController } from '../controller.js';
 import { admin, agents, apply, ended, fixture, options, specOf, start } from '../controller.test.support.js';
 import { FakeAgent } from '../link/fake-agent.test.support.js';
 import type { Nodes } from '../nodes/nodes.js';
+import { unconfirmedError } from '../roster/leadership.js';
 import { putJson } from '../store/json.js';
 import { keys } from '../store/keys.js';
 
@@ -102,6 +103,20 @@ t.test('a hold ends the run, and refuses new ones', async (t) => {
     (nodes as Nodes).holds.set({ notice, allows: [] });
   await until('the abort', async () => (await maintenance.get())?.status === 'aborted');
   t.equal(await refusal(systemUpdates.start({}, admin)), 'controller-on-hold');
+});
+
+t.test("a run waits while the leader can't renew its lease, and then continues", async (t) => {
+  const { agent, nodes, status, maintenance, startWork } = await scene(t);
+  await startWork();
+  const { holds } = nodes as Nodes;
+  const { notices } = await status.view();
+  for (const notice of notices) holds.set({ notice, allows: [], pause: unconfirmedError() });
+  await finish(agent, 'work');
+  await until('the report', () => (nodes as Nodes).measured('a')?.tasks?.stage === 'work');
+  t.match(await maintenance.get(), { status: 'running' });
+  for (const { code } of notices) holds.release(code);
+  await finish(agent, 'check');
+  await until('its end', async () => (await maintenance.get())?.status === 'succeeded');
 });
 
 t.test('the status lists pending updates and a failed run', async (t) => {

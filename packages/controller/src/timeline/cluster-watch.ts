@@ -6,7 +6,7 @@ import type { Store } from '../store/store.js';
 import type { EventDraft, Finding } from './event-draft.js';
 import { type KnownLicense, knownLicense, licenseEvents, type SeenLicense } from './license-events.js';
 import { type Author, type KnownRollout, rolloutEvents } from './rollout-events.js';
-import { type KnownRun, startEvent } from './start-event.js';
+import { type KnownRun, leaderEvent, startEvent } from './start-event.js';
 
 /** What the timeline has reported about the cluster as a whole, key `timeline-cluster`. */
 interface KnownCluster {
@@ -22,6 +22,8 @@ export interface WatchedCluster {
   readonly revisions: { record(revision: number): Promise<Author> };
   readonly license: { readonly effective: SeenLicense };
   readonly version: string;
+  /** This controller's name, if it was elected. */
+  readonly leader?: string | undefined;
 }
 
 /** If more revisions than this were applied since the last look, the oldest ones are left out. */
@@ -67,16 +69,20 @@ export class ClusterWatch {
 
   /** `isLast`: the controller stops. */
   async look(now: number, isLast: boolean): Promise<Finding> {
-    const { license, rollouts, version } = this.#parts;
+    const { license, rollouts, version, leader } = this.#parts;
     const before = this.#known;
     const { newest } = rollouts;
     const seenLicense = license.effective;
     const known: KnownCluster = {
-      run: { version, stoppedAt: isLast ? now : null },
+      run: { version, leader, stoppedAt: isLast ? now : null },
       rollout: newest === undefined ? null : { revision: newest.revision, status: newest.status },
       license: knownLicense(seenLicense),
     };
-    const drafts = this.#isStarted ? [] : [startEvent(before?.run, version, now)];
+    const start = () =>
+      leader === undefined
+        ? startEvent(before?.run, version, now)
+        : leaderEvent(before?.run, leader, version);
+    const drafts = this.#isStarted ? [] : [start()];
     if (before !== undefined) {
       drafts.push(...(await this.#rolloutEvents(before.rollout, newest)));
       drafts.push(...licenseEvents(before.license, seenLicense, { now, by: this.#requester() }));

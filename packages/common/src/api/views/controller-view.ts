@@ -16,6 +16,8 @@ export interface ControllerPlace {
 
 /** The controller that answers, and what it knows about others of its cluster. */
 export interface ControllerView extends ControllerPlace {
+  /** With several controllers on etcd: the name of the one that leads. */
+  readonly leader?: string;
   readonly role: ControllerRole;
   /** Rises with each takeover and each election; 0: none is known yet. */
   readonly term: number;

@@ -1450,6 +1450,10 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         items: { type: 'string' },
         description: 'Where agents connect, host:port.',
       },
+      leader: {
+        type: 'string',
+        description: 'With several controllers on etcd: the name of the one that leads.',
+      },
       role: {
         type: 'string',
         enum: ['active', 'standby', 'waiting'],
@@ -3652,6 +3656,20 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
       description: 'The input of an operation that needs none.',
     },
     output: { $ref: '#/components/schemas/Controllers' },
+  },
+  'controller.step-down': {
+    description: 'The handover begins after the answer. `controller.get` shows when it is complete.',
+    input: {
+      type: 'object',
+      properties: { to: { type: 'string', description: 'Default: the next running controller.' } },
+      additionalProperties: false,
+    },
+    output: {
+      type: 'object',
+      properties: { from: { type: 'string' }, to: { type: 'string' } },
+      required: ['from', 'to'],
+      additionalProperties: false,
+    },
   },
   'controller.take-over': {
     description: 'Nodes connect in the seconds after the answer. Can be repeated safely.',

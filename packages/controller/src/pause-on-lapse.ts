@@ -1,0 +1,29 @@
+import { createNotice } from '@shoal/common';
+import type { GossipMembership } from './cluster/gossip-membership.js';
+import type { Holds } from './nodes/holds.js';
+import type { Permit } from './roster/leadership.js';
+import type { Takeover } from './takeover/takeover.js';
+
+const code = 'controller-read-only';
+
+interface Paused {
+  readonly holds: Holds;
+  readonly membership: Pick<GossipMembership, 'suspend'>;
+  readonly takeover: Pick<Takeover, 'role'>;
+}
+
+/** While another controller may lead, work waits, and the gossip name `controller` is left to that one. */
+export function pauseOnLapse(permit: Permit, { holds, membership, takeover }: Paused): void {
+  permit.onChange((lapse) => {
+    membership.suspend(lapse !== undefined || takeover.role === 'standby');
+    if (lapse === undefined) return holds.release(code);
+    const notice = createNotice({
+      code,
+      severity: 'critical',
+      subject: { kind: 'controller', name: '' },
+      text: "Changes and rollouts wait, because the leader can't renew its lease in etcd. Services keep running",
+      actions: [{ code: 'check-etcd', text: 'Check etcd', command: 'shoal controller ls', link: null }],
+    });
+    holds.set({ notice, allows: [], pause: lapse });
+  });
+}
