@@ -48,6 +48,41 @@ t.test('agents join through a follower, learn of added controllers, and follow e
   }
 });
 
+t.test("a copy of etcd's data on other hosts gets the nodes only by a takeover", async (t) => {
+  const directory = await temporaryDirectory(t);
+  const controllers = await startControllers(t, { count: 1 });
+  const original = await controllers.leader();
+  const agents = new Agents(t, {
+    directory,
+    network: await ownNetwork('127.83'),
+    controller: original.addresses.grpc,
+  });
+  await agents.start(
+    1,
+    (await original.parts.tokens.create({ ttlMs: 600_000, uses: 1, createdBy: 'ann' })).token,
+  );
+  await linked(original, 1);
+  await original.stop();
+
+  const { endpoints } = (await startControllers(t, { count: 0, directory })).etcd;
+  const post = async (url: string, body: object) =>
+    (await fetch(url, { method: 'POST', body: JSON.stringify(body) })).json();
+  const everything = Object.fromEntries([
+    ['key', 'AA=='],
+    ['range_end', 'AA=='],
+  ]);
+  const found = await post(`${controllers.etcd.endpoints[0]}/v3/kv/range`, everything);
+  for (const { key, value } of (found as { kvs: { key: string; value: string }[] }).kvs)
+    await post(`${endpoints[0]}/v3/kv/put`, { key, value });
+  const copy = await controllers.start(1, {
+    config: { store: { etcd: { ...controllers.settings, endpoints } } },
+  });
+  t.equal(copy.parts.takeover.view().role, 'waiting');
+  await copy.parts.takeover.takeOver('ann');
+  await linked(copy, 1);
+  await copy.stop();
+});
+
 t.test('every controller reports on the others and on etcd, even without etcd', async (t) => {
   const controllers = await startControllers(t, { count: 2 });
   const leader = await controllers.leader();

@@ -16,6 +16,7 @@ interface Components
     Pick<ControllerState, 'nodes' | 'holds'> {
   readonly config: ControllerConfig;
   readonly roster: Roster | undefined;
+  readonly etcdId: (() => Promise<number>) | undefined;
   readonly timeline: Pick<Timeline, 'add'>;
   readonly logger: Logger;
   readonly now: () => number;
@@ -25,6 +26,8 @@ interface Components
 export async function createTakeover(parts: Components): Promise<Takeover> {
   const { config, membership, nodes, roster } = parts;
   const holder = await holderOf(config.dataDir);
+  // A snapshot of etcd contains the roster's id, but gets another id of etcd when it is restored elsewhere.
+  const storeId = [roster?.storeId, await parts.etcdId?.()].join('/');
   const takeover: Takeover = new Takeover({
     ...parts,
     listen: config.gossip.listen,
@@ -33,7 +36,7 @@ export async function createTakeover(parts: Components): Promise<Takeover> {
       host: hostname(),
       addresses: addressesOf(grpc, config.grpc.advertise),
       gossipAddresses: addressesOf(membership.bound, [config.gossip.advertise ?? []].flat()),
-      ...(roster === undefined ? {} : { storeId: roster.storeId, followers: followersOf(roster) }),
+      ...(roster === undefined ? {} : { storeId, followers: followersOf(roster) }),
     }),
     changed: (change) => {
       follow(parts, change, takeover.claim);

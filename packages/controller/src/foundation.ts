@@ -27,6 +27,8 @@ export interface StoredCluster {
   readonly cluster: ClusterIdentity;
   /** Undefined with the embedded store. */
   readonly roster?: Roster | undefined;
+  /** Reads the id of etcd's own cluster. */
+  readonly etcdId?: (() => Promise<number>) | undefined;
   readonly etcdHealth?: SharedControllers['etcdHealth'];
 }
 

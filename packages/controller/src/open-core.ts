@@ -125,6 +125,7 @@ export async function openCore(foundation: Foundation, leadership: Leadership, s
   const recovery = await Recovery.open({ ...state, store, cluster, keyStore, timeline, logger, now });
   stops.add('recovery', () => recovery.stop());
   const takeover = await createTakeover({
+    etcdId: foundation.etcdId,
     roster,
     ...state,
     config,

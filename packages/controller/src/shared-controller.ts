@@ -105,7 +105,8 @@ export async function startSharedController(
   const election = new Election({ board, self, ttlS, checkCluster, lead: startLeading, logger });
   await waitForEtcd(setup, () => election.look());
   const shared = { roster: election, etcdHealth: watchEtcd(() => health(client, setup.now()), stops) };
-  const foundation = await openFoundation({ ...setup, ...shared, store, cluster }, stops);
+  const etcdId = async () => (await client.read({ from: client.keys.full('') }, 0)).header.cluster;
+  const foundation = await openFoundation({ ...setup, ...shared, etcdId, store, cluster }, stops);
   serveAsFollower(foundation, shared);
   const { peers, addresses, consoleCertificate } = foundation.servers;
   if (peers !== undefined) await stops.start('greetings', new Greetings({ peers, election, clock, logger }));

@@ -3,7 +3,7 @@ import { fromJSON, type MethodDefinition, type ServiceDefinition } from '@grpc/p
 /** The fields of etcd's v3 API that Shoal uses: number, type, and whether it is a list. */
 const messages: Record<string, Record<string, readonly [number, string, 'repeated'?]>> = {
   Empty: {},
-  Header: { member: [2, 'uint64'], revision: [3, 'int64'] },
+  Header: { cluster: [1, 'uint64'], member: [2, 'uint64'], revision: [3, 'int64'] },
   Pair: {
     key: [1, 'bytes'],
     createRevision: [2, 'int64'],
@@ -54,6 +54,7 @@ const messages: Record<string, Record<string, readonly [number, string, 'repeate
 };
 
 interface Header {
+  readonly cluster: number;
   readonly member: number;
   readonly revision: number;
 }

@@ -47,6 +47,11 @@ const cases: [string, Partial<Situation>, Decision][] = [
     { place: elected, claim: ledThere, role: 'active', isNews: true },
     { role: 'active', term: 4 },
   ],
+  [
+    'a clone of etcd has a leader too',
+    { place: elected, claim: { ...ledThere, issuedAt: 30 }, role: 'active', isNews: true },
+    { role: 'standby' },
+  ],
   ['moved to etcd', { place: elected }, { role: 'active', term: 4 }],
   ['moved back on the leader', { claim: ledHere }, { role: 'active', term: 1_000_003 }],
   ['moved back on a follower', { claim: ledThere }, { role: 'active', term: 1_000_003 }],

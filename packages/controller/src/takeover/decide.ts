@@ -57,8 +57,9 @@ export function decide(situation: Situation): Decision {
   const { place, claim, isNews, role, hasRival, isExpected } = situation;
   if (role === 'standby' || hasRival) return { role: 'standby' };
   const next: Decision = { role: 'active', term: claim === undefined ? 1 : termAfter(place, claim) };
-  // The election has decided. The store refuses the claim of a controller that has lost it since.
-  if (sharesStore(place, claim) && (role === 'waiting' || isNews)) return next;
+  // The election has decided. The store refuses the decision of a controller that has lost it since.
+  if (sharesStore(place, claim) && (role === 'waiting' || isNews))
+    return isFromClone(situation) ? { role: 'standby' } : next;
   if (claim?.holder === place.holder && claim.storeId === place.storeId)
     return withOwnClaim(situation, claim);
   if (isNews) return { role: 'standby' };
@@ -66,9 +67,13 @@ export function decide(situation: Situation): Decision {
   return isExpected || hasChangedStore(place, claim) ? next : { role: 'waiting' };
 }
 
-function withOwnClaim({ place, isNews, startedAt }: Situation, claim: ControllerClaim): Decision {
-  if (isClaimOf(place, claim)) return { role: 'active' };
-  // Either an address has changed, or a clone of the machine issued the claim while this one ran.
-  const isFromClone = isNews && claim.issuedAt >= startedAt;
-  return isFromClone ? { role: 'standby' } : { role: 'active', term: claim.term };
+/** Whether a clone of this machine, or of its etcd, issued the claim while this controller ran. */
+function isFromClone({ claim, isNews, startedAt }: Situation): boolean {
+  return isNews && claim !== undefined && claim.issuedAt >= startedAt;
+}
+
+function withOwnClaim(situation: Situation, claim: ControllerClaim): Decision {
+  if (isClaimOf(situation.place, claim)) return { role: 'active' };
+  // Without a clone, an address has changed.
+  return isFromClone(situation) ? { role: 'standby' } : { role: 'active', term: claim.term };
 }

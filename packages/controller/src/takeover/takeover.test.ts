@@ -39,6 +39,7 @@ t.test('a former leader neither adopts the newer claim nor issues another', asyn
   former.store.transact = () => Promise.reject(new Error('fenced'));
   await former.takeover.agentArrived(next.takeover.claim);
   t.equal(former.takeover.claim, claim);
+  t.not(former.takeover.role, 'standby');
 });
 
 t.test('the term rises with a move to etcd, back, and to etcd again', async (t) => {

@@ -192,7 +192,7 @@ export class Takeover {
     const claim = term === undefined ? newest : this.#issue(term, newest);
     if (role === this.#role && claim === this.#claim) return;
     // Only the store knows for certain that this controller still leads.
-    const isFenced = term !== undefined && place.storeId !== undefined;
+    const isFenced = sharesStore(place, claim);
     if (isFenced) await this.#store(role, claim);
     const isStored = isFenced || (role === 'active' && claim === this.#claim);
     // A full disk must not keep a former controller active. Nodes deliver the claim again after a restart.
