@@ -1,5 +1,8 @@
 import type { LogLine } from '@shoal/common';
 
+/** How much older than the newest line a line can be that another node still had to send, ms. */
+const lateMs = 60_000;
+
 /**
  * The last lines, up to a limit and without duplicates. After a reconnect, the stream repeats lines; their
  * cursors identify them.
@@ -23,9 +26,11 @@ export class LogBuffer {
     return this.#dropped;
   }
 
-  /** Time of the newest line. A new connection continues there. */
-  get newestAt(): number | undefined {
-    return this.#lines.at(-1)?.at;
+  /** The time at which a new connection continues. Lines from before the first one would appear out of order. */
+  get resumeAt(): number | undefined {
+    const [first, last] = [this.#lines[0], this.#lines.at(-1)];
+    if (first === undefined || last === undefined) return undefined;
+    return Math.min(last.at, Math.max(first.at + 1, last.at - lateMs));
   }
 
   /** Adds a line. Returns false for a duplicate. */

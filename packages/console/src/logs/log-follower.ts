@@ -58,7 +58,7 @@ export class LogFollower {
       ...(grep === '' ? {} : { grep }),
     };
     const input = () => {
-      const since = this.#seen.newestAt;
+      const since = this.#seen.resumeAt;
       return since === undefined ? { ...filters, backlog } : { ...filters, since, backlog: rowLimit };
     };
     let lost = false;
