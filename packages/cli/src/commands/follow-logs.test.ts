@@ -69,3 +69,32 @@ test('following logs continues after a restart of the controller, without gaps o
   t.strictSame(inputs[0], { node: 'web1', backlog: 3 });
   t.strictSame(inputs[1], { node: 'web1', backlog: 3, arrivedWithin: 180_000 });
 });
+
+test('after a change of leaders, resent lines are shown once, and the missing controller is named', async (t) => {
+  const interrupt = new AbortController();
+  const streams: LogLine[][] = [
+    [lineOf('web1 sx:1')],
+    // The last line is from a new spool.
+    [{ ...lineOf('web1 sx:1'), missing: ['c1'] }, lineOf('web1 sx:2'), lineOf('web1 sa:1')],
+  ];
+  const client = {
+    call: async () => ({}),
+    async *watch(): AsyncGenerator<LogLine> {
+      yield* streams.shift() ?? [];
+      if (streams.length === 0) interrupt.abort();
+    },
+  } as unknown as ControllerClient;
+  const shown: string[] = [];
+  await followLogs(
+    { interrupted: interrupt.signal, note: (text) => shown.push(text) },
+    client,
+    {},
+    ({ line }) => shown.push(line),
+  );
+  t.strictSame(shown, [
+    'web1 sx:1',
+    'Controller c1 did not answer, so the log lines that it received are missing.',
+    'web1 sx:2',
+    'web1 sa:1',
+  ]);
+});

@@ -61,7 +61,7 @@ async function ask(client: ControllerClient, flags: TrafficFlags): Promise<Traff
 async function traffic(context: CommandContext, flags: TrafficFlags): Promise<void> {
   const table = ({ groups, missing }: TrafficView): string =>
     trafficTable(groups, flags.by, context.paint) +
-    (missing === undefined ? '' : `${context.paint.warn(missingHistoryText(missing, 'requests'))}\n`);
+    (missing === undefined ? '' : `${context.paint.warn(missingHistoryText(missing, 'traffic figures'))}\n`);
   await context.withClient(async (client) => {
     if (flags.watch !== true) {
       context.show(await ask(client, flags), table);

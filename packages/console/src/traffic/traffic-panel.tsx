@@ -60,7 +60,7 @@ export function TrafficPanel({ service, divisions, empty, note }: TrafficPanelPr
     >
       {error !== undefined && <ErrorNotice error={error} />}
       {data === undefined && error === undefined && <Loading what="the traffic" />}
-      <MissingHistory missing={data?.view.missing} what="requests" />
+      <MissingHistory missing={data?.view.missing} what="traffic figures" />
       {data !== undefined && data.view.missing === undefined && !hasRequests && (
         <div class="empty">
           <p>

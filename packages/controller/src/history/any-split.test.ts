@@ -9,7 +9,6 @@ import type { WholeHistory } from './history.js';
 import { followed, Histories } from './history.test.support.js';
 
 const seeds = Number(process.env['SEEDS'] ?? 4);
-t.setTimeout(seeds * 60_000);
 const names = ['c0', 'c1', 'c2'];
 type Below = (limit: number) => number;
 
@@ -131,7 +130,7 @@ async function scatter(world: Histories, single: WholeHistory, below: Below): Pr
 }
 
 for (let seed = 1; seed <= seeds; seed += 1) {
-  t.test(`seed ${seed}: any split with overlaps answers like one storage`, { timeout: 60_000 }, async (t) => {
+  t.test(`seed ${seed}: any split with overlaps answers like one storage`, async (t) => {
     const random = seededRandom(seed);
     const world = new Histories(t);
     const alone = async (name: string) => (await world.open(name, { isEmbedded: true })).lead();

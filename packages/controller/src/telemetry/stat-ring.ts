@@ -56,20 +56,18 @@ export class StatRing {
   /** Calls `take` for all values of these metrics (undefined: all), oldest sample first. */
   each(
     metrics: ReadonlySet<string> | undefined,
-    isSkipped: (spool: string, sequence: number) => boolean,
+    isSkipped: ((spool: string, sequence: number) => boolean) | undefined,
     take: (metric: string, at: number, value: number) => void,
   ): void {
     const held = Math.min(this.#count, this.#capacity);
-    const slots: number[] = [];
-    for (let index = this.#count - held; index < this.#count; index += 1) {
-      const slot = index % this.#capacity;
-      if (!isSkipped(this.#spools[slot] ?? '', this.#sequences[slot] ?? 0)) slots.push(slot);
-    }
+    const skipped =
+      isSkipped && this.#spools.map((spool, slot) => isSkipped(spool, this.#sequences[slot] ?? 0));
     for (const [metric, column] of this.#columns) {
       if (metrics !== undefined && !metrics.has(metric)) continue;
-      for (const slot of slots) {
+      for (let index = this.#count - held; index < this.#count; index += 1) {
+        const slot = index % this.#capacity;
         const value = column[slot] ?? Number.NaN;
-        if (!Number.isNaN(value)) take(metric, this.#times[slot] ?? 0, value);
+        if (!Number.isNaN(value) && !skipped?.[slot]) take(metric, this.#times[slot] ?? 0, value);
       }
     }
   }

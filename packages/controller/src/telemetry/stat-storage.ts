@@ -149,7 +149,9 @@ class FileStatStorage implements OpenStatStorage {
       const journal = this.#journals.get(node);
       const isSkipped = (spool: string, sequence: number): boolean => holds(skip, node, spool, sequence);
       if (recent?.covers(since)) {
-        recent.ring.each(wanted, isSkipped, (metric, at, value) => buckets.add(node, metric, at, value));
+        recent.ring.each(wanted, skip && isSkipped, (metric, at, value) =>
+          buckets.add(node, metric, at, value),
+        );
       } else if (journal !== undefined) {
         await eachSample(journal, since, until, ({ at, values }, spool, sequence) => {
           if (isSkipped(spool, sequence)) return;

@@ -1,0 +1,32 @@
+import { test } from 'tap';
+import { skipReason } from './browser.js';
+import { checkLooks } from './looks.js';
+import { madeUpCluster } from './made-up-cluster.js';
+import { goTo } from './story.js';
+import { visit } from './visit.js';
+
+test('a controller that does not answer is named, instead of "No requests"', {
+  skip: skipReason ?? false,
+}, async (t) => {
+  const cluster = madeUpCluster('none');
+  const missing = ['c1'];
+  const { page, problems } = await visit(t, {
+    ...cluster,
+    'service.list': (input) => ({
+      services: (cluster['service.list']?.(input).services ?? []).map((one) => ({
+        ...one,
+        trafficSince: Date.now(),
+      })),
+    }),
+    'traffic.query': () => ({ since: 0, until: 1, stepMs: 1, groups: [], missing }),
+    'log.search': () => ({ lines: [], truncated: false, missing }),
+  });
+  await page.getByText('Controller c1 did not answer, so the traffic figures').waitFor();
+  await page.getByText('The leading controller has just changed').waitFor();
+  t.equal(await page.getByText('No requests').count(), 0);
+  await checkLooks(t, page, 'activity-missing-history');
+  await goTo(page, 'Logs');
+  await page.getByText('Controller c1 did not answer, so the log lines').waitFor();
+  await checkLooks(t, page, 'logs-missing-history');
+  t.same(problems, []);
+});
