@@ -15,8 +15,14 @@ export async function installEtcd(hosts: readonly Host[]): Promise<string> {
   return `store: { etcd: { endpoints: ${JSON.stringify(hosts.map(clientUrl))} } }\n`;
 }
 
-async function installMember(host: Host, members: readonly Host[]): Promise<void> {
+/** Gives a host what Debian's packages install, without starting etcd. */
+export async function copyEtcd(host: Host): Promise<void> {
   for (const file of files) await host.copyIn(file, file);
+  await host.exec('adduser --system --group --home /var/lib/etcd etcd');
+}
+
+async function installMember(host: Host, members: readonly Host[]): Promise<void> {
+  await copyEtcd(host);
   await host.write(
     '/etc/default/etcd',
     `ETCD_LISTEN_CLIENT_URLS=${clientUrl(host)}
@@ -26,6 +32,5 @@ ETCD_INITIAL_ADVERTISE_PEER_URLS=${peerUrl(host)}
 ETCD_INITIAL_CLUSTER=${members.map((member) => `${member.name}=${peerUrl(member)}`)}
 `,
   );
-  await host.exec('adduser --system --group --home /var/lib/etcd etcd');
   await host.exec('systemctl enable --now etcd', { timeoutMs: 120_000 });
 }

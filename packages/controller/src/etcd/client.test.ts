@@ -1,4 +1,4 @@
-import { writeFile } from 'node:fs/promises';
+import { appendFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { until } from '@shoal/common/testing/until';
 import t from 'tap';
@@ -175,6 +175,8 @@ t.test('wrong settings are refused before connecting', async (t) => {
   const directory = t.testdir({ empty: '' });
   const issue = createIssuer(directory);
   const files = issue('a', 1);
+  const cutOff = issue('cut', 1);
+  await appendFile(cutOff.certificateFile, '-----BEGIN CERTIFICATE-----\nAAAA\n');
   const cases: [Partial<EtcdSettings>, RegExp][] = [
     [{ endpoints: ['etcd.invalid:1'] }, /expected a URL with a port/],
     [{ endpoints: ['https://etcd.invalid:99999'] }, /expected a URL with a port/],
@@ -183,7 +185,8 @@ t.test('wrong settings are refused before connecting', async (t) => {
     [{ user: 'a' }, /expected both user and passwordFile/],
     [{ caFile: join(directory, 'none') }, /caFile: \S+ can't be read/],
     [{ caFile: join(directory, 'empty') }, /is empty/],
-    [{ caFile: files.keyFile }, /doesn't contain a certificate/],
+    [{ caFile: files.keyFile }, /doesn't contain a valid certificate/],
+    [cutOff, /doesn't contain a valid certificate/],
     [{ ...files, keyFile: issue('b', 1).keyFile }, /b.key isn't the key of \S+a.crt/],
   ];
   for (const [settings, message] of cases)

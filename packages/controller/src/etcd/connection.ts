@@ -1,11 +1,10 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
-import type { ShoalError } from '@shoal/common';
 import type { EtcdSettings } from '../config/store-settings.js';
 import { closedError } from '../store/checks.js';
 import { type Credentials, readCredentials } from './credentials.js';
 import { Endpoint, type SendOptions } from './endpoint.js';
-import { causeOf, expiredError, mayHaveArrived, outageError, refusalOf } from './errors.js';
+import { causeOf, expiredError, mayHaveArrived, outageError, refusalOf, timedOut } from './errors.js';
 import type { Answers, Method } from './wire.js';
 
 /** Limits of one call. */
@@ -17,9 +16,10 @@ export interface CallOptions extends SendOptions {
 }
 
 const firstAttemptMs = 1000;
+const shortestAttemptMs = 100;
 const roundPauseMs = 100;
-/** If all members refuse for longer than an election in etcd takes, waiting is unlikely to help. */
-const maximumRounds = 40;
+/** If all members refuse for longer than an election in etcd takes, calls stop waiting for them. */
+const electionMs = 4000;
 
 /** Sends requests to one member of etcd, and moves to the next when it fails or hangs. */
 export class Connection {
@@ -27,6 +27,8 @@ export class Connection {
   #credentials: Credentials;
   #endpoints: readonly Endpoint[];
   #current = 0;
+  /** Since when all members have refused, by `performance.now`. */
+  #refusedSince: number | undefined;
   #closed = false;
 
   constructor(settings: EtcdSettings, credentials: Credentials) {
@@ -55,15 +57,19 @@ export class Connection {
     const start = performance.now();
     const elapsed = () => performance.now() - start;
     const causes = new Map<string, string>();
-    for (let round = 0; round < maximumRounds && elapsed() < timeoutMs; round += 1) {
+    // An attempt without time would fail, and move later calls away from a good member.
+    const hasTime = () => causes.size === 0 || timeoutMs - elapsed() > shortestAttemptMs;
+    for (let round = 0; hasTime(); round += 1) {
       // Later rounds wait longer, so that a slow etcd still gets its work done.
       const patience = Math.max(firstAttemptMs, 2 * elapsed());
-      for (let tried = 0; tried < this.#endpoints.length && elapsed() < timeoutMs; tried += 1) {
+      for (let tried = 0; tried < this.#endpoints.length && hasTime(); tried += 1) {
         signal?.throwIfAborted();
         const endpoint = this.current;
         const limit = Math.min(patience, timeoutMs - elapsed());
         try {
-          return await endpoint.call(method, request, limit, options);
+          const answer = await endpoint.call(method, request, limit, options);
+          if (!options.local) this.#refusedSince = undefined;
+          return answer;
         } catch (thrown) {
           const refusal = refusalOf(thrown, this.settings);
           if (refusal?.reason === 'etcd-access-denied' && (await this.reload())) continue;
@@ -75,18 +81,13 @@ export class Connection {
         }
       }
       if (round % 10 === 0) await this.reload();
-      await pause(roundPauseMs);
+      if (this.#isDown(causes)) break;
+      if (hasTime()) await pause(roundPauseMs);
     }
-    throw this.outage(causes);
-  }
-
-  /** Explains why no member can be used. `causes`: by endpoint. */
-  outage(causes: ReadonlyMap<string, string>): ShoalError {
     const error = outageError(causes);
     const { expiresAt = Number.POSITIVE_INFINITY } = this.#credentials;
-    return error.reason === 'etcd-unreachable' && expiresAt < Date.now()
-      ? expiredError(this.settings, expiresAt)
-      : error;
+    const hasExpired = error.reason === 'etcd-unreachable' && expiresAt < Date.now();
+    throw hasExpired ? expiredError(this.settings, expiresAt) : error;
   }
 
   /** Reads certificates and password again, and reconnects if they have changed. Returns whether they have. */
@@ -95,6 +96,7 @@ export class Connection {
     const read = await readCredentials(this.settings).catch(() => this.#credentials);
     if (this.#closed || isDeepStrictEqual(read, this.#credentials)) return false;
     const previous = this.#endpoints;
+    this.#refusedSince = undefined;
     this.#credentials = read;
     this.#endpoints = this.#connect();
     for (const endpoint of previous) endpoint.close();
@@ -104,6 +106,12 @@ export class Connection {
   close(): void {
     this.#closed = true;
     for (const endpoint of this.#endpoints) endpoint.close();
+  }
+
+  #isDown(causes: ReadonlyMap<string, string>): boolean {
+    if (causes.size < this.#endpoints.length || [...causes.values()].includes(timedOut)) return false;
+    this.#refusedSince ??= performance.now();
+    return performance.now() - this.#refusedSince > electionMs;
   }
 
   #connect(): Endpoint[] {

@@ -1,4 +1,5 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
+import { createSecureContext } from 'node:tls';
 import { messageOf, readTextFile, ShoalError } from '@shoal/common';
 import type { EtcdSettings } from '../config/store-settings.js';
 
@@ -36,7 +37,11 @@ export async function readCredentials(settings: EtcdSettings): Promise<Credentia
   }
 
   const certificate = (name: FileSetting) =>
-    read(name, 'a certificate in PEM format', (text) => new X509Certificate(text));
+    read(name, 'a valid certificate in PEM format', (text) => {
+      // This also rejects a chain that is only half written.
+      if (name === 'certificateFile') createSecureContext({ cert: text });
+      return new X509Certificate(text);
+    });
   const ca = await certificate('caFile');
   const cert = await certificate('certificateFile');
   const key = await read('keyFile', 'an unencrypted private key in PEM format', createPrivateKey);

@@ -20,7 +20,7 @@ export function mayHaveArrived(thrown: unknown): boolean {
 }
 
 const freeSpaceHint =
-  'Run etcdctl compact REVISION, etcdctl defrag --cluster and etcdctl alarm disarm. To prevent it, start etcd with --auto-compaction-retention=1h.';
+  'Run etcdctl compact REVISION, etcdctl defrag --cluster and etcdctl alarm disarm. To prevent it, start etcd with --auto-compaction-retention=10m.';
 
 /** The error for an etcd that has reached its quota. */
 export function fullError(): ShoalError {
@@ -53,11 +53,15 @@ export function refusalOf(thrown: unknown, settings: EtcdSettings): ShoalError |
   return undefined;
 }
 
+/** The cause for a member that hangs or is slow. */
+export const timedOut = 'no answer in time';
+
 /** Why a member didn't answer, in a few words. */
 export function causeOf(thrown: unknown): string {
   const details = detailsOf(thrown);
-  if ((thrown as ServiceError).code === status.DEADLINE_EXCEEDED) return 'no answer in time';
+  if ((thrown as ServiceError).code === status.DEADLINE_EXCEEDED) return timedOut;
   if (details.includes('ECONNREFUSED')) return 'connection refused';
+  if (details.includes('Failed to connect')) return 'connection failed; check whether it needs https://';
   if (/alert (bad certificate|certificate|unknown ca)/.test(details))
     return 'it rejected the client certificate';
   return details

@@ -66,7 +66,7 @@ function spaceNotices({ members, sizeBytes, quotaBytes }: EtcdMeasurements): Not
   return [
     warning(
       'etcd-nearly-full',
-      `etcd uses ${mebibytes(sizeBytes)} of ${mebibytes(quotaBytes)} MiB, and will refuse all changes at its quota. Check that it runs with --auto-compaction-retention=1h, then run etcdctl defrag --cluster`,
+      `etcd uses ${mebibytes(sizeBytes)} of ${mebibytes(quotaBytes)} MiB, and will refuse all changes at its quota. Check that it runs with --auto-compaction-retention=10m, then run etcdctl defrag --cluster`,
     ),
   ];
 }
