@@ -39,7 +39,6 @@ const etcdColumns: readonly Column<EtcdMemberView>[] = [
   ...shared,
   {
     heading: 'Size',
-    kind: 'number',
     cell: ({ sizeBytes }) => (sizeBytes === null ? '–' : formatBytes(sizeBytes)),
   },
 ];

@@ -34,7 +34,7 @@ export function MaintenancePage({ user }: PageProps): JSX.Element {
       {error !== undefined && <ErrorNotice error={error} />}
       {run !== null && <RunPanel run={run} {...controls} mayChange={controls.mayChange && isRunInScope} />}
       {isOnEtcd && <ControllersPanel />}
-      <UpgradePanel isAdmin={may(user.role, 'admin')} />
+      <UpgradePanel isOnEtcd={isOnEtcd} isAdmin={may(user.role, 'admin')} />
       <HostUpdates isBusy={run?.endedAt === null} {...controls} />
     </Page>
   );

@@ -20,7 +20,13 @@ const tones = {
 } as const;
 
 /** Shoal's versions in the cluster, the newest upgrade, and the button that starts one. */
-export function UpgradePanel({ isAdmin }: { readonly isAdmin: boolean }): JSX.Element {
+export function UpgradePanel({
+  isAdmin,
+  isOnEtcd,
+}: {
+  readonly isAdmin: boolean;
+  readonly isOnEtcd: boolean;
+}): JSX.Element {
   const [isAsking, setIsAsking] = useState(false);
   const { data, error } = usePoll((signal) => call('upgrade.get', {}, signal), pollMs, [isAsking]);
   const { available = null, upgrade = null } = data ?? {};
@@ -45,7 +51,8 @@ export function UpgradePanel({ isAdmin }: { readonly isAdmin: boolean }): JSX.El
       {upgrade !== null && <Progress upgrade={upgrade} />}
       {data !== undefined && isIdle && available === null && (
         <p class="muted">
-          To upgrade, first stage the new packages as root on {data.hostname}:{' '}
+          To upgrade, first {isOnEtcd && 'upgrade each controller with apt, the leader last. Then '}stage the
+          new packages as root on {isOnEtcd ? 'the leader' : data.hostname}:{' '}
           <code>shoal upgrade add FILE...</code>
         </p>
       )}
