@@ -173,7 +173,7 @@ test('a demo with the service on this machine: start, stop and start again', asy
     const changes = 'revisions revision revision/diff rollout rollouts timeline';
     const measured = 'logs stats stats/latest traffic services services/web';
     for (const path of ['users', 'sessions', 'account']) await api.request('GET', `${base}/${path}`);
-    const operated = 'controller recovery maintenance upgrade nodes/node-1/removal';
+    const operated = 'controller controllers recovery maintenance upgrade nodes/node-1/removal';
     for (const path of `${lists} ${changes} ${measured} ${operated}`.split(' '))
       await api.request('GET', `${base}/${path}`);
     await api.request('GET', `${base}/nodes/node-1`);
