@@ -3,6 +3,7 @@ export * from './api/create-notice.js';
 export { cursorSeries } from './api/log-cursor.js';
 export { memberView } from './api/member-view.js';
 export * from './api/notice-text.js';
+export * from './api/only-reads.js';
 export type * from './api/operations.js';
 export * from './api/retry-text.js';
 export * from './api/rollout-status.js';

@@ -1,4 +1,9 @@
-import { connectivityState, credentials as grpcCredentials, Metadata } from '@grpc/grpc-js';
+import {
+  type ChannelCredentials,
+  connectivityState,
+  credentials as grpcCredentials,
+  Metadata,
+} from '@grpc/grpc-js';
 import type {
   OperationInput,
   OperationOutput,
@@ -103,11 +108,12 @@ export async function withConnection<T>(
 export function connect(to: Target, options: { timeoutMs?: number } = {}): ControllerClient {
   const { otherServers = [], otherControllers, caPem } = to;
   const { timeoutMs = 30_000 } = options;
-  if (otherControllers === undefined) return connectToOne(to, timeoutMs);
+  const channel = channelCredentials(to);
+  if (otherControllers === undefined) return connectToOne(to, channel, timeoutMs);
   return withFailover({
     controllers: [[to.server, ...otherServers], ...otherControllers],
     choose: (servers) => answeringServer(servers, caPem, Math.min(timeoutMs, 5000)),
-    open: (server) => connectToOne({ ...to, server }, timeoutMs),
+    open: (server) => connectToOne({ ...to, server }, channel, timeoutMs),
   });
 }
 
@@ -118,12 +124,27 @@ const failoverOptions = {
   'grpc.use_local_subchannel_pool': 1,
 } as const;
 
-function connectToOne(to: Target, timeoutMs: number): Connection {
-  const channel = grpcCredentials.createSsl(
-    Buffer.from(to.caPem),
-    to.keyPem === undefined ? null : Buffer.from(to.keyPem),
-    to.certificatePem === undefined ? null : Buffer.from(to.certificatePem),
-  );
+function channelCredentials({
+  caPem,
+  keyPem,
+  certificatePem,
+  file = 'the credentials',
+}: Target): ChannelCredentials {
+  try {
+    return grpcCredentials.createSsl(
+      Buffer.from(caPem),
+      keyPem === undefined ? null : Buffer.from(keyPem),
+      certificatePem === undefined ? null : Buffer.from(certificatePem),
+    );
+  } catch (cause) {
+    throw new ShoalError('credentials-invalid', `The key or certificate in ${file} is damaged`, {
+      hint: 'Copy the file again, or log in: shoal login URL',
+      cause,
+    });
+  }
+}
+
+function connectToOne(to: Target, channel: ChannelCredentials, timeoutMs: number): Connection {
   const client: OperationsClient = new (services().Operations)(to.server, channel, {
     ...controllerChannelOptions,
     ...(to.otherControllers && failoverOptions),

@@ -1,4 +1,4 @@
-import { type OperationName, outcomeUnknown, ShoalError } from '@shoal/common';
+import { type OperationName, onlyReads, outcomeUnknown, ShoalError } from '@shoal/common';
 import type { ControllerClient } from './client.js';
 
 /** A client for one address. */
@@ -13,11 +13,6 @@ export interface FailoverComponents {
   /** The first of these addresses that answers. */
   readonly choose: (servers: readonly string[]) => Promise<string | undefined>;
   readonly open: (server: string) => Connection;
-}
-
-/** Whether the name shows that an operation changes nothing. */
-export function onlyReads(operation: OperationName): boolean {
-  return /\.(get|list|search|query|diff|plan|status)$/.test(operation);
 }
 
 /** Errors that another controller may not have. */

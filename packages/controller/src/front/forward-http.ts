@@ -5,6 +5,7 @@ import {
   type ServerResponse,
   request as send,
 } from 'node:http';
+import { finished } from 'node:stream';
 import { Metadata } from '@grpc/grpc-js';
 import { caughtUp } from '../api/event-stream.js';
 import type { GrpcPeers } from '../peers/grpc-peers.js';
@@ -56,6 +57,8 @@ export async function askLeader(
   signal.addEventListener('abort', () => request.unpipe(outgoing).resume());
   return new Promise((resolve, reject) => {
     outgoing.on('response', resolve).on('error', reject);
+    // The request doesn't notice a socket that had closed before it started.
+    finished(socket, reject);
   });
 }
 

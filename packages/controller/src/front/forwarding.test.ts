@@ -154,7 +154,7 @@ t.test(
     const { a, b, c, elect } = await startFronts(t);
     const [atOld, atNew] = [lead(a), lead(c, 'c')];
     const client = clientOf(t, b);
-    const sent = [ask(b), call(client, 'node.list'), ask(b, 'POST'), call(client, 'spec.apply')];
+    const sent = [ask(b), call(client, 'spec.plan'), ask(b, 'POST'), call(client, 'spec.apply')];
     await until('the leader to have them', () => atOld.length === 4);
     a.freeze();
     const later = [ask(b, 'POST'), call(client, 'secret.set')];
@@ -162,7 +162,7 @@ t.test(
     elect(() => 'c');
     const unknown = { reason: 'change-outcome-unknown' };
     t.has(await Promise.all([...sent, ...later]), ['c', 'c', { error: unknown }, unknown, 'c', 'c']);
-    t.same(atNew.sort(), ['GET', 'POST body', 'node.list', 'secret.set']);
+    t.same(atNew.sort(), ['GET', 'POST body', 'secret.set', 'spec.plan']);
   },
 );
 
@@ -204,8 +204,11 @@ t.test('requests wait for an election, and end when the leader detaches', async 
   );
   const change = call(clientOf(t, b), 'spec.apply');
   const ended = once(clientOf(t, a).Watch({ operation: 'log.watch' }).resume(), 'error');
-  await until('both to arrive', () => seen.length === 6);
-  await detach();
+  const detachHttp = a.http.attach(() => seen.push('post'));
+  const posts = Promise.all([ask(a, 'POST'), ask(b, 'POST')]);
+  await until('all to arrive', () => seen.length === 8);
+  await Promise.all([detach(), detachHttp()]);
+  for (const answer of await posts) t.match(answer, { error: { reason: 'change-outcome-unknown' } });
   t.match(await change, { reason: 'change-outcome-unknown' });
   t.equal(fromServiceError((await ended)[0]).reason, 'leader-changed');
   t.same(await ask(b, 'GET', '/readyz'), { status: 'waiting' }, 'balancers keep it during an election');

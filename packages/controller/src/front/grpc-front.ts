@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { ServiceDefinition, UntypedServiceImplementation } from '@grpc/grpc-js';
-import type { OperationRequest__Output } from '@shoal/common';
+import { type OperationRequest__Output, onlyReads } from '@shoal/common';
 import type { GrpcService } from '../link/grpc-server.js';
 import { findOperation } from '../operations/table.js';
 import { Attachment } from './attachment.js';
@@ -18,6 +18,7 @@ type Handlers = ReadonlyMap<string, Handler>;
 const graceMs = 2000;
 
 const isLink = (path: string): boolean => path.startsWith('/shoal.v1.Link/');
+const isReading = (name: string): boolean => onlyReads(name) || findOperation(name)?.http.method === 'GET';
 const operationOf = (call: ReceivedCall['call']): string =>
   (call.request as Partial<OperationRequest__Output>).operation ?? '';
 
@@ -40,7 +41,7 @@ export class GrpcFront {
     const entries = Object.entries(definition).map(([name, method]): [string, Handler] => [
       name,
       (call, callback) => {
-        const isRead = isLink(method.path) || findOperation(operationOf(call))?.http.method === 'GET';
+        const isRead = isLink(method.path) || method.responseStream || isReading(operationOf(call));
         const received = { method, call, callback, isRead };
         this.#receive(name, received).catch((thrown: unknown) => failCall(received, thrown));
       },

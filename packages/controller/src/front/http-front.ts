@@ -34,7 +34,8 @@ export class HttpFront {
   readonly #forwarded = createServer((request, response) => {
     const routes = this.#local.current;
     if (routes === undefined) response.destroy();
-    else this.#serve(routes, request, response);
+    // Without an answer, the follower decides whether to repeat the request.
+    else this.#serve(routes, request, response, () => response.destroy());
   });
 
   constructor(parts: HttpFrontComponents) {
@@ -53,11 +54,7 @@ export class HttpFront {
 
   /** Answers a client's request. */
   handle(request: IncomingMessage, response: ServerResponse): void {
-    this.#receive(request, response).catch((thrown: unknown) => {
-      const error = publicError(thrown);
-      if (response.headersSent) response.destroy();
-      else this.#send(response, errorStatus[error.code].http, JSON.stringify({ error }));
-    });
+    this.#receive(request, response).catch((thrown: unknown) => this.#fail(response, thrown));
   }
 
   /** Serves `Peers.Http`. */
@@ -106,12 +103,20 @@ export class HttpFront {
     else await passOn(answer, response, attempt);
   }
 
-  #serve(routes: RequestListener, request: IncomingMessage, response: ServerResponse): void {
-    response.once(
-      'close',
-      this.#local.track(() => response.destroy()),
-    );
+  #serve(
+    routes: RequestListener,
+    request: IncomingMessage,
+    response: ServerResponse,
+    cut = () => this.#fail(response, this.#parts.router.cutOff(isRead(request))),
+  ): void {
+    response.once('close', this.#local.track(cut));
     routes(request, response);
+  }
+
+  #fail(response: ServerResponse, thrown: unknown): void {
+    const error = publicError(thrown);
+    if (response.headersSent) response.destroy();
+    else this.#send(response, errorStatus[error.code].http, JSON.stringify({ error }));
   }
 
   async #sendMetrics(response: ServerResponse): Promise<void> {

@@ -1,0 +1,52 @@
+import { createHash } from 'node:crypto';
+import { onlyReads } from '@shoal/common';
+import { until } from '@shoal/common/testing/until';
+import { startControllers } from '@shoal/controller/testing/controllers';
+import t from 'tap';
+import { commitOnce } from '../commands/commit-once.js';
+import { connect } from './client.js';
+import { findCredentials, parseCredentials } from './credentials.js';
+
+t.setTimeout(300_000);
+
+t.test('admin-credentials.json outlives its controller, and a lost commit happens once', async (t) => {
+  const controllers = await startControllers(t);
+  const first = await controllers.leader();
+  const read = () => findCredentials(first.credentialsFile);
+  await until('the file to list the others', async () => (await read()).otherControllers?.length === 2);
+  const credentials = await read();
+  const invalid = { code: 'invalid_input', reason: 'credentials-invalid' };
+  t.throws(() => connect({ ...credentials, keyPem: credentials.keyPem.slice(0, 80) }), invalid);
+  for (const otherControllers of [null, 'c2', ['c2'], [[2]]])
+    t.throws(() => parseCredentials(JSON.stringify({ ...credentials, otherControllers }), 'file'), invalid);
+  const client = connect(credentials);
+  t.teardown(() => client.close());
+
+  for (const [index, isCommitted] of [true, false].entries()) {
+    const { specChanges } = (await controllers.leader()).parts;
+    const apply = specChanges.apply.bind(specChanges);
+    specChanges.apply = async (...request) => {
+      if (isCommitted) await apply(...request);
+      await controllers.changeLeader(`c${index + 2}`);
+      return new Promise(() => undefined);
+    };
+    const spec = `cluster: shoal\nservices: {}\n# ${index}\n`;
+    const notes: string[] = [];
+    const applied = await commitOnce({ note: (text) => notes.push(text) }, client, {
+      send: () => client.call('spec.apply', { spec }),
+      specHash: async () => createHash('sha256').update(spec).digest('hex'),
+    });
+    t.has(applied, { revision: index + 1, changed: true });
+    t.match(notes.at(-1), isCommitted ? 'Checking whether' : 'Sending it again');
+  }
+
+  await first.stop();
+  t.equal((await client.call('revision.list', {})).revisions.length, 2);
+  const { operations } = await client.call('operations.list', {});
+  const repeated = operations.filter(({ name, http }) => onlyReads(name) && !http.startsWith('GET'));
+  t.same(
+    repeated.map(({ name }) => name),
+    ['account.cli-login.get', 'spec.plan', 'system-update.plan'],
+    'no change is named like a read',
+  );
+});
