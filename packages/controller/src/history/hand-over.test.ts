@@ -43,6 +43,18 @@ t.test('an interrupted hand-over shows nothing, and continues with the missing f
   t.equal(await found(), 6);
 });
 
+t.test('a hand-over that was given up is deleted at a start over a week later', async (t) => {
+  const { world, takeWith, found } = await setUp(t);
+  await t.rejects(takeWith((path) => path.includes('n3') && Promise.reject(new Error('connection lost'))));
+  const namesAfter = async (days: number) => {
+    world.now = Date.now() + days * dayMs;
+    await found();
+    return readdir(historyDirectory(world.dir('b')));
+  };
+  t.equal((await namesAfter(6)).length, 2);
+  t.strictSame(await namesAfter(8), ['id']);
+});
+
 t.test('files that change are copied again, and a source that keeps changing is refused', async (t) => {
   const { logs, takeWith, found } = await setUp(t);
   let sequence = 2;

@@ -1,4 +1,4 @@
-import { mkdir, rename, rm, utimes } from 'node:fs/promises';
+import { mkdir, readdir, rename, rm, stat, utimes } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import {
@@ -14,6 +14,7 @@ import {
   directoryOf,
   filesIn,
   historyDirectory,
+  ignoreMissing,
   ownPartId,
   type PartFile,
   type PartName,
@@ -28,6 +29,17 @@ export interface HandOverOptions {
 
 /** How often a part is compared with its copy. Even a follower writes sums and deletes old files. */
 const mostRounds = 5;
+/** How long an interrupted copy is kept for another attempt, ms. */
+const partialMs = 7 * 86_400_000;
+
+/** Deletes interrupted copies that nobody has continued. Retention doesn't see them. */
+export async function deleteAbandonedCopies(dataDir: string, now: number): Promise<void> {
+  const names = (await readdir(historyDirectory(dataDir)).catch(ignoreMissing)) ?? [];
+  for (const name of names.filter((one) => one.endsWith('.partial'))) {
+    const path = join(historyDirectory(dataDir), name);
+    if (now - (await stat(path)).mtimeMs > partialMs) await rm(path, { recursive: true });
+  }
+}
 
 /**
  * Copies another controller's history into a data directory, including what that one has taken over. After an

@@ -2,7 +2,7 @@ import { type Parts, ShoalError } from '@shoal/common';
 import { SerialQueue } from '../store/serial-queue.js';
 import { openTelemetry, type Telemetry, type TelemetryComponents } from '../telemetry/open-telemetry.js';
 import type { LogStorage, StatStorage, TrafficStorage } from '../telemetry/storage.js';
-import { type HandOverOptions, takeHistory } from './hand-over.js';
+import { deleteAbandonedCopies, type HandOverOptions, takeHistory } from './hand-over.js';
 import { copiesIn, ownPartId } from './history-directory.js';
 import { directorySource, peerSource, serveSource } from './history-source.js';
 import { LocalParts } from './local-parts.js';
@@ -43,6 +43,7 @@ function refuseTakeOver(): Promise<never> {
 export async function openHistory(components: HistoryComponents, stops: Parts): Promise<History> {
   const { others } = components;
   const { dataDir } = components.config;
+  await deleteAbandonedCopies(dataDir, components.now());
   const isShared = others !== undefined || (await copiesIn(dataDir)).length > 0;
   const own = await openTelemetry({ ...components, isShared }, stops);
   if (!isShared) return { own, lead: () => own, takeOver: refuseTakeOver };
