@@ -104,7 +104,10 @@ export async function startSharedController(
   const ttlS = options.electionLeaseS ?? leaseS;
   const election = new Election({ board, self, ttlS, checkCluster, lead: startLeading, logger });
   await waitForEtcd(setup, () => election.look());
-  const shared = { roster: election, etcdHealth: watchEtcd(() => health(client, setup.now()), stops) };
+  const shared = {
+    roster: election,
+    etcdHealth: watchEtcd(() => health(client, setup.now()), election, stops),
+  };
   const etcdId = async () => (await client.read({ from: client.keys.full('') }, 0)).header.cluster;
   const foundation = await openFoundation({ ...setup, ...shared, etcdId, store, cluster }, stops);
   serveAsFollower(foundation, shared);
