@@ -47,7 +47,9 @@ function renewRegularly(
   };
   const credentials = setInterval(keep, credentialsMs);
   // The file lists all controllers.
-  const unsubscribe = roster?.onChange(keep);
+  const unsubscribe = roster?.onChange(() => {
+    if (roster.isLeading() && roster.storeProblem() === undefined) keep();
+  });
   stops.add('housekeeping', () => {
     unsubscribe?.();
     clearInterval(renewal);

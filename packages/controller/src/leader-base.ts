@@ -14,7 +14,7 @@ export interface LeaderBase extends ChainedStore {
 
 /** Continues the audit chain and joins the gossip. */
 export async function openLeaderBase(
-  { config, cluster, logger, now }: Foundation,
+  { config, cluster, roster, logger, now }: Foundation,
   { store: plain }: Leadership,
   stops: Parts,
 ): Promise<LeaderBase> {
@@ -26,6 +26,7 @@ export async function openLeaderBase(
     advertise: config.gossip.advertise,
     keys: config.gossip.encrypt ? keyStore.keys() : [],
     tags: { role: 'controller', id: cluster.id, version },
+    isElected: roster !== undefined,
     store,
     logger: logger.child({ part: 'gossip' }),
   });

@@ -1,7 +1,8 @@
 import { hostname } from 'node:os';
-import { type Parts, ShoalError, version } from '@shoal/common';
+import { builtinBlueprintsDir, type Parts, ShoalError, version } from '@shoal/common';
 import { ConsoleAddress } from './access/console-address.js';
 import { prepareSharedStore } from './backup/shared-store.js';
+import { preloadBlueprints } from './blueprints/blueprint-library.js';
 import { AdminCredentialsKeeper } from './cli-login/admin-credentials.js';
 import { CommandAddresses } from './cli-login/command-addresses.js';
 import type { EtcdSettings } from './config/store-settings.js';
@@ -74,6 +75,7 @@ function settled(election: Election, signal: AbortSignal | undefined): Promise<v
       remove();
       resolve();
     });
+    if (signal?.aborted) resolve();
     signal?.addEventListener('abort', () => resolve(), { once: true });
   });
 }
@@ -100,6 +102,7 @@ export async function startSharedController(
     });
     logger.info({ controller: name, firstRunUrl: leading.firstRunUrl }, 'this controller leads');
   };
+  await preloadBlueprints([builtinBlueprintsDir(), ...config.blueprints]);
   const board = new Board(client);
   const ttlS = options.electionLeaseS ?? leaseS;
   const election = new Election({ board, self, ttlS, checkCluster, lead: startLeading, logger });

@@ -61,6 +61,14 @@ interface Shelf {
   readonly problems: readonly Problem[];
 }
 
+/** Shared by all terms of a leader. */
+const parse = rememberBlueprints();
+
+/** Compiles the blueprints in these directories now, so that a new leader is ready sooner. Never rejects. */
+export async function preloadBlueprints(directories: readonly string[]): Promise<void> {
+  await scanBlueprints(directories, parse).catch(() => undefined);
+}
+
 /**
  * The blueprints that specs can use: built-in ones, those in configured directories, and uploaded ones.
  *
@@ -69,7 +77,6 @@ interface Shelf {
  */
 export class BlueprintLibrary {
   readonly #parts: LibraryComponents;
-  readonly #parse = rememberBlueprints();
 
   constructor(parts: LibraryComponents) {
     this.#parts = parts;
@@ -159,7 +166,7 @@ export class BlueprintLibrary {
 
   async #shelf(): Promise<Shelf> {
     const { builtin, directories } = this.#parts;
-    const { blueprints, problems } = await scanBlueprints([builtin, ...directories], this.#parse);
+    const { blueprints, problems } = await scanBlueprints([builtin, ...directories], parse);
     const entries = new Map<string, Shelved>();
     for (const loaded of blueprints) {
       const source = loaded.directory.startsWith(`${builtin}/`) ? 'built-in' : 'directory';

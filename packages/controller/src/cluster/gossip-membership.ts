@@ -24,6 +24,8 @@ import { controllerName } from './node-record.js';
 /** How often changed peers are stored, and the announced address is checked. */
 const persistIntervalMs = 10_000;
 const leaveTimeoutMs = 2000;
+/** For how many intervals an elected leader repeats its join. */
+const announcements = 3;
 
 /** How to join the gossip. */
 export interface GossipMembershipOptions {
@@ -34,6 +36,8 @@ export interface GossipMembershipOptions {
   /** 32 bytes each, the primary one first; empty: not encrypted. */
   readonly keys: readonly Uint8Array[];
   readonly tags: Readonly<Record<string, string>>;
+  /** Whether it takes the member's name over from an earlier leader. */
+  readonly isElected?: boolean;
   readonly store: Store;
   readonly logger: Logger;
 }
@@ -91,6 +95,7 @@ export class GossipMembership implements Membership {
   #isSuspended = false;
   #nodeAddresses: () => readonly string[] = () => [];
   #persisted = '';
+  #intervals = 0;
 
   private constructor(gossip: Gossip, options: GossipMembershipOptions, claims: Claims) {
     this.#gossip = gossip;
@@ -99,6 +104,7 @@ export class GossipMembership implements Membership {
     this.bound = formatAddress({ host: parseAddress(options.listen, 9896).host, port: gossip.port });
     this.#timer = setInterval(() => {
       void this.#persistPeers();
+      if (options.isElected) this.#announce();
       this.#adjust();
     }, persistIntervalMs).unref();
   }
@@ -136,6 +142,18 @@ export class GossipMembership implements Membership {
   suspend(isSuspended: boolean): void {
     this.#isSuspended = isSuspended;
     this.#adjust();
+  }
+
+  /**
+   * Joins through connected nodes. They accept the new address only after they have found the last leader dead,
+   * and that one may have died before it stored any peers.
+   */
+  #announce(): void {
+    this.#intervals += 1;
+    const nodes = this.#nodeAddresses().filter((address) => address !== '');
+    const isDue = this.#intervals <= announcements || this.#gossip.peers().length === 0;
+    if (this.#isRunning && isDue && nodes.length > 0)
+      this.#gossip.join(nodes.slice(0, 3)).catch(() => undefined);
   }
 
   #adjust(): void {

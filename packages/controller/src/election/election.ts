@@ -55,7 +55,10 @@ export class Election implements Roster {
   }
 
   get self(): Member {
-    return { ...this.#self, problem: this.#term?.failure?.message, alive: true };
+    const failure = this.#term?.failure;
+    // A problem of etcd passes, and says nothing about this controller.
+    const problem = failure?.reason.startsWith('etcd-') ? undefined : failure?.message;
+    return { ...this.#self, problem, alive: true };
   }
 
   get storeId(): string {
