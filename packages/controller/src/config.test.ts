@@ -25,6 +25,7 @@ t.test('every key has a default', async (t) => {
     gossip: { listen: '0.0.0.0:9896', encrypt: true, rotateOnRemoval: true },
     blueprints: [],
     apply: {},
+    secondFactor: { required: false },
     log: { level: 'info' },
     retention: {
       logs: { ageMs: 604_800_000, bytes: 2 * 1024 ** 3 },
