@@ -1,4 +1,3 @@
-import { setImmediate as nextTurn } from 'node:timers/promises';
 import { MemoryStore } from '../store/memory-store.js';
 import type { Store, Transaction } from '../store/store.js';
 
@@ -42,11 +41,12 @@ export class SimulatedStore {
   }
 
   /** Resolves when everything that doesn't need virtual time has happened. */
-  async settled(): Promise<void> {
-    do {
-      await Promise.all(this.#calls);
-      await nextTurn();
-    } while (this.#calls.size > 0);
+  settled(): Promise<void> {
+    return new Promise((resolve) => {
+      setImmediate(() =>
+        resolve(this.#calls.size === 0 ? undefined : Promise.all(this.#calls).then(() => this.settled())),
+      );
+    });
   }
 }
 
