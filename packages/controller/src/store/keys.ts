@@ -54,6 +54,7 @@ export const keys = {
   secret: (name: string): string => `secrets/${name}`,
   secretValues: 'secret-values/',
   secretValue: (name: string, version: string): string => `secret-values/${name}/${version}`,
+  allSecretUses: 'secret-uses/',
   secretUses: (name: string): string => `secret-uses/${name}/`,
   uploadedBlueprints: 'uploaded-blueprints/',
   uploadedBlueprint: (nameAtVersion: string): string => `uploaded-blueprints/${nameAtVersion}`,

@@ -3,7 +3,7 @@ import { parseSpec, resolveParams, runsOn, ShoalError, secretReferences } from '
 import type { Actor } from '../audit/actor.js';
 import type { NodePlace } from '../manifests/manifests.js';
 import type { Revisions } from '../manifests/revisions.js';
-import { listJson, numberKey, putJson } from '../store/json.js';
+import { decodeJson, listJson, numberKey, pagesUnder, putJson } from '../store/json.js';
 import { keys } from '../store/keys.js';
 import type { SerialQueue } from '../store/serial-queue.js';
 import type { Store, Write } from '../store/store.js';
@@ -83,18 +83,28 @@ export class Secrets {
 
   /** `check` runs first in the queue, and may refuse. */
   set(name: string, value: string, actor: Actor, check?: () => Promise<void>): Promise<SecretView> {
-    const { vault, queue, logger } = this.#parts;
+    const { vault, revisions, queue, logger } = this.#parts;
     return queue.run(async () => {
       await check?.();
       const uses = await this.#uses(name);
       await vault.set(name, value, actor.name, new Set(uses.map(({ version }) => version)));
       logger.info({ secretName: name, version: vault.newest(name), by: actor.name }, 'secret set');
-      return this.#view(name);
+      return this.#view(name, uses, (await revisions.head()).value.latest);
     });
   }
 
   async list(): Promise<readonly SecretView[]> {
-    return Promise.all(this.#parts.vault.names().map((name) => this.#view(name)));
+    const { store, vault, revisions } = this.#parts;
+    const { latest } = (await revisions.head()).value;
+    // All at once, because each read can be a request over the network.
+    const uses = new Map(vault.names().map((name): [string, SecretUse[]] => [name, []]));
+    for await (const page of pagesUnder(store, keys.allSecretUses)) {
+      for (const entry of page) {
+        const name = entry.key.slice(keys.allSecretUses.length, entry.key.lastIndexOf('/'));
+        uses.get(name)?.push(decodeJson<SecretUse>(entry));
+      }
+    }
+    return Promise.all([...uses].map(([name, own]) => this.#view(name, own, latest)));
   }
 
   /**
@@ -117,9 +127,10 @@ export class Secrets {
     const { vault, revisions, logger } = this.#parts;
     vault.check(name);
     const { latest } = (await revisions.head()).value;
-    const using = (await this.#uses(name)).map(({ revision }) => revision);
+    const uses = await this.#uses(name);
+    const using = uses.map(({ revision }) => revision);
     if (using.includes(latest) && !force) {
-      const { usedBy } = await this.#view(name);
+      const { usedBy } = await this.#view(name, uses, latest);
       const services = usedBy.map(({ service }) => service).join(', ');
       throw new ShoalError(
         'secret-in-use',
@@ -134,14 +145,12 @@ export class Secrets {
     return using;
   }
 
-  async #view(name: string): Promise<SecretView> {
-    const { vault, revisions } = this.#parts;
+  async #view(name: string, uses: readonly SecretUse[], latest: number): Promise<SecretView> {
+    const { vault } = this.#parts;
     const version = vault.newest(name) ?? '';
     const { createdAt = 0, createdBy = '' } = vault.value(name, version) ?? {};
-    const { latest } = (await revisions.head()).value;
     // Values deleted by a forced removal stay missing for their revisions, even if a new secret has the same
     // name.
-    const uses = await this.#uses(name);
     const kept = uses.filter((use) => vault.value(name, use.version) !== undefined);
     const newest = uses.find(({ revision }) => revision === latest);
     return {
