@@ -89,13 +89,18 @@ export async function stopTicker(node: Host): Promise<void> {
 
 /** All lines of a node's service `ticks` on the controller, from as many searches as needed. */
 export async function foundLines(
-  session: ConsoleSession,
+  session: Pick<ConsoleSession, 'get'>,
   node: Host,
   since: number,
   until: number,
 ): Promise<LogLine[]> {
   const query = `logs?node=${node.name}&service=ticks&since=${since}&until=${until}&limit=10000`;
-  const { lines, truncated } = await session.get<{ lines: LogLine[]; truncated: boolean }>(query);
+  const { lines, truncated, missing } = await session.get<{
+    lines: LogLine[];
+    truncated: boolean;
+    missing?: string[];
+  }>(query);
+  if (missing !== undefined) throw new Error(`the search lacks the lines of ${missing}`);
   if (!truncated) return lines;
   if (since === until) throw new Error(`more lines at ${since} than one search gives`);
   const middle = Math.floor((since + until) / 2);
