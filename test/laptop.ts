@@ -8,6 +8,7 @@ import type { Test } from 'tap';
 export interface Started {
   /** Waits for a text in its output, and returns it. */
   printed(pattern: RegExp): Promise<string>;
+  kill(signal: NodeJS.Signals): void;
   /** Its exit code, and both outputs. */
   readonly ended: Promise<{ code: number; text: string }>;
 }
@@ -30,9 +31,12 @@ export function onLaptop(t: Test, home: string, line: string, env: NodeJS.Proces
   }
   return {
     async printed(pattern) {
-      await until(`${pattern} from shoal ${line}`, () => pattern.test(text), 90_000);
+      await until(`${pattern} from shoal ${line}`, () => pattern.test(text), 90_000).catch((error) => {
+        throw new Error(`${error.message}\n${text.slice(-2000)}`);
+      });
       return pattern.exec(text)?.[0] ?? '';
     },
+    kill: (signal) => void child.kill(signal),
     ended: once(child, 'close').then(([code]) => ({ code, text })),
   };
 }

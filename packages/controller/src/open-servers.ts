@@ -70,7 +70,8 @@ export async function openServers(parts: ServersComponents, stops: Parts): Promi
   const http: HttpFront = new HttpFront({
     ...front,
     headers: commonHeaders(config.http.publicUrl),
-    readiness: createReadiness(front, () => http.isAttached),
+    // A leader that is cut off from etcd may have a successor that it doesn't know.
+    readiness: createReadiness(front, () => http.isAttached && roster?.storeProblem() === undefined),
     own: shared && (await followerRoutes(parts)),
   });
   const { Enrollment, Link, Operations } = proto();

@@ -26,6 +26,7 @@ function cluster(failures: Record<string, ErrorReason>, down: string[] = []) {
 
 t.test('a read is repeated once, at the next controller', async (t) => {
   t.equal(await cluster({ a: 'server-unreachable' }).read(), 'b');
+  t.equal(await cluster({ a: 'etcd-unreachable' }).read(), 'b');
   await t.rejects(cluster({ a: 'leader-changed', b: 'leader-unavailable' }).read(), {
     name: 'ShoalError',
     reason: 'leader-unavailable',
@@ -38,6 +39,10 @@ t.test('a read is repeated once, at the next controller', async (t) => {
 
 t.test('a change is repeated only if no leader has received it', async (t) => {
   t.equal(await cluster({ a: 'leader-unavailable' }).change(), 'b');
+  await t.rejects(cluster({ a: 'etcd-no-quorum' }).change(), {
+    name: 'ShoalError',
+    reason: 'etcd-no-quorum',
+  });
   for (const reason of ['server-unreachable', 'change-outcome-unknown'] as const) {
     const { change, asked } = cluster({ a: reason });
     await t.rejects(change(), { name: 'ShoalError', reason: 'change-outcome-unknown' });

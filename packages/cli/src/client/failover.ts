@@ -16,7 +16,13 @@ export interface FailoverComponents {
 }
 
 /** Errors that another controller may not have. */
-const ofOneController = ['server-unreachable', 'leader-unavailable', 'leader-changed'];
+const ofOneController = [
+  'server-unreachable',
+  'leader-unavailable',
+  'leader-changed',
+  'etcd-unreachable',
+  'etcd-no-quorum',
+];
 
 /**
  * A client that goes to the next controller when one fails. It repeats a call there once, unless that is a change
@@ -67,8 +73,9 @@ export function withFailover({ controllers, choose, open }: FailoverComponents):
     } catch (thrown) {
       const error = ShoalError.from(thrown);
       if (!leaveAfter(connection, error)) throw error;
-      if (error.reason !== 'leader-unavailable' && !onlyReads(operation)) throw outcomeUnknown();
-      if (isLast) throw error;
+      const canRepeat = onlyReads(operation) || error.reason === 'leader-unavailable';
+      if (!canRepeat && error.reason === 'server-unreachable') throw outcomeUnknown();
+      if (!canRepeat || isLast) throw error;
       return tryCall(operation, send, true);
     }
   };

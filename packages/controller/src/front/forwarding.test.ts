@@ -256,6 +256,14 @@ t.test(
   },
 );
 
+t.test("balancers drop a leader that can't use etcd, but keep the followers that reach it", async (t) => {
+  const { a, b, elect } = await startFronts(t);
+  lead(a, 'a');
+  elect(() => 'a', new ShoalError('etcd-no-quorum', 'etcd has no quorum'));
+  t.match(await ask(a, 'GET', '/readyz'), { error: { message: 'etcd has no quorum' } });
+  t.same(await ask(b, 'GET', '/readyz'), { status: 'follower' });
+});
+
 t.test('a call reaches the named controller, even if one of its addresses leads to another', async (t) => {
   const { a, b, c, members } = await startFronts(t);
   members[0]?.grpc.unshift(c.addresses.grpc);
