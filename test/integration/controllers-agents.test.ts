@@ -111,7 +111,9 @@ t.test('every controller reports on the others and on etcd, even without etcd', 
   await until('the outage', async () =>
     (await metricsOf(follower)).includes('shoal_controller_has_leader 0'),
   );
-  await leader.stop();
+  await until('the leader to notice', () => leader.roster?.storeProblem());
+  t.match(await metricsOf(leader), 'shoal_controller_has_leader 0');
+  t.match(await output(leader, 'controller', 'ls'), /c1 +unknown .*knows no leader/s);
   const alone = await output(follower, 'controller', 'ls');
   t.comment(alone);
   t.match(alone, /c3 +unknown .*Controller c3 knows no leader.*etcd/s);

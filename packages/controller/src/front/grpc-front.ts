@@ -72,6 +72,9 @@ export class GrpcFront {
       shared.peers.caller(call);
       presentClient(call);
     }
+    // A leader needs the store to check credentials.
+    if (!isRelayed && shared?.roster.storeProblem() !== undefined && (await this.#isOwnList(received)))
+      return this.#sendOwnList(received);
     const handlers = this.#local.current;
     if (handlers !== undefined) return this.#serve(handlers, received);
     if (shared === undefined || !(isRelayed || isLink(method.path))) return this.#route(received);
@@ -81,25 +84,34 @@ export class GrpcFront {
   }
 
   async #route(received: ReceivedCall): Promise<void> {
-    const { router, shared, follower } = this.#parts;
-    const { call, callback, isRead } = received;
+    const { router, shared } = this.#parts;
+    const { call, isRead } = received;
     const left = new AbortController();
     call.once('cancelled', () => left.abort());
-    const isOwnList =
-      callback !== undefined && operationOf(call) === 'controller.list' && (await follower.isAdmin(call));
-    const list = isOwnList ? follower.list : undefined;
+    const isOwnList = await this.#isOwnList(received);
     try {
       await router.route(this.#local, {
         isRead,
         signal: left.signal,
-        waitMs: list === undefined ? undefined : 0,
+        waitMs: isOwnList ? 0 : undefined,
         serve: (handlers) => this.#serve(handlers, received),
         forward: async (attempt) => shared && forwardGrpc(received, attempt, shared.peers),
       });
     } catch (thrown) {
-      if (list === undefined) throw thrown;
-      callback?.(null, { outputJson: Buffer.from(JSON.stringify(await list())) });
+      if (!isOwnList) throw thrown;
+      await this.#sendOwnList(received);
     }
+  }
+
+  async #isOwnList({ call, callback }: ReceivedCall): Promise<boolean> {
+    const { list, isAdmin } = this.#parts.follower;
+    return (
+      list !== undefined && callback !== undefined && operationOf(call) === 'controller.list' && isAdmin(call)
+    );
+  }
+
+  async #sendOwnList({ callback }: ReceivedCall): Promise<void> {
+    callback?.(null, { outputJson: Buffer.from(JSON.stringify(await this.#parts.follower.list?.())) });
   }
 
   #serve(handlers: Handlers, received: ReceivedCall): void {

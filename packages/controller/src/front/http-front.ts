@@ -78,7 +78,9 @@ export class HttpFront {
     const path = pathOf(request);
     if (path === '/readyz' && isRead(request))
       return this.#send(response, 200, JSON.stringify(await readiness()));
-    const routes = this.#local.current;
+    // A leader's own metrics need the store.
+    const isCutOff = path === '/metrics' && this.#parts.shared?.roster.storeProblem() !== undefined;
+    const routes = isCutOff ? undefined : this.#local.current;
     if (routes !== undefined) return this.#serve(routes, request, response);
     if (own !== undefined && isRead(request) && !path.startsWith('/api/')) {
       if (path !== '/metrics') return own.pages(request, response);
