@@ -52,12 +52,15 @@ export async function start(
 }
 
 /** A directory with the blueprint, under each of these names. */
-export const fixture = (t: Test, names: readonly string[] = ['web']): string =>
-  t.testdir({
+export function fixture(t: Test, names: readonly string[] = ['web']): string {
+  // Unless a teardown is registered first, tap deletes the directory while controllers still write to it.
+  t.teardown(() => undefined);
+  return t.testdir({
     blueprints: Object.fromEntries(
       names.map((name) => [name, { 'blueprint.yaml': blueprint.replaceAll('web', name) }]),
     ),
   });
+}
 
 /** Enrolled and connected agents. */
 export async function agents(

@@ -39,21 +39,21 @@ function renewRegularly(
 ): void {
   const { leases, nodes } = state;
   const renewal = setInterval(() => renewLeases({ leases, nodes, logger }, leases.renewAfterMs), renewalMs);
+  let keeping: Promise<unknown> | undefined;
   const keep = (): void => {
-    if (roster?.storeProblem() !== undefined) return;
-    keepCredentials().catch((error: unknown) =>
+    if (roster?.isLeading() === false || roster?.storeProblem() !== undefined) return;
+    keeping = keepCredentials().catch((error: unknown) =>
       logger.error({ err: error }, 'admin credentials not renewed'),
     );
   };
   const credentials = setInterval(keep, credentialsMs);
   // The file lists all controllers.
-  const unsubscribe = roster?.onChange(() => {
-    if (roster.isLeading() && roster.storeProblem() === undefined) keep();
-  });
-  stops.add('housekeeping', () => {
+  const unsubscribe = roster?.onChange(keep);
+  stops.add('housekeeping', async () => {
     unsubscribe?.();
     clearInterval(renewal);
     clearInterval(credentials);
+    await keeping;
   });
 }
 

@@ -60,11 +60,15 @@ async function keepCredentials(foundation: Foundation, election: Election, stops
   const commandAddresses = new CommandAddresses({ ...config.grpc, listen: servers.addresses.grpc }, election);
   const keeper = new AdminCredentialsKeeper({ ...foundation, commandAddresses });
   const path = await waitForEtcd(foundation, () => keeper.keep());
+  let keeping: Promise<unknown> | undefined;
   const timer = setInterval(() => {
     if (election.isLeading() || election.storeProblem() !== undefined) return;
-    keeper.keep().catch((err: unknown) => logger.error({ err }, 'admin credentials not renewed'));
+    keeping = keeper.keep().catch((err: unknown) => logger.error({ err }, 'admin credentials not renewed'));
   }, credentialsMs);
-  stops.add('admin credentials', () => clearInterval(timer));
+  stops.add('admin credentials', async () => {
+    clearInterval(timer);
+    if (election.storeProblem() === undefined) await keeping;
+  });
   return path;
 }
 
