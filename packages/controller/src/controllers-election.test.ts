@@ -1,4 +1,5 @@
 import { once } from 'node:events';
+import { existsSync } from 'node:fs';
 import { rm, writeFile } from 'node:fs/promises';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
@@ -88,8 +89,17 @@ t.test('a removed controller stops and stays out, but its name is free', async (
   const refusal = { reason: 'controller-removed', message: 'Controller c2 was removed from the cluster' };
   await t.rejects(async () => second.ended, refusal);
   await second.stop();
+  await rm(second.credentialsFile);
   await t.rejects(cluster.start(1), refusal);
+  t.notOk(existsSync(second.credentialsFile), 'it issues itself no new credentials');
   await t.resolves(cluster.start(2, { config: { name: 'c2' } }));
+});
+
+t.test("a former leader can't remove a controller", async (t) => {
+  const cluster = await startControllers(t, { etcd, count: 2 });
+  const former = await cluster.leader();
+  await cluster.changeLeader();
+  await t.rejects(async () => former.roster?.remove('c2'), { message: /this controller still leads$/ });
 });
 
 t.test('a data directory with an embedded store is refused', async (t) => {

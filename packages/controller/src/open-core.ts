@@ -139,7 +139,7 @@ export async function openCore(foundation: Foundation, leadership: Leadership, s
   stops.add('takeover', () => takeover.stop());
   const unsubscribe = roster?.onChange(() => takeover.followersChanged());
   stops.add('addresses of followers', () => unsubscribe?.());
-  pauseOnLapse(leadership, { ...state, membership, takeover });
+  stops.add('pauses', pauseOnLapse(leadership, { ...state, membership, takeover }));
   const isPaused = () => takeover.role !== 'active' || state.holds.isHeld;
   const configFile = configFileOf(options);
   const backups = new Backups({ config, configFile, isPaused, store, cluster, timeline, logger, now });

@@ -12,9 +12,14 @@ interface Paused {
   readonly takeover: Pick<Takeover, 'role'>;
 }
 
-/** While another controller may lead, work waits, and the gossip name `controller` is left to that one. */
-export function pauseOnLapse(permit: Permit, { holds, membership, takeover }: Paused): void {
+/**
+ * While another controller may lead, work waits, and the gossip name `controller` is left to that one. After the
+ * returned function is called, nothing is resumed.
+ */
+export function pauseOnLapse(permit: Permit, { holds, membership, takeover }: Paused): () => void {
+  let isStopping = false;
   permit.onChange((lapse) => {
+    if (isStopping && lapse === undefined) return;
     membership.suspend(lapse !== undefined || takeover.role === 'standby');
     if (lapse === undefined) return holds.release(code);
     const notice = createNotice({
@@ -26,4 +31,7 @@ export function pauseOnLapse(permit: Permit, { holds, membership, takeover }: Pa
     });
     holds.set({ notice, allows: [], pause: lapse });
   });
+  return () => {
+    isStopping = true;
+  };
 }

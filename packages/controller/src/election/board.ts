@@ -94,6 +94,12 @@ export class Board {
     await this.#client.txn({ when, writes }, call);
   }
 
+  /** Writes only if this term still lasts. Returns whether it did. */
+  async commitIn(term: number, writes: readonly EtcdWrite[]): Promise<boolean> {
+    const when = [{ key: boardKeys.leader, createRevision: term }];
+    return (await this.#client.txn({ when, writes }, call)).succeeded;
+  }
+
   /** Reports changes until the signal aborts. */
   watch(signal: AbortSignal, onChange: () => void): void {
     void observe(this.#client, prefix, { signal, onChange });

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
 import { ShoalError } from '@shoal/common';
+import { unconfirmedError } from '../roster/leadership.js';
 import type { Leader, Member, Roster } from '../roster/roster.js';
 import { putJson } from '../store/json.js';
 import {
@@ -12,7 +13,7 @@ import {
   unchanged,
   valueIn,
 } from './board.js';
-import { Registration, type RegistrationComponents, removeMember } from './registration.js';
+import { Registration, type RegistrationComponents, refuseRemoved, removeMember } from './registration.js';
 import { chooseSuccessor, waitBeforeStanding } from './successor.js';
 import { Term, type TermComponents } from './term.js';
 
@@ -101,7 +102,8 @@ export class Election implements Roster {
   }
 
   async remove(name: string): Promise<void> {
-    await removeMember(this.#parts.board, name);
+    if (this.#term === undefined) throw unconfirmedError();
+    await removeMember(this.#parts.board, name, this.#term.number);
     this.#standing = {
       ...this.#standing,
       members: this.#standing.members.filter((one) => one.name !== name),
@@ -120,9 +122,10 @@ export class Election implements Roster {
     return successor;
   }
 
-  /** Reads the board once, before `run`. */
+  /** Reads the board once, before `run`. @throws ShoalError `controller-removed` */
   async look(): Promise<void> {
     this.#standing = await this.#parts.board.read();
+    refuseRemoved(this.#standing, this.#self);
   }
 
   /** Changes what this controller publishes about itself. */

@@ -1,4 +1,5 @@
 import { type Logger, ShoalError } from '@shoal/common';
+import { unconfirmedError } from '../roster/leadership.js';
 import { putJson } from '../store/json.js';
 import { type Board, boardKeys, type MemberRecord, putLeased, type Standing, unchanged } from './board.js';
 import { memberNamed } from './successor.js';
@@ -46,7 +47,7 @@ export class Registration {
    */
   async publish(standing: Standing, self: MemberRecord): Promise<'current' | 'written' | 'waiting'> {
     const { board, ttlS, checkCluster } = this.#parts;
-    if (standing.entries.has(boardKeys.removed(self))) throw removedError(self.name);
+    refuseRemoved(standing, self);
     const listed = standing.members.find(({ name }) => name === self.name);
     if (listed?.alive && listed.lease !== this.#lease) return this.#waitFor(listed);
     this.#takenSince = undefined;
@@ -86,24 +87,24 @@ export class Registration {
   }
 }
 
-function removedError(name: string): ShoalError {
-  return new ShoalError('controller-removed', `Controller ${name} was removed from the cluster`, {
+/** @throws ShoalError `controller-removed` */
+export function refuseRemoved({ entries }: Standing, self: MemberRecord): void {
+  if (!entries.has(boardKeys.removed(self))) return;
+  throw new ShoalError('controller-removed', `Controller ${self.name} was removed from the cluster`, {
     hint: 'Turn it off with "systemctl disable --now shoal-controller", or add it again with "shoal controller add".',
   });
 }
 
 /**
  * Takes a controller off the board for good. Its name is free for another data directory.
- * @throws ShoalError `controller-not-found`
+ * @throws ShoalError `controller-not-found`; `leadership-unconfirmed` if the caller's term has ended
  */
-export async function removeMember(board: Board, name: string): Promise<void> {
+export async function removeMember(board: Board, name: string, term: number): Promise<void> {
   const member = memberNamed((await board.read()).members, name);
-  await board.commit(
-    [],
-    [
-      { type: 'delete', key: boardKeys.member(name) },
-      { type: 'delete', key: boardKeys.alive(name) },
-      putJson(boardKeys.removed(member), true),
-    ],
-  );
+  const isRemoved = await board.commitIn(term, [
+    { type: 'delete', key: boardKeys.member(name) },
+    { type: 'delete', key: boardKeys.alive(name) },
+    putJson(boardKeys.removed(member), true),
+  ]);
+  if (!isRemoved) throw unconfirmedError();
 }

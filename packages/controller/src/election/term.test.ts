@@ -59,3 +59,16 @@ t.test("a part that doesn't stop can't hold up the next leader", async (t) => {
   await until('it is over', () => term.isOver);
   t.equal(term.isHeld(), false);
 });
+
+t.test('an opening that hangs gives way, and says why', async (t) => {
+  const term = new Term(1, later(), {
+    board: { storeOf: async () => new MemoryStore() },
+    lead: () => new Promise(() => undefined),
+    storeProblem: () => undefined,
+    changed: () => undefined,
+    logger: createLogger({ name: 'test', level: 'silent' }),
+    openMs: 10,
+  });
+  await until('it is over', () => term.isOver);
+  t.match(term.failure?.message, /took too long$/);
+});

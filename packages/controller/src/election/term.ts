@@ -6,6 +6,8 @@ import type { Board } from './board.js';
 
 /** Time for a leader to store what it has in memory, before the next one is elected anyway, ms. */
 const finishMs = 4000;
+/** Time to open, which can include a copy of the whole store, ms. */
+const openMs = 300_000;
 
 export interface TermComponents {
   readonly board: Pick<Board, 'storeOf'>;
@@ -15,10 +17,18 @@ export interface TermComponents {
   /** Called after each change of `phase` or `doubt`. */
   readonly changed: () => void;
   readonly logger: Logger;
+  /** For tests. */
+  readonly openMs?: number;
 }
 
 /** `over`: it can't act anymore, but some of its parts are still stopping. */
 type Phase = 'opening' | 'open' | 'finishing' | 'over' | 'closed';
+
+function tooSlowError(): ShoalError {
+  return new ShoalError('leader-unavailable', "Opening the cluster's state took too long", {
+    hint: 'Check the disks and network folders that this controller uses, then restart it.',
+  });
+}
 
 /** One period in which this controller leads. */
 export class Term implements Permit {
@@ -85,6 +95,7 @@ export class Term implements Permit {
   }
 
   async #open(): Promise<void> {
+    const late = setTimeout(() => this.#fail(tooSlowError()), this.#parts.openMs ?? openMs).unref();
     try {
       const store = await this.#openStore();
       if (this.#phase !== 'opening') return;
@@ -94,9 +105,15 @@ export class Term implements Permit {
       );
       if (this.#phase === 'opening') this.#enter('open');
     } catch (thrown) {
-      if (this.isHeld()) this.failure = ShoalError.from(thrown);
-      this.abandon();
+      this.#fail(thrown);
+    } finally {
+      clearTimeout(late);
     }
+  }
+
+  #fail(thrown: unknown): void {
+    if (this.isHeld()) this.failure = ShoalError.from(thrown);
+    this.abandon();
   }
 
   /** While the permit has lapsed, writes fail at once instead of waiting for etcd. */

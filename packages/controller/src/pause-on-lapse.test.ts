@@ -1,0 +1,24 @@
+import { t } from 'tap';
+import { Holds } from './nodes/holds.js';
+import { pauseOnLapse } from './pause-on-lapse.js';
+import { type Permit, unconfirmedError } from './roster/leadership.js';
+
+t.test("a lapse that ends while the leader stops doesn't start the gossip again", async (t) => {
+  const listeners = new Set<Parameters<Permit['onChange']>[0]>();
+  const onChange: Permit['onChange'] = (listener) => {
+    listeners.add(listener);
+    return () => listeners.delete(listener);
+  };
+  const suspended: boolean[] = [];
+  const membership = { suspend: (isSuspended: boolean) => void suspended.push(isSuspended) };
+  const stop = pauseOnLapse(
+    { isHeld: () => true, onChange },
+    { holds: new Holds(), membership, takeover: { role: 'active' } },
+  );
+  for (const listener of listeners) listener(unconfirmedError());
+  stop();
+  for (const listener of listeners) listener(undefined);
+  t.same(suspended, [true]);
+  for (const listener of listeners) listener(unconfirmedError());
+  t.same(suspended, [true, true], 'a new lapse still suspends it');
+});
