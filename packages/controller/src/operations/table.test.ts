@@ -192,7 +192,7 @@ t.test('every operation, as every role, over gRPC and HTTP', async (t) => {
       await t.test(`${row.name} by ${name}`, async (t) => {
         t.same(await ask(row, undefined), { code: 'unauthenticated' }, 'nobody');
         for (const role of roles) {
-          const before = await api.dispatcher.audit.list(1000);
+          const before = await api.dispatcher.audit.list(20);
           const answer = await ask(row, role);
           if (allowed(row, role)) {
             t.ok('output' in answer, `${role} may: ${JSON.stringify(answer)}`);
@@ -203,7 +203,10 @@ t.test('every operation, as every role, over gRPC and HTTP', async (t) => {
             );
           } else t.same(answer, { code: 'permission_denied' }, role);
           const known = new Set(before.map(({ id }) => id));
-          const records = (await api.dispatcher.audit.list(1000)).filter(({ id }) => !known.has(id));
+          // The count of the requests without a login is written once a minute.
+          const records = (await api.dispatcher.audit.list(10)).filter(
+            ({ id, actor }) => !known.has(id) && actor !== '',
+          );
           const own = auditedByPart.includes(row.name) && allowed(row, role);
           t.equal(
             records.length,
