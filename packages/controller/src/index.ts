@@ -8,5 +8,6 @@ export {
 } from './config.js';
 export { type ControllerOptions, type RunningController, startController } from './controller.js';
 export { type AddResult, addController } from './moving/add-controller.js';
+export { type EtcdReport, examineStore } from './moving/examine-store.js';
 export { type MigrateOptions, type MigrateResult, migrateCluster } from './moving/migrate.js';
 export { runController } from './run.js';

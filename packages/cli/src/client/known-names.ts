@@ -41,6 +41,7 @@ export async function sourceNames(client: ControllerClient, service?: string): P
 /** Kinds of names that only the controller knows. */
 export type NameKind =
   | 'nodes'
+  | 'controllers'
   | 'sites'
   | 'users'
   | 'services'
@@ -56,6 +57,8 @@ const newestRevisions = 20;
 /** All names of a kind. `service`: only the log sources of this service. */
 export async function namesOf(client: ControllerClient, kind: NameKind, service?: string): Promise<string[]> {
   switch (kind) {
+    case 'controllers':
+      return sorted((await client.call('controller.list', {})).controllers.map(({ name }) => name));
     case 'nodes':
       return sorted((await client.call('node.list', {})).nodes.map(({ name }) => name));
     case 'sites':

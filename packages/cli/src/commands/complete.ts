@@ -39,6 +39,8 @@ const argumentKinds: Readonly<Record<string, readonly (NameKind | 'contexts' | '
   login: ['nothing'],
   'context use': ['contexts'],
   'context rm': ['contexts'],
+  'controller add': ['nothing'],
+  'controller rm': ['controllers'],
   'node show': ['nodes'],
   'node rm': ['nodes'],
   'node drain': ['nodes'],

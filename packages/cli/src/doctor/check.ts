@@ -13,6 +13,7 @@ export type Topic =
   | 'port'
   | 'process'
   | 'status'
+  | 'store'
   | 'udp'
   | 'version';
 

@@ -110,7 +110,8 @@ function statusChecks({ notices, warnings, license }: StatusView): Check[] {
   return checks.length > 0 ? checks : [ok('status', 'The controller reports no problems')];
 }
 
-function noticeCheck({ code, severity, text, actions }: Notice): Check {
+/** A notice as a warning or a problem. */
+export function noticeCheck({ code, severity, text, actions }: Notice): Check {
   return (severity === 'critical' ? problem : warning)(
     topics[code] ?? 'status',
     text,

@@ -1,6 +1,9 @@
+import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { formatAddress, lockHolder, parseAddress } from '@shoal/common';
-import { type Check, type Examination, ok, problem, warning } from './check.js';
+import type { ControllerConfig, EtcdReport } from '@shoal/controller';
+import { type Check, type Examination, failed, ok, problem, warning } from './check.js';
+import { noticeCheck } from './examine-cluster.js';
 import { checkDataDirectory, checkSecretFiles } from './files.js';
 import { accepts, checkPort } from './ports.js';
 import { secretFiles } from './secrets.js';
@@ -17,6 +20,10 @@ export async function examineController(configFile: string): Promise<ExaminedCon
   const { dataDir, grpc } = config;
   const pid = await lockHolder(dataDir);
   const runs = pid !== undefined;
+  const { etcd, storeChecks } = await checkStore(config);
+  // Only the leader takes part in the gossip.
+  const follows = runs && config.store?.etcd !== undefined && etcd?.leader !== (config.name ?? hostname());
+  const ports = (['grpc', 'http', 'gossip'] as const).filter((key) => key !== 'gossip' || !follows);
   const checks = await Promise.all([
     ok('configuration', `${configFile} is valid`),
     runs
@@ -28,17 +35,36 @@ export async function examineController(configFile: string): Promise<ExaminedCon
         ),
     checkDataDirectory(dataDir),
     checkSecretFiles(secretFiles(config)),
-    ...(['grpc', 'http', 'gossip'] as const).map((key) =>
-      checkPort(`${key}.listen`, config[key].listen, runs),
-    ),
+    storeChecks,
+    ...ports.map((key) => checkPort(`${key}.listen`, config[key].listen, runs)),
     ...(runs ? grpc.advertise : []).map((address) => checkAdvertised(address, grpc.listen)),
   ]);
   return {
     scope: 'controller',
     checks: checks.flat(),
-    details: { config },
+    details: { config, etcd },
     credentialsFile: join(dataDir, 'admin-credentials.json'),
   };
+}
+
+async function checkStore(config: ControllerConfig): Promise<{ etcd?: EtcdReport; storeChecks: Check[] }> {
+  const { examineStore } = await import('@shoal/controller');
+  try {
+    const etcd = await examineStore(config);
+    if (etcd === undefined) return { storeChecks: [] };
+    const { prefix, members, notices } = etcd;
+    const reached = `${members.filter(({ reachable }) => reachable).length} of ${members.length}`;
+    const found = ok(
+      'store',
+      `The cluster is in etcd under ${prefix}, and this host reaches ${reached} endpoints`,
+    );
+    return {
+      etcd,
+      storeChecks: [found, ...notices.map((notice): Check => ({ ...noticeCheck(notice), topic: 'store' }))],
+    };
+  } catch (thrown) {
+    return { storeChecks: [failed('store', thrown, 'Check dataDir and store.etcd in controller.yaml')] };
+  }
 }
 
 /** Only a warning, because a host behind address translation may not reach its own public address. */

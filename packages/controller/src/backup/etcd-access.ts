@@ -1,6 +1,7 @@
 import { hostname } from 'node:os';
 import { listed, lockHolder, ShoalError } from '@shoal/common';
 import { type EtcdSettings, prefixOf } from '../config/store-settings.js';
+import type { EtcdHealth } from '../etcd/index.js';
 import type { Member } from '../roster/roster.js';
 import { type CopyProgress, copyData, type DataSize } from '../store/copy.js';
 import { getJson, putJson } from '../store/json.js';
@@ -14,6 +15,9 @@ export interface EtcdAccess {
   readonly prefix: string;
   readonly store: Store;
   members(): Promise<readonly Member[]>;
+  /** The name of the leading controller. */
+  leader(): Promise<string | null>;
+  health(): Promise<EtcdHealth>;
   mark(): Promise<MoveMark | undefined>;
   setMark(mark: MoveMark | undefined): Promise<void>;
 }
@@ -27,7 +31,7 @@ export async function withEtcd<T>(
   key: Buffer,
   use: (etcd: EtcdAccess) => Promise<T>,
 ): Promise<T> {
-  const { EtcdClient, EtcdStore, checkPrefix, claimPrefix } = await import('../etcd/index.js');
+  const { EtcdClient, EtcdStore, checkPrefix, claimPrefix, health } = await import('../etcd/index.js');
   const { Board } = await import('../election/board.js');
   const client = await EtcdClient.open(settings, key);
   try {
@@ -37,6 +41,8 @@ export async function withEtcd<T>(
       prefix: prefixOf(settings),
       store,
       members: async () => (await new Board(client).read()).members,
+      leader: async () => (await new Board(client).read()).leader?.name ?? null,
+      health: () => health(client, Date.now()),
       mark: async () => (await getJson<MoveMark>(store, keys.move))?.value,
       async setMark(mark) {
         await claimPrefix(client);

@@ -43,6 +43,11 @@ export async function refuseMovedStore(store: Store): Promise<void> {
  */
 export async function prepareDirectoryForEtcd(dataDir: string): Promise<void> {
   await applyStagedData(dataDir);
+  refuseEmbeddedStore(dataDir);
+}
+
+/** @throws ShoalError `store-not-migrated` */
+export function refuseEmbeddedStore(dataDir: string): void {
   if (!existsSync(storeFileIn(dataDir))) return;
   throw new ShoalError(
     'store-not-migrated',
