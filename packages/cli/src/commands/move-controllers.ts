@@ -135,7 +135,7 @@ export function addMoveCommands(controller: Command): void {
     .command('rm <controller>')
     .alias('remove')
     .description("Copy a controller's logs and metrics to the leader, and remove it")
-    .option('--force', 'Remove it even if it is down; its logs and metrics will be missing')
+    .option('--force', "Remove it even if its logs and metrics can't be copied")
     .option('-y, --yes', "Don't ask for confirmation")
     .action(action(remove));
 }

@@ -41,7 +41,7 @@ t.test('only the leader makes backups, and a restore needs all controllers stopp
   await addController({
     configFile: second.configFile,
     server: leader.addresses.grpc,
-    ...(await controllerChanges.createToken('ann')),
+    ...(await controllerChanges.createToken(admin)),
   });
   const follower = await second.start();
   await until('the scheduled backup', async () => (await backups.list()).backups.length === 1);

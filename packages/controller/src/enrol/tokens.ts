@@ -7,6 +7,7 @@ import {
   ShoalError,
   type TokenView,
 } from '@shoal/common';
+import { isLinkValid, type Link } from '../access/links.js';
 import { getJson, listJson, putJson, type Stored, updateJson } from '../store/json.js';
 import { keys } from '../store/keys.js';
 import { isRestored } from '../store/restored.js';
@@ -27,6 +28,8 @@ export interface TokenRecord {
   readonly for?: 'controller';
   /** Hash of the secret of the new controller that used it. */
   readonly usedBy?: string;
+  /** A controller's token ends with its creator's rights. */
+  readonly origin?: Omit<Link, 'hash'> | undefined;
 }
 
 /** The token as operations return it. */
@@ -100,6 +103,7 @@ export class Tokens {
     uses: number;
     createdBy: string;
     for?: 'controller';
+    origin?: TokenRecord['origin'];
   }): Promise<TokenView & { token: string }> {
     const secret = randomBytes(24).toString('base64url');
     const now = this.#now();
@@ -112,7 +116,7 @@ export class Tokens {
       uses: options.uses,
       used: 0,
       revokedAt: null,
-      ...(options.for && { for: options.for }),
+      ...(options.for && { for: options.for, origin: options.origin }),
     };
     await this.#store.transact({ writes: [putJson(keys.token(record.secretHash), record)] });
     const { id: clusterId, caFingerprint } = this.#cluster;
@@ -181,6 +185,13 @@ export class Tokens {
       ? undefined
       : await getJson<TokenRecord>(this.#store, key);
     const token = checkUsable(stored?.value, this.#now(), stored?.value.usedBy === usedBy, 'controller');
+    if (!(await isLinkValid(this.#store, { ...token.origin, hash: token.secretHash }, this.#now()))) {
+      throw new ShoalError(
+        'join-token-revoked',
+        `The creator of the join token ${token.id} is no longer an admin`,
+        { hint: 'Create a new one: shoal controller token' },
+      );
+    }
     return {
       token,
       compare: { key, modRevision: stored?.modRevision ?? 0 },

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { until } from '@shoal/common/testing/until';
 import t, { type Test } from 'tap';
 import { readClusterFiles } from '../backup/records.js';
-import { agents, fixture } from '../controller.test.support.js';
+import { admin, agents, fixture } from '../controller.test.support.js';
 import { startEtcd } from '../etcd/etcd.test.support.js';
 import { enroll } from '../link/fake-agent.test.support.js';
 import { type AddOptions, addController } from './add-controller.js';
@@ -22,7 +22,7 @@ async function cluster(t: Test) {
   });
   await first.migrate('etcd');
   const leader = await first.start();
-  const newToken = () => leader.parts.controllerChanges.createToken('ann');
+  const newToken = () => leader.parts.controllerChanges.createToken(admin);
   const { token } = await newToken();
   const add = ({ configFile }: TestHost, more?: Partial<AddOptions>) =>
     addController({ configFile, server: leader.addresses.grpc, token, ...more });
@@ -75,9 +75,11 @@ t.test('only a valid token for a controller of this cluster gets the keys', asyn
     message: /truncated/,
     hint: /shoal controller token/,
   });
+  await leader.parts.adminCredentials.rotate();
+  await t.rejects(add(second), /is no longer an admin/);
   const other = await second.start();
   await t.rejects(add(second, { server: other.addresses.grpc }), /from another CA/);
-  await t.rejects(other.parts.controllerChanges.createToken('ann'), /uses the embedded store/);
+  await t.rejects(other.parts.controllerChanges.createToken(admin), /uses the embedded store/);
 });
 
 t.test('a host that is in use or not ready stays as it is, and can try again', async (t) => {

@@ -5,6 +5,8 @@ import {
   type OperationOutput,
   ShoalError,
 } from '@shoal/common';
+import { creatorOf } from '../access/links.js';
+import type { Actor } from '../audit/actor.js';
 import { type AuditRecord, auditWrite, createAuditLog, outcomeOf } from '../audit/audit.js';
 import type { Backups } from '../backup/backups.js';
 import { type ControllerConfigSources, readControllerSettings } from '../config.js';
@@ -50,10 +52,11 @@ export class ControllerChanges {
   }
 
   /** A token for one new controller, and this controller's addresses. */
-  async createToken(createdBy: string): Promise<NewTokenView & { addresses: readonly string[] }> {
+  async createToken(actor: Actor): Promise<NewTokenView & { addresses: readonly string[] }> {
     const addresses = this.#roster().self.grpc;
+    const creator = { createdBy: actor.name, origin: await creatorOf(this.#parts.store, actor) };
     return {
-      ...(await this.#parts.tokens.create({ ttlMs: tokenTtlMs, uses: 1, createdBy, for: 'controller' })),
+      ...(await this.#parts.tokens.create({ ttlMs: tokenTtlMs, uses: 1, ...creator, for: 'controller' })),
       addresses,
     };
   }
@@ -117,13 +120,14 @@ export class ControllerChanges {
         },
       );
     }
-    const historyBytes = alive ? (await history.takeOver(name, { signal })).bytes : null;
+    const copying = alive ? history.takeOver(name, { signal }) : undefined;
+    const historyBytes = (await (force ? copying?.catch(() => undefined) : copying))?.bytes ?? null;
     signal.throwIfAborted();
     await roster.remove(name);
     timeline.add({
       kind: 'controller-changed',
       by,
-      text: `Controller ${name} was removed${alive ? '' : ' without its logs and metrics'}`,
+      text: `Controller ${name} was removed${historyBytes !== null ? '' : ' without its logs and metrics'}`,
     });
     return { name, leader: roster.self.name, historyBytes };
   }

@@ -10,7 +10,7 @@ export const controllerChangeOperations: Rows<ControllerChangeOperations> = {
     stream: false,
     http: { method: 'POST', path: '/controller/token' },
     audit: { input: () => ({}) },
-    run: (_input, { parts, actor }) => parts.controllerChanges.createToken(actor.name),
+    run: (_input, { parts, actor }) => parts.controllerChanges.createToken(actor),
   },
   'controller.remove': {
     name: 'controller.remove',

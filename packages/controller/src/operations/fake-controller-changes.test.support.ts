@@ -2,7 +2,7 @@ import type { OperationParts } from './parts.js';
 
 /** A cluster in which `c1` leads. */
 export const fakeControllerChanges: OperationParts['controllerChanges'] = {
-  createToken: async (createdBy) => ({
+  createToken: async ({ name: createdBy }) => ({
     id: 't1',
     token: 'shoal1.a.b',
     createdAt: 1,

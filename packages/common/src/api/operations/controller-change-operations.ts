@@ -16,13 +16,13 @@ export interface ControllerChangeOperations {
   'controller.remove': {
     input: {
       name: Name;
-      /** Remove a controller that is down, without its logs and metrics. @default false */
+      /** Remove it even if its logs and metrics cannot be copied from it. @default false */
       force?: boolean;
     };
     output: {
       name: string;
       leader: string;
-      /** Size of the logs and metrics that the leader took over; null if the controller was down. */
+      /** Size of the logs and metrics that the leader took over; null if it could not copy them. */
       historyBytes: Integer | null;
     };
   };

@@ -3700,7 +3700,7 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
         name: { type: 'string', minLength: 1, maxLength: 200 },
         force: {
           type: 'boolean',
-          description: 'Remove a controller that is down, without its logs and metrics.',
+          description: 'Remove it even if its logs and metrics cannot be copied from it.',
           default: false,
         },
       },
@@ -3715,7 +3715,7 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
         historyBytes: {
           anyOf: [{ type: 'integer' }, { type: 'null' }],
           description:
-            'Size of the logs and metrics that the leader took over; null if the controller was down.',
+            'Size of the logs and metrics that the leader took over; null if it could not copy them.',
         },
       },
       required: ['name', 'leader', 'historyBytes'],
