@@ -133,6 +133,11 @@ async function failOver(leader: RestClient, fault: keyof typeof faults): Promise
 const rollout = (): Promise<RolloutView> => first.get('rollout');
 const gossipKeys = (): Promise<GossipKeysView> => first.get('gossip-keys');
 
+async function isInLastBatch(): Promise<boolean> {
+  const { nodes } = await rollout();
+  return nodes.length > 0 && nodes.every(({ status }) => status !== 'pending');
+}
+
 async function rolloutSucceeds(t: Test, body: string): Promise<void> {
   const view = await eventually('the rollout to end', async () => {
     const now = await rollout();
@@ -195,6 +200,8 @@ for (const [index, [fault, activity]] of rounds.entries()) {
         first.post('spec/apply', { spec: spec(body), reason: body }),
       );
       applied.unshift(body);
+      // On a busy machine, the pause below always ends during the first batch.
+      if (applied.length % 2 === 1) await eventually('the last batch', isInLastBatch);
     }
     if (activity === 'key rotation')
       await eventually(
