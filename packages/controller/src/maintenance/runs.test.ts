@@ -7,7 +7,7 @@ import { readNewestRun, readRun, storeRun } from './runs.js';
 
 function runOf(id: number, length: number): Run {
   const nodes = Array.from({ length }, (_, index) => ({ node: `web${index}`, output: 'x'.repeat(4000) }));
-  return { id, status: 'failed', endedAt: 1, nodes } as unknown as Run;
+  return { id, kind: 'system-update', by: 'ann', status: 'failed', endedAt: 1, nodes } as unknown as Run;
 }
 
 t.test('a run can be larger than a value of the store, and only changed nodes are written', async (t) => {
