@@ -157,7 +157,7 @@ test('invalid data from others is refused and does no harm', async (t) => {
       t.match(stderr, new RegExp(`error: ${key.replace('.', '\\.')}.*${address}.*(taken|in use)`));
     }
     const demo = await shoal(cwd, 'demo', '--dir', 'second', '--network', network);
-    t.match(demo, { code: 5, stderr: `error: gossip.listen: TCP ${network}.4:9896 is in use` });
+    t.match(demo, { code: 5, stderr: `error: grpc.listen: ${network}.1:9898 is already in use` });
     const metrics = await shoal(cwd, ...agentArguments(8), '--set', `metrics.listen=${network}.2:9899`);
     t.match(metrics, {
       code: 5,
