@@ -25,7 +25,7 @@ export async function withOtherWords(page: Page, check: (other: Page) => Promise
   try {
     await other.addInitScript(replaceWords);
     await other.goto(page.url());
-    await other.getByText('Lorem ipsum').first().waitFor();
+    await other.getByText('Lorem ipsum').filter({ visible: true }).first().waitFor();
     await check(other);
   } finally {
     await other.close();
