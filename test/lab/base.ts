@@ -29,6 +29,8 @@ const recipe = {
     'openssh-server',
     'openssh-client',
     'python3',
+    'python3-apt',
+    'sudo',
     'ansible-core',
   ],
   /** Not needed on a host without screen and network configuration; they only slow down the boot. */
