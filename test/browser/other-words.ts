@@ -25,7 +25,8 @@ export async function withOtherWords(page: Page, check: (other: Page) => Promise
   try {
     await other.addInitScript(replaceWords);
     await other.goto(page.url());
-    await other.getByText('Lorem ipsum').filter({ visible: true }).first().waitFor();
+    // The only such text may be in the closed list of warnings.
+    await other.getByText('Lorem ipsum').first().waitFor({ state: 'attached' });
     await check(other);
   } finally {
     await other.close();
