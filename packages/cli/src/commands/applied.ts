@@ -1,7 +1,7 @@
 import type { ApplyResult } from '@shoal/common';
 import type { ControllerClient } from '../client/client.js';
 import type { CommandContext } from '../context.js';
-import { printable } from '../output/text.js';
+import { warningText } from '../output/text.js';
 import { followRollout } from './follow-rollout.js';
 
 /**
@@ -16,7 +16,7 @@ export async function followApplied(
   { detach = false }: { readonly detach?: boolean | undefined },
 ): Promise<void> {
   for (const warning of context.json ? [] : (applied.warnings ?? [])) {
-    context.note(`${context.paint.warn('warning:')} ${printable(warning)}`);
+    context.note(warningText(warning, context.paint));
   }
   if (!applied.changed || detach) {
     context.show(applied, (a) =>

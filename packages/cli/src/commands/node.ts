@@ -6,7 +6,7 @@ import { failureLines } from '../output/failure.js';
 import { leaseText } from '../output/license.js';
 import { formatTable } from '../output/table.js';
 import type { Palette } from '../output/text.js';
-import { ago, localTime, printable, shortHash } from '../output/text.js';
+import { ago, localTime, printable, shortHash, warningText } from '../output/text.js';
 import { addDrainCommands } from './drain.js';
 import { driftState } from './drift.js';
 
@@ -141,7 +141,7 @@ export function addNodeCommands(program: Command): void {
         );
         context.show(removed, (r) => `removed ${r.name}\n`);
         for (const warning of context.json ? [] : (removed.warnings ?? []))
-          context.note(`${context.paint.warn('warning:')} ${printable(warning)}`);
+          context.note(warningText(warning, context.paint));
         if (removed.gossipKey === 'rotating' && !context.json)
           context.note(
             `${name} knows the gossip key, so it is being replaced. Progress: shoal gossip-key ls`,

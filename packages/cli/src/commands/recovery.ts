@@ -5,7 +5,7 @@ import { action, type CommandContext } from '../context.js';
 import { diffText } from '../output/changes.js';
 import { confirm } from '../output/confirm.js';
 import { formatTable } from '../output/table.js';
-import { localTime, type Palette, printable } from '../output/text.js';
+import { localTime, type Palette, printable, warningText } from '../output/text.js';
 import { followApplied } from './applied.js';
 
 interface Flags {
@@ -26,7 +26,7 @@ function comparison({ ahead, newer, warnings }: RecoveryView, paint: Palette): s
     blocks.push(`Newer state, from ${localTime(newer.at)}:\n${changes}`);
     if (newer.text !== '') blocks.push(diffText(newer.text, paint));
   }
-  blocks.push(...warnings.map((warning) => `${paint.warn('warning:')} ${printable(warning)}`));
+  blocks.push(...warnings.map((warning) => warningText(warning, paint)));
   return `${blocks.map((block) => block.trimEnd()).join('\n\n')}\n`;
 }
 

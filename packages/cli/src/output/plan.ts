@@ -2,7 +2,7 @@ import { listed, type Plan } from '@shoal/common';
 import { blueprintLines, changeLines } from './changes.js';
 import { plannedNodesText } from './planned-nodes.js';
 import { plannedRolloutText } from './planned-rollout.js';
-import { type Palette, printable } from './text.js';
+import { type Palette, printable, warningText } from './text.js';
 
 function secretLine({ name, services }: Plan['secrets'][number], paint: Palette): string {
   return `${paint.warn(`~ secret ${printable(name)}`)}: new value (${services.map(printable).join(', ')})\n`;
@@ -10,7 +10,7 @@ function secretLine({ name, services }: Plan['secrets'][number], paint: Palette)
 
 /** One line for each warning. */
 export function warningLines(warnings: readonly string[], paint: Palette): string {
-  return warnings.map((warning) => `${paint.warn('warning:')} ${printable(warning)}\n`).join('');
+  return warnings.map((warning) => `${warningText(warning, paint)}\n`).join('');
 }
 
 /** A plan in a few lines; empty if nothing changes. It has no values, because pipelines keep their output. */

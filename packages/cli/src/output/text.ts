@@ -85,3 +85,8 @@ export function printable(text: string): string {
   }
   return out;
 }
+
+/** A warning from the controller, as one line. */
+export function warningText(warning: string, paint: Palette): string {
+  return `${paint.warn('warning:')} ${printable(warning)}`;
+}
