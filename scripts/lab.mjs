@@ -1,7 +1,7 @@
 // Runs the lab tests: `npm run test:lab [-- WORD ...]`, of those whose name has one of the words. Real Debian hosts need root, a few Debian
 // packages and, the first time, the network. Where one is missing the tests are skipped, saying why; with CI=true that
-// is a failure. Two files run at a time, each with hosts of its own, because they wait most of the time; those under
-// `serial` in .taprc run alone, and with SHOAL_LAB_JOBS=1 each does. `--prepare` only makes what they start from: packages
+// is a failure. Three files run at a time, each with hosts of its own, because they wait most of the time; those in
+// `alone/` run alone, and with SHOAL_LAB_JOBS=1 each does. `--prepare` only makes what they start from: packages
 // and the hosts' file system.
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
@@ -21,8 +21,8 @@ const needed = [
   'etcd-client',
 ];
 /** Seconds that one test file may take: SHOAL_LAB_TIMEOUT, for those that can be made longer. */
-const timeout = Number(process.env.SHOAL_LAB_TIMEOUT ?? 600);
-const jobs = Number(process.env.SHOAL_LAB_JOBS ?? 2);
+const timeout = Number(process.env.SHOAL_LAB_TIMEOUT ?? 900);
+const jobs = Number(process.env.SHOAL_LAB_JOBS ?? 3);
 const lab = (name) => import(join(root, compiled, name));
 
 const problem = missingPrerequisite();

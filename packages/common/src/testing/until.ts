@@ -4,7 +4,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 export interface UntilOptions {
   /** Long enough for slow machines, ms. Default 90000. */
   readonly timeoutMs?: number;
-  /** Pause between two tries, ms. Default 10. */
+  /** Pause between two tries, ms. Default 10. After a slow try it is as long as the try, up to a second. */
   readonly intervalMs?: number;
   /** An error of the condition means "not yet". Default: it ends the wait. */
   readonly retryErrors?: boolean;
@@ -26,6 +26,7 @@ export async function until<T>(
   const { timeoutMs = 90_000, intervalMs = 10, retryErrors = false } = given;
   const deadline = performance.now() + timeoutMs;
   for (;;) {
+    const began = performance.now();
     let last: unknown;
     try {
       const value = await condition();
@@ -37,7 +38,8 @@ export async function until<T>(
     }
     if (performance.now() > deadline)
       throw new Error(`waited ${timeoutMs / 1000} s for ${what}; last: ${textOf(last)}`);
-    await pause(intervalMs);
+    // A condition that starts a program would otherwise keep a processor busy.
+    await pause(Math.max(intervalMs, Math.min(performance.now() - began, 1000)));
   }
 }
 

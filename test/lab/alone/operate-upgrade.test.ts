@@ -1,12 +1,12 @@
 import { rmSync } from 'node:fs';
 import { type UpgradePlanView, type VersionsView, version } from '@shoal/common';
 import t, { type Test } from 'tap';
-import { type Cluster, createCluster } from './cluster.js';
-import type { CommandResult } from './command.js';
-import { describeLoad, startLabLoad } from './load.js';
-import { procedure } from './procedure.js';
-import { packagesMount } from './shoal.js';
-import { buildsMount, makeBuilds, nextVersion } from './upgrade-builds.js';
+import { type Cluster, createCluster } from '../cluster.js';
+import type { CommandResult } from '../command.js';
+import { describeLoad, startLabLoad } from '../load.js';
+import { procedure } from '../procedure.js';
+import { packagesMount } from '../shoal.js';
+import { buildsMount, makeBuilds, nextVersion } from '../upgrade-builds.js';
 
 // A controller, a load balancer and its backends are upgraded under constant load: to a broken build, then to
 // a good one. For a quick run: SHOAL_LAB_NODES=3 SHOAL_LAB_RATE=50.

@@ -1,9 +1,9 @@
 import type { RolloutView } from '@shoal/common';
 import t, { type Test } from 'tap';
-import { type Cluster, createCluster } from './cluster.js';
-import type { Host } from './host.js';
-import { krakendVersions, makeKrakendPackages, offerKrakend } from './krakend.js';
-import { describeLoad, type Load, startLabLoad } from './load.js';
+import { type Cluster, createCluster } from '../cluster.js';
+import type { Host } from '../host.js';
+import { krakendVersions, makeKrakendPackages, offerKrakend } from '../krakend.js';
+import { describeLoad, type Load, startLabLoad } from '../load.js';
 
 // Two load balancers in front of three gateways, under constant load, while the gateways are changed: their
 // configuration repeatedly, their package, a configuration that they refuse, and two that they accept but
