@@ -1,3 +1,4 @@
+import { isMapping } from '../config/is-mapping.js';
 import type { DocumentPath } from '../config/yaml-document.js';
 import type { Params, ServiceSpec } from '../spec/spec.js';
 import type { Blueprint } from './blueprint.js';
@@ -47,8 +48,4 @@ function referencesIn(schema: unknown, value: unknown, path: DocumentPath): Serv
   const { properties } = schema;
   if (!isMapping(value) || !isMapping(properties)) return [];
   return Object.entries(properties).flatMap(([name, own]) => referencesIn(own, value[name], [...path, name]));
-}
-
-function isMapping(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

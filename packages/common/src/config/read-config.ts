@@ -2,6 +2,7 @@ import type { Problem } from '../errors/shoal-error.js';
 import { ShoalError } from '../errors/shoal-error.js';
 import { readTextFile } from '../text/read-text.js';
 import { environmentLayer, flagLayer } from './config-layers.js';
+import { isMapping } from './is-mapping.js';
 import { problemsError } from './problems.js';
 import { findMistakes } from './schema-mistakes.js';
 import { pointer } from './validate.js';
@@ -68,10 +69,6 @@ async function readDocument({ file, fileRequired }: ConfigSources<unknown>): Pro
       cause: thrown,
     });
   }
-}
-
-function isMapping(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 /** Merges nested mappings. Values of `over` take precedence. */

@@ -1,5 +1,6 @@
 import type { SpecChange } from '../api/views.js';
 import { formatPath } from '../config/describe-mistake.js';
+import { isMapping } from '../config/is-mapping.js';
 import { canonicalJson } from '../identity/canonical-json.js';
 import type { Spec } from './spec.js';
 
@@ -26,9 +27,4 @@ function diffValues(before: unknown, after: unknown, path: readonly string[]): S
   return canonicalJson(before) === canonicalJson(after)
     ? []
     : [{ kind: 'changed', path: where, before, after }];
-}
-
-/** Whether a value of a spec has keys. */
-export function isMapping(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

@@ -1,6 +1,6 @@
 import { formatPath } from '../config/describe-mistake.js';
+import { isMapping } from '../config/is-mapping.js';
 import { canonicalJson } from '../identity/canonical-json.js';
-import { isMapping } from './diff-specs.js';
 import type { Spec } from './spec.js';
 
 /** A value before and after a change; undefined: not set. */
