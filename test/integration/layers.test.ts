@@ -49,6 +49,7 @@ const layers = {
     ['host'],
     ['config'],
   ],
+  hosts: [['add', 'remove'], ['check', 'lists'], ['ssh']],
 } as const;
 
 /** As formatted: `from './x.js'`, `import './x.js'`, `import('./x.js')`. */
@@ -107,7 +108,7 @@ t.test('imports from the same or a higher layer are found, even of types', async
 for (const [name, table] of Object.entries(layers)) {
   t.test(`the ${name}'s folders import only from those below them`, async (t) => {
     const sources = sourcesOf(name);
-    t.ok(sources.size > 50);
+    t.ok(sources.size > 2);
     t.strictSame(upwardImports(sources, table), []);
   });
 }

@@ -3,6 +3,7 @@ import { apiReasons } from './reasons/api-reasons.js';
 import { cliReasons } from './reasons/cli-reasons.js';
 import { commonReasons } from './reasons/common-reasons.js';
 import { controllerReasons } from './reasons/controller-reasons.js';
+import { hostReasons } from './reasons/host-reasons.js';
 import type { ErrorCode } from './shoal-error.js';
 
 /** The stable name of an error's cause, such as `node-unknown`. All are listed in docs/errors.md. */
@@ -11,7 +12,8 @@ export type ErrorReason =
   | keyof typeof apiReasons
   | keyof typeof cliReasons
   | keyof typeof commonReasons
-  | keyof typeof controllerReasons;
+  | keyof typeof controllerReasons
+  | keyof typeof hostReasons;
 
 /** The error code of each cause. */
 export const errorReasons: Readonly<Record<ErrorReason, ErrorCode>> = {
@@ -19,5 +21,6 @@ export const errorReasons: Readonly<Record<ErrorReason, ErrorCode>> = {
   ...controllerReasons,
   ...apiReasons,
   ...agentReasons,
+  ...hostReasons,
   ...cliReasons,
 };

@@ -6,7 +6,7 @@ const root = join(import.meta.dirname, '../../../..');
 const bundled = join(root, 'node_modules/.cache/shoal/program/shoal.cjs');
 const compiled = join(root, 'packages/cli/bin/shoal.js');
 /** The compiler changes them whenever it writes something. */
-const compilations = ['common', 'gossip', 'agent', 'controller', 'cli'].map((name) =>
+const compilations = ['common', 'gossip', 'hosts', 'agent', 'controller', 'cli'].map((name) =>
   join(root, 'packages', name, 'dist/.tsbuildinfo'),
 );
 
