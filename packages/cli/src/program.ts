@@ -14,6 +14,7 @@ import { addDoctorCommand } from './commands/doctor.js';
 import { addDriftCommand } from './commands/drift.js';
 import { addEventsCommand } from './commands/events.js';
 import { addGossipKeyCommands } from './commands/gossip-key.js';
+import { addHostCommands } from './commands/host.js';
 import { addLicenseCommands } from './commands/license.js';
 import { addLoginCommands } from './commands/login.js';
 import { addLogsCommand } from './commands/logs.js';
@@ -76,6 +77,7 @@ export function createProgram(): Command {
   addServiceCommands(program);
   addTrafficCommand(program);
   addNodeCommands(program);
+  addHostCommands(program);
   addMembersCommand(program);
   addApiTokenCommands(program);
   addTokenCommands(program);

@@ -3,6 +3,7 @@
  * comments as descriptions: run `npm run gen` after a change.
  */
 
+export type * from './views/add-host-views.js';
 export type * from './views/alert-views.js';
 export type * from './views/api-token-views.js';
 export type * from './views/audit-views.js';
