@@ -57,9 +57,11 @@ async function make(digest) {
     if (name.endsWith('.deb') || name === '.inputs') rmSync(join(out, name));
   }
   const date = sourceDate();
+  const built = [];
   for (const stage of [stageCommand, stageAgent, stageController]) {
-    const { name, tree } = await stage({ directory: staging, version, licenseKeys: licenseKeys.text });
-    console.log(buildDeb({ name, tree, version, date, out }));
+    const { name, tree } = await stage({ directory: staging, version, licenseKeys: licenseKeys.text, built });
+    built.push(buildDeb({ name, tree, version, date, out }));
+    console.log(built.at(-1));
   }
   rmSync(staging, { recursive: true });
   writeFileSync(stamp, digest);

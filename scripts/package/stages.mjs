@@ -1,7 +1,7 @@
 // What goes where in each package. Each stage fills a directory tree and returns it with the package's name.
 import { spawnSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { bundle } from './bundle.mjs';
 import { copyModule } from './native.mjs';
 import { packagedNode } from './node-runtime.mjs';
@@ -59,10 +59,11 @@ export async function stageAgent({ directory, version }) {
 
 /**
  * `shoal-controller`: the controller's bundle, its store's compiled module beside it, the console's files. Its state
- * directory belongs to a user that the package doesn't know by number: postinst makes it.
+ * directory belongs to a user that the package doesn't know by number: postinst makes it. It carries the package files in
+ * `built`, for new hosts.
  */
-export async function stageController({ directory, version }) {
-  const { tree, put, unit } = emptyTree(directory, 'shoal-controller', version);
+export async function stageController({ directory, version, built }) {
+  const { tree, put, copy, unit } = emptyTree(directory, 'shoal-controller', version);
   const inside = await bundle({
     entry: 'packages/controller/dist/index.js',
     version,
@@ -74,6 +75,8 @@ export async function stageController({ directory, version }) {
   if (!existsSync(join(console, 'index.html')))
     throw new Error('the console is not built: packages/console/dist');
   cpSync(console, join(tree, 'usr/share/shoal/console'), { recursive: true });
+  for (const file of built) copy(file, `usr/share/shoal/packages/${basename(file)}`);
+  copy(join(root, 'deploy/debian/shoal-controller/pack-libraries.sh'), `${library}/pack-libraries.sh`);
   unit('shoal-controller.service');
   unit('shoal-upgrade.socket');
   unit('shoal-upgrade@.service');

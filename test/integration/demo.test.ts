@@ -187,12 +187,23 @@ test('a demo with the service on this machine: start, stop and start again', asy
       await api.watch(`${base}/${path}`, 1);
     for (const path of ['status', 'verify']) await api.request('GET', `${base}/audit/${path}`);
     await api.watch(`${base}/audit/watch?after=0`, 1);
+    await api.request('GET', `${base}/packages`);
     await api.watch(`${base}/backups/download`, 1);
     // The demo has no place for backups, and no staged packages.
-    const refused = { backups: 412, 'upgrade/plan': 404 };
+    const refused = {
+      backups: 412,
+      'upgrade/plan': 404,
+      'packages/agent?format=deb&architecture=s390x': 404,
+      [`packages/download?sha256=${'0'.repeat(64)}`]: 404,
+    };
     t.same(
-      api.missing().filter((route) => route.startsWith('GET ')),
-      Object.keys(refused).map((path) => `GET ${base}/${path}`),
+      api
+        .missing()
+        .filter((route) => route.startsWith('GET '))
+        .sort(),
+      Object.keys(refused)
+        .map((path) => `GET ${base}/${path.split('?')[0]}`)
+        .sort(),
       'all other GET routes were tested',
     );
 

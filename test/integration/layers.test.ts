@@ -17,7 +17,7 @@ const layers = {
     ['sso', 'second-factor', 'cli-login', 'api-tokens'],
     ['access'],
     ['scopes'],
-    ['upgrade'],
+    ['upgrade', 'packages'],
     ['backup'],
     ['alerts', 'timeline'],
     ['system-update'],

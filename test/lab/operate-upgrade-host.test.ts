@@ -128,7 +128,7 @@ t.test('without enough disk space, nothing is installed', async (t) => {
 });
 
 t.test('a disk that fills up during the installation is rolled back with the reserved space', async (t) => {
-  await host.exec(`set -e; touch /run/hold; mount -t tmpfs -o size=800M,mode=755 none /mnt
+  await host.exec(`set -e; touch /run/hold; mount -t tmpfs -o size=1000M,mode=755 none /mnt
     cp -a /usr/lib/shoal/. /mnt; mount --bind /mnt /usr/lib/shoal`);
   const id = await install('slow', 60);
   await wait('dpkg to be halfway', 'rm /run/held');

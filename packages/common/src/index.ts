@@ -87,6 +87,8 @@ export * from './manifest/manifest-head.js';
 export * from './manifest/node-ranks.js';
 export * from './manifest/proxies.js';
 export * from './manifest/resolve-params.js';
+export * from './packages/platform.js';
+export * from './packages/repository.js';
 export * from './ports/check-ports.js';
 export * from './ports/listening-port.js';
 export type { NodeWithAddress } from './ports/spec-ports.js';

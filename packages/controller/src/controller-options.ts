@@ -1,5 +1,6 @@
 import type { Logger, TrustedLicenseKeys } from '@shoal/common';
 import type { ControllerConfigSources } from './config.js';
+import type { PackageDirectories } from './packages/catalog.js';
 
 /** How to start a controller; by default from `/etc/shoal/controller.yaml` alone. */
 export interface ControllerOptions extends ControllerConfigSources {
@@ -16,6 +17,8 @@ export interface ControllerOptions extends ControllerConfigSources {
   readonly hostClock?: () => number;
   /** Lifetime of the controller's lease in etcd, seconds; for tests. */
   readonly electionLeaseS?: number;
+  /** Where packages are. Default: as installed; for tests. */
+  readonly packageDirectories?: Partial<PackageDirectories>;
   /** Ends a start that waits for etcd. */
   readonly signal?: AbortSignal;
   /** Keys of trusted vendors. Default: those of the build; for tests. */

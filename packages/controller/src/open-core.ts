@@ -30,6 +30,7 @@ import { openAccess } from './open-access.js';
 import type { GrpcServerComponents } from './open-grpc-server.js';
 import { createDispatcher } from './operations/dispatcher.js';
 import type { OperationParts } from './operations/parts.js';
+import { Packages } from './packages/packages.js';
 import { pauseOnLapse } from './pause-on-lapse.js';
 import { Recovery } from './recovery/recovery.js';
 import { CanaryComparison } from './rollout/canary-traffic.js';
@@ -144,6 +145,7 @@ export async function openCore(foundation: Foundation, leadership: Leadership, s
   const configFile = configFileOf(options);
   const backups = new Backups({ config, configFile, isPaused, store, cluster, timeline, logger, now });
   await stops.start('backups', backups);
+  const packages = new Packages(options.packageDirectories);
   const upgrades = new Upgrades({
     ...state,
     roster,
@@ -210,6 +212,7 @@ export async function openCore(foundation: Foundation, leadership: Leadership, s
     status,
     listControllers: list,
     upgrades,
+    packages,
     recovery,
     backups,
     controllerChanges: new ControllerChanges({

@@ -12,6 +12,7 @@ import type { EventOperations } from './operations/event-operations.js';
 import type { GossipKeyOperations } from './operations/gossip-key-operations.js';
 import type { LicenseOperations } from './operations/license-operations.js';
 import type { MaintenanceOperations } from './operations/maintenance-operations.js';
+import type { PackageOperations } from './operations/package-operations.js';
 import type { RecoveryOperations } from './operations/recovery-operations.js';
 import type { RolloutOperations } from './operations/rollout-operations.js';
 import type {
@@ -46,6 +47,7 @@ export type {
   LicenseOperations,
   MaintenanceOperations,
   NewFactor,
+  PackageOperations,
   RecoveryOperations,
   RolloutOperations,
   SecondFactorOperations,
@@ -85,6 +87,7 @@ export interface OperationTypes
     BlueprintOperations,
     TelemetryOperations,
     TrafficOperations,
+    PackageOperations,
     UpgradeOperations,
     UserOperations,
     EventOperations,

@@ -21,6 +21,7 @@ export type * from './views/node-views.js';
 export type * from './views/notice.js';
 export type * from './views/numbers.js';
 export type * from './views/operation-views.js';
+export type * from './views/package-views.js';
 export type * from './views/recovery-views.js';
 export type * from './views/revision-views.js';
 export type * from './views/rollout-views.js';

@@ -9,6 +9,7 @@ import { fakeCliLogin } from './fake-cli-login.test.support.js';
 import { fakeControllerChanges } from './fake-controller-changes.test.support.js';
 import { fakeFactors } from './fake-factors.test.support.js';
 import { fakeMaintenance } from './fake-maintenance.test.support.js';
+import { fakePackages } from './fake-packages.test.support.js';
 import { fakeScopes } from './fake-scopes.test.support.js';
 import { fakeTraffic } from './fake-traffic.test.support.js';
 import { fakeUpgrades } from './fake-upgrades.test.support.js';
@@ -373,6 +374,7 @@ export function createFakeParts(): FakeParts {
     listControllers: () => soleController(controllerView, 'ctl', 0),
     roster: { self: { name: 'c1' }, stepDown: () => 'c2' },
     takeover: { view: () => controllerView, takeOver: async () => controllerView },
+    packages: fakePackages,
     upgrades: fakeUpgrades,
     ...fakeTimeline(note),
     scopes: fakeScopes,

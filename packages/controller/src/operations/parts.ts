@@ -22,6 +22,7 @@ import type { EventBus } from '../nodes/event-bus.js';
 import type { LiveTraffic } from '../nodes/live-traffic.js';
 import type { Nodes } from '../nodes/nodes.js';
 import type { Session } from '../nodes/session.js';
+import type { Packages } from '../packages/packages.js';
 import type { Recovery } from '../recovery/recovery.js';
 import type { CanaryComparison } from '../rollout/canary-traffic.js';
 import type { RolloutDriver } from '../rollout/driver.js';
@@ -77,6 +78,7 @@ export interface OperationParts {
   readonly maintenance: Pick<Maintenance, 'get' | 'abort'>;
   /** Absent: traffic isn't stored. */
   readonly canary?: Pick<CanaryComparison, 'of'>;
+  readonly packages: Pick<Packages, 'list' | 'forHost' | 'read'>;
   readonly upgrades: Pick<Upgrades, 'versions' | 'plan' | 'start'>;
   readonly logs: Pick<LogStorage, 'search' | 'follow'>;
   readonly stats: Pick<StatStorage, 'query' | 'latest'>;

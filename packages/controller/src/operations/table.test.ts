@@ -57,6 +57,8 @@ const inputs: Readonly<Record<string, Record<string, unknown>>> = {
   'blueprint.get': { name: 'web@1.0.0' },
   'blueprint.add': { files: { 'blueprint.yaml': 'name: web' }, file: 'web' },
   'blueprint.remove': { name: 'web@1.0.0' },
+  'package.get': { format: 'deb', architecture: 'amd64', system: 'debian-12' },
+  'package.download': { sha256: '0'.repeat(64) },
   'upgrade.start': { version: '1.2.0', batch: '25%', timeoutSeconds: 60 },
   'user.add': { name: 'bo', role: 'viewer' },
   'user.set-role': { name: 'bo', role: 'operator', scope: { sites: ['berlin'] } },

@@ -16,6 +16,7 @@ import { operationSchemas } from './generated/schemas.js';
 import { gossipKeyOperations } from './gossip-key-operations.js';
 import { licenseOperations } from './license-operations.js';
 import { maintenanceOperations } from './maintenance-operations.js';
+import { packageOperations } from './package-operations.js';
 import { recoveryOperations } from './recovery-operations.js';
 import { rolloutOperations } from './rollout-operations.js';
 import { withScopedParts } from './scoped-parts.js';
@@ -55,6 +56,7 @@ export const operationTable: OperationTable = {
   ...blueprintOperations,
   ...telemetryOperations,
   ...trafficOperations,
+  ...packageOperations,
   ...upgradeOperations,
   ...auditOperations,
   ...userOperations,

@@ -20,6 +20,8 @@ export const commonReasons = {
   'config-invalid': 'invalid_input',
   'disk-full': 'resource_exhausted',
   'upgrade-package-invalid': 'invalid_input',
+  'package-missing': 'not_found',
+  'package-invalid': 'invalid_input',
   'upgrade-package-missing': 'not_found',
   'upgrade-impossible': 'failed_precondition',
   'upgrade-in-progress': 'conflict',

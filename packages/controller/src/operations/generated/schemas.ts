@@ -2837,6 +2837,54 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     required: ['balancer', 'balancerNode', 'address', 'node', 'state', 'connections', 'traffic'],
     additionalProperties: false,
   },
+  Package: {
+    description: 'A package file that the controller serves.',
+    type: 'object',
+    properties: {
+      name: { type: 'string' },
+      version: { type: 'string', description: 'As the package manager writes it: `1.2.0~rc.1`.' },
+      format: { type: 'string', enum: ['deb', 'rpm'] },
+      architecture: {
+        type: 'string',
+        description: 'The processor of the hosts that it is for, as Debian names it: `amd64`.',
+      },
+      system: {
+        anyOf: [{ type: 'string' }, { type: 'null' }],
+        description:
+          "Distribution and release of those hosts: `debian-12`. Null for Shoal's own packages, which fit all.",
+      },
+      file: { type: 'string', description: "The file's name, without a directory." },
+      bytes: { type: 'integer' },
+      sha256: { type: 'string' },
+      origin: {
+        type: 'string',
+        enum: ['built-in', 'staged', 'added'],
+        description: 'Installed with the controller, staged for an upgrade, or added by `shoal package`.',
+      },
+    },
+    required: ['name', 'version', 'format', 'architecture', 'system', 'file', 'bytes', 'sha256', 'origin'],
+    additionalProperties: false,
+  },
+  HostPackages: {
+    description: 'What a new host needs to run the agent.',
+    type: 'object',
+    properties: {
+      version: { type: 'string', description: 'Of the controller.' },
+      packages: {
+        type: 'array',
+        items: { $ref: '#/components/schemas/Package' },
+        description: '`shoal` and `shoal-agent`.',
+      },
+      dependencies: {
+        type: 'array',
+        items: { $ref: '#/components/schemas/Package' },
+        description:
+          'Libraries that a minimal system lacks, if the controller has them. Install only those that are missing.',
+      },
+    },
+    required: ['version', 'packages', 'dependencies'],
+    additionalProperties: false,
+  },
   Versions: {
     description: 'The versions in the cluster.',
     type: 'object',
@@ -4846,6 +4894,68 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
       additionalProperties: false,
     },
     output: { $ref: '#/components/schemas/Service' },
+  },
+  'package.list': {
+    input: {
+      type: 'object',
+      properties: {},
+      additionalProperties: false,
+      description: 'The input of an operation that needs none.',
+    },
+    output: {
+      type: 'object',
+      properties: {
+        version: { type: 'string' },
+        hostname: { type: 'string' },
+        packages: { type: 'array', items: { $ref: '#/components/schemas/Package' } },
+      },
+      required: ['version', 'hostname', 'packages'],
+      additionalProperties: false,
+    },
+  },
+  'package.get': {
+    description:
+      'Fails with `package-missing` if the controller has no agent of its own version for such a host.',
+    input: {
+      type: 'object',
+      properties: {
+        format: { type: 'string', enum: ['deb', 'rpm'] },
+        architecture: {
+          type: 'string',
+          description: '`amd64` or `x86_64`, `arm64` or `aarch64`.',
+          pattern: '^[a-z0-9_]{1,20}$',
+        },
+        system: {
+          type: 'string',
+          description: '`ID` and `VERSION_ID` of /etc/os-release: `debian-12`.',
+          maxLength: 100,
+        },
+      },
+      required: ['format', 'architecture'],
+      additionalProperties: false,
+    },
+    output: { $ref: '#/components/schemas/HostPackages' },
+  },
+  'package.download': {
+    input: {
+      type: 'object',
+      properties: {
+        sha256: {
+          type: 'string',
+          description: 'Of the file, in hex. Compare it with what you received.',
+          minLength: 64,
+          maxLength: 64,
+        },
+      },
+      required: ['sha256'],
+      additionalProperties: false,
+    },
+    output: {
+      type: 'object',
+      properties: { data: { type: 'string', description: 'The next part of the file, as base64.' } },
+      required: ['data'],
+      additionalProperties: false,
+    },
   },
   'upgrade.get': {
     input: {

@@ -1,0 +1,50 @@
+import { createReadStream } from 'node:fs';
+import { hostname } from 'node:os';
+import {
+  type HostPackages,
+  messageOf,
+  type OperationInput,
+  type OperationOutput,
+  ShoalError,
+  version,
+} from '@shoal/common';
+import { Catalog, type PackageDirectories } from './catalog.js';
+import { hostPackages } from './host-packages.js';
+
+/** Small, so that other messages on the connection don't wait for long. */
+const partBytes = 256 * 1024;
+
+/** Serves the packages on this controller's host. It never changes them. */
+export class Packages {
+  readonly #catalog: Catalog;
+
+  constructor(directories: Partial<PackageDirectories> = {}) {
+    this.#catalog = new Catalog(directories);
+  }
+
+  async list(): Promise<OperationOutput<'package.list'>> {
+    return { version, hostname: hostname(), packages: (await this.#catalog.all()).map(({ view }) => view) };
+  }
+
+  /** What a new host needs. Rejects with `package-missing` and its remedy. */
+  async forHost(host: OperationInput<'package.get'>): Promise<HostPackages> {
+    return hostPackages((await this.list()).packages, host, version);
+  }
+
+  /** A package's bytes. The receiver must verify the checksum. Throws `package-missing`. */
+  async *read(sha256: string): AsyncIterable<Buffer> {
+    const found = (await this.#catalog.all()).find(({ view }) => view.sha256 === sha256);
+    if (found === undefined) {
+      throw new ShoalError('package-missing', 'The controller has no package with this checksum', {
+        hint: 'To list its packages: shoal package ls',
+      });
+    }
+    try {
+      yield* createReadStream(found.path, { highWaterMark: partBytes });
+    } catch (error) {
+      throw new ShoalError('package-missing', `The controller can't read a package: ${messageOf(error)}`, {
+        hint: "Add it again on the controller's host: sudo shoal package add FILE",
+      });
+    }
+  }
+}
