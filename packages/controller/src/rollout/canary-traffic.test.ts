@@ -34,6 +34,7 @@ async function compared(
   recent: readonly RecentTraffic[],
   ranMs: number,
   change: (rollout: RolloutView) => RolloutView = (rollout) => rollout,
+  isShown?: (traffic: RecentTraffic) => boolean,
 ) {
   const world = new World();
   for (const name of ['a', 'b', 'c', 'd']) world.add(name);
@@ -52,7 +53,7 @@ async function compared(
     nodes: { place: (name) => ({ name, site: 'here' }) },
     now: () => (rollout.nodes[0]?.endedAt ?? 0) + ranMs,
   });
-  return { view: await comparison.of(change(rollout)), asked };
+  return { view: await comparison.of(change(rollout), isShown), asked };
 }
 
 t.test('the canary is compared with the other nodes, service by service', async (t) => {
@@ -91,4 +92,10 @@ t.test('there is nothing to compare before and after the canary', async (t) => {
     (rollout: RolloutView) => ({ ...rollout, strategy: 'batches' as const }),
   ];
   for (const change of changes) t.equal((await compared([], minute, change)).view, undefined);
+});
+
+t.test("traffic outside the caller's scope isn't counted", async (t) => {
+  const recent = ['a', 'b', 'c'].map((node) => of(node, 'web', figures(100, 0, 0.1)));
+  const { view } = await compared(recent, minute, undefined, ({ node }) => node !== 'c');
+  t.match(view?.services, [{ canary: { requests: 100 }, others: { nodes: 1, requests: 100 } }]);
 });
