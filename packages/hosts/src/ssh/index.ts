@@ -1,2 +1,5 @@
+export { fingerprintCommand, type HostKey } from './host-key.js';
+export { Logins } from './logins.js';
 export type { Connect, Remote, RunOptions, RunResult } from './remote.js';
-export type { Target } from './target.js';
+export { Ssh, type SshOptions } from './ssh.js';
+export { destinationOf, parseFingerprint, parseTarget, type Target, type TargetInput } from './target.js';

@@ -1,0 +1,2 @@
+export { longestList } from './entry.js';
+export { type ListOptions, parseHostList } from './host-list.js';
