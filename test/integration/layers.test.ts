@@ -13,7 +13,7 @@ const layers = {
     ['api', 'link'],
     ['operations'],
     ['moving'],
-    ['enrol', 'changes', 'recovery', 'status'],
+    ['enrol', 'host-check', 'changes', 'recovery', 'status'],
     ['sso', 'second-factor', 'cli-login', 'api-tokens'],
     ['access'],
     ['scopes'],

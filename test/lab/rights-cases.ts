@@ -137,6 +137,8 @@ export const cases: Readonly<Record<string, Case>> = {
     input: { name: 'new' },
   }),
   'user.remove': failing(/user-not-found/, { name: 'new' }),
+  'host.requirements': { input: { hosts: [nobody] } },
+  'host.probe': { input: { probes: [] } },
   'node.check-removal': { input: { name: 'b1' } },
   'node.remove': failing(/node-unknown/, nobody),
   ...each('recovery.adopt recovery.apply', failing(/^recovery-/)),

@@ -23,6 +23,7 @@ import type { BlueprintLibrary } from './blueprints/blueprint-library.js';
 import { configFileOf } from './config.js';
 import { createTakeover } from './create-takeover.js';
 import type { Foundation } from './foundation.js';
+import { HostChecks } from './host-check/host-checks.js';
 import { openLeaderBase } from './leader-base.js';
 import { ControllerChanges } from './moving/controller-changes.js';
 import { LiveTraffic } from './nodes/live-traffic.js';
@@ -224,6 +225,15 @@ export async function openCore(foundation: Foundation, leadership: Leadership, s
       store,
     }),
     systemUpdates: new SystemUpdates({ ...state, now }),
+    hostChecks: new HostChecks({
+      ...state,
+      cluster,
+      config,
+      membership,
+      addresses: access.commandAddresses,
+      packages: async () => [],
+      now,
+    }),
     canary: new CanaryComparison({ ...state, traffic, now }),
     services: new Services({ ...state, stats, traffic, alerts, now }),
     membership,

@@ -1,6 +1,8 @@
 import {
   type CheckRequest__Output,
   type CheckResult,
+  type ProbeView,
+  probeHost,
   type RepairRequest__Output,
   type RepairResult,
   ShoalError,
@@ -23,6 +25,14 @@ export async function answerCheck(
   } catch (thrown) {
     return { id, differences: [], error: ShoalError.from(thrown).message };
   }
+}
+
+/** Whether this node reaches a host that is about to be added. */
+export async function answerProbe(request: {
+  id: string;
+  address: string;
+}): Promise<ProbeView & { id: string }> {
+  return { id: request.id, ...(await probeHost(request.address)) };
 }
 
 /** Repairs drifted steps. An error is part of the answer. */

@@ -17,7 +17,7 @@ import { explainConnection, linkClient } from '../enrol/channel.js';
 import type { CheckpointFiles } from '../enrol/checkpoint-files.js';
 import type { NodeIdentity } from '../enrol/stored-identity.js';
 import { Backoff, retryFields } from '../host/backoff.js';
-import { answerCheck, answerRepair } from './answers.js';
+import { answerCheck, answerProbe, answerRepair } from './answers.js';
 import { ControlStream, type StreamEnd } from './control-stream.js';
 import type { ControllerAddresses } from './controller-addresses.js';
 import { Offers } from './offers.js';
@@ -220,7 +220,7 @@ export class ControllerLink {
       client,
       ...welcomeLimit(this.#options.longestWait?.()),
       outbox: this.#outbox,
-      hello: { ...this.#options.hello(), manifestDeltas: true, claim: controller.claim ?? '' },
+      hello: { ...this.#options.hello(), manifestDeltas: true, probes: true, claim: controller.claim ?? '' },
       report: () => this.#report(),
       checkClaim: (claim) => controller.check(claim),
       welcomed: (welcome) => this.#welcomed(welcome, identity),
@@ -272,6 +272,8 @@ export class ControllerLink {
       void this.#answer(answerCheck(message.check, identity, converger), (result) =>
         this.#outbox.checkResult(result),
       );
+    if (message.probe)
+      void this.#answer(answerProbe(message.probe), (result) => this.#outbox.probeResult(result));
     if (message.repair !== null)
       void this.#answer(answerRepair(message.repair, converger), (result) =>
         this.#outbox.repairResult(result),

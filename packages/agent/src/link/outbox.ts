@@ -8,6 +8,7 @@ import type {
   StepEvent,
 } from '@shoal/common';
 
+type ProbeResult = NonNullable<AgentMessage['probeResult']>;
 type StateCopy = NonNullable<AgentMessage['stateCopy']>;
 type MembersResult = NonNullable<AgentMessage['membersResult']>;
 
@@ -30,6 +31,7 @@ export class Outbox {
   #events: StepEvent[] = [];
   #droppedEvents = 0;
   #checks: CheckResult[] = [];
+  #probes: ProbeResult[] = [];
   #copies: StateCopy[] = [];
   #repairs: RepairResult[] = [];
   #members: MembersResult[] = [];
@@ -50,6 +52,7 @@ export class Outbox {
     this.#isWelcome = false;
     this.#report = report;
     this.#checks = [];
+    this.#probes = [];
     this.#copies = [];
     this.#repairs = [];
     this.#members = [];
@@ -77,6 +80,10 @@ export class Outbox {
     this.#checks.push(result);
   }
 
+  probeResult(result: ProbeResult): void {
+    this.#probes.push(result);
+  }
+
   stateCopy(result: StateCopy): void {
     this.#copies.push(result);
   }
@@ -101,6 +108,7 @@ export class Outbox {
       this.#report === undefined &&
       this.#events.length === 0 &&
       this.#checks.length === 0 &&
+      this.#probes.length === 0 &&
       this.#copies.length === 0 &&
       this.#repairs.length === 0 &&
       this.#members.length === 0 &&
@@ -118,6 +126,7 @@ export class Outbox {
       report: this.#report ?? null,
       stepEvents: this.#takeEvents(),
       checkResult: this.#checks.shift() ?? null,
+      probeResult: this.#probes.shift() ?? null,
       membersResult: this.#members.shift() ?? null,
       stateCopy: this.#copies.shift() ?? null,
       repairResult: this.#repairs.shift() ?? null,

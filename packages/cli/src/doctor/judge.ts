@@ -1,5 +1,7 @@
 import {
+  type ClockSample,
   clockHint,
+  clockLead,
   clockOffsetLimitMs,
   clockOffsetText,
   type DiskSpace,
@@ -9,18 +11,10 @@ import {
 import { bytes } from '../output/text.js';
 import { type Check, ok, problem, skipped, warning } from './check.js';
 
-/** The controller's clock in whole seconds, between two readings of this host's; ms since the epoch. */
-export interface ClockSample {
-  readonly before: number;
-  readonly remote: number;
-  readonly after: number;
-}
-
-/** Only counts the part of a difference that a slow answer can't explain. */
+/** Compares this host's clock with the controller's. */
 export function judgeClock(sample: ClockSample | undefined): Check {
   if (sample === undefined) return skipped('clock', "The controller didn't report its time");
-  const { before, remote, after } = sample;
-  const aheadMs = Math.max(0, before - remote - 1000) + Math.min(0, after - remote);
+  const aheadMs = clockLead(sample);
   if (Math.abs(aheadMs) <= clockOffsetLimitMs)
     return ok('clock', "This host's clock agrees with the controller's");
   return warning('clock', `This host's clock is ${clockOffsetText(aheadMs)} the controller's`, clockHint);

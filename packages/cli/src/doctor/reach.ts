@@ -2,6 +2,7 @@ import type { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { connect } from 'node:http2';
 import {
+  type ClockSample,
   certificateFingerprint,
   formatAddress,
   messageOf,
@@ -9,7 +10,7 @@ import {
   presentedChain,
 } from '@shoal/common';
 import { type Check, failed, ok, problem } from './check.js';
-import { type ClockSample, judgeCertificate, judgeClock, type Validity } from './judge.js';
+import { judgeCertificate, judgeClock, type Validity } from './judge.js';
 import { timeoutMs } from './ports.js';
 
 /** The period in a certificate. */

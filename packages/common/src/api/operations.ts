@@ -10,6 +10,7 @@ import type { ControllerChangeOperations } from './operations/controller-change-
 import type { DriftOperations } from './operations/drift-operations.js';
 import type { EventOperations } from './operations/event-operations.js';
 import type { GossipKeyOperations } from './operations/gossip-key-operations.js';
+import type { HostCheckOperations } from './operations/host-check-operations.js';
 import type { LicenseOperations } from './operations/license-operations.js';
 import type { MaintenanceOperations } from './operations/maintenance-operations.js';
 import type { PackageOperations } from './operations/package-operations.js';
@@ -43,6 +44,7 @@ export type {
   EventOperations,
   FactorProof,
   GossipKeyOperations,
+  HostCheckOperations,
   IdentityProof,
   LicenseOperations,
   MaintenanceOperations,
@@ -71,6 +73,7 @@ export interface OperationTypes
   extends ClusterOperations,
     LicenseOperations,
     DriftOperations,
+    HostCheckOperations,
     GossipKeyOperations,
     TakeoverOperations,
     ControllerChangeOperations,

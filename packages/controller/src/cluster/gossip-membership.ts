@@ -212,6 +212,11 @@ export class GossipMembership implements Membership {
     return this.#gossip.peers();
   }
 
+  /** A UDP packet that this member answers to any sender. */
+  pingPacket(name: string): Uint8Array {
+    return this.#gossip.pingPacket(name);
+  }
+
   stats(): GossipStats {
     return this.#gossip.stats();
   }

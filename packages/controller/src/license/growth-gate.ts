@@ -21,6 +21,11 @@ export class GrowthGate {
     this.#parts = parts;
   }
 
+  /** The limits in force. */
+  get limits(): GrowthLimits {
+    return this.#parts.limits();
+  }
+
   /** How many nodes and moves were refused. */
   get refused(): number {
     return this.#refused;

@@ -9,7 +9,11 @@ import {
   type Hello__Output,
   type MemberView,
   type NodeReport__Output,
+  notProbed,
   type Offer,
+  type ProbeView,
+  probeOutcome,
+  probeTimeoutMs,
   type RepairResult__Output,
   ShoalError,
   type SignedDocument,
@@ -42,6 +46,7 @@ export interface SessionListener {
 /** The answer to a request. */
 interface Answer {
   readonly check?: CheckResult__Output;
+  readonly probe?: { readonly tcp: string; readonly udp: string };
   readonly members?: string;
   readonly copy?: Buffer;
   readonly repair?: RepairResult__Output;
@@ -66,6 +71,7 @@ export class Session {
   #awaitsFull = false;
   #offered = '';
   #deltas = false;
+  #probes = false;
   #offeredAttempt = 0;
   #closed = false;
 
@@ -105,6 +111,7 @@ export class Session {
     this.#takeReport(message);
     if (message.stepEvents.length > 0) this.#listener.stepEvents(message.stepEvents);
     if (message.checkResult !== null) this.#answer(message.checkResult.id, { check: message.checkResult });
+    if (message.probeResult) this.#answer(message.probeResult.id, { probe: message.probeResult });
     if (message.membersResult !== null) {
       this.#answer(message.membersResult.id, { members: message.membersResult.membersJson });
     }
@@ -124,6 +131,7 @@ export class Session {
     }
     this.#begun = true;
     this.#deltas = hello.manifestDeltas;
+    this.#probes = hello.probes === true;
   }
 
   /**
@@ -202,6 +210,18 @@ export class Session {
       this.#outbox.request({ stateCopy: { id } }),
     );
     return copy ?? Buffer.alloc(0);
+  }
+
+  /**
+   * Returns whether the node reaches a new host. With an older agent, that is unknown.
+   * @throws ShoalError `deadline_exceeded`, `unavailable`
+   */
+  async probe(address: string): Promise<ProbeView> {
+    if (!this.#probes) return notProbed;
+    const { probe } = await this.#ask('probe', 2 * probeTimeoutMs, (id) =>
+      this.#outbox.request({ probe: { id, address } }),
+    );
+    return { tcp: probeOutcome(probe?.tcp), udp: probeOutcome(probe?.udp) };
   }
 
   lease(lease: SignedDocument): void {

@@ -8,6 +8,7 @@ import { fakeBackups } from './fake-backups.test.support.js';
 import { fakeCliLogin } from './fake-cli-login.test.support.js';
 import { fakeControllerChanges } from './fake-controller-changes.test.support.js';
 import { fakeFactors } from './fake-factors.test.support.js';
+import { fakeHostChecks } from './fake-host-checks.test.support.js';
 import { fakeMaintenance } from './fake-maintenance.test.support.js';
 import { fakePackages } from './fake-packages.test.support.js';
 import { fakeScopes } from './fake-scopes.test.support.js';
@@ -375,6 +376,7 @@ export function createFakeParts(): FakeParts {
     roster: { self: { name: 'c1' }, stepDown: () => 'c2' },
     takeover: { view: () => controllerView, takeOver: async () => controllerView },
     packages: fakePackages,
+    hostChecks: fakeHostChecks,
     upgrades: fakeUpgrades,
     ...fakeTimeline(note),
     scopes: fakeScopes,

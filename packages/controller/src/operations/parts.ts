@@ -14,6 +14,7 @@ import type { CliLogins } from '../cli-login/cli-logins.js';
 import type { Membership } from '../cluster/membership.js';
 import type { Tokens } from '../enrol/tokens.js';
 import type { GossipKeys } from '../gossip-keys/gossip-keys.js';
+import type { HostChecks } from '../host-check/host-checks.js';
 import type { LicenseKeeper } from '../license/license-keeper.js';
 import type { Maintenance } from '../maintenance/maintenance.js';
 import type { Revisions } from '../manifests/revisions.js';
@@ -44,6 +45,7 @@ export interface OperationParts {
   readonly status: Pick<ClusterStatus, 'view'>;
   readonly license: Pick<LicenseKeeper, 'view' | 'install' | 'preview' | 'remove'>;
   readonly tokens: Pick<Tokens, 'create' | 'list' | 'revoke'>;
+  readonly hostChecks: Pick<HostChecks, 'requirements' | 'probe'>;
   readonly apiTokens: Pick<ApiTokens, 'create' | 'list' | 'rotate' | 'revoke'>;
   readonly nodes: Pick<Nodes, 'view' | 'views'> & {
     session(name: string): Pick<Session, 'members' | 'repair'>;

@@ -54,6 +54,8 @@ const inputs: Readonly<Record<string, Record<string, unknown>>> = {
   'secret.remove': { name: 'backend-key', force: true },
   'spec.restore': { revision: 1, reason: 'why', basedOn: 2, strategy: 'one-by-one' },
   'rollout.abort': { revision: 2, keep: true },
+  'host.requirements': { hosts: [{ name: 'web9' }] },
+  'host.probe': { probes: [] },
   'blueprint.get': { name: 'web@1.0.0' },
   'blueprint.add': { files: { 'blueprint.yaml': 'name: web' }, file: 'web' },
   'blueprint.remove': { name: 'web@1.0.0' },

@@ -14,6 +14,7 @@ import { driftOperations } from './drift-operations.js';
 import { eventOperations } from './event-operations.js';
 import { operationSchemas } from './generated/schemas.js';
 import { gossipKeyOperations } from './gossip-key-operations.js';
+import { hostCheckOperations } from './host-check-operations.js';
 import { licenseOperations } from './license-operations.js';
 import { maintenanceOperations } from './maintenance-operations.js';
 import { packageOperations } from './package-operations.js';
@@ -40,6 +41,7 @@ export const operationTable: OperationTable = {
   ...clusterOperations,
   ...licenseOperations,
   ...driftOperations,
+  ...hostCheckOperations,
   ...gossipKeyOperations,
   ...takeoverOperations,
   ...controllerChangeOperations,

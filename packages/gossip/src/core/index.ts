@@ -12,6 +12,7 @@ export { printable } from './printable.js';
 export { decodeTags, describeTagSize, encodeTags, MAX_META_BYTES, type Tags } from './serf/tags.js';
 export { concatBytes, sameBytes } from './wire/bytes.js';
 export { labelHeader, MAX_LABEL_BYTES, stripLabel } from './wire/label.js';
+export { encodeMessage } from './wire/message-encoder.js';
 export { MessageType } from './wire/message-types.js';
 export { encodePacket, type Packet, packetLength } from './wire/packet.js';
 export { encodeStream, encodeStreamMessage } from './wire/stream-encoder.js';

@@ -1,5 +1,6 @@
 import {
   type Address,
+  encodeMessage,
   formatAddress,
   type GossipEvent,
   Gossiper,
@@ -236,6 +237,12 @@ export class Gossip {
   async send(to: string | Address, body: Uint8Array, options: SendOptions = {}): Promise<void> {
     this.#checkRunning();
     await this.#messenger.send(to, body, options);
+  }
+
+  /** A datagram that this member answers to any sender, for testing the network from a host without the keys. */
+  pingPacket(node: string): Uint8Array {
+    const source = { sourceAddr: null, sourcePort: 0, sourceNode: '' };
+    return this.#envelope.wrapPacket(encodeMessage({ type: 'ping', seqNo: 0, node, ...source }));
   }
 
   /** What this node does with plaintext when it has keys. Takes effect at once. Throws GossipError INVALID_OPTION. */

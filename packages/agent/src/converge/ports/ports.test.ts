@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
-import type { ManifestService, PortDefinition } from '@shoal/common';
+import { type ManifestService, type PortDefinition, parseSockets } from '@shoal/common';
 import { t } from 'tap';
 import { parseControlGroup } from '../../supervise/control-group.js';
 import { parseSocketUnits } from '../../supervise/systemctl.js';
@@ -13,7 +13,6 @@ import {
   type TestCase,
   toyService,
 } from '../harness.test.support.js';
-import { parseSockets } from './listening-sockets.js';
 
 const host = '127.40.0.1';
 

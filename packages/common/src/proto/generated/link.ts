@@ -35,6 +35,8 @@ import type { NodeReport as _shoal_v1_NodeReport, NodeReport__Output as _shoal_v
 import type { Offer as _shoal_v1_Offer, Offer__Output as _shoal_v1_Offer__Output } from './shoal/v1/Offer.js';
 import type { PackagePart as _shoal_v1_PackagePart, PackagePart__Output as _shoal_v1_PackagePart__Output } from './shoal/v1/PackagePart.js';
 import type { PackageRequest as _shoal_v1_PackageRequest, PackageRequest__Output as _shoal_v1_PackageRequest__Output } from './shoal/v1/PackageRequest.js';
+import type { ProbeRequest as _shoal_v1_ProbeRequest, ProbeRequest__Output as _shoal_v1_ProbeRequest__Output } from './shoal/v1/ProbeRequest.js';
+import type { ProbeResult as _shoal_v1_ProbeResult, ProbeResult__Output as _shoal_v1_ProbeResult__Output } from './shoal/v1/ProbeResult.js';
 import type { RenewRequest as _shoal_v1_RenewRequest, RenewRequest__Output as _shoal_v1_RenewRequest__Output } from './shoal/v1/RenewRequest.js';
 import type { RepairRequest as _shoal_v1_RepairRequest, RepairRequest__Output as _shoal_v1_RepairRequest__Output } from './shoal/v1/RepairRequest.js';
 import type { RepairResult as _shoal_v1_RepairResult, RepairResult__Output as _shoal_v1_RepairResult__Output } from './shoal/v1/RepairResult.js';
@@ -111,6 +113,8 @@ export interface ProtoGrpcType {
       Offer: MessageTypeDefinition<_shoal_v1_Offer, _shoal_v1_Offer__Output>
       PackagePart: MessageTypeDefinition<_shoal_v1_PackagePart, _shoal_v1_PackagePart__Output>
       PackageRequest: MessageTypeDefinition<_shoal_v1_PackageRequest, _shoal_v1_PackageRequest__Output>
+      ProbeRequest: MessageTypeDefinition<_shoal_v1_ProbeRequest, _shoal_v1_ProbeRequest__Output>
+      ProbeResult: MessageTypeDefinition<_shoal_v1_ProbeResult, _shoal_v1_ProbeResult__Output>
       RenewRequest: MessageTypeDefinition<_shoal_v1_RenewRequest, _shoal_v1_RenewRequest__Output>
       RepairRequest: MessageTypeDefinition<_shoal_v1_RepairRequest, _shoal_v1_RepairRequest__Output>
       RepairResult: MessageTypeDefinition<_shoal_v1_RepairResult, _shoal_v1_RepairResult__Output>

@@ -1424,6 +1424,142 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     required: ['service', 'step', 'since', 'difference', 'policy', 'state', 'detail', 'retryAt', 'node'],
     additionalProperties: false,
   },
+  HostRequirements: {
+    description: 'What the check of new hosts needs to know about the cluster.',
+    type: 'object',
+    properties: {
+      clusterId: { type: 'string' },
+      now: { type: 'integer', description: "The controller's clock.", minimum: 0 },
+      controllers: {
+        type: 'array',
+        items: { type: 'array', items: { type: 'string' } },
+        description: 'The gRPC addresses of each controller, the preferred one first. The leader is first.',
+      },
+      partners: {
+        type: 'array',
+        items: { $ref: '#/components/schemas/CheckPartner' },
+        description: 'The controller, and a few connected nodes of each site.',
+      },
+      packages: {
+        type: 'array',
+        items: {
+          type: 'object',
+          properties: { format: { type: 'string' }, architecture: { type: 'string' } },
+          required: ['format', 'architecture'],
+          additionalProperties: false,
+        },
+        description: "The systems for which the controller has the agent's packages.",
+      },
+      license: {
+        type: 'object',
+        properties: {
+          name: { type: 'string' },
+          nodes: { anyOf: [{ type: 'integer' }, { type: 'null' }] },
+          sites: { anyOf: [{ type: 'integer' }, { type: 'null' }] },
+        },
+        required: ['name', 'nodes', 'sites'],
+        additionalProperties: false,
+        description: 'Null: no limit.',
+      },
+      hosts: {
+        type: 'array',
+        items: { $ref: '#/components/schemas/PlannedHost' },
+        description: 'In the order of the request.',
+      },
+    },
+    required: ['clusterId', 'now', 'controllers', 'partners', 'packages', 'license', 'hosts'],
+    additionalProperties: false,
+  },
+  CheckPartner: {
+    description: 'A member of the gossip with which new hosts test the network.',
+    type: 'object',
+    properties: {
+      name: { type: 'string', description: "A node's name, or `controller`." },
+      site: { anyOf: [{ type: 'string' }, { type: 'null' }], description: 'Null for the controller.' },
+      address: { type: 'string', description: 'Gossip address, host:port.' },
+      ping: {
+        type: 'string',
+        description: 'A UDP packet that this member answers, in base64. It contains no key.',
+      },
+    },
+    required: ['name', 'site', 'address', 'ping'],
+    additionalProperties: false,
+  },
+  PlannedHost: {
+    description: 'What the cluster plans for a host with this name and site.',
+    type: 'object',
+    properties: {
+      name: { type: 'string' },
+      node: {
+        anyOf: [
+          {
+            type: 'object',
+            properties: {
+              site: { type: 'string' },
+              address: { type: 'string' },
+              connected: { type: 'boolean' },
+            },
+            required: ['site', 'address', 'connected'],
+            additionalProperties: false,
+          },
+          { type: 'null' },
+        ],
+        description: 'The node that already has this name. Its address is empty if it never connected.',
+      },
+      services: {
+        type: 'array',
+        items: {
+          type: 'object',
+          properties: {
+            name: { type: 'string' },
+            units: {
+              type: 'array',
+              items: { type: 'string' },
+              description: 'The systemd units that the service manages, without `.service`.',
+            },
+            ports: { type: 'array', items: { $ref: '#/components/schemas/NeededPort' } },
+          },
+          required: ['name', 'units', 'ports'],
+          additionalProperties: false,
+        },
+      },
+      exceeds: {
+        anyOf: [{ type: 'string', enum: ['nodes', 'sites'] }, { type: 'null' }],
+        description: 'The limit of the license that it would exceed after the hosts before it have joined.',
+      },
+    },
+    required: ['name', 'node', 'services', 'exceeds'],
+    additionalProperties: false,
+  },
+  NeededPort: {
+    description: 'A port that must be free on a new host.',
+    type: 'object',
+    properties: {
+      protocol: { type: 'string', enum: ['tcp', 'udp'] },
+      port: { type: 'integer' },
+      address: { type: 'string' },
+    },
+    required: ['protocol', 'port', 'address'],
+    additionalProperties: false,
+  },
+  Probe: {
+    description: 'Whether a gossip port can be reached.',
+    type: 'object',
+    properties: {
+      tcp: {
+        type: 'string',
+        enum: ['answered', 'refused', 'silent', 'unknown'],
+        description: "How an attempt to reach a port ended. `unknown`: it couldn't be made.",
+      },
+      udp: {
+        type: 'string',
+        enum: ['answered', 'refused', 'silent', 'unknown'],
+        description: "How an attempt to reach a port ended. `unknown`: it couldn't be made.",
+      },
+    },
+    required: ['tcp', 'udp'],
+    additionalProperties: false,
+  },
   ChangedGossipKeys: {
     description: 'The gossip keys after a change of one of them.',
     type: 'object',
@@ -3574,6 +3710,65 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
         },
       },
       required: ['node', 'repaired'],
+      additionalProperties: false,
+    },
+  },
+  'host.requirements': {
+    input: {
+      type: 'object',
+      properties: {
+        hosts: {
+          type: 'array',
+          items: {
+            type: 'object',
+            properties: {
+              name: { type: 'string', minLength: 1, maxLength: 200 },
+              site: { type: 'string', minLength: 1, maxLength: 200, description: 'Default: `default`.' },
+              address: {
+                type: 'string',
+                minLength: 1,
+                maxLength: 200,
+                description: 'Its IP address. Without it, ports that are bound to that address are left out.',
+              },
+            },
+            required: ['name'],
+            additionalProperties: false,
+          },
+          description: 'In the order in which they would join.',
+          maxItems: 10000,
+        },
+      },
+      required: ['hosts'],
+      additionalProperties: false,
+    },
+    output: { $ref: '#/components/schemas/HostRequirements' },
+  },
+  'host.probe': {
+    description: 'Each probe opens one TCP connection and sends a few UDP packets, always to port 9896.',
+    input: {
+      type: 'object',
+      properties: {
+        probes: {
+          type: 'array',
+          items: {
+            type: 'object',
+            properties: {
+              from: { type: 'string', minLength: 1, maxLength: 200, description: 'A node, or `controller`.' },
+              to: { type: 'string', minLength: 1, maxLength: 200, description: 'An IP address.' },
+            },
+            required: ['from', 'to'],
+            additionalProperties: false,
+          },
+          maxItems: 100,
+        },
+      },
+      required: ['probes'],
+      additionalProperties: false,
+    },
+    output: {
+      type: 'object',
+      properties: { results: { type: 'array', items: { $ref: '#/components/schemas/Probe' } } },
+      required: ['results'],
       additionalProperties: false,
     },
   },

@@ -8,6 +8,7 @@ import type { MembersResult as _shoal_v1_MembersResult, MembersResult__Output as
 import type { RepairResult as _shoal_v1_RepairResult, RepairResult__Output as _shoal_v1_RepairResult__Output } from '../../shoal/v1/RepairResult.js';
 import type { FullOfferRequest as _shoal_v1_FullOfferRequest, FullOfferRequest__Output as _shoal_v1_FullOfferRequest__Output } from '../../shoal/v1/FullOfferRequest.js';
 import type { StateCopyResult as _shoal_v1_StateCopyResult, StateCopyResult__Output as _shoal_v1_StateCopyResult__Output } from '../../shoal/v1/StateCopyResult.js';
+import type { ProbeResult as _shoal_v1_ProbeResult, ProbeResult__Output as _shoal_v1_ProbeResult__Output } from '../../shoal/v1/ProbeResult.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface AgentMessage {
@@ -42,6 +43,11 @@ export interface AgentMessage {
    * The answer to `ControllerMessage.state_copy`.
    */
   'stateCopy'?: (_shoal_v1_StateCopyResult | null);
+  /**
+   * The answer to `ControllerMessage.probe`.
+   */
+  'probeResult'?: (_shoal_v1_ProbeResult | null);
+  '_probeResult'?: "probeResult";
 }
 
 export interface AgentMessage__Output {
@@ -76,4 +82,9 @@ export interface AgentMessage__Output {
    * The answer to `ControllerMessage.state_copy`.
    */
   'stateCopy': (_shoal_v1_StateCopyResult__Output | null);
+  /**
+   * The answer to `ControllerMessage.probe`.
+   */
+  'probeResult'?: (_shoal_v1_ProbeResult__Output | null);
+  '_probeResult'?: "probeResult";
 }

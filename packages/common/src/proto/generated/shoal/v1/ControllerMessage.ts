@@ -11,6 +11,7 @@ import type { LiveTraffic as _shoal_v1_LiveTraffic, LiveTraffic__Output as _shoa
 import type { Checkpoint as _shoal_v1_Checkpoint, Checkpoint__Output as _shoal_v1_Checkpoint__Output } from '../../shoal/v1/Checkpoint.js';
 import type { StateCopyRequest as _shoal_v1_StateCopyRequest, StateCopyRequest__Output as _shoal_v1_StateCopyRequest__Output } from '../../shoal/v1/StateCopyRequest.js';
 import type { TaskOrder as _shoal_v1_TaskOrder, TaskOrder__Output as _shoal_v1_TaskOrder__Output } from '../../shoal/v1/TaskOrder.js';
+import type { ProbeRequest as _shoal_v1_ProbeRequest, ProbeRequest__Output as _shoal_v1_ProbeRequest__Output } from '../../shoal/v1/ProbeRequest.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface ControllerMessage {
@@ -78,6 +79,11 @@ export interface ControllerMessage {
    * Look for system updates now. The number rises with each request; 0: none.
    */
   'checkUpdates'?: (number | string | Long);
+  /**
+   * Test the network to a host that is about to be added. Only for agents that set `Hello.probes`.
+   */
+  'probe'?: (_shoal_v1_ProbeRequest | null);
+  '_probe'?: "probe";
   '_claim'?: "claim";
 }
 
@@ -146,5 +152,10 @@ export interface ControllerMessage__Output {
    * Look for system updates now. The number rises with each request; 0: none.
    */
   'checkUpdates': (number);
+  /**
+   * Test the network to a host that is about to be added. Only for agents that set `Hello.probes`.
+   */
+  'probe'?: (_shoal_v1_ProbeRequest__Output | null);
+  '_probe'?: "probe";
   '_claim'?: "claim";
 }

@@ -34,6 +34,11 @@ export interface Hello {
    * The newest `ControllerMessage.claim` that this node knows. It shows a former controller that it was replaced.
    */
   'claim'?: (string);
+  /**
+   * The agent understands `ControllerMessage.probe`.
+   */
+  'probes'?: (boolean);
+  '_probes'?: "probes";
   '_claim'?: "claim";
 }
 
@@ -68,5 +73,10 @@ export interface Hello__Output {
    * The newest `ControllerMessage.claim` that this node knows. It shows a former controller that it was replaced.
    */
   'claim'?: (string);
+  /**
+   * The agent understands `ControllerMessage.probe`.
+   */
+  'probes'?: (boolean);
+  '_probes'?: "probes";
   '_claim'?: "claim";
 }

@@ -1,0 +1,15 @@
+import type { OperationParts } from './parts.js';
+
+/** An empty cluster that probes nothing. */
+export const fakeHostChecks: OperationParts['hostChecks'] = {
+  requirements: async () => ({
+    clusterId: 'c1',
+    now: 1,
+    controllers: [],
+    partners: [],
+    packages: [],
+    license: { name: 'the free tier', nodes: 10, sites: 1 },
+    hosts: [],
+  }),
+  probe: async () => ({ results: [] }),
+};

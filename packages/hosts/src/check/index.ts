@@ -1,0 +1,2 @@
+export { type CheckOptions, checkHosts } from './check-hosts.js';
+export type { CheckCluster } from './measure-paths.js';
