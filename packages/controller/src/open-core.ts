@@ -231,7 +231,7 @@ export async function openCore(foundation: Foundation, leadership: Leadership, s
       config,
       membership,
       addresses: access.commandAddresses,
-      packages: async () => [],
+      packages,
       now,
     }),
     canary: new CanaryComparison({ ...state, traffic, now }),

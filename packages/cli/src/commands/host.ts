@@ -1,6 +1,8 @@
 import type { Command } from 'commander';
+import { addHostCheckCommand } from './host-check.js';
 
 /** `shoal host ...`: the commands that work on hosts over SSH. */
 export function addHostCommands(program: Command): void {
-  program.command('host').description('Check, add and remove hosts over SSH');
+  const host = program.command('host').description('Check, add and remove hosts over SSH');
+  addHostCheckCommand(host);
 }

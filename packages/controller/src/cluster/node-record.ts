@@ -57,3 +57,13 @@ export function nameTaken(name: string): ShoalError {
 export function isSiteName(site: string): boolean {
   return /^[a-z0-9][a-z0-9.-]{0,62}$/.test(site);
 }
+
+/** @throws ShoalError `site-name-invalid` */
+export function checkSiteName(site: string): void {
+  if (!isSiteName(site)) {
+    throw new ShoalError(
+      'site-name-invalid',
+      `site: expected 1 to 63 of a-z, 0-9, '-' and '.', found ${JSON.stringify(site.slice(0, 80))}`,
+    );
+  }
+}

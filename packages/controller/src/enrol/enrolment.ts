@@ -8,8 +8,8 @@ import {
   validateNodeName,
 } from '@shoal/common';
 import {
+  checkSiteName,
   controllerName,
-  isSiteName,
   type NodeRecord,
   nameTaken,
   withCertificate,
@@ -170,10 +170,5 @@ function checkRequest(request: EnrollRequest__Output, clusterId: string): void {
     });
   }
   validateNodeName(request.node);
-  if (request.site !== '' && !isSiteName(request.site)) {
-    throw new ShoalError(
-      'site-name-invalid',
-      `site: expected 1 to 63 of a-z, 0-9, '-' and '.', found ${JSON.stringify(request.site.slice(0, 80))}`,
-    );
-  }
+  if (request.site !== '') checkSiteName(request.site);
 }

@@ -8,19 +8,24 @@ import {
   type ProbeView,
   parseAddress,
   probeHost,
+  ShoalError,
 } from '@shoal/common';
 import type { CommandAddresses } from '../cli-login/command-addresses.js';
 import type { GossipMembership } from '../cluster/gossip-membership.js';
-import { controllerName } from '../cluster/node-record.js';
+import { checkSiteName, controllerName } from '../cluster/node-record.js';
 import type { GrowthGate } from '../license/growth-gate.js';
 import type { Manifests } from '../manifests/manifests.js';
 import type { Revisions } from '../manifests/revisions.js';
 import type { Nodes } from '../nodes/nodes.js';
+import type { Packages } from '../packages/packages.js';
 import { exceededLimits } from './exceeded-limits.js';
 import { plannedServices } from './planned-services.js';
 
 /** How many nodes of each site are offered as partners. */
 const partnersPerSite = 8;
+const platforms = (['deb', 'rpm'] as const).flatMap((format) =>
+  ['amd64', 'arm64'].map((architecture) => ({ format, architecture })),
+);
 
 export interface HostChecksComponents {
   readonly cluster: { readonly id: string };
@@ -31,7 +36,7 @@ export interface HostChecksComponents {
   readonly revisions: Pick<Revisions, 'head'>;
   readonly manifests: Pick<Manifests, 'content'>;
   readonly growth: Pick<GrowthGate, 'limits'>;
-  readonly packages: () => Promise<HostRequirementsView['packages']>;
+  readonly packages: Pick<Packages, 'forHost'>;
   readonly now: () => number;
 }
 
@@ -43,12 +48,13 @@ export class HostChecks {
     this.#parts = parts;
   }
 
-  /** What these hosts need to join and to run the active revision. */
+  /** What these hosts need to join and to run the active revision. Throws `site-name-invalid`. */
   async requirements(input: OperationInput<'host.requirements'>): Promise<HostRequirementsView> {
-    const { cluster, addresses, nodes, revisions, manifests, growth, packages, now } = this.#parts;
+    const { cluster, addresses, nodes, revisions, manifests, growth, now } = this.#parts;
     const { active } = (await revisions.head()).value;
     const servicesOn = plannedServices(active === 0 ? undefined : await manifests.content(active));
     const places = input.hosts.map((host) => ({ site: 'default', ...host }));
+    for (const { site } of places) checkSiteName(site);
     const { limits } = growth;
     const exceeded = exceededLimits(places, nodes.places(), limits);
     const hosts: PlannedHostView[] = [];
@@ -65,7 +71,7 @@ export class HostChecks {
       clusterId: cluster.id,
       controllers: [this.#ownAddresses(), ...(addresses.others.otherControllers ?? [])],
       partners: this.#partners(),
-      packages: await packages(),
+      packages: await this.#packages(),
       license: { name: limits.name, nodes: limits.nodes, sites: limits.sites },
       hosts,
       now: now(),
@@ -87,6 +93,20 @@ export class HostChecks {
     const rank = (address: string) => (preferred.includes(hostOf(address)) ? 0 : 1);
     const remote = addresses.all.filter((address) => hostOf(address) !== '127.0.0.1');
     return remote.length === 0 ? addresses.all : remote.sort((a, b) => rank(a) - rank(b));
+  }
+
+  #packages(): Promise<HostRequirementsView['packages']> {
+    return Promise.all(
+      platforms.map(async (platform) => {
+        try {
+          await this.#parts.packages.forHost(platform);
+          return platform;
+        } catch (thrown) {
+          const { message, hint = 'See: shoal package ls' } = ShoalError.from(thrown);
+          return { ...platform, missing: { message, hint } };
+        }
+      }),
+    );
   }
 
   #partners(): CheckPartnerView[] {

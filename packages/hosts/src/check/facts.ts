@@ -1,4 +1,10 @@
-import { type DiskSpace, type HostSystemView, type ListeningSocket, parseSockets } from '@shoal/common';
+import {
+  type DiskSpace,
+  debianArchitecture,
+  type HostSystemView,
+  type ListeningSocket,
+  parseSockets,
+} from '@shoal/common';
 import { Report } from './report.js';
 
 /** A process. `unit`: its systemd service without the suffix, or `-`. */
@@ -47,14 +53,8 @@ export interface Facts {
   readonly isDpkgInterrupted: boolean;
 }
 
-const debianNames = new Map([
-  ['x86_64', 'amd64'],
-  ['aarch64', 'arm64'],
-]);
-
 function systemOf(report: Report): HostSystemView {
   const family = `${report.one('os-id')} ${report.one('os-like')}`;
-  const processor = report.one('processor');
   return {
     name:
       `${report.one('os-name').replace(' GNU/Linux', '')} ${report.one('os-version')}`.trim() || 'unknown',
@@ -63,7 +63,7 @@ function systemOf(report: Report): HostSystemView {
       : /\b(debian|ubuntu)\b/.test(family)
         ? 'deb'
         : null,
-    architecture: debianNames.get(processor) ?? processor,
+    architecture: debianArchitecture(report.one('processor')),
   };
 }
 

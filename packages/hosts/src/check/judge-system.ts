@@ -46,14 +46,15 @@ export function judgePackages(
 ): HostFinding[] {
   const { ok, warning, problem } = about('packages');
   if (format === null) return [];
-  const kind = `.${format} packages for ${architecture}`;
+  const kind = packages.find((other) => other.format === format && other.architecture === architecture);
+  if (kind === undefined)
+    return [
+      problem(`There are no packages for the processor ${architecture}`, 'Use a host with amd64 or arm64'),
+    ];
   const findings = [
-    packages.some((other) => other.format === format && other.architecture === architecture)
-      ? ok(`The controller has ${kind}`)
-      : (isInstalled ? warning : problem)(
-          `The controller has no ${kind}`,
-          "Add them on the controller's host: shoal package add FILE...",
-        ),
+    kind.missing === undefined
+      ? ok(`The controller has .${format} packages for ${architecture}`)
+      : (isInstalled ? warning : problem)(kind.missing.message, kind.missing.hint),
   ];
   if (lock !== undefined)
     findings.push(

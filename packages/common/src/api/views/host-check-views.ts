@@ -97,8 +97,12 @@ export interface HostRequirementsView {
   readonly controllers: readonly (readonly string[])[];
   /** The controller, and a few connected nodes of each site. */
   readonly partners: readonly CheckPartnerView[];
-  /** The systems for which the controller has the agent's packages. */
-  readonly packages: readonly { readonly format: string; readonly architecture: string }[];
+  /** The kinds of Shoal's packages. `missing`: the controller doesn't have this one. */
+  readonly packages: readonly {
+    readonly format: string;
+    readonly architecture: string;
+    readonly missing?: { readonly message: string; readonly hint: string };
+  }[];
   /** Null: no limit. */
   readonly license: { readonly name: string; readonly nodes: Integer | null; readonly sites: Integer | null };
   /** In the order of the request. */

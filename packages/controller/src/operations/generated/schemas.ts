@@ -1444,11 +1444,20 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         type: 'array',
         items: {
           type: 'object',
-          properties: { format: { type: 'string' }, architecture: { type: 'string' } },
+          properties: {
+            format: { type: 'string' },
+            architecture: { type: 'string' },
+            missing: {
+              type: 'object',
+              properties: { message: { type: 'string' }, hint: { type: 'string' } },
+              required: ['message', 'hint'],
+              additionalProperties: false,
+            },
+          },
           required: ['format', 'architecture'],
           additionalProperties: false,
         },
-        description: "The systems for which the controller has the agent's packages.",
+        description: "The kinds of Shoal's packages. `missing`: the controller doesn't have this one.",
       },
       license: {
         type: 'object',
