@@ -53,7 +53,7 @@ export async function createCluster(options: ClusterOptions = {}): Promise<Clust
   try {
     await install(cluster);
     if (options.license !== null) await cluster.license(options.license);
-    await join(cluster);
+    if (names.length > 0) await join(cluster);
     return cluster;
   } catch (error) {
     const journals = await cluster.journals();
