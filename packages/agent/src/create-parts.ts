@@ -9,6 +9,7 @@ import type { IdentityKeeper } from './enrol/identity-keeper.js';
 import { gossipFacts, templateFacts } from './facts.js';
 import { Backoff } from './host/backoff.js';
 import { LeaseKeeper } from './lease/lease-keeper.js';
+import { linkPackages } from './link/link-packages.js';
 import { Membership } from './membership/membership.js';
 import { Telemetry } from './observe/telemetry.js';
 import type { SecretStore } from './secrets/secret-store.js';
@@ -88,6 +89,7 @@ export function createParts(basis: AgentBasis, seams: AgentSeams): AgentParts {
     },
     logger,
     secrets,
+    packages: config.cluster && linkPackages(() => source.connection?.link.client),
     driftIntervalMs: config.drift.intervalMs,
     traffic: telemetry.traffic,
   });

@@ -21,6 +21,7 @@ import { addLogsCommand } from './commands/logs.js';
 import { addMaintenanceCommands } from './commands/maintenance.js';
 import { addMembersCommand } from './commands/members.js';
 import { addNodeCommands } from './commands/node.js';
+import { addPackageCommands } from './commands/package.js';
 import { addRecoveryCommands } from './commands/recovery.js';
 import { addRevisionCommands } from './commands/revision.js';
 import { addRolloutCommands } from './commands/rollout.js';
@@ -104,6 +105,7 @@ export function createProgram(): Command {
   addStatsCommand(program);
   addBackupCommands(program);
   addAlertCommands(program);
+  addPackageCommands(program);
   addUpgradeCommands(program);
   addControllerCommand(program);
   addAgentCommand(program);

@@ -88,6 +88,7 @@ export * from './manifest/node-ranks.js';
 export * from './manifest/proxies.js';
 export * from './manifest/resolve-params.js';
 export * from './packages/platform.js';
+export * from './packages/private-apt.js';
 export * from './packages/repository.js';
 export * from './ports/check-ports.js';
 export * from './ports/listening-port.js';

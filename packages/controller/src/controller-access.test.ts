@@ -70,6 +70,13 @@ t.test('access for operators, nodes and hosts without a certificate', async (t) 
   t.teardown(() => link.close());
   const refused = await new Promise((resolve) => link.Control().on('error', resolve));
   t.match(fromServiceError(refused), { code: 'permission_denied', message: /Only nodes can/ });
+  const stranger = new Link(addresses.grpc, credentials.createSsl(ca));
+  t.teardown(() => stranger.close());
+  const answers = await Promise.all([
+    new Promise((resolve) => stranger.FindPackages({ name: 'nginx' }, resolve)),
+    new Promise((resolve) => stranger.FetchPackage({ forStep: true }, resolve)),
+  ]);
+  for (const answer of answers) t.match(fromServiceError(answer), { code: 'unauthenticated' }, 'packages');
 });
 
 t.test(

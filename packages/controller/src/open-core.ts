@@ -272,6 +272,7 @@ export async function openCore(foundation: Foundation, leadership: Leadership, s
     cluster,
     state,
     access,
+    packages,
     recovery,
     store,
     membership,

@@ -19,6 +19,7 @@ import type { Servers } from './open-servers.js';
 import type { Dispatcher } from './operations/dispatcher.js';
 import { createOperationsHandlers } from './operations/grpc-handlers.js';
 import type { OperationParts } from './operations/parts.js';
+import type { Packages } from './packages/packages.js';
 import type { Recovery } from './recovery/recovery.js';
 import type { Permit } from './roster/leadership.js';
 import type { ControllerState } from './state.js';
@@ -35,6 +36,7 @@ export interface GrpcServerComponents {
   readonly state: ControllerState;
   readonly access: Access;
   readonly parts: Pick<OperationParts, 'controllerChanges'>;
+  readonly packages: Packages;
   readonly recovery: Recovery;
   readonly store: Store;
   readonly membership: Membership;
@@ -117,6 +119,7 @@ export async function openGrpcServer(parts: GrpcServerComponents): Promise<Runni
     leases,
     stepEvents,
     events,
+    packages: parts.packages,
     recovery: parts.recovery,
     logs: parts.logs,
     stats: parts.stats,

@@ -96,5 +96,5 @@ function watchedHost(
   });
   const watcher = new ServiceWatcher({ supervisor, probe, clock, listener });
   const state = new StateFile(paths.state, secrets);
-  return { host: { run, probe, clock, supervisor, state, paths }, watcher };
+  return { host: { run, probe, clock, supervisor, state, paths, packages: options.packages }, watcher };
 }

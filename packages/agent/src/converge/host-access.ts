@@ -4,6 +4,7 @@ import type { Supervisor } from '../supervise/supervisor.js';
 import type { Probe } from './health.js';
 import type { ConvergePaths } from './paths.js';
 import type { StateFile } from './state.js';
+import type { ControllerPackages } from './steps/controller-packages.js';
 
 /** The host that steps check and change, and what is in force there. */
 export interface HostAccess {
@@ -12,5 +13,7 @@ export interface HostAccess {
   readonly clock: Clock;
   readonly supervisor: Supervisor;
   readonly state: StateFile;
+  /** The controller's repository. Absent without a cluster. */
+  readonly packages?: ControllerPackages | undefined;
   readonly paths: ConvergePaths;
 }

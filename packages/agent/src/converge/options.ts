@@ -9,6 +9,7 @@ import type { ProcessTiming } from '../supervise/supervised-process.js';
 import type { ConvergeListener, TemplateFacts } from './converger.js';
 import type { Lookup } from './follow/host-addresses.js';
 import type { Probe } from './health.js';
+import type { ControllerPackages } from './steps/controller-packages.js';
 
 /** Options of a converger. The optional ones are for tuning and tests. */
 export interface ConvergerOptions {
@@ -18,6 +19,8 @@ export interface ConvergerOptions {
   /** What templates see; called for each rendering. */
   readonly facts: () => TemplateFacts;
   readonly listener: ConvergeListener;
+  /** The controller's repository. Absent without a cluster. */
+  readonly packages?: ControllerPackages | undefined;
   readonly logger: Logger;
   /** Default: the host's clock. */
   readonly clock?: Clock;

@@ -18,17 +18,21 @@ export type FetchPart = (sha256: string, offset: number) => Promise<Buffer | und
 const partTimeoutMs = 60_000;
 const retryMs = 1000;
 
-/** Fetches over the link that is open at that moment. */
-export function overLink(client: () => LinkClient | undefined): FetchPart {
+/** Fetches over the link that is open at that moment. `forStep`: from the repository, not for an upgrade. */
+export function overLink(client: () => LinkClient | undefined, forStep = false): FetchPart {
   return (sha256, offset) =>
     new Promise((resolve, reject) => {
       const link = client();
       if (link === undefined) return resolve(undefined);
-      link.FetchPackage({ sha256, offset }, { deadline: Date.now() + partTimeoutMs }, (failure, part) => {
-        const error = failure ? fromServiceError(failure) : undefined;
-        if (error?.code === 'not_found') reject(error);
-        else resolve(part?.data);
-      });
+      link.FetchPackage(
+        { sha256, offset, forStep },
+        { deadline: Date.now() + partTimeoutMs },
+        (failure, part) => {
+          const error = failure ? fromServiceError(failure) : undefined;
+          if (error?.code === 'not_found') reject(error);
+          else resolve(part?.data);
+        },
+      );
     });
 }
 
@@ -48,7 +52,11 @@ export async function downloadPackages(
     task.progress(`downloading ${basename(path)}`);
     try {
       await mkdir(directory, { recursive: true, mode: 0o755 });
-      await download(one, path, fetchPart, task.signal);
+      if (!(await downloadFile(one, path, fetchPart, task.signal))) {
+        throw new ShoalError('upgrade-package-invalid', `${basename(path)} doesn't match its checksum`, {
+          hint: "Add it again on the controller's host: shoal upgrade add FILE",
+        });
+      }
     } catch (error) {
       await rm(directory, { recursive: true, force: true });
       throw diskError(error, path);
@@ -56,12 +64,13 @@ export async function downloadPackages(
   }
 }
 
-async function download(
-  { sha256, bytes }: StagedPackage,
+/** Downloads one package. Resolves with whether it matches its checksum. */
+export async function downloadFile(
+  { sha256, bytes }: Pick<StagedPackage, 'sha256' | 'bytes'>,
   path: string,
   fetchPart: FetchPart,
   signal: AbortSignal,
-): Promise<void> {
+): Promise<boolean> {
   const hash = createHash('sha256');
   const file = await open(path, 'w', 0o644);
   try {
@@ -81,8 +90,5 @@ async function download(
   } finally {
     await file.close();
   }
-  if (hash.digest('hex') === sha256) return;
-  throw new ShoalError('upgrade-package-invalid', `${basename(path)} doesn't match its checksum`, {
-    hint: "Add it again on the controller's host: shoal upgrade add FILE",
-  });
+  return hash.digest('hex') === sha256;
 }

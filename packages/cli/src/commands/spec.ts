@@ -17,7 +17,8 @@ const largestSpec = 4 * 1024 * 1024;
 /** Size of the largest spec if it is encoded as UTF-16. */
 const largestInput = 2 * largestSpec;
 
-async function readSpec(file: string): Promise<{ spec: string; file: string }> {
+/** Reads a spec from a file, or from standard input for `-`. */
+export async function readSpec(file: string): Promise<{ spec: string; file: string }> {
   try {
     const text = file === '-' ? await readStandardInput(largestInput) : await readTextFile(file);
     // Ignore differences in line endings between operating systems.

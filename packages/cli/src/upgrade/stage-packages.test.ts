@@ -1,31 +1,15 @@
-import { execFileSync } from 'node:child_process';
-import { createHash, randomBytes } from 'node:crypto';
-import {
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  statSync,
-  truncateSync,
-  writeFileSync,
-} from 'node:fs';
+import { createHash } from 'node:crypto';
+import { existsSync, readdirSync, readFileSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { readStagedPackages } from '@shoal/common';
 import t from 'tap';
+import { buildDeb } from '../packages/debs.test.support.js';
 import { stagePackages } from './stage-packages.js';
 
 const skip = !existsSync('/usr/bin/dpkg-deb') && 'needs dpkg-deb';
 const root = t.testdir();
 
-function deb(name: string, version: string, architecture = 'amd64'): string {
-  const tree = join(root, `${name} ${version} ${architecture} (ü)`);
-  mkdirSync(join(tree, 'DEBIAN'), { recursive: true, mode: 0o755 });
-  const control = `Package: ${name}\nVersion: ${version}\nArchitecture: ${architecture}\nMaintainer: m\nDescription: d\n`;
-  writeFileSync(join(tree, 'DEBIAN/control'), control);
-  writeFileSync(join(tree, 'content'), randomBytes(100_000));
-  execFileSync('dpkg-deb', ['-Zzstd', '-z1', '--build', tree]);
-  return `${tree}.deb`;
-}
+const deb = buildDeb.bind(undefined, root);
 
 function file(name: string, content: Buffer | string): string {
   writeFileSync(join(root, name), content);

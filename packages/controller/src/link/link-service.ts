@@ -21,6 +21,7 @@ import type { EventBus } from '../nodes/event-bus.js';
 import type { Nodes } from '../nodes/nodes.js';
 import type { MessageSink } from '../nodes/outbox.js';
 import { Session, type SessionListener } from '../nodes/session.js';
+import type { Packages } from '../packages/packages.js';
 import type { Recovery } from '../recovery/recovery.js';
 import type { StepEvents } from '../rollout/step-events.js';
 import { type Permit, unconfirmedError } from '../roster/leadership.js';
@@ -47,6 +48,7 @@ export interface LinkComponents {
   readonly nodes: Nodes;
   readonly drains: DrainRequests;
   readonly recovery: Pick<Recovery, 'compare'>;
+  readonly packages: Pick<Packages, 'forStep' | 'part'>;
   readonly leases: Leases;
   readonly stepEvents: StepEvents;
   readonly events: EventBus;
@@ -79,7 +81,13 @@ export function createLinkHandlers(parts: LinkComponents): LinkHandlers {
     Control: (call) => serveControl(call, parts),
     FetchPackage: unary(async (call) => {
       callers.node(call);
-      return { data: await readPackagePart(stagedDirectory, call.request.sha256, call.request.offset) };
+      const { sha256, offset, forStep } = call.request;
+      if (forStep) return { data: await parts.packages.part(sha256, offset) };
+      return { data: await readPackagePart(stagedDirectory, sha256, offset) };
+    }),
+    FindPackages: unary(async (call) => {
+      callers.node(call);
+      return { packages: await parts.packages.forStep(call.request) };
     }),
     ShipLogs: (call) => {
       refusing(call, () => {

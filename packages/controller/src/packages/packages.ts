@@ -5,7 +5,9 @@ import {
   messageOf,
   type OperationInput,
   type OperationOutput,
+  type Platform,
   ShoalError,
+  type StoredPackage,
   version,
 } from '@shoal/common';
 import { Catalog, type PackageDirectories } from './catalog.js';
@@ -31,8 +33,26 @@ export class Packages {
     return hostPackages((await this.list()).packages, host, version);
   }
 
+  /** All added packages of a platform, if one of them has this name; otherwise none. */
+  async forStep({
+    name,
+    system,
+    architecture,
+  }: Platform & { readonly name: string }): Promise<StoredPackage[]> {
+    const fitting = (await this.#catalog.added())
+      .map(({ view, control = '' }) => ({ ...view, control }))
+      .filter((one) => one.system === system && one.architecture === architecture);
+    return fitting.some((one) => one.name === name) ? fitting : [];
+  }
+
+  /** The next bytes of a package; none at its end. */
+  async part(sha256: string, offset: number): Promise<Buffer> {
+    for await (const part of this.read(sha256, offset)) return part;
+    return Buffer.alloc(0);
+  }
+
   /** A package's bytes. The receiver must verify the checksum. Throws `package-missing`. */
-  async *read(sha256: string): AsyncIterable<Buffer> {
+  async *read(sha256: string, start = 0): AsyncIterable<Buffer> {
     const found = (await this.#catalog.all()).find(({ view }) => view.sha256 === sha256);
     if (found === undefined) {
       throw new ShoalError('package-missing', 'The controller has no package with this checksum', {
@@ -40,7 +60,7 @@ export class Packages {
       });
     }
     try {
-      yield* createReadStream(found.path, { highWaterMark: partBytes });
+      yield* createReadStream(found.path, { start, highWaterMark: partBytes });
     } catch (error) {
       throw new ShoalError('package-missing', `The controller can't read a package: ${messageOf(error)}`, {
         hint: "Add it again on the controller's host: sudo shoal package add FILE",

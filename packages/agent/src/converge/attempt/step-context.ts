@@ -15,6 +15,7 @@ export function stepContext(service: RenderedService, step: string, attempt: Ste
     service,
     supervisor,
     probe,
+    packages: attempt.host.packages,
     guard: paths.guard(service.name),
     directory: attempt.journal.directory,
     applied: state.current.applied[service.name],

@@ -9,6 +9,7 @@ export type AptResult = CommandResult;
 
 type Wanted = Pick<RenderedPackage, 'name' | 'version'>;
 
+const askTimeoutMs = 60_000;
 /** The step's own timeout is shorter, unless the blueprint sets another one. */
 const timeoutMs = 60 * 60_000;
 
@@ -48,6 +49,19 @@ export async function apt(command: readonly string[], run: RunCommand): Promise<
   return once();
 }
 
+/** A package as an argument of apt. */
+export function wordOf(step: Wanted): string {
+  return step.version === undefined ? step.name : `${step.name}=${step.version}`;
+}
+
+/** Simulates the installation and returns all of its output. */
+export async function simulate(step: Wanted, ask: RunCommand): Promise<AptResult> {
+  const lines: string[] = [];
+  const onLine = (line: string) => lines.push(line);
+  const command = ['apt-get', 'install', '--simulate', ...aptOptions, wordOf(step)];
+  return { ...(await ask(command, { timeoutMs: askTimeoutMs, environment: aptEnvironment, onLine })), lines };
+}
+
 /** Whether updating the package lists may help. */
 export function needsUpdate(result: AptResult): boolean {
   return result.code !== 0 && /Unable to locate package|was not found|404/.test(result.lines.join('\n'));
@@ -71,6 +85,13 @@ export function mustSucceed(result: AptResult, wanted: Wanted, update?: AptResul
 /** apt's messages if servers are unreachable; a 404 is an answer. */
 const noNetwork =
   /failure resolving|Could not resolve|Could not connect|Unable to connect|Connection (timed out|failed|refused)|Network is unreachable|No route to host/;
+
+/** Whether apt-get failed because no reachable source has the package. */
+export function lacksSource({ lines }: AptResult): boolean {
+  return lines.some((line) =>
+    /^E: (Unable to locate|Failed to fetch|.*(no installation candidate|was not found))/.test(line),
+  );
+}
 
 function reasonOf(output: string, { name, version }: Wanted, updating: string): string | undefined {
   if (/No space left on device|don't have enough free space/.test(output)) {

@@ -6,6 +6,7 @@ import type { Supervisor } from '../../supervise/supervisor.js';
 import type { Probe } from '../health.js';
 import type { RenderedService, RenderedStep, StagedPaths } from '../render/rendered.js';
 import type { Applied } from '../state.js';
+import type { ControllerPackages } from './controller-packages.js';
 import type { PathGuard } from './safe-path.js';
 
 /** Whether a step is already applied, and if not, what differs; for files a unified diff. */
@@ -35,6 +36,8 @@ export interface StepContext {
    * Another manifest is requested. Steps that only wait end; all others finish. Absent: not possible here.
    */
   readonly superseded?: AbortSignal;
+  /** The controller's repository. Absent without a cluster. */
+  readonly packages?: ControllerPackages | undefined;
   readonly guard: PathGuard;
   /** Receives a progress line. */
   readonly output: (line: string) => void;

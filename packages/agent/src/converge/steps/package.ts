@@ -1,8 +1,9 @@
-import type { RunCommand } from '../../host/command.js';
+import { PassingError, StepError } from '../../host/step-error.js';
 import type { RenderedPackage } from '../render/rendered.js';
 import type { AptResult } from './apt.js';
-import { apt, aptOptions, aptEnvironment as environment, mustSucceed, needsUpdate } from './apt.js';
+import { apt, lacksSource, mustSucceed, needsUpdate, simulate, wordOf } from './apt.js';
 import { undoWaitMs, waitForApt } from './apt-lock.js';
+import { chooseSource, type PackageSource, sourceOf } from './controller-source.js';
 import type { StepHandler } from './handler.js';
 import { holds } from './handler.js';
 import { installedVersion } from './installed-version.js';
@@ -21,8 +22,6 @@ export interface PackageUndo {
   readonly replaced?: readonly string[];
 }
 
-const askTimeoutMs = 60_000;
-
 /** A Debian package is installed (apt). */
 export const packageHandler: StepHandler<RenderedPackage, PackageUndo> = {
   async check(step, context) {
@@ -32,22 +31,26 @@ export const packageHandler: StepHandler<RenderedPackage, PackageUndo> = {
     return { holds: false, difference: `package ${step.name}: ${installed ?? 'not installed'} -> ${wanted}` };
   },
 
-  async ready(_step, context) {
+  async ready(step, context) {
     await waitForApt(context);
+    await chooseSource(step, context);
   },
 
   async prepareUndo(step, context) {
     const before = await installedVersion(step.name, context.ask);
-    let simulated = await simulate(step, context.ask);
+    const source = sourceOf(step, context);
+    let simulated = await simulate(step, source.ask);
     if (needsUpdate(simulated)) {
       context.output('the package lists may be outdated; running apt-get update');
       await waitForApt(context);
-      await apt(['update'], context.run);
-      simulated = await simulate(step, context.ask);
+      await apt(['update'], source.run);
+      simulated = await simulate(step, source.ask);
     }
     const replaced: string[] = [];
     for (const old of replacedPackages(simulated.lines)) {
-      if (await isOffered(old, context.ask)) replaced.push(`${old.name}=${old.version}`);
+      // An undo must need neither the controller nor sources that may be unreachable.
+      const isAvailable = source.kind !== 'controller' && (await isOffered(old, context.ask));
+      if (isAvailable) replaced.push(`${old.name}=${old.version}`);
       else replaced.push(await keepPackage(old, context.directory, context.ask));
     }
     const added = addedPackages(simulated.lines, step.name, before);
@@ -58,14 +61,20 @@ export const packageHandler: StepHandler<RenderedPackage, PackageUndo> = {
     // Removed packages couldn't be restored.
     const command = ['install', '--allow-downgrades', '--no-remove', wordOf(step)];
     await waitForApt(context);
-    let result = await apt(command, context.run);
+    const source = sourceOf(step, context);
+    let result = await apt(command, source.run);
     let update: AptResult | undefined;
     if (needsUpdate(result)) {
       context.output('the package lists may be outdated; running apt-get update');
-      update = await apt(['update'], context.run);
-      result = await apt(command, context.run);
+      update = await apt(['update'], source.run);
+      result = await apt(command, source.run);
     }
-    mustSucceed(result, step, update);
+    try {
+      mustSucceed(result, step, update);
+    } catch (error) {
+      if (context.packages === undefined || !lacksSource(result)) throw error;
+      throw withRemedy(StepError.of(error), step, source);
+    }
     return `package ${wordOf(step)} installed`;
   },
 
@@ -90,16 +99,16 @@ export const packageHandler: StepHandler<RenderedPackage, PackageUndo> = {
   },
 };
 
-function wordOf(step: Pick<RenderedPackage, 'name' | 'version'>): string {
-  return step.version === undefined ? step.name : `${step.name}=${step.version}`;
-}
-
-/** Simulates the installation and returns all of its output. */
-async function simulate(step: RenderedPackage, ask: RunCommand): Promise<AptResult> {
-  const lines: string[] = [];
-  const onLine = (line: string) => lines.push(line);
-  const command = ['apt-get', 'install', '--simulate', ...aptOptions, wordOf(step)];
-  return { ...(await ask(command, { timeoutMs: askTimeoutMs, environment, onLine })), lines };
+function withRemedy(
+  { message, output, passing }: StepError,
+  step: RenderedPackage,
+  source: PackageSource,
+): StepError {
+  const lines = output.split('\n');
+  if (source.kind === 'host-for-now')
+    return new PassingError(`${message}. The controller's packages are unavailable, too`, lines);
+  const text = `${message}. To serve it from the controller, run there: shoal package fetch ${wordOf(step)}`;
+  return passing ? new PassingError(text, lines) : new StepError(text, lines);
 }
 
 /** Lines such as `Inst nginx [1.18] (1.22 Debian [amd64])`. */

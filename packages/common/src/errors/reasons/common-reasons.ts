@@ -21,6 +21,8 @@ export const commonReasons = {
   'disk-full': 'resource_exhausted',
   'upgrade-package-invalid': 'invalid_input',
   'package-missing': 'not_found',
+  'package-command-impossible': 'failed_precondition',
+  'package-fetch-failed': 'failed_precondition',
   'package-invalid': 'invalid_input',
   'upgrade-package-missing': 'not_found',
   'upgrade-impossible': 'failed_precondition',

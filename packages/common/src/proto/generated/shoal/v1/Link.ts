@@ -6,7 +6,9 @@ import type { AgentMessage as _shoal_v1_AgentMessage, AgentMessage__Output as _s
 import type { BatchAck as _shoal_v1_BatchAck, BatchAck__Output as _shoal_v1_BatchAck__Output } from '../../shoal/v1/BatchAck.js';
 import type { ControllerMessage as _shoal_v1_ControllerMessage, ControllerMessage__Output as _shoal_v1_ControllerMessage__Output } from '../../shoal/v1/ControllerMessage.js';
 import type { LogBatch as _shoal_v1_LogBatch, LogBatch__Output as _shoal_v1_LogBatch__Output } from '../../shoal/v1/LogBatch.js';
+import type { PackageList as _shoal_v1_PackageList, PackageList__Output as _shoal_v1_PackageList__Output } from '../../shoal/v1/PackageList.js';
 import type { PackagePart as _shoal_v1_PackagePart, PackagePart__Output as _shoal_v1_PackagePart__Output } from '../../shoal/v1/PackagePart.js';
+import type { PackageQuery as _shoal_v1_PackageQuery, PackageQuery__Output as _shoal_v1_PackageQuery__Output } from '../../shoal/v1/PackageQuery.js';
 import type { PackageRequest as _shoal_v1_PackageRequest, PackageRequest__Output as _shoal_v1_PackageRequest__Output } from '../../shoal/v1/PackageRequest.js';
 import type { StatBatch as _shoal_v1_StatBatch, StatBatch__Output as _shoal_v1_StatBatch__Output } from '../../shoal/v1/StatBatch.js';
 
@@ -31,19 +33,34 @@ export interface LinkClient extends grpc.Client {
   control(options?: grpc.CallOptions): grpc.ClientDuplexStream<_shoal_v1_AgentMessage, _shoal_v1_ControllerMessage__Output>;
   
   /**
-   * A part of one of Shoal's own packages, for an upgrade. NOT_FOUND: the controller has no such package.
+   * A part of a package, for an upgrade or a package step. NOT_FOUND: the controller has no such package.
    */
   FetchPackage(argument: _shoal_v1_PackageRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_shoal_v1_PackagePart__Output>): grpc.ClientUnaryCall;
   FetchPackage(argument: _shoal_v1_PackageRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_shoal_v1_PackagePart__Output>): grpc.ClientUnaryCall;
   FetchPackage(argument: _shoal_v1_PackageRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_shoal_v1_PackagePart__Output>): grpc.ClientUnaryCall;
   FetchPackage(argument: _shoal_v1_PackageRequest, callback: grpc.requestCallback<_shoal_v1_PackagePart__Output>): grpc.ClientUnaryCall;
   /**
-   * A part of one of Shoal's own packages, for an upgrade. NOT_FOUND: the controller has no such package.
+   * A part of a package, for an upgrade or a package step. NOT_FOUND: the controller has no such package.
    */
   fetchPackage(argument: _shoal_v1_PackageRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_shoal_v1_PackagePart__Output>): grpc.ClientUnaryCall;
   fetchPackage(argument: _shoal_v1_PackageRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_shoal_v1_PackagePart__Output>): grpc.ClientUnaryCall;
   fetchPackage(argument: _shoal_v1_PackageRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_shoal_v1_PackagePart__Output>): grpc.ClientUnaryCall;
   fetchPackage(argument: _shoal_v1_PackageRequest, callback: grpc.requestCallback<_shoal_v1_PackagePart__Output>): grpc.ClientUnaryCall;
+  
+  /**
+   * The Debian packages that the controller serves to hosts like this one. UNIMPLEMENTED counts as none.
+   */
+  FindPackages(argument: _shoal_v1_PackageQuery, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_shoal_v1_PackageList__Output>): grpc.ClientUnaryCall;
+  FindPackages(argument: _shoal_v1_PackageQuery, metadata: grpc.Metadata, callback: grpc.requestCallback<_shoal_v1_PackageList__Output>): grpc.ClientUnaryCall;
+  FindPackages(argument: _shoal_v1_PackageQuery, options: grpc.CallOptions, callback: grpc.requestCallback<_shoal_v1_PackageList__Output>): grpc.ClientUnaryCall;
+  FindPackages(argument: _shoal_v1_PackageQuery, callback: grpc.requestCallback<_shoal_v1_PackageList__Output>): grpc.ClientUnaryCall;
+  /**
+   * The Debian packages that the controller serves to hosts like this one. UNIMPLEMENTED counts as none.
+   */
+  findPackages(argument: _shoal_v1_PackageQuery, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_shoal_v1_PackageList__Output>): grpc.ClientUnaryCall;
+  findPackages(argument: _shoal_v1_PackageQuery, metadata: grpc.Metadata, callback: grpc.requestCallback<_shoal_v1_PackageList__Output>): grpc.ClientUnaryCall;
+  findPackages(argument: _shoal_v1_PackageQuery, options: grpc.CallOptions, callback: grpc.requestCallback<_shoal_v1_PackageList__Output>): grpc.ClientUnaryCall;
+  findPackages(argument: _shoal_v1_PackageQuery, callback: grpc.requestCallback<_shoal_v1_PackageList__Output>): grpc.ClientUnaryCall;
   
   /**
    * Log records, in the order of their sequence numbers. An acknowledgment means: durable on the controller.
@@ -84,9 +101,14 @@ export interface LinkHandlers extends grpc.UntypedServiceImplementation {
   Control: grpc.handleBidiStreamingCall<_shoal_v1_AgentMessage__Output, _shoal_v1_ControllerMessage>;
   
   /**
-   * A part of one of Shoal's own packages, for an upgrade. NOT_FOUND: the controller has no such package.
+   * A part of a package, for an upgrade or a package step. NOT_FOUND: the controller has no such package.
    */
   FetchPackage: grpc.handleUnaryCall<_shoal_v1_PackageRequest__Output, _shoal_v1_PackagePart>;
+  
+  /**
+   * The Debian packages that the controller serves to hosts like this one. UNIMPLEMENTED counts as none.
+   */
+  FindPackages: grpc.handleUnaryCall<_shoal_v1_PackageQuery__Output, _shoal_v1_PackageList>;
   
   /**
    * Log records, in the order of their sequence numbers. An acknowledgment means: durable on the controller.
@@ -104,6 +126,7 @@ export interface LinkHandlers extends grpc.UntypedServiceImplementation {
 export interface LinkDefinition extends grpc.ServiceDefinition {
   Control: MethodDefinition<_shoal_v1_AgentMessage, _shoal_v1_ControllerMessage, _shoal_v1_AgentMessage__Output, _shoal_v1_ControllerMessage__Output>
   FetchPackage: MethodDefinition<_shoal_v1_PackageRequest, _shoal_v1_PackagePart, _shoal_v1_PackageRequest__Output, _shoal_v1_PackagePart__Output>
+  FindPackages: MethodDefinition<_shoal_v1_PackageQuery, _shoal_v1_PackageList, _shoal_v1_PackageQuery__Output, _shoal_v1_PackageList__Output>
   ShipLogs: MethodDefinition<_shoal_v1_LogBatch, _shoal_v1_BatchAck, _shoal_v1_LogBatch__Output, _shoal_v1_BatchAck__Output>
   ShipStats: MethodDefinition<_shoal_v1_StatBatch, _shoal_v1_BatchAck, _shoal_v1_StatBatch__Output, _shoal_v1_BatchAck__Output>
 }

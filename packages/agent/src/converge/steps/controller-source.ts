@@ -1,0 +1,115 @@
+import { existsSync } from 'node:fs';
+import { mkdir, rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { diskError, privateAptOption, setUpPrivateApt, writeFileAtomic } from '@shoal/common';
+import { type RunCommand, wrapping } from '../../host/command.js';
+import { PassingError } from '../../host/step-error.js';
+import type { RenderedPackage } from '../render/rendered.js';
+import { apt, mustSucceed, simulate, wordOf } from './apt.js';
+import type { ControllerPackages, Offered } from './controller-packages.js';
+import type { StepContext } from './handler.js';
+
+/** Where a step takes its packages from, and commands whose apt-get uses that source. */
+export interface PackageSource extends Pick<StepContext, 'ask' | 'run'> {
+  /** `host-for-now`: the controller might have the package, but it was unreachable. */
+  readonly kind: 'controller' | 'host' | 'host-for-now';
+}
+
+/** In the attempt's directory: it is deleted with the attempt, and a restarted agent finds it. */
+function directoryOf(step: RenderedPackage, context: StepContext): string {
+  return join(context.directory, `apt.${context.service.name}.${step.id}`);
+}
+
+/**
+ * Chooses a step's source. If the controller has the package, downloads it with the dependencies that this host
+ * lacks, as an apt source that only this step uses.
+ */
+export async function chooseSource(step: RenderedPackage, context: StepContext): Promise<void> {
+  const { packages } = context;
+  if (packages === undefined) return;
+  const directory = directoryOf(step, context);
+  try {
+    await rm(directory, { recursive: true, force: true });
+    await mkdir(directory, { recursive: true, mode: 0o700 });
+    const kind = await download(step, packages, context).catch((error: unknown) => {
+      if (!(error instanceof PassingError)) throw error;
+      context.output(`${error.message}; using this host's apt sources`);
+      return 'host-for-now';
+    });
+    if (kind !== 'host') await writeFileAtomic(join(directory, kind), '');
+  } catch (error) {
+    await rm(directory, { recursive: true, force: true });
+    throw diskError(error, directory);
+  }
+}
+
+/** The source that `chooseSource` chose. */
+export function sourceOf(step: RenderedPackage, context: StepContext): PackageSource {
+  const { ask, run } = context;
+  const directory = directoryOf(step, context);
+  if (existsSync(join(directory, 'controller'))) {
+    return { kind: 'controller', ask: using(directory, ask), run: using(directory, run) };
+  }
+  return { kind: existsSync(join(directory, 'host-for-now')) ? 'host-for-now' : 'host', ask, run };
+}
+
+function using(directory: string, run: RunCommand): RunCommand {
+  return wrapping(run, (command, options) =>
+    run(command[0] === 'apt-get' ? [...command, privateAptOption(directory)] : command, options),
+  );
+}
+
+async function download(
+  step: RenderedPackage,
+  packages: ControllerPackages,
+  context: StepContext,
+): Promise<PackageSource['kind']> {
+  const offered = await packages.find(step.name);
+  if (offered.length === 0) return 'host';
+  const directory = directoryOf(step, context);
+  await writeSource(directory, offered);
+  const ask = using(directory, context.ask);
+  mustSucceed(await apt(['update'], ask), step);
+  const { code, lines } = await simulate(step, ask);
+  const problems = lines.filter((line) => /^(E:|Remv) |(Depends|Breaks|Conflicts): /.test(line));
+  if (code !== 0 || problems.length > 0) {
+    for (const line of problems) context.output(line);
+    context.output(
+      `the controller's packages aren't enough for ${wordOf(step)}; using this host's apt sources`,
+    );
+    return 'host';
+  }
+  const planned = new Set(
+    lines.map((line) => /^Inst (\S+) (?:\[\S+\] )?\((\S+)/.exec(line)?.slice(1).join('=')),
+  );
+  const needed = offered.filter((one) => planned.has(wordOf(one)));
+  for (const [index, one] of needed.entries()) {
+    context.output(
+      `downloading ${one.name} ${one.version} from the controller (${index + 1} of ${needed.length})`,
+    );
+    await packages.download(one, join(directory, fileOf(one)), context.signal);
+  }
+  return 'controller';
+}
+
+function fileOf({ name, sha256 }: Offered): string {
+  return `${name}_${sha256.slice(0, 12)}.deb`;
+}
+
+/** The source needs no signature: its list came over the link, and only root can write here. */
+async function writeSource(directory: string, offered: readonly Offered[]): Promise<void> {
+  const entries = offered.map(
+    (one) => `${one.control}\nFilename: ./${fileOf(one)}\nSize: ${one.bytes}\nSHA256: ${one.sha256}\n\n`,
+  );
+  await writeFile(join(directory, 'Packages'), entries.join(''));
+  const list = join(directory, 'sources.list');
+  await writeFile(list, `deb [trusted=yes] ${pathToFileURL(directory).href} ./\n`);
+  await setUpPrivateApt(directory, {
+    'Dir::Etc::sourcelist': list,
+    'Dir::Etc::sourceparts': '/dev/null',
+    'APT::Default-Release': '',
+    // apt's own user can't enter the agent's directory.
+    'APT::Sandbox::User': 'root',
+  });
+}
