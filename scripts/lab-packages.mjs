@@ -9,7 +9,7 @@ const { writeLabKeys } = await import(join(root, 'test/dist/lab/license.js'));
 const { packagesDirectory } = await import(join(root, 'test/dist/lab/shoal.js'));
 
 const keys = await writeLabKeys();
-const args = ['scripts/package.mjs', '--if-stale', '--no-build', '--out', packagesDirectory()];
+const args = ['scripts/package.mjs', '--if-stale', '--no-build', '--no-rpm', '--out', packagesDirectory()];
 const { status } = spawnSync(process.execPath, args, {
   cwd: root,
   stdio: 'inherit',

@@ -19,6 +19,8 @@ const needed = [
   'dpkg-dev',
   'etcd-server',
   'etcd-client',
+  'rpm',
+  'createrepo-c',
 ];
 /** Seconds that one test file may take: SHOAL_LAB_TIMEOUT, for those that can be made longer. */
 const timeout = Number(process.env.SHOAL_LAB_TIMEOUT ?? 900);
@@ -45,6 +47,7 @@ async function prepare() {
   if (process.env.SHOAL_LAB_PACKAGES === undefined) step('node', 'scripts/lab-packages.mjs');
   const { ensureBase } = await lab('base.js');
   await ensureBase(console.log);
+  if (process.argv.includes('--prepare')) await (await lab('rpm-layer.js')).ensureRpmLayer();
 }
 
 async function runLab() {

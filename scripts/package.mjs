@@ -1,7 +1,8 @@
-// Makes the Debian packages: `npm run package` -> out/*.deb.
+// Makes the packages: `npm run package` -> out/*.deb, and out/*.rpm if rpmbuild is installed.
 //
 //   --if-stale   do nothing when no input has changed since the last run
 //   --no-build   take packages/*/dist as it is
+//   --no-rpm     only make the Debian packages
 //   --out DIR    write there instead of out/
 //   SHOAL_PACKAGE_VERSION=1.2.3   another version than package.json's, for trying upgrades
 //   SHOAL_LICENSE_KEYS=FILE       whose licenses count in this build: a list that `shoal license keygen --trust FILE` made
@@ -13,12 +14,14 @@ import { buildDeb, debianVersion } from './package/deb.mjs';
 import { inputsDigest } from './package/inputs.mjs';
 import { licenseKeysFile, readLicenseKeys, UnusableLicenseKeys } from './package/license-keys.mjs';
 import { root, sourceDate } from './package/repository.mjs';
+import { buildRpm, hasRpmbuild } from './package/rpm.mjs';
 import { stageAgent, stageCommand, stageController } from './package/stages.mjs';
 
 const { values: flags } = parseArgs({
   options: {
     'if-stale': { type: 'boolean' },
     'no-build': { type: 'boolean' },
+    'no-rpm': { type: 'boolean' },
     out: { type: 'string', default: join(root, 'out') },
   },
 });
@@ -31,9 +34,11 @@ const version = debianVersion(
   process.env.SHOAL_PACKAGE_VERSION ?? JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')).version,
 );
 const stamp = join(out, '.inputs');
+const withRpm = !flags['no-rpm'] && hasRpmbuild();
+if (!flags['no-rpm'] && !withRpm) console.warn('warning: no .rpm packages: install "rpm" for its rpmbuild');
 
 try {
-  const digest = inputsDigest(version, readFileSync(licenseKeysFile(), 'utf8'));
+  const digest = inputsDigest(`${version} ${withRpm}`, readFileSync(licenseKeysFile(), 'utf8'));
   if (flags['if-stale'] && existsSync(stamp) && readFileSync(stamp, 'utf8') === digest) {
     console.log(`Packages in ${out} are up to date (${version}).`);
   } else {
@@ -54,7 +59,7 @@ async function make(digest) {
   rmSync(staging, { recursive: true, force: true });
   mkdirSync(staging, { recursive: true });
   for (const name of readdirSync(out)) {
-    if (name.endsWith('.deb') || name === '.inputs') rmSync(join(out, name));
+    if (/\.(deb|rpm)$/.test(name) || name === '.inputs') rmSync(join(out, name));
   }
   const date = sourceDate();
   const built = [];
@@ -62,6 +67,7 @@ async function make(digest) {
     const { name, tree } = await stage({ directory: staging, version, licenseKeys: licenseKeys.text, built });
     built.push(buildDeb({ name, tree, version, date, out }));
     console.log(built.at(-1));
+    if (withRpm) console.log(buildRpm({ name, tree, version, date, out }));
   }
   rmSync(staging, { recursive: true });
   writeFileSync(stamp, digest);

@@ -52,7 +52,12 @@ export function cacheDirectory(): string {
  */
 export async function ensureBase(log: (line: string) => void = () => {}): Promise<string> {
   const key = createHash('sha256').update(JSON.stringify(recipe)).digest('hex').slice(0, 12);
-  const base = join(cacheDirectory(), `base-${key}`);
+  return await cached(`base-${key}`, (base) => build(base, log));
+}
+
+/** A directory in the cache. If it is missing, one process calls `make`, which must create it atomically. */
+export async function cached(name: string, make: (path: string) => Promise<void>): Promise<string> {
+  const base = join(cacheDirectory(), name);
   if (existsSync(base)) return base;
   mkdirSync(cacheDirectory(), { recursive: true });
   const lock = `${base}.lock`;
@@ -62,7 +67,7 @@ export async function ensureBase(log: (line: string) => void = () => {}): Promis
   });
   if (owned === 'ready') return base;
   try {
-    if (!existsSync(base)) await build(base, log);
+    if (!existsSync(base)) await make(base);
     return base;
   } finally {
     rmSync(lock, { force: true });

@@ -14,6 +14,8 @@ export interface ClusterOptions {
   spares?: readonly string[];
   /** Additional read-only directories of this machine on each host: path there → path here. */
   binds?: Readonly<Record<string, string>>;
+  /** As in `createLab`. */
+  layers?: Readonly<Record<string, string>>;
   /** The cluster's license; `null`: none, the free tier. Default: enterprise, without limits. */
   license?: TestLicense | null;
 }
@@ -48,7 +50,11 @@ export interface Cluster {
 export async function createCluster(options: ClusterOptions = {}): Promise<Cluster> {
   const names = options.nodes ?? ['node1', 'node2', 'node3'];
   const binds = { [packagesMount]: packagesDirectory(), ...options.binds };
-  const lab = await createLab({ hosts: ['controller', ...names, ...(options.spares ?? [])], binds });
+  const lab = await createLab({
+    hosts: ['controller', ...names, ...(options.spares ?? [])],
+    binds,
+    layers: options.layers ?? {},
+  });
   const cluster = clusterOf(lab, names);
   try {
     await install(cluster);

@@ -17,6 +17,8 @@ export interface LabOptions {
   hosts: number | readonly string[];
   /** Read-only directories of this machine on each host: path there → path here. */
   binds?: Readonly<Record<string, string>>;
+  /** Files above the base for some hosts: host name → overlay directory. */
+  layers?: Readonly<Record<string, string>>;
 }
 
 /** Real hosts in their own network on this machine, with methods to cause faults. */
@@ -65,7 +67,10 @@ export async function createLab(options: LabOptions): Promise<Lab> {
       '127.0.0.1 localhost',
       '',
     ].join('\n');
-    for (const host of hosts) await host.create(base, etcHosts);
+    for (const host of hosts) {
+      const layer = options.layers?.[host.name];
+      await host.create(layer === undefined ? base : `${layer}:${base}`, etcHosts);
+    }
     await Promise.all(hosts.map((host) => host.boot()));
     return assemble(hosts, fabric, remove);
   } catch (error) {
