@@ -1,5 +1,5 @@
 name: haproxy
-version: 1.1.0
+version: 1.2.0
 description: HAProxy as load balancer before services of this cluster, which it finds by gossip; members come and go without a reload
 
 parameters:
@@ -222,7 +222,9 @@ variables:
   host: "{% if params.listenOn == 'node' %}{{ address }}{% else %}127.0.0.1{% endif %}"
   directory: "{% if supervisor == 'systemd' %}/etc/haproxy{% else %}{{ service.directory }}{% endif %}"
   socket: "{% if supervisor == 'systemd' %}/run/haproxy-master.sock{% else %}{{ service.directory }}/master.sock{% endif %}"
-  certificatePath: "{% if params.tlsCertificate contains '-----BEGIN' %}{{ service.directory }}/tls.pem{% else %}{{ params.tlsCertificate }}{% endif %}"
+  # SELinux doesn't let haproxy read the agent's directory.
+  ownCertificate: "{% if facts.osFamily == 'redhat' %}{{ directory }}/shoal-tls.pem{% else %}{{ service.directory }}/tls.pem{% endif %}"
+  certificatePath: "{% if params.tlsCertificate contains '-----BEGIN' %}{{ ownCertificate }}{% else %}{{ params.tlsCertificate }}{% endif %}"
   # Each pair of service and port once: "gateway 8080,auth 9000".
   targets: >-
     {%- assign all = params.service | append: " " | append: params.port %}
@@ -263,6 +265,16 @@ steps:
     type: package
     name: socat
     when: supervisor == 'systemd'
+  - id: selinux-tools
+    type: package
+    name: policycoreutils-python-utils
+    manager: dnf
+    when: &confined supervisor == 'systemd' and facts.osFamily == 'redhat' and facts.selinux == 'enabled'
+  - id: selinux
+    type: selinux
+    # Also allows it to listen on any port.
+    booleans: [haproxy_connect_any]
+    when: *confined
   - id: log-rotation
     type: file
     path: /etc/logrotate.d/shoal-haproxy
@@ -270,7 +282,7 @@ steps:
     when: supervisor == 'systemd'
   - id: certificate
     type: file
-    path: "{{ service.directory }}/tls.pem"
+    path: "{{ ownCertificate }}"
     mode: "0600"
     content: "{{ params.tlsCertificate }}\n{{ params.tlsKey }}\n"
     notify: reload
@@ -365,6 +377,7 @@ ports:
 
 replaces:
   - { path: /etc/haproxy/haproxy.cfg, when: supervisor == 'systemd' }
+  - { path: /etc/haproxy/conf.d/*.cfg, when: supervisor == 'systemd' and facts.osFamily == 'redhat' }
 
 follows:
   files: "{{ certificatePath }}"

@@ -1,5 +1,5 @@
 name: nginx-lb
-version: 1.1.0
+version: 1.2.0
 description: nginx as load balancer before services of this cluster, which it finds by gossip
 
 parameters:
@@ -240,7 +240,7 @@ parameters:
     type: string
     pattern: "^[a-z_][a-z0-9_-]*$"
     default: www-data
-    description: User of the worker processes (under systemd; a child process of the agent stays the agent's user)
+    description: User of the worker processes (under systemd; a child process of the agent stays the agent's user). On Red Hat's family, www-data means nginx
   extraConfig:
     type: string
     default: ""
@@ -280,6 +280,19 @@ steps:
     type: package
     name: nginx
     when: supervisor == 'systemd'
+  - id: selinux-tools
+    type: package
+    name: policycoreutils-python-utils
+    manager: dnf
+    when: &confined supervisor == 'systemd' and facts.osFamily == 'redhat' and facts.selinux == 'enabled'
+  - id: selinux
+    type: selinux
+    booleans: [httpd_setrlimit, httpd_can_network_connect]
+    ports:
+      - "{{ params.listenPort }}"
+      - "{{ params.adminPort }}"
+      - "{% if params.tlsCertificate != '' or params.tlsCertificates.size > 0 %}{{ params.tlsPort }}{% endif %}"
+    when: *confined
   - id: certificate
     type: file
     path: "{{ service.directory }}/tls.crt"

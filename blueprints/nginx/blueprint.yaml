@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../docs/schemas/blueprint.schema.json
 name: nginx
-version: 1.1.0
+version: 1.2.0
 description: nginx as web server or reverse proxy
 
 parameters:
@@ -86,7 +86,7 @@ parameters:
     type: string
     pattern: "^[a-z_][a-z0-9_-]*$"
     default: www-data
-    description: User of the worker processes (under systemd; a child process of the agent stays the agent's user)
+    description: User of the worker processes (under systemd; a child process of the agent stays the agent's user). On Red Hat's family, www-data means nginx
   keepExistingSites:
     type: boolean
     default: false
@@ -137,6 +137,18 @@ steps:
     type: package
     name: nginx
     when: supervisor == 'systemd'
+  - id: selinux-tools
+    type: package
+    name: policycoreutils-python-utils
+    manager: dnf
+    when: &confined supervisor == 'systemd' and facts.osFamily == 'redhat' and facts.selinux == 'enabled'
+  - id: selinux
+    type: selinux
+    booleans:
+      - httpd_setrlimit
+      - "{% if params.upstreams.size > 0 or params.memberPort > 0 or params.extraConfig contains '_pass' %}httpd_can_network_connect{% endif %}"
+    ports: ["{{ params.port }}"]
+    when: *confined
   - id: web-root
     type: directory
     path: "{{ webRoot }}"

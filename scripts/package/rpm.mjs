@@ -16,7 +16,7 @@ export function hasRpmbuild() {
 
 /** Makes one .rpm of the tree that a .deb was made of, and uses the tree up. Returns the package's path. */
 export function buildRpm({ name, tree, version, date, out }) {
-  adapt(name, tree);
+  adapt(name, tree, out);
   const rpmVersion = version.replaceAll('-', '_');
   const file = `${name}-${rpmVersion}-1.${architectures[process.arch]}.rpm`;
   writeFileSync(`${tree}.spec`, specOf(name, rpmVersion, tree));
@@ -43,8 +43,15 @@ export function buildRpm({ name, tree, version, date, out }) {
   return join(out, file);
 }
 
-function adapt(name, tree) {
+function adapt(name, tree, out) {
   for (const path of debianOnly) rmSync(join(tree, path), { recursive: true, force: true });
+  if (name === 'shoal-controller') {
+    // It gives new hosts packages of its own format.
+    const offered = join(tree, 'usr/share/shoal/packages');
+    rmSync(offered, { recursive: true });
+    for (const file of readdirSync(out).filter((one) => one.endsWith('.rpm')))
+      cpSync(join(out, file), join(offered, file));
+  }
   const firewall = join(root, 'deploy/rpm', `${name}.xml`);
   if (!existsSync(firewall)) return;
   cpSync(firewall, join(tree, 'usr/lib/firewalld/services', `${name}.xml`));

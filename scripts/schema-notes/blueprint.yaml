@@ -95,10 +95,14 @@ steps[].dropin.type: A drop-in of a systemd unit holds a text.
 steps[].dropin.unit: { description: The unit; a template., examples: [nginx.service] }
 steps[].dropin.name: Name of the drop-in without .conf.
 steps[].dropin.notify: { description: What a change asks of the service's process., default: restart }
-steps[].package.type: A Debian package is installed.
+steps[].package.type: A package is installed.
 steps[].package.name: The package's name.
 steps[].package.version: "Exact version. Default: any installed one, else the newest."
-steps[].package.manager: { description: The package manager; apt is the one that works so far., default: apt }
+steps[].package.manager: "Default: dnf on Red Hat's family, otherwise apt. yum means dnf."
+steps[].selinux.type: SELinux allows what the service needs.
+steps[].selinux.booleans: Booleans to turn on, each a template. Empty ones are ignored.
+steps[].selinux.ports: TCP ports that the service listens on, each a template. Empty ones are ignored.
+steps[].selinux.portTypes: "A port with none of these types gets the first. Default: http_port_t, http_cache_port_t."
 steps[].unit.type: "A systemd unit is enabled or not, started or not."
 steps[].unit.unit: { description: The unit; a template., examples: [nginx.service] }
 steps[].unit.enabled: Whether it starts at boot.

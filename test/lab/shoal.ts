@@ -15,9 +15,9 @@ export function packagesDirectory(): string {
 }
 
 /** Creates the same packages with another version number, to test upgrades. Takes a few seconds. */
-export function makePackages(version: string, directory: string, { rpm }: { rpm?: boolean } = {}): void {
+export function makePackages(version: string, directory: string): void {
   const script = join(repository, 'scripts', 'package.mjs');
-  execFileSync(process.execPath, [script, '--no-build', ...(rpm ? [] : ['--no-rpm']), '--out', directory], {
+  execFileSync(process.execPath, [script, '--no-build', '--no-rpm', '--out', directory], {
     env: { ...process.env, SHOAL_PACKAGE_VERSION: version, SHOAL_LICENSE_KEYS: labKeysFile() },
     stdio: 'pipe',
   });

@@ -1,9 +1,12 @@
 import type { NodeReport } from '@shoal/common';
 import { systemClock as clock } from '../host/clock.js';
+import { isRedHat } from '../host/host-facts.js';
 import type { ControllerLink } from '../link/link.js';
 import { ServiceChecks } from '../maintenance/service-checks.js';
 import { TaskRunner } from '../maintenance/task-runner.js';
-import { AptSystem, managesHost } from '../system-update/apt-system.js';
+import { AptSystem } from '../system-update/apt-system.js';
+import { DnfSystem } from '../system-update/dnf-system.js';
+import { managesHost } from '../system-update/systemd-host.js';
 import { UpdateTask } from '../system-update/update-task.js';
 import { UpdateWatch } from '../system-update/update-watch.js';
 import type { ClusterOptions } from './options.js';
@@ -20,8 +23,9 @@ export class HostMaintenance {
     const { dataDir } = config;
     const changed = () => link.reportChanged();
     const handlers = taskHandlers(options, () => link.client);
-    if (managesHost()) {
-      const system = new AptSystem(dataDir, () => converger.pinnedPackages());
+    if (managesHost(isRedHat() ? 'dnf' : 'apt-get')) {
+      const pinned = () => converger.pinnedPackages();
+      const system = isRedHat() ? new DnfSystem(pinned) : new AptSystem(dataDir, pinned);
       this.updates = new UpdateWatch(system, clock, changed);
       handlers['system-update'] = new UpdateTask(system, this.updates);
     }

@@ -1,7 +1,5 @@
-import { existsSync, readFileSync } from 'node:fs';
-import { uptime } from 'node:os';
 import { join } from 'node:path';
-import { readClock, readIfExists, writeFileAtomic } from '@shoal/common';
+import { readIfExists, writeFileAtomic } from '@shoal/common';
 import { apt, aptEnvironment } from '../converge/steps/apt.js';
 import { waitForApt } from '../converge/steps/apt-lock.js';
 import { systemClock as clock } from '../host/clock.js';
@@ -9,28 +7,16 @@ import { type CommandResult, failureOf, type RunCommand, runCommand } from '../h
 import { StepError } from '../host/step-error.js';
 import { keepInstalled, readSimulation, withSecurityFix } from './apt-output.js';
 import type { Caller, HostSystem, PendingUpdates } from './host-system.js';
-import { rebootReason } from './reboot-reason.js';
-
-const ownPackages = ['shoal', 'shoal-agent', 'shoal-controller'];
-/** How long to wait for another apt, for a command that installs nothing, and for the shutdown, ms. */
-const patienceMs = 10 * 60_000;
-/** Keeps a command's output flowing when the agent is gone: a broken pipe would interrupt dpkg. */
-const outlivingAgent = ['bash', '-c', 'set -o pipefail; "$@" 2>&1 | tee -p /dev/null', 'bash'];
-
-/** Whether this agent is the system service of a host with apt. Agents of demos and tests aren't. */
-export function managesHost(): boolean {
-  if (process.getuid?.() !== 0 || !existsSync('/usr/bin/apt-get') || !existsSync('/proc/self/cgroup'))
-    return false;
-  return /\/shoal-agent\.service$/m.test(readFileSync('/proc/self/cgroup', 'utf8'));
-}
+import { outlivingAgent, ownPackages, patienceMs, SystemdHost } from './systemd-host.js';
 
 /** A host with apt and systemd. */
-export class AptSystem implements HostSystem {
+export class AptSystem extends SystemdHost implements HostSystem {
   readonly #preferences: string;
   readonly #pinned: () => Promise<readonly string[]>;
 
   /** `pinned`: the packages whose versions the spec sets. */
   constructor(dataDir: string, pinned: () => Promise<readonly string[]>) {
+    super();
     this.#preferences = join(dataDir, 'apt-preferences');
     this.#pinned = pinned;
   }
@@ -69,22 +55,6 @@ export class AptSystem implements HostSystem {
     await this.#install(names, (command, options) =>
       runCommand([...outlivingAgent, ...command], { ...options, onLine: output }),
     );
-  }
-
-  rebootReason(): Promise<string> {
-    return rebootReason(Date.now() - uptime() * 1000);
-  }
-
-  bootId(): string {
-    return readClock().bootId;
-  }
-
-  async reboot({ signal }: Caller): Promise<void> {
-    const result = await runCommand(['systemctl', 'reboot'], { timeoutMs: patienceMs });
-    // The shutdown itself can make the command fail.
-    await clock.sleep(result.code === 0 ? patienceMs : 30_000, signal);
-    if (!signal.aborted)
-      throw new StepError("the host didn't shut down after systemctl reboot", result.lines);
   }
 
   async #install(words: readonly string[], run: RunCommand): Promise<void> {

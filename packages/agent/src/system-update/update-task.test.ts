@@ -1,8 +1,8 @@
 import { t } from 'tap';
 import { systemClock } from '../host/clock.js';
 import type { TaskContext } from '../maintenance/task-handler.js';
-import { managesHost } from './apt-system.js';
 import type { HostSystem } from './host-system.js';
+import { managesHost } from './systemd-host.js';
 import { UpdateTask } from './update-task.js';
 import { UpdateWatch } from './update-watch.js';
 
@@ -73,5 +73,5 @@ t.test('regular checks start late, wait for other work, and can be turned off', 
 });
 
 t.test("an agent that isn't the host's service leaves its packages alone", async (t) => {
-  t.equal(managesHost(), false);
+  t.equal(managesHost('apt-get'), false);
 });

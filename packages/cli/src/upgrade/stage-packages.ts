@@ -79,6 +79,11 @@ async function copyChecked(file: string, incoming: string): Promise<StagedPackag
   const found = await stat(file).catch(() => undefined);
   if (found === undefined) throw new ShoalError('file-not-found', `No such file: ${file}`);
   if (!found.isFile()) throw invalid(file, "isn't a regular file");
+  if (file.endsWith('.rpm')) {
+    throw new ShoalError('upgrade-package-invalid', `${file}: shoal upgrade only installs Debian packages`, {
+      hint: 'Copy the .rpm files to each host that needs them, and run there: dnf upgrade ./shoal-*.rpm',
+    });
+  }
   if (found.size > mostBytes) throw new ShoalError('file-too-large', `${file} is larger than 1 GiB`);
   const copy = join(incoming, 'package.deb');
   const hash = createHash('sha256');

@@ -108,7 +108,7 @@ t.test('faults are told with file, line and column', async (t) => {
     [
       'type: dir,',
       'type: directory,',
-      'web/blueprint.yaml:9:22: steps[0].type: expected one of "directory", "file", "link", "group", "user", "download", "archive", "hosts", "wait", "dropin", "package", "unit", "exec", "service", found string "dir"',
+      'web/blueprint.yaml:9:22: steps[0].type: expected one of "directory", "file", "link", "group", "user", "download", "archive", "hosts", "wait", "dropin", "package", "selinux", "unit", "exec", "service", found string "dir"',
     ],
     [
       'mode: 755, path: /etc',
@@ -227,7 +227,7 @@ t.test('every type of step is known, and its faults are told', async (t) => {
   t.equal(await said(inlined, { 'limits.conf': '[Service]' }), 'fine');
   t.match(await said(inlined), /limits\.conf doesn't exist$/);
   const faults: readonly (readonly [string, RegExp])[] = [
-    ['type: package, name: nginx, manager: yum', /the package manager yum isn't supported yet; use apt/],
+    ['type: selinux, portTypes: [--all]', /expected an SELinux type such as http_port_t/],
     ['type: package, name: nginx, manager: pacman', /manager: expected one of "apt", "yum", "dnf", found/],
     ['type: wait, interval: 1s', /expected exactly one of "port", "url" and "command", found none$/],
     ['type: wait, port: 1, url: "http://x/"', /found "port" and "url"$/],

@@ -8,7 +8,6 @@ import { checkTemplate } from '../template/render-template.js';
 import type { Blueprint, LogSource } from './blueprint.js';
 import { schemaMistakes } from './parameters.js';
 import type { DropinStep, FileStep, Step } from './step.js';
-import { unsupportedManager } from './step.js';
 
 /** Parts of a blueprint that can contain templates. */
 export const templated = [
@@ -86,9 +85,6 @@ export function hasText(step: Step): step is DropinStep | FileStep {
 function stepMistakes(step: Step): { at: DocumentPath; message: string }[] {
   if (hasText(step)) return exactlyOne(step, ['content', 'template']);
   if (step.type === 'wait') return exactlyOne(step, ['port', 'url', 'command']);
-  if (step.type === 'package' && (step.manager ?? 'apt') !== 'apt') {
-    return [{ at: ['manager'], message: unsupportedManager(step.manager) }];
-  }
   return [];
 }
 

@@ -143,14 +143,24 @@ const wait: JsonSchema = {
   interval: duration,
 };
 
-const debianPackage: JsonSchema = {
-  name: { type: 'string', pattern: '^[a-z0-9][a-z0-9+.-]+$', expected: "a Debian package's name" },
+const systemPackage: JsonSchema = {
+  name: { type: 'string', pattern: '^[A-Za-z0-9][A-Za-z0-9+._-]+$', expected: "a package's name" },
   version: {
     type: 'string',
-    pattern: '^([0-9A-Za-z][0-9A-Za-z.+:~-]*$|\\{\\{)',
-    expected: "a Debian package's version (or a template)",
+    pattern: '^([0-9A-Za-z][0-9A-Za-z.+:~_^-]*$|\\{\\{)',
+    expected: "a package's version (or a template)",
   },
   manager: { type: 'string', enum: ['apt', 'yum', 'dnf'] },
+};
+
+const selinux: JsonSchema = {
+  booleans: { type: 'array', items: text },
+  ports: { type: 'array', items: { type: ['integer', 'string'], minimum: 1, maximum: 65_535 } },
+  portTypes: {
+    type: 'array',
+    items: { type: 'string', pattern: '^[a-z][a-z0-9_]*$', expected: 'an SELinux type such as http_port_t' },
+    minItems: 1,
+  },
 };
 
 const exec: JsonSchema = {
@@ -180,7 +190,8 @@ export const stepSchema: JsonSchema = {
     ]),
     step('wait', wait, []),
     step('dropin', dropin, ['unit', 'name']),
-    step('package', debianPackage, ['name']),
+    step('package', systemPackage, ['name']),
+    step('selinux', selinux, []),
     step(
       'unit',
       { unit: text, enabled: { type: 'boolean' }, state: { type: 'string', enum: ['started', 'stopped'] } },

@@ -93,14 +93,25 @@ export interface UserStep extends StepBase {
   readonly system?: boolean;
 }
 
-/** Installs a Debian package (apt). Undo removes it if this step installed it. */
+/** Installs a package. Undo removes it if this step installed it. */
 export interface PackageStep extends StepBase {
   readonly type: 'package';
   readonly name: string;
   /** Template for the exact version. If missing or empty: the installed version, or the newest. */
   readonly version?: string;
-  /** Only `apt` (default) is supported. The others are recognized and rejected. */
+  /** Default: `dnf` on Red Hat's family, otherwise `apt`. `yum` means `dnf`. */
   readonly manager?: 'apt' | 'yum' | 'dnf';
+}
+
+/** Makes SELinux allow what a service needs. Undo restores the earlier settings. */
+export interface SelinuxStep extends StepBase {
+  readonly type: 'selinux';
+  /** Templates for the booleans to turn on. Empty entries are ignored, also in `ports`. */
+  readonly booleans?: readonly string[];
+  /** Templates for the TCP ports that the service listens on. */
+  readonly ports?: readonly (number | string)[];
+  /** A port with none of these types gets the first. Default: `http_port_t`, `http_cache_port_t`. */
+  readonly portTypes?: readonly string[];
 }
 
 /** Downloads a file with this checksum. Undo restores the previous file. */
@@ -235,6 +246,7 @@ export type Step =
   | HostsStep
   | LinkStep
   | PackageStep
+  | SelinuxStep
   | ServiceStep
   | UnitStep
   | UserStep
@@ -266,13 +278,9 @@ export const defaultStepTimeout: Readonly<Record<StepType, Duration | null>> = {
   hosts: '1m',
   link: '1m',
   package: '15m',
+  selinux: '15m',
   service: null,
   unit: '2m',
   user: '1m',
   wait: '1m',
 };
-
-/** The error for package managers other than apt. */
-export function unsupportedManager(manager: string | undefined): string {
-  return `the package manager ${manager} isn't supported yet; use apt`;
-}

@@ -109,6 +109,8 @@ const factNames: Readonly<Record<string, string>> = {
   memoryBytes: 'memory',
   os: 'distribution',
   osName: 'operating system',
+  osFamily: 'family of the distribution',
+  selinux: 'SELinux',
   osVersion: 'version of the distribution',
 };
 

@@ -66,9 +66,10 @@ export function exclusion(
 
 function unsuitable(run: Run, seen: SeenNode, sight: Sight): string | undefined {
   if (seen.tasks === undefined) return 'its agent is too old for this; upgrade it on the host';
+  const skipped = sight.kind.skip?.(seen.view, run.params);
+  if (skipped !== undefined) return skipped;
   if (!seen.tasks.kinds.includes(run.kind)) return "its agent wasn't installed from Shoal's packages";
   const runs = ({ view }: SeenNode, name: string) => view.services.some(({ service }) => service === name);
   const only = serviceWithout(run, seen, sight, runs);
-  const alone = only && `it is the only node of ${only}; allow downtime to include it`;
-  return sight.kind.skip?.(seen.view, run.params) ?? alone;
+  return only && `it is the only node of ${only}; allow downtime to include it`;
 }

@@ -20,7 +20,7 @@ export function checkStaged(
   if (!controller.isPackaged) {
     throw new ShoalError(
       'upgrade-impossible',
-      "The controller doesn't run from Shoal's packages, so it can't upgrade itself",
+      "The controller doesn't run from Shoal's Debian packages, so it can't upgrade itself",
       {
         hint: `Install version ${version} the way you installed this one. Then run "shoal upgrade" for the agents.`,
       },

@@ -13,6 +13,8 @@ export const upgradeKind: MaintenanceKind = {
     const order = orderOf(params);
     if (order.action === 'roll-back') return undefined;
     if (compareVersions(agentVersion, order.version) > 0) return `runs the newer version ${agentVersion}`;
+    if (facts['osFamily'] === 'redhat')
+      return 'uses .rpm packages; copy the new ones to the host, and run there: dnf upgrade ./shoal-*.rpm';
     const { missing } = packagesFor('shoal-agent', facts['arch'] ?? '', order);
     return missing.length === 0 ? undefined : `needs more packages: shoal upgrade add ${missing.join(' ')}`;
   },

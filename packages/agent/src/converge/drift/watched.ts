@@ -3,6 +3,7 @@ import { lstat, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { RenderedService, RenderedStep } from '../render/rendered.js';
 import { markerOf } from '../steps/archive.js';
+import { rpmDatabase } from '../steps/dnf.js';
 
 /** A path that the result of a step's check depends on. */
 export interface Watched {
@@ -49,7 +50,10 @@ export async function watchingOf(
         ? [{ path: step.path }]
         : [{ path: step.path }, ...names];
     case 'package':
-      return [{ path: '/var/lib/dpkg/status' }];
+      return (step.manager === 'dnf' ? rpmDatabase : ['/var/lib/dpkg/status']).map((path) => ({ path }));
+    case 'selinux':
+      // The check only runs a program after the policy has changed.
+      return 'each-look';
     case 'unit':
       return watchingUnit(step.unit);
     case 'service':

@@ -1,6 +1,13 @@
-import type { GroupStep, HostsStep, UserStep, WaitStep } from '@shoal/common';
+import type { GroupStep, HostsStep, SelinuxStep, UserStep, WaitStep } from '@shoal/common';
 import { parseDuration, ShoalError } from '@shoal/common';
-import type { RenderedGroup, RenderedHosts, RenderedUser, RenderedWait, WaitFor } from './rendered.js';
+import type {
+  RenderedGroup,
+  RenderedHosts,
+  RenderedSelinux,
+  RenderedUser,
+  RenderedWait,
+  WaitFor,
+} from './rendered.js';
 import type { Renderer } from './renderer.js';
 import { absolutePath, common, hostAndPort, hostName, httpUrl, ipAddress, timeLimit } from './values.js';
 
@@ -45,6 +52,21 @@ export async function renderHosts(
     address: ipAddress(await renderer.text(step.address, `${id}.address`)),
     names: (await renderer.words(step.names, `${id}.names`)).map(hostName),
     marker: `${service}/${id}`,
+  };
+}
+
+/** Renders an SELinux step. Empty entries are left out. */
+export async function renderSelinux(step: SelinuxStep, renderer: Renderer): Promise<RenderedSelinux> {
+  const entries = async (field: 'booleans' | 'ports'): Promise<string[]> => {
+    const words = await renderer.words((step[field] ?? []).map(String), `${step.id}.${field}`);
+    return [...new Set(words)].filter((word) => word !== '');
+  };
+  return {
+    type: 'selinux',
+    ...common(step),
+    booleans: await entries('booleans'),
+    ports: (await entries('ports')).map((text) => hostAndPort(text).port),
+    portTypes: step.portTypes ?? ['http_port_t', 'http_cache_port_t'],
   };
 }
 

@@ -113,8 +113,8 @@ t.test('values are judged again once they are rendered', async (t) => {
     [{ type: 'wait', id: 'x', port: '{{ params.port }}' }, 'expected a port, or host:port, found "99999"'],
     [{ type: 'user', id: 'x', name: 'a', home: '/a:/b' }, 'expected a path without ":", found "/a:/b"'],
     [
-      { type: 'package', id: 'x', name: 'nginx', manager: 'dnf' },
-      "the package manager dnf isn't supported yet; use apt",
+      { type: 'package', id: 'x', name: 'nginx', manager: 'zypper' } as unknown as Step,
+      'unknown package manager "zypper". Upgrade the agent',
     ],
     [{ type: 'teleport', id: 'x' } as unknown as Step, 'unknown step type "teleport". Upgrade the agent'],
   ];

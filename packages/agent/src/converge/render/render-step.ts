@@ -2,7 +2,7 @@ import type { ExecStep, ServiceStep, Step, UnitStep } from '@shoal/common';
 import { ShoalError } from '@shoal/common';
 import { renderArchive, renderDownload } from './render-download.js';
 import { renderDirectory, renderDropin, renderFile, renderLink } from './render-file.js';
-import { renderGroup, renderHosts, renderUser, renderWait } from './render-host.js';
+import { renderGroup, renderHosts, renderSelinux, renderUser, renderWait } from './render-host.js';
 import { renderPackage } from './render-package.js';
 import type { RenderedExec, RenderedServiceStep, RenderedStep, RenderedUnit } from './rendered.js';
 import type { Renderer } from './renderer.js';
@@ -31,6 +31,8 @@ export async function renderStep(step: Step, renderer: Renderer, service: string
       return renderLink(step, renderer);
     case 'package':
       return renderPackage(step, renderer);
+    case 'selinux':
+      return renderSelinux(step, renderer);
     case 'service':
       return renderServiceStep(step, renderer);
     case 'unit':

@@ -67,6 +67,15 @@ export interface RenderedPackage extends RenderedBase {
   readonly type: 'package';
   readonly name: string;
   readonly version?: string;
+  /** Absent: apt. */
+  readonly manager?: 'dnf';
+}
+
+export interface RenderedSelinux extends RenderedBase {
+  readonly type: 'selinux';
+  readonly booleans: readonly string[];
+  readonly ports: readonly number[];
+  readonly portTypes: readonly string[];
 }
 
 export interface RenderedDownload extends RenderedBase, Owner {
@@ -159,6 +168,7 @@ export type RenderedStep =
   | RenderedHosts
   | RenderedLink
   | RenderedPackage
+  | RenderedSelinux
   | RenderedServiceStep
   | RenderedUnit
   | RenderedUser

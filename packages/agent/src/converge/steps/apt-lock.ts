@@ -18,23 +18,34 @@ const stepWaitMs = 20_000;
 export const undoWaitMs = 900_000;
 const askEveryMs = 1000;
 
+/** Whoever waits for a package manager. */
+export type Waiter = Pick<StepContext, 'clock' | 'signal' | 'output'>;
+
 /**
  * Waits until no other process uses apt, and reports which one does. Rejects with a PassingError if it takes
  * too long.
  */
-export async function waitForApt(
-  { clock, signal, output }: Pick<StepContext, 'clock' | 'signal' | 'output'>,
+export function waitForApt(waiter: Waiter, mostWaitMs?: number): Promise<void> {
+  return waitForLock('apt', () => lockHolder(lockFiles), waiter, mostWaitMs);
+}
+
+/** The same for any package manager. `findHolder` names the process that uses it. */
+export async function waitForLock(
+  manager: string,
+  findHolder: () => Promise<string | undefined>,
+  { clock, signal, output }: Waiter,
   mostWaitMs: number = stepWaitMs,
 ): Promise<void> {
   const deadline = clock.elapsed() + mostWaitMs;
   let reported: string | undefined;
   for (;;) {
-    const holder = await lockHolder();
+    const holder = await findHolder();
     if (holder === undefined) return;
     if (clock.elapsed() >= deadline || signal.aborted) {
-      throw new PassingError(`apt is in use by ${holder}`);
+      throw new PassingError(`${manager} is in use by ${holder}`);
     }
-    if (holder !== reported) output(`apt is in use by ${holder}; waiting up to ${mostWaitMs / 1000} s`);
+    if (holder !== reported)
+      output(`${manager} is in use by ${holder}; waiting up to ${mostWaitMs / 1000} s`);
     reported = holder;
     await clock.sleep(askEveryMs, signal);
   }
@@ -44,14 +55,14 @@ export async function waitForApt(
  * The process that holds one of the locks, for people; undefined if none. The kernel lists locks by inode
  * (proc_locks(5)).
  */
-async function lockHolder(): Promise<string | undefined> {
+export async function lockHolder(paths: readonly string[]): Promise<string | undefined> {
   let locks: string;
   try {
     locks = await readFile('/proc/locks', 'utf8');
   } catch {
     return undefined;
   }
-  for (const path of lockFiles) {
+  for (const path of paths) {
     const inode = (await stat(path).catch(() => undefined))?.ino;
     for (const [, pid = '', locked] of locks.matchAll(/ WRITE +(-?\d+) \w+:\w+:(\d+) /g)) {
       if (Number(locked) === inode && (await holds(pid, path))) return nameOf(pid);

@@ -1,5 +1,6 @@
 import { mkdir } from 'node:fs/promises';
 import { dirname } from 'node:path';
+import { restoreLabels } from '../../host/selinux.js';
 import { StepError } from '../../host/step-error.js';
 import type { RenderedDirectory } from '../render/rendered.js';
 import { removeIfEmpty, statOf } from './disk.js';
@@ -45,6 +46,7 @@ export const directoryHandler: StepHandler<RenderedDirectory, DirectoryUndo> = {
       await mkdir(path);
       // Parent directories get the usual mode even if the agent's umask is stricter.
       await setOwnership(path, 0o755, { uid: -1, gid: -1 });
+      await restoreLabels([path], context.run);
     }
     await setOwnership(step.path, step.mode, wanted);
     return `${step.path} is ready`;

@@ -1,6 +1,8 @@
 import { readFile, realpath, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { syncDirectory } from '@shoal/common';
+import { runCommand } from '../../host/command.js';
+import { restoreLabels } from '../../host/selinux.js';
 import { StepError } from '../../host/step-error.js';
 import type { RenderedHosts } from '../render/rendered.js';
 import { statOf } from './disk.js';
@@ -79,6 +81,7 @@ async function writeHosts(text: string): Promise<void> {
     await writeStaged(staged, text, { mode: mode & 0o777, owner: { uid, gid } });
     await rename(staged, path);
     await syncDirectory(dirname(path));
+    await restoreLabels([path], runCommand);
   } catch (thrown) {
     // A container's hosts file is a mount of its own and can't be replaced, only written.
     if ((thrown as NodeJS.ErrnoException).code !== 'EBUSY') throw thrown;

@@ -3,6 +3,7 @@ import type { ArchiveUndo } from './archive.js';
 import { archiveHandler } from './archive.js';
 import type { DirectoryUndo } from './directory.js';
 import { directoryHandler } from './directory.js';
+import type { DnfUndo } from './dnf-package.js';
 import { downloadHandler } from './download.js';
 import type { DropinUndo } from './dropin.js';
 import { dropinHandler } from './dropin.js';
@@ -16,8 +17,10 @@ import type { HostsUndo } from './hosts.js';
 import { hostsHandler } from './hosts.js';
 import { linkHandler } from './link.js';
 import type { PackageUndo } from './package.js';
-import { packageHandler } from './package.js';
+import { anyPackageHandler } from './package-managers.js';
 import type { Replacement } from './replace.js';
+import { selinuxHandler } from './selinux.js';
+import type { SelinuxChanges } from './selinux-settings.js';
 import type { ServiceUndo } from './service.js';
 import { serviceHandler } from './service.js';
 import type { UnitUndo } from './unit.js';
@@ -30,12 +33,14 @@ import { waitHandler } from './wait.js';
 export type UndoRecord =
   | ArchiveUndo
   | DirectoryUndo
+  | DnfUndo
   | DropinUndo
   | ExecUndo
   | GroupUndo
   | HostsUndo
   | PackageUndo
   | Replacement
+  | SelinuxChanges
   | ServiceUndo
   | UnitUndo
   | UserUndo
@@ -51,7 +56,8 @@ const handlers = {
   group: groupHandler,
   hosts: hostsHandler,
   link: linkHandler,
-  package: packageHandler,
+  package: anyPackageHandler,
+  selinux: selinuxHandler,
   service: serviceHandler,
   unit: unitHandler,
   user: userHandler,

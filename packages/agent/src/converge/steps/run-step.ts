@@ -1,3 +1,4 @@
+import { restoreLabels } from '../../host/selinux.js';
 import type { RenderedStep } from '../render/rendered.js';
 import type { StepCheck, StepContext, UndoContext } from './handler.js';
 import type { UndoRecord } from './index.js';
@@ -25,7 +26,11 @@ export function prepareStep(step: RenderedStep, context: StepContext): Promise<U
 
 /** Applies a step within its time limit. Resolves with what was done. */
 export function applyStep(step: RenderedStep, context: StepContext): Promise<string> {
-  return withinTime(step.timeoutMs, context, (limited) => handlerOf(step.type).apply(step, limited));
+  return withinTime(step.timeoutMs, context, async (limited) => {
+    const done = await handlerOf(step.type).apply(step, limited);
+    if ('path' in step) await restoreLabels([step.path], limited.run, { recursive: step.type === 'archive' });
+    return done;
+  });
 }
 
 /** Undoes a step within its time limit. Resolves with what was done. */

@@ -1,0 +1,64 @@
+import type { Params } from '@shoal/common';
+import t from 'tap';
+import { freeGrant } from '../lease/lease-machine.js';
+import { oneService } from './one-service.test.support.js';
+import { templateContext } from './render/context.js';
+import { renderService } from './render/render-service.js';
+
+async function render(blueprint: string, params: Params, facts: Record<string, string>) {
+  const [service] = oneService('web', blueprint, 1, params).services;
+  if (service === undefined) throw new Error('no service');
+  const node = { name: 'a', site: 'x', address: '192.0.2.1' };
+  const context = templateContext(
+    service,
+    { node, facts, members: [], lease: freeGrant },
+    {
+      supervisor: 'systemd',
+      directory: '/var/lib/shoal/agent/services/web',
+      pools: { last: () => undefined, took: () => {}, usesPort: () => {} },
+      sizeOf: () => 1,
+      proxiesOn: () => [],
+    },
+  );
+  return await renderService(service, context);
+}
+
+const balancer = { service: 'web', port: 8080 };
+const pem = (kind: string) => `-----BEGIN ${kind}-----\nAAAA\n-----END ${kind}-----`;
+const withTls = { ...balancer, tlsCertificate: pem('CERTIFICATE'), tlsKey: pem('PRIVATE KEY') };
+const confined = { osFamily: 'redhat', selinux: 'enabled' };
+
+t.test('version 1.2.0 changes nothing on Debian, or under an agent that knows no families', async (t) => {
+  const cases: [string, Params][] = [
+    ['nginx', {}],
+    ['nginx', { keepExistingSites: true }],
+    ['nginx-lb', withTls],
+    ['haproxy', withTls],
+  ];
+  for (const [name, params] of cases) {
+    const { digest } = await render(`${name}@1.1.0`, params, {});
+    for (const facts of [{}, { osFamily: 'debian', selinux: 'enabled' }])
+      t.equal((await render(`${name}@1.2.0`, params, facts)).digest, digest, name);
+  }
+});
+
+t.test("on Red Hat's family, each service asks SELinux only for what it uses", async (t) => {
+  const asked = async (name: string, params: Params, facts = confined) =>
+    (await render(name, params, facts)).steps.flatMap((step) =>
+      step.type === 'selinux' ? [...step.booleans, ...step.ports] : [],
+    );
+  const proxy = ['httpd_setrlimit', 'httpd_can_network_connect'];
+  t.strictSame(await asked('nginx', { port: 8081 }), ['httpd_setrlimit', 8081]);
+  t.strictSame(await asked('nginx', { upstreams: ['192.0.2.2:80'] }), [...proxy, 80]);
+  t.strictSame(await asked('nginx-lb', { ...withTls, adminPort: 8404 }), [...proxy, 80, 8404, 443]);
+  t.strictSame(await asked('haproxy', balancer), ['haproxy_connect_any']);
+  t.strictSame(await asked('nginx', {}, { ...confined, selinux: 'disabled' }), []);
+});
+
+t.test("on Red Hat's family, nginx runs as nginx unless another user is set", async (t) => {
+  const steps = async (name: string, params: Params) =>
+    JSON.stringify((await render(name, params, confined)).steps);
+  t.match(await steps('nginx', {}), 'user nginx;');
+  t.match(await steps('nginx-lb', balancer), 'user nginx;');
+  t.match(await steps('nginx', { user: 'shop' }), 'user shop;');
+});

@@ -1,0 +1,16 @@
+import type { RenderedPackage } from '../render/rendered.js';
+import { type DnfUndo, dnfPackageHandler } from './dnf-package.js';
+import type { StepHandler } from './handler.js';
+import { type PackageUndo, packageHandler } from './package.js';
+
+const handlerFor = ({ manager }: RenderedPackage) => (manager === 'dnf' ? dnfPackageHandler : packageHandler);
+
+/** A package is installed, by apt or dnf. */
+export const anyPackageHandler: StepHandler<RenderedPackage, PackageUndo | DnfUndo> = {
+  check: (step, context) => handlerFor(step).check(step, context),
+  ready: async (step, context) => handlerFor(step).ready?.(step, context),
+  prepareUndo: (step, context) => handlerFor(step).prepareUndo(step, context),
+  apply: (step, context) => handlerFor(step).apply(step, context),
+  undo: (undo, context) =>
+    'manager' in undo ? dnfPackageHandler.undo(undo, context) : packageHandler.undo(undo, context),
+};
