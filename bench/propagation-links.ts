@@ -115,6 +115,7 @@ export class Links {
         },
         held: (hash) => (running?.hash === hash ? running.manifest : undefined),
         check: async () => [],
+        findPrograms: async () => [],
         repair: async () => ({ repaired: [], failure: null }),
         drain: async () => undefined,
       },

@@ -88,7 +88,7 @@ steps[].hosts.address: "IPv4 or IPv6 address; a template."
 steps[].hosts.names: "Host names, each a template."
 steps[].wait.type: "Something answers: exactly one of port, url and command."
 steps[].wait.port: "A TCP connection is accepted at this port, or host:port; a template."
-steps[].wait.url: GET answers 2xx or 3xx; a template.
+steps[].wait.url: GET answers 2xx or 3xx, or tcp://HOST:PORT accepts connections; a template.
 steps[].wait.command: "It exits with 0; each word a template."
 steps[].wait.interval: { description: Time between two tries., default: 1s }
 steps[].dropin.type: A drop-in of a systemd unit holds a text.
@@ -112,6 +112,11 @@ steps[].exec.check: "Exits with 0 when there is nothing to do. Without it the co
 steps[].exec.undo: Command that takes back what the command did.
 steps[].exec.directory: Working directory; a template.
 steps[].exec.environment: Environment variables.
+steps[].adopted.type: The configuration files of a program that already runs. It keeps running when the service is removed.
+steps[].adopted.program: The main process of the service's unit.
+steps[].adopted.files: The files by path, as JSON; a template.
+steps[].adopted.secrets: Values of the placeholders in the files, as JSON; a template.
+steps[].adopted.overwrite: Whether the takeover may change files; a template for true or false.
 steps[].service.type: "The process runs with the files on disk: always the last step."
 steps[].service.validate: Command that must exit with 0 before each start, reload and restart.
 process: How the process is run.

@@ -13,6 +13,7 @@ const layers = {
     ['api', 'link'],
     ['operations'],
     ['moving'],
+    ['adoption'],
     ['enrol', 'host-check', 'changes', 'recovery', 'status'],
     ['sso', 'second-factor', 'cli-login', 'api-tokens'],
     ['access'],

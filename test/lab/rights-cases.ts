@@ -84,6 +84,8 @@ export const cases: Readonly<Record<string, Case>> = {
 
   ...each('node.drain node.undrain', { aim: ({ node, service }) => ({ name: node, service }) }),
   'drift.repair': byBoth,
+  'adoption.plan': failing(/^node-/, { node: 'nowhere' }),
+  'adoption.apply': failing(/^node-/, { node: 'nowhere', specHash: 'ab' }),
   'spec.plan': { aim: async (...at) => ({ ...(await change(...at)), onNodes: true }) },
   'spec.apply': { aim: async (...at) => ({ ...(await change(...at)), confirmed: true }) },
   'spec.restore': {

@@ -1,4 +1,4 @@
-import type { Manifest, NodeReport, StepDifference } from '@shoal/common';
+import type { FoundProgram, Manifest, NodeReport, StepDifference } from '@shoal/common';
 import type { ConvergeListener, Converger, OfferOptions, RepairOutcome } from './converge/converger.js';
 import type { ObservedService } from './observe/observed-service.js';
 
@@ -38,6 +38,10 @@ export class FakeConverger implements Converger {
 
   async repair(service: string): Promise<RepairOutcome> {
     return { repaired: [{ service, step: 'config' }], failure: null };
+  }
+
+  async findPrograms(): Promise<readonly FoundProgram[]> {
+    return [];
   }
 
   report(): NodeReport {

@@ -1,3 +1,4 @@
+export * from './adoption/found-program.js';
 export * from './api/access-text.js';
 export * from './api/create-notice.js';
 export { cursorSeries } from './api/log-cursor.js';

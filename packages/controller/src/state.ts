@@ -5,6 +5,7 @@ import {
   type Parts,
   type TrustedLicenseKeys,
 } from '@shoal/common';
+import { Adoptions } from './adoption/adoptions.js';
 import type { LibraryComponents } from './blueprints/blueprint-library.js';
 import { BlueprintLibrary } from './blueprints/blueprint-library.js';
 import { usedBlueprints } from './changes/blueprint-changes.js';
@@ -91,6 +92,7 @@ export interface ControllerState {
   readonly maintenance: Maintenance;
   readonly planner: SpecPlanner;
   readonly specChanges: SpecChanges;
+  readonly adoptions: Adoptions;
   readonly nodeChanges: NodeChanges;
   readonly library: BlueprintLibrary;
   readonly vault: Vault;
@@ -275,6 +277,15 @@ export async function openState(parts: StateComponents, stops: Parts): Promise<C
     maintenance,
     planner,
     specChanges,
+    adoptions: new Adoptions({
+      clusterName: cluster.name,
+      nodes,
+      revisions,
+      planner,
+      specChanges,
+      vault,
+      secrets,
+    }),
     nodeChanges,
     library,
     vault,

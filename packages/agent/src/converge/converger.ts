@@ -1,4 +1,12 @@
-import type { GatePolicy, Manifest, MemberView, NodeReport, StepDifference, StepEvent } from '@shoal/common';
+import type {
+  FoundProgram,
+  GatePolicy,
+  Manifest,
+  MemberView,
+  NodeReport,
+  StepDifference,
+  StepEvent,
+} from '@shoal/common';
 import type { Grant } from '../lease/lease-states.js';
 import type { BackendPorts } from '../membership/offline-backends.js';
 import type { ObservedService } from '../observe/observed-service.js';
@@ -72,6 +80,8 @@ export interface Converger {
    * task and resolves when done. Rejects with `failed_precondition` if it can't start.
    */
   repair(service: string): Promise<RepairOutcome>;
+  /** The running programs that can be adopted, with their configuration. Changes nothing. */
+  findPrograms(): Promise<readonly FoundProgram[]>;
   /** The full report of the present state, `full: true`. */
   report(): NodeReport;
   /** What runs on this host. */

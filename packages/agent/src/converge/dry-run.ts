@@ -20,9 +20,12 @@ export async function dryRun(
 ): Promise<readonly StepDifference[]> {
   const differences: StepDifference[] = [];
   const state = host.state.current;
-  for (const { name } of state.services.toReversed()) {
+  for (const { name, process } of state.services.toReversed()) {
     if (services.some((service) => service.name === name)) continue;
-    differences.push({ service: name, step: 'remove', difference: `stop ${name}; its files are kept` });
+    const difference = process.adopted
+      ? `release ${name}; it keeps running`
+      : `stop ${name}; its files are kept`;
+    differences.push({ service: name, step: 'remove', difference });
   }
   for (const service of services) {
     const context = checkContext(service, host, signal);

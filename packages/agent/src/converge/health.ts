@@ -24,6 +24,7 @@ const plain: RequestOptions = {
 /**
  * GET on a new connection, because an old worker may still answer on an existing one. 2xx and 3xx are
  * healthy. Certificates aren't verified: the service is contacted by address, and only has to answer.
+ * `tcp://HOST:PORT` only has to accept a connection.
  */
 export const probeHealth: Probe = ({ url, timeoutMs }) =>
   new Promise((resolve) => {
@@ -34,6 +35,7 @@ export const probeHealth: Probe = ({ url, timeoutMs }) =>
     } catch {
       return answer(false, 'invalid URL');
     }
+    if (parsed.protocol === 'tcp:') return resolve(probePort(parsed, timeoutMs));
     const [get, options] = parsed.protocol === 'https:' ? [getHttps, encrypted] : [getHttp, plain];
     const request = get(parsed, options, (response) => {
       const status = response.statusCode ?? 0;
@@ -49,3 +51,20 @@ export const probeHealth: Probe = ({ url, timeoutMs }) =>
       answer(false, error.code ?? error.message);
     });
   });
+
+function probePort({ hostname, port, host }: URL, timeoutMs: number): Promise<HealthResult> {
+  return new Promise((resolve) => {
+    const socket = connect({
+      host: hostname.replace(/^\[|\]$/g, ''),
+      port: Number(port),
+      timeout: timeoutMs,
+    });
+    const answer = (healthy: boolean, what: string) => {
+      socket.destroy();
+      resolve({ healthy, detail: `${host}: ${what}` });
+    };
+    socket.on('connect', () => answer(true, 'accepts connections'));
+    socket.on('timeout', () => answer(false, `no connection within ${timeoutMs} ms`));
+    socket.on('error', (error: NodeJS.ErrnoException) => answer(false, error.code ?? error.message));
+  });
+}

@@ -1,6 +1,6 @@
 import { mkdir, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import type { Logger, Manifest, NodeReport, StepDifference } from '@shoal/common';
+import type { FoundProgram, Logger, Manifest, NodeReport, StepDifference } from '@shoal/common';
 import { redactTexts } from '@shoal/common';
 import type { ObservedService } from '../observe/observed-service.js';
 import type { SecretStore, SecretValue } from '../secrets/secret-store.js';
@@ -111,6 +111,11 @@ export class HostConverger implements Converger {
   async repair(service: string): Promise<RepairOutcome> {
     const { driftRepair, secrets } = this.#parts;
     return redactTexts(await driftRepair.forOperator(service), secrets.redactor);
+  }
+
+  async findPrograms(): Promise<readonly FoundProgram[]> {
+    const { findPrograms } = await import('./adopt/find-programs.js');
+    return findPrograms(this.#parts.host);
   }
 
   report(): NodeReport {

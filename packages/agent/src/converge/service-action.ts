@@ -1,5 +1,6 @@
 import { canonicalJson } from '@shoal/common';
 import type { ProcessSpec } from '../supervise/supervisor.js';
+import { digestOfFile } from './adopt/config-files.js';
 import { sha256 } from './render/file-digest.js';
 import type { RenderedService, RenderedStep } from './render/rendered.js';
 import type { Applied, NotifyingFiles } from './state.js';
@@ -22,6 +23,9 @@ export function decideAction(running: boolean, applied: Applied | undefined, wan
   const changed = Object.entries(wanted.files).filter(
     ([path, file]) => applied?.files[path]?.digest !== file.digest,
   );
+  for (const [path, file] of Object.entries(applied?.files ?? {})) {
+    if (file.carried && wanted.files[path] === undefined) changed.push([path, file]);
+  }
   if (changed.length === 0) return { action: 'none', reason: '' };
   const action = changed.some(([, file]) => file.notify === 'restart') ? 'restart' : 'reload';
   const paths = changed.map(([path]) => path).join(', ');
@@ -45,8 +49,12 @@ function definitionDigest(process: ProcessSpec, kind: 'systemd' | 'process'): st
 
 /** The files of a service that require a reload or restart when they change. */
 export function notifyingFiles(service: RenderedService): NotifyingFiles {
-  const files: Record<string, { digest: string; notify: 'reload' | 'restart' }> = { ...service.followed };
+  const files: Record<string, NotifyingFiles[string]> = { ...service.followed };
   for (const step of service.steps) {
+    if (step.type === 'adopted') {
+      const notify = step.program === 'krakend' ? 'restart' : 'reload';
+      for (const file of step.files) files[file.path] = { digest: digestOfFile(file), notify, carried: true };
+    }
     if (!('notify' in step) || step.notify === null) continue;
     files[step.path] = { digest: contentDigest(step), notify: step.notify };
   }

@@ -9,7 +9,15 @@ import type { Follows, RenderedDrain, RenderedHealth } from './render/rendered.j
 
 /** Digest of each file that requires a reload or restart when it changes, by path. */
 export type NotifyingFiles = Readonly<
-  Record<string, { readonly digest: string; readonly notify: 'reload' | 'restart' }>
+  Record<
+    string,
+    {
+      readonly digest: string;
+      readonly notify: 'reload' | 'restart';
+      /** It belongs to an adopted program, and is removed once the spec no longer carries it. */
+      readonly carried?: true;
+    }
+  >
 >;
 
 /** What a process was started or last reloaded with. */

@@ -2,6 +2,7 @@ import {
   type CheckRequest__Output,
   type CheckResult,
   type ProbeView,
+  type ProgramsResult,
   probeHost,
   type RepairRequest__Output,
   type RepairResult,
@@ -43,6 +44,18 @@ export async function answerRepair(
   try {
     const { repaired, failure } = await converger.repair(service);
     return { id, repaired: [...repaired], failure };
+  } catch (thrown) {
+    return { id, error: ShoalError.from(thrown).message };
+  }
+}
+
+/** The running programs that can be adopted. An error is part of the answer. */
+export async function answerPrograms(
+  id: string,
+  converger: Pick<Converger, 'findPrograms'>,
+): Promise<ProgramsResult> {
+  try {
+    return { id, programsJson: JSON.stringify(await converger.findPrograms()) };
   } catch (thrown) {
     return { id, error: ShoalError.from(thrown).message };
   }

@@ -17,7 +17,7 @@ import { explainConnection, linkClient } from '../enrol/channel.js';
 import type { CheckpointFiles } from '../enrol/checkpoint-files.js';
 import type { NodeIdentity } from '../enrol/stored-identity.js';
 import { Backoff, retryFields } from '../host/backoff.js';
-import { answerCheck, answerProbe, answerRepair } from './answers.js';
+import { answerCheck, answerProbe, answerPrograms, answerRepair } from './answers.js';
 import { ControlStream, type StreamEnd } from './control-stream.js';
 import type { ControllerAddresses } from './controller-addresses.js';
 import { Offers } from './offers.js';
@@ -39,7 +39,7 @@ export interface LinkOptions {
   readonly logger: Logger;
   readonly backoff?: Backoff;
   /** Applies, checks and repairs what the controller asks for. */
-  readonly converger: Pick<Converger, 'offer' | 'held' | 'check' | 'repair' | 'drain'>;
+  readonly converger: Pick<Converger, 'offer' | 'held' | 'check' | 'repair' | 'drain' | 'findPrograms'>;
   /** Default: checkpoints are ignored. */
   readonly checkpoint?: Pick<CheckpointFiles, 'keep' | 'copy'>;
   identity(): NodeIdentity;
@@ -220,7 +220,13 @@ export class ControllerLink {
       client,
       ...welcomeLimit(this.#options.longestWait?.()),
       outbox: this.#outbox,
-      hello: { ...this.#options.hello(), manifestDeltas: true, probes: true, claim: controller.claim ?? '' },
+      hello: {
+        ...this.#options.hello(),
+        manifestDeltas: true,
+        probes: true,
+        adopts: true,
+        claim: controller.claim ?? '',
+      },
       report: () => this.#report(),
       checkClaim: (claim) => controller.check(claim),
       welcomed: (welcome) => this.#welcomed(welcome, identity),
@@ -268,6 +274,15 @@ export class ControllerLink {
     if (message.taskOrder !== null) this.#options.task?.(message.taskOrder.task);
     if (message.checkUpdates > 0) this.#options.checkUpdates?.(message.checkUpdates);
     if (message.offer !== null) this.#offers.receive(message.offer, identity);
+    this.#serveRequests(message, identity);
+  }
+
+  #serveRequests(message: ControllerMessage__Output, identity: NodeIdentity): void {
+    const { converger } = this.#options;
+    if (message.findPrograms)
+      void this.#answer(answerPrograms(message.findPrograms, converger), (result) =>
+        this.#outbox.programsResult(result),
+      );
     if (message.check !== null)
       void this.#answer(answerCheck(message.check, identity, converger), (result) =>
         this.#outbox.checkResult(result),

@@ -4,6 +4,7 @@ import type {
   FullOfferRequest,
   Hello,
   NodeReport,
+  ProgramsResult,
   RepairResult,
   StepEvent,
 } from '@shoal/common';
@@ -34,6 +35,7 @@ export class Outbox {
   #probes: ProbeResult[] = [];
   #copies: StateCopy[] = [];
   #repairs: RepairResult[] = [];
+  #programs: ProgramsResult[] = [];
   #members: MembersResult[] = [];
   /** Only for the newest offer. */
   #fullOffer: FullOfferRequest | undefined;
@@ -55,6 +57,7 @@ export class Outbox {
     this.#probes = [];
     this.#copies = [];
     this.#repairs = [];
+    this.#programs = [];
     this.#members = [];
     this.#fullOffer = undefined;
   }
@@ -92,6 +95,10 @@ export class Outbox {
     this.#repairs.push(result);
   }
 
+  programsResult(result: ProgramsResult): void {
+    this.#programs.push(result);
+  }
+
   fullOffer(request: FullOfferRequest): void {
     this.#fullOffer = request;
   }
@@ -111,6 +118,7 @@ export class Outbox {
       this.#probes.length === 0 &&
       this.#copies.length === 0 &&
       this.#repairs.length === 0 &&
+      this.#programs.length === 0 &&
       this.#members.length === 0 &&
       this.#fullOffer === undefined
     );
@@ -130,6 +138,7 @@ export class Outbox {
       membersResult: this.#members.shift() ?? null,
       stateCopy: this.#copies.shift() ?? null,
       repairResult: this.#repairs.shift() ?? null,
+      programsResult: this.#programs.shift() ?? null,
       fullOffer: this.#fullOffer ?? null,
     };
     this.#fullOffer = undefined;

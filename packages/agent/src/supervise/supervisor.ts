@@ -14,6 +14,8 @@ export interface ProcessSpec {
   readonly stopSignal: 'SIGTERM' | 'SIGQUIT' | 'SIGINT';
   /** Milliseconds between stopSignal and SIGKILL. */
   readonly stopTimeoutMs: number;
+  /** It ran before Shoal managed it, so it keeps running when its service is removed. Default: false. */
+  readonly adopted?: boolean;
 }
 
 /** Current state of a service's process. */

@@ -45,6 +45,7 @@ const argumentKinds: Readonly<Record<string, readonly (NameKind | 'contexts' | '
   'node rm': ['nodes'],
   'node drain': ['nodes'],
   'node undrain': ['nodes'],
+  'host adopt': ['nodes', 'nothing'],
   'service show': ['services'],
   drift: ['nodes'],
   'drift repair': ['nodes', 'services'],

@@ -1,5 +1,5 @@
-import { listed, type Plan } from '@shoal/common';
-import { blueprintLines, changeLines } from './changes.js';
+import { isLongText, listed, type Plan } from '@shoal/common';
+import { blueprintLines, changeLines, diffText } from './changes.js';
 import { plannedNodesText } from './planned-nodes.js';
 import { plannedRolloutText } from './planned-rollout.js';
 import { type Palette, printable, warningText } from './text.js';
@@ -53,7 +53,9 @@ export function planText(
     same
       ? `No changes compared with ${base}, but not all nodes run it.\n`
       : `Changes compared with ${base}:\n`,
-    changeLines(plan.changes, paint),
+    plan.changes.some(({ kind, after }) => kind === 'changed' && isLongText(after))
+      ? diffText(plan.text, paint)
+      : changeLines(plan.changes, paint),
     blueprintLines(plan.blueprints, paint),
     ...plan.secrets.map((s) => secretLine(s, paint)),
     warnings,

@@ -1,3 +1,4 @@
+import type { AdoptionOperations } from './operations/adoption-operations.js';
 import type { AlertOperations } from './operations/alert-operations.js';
 import type { ApiTokenOperations } from './operations/api-token-operations.js';
 import type { AuditOperations } from './operations/audit-operations.js';
@@ -31,6 +32,7 @@ import type { UpgradeOperations } from './operations/upgrade-operations.js';
 import type { UserOperations } from './operations/user-operations.js';
 
 export type {
+  AdoptionOperations,
   AlertOperations,
   ApiTokenOperations,
   AuditOperations,
@@ -74,6 +76,7 @@ export interface OperationTypes
     LicenseOperations,
     DriftOperations,
     HostCheckOperations,
+    AdoptionOperations,
     GossipKeyOperations,
     TakeoverOperations,
     ControllerChangeOperations,

@@ -1,3 +1,4 @@
+import { adoptablePrograms } from '../adoption/found-program.js';
 import { durationExpected, durationPattern } from '../config/duration.js';
 import type { JsonSchema } from '../config/validator.js';
 
@@ -199,5 +200,10 @@ export const stepSchema: JsonSchema = {
     ),
     step('exec', exec, ['command']),
     step('service', { validate: command }, []),
+    step(
+      'adopted',
+      { program: { type: 'string', enum: adoptablePrograms }, files: text, secrets: text, overwrite: text },
+      ['program', 'files', 'secrets', 'overwrite'],
+    ),
   ],
 };

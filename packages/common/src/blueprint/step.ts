@@ -1,3 +1,4 @@
+import type { AdoptableProgram } from '../api/views/adoption-views.js';
 import type { Duration } from '../spec/spec.js';
 
 /**
@@ -235,7 +236,23 @@ export interface ServiceStep extends StepBase {
   readonly validate?: readonly string[];
 }
 
+/**
+ * Manages the configuration files of a program that Shoal didn't install. Its process is taken over as it runs,
+ * and keeps running when the service is removed. The templates render to JSON.
+ */
+export interface AdoptedStep extends StepBase {
+  readonly type: 'adopted';
+  readonly program: AdoptableProgram;
+  /** Template for a `CarriedFile` by path. */
+  readonly files: string;
+  /** Template for the values of placeholders in the files. */
+  readonly secrets: string;
+  /** Template: whether the takeover may change files. */
+  readonly overwrite: string;
+}
+
 export type Step =
+  | AdoptedStep
   | ArchiveStep
   | DirectoryStep
   | DownloadStep
@@ -268,6 +285,7 @@ export const defaultArchiveEntries: number = 100_000;
 
 /** Default time limits of steps; null: as long as starting and stopping the process can take. */
 export const defaultStepTimeout: Readonly<Record<StepType, Duration | null>> = {
+  adopted: '1m',
   archive: '5m',
   directory: '1m',
   download: '10m',

@@ -23,16 +23,23 @@ function remove(document: Document, name: string): void {
  * @param changes values by dotted path; undefined removes a top-level key
  */
 export function editYaml(text: string, changes: Readonly<Record<string, unknown>>): string {
-  const { isMap, parseDocument } = loadYaml();
+  const { isMap, parseDocument, visit } = loadYaml();
   const plain = withPlainLineEnds(text);
   // A file may have only comments.
   const isEmpty = !isMap(parseDocument(plain).contents);
   const document = parseDocument(isEmpty ? '' : plain, { merge: true });
   for (const [path, value] of Object.entries(changes)) {
     if (value === undefined) remove(document, path);
-    else document.setIn(path.split('.'), value);
+    else document.setIn(path.split('.'), typeof value === 'object' ? document.createNode(value) : value);
   }
+  // The library changes lines of only spaces, in blank blocks and in quoted texts of several lines.
+  visit(document, {
+    Scalar(_, node) {
+      if (typeof node.value === 'string' && /^\s+$/.test(node.value)) node.type = 'QUOTE_DOUBLE';
+    },
+  });
+  const options = { lineWidth: 0, doubleQuotedMinMultiLineLength: Number.POSITIVE_INFINITY };
   // People can't add lines to a file that has "{}".
-  const edited = document.toString({ lineWidth: 0 }).replace(/^(\{\}|null)\n/m, '');
+  const edited = document.toString(options).replace(/^(\{\}|null)\n/m, '');
   return isEmpty ? `${plain.trimEnd()}\n\n${edited}`.trimStart() : edited;
 }

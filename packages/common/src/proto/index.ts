@@ -38,6 +38,7 @@ export type { OperationResponse, OperationResponse__Output } from './generated/s
 export type { OperationsClient, OperationsHandlers } from './generated/shoal/v1/Operations.js';
 export type { PeerData, PeerData__Output } from './generated/shoal/v1/PeerData.js';
 export type { PeersClient, PeersHandlers } from './generated/shoal/v1/Peers.js';
+export type { ProgramsResult, ProgramsResult__Output } from './generated/shoal/v1/ProgramsResult.js';
 export type { RenewRequest__Output } from './generated/shoal/v1/RenewRequest.js';
 export type { RepairRequest__Output } from './generated/shoal/v1/RepairRequest.js';
 export type { RepairResult, RepairResult__Output } from './generated/shoal/v1/RepairResult.js';

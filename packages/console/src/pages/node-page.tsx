@@ -10,6 +10,7 @@ import { cluster } from '../state/cluster.js';
 import { may } from '../state/roles.js';
 import { useRights } from '../state/session.js';
 import { useStore } from '../state/store.js';
+import { AdoptDialog } from '../ui/adopt-dialog.js';
 import { DrainDialog, DrainNotice } from '../ui/drain.js';
 import { Drifts } from '../ui/drifts.js';
 import { Failure } from '../ui/failure.js';
@@ -53,6 +54,8 @@ interface NodeContentProps {
 function NodeContent({ node, mayRemove, mayOperate }: NodeContentProps): JSX.Element {
   const [removing, setRemoving] = useState(false);
   const [draining, setDraining] = useState<{ readonly service: string | undefined }>();
+  const [adopting, setAdopting] = useState(false);
+  const mayAdopt = useRights().scope === undefined && mayOperate;
   const hasWholeNode = useRights().scope?.services === undefined;
   // With one service, the button for the whole node does the same.
   const drainsServices = hasWholeNode
@@ -60,6 +63,11 @@ function NodeContent({ node, mayRemove, mayOperate }: NodeContentProps): JSX.Ele
     : !node.drainAsked.includes('*');
   const actions = (
     <>
+      {mayAdopt && node.connected && (
+        <button type="button" class="button" onClick={() => setAdopting(true)}>
+          Adopt…
+        </button>
+      )}
       {mayOperate && hasWholeNode && !node.drainAsked.includes('*') && (
         <button type="button" class="button" onClick={() => setDraining({ service: undefined })}>
           Drain…
@@ -119,6 +127,7 @@ function NodeContent({ node, mayRemove, mayOperate }: NodeContentProps): JSX.Ele
       {draining !== undefined && (
         <DrainDialog node={node} service={draining.service} onClose={() => setDraining(undefined)} />
       )}
+      {adopting && <AdoptDialog node={node.name} onClose={() => setAdopting(false)} />}
       {removing && <RemoveNode name={node.name} onClose={() => setRemoving(false)} />}
     </Page>
   );

@@ -1,4 +1,5 @@
 import type { SpecChange } from '@shoal/common';
+import { isLongText } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
 import { formatValue } from '../lib/format.js';
@@ -57,9 +58,9 @@ export function Difference({ text, label }: { text: string; label: string }): JS
 
 const longestValue = 60;
 
-/** A whole service that was added or removed is easier to read in the text below. */
+/** A file, or a whole service that was added or removed, is easier to read in the text below. */
 function isShort({ kind }: SpecChange, value: unknown): boolean {
-  return kind === 'changed' || formatValue(value).length <= longestValue;
+  return (kind === 'changed' && !isLongText(value)) || formatValue(value).length <= longestValue;
 }
 
 /** The changes between two specs, one value per line. */
@@ -74,7 +75,7 @@ export function Changes({ changes }: { changes: readonly SpecChange[] }): JSX.El
           {change.kind !== 'added' && isShort(change, change.before) && (
             <del>{formatValue(change.before)}</del>
           )}
-          {change.kind === 'changed' && (
+          {change.kind === 'changed' && isShort(change, change.after) && (
             <span class="muted" aria-hidden="true">
               →
             </span>

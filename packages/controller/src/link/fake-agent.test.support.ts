@@ -8,6 +8,7 @@ import {
   type ControllerMessage__Output,
   controllerChannelOptions,
   createKeyAndCsr,
+  type FoundProgram,
   fetchCaByFingerprint,
   fromServiceError,
   type Identity__Output,
@@ -71,6 +72,8 @@ const idle: NodeReport = { full: true, state: 'IDLE', services: [], runningHash:
 
 /** A node for tests. It uses the agents' protocol, and converges immediately, fails or never answers. */
 export class FakeAgent {
+  /** What runs on its host. Undefined: it is too old to adopt. */
+  programs: readonly FoundProgram[] | undefined = [];
   readonly identity: FakeIdentity;
   behavior: Behavior = 'converge';
   report: NodeReport = idle;
@@ -123,6 +126,7 @@ export class FakeAgent {
       facts: { kernel: 'test' },
       site,
       gossipAddress: '127.20.9.9:9896',
+      adopts: this.programs !== undefined,
       manifestDeltas: this.deltas !== 'none',
       checkpoint:
         this.checkpoint === undefined
@@ -167,6 +171,10 @@ export class FakeAgent {
       const differences = [{ service: 'web', step: 'conf', difference: '+new' }];
       this.send({ checkResult: { id: message.check.id, differences } });
     }
+    if (message.findPrograms)
+      this.send({
+        programsResult: { id: message.findPrograms, programsJson: JSON.stringify(this.programs) },
+      });
     if (message.repair !== null) this.send({ repairResult: { id: message.repair.id } });
     if (message.offer !== null) this.#offered(message.offer);
   }

@@ -11,9 +11,12 @@ export interface MessageSink {
 }
 
 /** Parts of which only the latest is sent. */
-type State = Omit<ControllerMessage, 'sequence' | 'check' | 'probe' | 'stateCopy' | 'members' | 'repair'>;
+type State = Omit<ControllerMessage, 'sequence' | keyof Request>;
 /** Parts that must all arrive, one per message. */
-type Request = Pick<ControllerMessage, 'check' | 'probe' | 'stateCopy' | 'members' | 'repair'>;
+type Request = Pick<
+  ControllerMessage,
+  'check' | 'probe' | 'stateCopy' | 'members' | 'repair' | 'findPrograms'
+>;
 
 /**
  * Messages to one agent. While the stream is blocked, pending parts are merged into one message with the

@@ -5,6 +5,7 @@ import {
   type Checkpoint,
   type CheckRequest,
   type CheckResult__Output,
+  type FoundProgram,
   type FullOfferRequest__Output,
   type Hello__Output,
   type MemberView,
@@ -12,6 +13,7 @@ import {
   notProbed,
   type Offer,
   type ProbeView,
+  type ProgramsResult__Output,
   probeOutcome,
   probeTimeoutMs,
   type RepairResult__Output,
@@ -29,6 +31,8 @@ import { type MessageSink, Outbox } from './outbox.js';
 const membersTimeoutMs = 10_000;
 /** Time limit for a copy of the controller's state, ms. */
 const stateCopyTimeoutMs = 10_000;
+/** Time limit for reading the programs of a node, ms. */
+const programsTimeoutMs = 90_000;
 /** Time limit for a repair, ms; packages may have to be installed. */
 const repairTimeoutMs = 600_000;
 
@@ -49,6 +53,7 @@ interface Answer {
   readonly probe?: { readonly tcp: string; readonly udp: string };
   readonly members?: string;
   readonly copy?: Buffer;
+  readonly programs?: ProgramsResult__Output;
   readonly repair?: RepairResult__Output;
 }
 
@@ -72,6 +77,7 @@ export class Session {
   #offered = '';
   #deltas = false;
   #probes = false;
+  #adopts = false;
   #offeredAttempt = 0;
   #closed = false;
 
@@ -116,6 +122,7 @@ export class Session {
       this.#answer(message.membersResult.id, { members: message.membersResult.membersJson });
     }
     if (message.stateCopy) this.#answer(message.stateCopy.id, { copy: message.stateCopy.copy });
+    if (message.programsResult) this.#answer(message.programsResult.id, { programs: message.programsResult });
     if (message.fullOffer !== null) this.#offerWhole(message.fullOffer);
     if (message.repairResult !== null) {
       this.#answer(message.repairResult.id, { repair: message.repairResult });
@@ -132,6 +139,7 @@ export class Session {
     this.#begun = true;
     this.#deltas = hello.manifestDeltas;
     this.#probes = hello.probes === true;
+    this.#adopts = hello.adopts === true;
   }
 
   /**
@@ -296,6 +304,25 @@ export class Session {
       this.#outbox.request({ members: { id } }),
     );
     return parseMembers(members ?? '', this.node);
+  }
+
+  /**
+   * Returns the running programs that can be adopted, with their configuration.
+   * @throws ShoalError `deadline_exceeded`, `unavailable`, `failed_precondition`
+   */
+  async findPrograms(): Promise<readonly FoundProgram[]> {
+    if (!this.#adopts) {
+      throw new ShoalError(
+        'adoption-agent-too-old',
+        `The agent on ${this.node} is too old to adopt programs`,
+        { hint: 'Upgrade it first: shoal upgrade' },
+      );
+    }
+    const { programs } = await this.#ask('programs', programsTimeoutMs, (id) =>
+      this.#outbox.request({ findPrograms: id }),
+    );
+    if (programs?.error === '') return JSON.parse(programs.programsJson) as FoundProgram[];
+    throw new ShoalError('adoption-impossible', `Can't adopt programs on ${this.node}: ${programs?.error}`);
   }
 
   async #ask(kind: Waiting['kind'], timeoutMs: number, send: (id: string) => void): Promise<Answer> {

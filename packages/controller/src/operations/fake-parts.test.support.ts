@@ -163,7 +163,7 @@ function fakeGossipKeys(note: Note): Pick<OperationParts, 'gossipKeys'> {
 
 function fakeChanges(
   note: Note,
-): Pick<OperationParts, 'planner' | 'specChanges' | 'revisions' | 'rollouts' | 'driver'> {
+): Pick<OperationParts, 'adoptions' | 'planner' | 'specChanges' | 'revisions' | 'rollouts' | 'driver'> {
   return {
     planner: {
       removalWarnings: async () => [],
@@ -198,6 +198,19 @@ function fakeChanges(
           warnings: [],
         };
       },
+    },
+    adoptions: {
+      plan: async ({ node }) => ({
+        node,
+        programs: [],
+        basedOn: 1,
+        spec: '',
+        specHash: 'ab',
+        text: '',
+        differences: [],
+        warnings: [],
+      }),
+      apply: async () => ({ revision: 2, changed: true }),
     },
     specChanges: {
       apply: async (input, actor) => {

@@ -1,6 +1,7 @@
 import type { ControllersView } from '@shoal/common';
 import type { Account } from '../access/account.js';
 import type { People } from '../access/people.js';
+import type { Adoptions } from '../adoption/adoptions.js';
 import type { Alerts } from '../alerts/alerts.js';
 import type { ApiTokens } from '../api-tokens/api-tokens.js';
 import type { AuditKeeper } from '../audit/audit-keeper.js';
@@ -63,6 +64,7 @@ export interface OperationParts {
   readonly roster?: (Pick<Roster, 'stepDown'> & { readonly self: { readonly name: string } }) | undefined;
   readonly cliLogins: Pick<CliLogins, 'fingerprint' | 'get' | 'decide' | 'issue' | 'logOut'>;
   readonly adminCredentials: Pick<AdminCredentialsKeeper, 'rotate'>;
+  readonly adoptions: Pick<Adoptions, 'plan' | 'apply'>;
   readonly specChanges: Pick<SpecChanges, 'apply' | 'restore'>;
   readonly scopes: Pick<Scopes, 'reach' | 'admit' | 'checkRollout' | 'checkSecret' | 'usableSecrets'>;
   readonly controllerChanges: Pick<ControllerChanges, 'createToken' | 'admit' | 'remove'>;

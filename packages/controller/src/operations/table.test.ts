@@ -42,6 +42,8 @@ const inputs: Readonly<Record<string, Record<string, unknown>>> = {
   'account.cli-login.deny': { code: 'BCDF-GHJK' },
   'member.list': { node: 'web1' },
   'drift.list': { node: 'web1' },
+  'adoption.plan': { node: 'web1' },
+  'adoption.apply': { node: 'web1', specHash: 'ab' },
   'drift.repair': { node: 'web1', service: 'web' },
   'spec.plan': { spec: 'services: {}', onNodes: true },
   'spec.apply': { spec: 'services: {}', reason: 'why', basedOn: 2, strategy: 'canary' },

@@ -1,4 +1,5 @@
 import type { OperationDescription } from '@shoal/common';
+import { adoptionOperations } from './adoption-operations.js';
 import { alertOperations } from './alert-operations.js';
 import { apiTokenOperations } from './api-token-operations.js';
 import { auditOperations } from './audit-operations.js';
@@ -42,6 +43,7 @@ export const operationTable: OperationTable = {
   ...licenseOperations,
   ...driftOperations,
   ...hostCheckOperations,
+  ...adoptionOperations,
   ...gossipKeyOperations,
   ...takeoverOperations,
   ...controllerChangeOperations,

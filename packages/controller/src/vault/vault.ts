@@ -95,6 +95,12 @@ export class Vault {
     return this.#values.get(idOf(name, version));
   }
 
+  /** Whether this is the newest value of a secret; undefined if there is no such secret. */
+  holds(name: string, value: string): boolean | undefined {
+    const stored = this.#values.get(idOf(name, this.newest(name) ?? ''));
+    return stored && this.#open(stored) === value;
+  }
+
   /** Versions of the stored values, oldest first. */
   versions(name: string): readonly string[] {
     const values = [...this.#values.values()].filter((value) => value.name === name);

@@ -1,4 +1,5 @@
 import { readFile, readlink } from 'node:fs/promises';
+import { digestOfFile, fileAt } from '../adopt/config-files.js';
 import { sha256 } from '../render/file-digest.js';
 import type { RenderedStep } from '../render/rendered.js';
 import type { StateFile } from '../state.js';
@@ -10,6 +11,7 @@ import { checksumOf } from '../steps/checksum.js';
  * configuration is unknown then, so forget it: the process will be reloaded or restarted.
  */
 export async function forgetIfDrifted(step: RenderedStep, service: string, state: StateFile): Promise<void> {
+  if (step.type === 'adopted') return forgetDriftedFiles(service, state);
   if (!('notify' in step) || step.notify === null) return;
   const applied = state.current.applied[service];
   const known = applied?.files[step.path];
@@ -41,4 +43,16 @@ async function digestThere(
   } catch {
     return undefined;
   }
+}
+
+/** The same for the files of an adopted program. Their paths stay known, so that they can be removed. */
+async function forgetDriftedFiles(service: string, state: StateFile): Promise<void> {
+  const applied = state.current.applied[service];
+  if (applied === undefined) return;
+  const files = { ...applied.files };
+  for (const [path, file] of Object.entries(files)) {
+    if (file.carried && digestOfFile(await fileAt(path)) !== file.digest)
+      files[path] = { ...file, digest: '' };
+  }
+  await state.update({ applied: { ...state.current.applied, [service]: { ...applied, files } } });
 }

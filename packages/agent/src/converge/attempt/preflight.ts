@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { StepError } from '../../host/step-error.js';
 import { pemFaultsIn } from '../follow/certificate-fault.js';
 import type { RenderedFile, RenderedService, RenderedStep, StagedPaths } from '../render/rendered.js';
+import { preflightAdopted } from '../steps/adopted.js';
 import type { StepContext } from '../steps/handler.js';
 import { lookUpEarly } from '../steps/ownership.js';
 import { checkStep } from '../steps/run-step.js';
@@ -31,6 +32,7 @@ export async function preflight(
   const changed: RenderedFile[] = [];
   for (const step of service.steps) {
     await attributed(service, step, () => refuseUnsafePaths(step, checks.guard));
+    if (step.type === 'adopted') await attributed(service, step, () => preflightAdopted(step, checks));
   }
   try {
     for (const step of filesOf(service)) {

@@ -13,7 +13,7 @@ const step = 'remove';
 /**
  * Removes a service that is no longer in the manifest or now uses another unit: stops its process, and stops
  * and disables the units that it enabled. Files and packages stay, because others may use them and operators
- * may need them.
+ * may need them. An adopted process keeps running.
  */
 export async function removeService(
   service: ServiceInForce,
@@ -25,18 +25,25 @@ export async function removeService(
   const { name, process, supervised, units } = service;
   throwIfStopped(signals);
   try {
-    await drainFor(service, attempt, meanwhile);
-    const text = `stopping ${process.unit ?? name}, which this node no longer needs`;
+    if (!process.adopted) await drainFor(service, attempt, meanwhile);
+    const text = process.adopted
+      ? `releasing ${process.unit}`
+      : `stopping ${process.unit ?? name}, which this node no longer needs`;
     progress.event(name, step, 'started', text);
     if (!journal.removing().some((removed) => removed.name === name)) {
       await journal.append({ kind: 'removing', service });
     }
     watcher.changing(name);
-    if (supervised) await supervisor.stop(process);
+    if (supervised && !process.adopted) await supervisor.stop(process);
     for (const unit of units) await disableUnit(name, unit, attempt);
     const { [name]: _, ...applied } = state.current.applied;
     await state.update({ applied });
-    progress.event(name, step, 'done', 'stopped; files and packages are kept');
+    progress.event(
+      name,
+      step,
+      'done',
+      `${process.adopted ? 'it keeps running' : 'stopped'}; files and packages are kept`,
+    );
   } catch (thrown) {
     if (thrown instanceof Interrupted || thrown instanceof Superseded) throw thrown;
     const error = StepFailed.of(name, step, thrown);

@@ -51,6 +51,9 @@ export async function undoAttempt(failure: Failure, attempt: AttemptContext): Pr
     await tried(service.name, 'service', () => restoreProcess(service, journal, host));
     await tried(service.name, 'drain', () => releaseService(service, attempt));
   }
+  for (const begun of serviceSteps(journal)) {
+    await tried(begun.service, begun.step, () => reloadIfOverwritten(begun, attempt));
+  }
   for (const service of journal.draining()) await undrainService(service, attempt);
   if (problems.length === 0) return { ...failure, undone: true };
   const message = `${failure.message.replace(/\.$/, '')}. Rollback failed: ${problems.join('; ')}`;
@@ -61,7 +64,7 @@ function serviceSteps(journal: Journal): readonly BegunStep[] {
   return journal.begun().filter((begun) => begun.type === 'service');
 }
 
-/** Stops a process that wasn't in force before its files are removed. */
+/** Stops a process that wasn't in force before its files are removed. An adopted one keeps running. */
 async function stopIfNew(begun: BegunStep, { host, drains }: AttemptContext): Promise<void> {
   const { state, supervisor } = host;
   const { process } = begun.undo as ServiceUndo;
@@ -69,10 +72,18 @@ async function stopIfNew(begun: BegunStep, { host, drains }: AttemptContext): Pr
   const sameUnit = supervisor.kind === 'process' || old?.process.unit === process.unit;
   if (old?.supervised && sameUnit) return;
   // Load balancers may have used it while its traffic was watched.
-  if (old === undefined) drains.begin(begun.service);
-  await supervisor.stop(process);
+  if (old === undefined && !process.adopted) drains.begin(begun.service);
+  if (!process.adopted) await supervisor.stop(process);
   const { [begun.service]: _, ...applied } = state.current.applied;
   await state.remember({ applied });
+}
+
+/** After a failed takeover that replaced files, the process has to load the host's own files again. */
+async function reloadIfOverwritten(begun: BegunStep, { host, journal }: AttemptContext): Promise<void> {
+  if (host.state.current.services.some(({ name }) => name === begun.service)) return;
+  if (journal.begun().some(({ service, type }) => service === begun.service && type === 'adopted')) {
+    await host.supervisor.reload((begun.undo as ServiceUndo).process);
+  }
 }
 
 async function undoBegun(begun: BegunStep, attempt: AttemptContext): Promise<string> {
@@ -136,9 +147,18 @@ async function restoreProcess(
   // The attempt never reached the service step, so a running process still has the old files.
   if (running && !asked && !removed) return 'the process still runs with the previous files';
   const wanted = wantedOf(service.process, service.files, supervisor.kind);
-  const text = await restoreTo(service, wanted, state.current.applied[service.name], supervisor);
+  // A released process was never touched.
+  const applied =
+    removed && service.process.adopted && !isUnitChanged(service, journal)
+      ? wanted
+      : state.current.applied[service.name];
+  const text = await restoreTo(service, wanted, applied, supervisor);
   await state.remember({ applied: { ...state.current.applied, [service.name]: wanted } });
   return text;
+}
+
+function isUnitChanged({ process }: ServiceInForce, journal: Journal): boolean {
+  return serviceSteps(journal).some(({ undo }) => (undo as ServiceUndo).process.unit === process.unit);
 }
 
 async function restoreTo(

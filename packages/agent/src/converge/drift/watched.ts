@@ -26,6 +26,8 @@ export async function watchingOf(
   kind: 'systemd' | 'process',
 ): Promise<Watching> {
   switch (step.type) {
+    case 'adopted':
+      return step.files.map(({ path }) => ({ path }));
     case 'archive':
       return [step.path, join(step.path, step.creates ?? ''), step.source, markerOf(step.path)].map(
         (path) => ({

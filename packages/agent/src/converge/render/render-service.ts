@@ -49,7 +49,10 @@ export async function renderService(
   const parts = {
     name: service.name,
     steps,
-    process: await attributed('process', () => renderProcess(service.process, renderer, context)),
+    process: {
+      ...(await attributed('process', () => renderProcess(service.process, renderer, context))),
+      ...(steps.some(({ type }) => type === 'adopted') ? { adopted: true } : {}),
+    },
     health: await attributed('health', () => renderHealth(service.health, renderer)),
     ...(service.drain === undefined ? {} : { drain: renderDrain(service.drain) }),
     logs: await attributed('logs', () => renderLogs(service.logs, renderer)),
@@ -145,9 +148,13 @@ async function renderFollows(
 async function renderHealth(health: HealthCheck | null, renderer: Renderer): Promise<RenderedHealth | null> {
   if (health === null) return null;
   const { probes } = health;
+  const url = await renderer.text(health.url, 'health.url');
+  if (url === '') return null;
   return {
-    url: await renderer.text(health.url, 'health.url'),
-    ...(probes === undefined ? {} : { probes: await renderer.words(probes, 'health.probes') }),
+    url,
+    ...(probes === undefined
+      ? {}
+      : { probes: (await renderer.words(probes, 'health.probes')).flatMap(linesOf) }),
     intervalMs: parseDuration(health.interval ?? '2s'),
     timeoutMs: parseDuration(health.timeout ?? '2s'),
     healthyForMs: parseDuration(health.healthyFor ?? '2s'),
@@ -169,9 +176,18 @@ async function renderLogs(logs: readonly LogSource[], renderer: Renderer): Promi
   for (const { when, ...source } of logs) {
     if (!(await renderer.holds(when))) continue;
     const name = `logs.${source.source}`;
-    const file = source.file === undefined ? {} : { file: await renderer.text(source.file, name) };
     const unit = source.unit === undefined ? {} : { unit: await renderer.text(source.unit, name) };
-    rendered.push({ ...source, ...file, ...unit });
+    if (source.file === undefined) {
+      rendered.push({ ...source, ...unit });
+      continue;
+    }
+    for (const [index, file] of linesOf(await renderer.text(source.file, name)).entries()) {
+      rendered.push({
+        ...source,
+        source: index === 0 ? source.source : `${source.source}-${index + 1}`,
+        file,
+      });
+    }
   }
   return rendered;
 }
@@ -186,4 +202,8 @@ async function renderMetrics(
       rendered.push({ ...source, url: await renderer.text(source.url, 'metrics.url') });
   }
   return rendered;
+}
+
+function linesOf(text: string): string[] {
+  return text.split('\n').filter((line) => line !== '');
 }

@@ -1,5 +1,6 @@
 import type { ExecStep, ServiceStep, Step, UnitStep } from '@shoal/common';
 import { ShoalError } from '@shoal/common';
+import { renderAdopted } from './render-adopted.js';
 import { renderArchive, renderDownload } from './render-download.js';
 import { renderDirectory, renderDropin, renderFile, renderLink } from './render-file.js';
 import { renderGroup, renderHosts, renderSelinux, renderUser, renderWait } from './render-host.js';
@@ -11,6 +12,8 @@ import { common, timeLimit, unitName } from './values.js';
 /** Renders a step whose condition is true. */
 export async function renderStep(step: Step, renderer: Renderer, service: string): Promise<RenderedStep> {
   switch (step.type) {
+    case 'adopted':
+      return renderAdopted(step, renderer);
     case 'archive':
       return renderArchive(step, renderer);
     case 'directory':

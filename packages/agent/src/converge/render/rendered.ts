@@ -1,4 +1,4 @@
-import type { ListeningPort, LogSource, MetricSource } from '@shoal/common';
+import type { AdoptableProgram, ListeningPort, LogSource, MetricSource } from '@shoal/common';
 import type { ProcessSpec } from '../../supervise/supervisor.js';
 import type { NotifyingFiles } from '../state.js';
 
@@ -157,7 +157,25 @@ export interface RenderedServiceStep extends RenderedBase {
   readonly validate?: readonly string[];
 }
 
+/** A configuration file or link of an adopted program. */
+export type AdoptedFile =
+  | { readonly path: string; readonly link: string }
+  | {
+      readonly path: string;
+      readonly content: string;
+      readonly encoding: 'utf8' | 'latin1';
+      readonly mode: number;
+    };
+
+export interface RenderedAdopted extends RenderedBase {
+  readonly type: 'adopted';
+  readonly program: AdoptableProgram;
+  readonly files: readonly AdoptedFile[];
+  readonly overwrite: boolean;
+}
+
 export type RenderedStep =
+  | RenderedAdopted
   | RenderedArchive
   | RenderedDirectory
   | RenderedDownload

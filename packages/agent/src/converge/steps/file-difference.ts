@@ -34,7 +34,8 @@ function hiddenBy(step: RenderedFile, stat: Stats | undefined): string | undefin
   return hiding === undefined ? undefined : `mode ${octal(hiding)}`;
 }
 
-async function diff(step: RenderedFile, before: string): Promise<string> {
+/** A unified diff of limited size. */
+export async function diff(step: Pick<RenderedFile, 'path' | 'content'>, before: string): Promise<string> {
   const sizes = `${step.path}: content differs (${before.length} -> ${step.content.length} characters)`;
   if (before.length + step.content.length > shownBytes || before.includes('\0')) return sizes;
   const { createTwoFilesPatch, FILE_HEADERS_ONLY } = await import('diff');

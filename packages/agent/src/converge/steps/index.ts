@@ -1,4 +1,5 @@
 import type { RenderedStep } from '../render/rendered.js';
+import { type AdoptedUndo, adoptedHandler } from './adopted.js';
 import type { ArchiveUndo } from './archive.js';
 import { archiveHandler } from './archive.js';
 import type { DirectoryUndo } from './directory.js';
@@ -31,6 +32,7 @@ import { waitHandler } from './wait.js';
 
 /** What the journal keeps to undo a step, depending on its type. */
 export type UndoRecord =
+  | AdoptedUndo
   | ArchiveUndo
   | DirectoryUndo
   | DnfUndo
@@ -47,6 +49,7 @@ export type UndoRecord =
   | Readonly<Record<string, never>>;
 
 const handlers = {
+  adopted: adoptedHandler,
   archive: archiveHandler,
   directory: directoryHandler,
   download: downloadHandler,

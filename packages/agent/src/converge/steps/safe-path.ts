@@ -27,6 +27,7 @@ export async function refuseUnsafePaths(step: RenderedStep, guard: PathGuard): P
 
 /** The paths that a step writes or reads as the agent's user. */
 function pathsOf(step: RenderedStep): readonly string[] {
+  if (step.type === 'adopted') return step.files.map(({ path }) => path);
   if (step.type === 'archive') return [step.source, step.path];
   return 'path' in step ? [step.path] : [];
 }

@@ -1,4 +1,5 @@
 import type { ProcessSpec } from '../../supervise/supervisor.js';
+import { expectNewWorkers } from '../adopt/workers.js';
 import { Superseded } from '../attempt/signals.js';
 import type { RenderedServiceStep } from '../render/rendered.js';
 import type { ServiceAction } from '../service-action.js';
@@ -17,6 +18,12 @@ const validateTimeoutMs = 60_000;
 /** The service's process runs with the files on disk. */
 export const serviceHandler: StepHandler<RenderedServiceStep, ServiceUndo> = {
   async check(_step, context) {
+    if (isTakeover(context)) {
+      return {
+        holds: false,
+        difference: `take over ${context.service.process.unit} as it runs: no file changes, no reload, no restart`,
+      };
+    }
     const { action, reason } = await actionOf(context);
     if (action === 'none') return holds;
     return { holds: false, difference: `${action} ${context.service.name}: ${reason}` };
@@ -30,10 +37,17 @@ export const serviceHandler: StepHandler<RenderedServiceStep, ServiceUndo> = {
     if (step.validate !== undefined) {
       await mustRun(context.run, step.validate, { timeoutMs: validateTimeoutMs });
     }
+    if (isTakeover(context)) {
+      await context.saveApplied(wanted(context));
+      return 'adopted';
+    }
     const { action } = await actionOf(context);
+    const confirm =
+      action === 'reload' && context.service.process.adopted ? await expectNewWorkers(context) : undefined;
     if (action !== 'none')
       await unlessSuperseded(context.supervisor[action](context.service.process), context);
     await context.saveApplied(wanted(context));
+    await confirm?.();
     return { none: 'nothing to do', start: 'started', reload: 'reloaded', restart: 'restarted' }[action];
   },
 
@@ -59,6 +73,11 @@ async function unlessSuperseded(change: Promise<void>, context: StepContext): Pr
   change.catch(() => {});
   await context.saveApplied(unknown);
   throw new Superseded();
+}
+
+/** The step `adopted` has verified that the process runs, and that the host already has the spec's files. */
+function isTakeover({ applied, service }: StepContext): boolean {
+  return applied === undefined && service.steps.some((step) => step.type === 'adopted' && !step.overwrite);
 }
 
 async function actionOf(context: StepContext): Promise<ServiceAction> {

@@ -22,6 +22,7 @@ export const cliReasons = {
   'rollout-failed': 'step_failed',
   'rollout-aborted': 'conflict',
   'rollout-superseded': 'conflict',
+  'adoption-output-unwritable': 'invalid_input',
   'dry-run-refused': 'step_failed',
   'audit-damaged': 'step_failed',
   'maintenance-failed': 'step_failed',

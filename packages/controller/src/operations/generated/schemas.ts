@@ -1569,6 +1569,82 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     required: ['tcp', 'udp'],
     additionalProperties: false,
   },
+  AdoptionPlan: {
+    description: 'A proposal to adopt what runs on a node. It contains no values of secrets.',
+    type: 'object',
+    properties: {
+      node: { type: 'string' },
+      programs: {
+        type: 'array',
+        items: { $ref: '#/components/schemas/AdoptedProgram' },
+        description: 'Empty if Shoal already manages all of them.',
+      },
+      basedOn: {
+        type: 'integer',
+        description: 'The newest revision, to which the services are added; 0: none.',
+      },
+      spec: { type: 'string', description: 'The whole proposed spec, as YAML.' },
+      specHash: { type: 'string', description: 'SHA-256 of `spec`, in hex.' },
+      text: { type: 'string', description: 'Unified diff from the newest spec.' },
+      differences: {
+        type: 'array',
+        items: { type: 'string' },
+        description: 'What would happen on the node, according to a dry run.',
+      },
+      warnings: { type: 'array', items: { type: 'string' } },
+    },
+    required: ['node', 'programs', 'basedOn', 'spec', 'specHash', 'text', 'differences', 'warnings'],
+    additionalProperties: false,
+  },
+  AdoptedProgram: {
+    description: 'A running program that becomes a service.',
+    type: 'object',
+    properties: {
+      program: {
+        type: 'string',
+        enum: ['nginx', 'haproxy', 'krakend'],
+        description: 'A program that Shoal can adopt.',
+      },
+      unit: { type: 'string' },
+      service: { type: 'string' },
+      joins: {
+        type: 'boolean',
+        description: 'The service exists with the same configuration, and the node is added to it.',
+      },
+      files: {
+        type: 'array',
+        items: { type: 'string' },
+        description: 'Paths of the files and links that the spec carries.',
+      },
+      secrets: {
+        type: 'array',
+        items: { type: 'string' },
+        description: 'Names of the secrets for the passwords and keys in these files.',
+      },
+    },
+    required: ['program', 'unit', 'service', 'joins', 'files', 'secrets'],
+    additionalProperties: false,
+  },
+  ApplyResult: {
+    description: 'The result of applying a spec.',
+    type: 'object',
+    properties: {
+      revision: { type: 'integer' },
+      changed: {
+        type: 'boolean',
+        description:
+          'False if the spec and every manifest are the same as in the running revision. No new revision was created then.',
+      },
+      warnings: {
+        type: 'array',
+        items: { type: 'string' },
+        description:
+          'Valid parts of the spec that are probably mistakes, and unconfirmed losses. Absent if there are none.',
+      },
+    },
+    required: ['revision', 'changed'],
+    additionalProperties: false,
+  },
   ChangedGossipKeys: {
     description: 'The gossip keys after a change of one of them.',
     type: 'object',
@@ -1952,26 +2028,6 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       text: { type: 'string' },
     },
     required: ['kind', 'text'],
-    additionalProperties: false,
-  },
-  ApplyResult: {
-    description: 'The result of applying a spec.',
-    type: 'object',
-    properties: {
-      revision: { type: 'integer' },
-      changed: {
-        type: 'boolean',
-        description:
-          'False if the spec and every manifest are the same as in the running revision. No new revision was created then.',
-      },
-      warnings: {
-        type: 'array',
-        items: { type: 'string' },
-        description:
-          'Valid parts of the spec that are probably mistakes, and unconfirmed losses. Absent if there are none.',
-      },
-    },
-    required: ['revision', 'changed'],
     additionalProperties: false,
   },
   RevisionDetail: {
@@ -3780,6 +3836,48 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
       required: ['results'],
       additionalProperties: false,
     },
+  },
+  'adoption.plan': {
+    input: {
+      type: 'object',
+      properties: {
+        node: { type: 'string', minLength: 1, maxLength: 200 },
+        program: {
+          type: 'string',
+          enum: ['nginx', 'haproxy', 'krakend'],
+          description: 'Default: all that run on the node.',
+        },
+      },
+      required: ['node'],
+      additionalProperties: false,
+    },
+    output: { $ref: '#/components/schemas/AdoptionPlan' },
+  },
+  'adoption.apply': {
+    input: {
+      type: 'object',
+      properties: {
+        node: { type: 'string', minLength: 1, maxLength: 200 },
+        program: {
+          type: 'string',
+          enum: ['nginx', 'haproxy', 'krakend'],
+          description: 'Default: all that run on the node.',
+        },
+        specHash: {
+          type: 'string',
+          description: 'From the plan. The node is read again, and another result is a conflict.',
+          maxLength: 64,
+        },
+        reason: { type: 'string', description: 'Stored with the revision.', maxLength: 500 },
+        secretsOnly: {
+          type: 'boolean',
+          description: "Store the plan's secrets but commit nothing, to apply its spec later.",
+        },
+      },
+      required: ['node', 'specHash'],
+      additionalProperties: false,
+    },
+    output: { $ref: '#/components/schemas/ApplyResult' },
   },
   'gossip-key.list': {
     input: {

@@ -9,6 +9,7 @@ import type { RepairResult as _shoal_v1_RepairResult, RepairResult__Output as _s
 import type { FullOfferRequest as _shoal_v1_FullOfferRequest, FullOfferRequest__Output as _shoal_v1_FullOfferRequest__Output } from '../../shoal/v1/FullOfferRequest.js';
 import type { StateCopyResult as _shoal_v1_StateCopyResult, StateCopyResult__Output as _shoal_v1_StateCopyResult__Output } from '../../shoal/v1/StateCopyResult.js';
 import type { ProbeResult as _shoal_v1_ProbeResult, ProbeResult__Output as _shoal_v1_ProbeResult__Output } from '../../shoal/v1/ProbeResult.js';
+import type { ProgramsResult as _shoal_v1_ProgramsResult, ProgramsResult__Output as _shoal_v1_ProgramsResult__Output } from '../../shoal/v1/ProgramsResult.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface AgentMessage {
@@ -47,7 +48,12 @@ export interface AgentMessage {
    * The answer to `ControllerMessage.probe`.
    */
   'probeResult'?: (_shoal_v1_ProbeResult | null);
+  /**
+   * The answer to `ControllerMessage.find_programs`.
+   */
+  'programsResult'?: (_shoal_v1_ProgramsResult | null);
   '_probeResult'?: "probeResult";
+  '_programsResult'?: "programsResult";
 }
 
 export interface AgentMessage__Output {
@@ -86,5 +92,10 @@ export interface AgentMessage__Output {
    * The answer to `ControllerMessage.probe`.
    */
   'probeResult'?: (_shoal_v1_ProbeResult__Output | null);
+  /**
+   * The answer to `ControllerMessage.find_programs`.
+   */
+  'programsResult'?: (_shoal_v1_ProgramsResult__Output | null);
   '_probeResult'?: "probeResult";
+  '_programsResult'?: "programsResult";
 }

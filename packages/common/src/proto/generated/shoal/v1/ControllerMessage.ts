@@ -83,7 +83,12 @@ export interface ControllerMessage {
    * Test the network to a host that is about to be added. Only for agents that set `Hello.probes`.
    */
   'probe'?: (_shoal_v1_ProbeRequest | null);
+  /**
+   * Report the running programs that can be adopted, with their configuration. The value is the id of the request.
+   */
+  'findPrograms'?: (string);
   '_probe'?: "probe";
+  '_findPrograms'?: "findPrograms";
   '_claim'?: "claim";
 }
 
@@ -156,6 +161,11 @@ export interface ControllerMessage__Output {
    * Test the network to a host that is about to be added. Only for agents that set `Hello.probes`.
    */
   'probe'?: (_shoal_v1_ProbeRequest__Output | null);
+  /**
+   * Report the running programs that can be adopted, with their configuration. The value is the id of the request.
+   */
+  'findPrograms'?: (string);
   '_probe'?: "probe";
+  '_findPrograms'?: "findPrograms";
   '_claim'?: "claim";
 }

@@ -38,7 +38,12 @@ export interface Hello {
    * The agent understands `ControllerMessage.probe`.
    */
   'probes'?: (boolean);
+  /**
+   * The agent understands `ControllerMessage.find_programs`.
+   */
+  'adopts'?: (boolean);
   '_probes'?: "probes";
+  '_adopts'?: "adopts";
   '_claim'?: "claim";
 }
 
@@ -77,6 +82,11 @@ export interface Hello__Output {
    * The agent understands `ControllerMessage.probe`.
    */
   'probes'?: (boolean);
+  /**
+   * The agent understands `ControllerMessage.find_programs`.
+   */
+  'adopts'?: (boolean);
   '_probes'?: "probes";
+  '_adopts'?: "adopts";
   '_claim'?: "claim";
 }
