@@ -1,4 +1,4 @@
-import { errorStatus } from '@shoal/common';
+import { errorStatus, ShoalError } from '@shoal/common';
 import type { Command } from 'commander';
 import { action, type CommandContext } from '../context.js';
 import { type CheckFlags, checkCluster, withCheckOptions } from '../hosts/check.js';
@@ -27,7 +27,11 @@ async function check(context: CommandContext, names: string[], flags: Flags): Pr
     await cluster.requirements({ hosts: targets.map(({ name, site }) => ({ name, site })) });
     return withConnections(context, targets, flags, (connect) =>
       checkHosts({ targets, connect, cluster, controller, ignore, onProgress, signal: context.interrupted }),
-    );
+    ).catch((thrown) => {
+      throw context.interrupted.aborted
+        ? new ShoalError('cancelled', 'Cancelled. Nothing was changed')
+        : thrown;
+    });
   });
   context.show(checks, () => checkReport(checks, context.paint, flags.all));
   if (checks.some(({ ready }) => !ready)) process.exitCode = errorStatus.step_failed.exit;
