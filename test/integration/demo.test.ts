@@ -172,7 +172,8 @@ test('a demo with the service on this machine: start, stop and start again', asy
       'status operations whoami account/cli-login tokens nodes members license gossip-keys drifts audit secrets';
     const changes = 'revisions revision revision/diff rollout rollouts timeline';
     const measured = 'logs stats stats/latest traffic services services/web';
-    for (const path of ['users', 'sessions', 'account']) await api.request('GET', `${base}/${path}`);
+    for (const path of ['users', 'sessions', 'account', 'additions'])
+      await api.request('GET', `${base}/${path}`);
     const operated = 'controller controllers recovery maintenance upgrade nodes/node-1/removal';
     for (const path of `${lists} ${changes} ${measured} ${operated}`.split(' '))
       await api.request('GET', `${base}/${path}`);
@@ -191,6 +192,8 @@ test('a demo with the service on this machine: start, stop and start again', asy
     await api.watch(`${base}/backups/download`, 1);
     // The demo has no place for backups, and no staged packages.
     const refused = {
+      'additions/1': 404,
+      'additions/1/output?name=web': 404,
       backups: 412,
       'upgrade/plan': 404,
       'packages/agent?format=deb&architecture=s390x': 404,
@@ -202,7 +205,7 @@ test('a demo with the service on this machine: start, stop and start again', asy
         .filter((route) => route.startsWith('GET '))
         .sort(),
       Object.keys(refused)
-        .map((path) => `GET ${base}/${path.split('?')[0]}`)
+        .map((path) => `GET ${base}/${path.split('?')[0]?.replace('/1', '/{id}')}`)
         .sort(),
       'all other GET routes were tested',
     );

@@ -12,6 +12,7 @@ const layers = {
     ['front'],
     ['api', 'link'],
     ['operations'],
+    ['additions'],
     ['moving'],
     ['adoption'],
     ['enrol', 'host-check', 'changes', 'recovery', 'status'],

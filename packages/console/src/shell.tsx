@@ -5,6 +5,8 @@ import { Header, SectionPages } from './header.js';
 import { LicenseBanner } from './license/license-banner.js';
 import { AccountPage } from './pages/account-page.js';
 import { ActivityPage } from './pages/activity-page.js';
+import { AdditionPage } from './pages/addition-page.js';
+import { AdditionsPage } from './pages/additions-page.js';
 import { ApiTokensPage } from './pages/api-tokens-page.js';
 import { ApplyPage } from './pages/apply-page.js';
 import { AuditPage } from './pages/audit-page.js';
@@ -48,6 +50,8 @@ const routes: readonly (readonly [string, ComponentType<PageProps>])[] = [
   ['/nodes', NodesPage],
   ['/nodes/:name', NodePage],
   ['/logs', LogsPage],
+  ['/additions', AdditionsPage],
+  ['/additions/:id', AdditionPage],
   ['/events', EventsPage],
   ['/audit', AuditPage],
   ['/apply', ApplyPage],

@@ -72,6 +72,8 @@ export async function lead(foundation: Foundation, leadership: Leadership, stops
   const http = await openHttpServer({ ...core, config, servers });
   stops.add('http', () => http.close());
   stops.add('followers of the audit log', () => core.auditKeeper.interrupt());
+  core.additions.start();
+  stops.add('additions', () => core.additions.stop());
   core.access.sso?.start();
   stops.add('single sign-on', () => core.access.sso?.stop());
   stops.add('followers of events', () => timeline.endFollowers());

@@ -10,6 +10,8 @@ import {
   stagedDirectory,
   version,
 } from '@shoal/common';
+import { Additions } from './additions/additions.js';
+import { sshTools } from './additions/ssh-tools.js';
 import { Alerts } from './alerts/alerts.js';
 import { createReceivers } from './alerts/delivery/create-receiver.js';
 import { addAccessMetrics } from './api/access-metrics.js';
@@ -45,6 +47,7 @@ import { SystemUpdates } from './system-update/system-updates.js';
 import { Timeline } from './timeline/timeline.js';
 import { controllerHost } from './upgrade/controller-host.js';
 import { Upgrades } from './upgrade/upgrades.js';
+import { openSealingKey } from './vault/sealing-key.js';
 
 /** Logs problems with blueprints at the start. Specs that use these blueprints will be refused. */
 async function checkBlueprints(library: BlueprintLibrary, logger: Logger): Promise<void> {
@@ -66,6 +69,7 @@ async function checkBlueprints(library: BlueprintLibrary, logger: Logger): Promi
 export interface Core extends Omit<GrpcServerComponents, 'config' | 'servers'> {
   readonly timeline: Timeline;
   readonly parts: OperationParts;
+  readonly additions: Additions;
   readonly metrics: Metrics;
   readonly auditKeeper: AuditKeeper;
 }
@@ -187,6 +191,15 @@ export async function openCore(foundation: Foundation, leadership: Leadership, s
   });
   await alerts.start();
   stops.add('alerts', () => alerts.stop());
+  const additions: Additions = await Additions.open({
+    sealingKey: await openSealingKey(dataDir, store),
+    createTools: (hostAccess) => sshTools(hostAccess, dispatcher),
+    isPaused,
+    store,
+    timeline,
+    logger,
+    now,
+  });
   const hosts = () => hostConditions(dataDir, membership, state.nodes, now());
   const shared = roster && { roster, etcdHealth: () => foundation.etcdHealth?.() };
   const list = () =>
@@ -242,6 +255,7 @@ export async function openCore(foundation: Foundation, leadership: Leadership, s
     traffic,
     takeover,
     auditKeeper,
+    additions,
     liveTraffic: new LiveTraffic(state.nodes, now),
     timeline,
     alerts,
@@ -278,6 +292,7 @@ export async function openCore(foundation: Foundation, leadership: Leadership, s
     membership,
     dispatcher,
     takeover,
+    additions,
     permit: leadership,
     logs,
     stats,

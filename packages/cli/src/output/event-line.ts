@@ -3,6 +3,7 @@ import { localTime, type Paint, type Palette, printable } from './text.js';
 
 /** All kinds of events. */
 export const eventKinds: readonly EventKind[] = Object.keys({
+  addition: true,
   alert: true,
   'alert-resolved': true,
   backup: true,

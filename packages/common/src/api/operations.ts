@@ -1,3 +1,4 @@
+import type { AdditionOperations } from './operations/addition-operations.js';
 import type { AdoptionOperations } from './operations/adoption-operations.js';
 import type { AlertOperations } from './operations/alert-operations.js';
 import type { ApiTokenOperations } from './operations/api-token-operations.js';
@@ -32,6 +33,7 @@ import type { UpgradeOperations } from './operations/upgrade-operations.js';
 import type { UserOperations } from './operations/user-operations.js';
 
 export type {
+  AdditionOperations,
   AdoptionOperations,
   AlertOperations,
   ApiTokenOperations,
@@ -96,6 +98,7 @@ export interface OperationTypes
     PackageOperations,
     UpgradeOperations,
     UserOperations,
+    AdditionOperations,
     EventOperations,
     AuditOperations,
     AlertOperations {}

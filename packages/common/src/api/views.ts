@@ -4,6 +4,7 @@
  */
 
 export type * from './views/add-host-views.js';
+export type * from './views/addition-views.js';
 export type * from './views/adoption-views.js';
 export type * from './views/alert-views.js';
 export type * from './views/api-token-views.js';

@@ -1,14 +1,15 @@
 import type { AddedBlueprint } from '@shoal/common';
 import type { JSX } from 'preact';
-import { useId, useState } from 'preact/hooks';
+import { useState } from 'preact/hooks';
 import { call } from '../api/operations.js';
+import { base64 } from '../lib/base64.js';
 import { useRequest } from '../lib/use-request.js';
 import { Dialog } from '../ui/dialog.js';
+import { FileField } from '../ui/file-field.js';
 import { ErrorNotice } from '../ui/notice.js';
 
 /** Uploads an archive to the controller, which checks it. */
 export function UploadBlueprint({ onClose }: { onClose: (added?: AddedBlueprint) => void }): JSX.Element {
-  const id = useId();
   const [file, setFile] = useState<File>();
   const { busy, error, run } = useRequest();
   const submit = (event: Event) => {
@@ -27,20 +28,7 @@ export function UploadBlueprint({ onClose }: { onClose: (added?: AddedBlueprint)
           <code>templates/</code>. An uploaded version can’t be changed: increase the version number for each
           change.
         </p>
-        <div class="field">
-          <label for={id}>Archive</label>
-          <input
-            id={id}
-            type="file"
-            accept=".tar.gz,.tgz,application/gzip"
-            onClick={(event) => {
-              // Allows choosing the same file again after it was corrected.
-              event.currentTarget.value = '';
-              setFile(undefined);
-            }}
-            onChange={(event) => setFile(event.currentTarget.files?.[0])}
-          />
-        </div>
+        <FileField label="Archive" accept=".tar.gz,.tgz,application/gzip" onChange={setFile} />
         {error !== undefined && <ErrorNotice error={error} />}
         <div class="dialog-actions">
           <button type="button" class="button" onClick={() => onClose()} disabled={busy}>
@@ -53,13 +41,4 @@ export function UploadBlueprint({ onClose }: { onClose: (added?: AddedBlueprint)
       </form>
     </Dialog>
   );
-}
-
-function base64(bytes: Uint8Array): string {
-  const chunk = 0x8000;
-  let text = '';
-  for (let at = 0; at < bytes.length; at += chunk) {
-    text += String.fromCharCode(...bytes.subarray(at, at + chunk));
-  }
-  return btoa(text);
 }

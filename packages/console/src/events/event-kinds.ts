@@ -13,6 +13,7 @@ export const eventTopics = {
   nodes: {
     name: 'Nodes',
     kinds: [
+      'addition',
       'node-crashed',
       'node-unreachable',
       'node-returned',

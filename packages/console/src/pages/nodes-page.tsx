@@ -1,6 +1,7 @@
 import type { NodeView } from '@shoal/common';
 import type { JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
+import { AddHostsLink } from '../additions/add-hosts-link.js';
 import { count } from '../lib/format.js';
 import { uniqueNames } from '../lib/names.js';
 import { filterNodes, firstRows, groupNodes, nodeUrgency } from '../lib/node-list.js';
@@ -23,7 +24,7 @@ export function NodesPage(_: PageProps): JSX.Element {
   const loaded = useStore(cluster, (state) => state.loaded);
   const all = useMemo(() => [...nodes.values()], [nodes]);
   return (
-    <Page title="Nodes">
+    <Page title="Nodes" actions={all.length > 0 && <AddHostsLink />}>
       {!loaded && all.length === 0 && <Loading what="the nodes" />}
       {loaded && all.length === 0 && <JoinHelp />}
       {all.length > 0 && (

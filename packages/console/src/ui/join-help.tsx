@@ -1,4 +1,5 @@
 import type { JSX } from 'preact';
+import { AddHostsLink } from '../additions/add-hosts-link.js';
 import { Link } from './link.js';
 import { Section } from './page.js';
 import { Scrollable } from './scrollable.js';
@@ -8,7 +9,10 @@ import { UnlessScoped } from './unless-scoped.js';
 export function JoinHelp(): JSX.Element {
   return (
     <UnlessScoped what="nodes">
-      <Section title="No nodes have joined yet" class="join">
+      <Section title="No nodes have joined yet" class="join" aside={<AddHostsLink />}>
+        <p>
+          An admin can add hosts over SSH, here or with <code>shoal host add</code>. To add one by hand:
+        </p>
         <ol class="how">
           <li>
             <p>

@@ -7,6 +7,8 @@ import { Scrollable } from './scrollable.js';
 
 const tones: Readonly<Record<string, string>> = {
   started: 'busy',
+  running: 'busy',
+  waiting: 'warn',
   done: 'good',
   unchanged: 'quiet',
   failed: 'bad',
@@ -14,8 +16,10 @@ const tones: Readonly<Record<string, string>> = {
   output: 'quiet',
 };
 
+type StepLine = Pick<StepEventView, 'at' | 'step' | 'kind' | 'text'> & { readonly service?: string };
+
 interface StepsProps {
-  readonly events: readonly StepEventView[];
+  readonly events: readonly StepLine[];
   readonly label: string;
   /** Shows only this many of the last events. */
   readonly limit?: number;
@@ -38,7 +42,7 @@ export function Steps({ events, label, limit = 300 }: StepsProps): JSX.Element {
             <li key={events.length - shown.length + index} class={`step step-${event.kind}`}>
               <time dateTime={new Date(event.at).toISOString()}>{clockTime(event.at)}</time>
               <code class="step-name">
-                {event.service}/{event.step}
+                {event.service === undefined ? event.step : `${event.service}/${event.step}`}
               </code>
               <span class={`step-kind tone-${tones[event.kind] ?? 'quiet'}`}>{event.kind}</span>
               {event.text !== '' && <span class="step-text">{event.text}</span>}
@@ -51,10 +55,7 @@ export function Steps({ events, label, limit = 300 }: StepsProps): JSX.Element {
 }
 
 /** Scrolls to new events, unless the user has scrolled away from the end. */
-function useAutoScroll(
-  list: { readonly current: HTMLElement | null },
-  events: readonly StepEventView[],
-): void {
+function useAutoScroll(list: { readonly current: HTMLElement | null }, events: readonly StepLine[]): void {
   const shown = useRef(0);
   useLayoutEffect(() => {
     const scroller = list.current?.parentElement;

@@ -2,6 +2,7 @@ import type { ClusterEvent, EventView, LogLine, MemberView } from '@shoal/common
 import { ShoalError } from '@shoal/common';
 import { soleController } from '../status/controllers.js';
 import { BoundedQueue } from '../store/bounded-queue.js';
+import { fakeAdditions } from './fake-additions.test.support.js';
 import { fakeApiTokens } from './fake-api-tokens.test.support.js';
 import { fakeAuditKeeper } from './fake-audit.test.support.js';
 import { fakeBackups } from './fake-backups.test.support.js';
@@ -400,6 +401,7 @@ export function createFakeParts(): FakeParts {
       decide: async () => ({ revision: 4, rollout: 'none' }),
     },
     auditKeeper: fakeAuditKeeper,
+    additions: fakeAdditions,
     accountFactors: fakeFactors,
     backups: fakeBackups,
     controllerChanges: fakeControllerChanges,

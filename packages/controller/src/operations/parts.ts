@@ -1,6 +1,7 @@
 import type { ControllersView } from '@shoal/common';
 import type { Account } from '../access/account.js';
 import type { People } from '../access/people.js';
+import type { Additions } from '../additions/additions.js';
 import type { Adoptions } from '../adoption/adoptions.js';
 import type { Alerts } from '../alerts/alerts.js';
 import type { ApiTokens } from '../api-tokens/api-tokens.js';
@@ -74,6 +75,7 @@ export interface OperationParts {
   readonly library: Pick<BlueprintLibrary, 'list' | 'get' | 'add' | 'remove'>;
   readonly revisions: Pick<Revisions, 'list' | 'get' | 'diff'>;
   readonly rollouts: Pick<Rollouts, 'get' | 'list'>;
+  readonly additions: Omit<Additions, 'start' | 'stop'>;
   readonly people: Pick<People, keyof People>;
   readonly account: Pick<Account, keyof Account>;
   readonly recovery: Pick<Recovery, 'view' | 'decide'>;

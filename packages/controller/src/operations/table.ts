@@ -1,4 +1,5 @@
 import type { OperationDescription } from '@shoal/common';
+import { additionOperations } from './addition-operations.js';
 import { adoptionOperations } from './adoption-operations.js';
 import { alertOperations } from './alert-operations.js';
 import { apiTokenOperations } from './api-token-operations.js';
@@ -64,6 +65,7 @@ export const operationTable: OperationTable = {
   ...upgradeOperations,
   ...auditOperations,
   ...userOperations,
+  ...additionOperations,
   ...eventOperations,
   ...alertOperations,
 };

@@ -3,6 +3,7 @@ import type { Timestamp } from './numbers.js';
 
 /** Something that happened in the cluster. */
 export type EventKind =
+  | 'addition'
   | 'alert'
   | 'alert-resolved'
   | 'backup'

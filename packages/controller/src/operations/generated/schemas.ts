@@ -3223,6 +3223,256 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     required: ['id', 'user', 'kind', 'address', 'client', 'createdAt', 'usedAt', 'expiresAt', 'isCurrent'],
     additionalProperties: false,
   },
+  Addition: {
+    description: 'An addition with its hosts. No operation returns its private key.',
+    type: 'object',
+    properties: {
+      id: { type: 'integer' },
+      state: {
+        type: 'string',
+        enum: ['checking', 'waiting', 'installing', 'closing', 'finished', 'canceled', 'expired'],
+        description:
+          '`waiting`: for an admin; `closing`: the key is being deleted from the hosts. The last three are final.',
+      },
+      createdAt: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+      createdBy: { type: 'string' },
+      expiresAt: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+      names: { type: 'array', items: { type: 'string' }, description: 'The names of its hosts.' },
+      added: { type: 'integer', description: 'How many of them have joined.' },
+      hosts: { type: 'array', items: { $ref: '#/components/schemas/AdditionHost' } },
+      allowCommand: {
+        anyOf: [{ type: 'string' }, { type: 'null' }],
+        description:
+          "Run on each host as the SSH user, it allows the addition's key to log in. Null once the addition has ended.",
+      },
+      denyCommand: { type: 'string', description: 'Undoes `allowCommand`.' },
+      keyExpiresAt: {
+        type: 'integer',
+        description: 'When the hosts refuse the key, even where it is left.',
+        minimum: 0,
+      },
+    },
+    required: [
+      'id',
+      'state',
+      'createdAt',
+      'createdBy',
+      'expiresAt',
+      'names',
+      'added',
+      'hosts',
+      'allowCommand',
+      'denyCommand',
+      'keyExpiresAt',
+    ],
+    additionalProperties: false,
+  },
+  AdditionHost: {
+    description: 'One host of an addition.',
+    type: 'object',
+    properties: {
+      target: {
+        type: 'object',
+        properties: {
+          name: { type: 'string' },
+          host: {
+            type: 'string',
+            description: 'A host name or an IP address.',
+            minLength: 1,
+            maxLength: 255,
+          },
+          user: {
+            type: 'string',
+            description: 'Must be root, or be allowed to use sudo. Default: root.',
+            maxLength: 100,
+          },
+          port: { description: 'Default: 22.', type: 'integer', minimum: 1, maximum: 65535 },
+          site: { type: 'string', maxLength: 200 },
+          labels: { type: 'object', additionalProperties: { type: 'string' } },
+          fingerprint: {
+            type: 'string',
+            description: '`SHA256:...`: confirms the host key if it matches.',
+            maxLength: 100,
+          },
+        },
+        required: ['name', 'host'],
+        additionalProperties: false,
+      },
+      status: {
+        type: 'string',
+        enum: ['new', 'unconfirmed', 'blocked', 'ready', 'installing', 'failed', 'added'],
+        description:
+          '`unconfirmed`: its host key; `blocked`: it failed the check; `failed`: its installation did.',
+      },
+      hostKey: {
+        anyOf: [
+          {
+            type: 'object',
+            properties: {
+              type: { type: 'string' },
+              fingerprint: { type: 'string' },
+              confirmed: { type: 'boolean' },
+            },
+            required: ['type', 'fingerprint', 'confirmed'],
+            additionalProperties: false,
+          },
+          { type: 'null' },
+        ],
+        description: 'Null until the host has answered.',
+      },
+      check: {
+        anyOf: [{ $ref: '#/components/schemas/HostCheck' }, { type: 'null' }],
+        description: 'The latest check, without the findings that are `ok`.',
+      },
+      problem: {
+        anyOf: [
+          {
+            type: 'object',
+            properties: {
+              text: { type: 'string' },
+              remedy: { anyOf: [{ type: 'string' }, { type: 'null' }] },
+            },
+            required: ['text', 'remedy'],
+            additionalProperties: false,
+          },
+          { type: 'null' },
+        ],
+        description: "Why it can't be reached, wasn't installed, or doesn't serve.",
+      },
+      progress: {
+        anyOf: [{ $ref: '#/components/schemas/AdditionLine' }, { type: 'null' }],
+        description: 'The latest line of its installation.',
+      },
+      access: {
+        type: 'string',
+        enum: ['needed', 'deleted', 'left'],
+        description:
+          "The addition's key on this host. `left`: it couldn't be deleted, and may still be there.",
+      },
+      accessProblem: { anyOf: [{ type: 'string' }, { type: 'null' }], description: 'Why the key is `left`.' },
+    },
+    required: ['target', 'status', 'hostKey', 'check', 'problem', 'progress', 'access', 'accessProblem'],
+    additionalProperties: false,
+  },
+  HostCheck: {
+    description: 'The check of one host before it is added.',
+    type: 'object',
+    properties: {
+      name: { type: 'string' },
+      site: { type: 'string' },
+      ready: { type: 'boolean', description: 'No finding is a problem.' },
+      member: { type: 'boolean', description: 'It already is this node of this cluster.' },
+      system: {
+        anyOf: [{ $ref: '#/components/schemas/HostSystem' }, { type: 'null' }],
+        description: "Null if the host couldn't be examined.",
+      },
+      controller: {
+        anyOf: [{ type: 'string' }, { type: 'null' }],
+        description: 'Where it reaches the controller, host:port; null: nowhere.',
+      },
+      address: {
+        anyOf: [{ type: 'string' }, { type: 'null' }],
+        description: 'The IP address that it will announce; null: unknown.',
+      },
+      adoptable: {
+        type: 'array',
+        items: { type: 'string' },
+        description: 'Programs that run there and can be adopted: `nginx`, `haproxy`, `krakend`.',
+      },
+      findings: {
+        type: 'array',
+        items: { $ref: '#/components/schemas/HostFinding' },
+        description: "A topic without findings wasn't checked.",
+      },
+    },
+    required: ['name', 'site', 'ready', 'member', 'system', 'controller', 'address', 'adoptable', 'findings'],
+    additionalProperties: false,
+  },
+  HostSystem: {
+    description: "What a host is, and which of Shoal's packages fits it.",
+    type: 'object',
+    properties: {
+      name: { type: 'string', description: 'Such as `Debian 13`.' },
+      format: {
+        anyOf: [{ type: 'string', enum: ['deb', 'rpm'] }, { type: 'null' }],
+        description: 'Null: the host has neither apt nor dnf.',
+      },
+      architecture: { type: 'string', description: 'As Debian names it: `amd64`, `arm64`.' },
+    },
+    required: ['name', 'format', 'architecture'],
+    additionalProperties: false,
+  },
+  HostFinding: {
+    description: "One result of a host's check. Texts have no final full stop.",
+    type: 'object',
+    properties: {
+      topic: {
+        type: 'string',
+        enum: [
+          'ssh',
+          'system',
+          'packages',
+          'disk',
+          'clock',
+          'ports',
+          'names',
+          'tcp',
+          'udp',
+          'identity',
+          'license',
+        ],
+        description: 'What a finding is about. Stable, for programs.',
+      },
+      status: {
+        type: 'string',
+        enum: ['ok', 'skipped', 'warning', 'problem'],
+        description: "`skipped`: it couldn't be checked. Only a `problem` prevents the installation.",
+      },
+      text: { type: 'string' },
+      remedy: {
+        anyOf: [{ type: 'string' }, { type: 'null' }],
+        description: 'What to do; null for `ok` and `skipped`.',
+      },
+    },
+    required: ['topic', 'status', 'text', 'remedy'],
+    additionalProperties: false,
+  },
+  AdditionLine: {
+    description: "A change of a step's state, or one line of its output.",
+    type: 'object',
+    properties: {
+      at: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+      step: {
+        type: 'string',
+        enum: ['connect', 'check', 'copy', 'install', 'configure', 'start', 'join', 'serve'],
+        description: 'The steps of adding a host, in their order.',
+      },
+      kind: { type: 'string', enum: ['running', 'waiting', 'done', 'skipped', 'failed', 'output'] },
+      text: { type: 'string' },
+    },
+    required: ['at', 'step', 'kind', 'text'],
+    additionalProperties: false,
+  },
+  AdditionSummary: {
+    description: 'Hosts that the controller adds over SSH.',
+    type: 'object',
+    properties: {
+      id: { type: 'integer' },
+      state: {
+        type: 'string',
+        enum: ['checking', 'waiting', 'installing', 'closing', 'finished', 'canceled', 'expired'],
+        description:
+          '`waiting`: for an admin; `closing`: the key is being deleted from the hosts. The last three are final.',
+      },
+      createdAt: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+      createdBy: { type: 'string' },
+      expiresAt: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+      names: { type: 'array', items: { type: 'string' }, description: 'The names of its hosts.' },
+      added: { type: 'integer', description: 'How many of them have joined.' },
+    },
+    required: ['id', 'state', 'createdAt', 'createdBy', 'expiresAt', 'names', 'added'],
+    additionalProperties: false,
+  },
   Event: {
     description:
       'An entry of the timeline. Programs should use the other fields, never `text`: its wording may change.',
@@ -3233,6 +3483,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       kind: {
         type: 'string',
         enum: [
+          'addition',
           'alert',
           'alert-resolved',
           'backup',
@@ -5515,6 +5766,212 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
       additionalProperties: false,
     },
   },
+  'addition.read-list': {
+    input: {
+      type: 'object',
+      properties: {
+        content: {
+          type: 'string',
+          description: 'A CSV file, an Ansible inventory or one host per line: at most 256 KiB, as base64.',
+          writeOnly: true,
+        },
+        file: { type: 'string', minLength: 1, maxLength: 200, description: "The file's name, for errors." },
+      },
+      required: ['content'],
+      additionalProperties: false,
+    },
+    output: {
+      type: 'object',
+      properties: {
+        hosts: {
+          type: 'array',
+          items: {
+            type: 'object',
+            properties: {
+              name: {
+                type: 'string',
+                description: "The node's name. Default: from the address.",
+                maxLength: 200,
+              },
+              host: {
+                type: 'string',
+                description: 'A host name or an IP address.',
+                minLength: 1,
+                maxLength: 255,
+              },
+              user: {
+                type: 'string',
+                description: 'Must be root, or be allowed to use sudo. Default: root.',
+                maxLength: 100,
+              },
+              port: { description: 'Default: 22.', type: 'integer', minimum: 1, maximum: 65535 },
+              site: { type: 'string', maxLength: 200 },
+              labels: { type: 'object', additionalProperties: { type: 'string' } },
+              fingerprint: {
+                type: 'string',
+                description: '`SHA256:...`: confirms the host key if it matches.',
+                maxLength: 100,
+              },
+            },
+            required: ['host'],
+            additionalProperties: false,
+            description: 'A host to add, and how the controller reaches it over SSH.',
+          },
+        },
+      },
+      required: ['hosts'],
+      additionalProperties: false,
+    },
+  },
+  'addition.create': {
+    description: 'Creates a key pair, and reads the host keys.',
+    input: {
+      type: 'object',
+      properties: {
+        hosts: {
+          type: 'array',
+          items: {
+            type: 'object',
+            properties: {
+              name: {
+                type: 'string',
+                description: "The node's name. Default: from the address.",
+                maxLength: 200,
+              },
+              host: {
+                type: 'string',
+                description: 'A host name or an IP address.',
+                minLength: 1,
+                maxLength: 255,
+              },
+              user: {
+                type: 'string',
+                description: 'Must be root, or be allowed to use sudo. Default: root.',
+                maxLength: 100,
+              },
+              port: { description: 'Default: 22.', type: 'integer', minimum: 1, maximum: 65535 },
+              site: { type: 'string', maxLength: 200 },
+              labels: { type: 'object', additionalProperties: { type: 'string' } },
+              fingerprint: {
+                type: 'string',
+                description: '`SHA256:...`: confirms the host key if it matches.',
+                maxLength: 100,
+              },
+            },
+            required: ['host'],
+            additionalProperties: false,
+            description: 'A host to add, and how the controller reaches it over SSH.',
+          },
+          minItems: 1,
+          maxItems: 100,
+        },
+      },
+      required: ['hosts'],
+      additionalProperties: false,
+    },
+    output: { $ref: '#/components/schemas/Addition' },
+  },
+  'addition.list': {
+    input: {
+      type: 'object',
+      properties: {},
+      additionalProperties: false,
+      description: 'The input of an operation that needs none.',
+    },
+    output: {
+      type: 'object',
+      properties: { additions: { type: 'array', items: { $ref: '#/components/schemas/AdditionSummary' } } },
+      required: ['additions'],
+      additionalProperties: false,
+    },
+  },
+  'addition.get': {
+    input: {
+      type: 'object',
+      properties: { id: { type: 'integer', minimum: 1 } },
+      required: ['id'],
+      additionalProperties: false,
+    },
+    output: { $ref: '#/components/schemas/Addition' },
+  },
+  'addition.output': {
+    description: 'The last 200 lines.',
+    input: {
+      type: 'object',
+      properties: {
+        id: { type: 'integer', minimum: 1 },
+        name: { type: 'string', minLength: 1, maxLength: 200 },
+      },
+      required: ['id', 'name'],
+      additionalProperties: false,
+    },
+    output: {
+      type: 'object',
+      properties: { lines: { type: 'array', items: { $ref: '#/components/schemas/AdditionLine' } } },
+      required: ['lines'],
+      additionalProperties: false,
+    },
+  },
+  'addition.check': {
+    description: 'Logs in only to hosts whose host key is confirmed.',
+    input: {
+      type: 'object',
+      properties: {
+        id: { type: 'integer', minimum: 1 },
+        confirm: {
+          type: 'array',
+          items: {
+            type: 'object',
+            properties: {
+              name: { type: 'string', minLength: 1, maxLength: 200 },
+              fingerprint: { type: 'string', minLength: 1, maxLength: 200 },
+            },
+            required: ['name', 'fingerprint'],
+            additionalProperties: false,
+          },
+          description: 'Host keys to trust for this addition.',
+          maxItems: 100,
+        },
+        sudoPassword: {
+          type: 'string',
+          description: 'For hosts whose sudo asks for a password. It is never stored.',
+          maxLength: 1000,
+          writeOnly: true,
+        },
+      },
+      required: ['id'],
+      additionalProperties: false,
+    },
+    output: { $ref: '#/components/schemas/Addition' },
+  },
+  'addition.install': {
+    description: 'Installs the hosts that are `ready`, and continues with those that `failed`.',
+    input: {
+      type: 'object',
+      properties: {
+        id: { type: 'integer', minimum: 1 },
+        sudoPassword: {
+          type: 'string',
+          description: 'For hosts whose sudo asks for a password. It is never stored.',
+          maxLength: 1000,
+          writeOnly: true,
+        },
+      },
+      required: ['id'],
+      additionalProperties: false,
+    },
+    output: { $ref: '#/components/schemas/Addition' },
+  },
+  'addition.cancel': {
+    description: 'Hosts that have joined stay in the cluster.',
+    input: {
+      type: 'object',
+      properties: { id: { type: 'integer', minimum: 1 } },
+      required: ['id'],
+      additionalProperties: false,
+    },
+    output: { $ref: '#/components/schemas/Addition' },
+  },
   'event.list': {
     input: {
       type: 'object',
@@ -5531,6 +5988,7 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
           items: {
             type: 'string',
             enum: [
+              'addition',
               'alert',
               'alert-resolved',
               'backup',
@@ -5601,6 +6059,7 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
           items: {
             type: 'string',
             enum: [
+              'addition',
               'alert',
               'alert-resolved',
               'backup',

@@ -1,0 +1,29 @@
+import type { JSX } from 'preact';
+import { useId } from 'preact/hooks';
+
+interface FileFieldProps {
+  readonly label: string;
+  readonly accept?: string;
+  readonly onChange: (file: File | undefined) => void;
+}
+
+/** A labeled input for one file. */
+export function FileField({ label, accept, onChange }: FileFieldProps): JSX.Element {
+  const id = useId();
+  return (
+    <div class="field">
+      <label for={id}>{label}</label>
+      <input
+        id={id}
+        type="file"
+        accept={accept}
+        onClick={(event) => {
+          // Allows choosing the same file again after it was corrected.
+          event.currentTarget.value = '';
+          onChange(undefined);
+        }}
+        onChange={(event) => onChange(event.currentTarget.files?.[0])}
+      />
+    </div>
+  );
+}

@@ -1,0 +1,68 @@
+import { execFile } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { mkdtemp, readFile, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { ShoalError } from '@shoal/common';
+
+/** In OpenSSH's formats. */
+export interface KeyPair {
+  readonly publicKey: string;
+  readonly privateKey: string;
+}
+
+/** @throws ShoalError `ssh-client-missing` */
+export async function createKeyPair(): Promise<KeyPair> {
+  const directory = await mkdtemp(join(tmpdir(), 'shoal-key-'));
+  const file = join(directory, 'key');
+  try {
+    await promisify(execFile)('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-C', '', '-f', file]);
+    return {
+      publicKey: (await readFile(`${file}.pub`, 'utf8')).trim(),
+      privateKey: await readFile(file, 'utf8'),
+    };
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
+    throw new ShoalError(
+      'ssh-client-missing',
+      "The OpenSSH client isn't installed on the controller's host",
+      {
+        hint: 'Install the package openssh-client (Red Hat: openssh-clients) there, and try again.',
+      },
+    );
+  } finally {
+    await rm(directory, { recursive: true, force: true });
+  }
+}
+
+/** The comment that identifies the key's line. Ids can't do that: other clusters have the same ones. */
+function markOf(publicKey: string): string {
+  return `shoal-addition-${createHash('sha256').update(publicKey).digest('hex').slice(0, 12)}`;
+}
+
+/** One line for any login shell. It lets the key log in until `expiresAt`, without forwarding or a terminal. */
+export function allowCommand(publicKey: string, expiresAt: number): string {
+  // sshd reads this time in the host's zone. Before OpenSSH 9.1 it can't be given in UTC.
+  const time = `$(env -u TZ date -d @${Math.floor(expiresAt / 1000)} +%Y%m%d%H%M)`;
+  const steps = [
+    'umask 077; mkdir -p ~/.ssh; f=~/.ssh/authorized_keys',
+    // The file's last line may have no line end.
+    '[ -s "$f" ] && [ -n "$(tail -c1 "$f")" ] && echo >>"$f"',
+    `echo "restrict,expiry-time=\\"${time}\\" ${publicKey} ${markOf(publicKey)}" >>"$f"`,
+  ];
+  return `sh -c '${steps.join('; ')}'`;
+}
+
+/** `denyCommand` for a login with the key. It fails unless the key was in the file before, and isn't afterwards. */
+export function deleteScript(publicKey: string): string {
+  return `has_key() { grep -qsF '${publicKey}' ~/.ssh/authorized_keys; }
+has_key || { echo "The key isn't in ~/.ssh/authorized_keys, but in another place" >&2; exit 1; }
+${denyCommand(publicKey)} || exit
+if has_key; then echo "An edited line of ~/.ssh/authorized_keys still has the key" >&2; exit 1; fi`;
+}
+
+/** Deletes the lines that `allowCommand` added. */
+export function denyCommand(publicKey: string): string {
+  return `sed -i --follow-symlinks /${markOf(publicKey)}/d ~/.ssh/authorized_keys`;
+}
