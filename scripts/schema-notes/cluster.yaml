@@ -13,6 +13,7 @@ services.*.drift:
 services.*.params: "Values for the blueprint's parameters, on every node. { secret: NAME } stands for a secret's value."
 services.*.perSite: Values that replace those of params on the nodes of one site; by site.
 services.*.perNode: Values that replace those of params and perSite on one node; by node.
+hostsFile: { description: List all nodes in /etc/hosts on every node., default: false }
 rollout: How a change is brought to the nodes.
 rollout.strategy:
   description: The order in which nodes get a change.

@@ -151,6 +151,8 @@ export const cases: Readonly<Record<string, Case>> = {
   'host.probe': { input: { probes: [] } },
   'node.check-removal': { input: { name: 'b1' } },
   'node.remove': failing(/node-unknown/, nobody),
+  'node.rename': failing(/node-unknown/, { ...nobody, newName: 'somebody' }),
+  'node.readdress': failing(/node-unknown/, { ...nobody, address: 'auto' }),
   ...each('recovery.adopt recovery.apply', failing(/^recovery-/)),
   'controller.token': failing(/store-not-etcd/),
   'controller.remove': failing(/store-not-etcd/, nobody),

@@ -3,6 +3,7 @@ import type { Converger } from './converge/converger.js';
 import type { IdentityKeeper } from './enrol/identity-keeper.js';
 import type { LeaseKeeper } from './lease/lease-keeper.js';
 import type { Membership } from './membership/membership.js';
+import type { HostNames } from './names/host-names.js';
 import type { Telemetry } from './observe/telemetry.js';
 import type { Standalone } from './standalone/standalone.js';
 
@@ -22,6 +23,8 @@ export interface AgentParts {
   readonly lease: LeaseKeeper;
   /** The other nodes. */
   readonly membership: Membership;
+  /** Their names in /etc/hosts. */
+  readonly hostNames: HostNames;
   readonly telemetry: Telemetry;
   /** Applies the configuration to the host. */
   readonly converger: Converger;

@@ -101,7 +101,7 @@ export class Agent {
 
   async #start(): Promise<void> {
     const running = this.#running;
-    const { node, identity, lease, membership, telemetry, converger, source } = this.#parts;
+    const { node, identity, lease, membership, hostNames, telemetry, converger, source } = this.#parts;
     running.add('lease', () => lease.stop());
     await lease.start(identity.current);
     if (source.mode === 'standalone') await telemetry.delete();
@@ -111,6 +111,8 @@ export class Agent {
       running.add('logs', () => telemetry.close());
       await telemetry.open();
     }
+    running.add('host names', () => hostNames.stop());
+    await hostNames.start(identity.current !== undefined);
     await running.start('local API', this.#localApi);
     await running.start('metrics', this.#metrics);
     await running.start('converger', converger);

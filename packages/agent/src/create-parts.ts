@@ -11,6 +11,7 @@ import { Backoff } from './host/backoff.js';
 import { LeaseKeeper } from './lease/lease-keeper.js';
 import { linkPackages } from './link/link-packages.js';
 import { Membership } from './membership/membership.js';
+import { HostNames } from './names/host-names.js';
 import { Telemetry } from './observe/telemetry.js';
 import type { SecretStore } from './secrets/secret-store.js';
 import { Standalone } from './standalone/standalone.js';
@@ -39,7 +40,12 @@ export interface AgentSeams {
 export function createParts(basis: AgentBasis, seams: AgentSeams): AgentParts {
   const { config, logger, secrets, identity, address, facts } = basis;
   const { dataDir } = config;
-  const node = { name: identity.current?.node ?? config.node.name, site: config.node.site };
+  const node = {
+    get name() {
+      return identity.current?.node ?? config.node.name;
+    },
+    site: config.node.site,
+  };
   const publishState = () => {
     membership.factsChanged();
     source.connection?.link.reportChanged();
@@ -59,12 +65,16 @@ export function createParts(basis: AgentBasis, seams: AgentSeams): AgentParts {
   });
   const membership: Membership = new Membership({
     node: node.name,
+    formerNode: identity.current?.formerNode,
     dataDir,
     listen: config.gossip.listen,
     advertise: address,
     logger,
     facts: () => gossipFacts(parts),
-    changed: () => converger.factsChanged(),
+    changed: () => {
+      converger.factsChanged();
+      hostNames.membersChanged();
+    },
     controllerSeen: () => source.connection?.link.controllerSeen(),
     ...(seams.gossip === undefined ? {} : { gossip: seams.gossip }),
   });
@@ -93,7 +103,13 @@ export function createParts(basis: AgentBasis, seams: AgentSeams): AgentParts {
     driftIntervalMs: config.drift.intervalMs,
     traffic: telemetry.traffic,
   });
-  const workers = { node, identity, lease, membership, telemetry, converger };
+  const hostNames: HostNames = new HostNames({
+    dataDir,
+    logger,
+    members: () => membership.members(),
+    problemChanged: () => source.connection?.link.reportChanged(),
+  });
+  const workers = { node, hostNames, identity, lease, membership, telemetry, converger };
   const source: ClusterNode | Standalone = createSource(basis, workers, seams.backoff);
   const parts: AgentParts = { ...workers, source };
   return parts;

@@ -148,6 +148,7 @@ t.test('a spec is judged by its effect', async (t) => {
     ],
     [web, ({ services }) => set(services.db, { params: { body: 'hello' } }), /service db/],
     [web, (draft) => set(draft, { rollout: { onFailure: 'stop' } }), /rollout settings/],
+    [web, (draft) => set(draft, { hostsFile: true }), /etc.hosts on all nodes/],
     [
       web,
       ({ services }) => set(services.web, { params: { body: { secret: 'db-b1-key' } } }),

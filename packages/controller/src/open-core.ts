@@ -28,6 +28,7 @@ import type { Foundation } from './foundation.js';
 import { HostChecks } from './host-check/host-checks.js';
 import { openLeaderBase } from './leader-base.js';
 import { ControllerChanges } from './moving/controller-changes.js';
+import { openNames } from './names/open-names.js';
 import { LiveTraffic } from './nodes/live-traffic.js';
 import { openAccess } from './open-access.js';
 import type { GrpcServerComponents } from './open-grpc-server.js';
@@ -247,6 +248,7 @@ export async function openCore(foundation: Foundation, leadership: Leadership, s
       packages,
       now,
     }),
+    nodeNames: openNames({ ...state, membership, timeline, logger }, stops),
     canary: new CanaryComparison({ ...state, traffic, now }),
     services: new Services({ ...state, stats, traffic, alerts, now }),
     membership,

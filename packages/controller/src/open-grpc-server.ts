@@ -86,7 +86,7 @@ function enrollment(parts: GrpcServerComponents, callers: Callers): GrpcService 
         setupJson: JSON.stringify(await parts.parts.controllerChanges.admit(call.request, addressOf(call))),
       })),
       Renew: unary<RenewRequest__Output, object>(async (call) => {
-        const { name } = callers.node(call);
+        const { name } = callers.node(call, { mayBeRenamed: true });
         parts.takeover.refuseOnStandby();
         return enrolment.renew(name, call.request.csrPem, gossipSeeds(parts, call.getHost()));
       }),
@@ -105,7 +105,8 @@ export async function openGrpcServer(parts: GrpcServerComponents): Promise<Runni
   const callers = new Callers({
     clusterId: cluster.id,
     caPem: cluster.authority.certificatePem,
-    isRevoked: (serial) => nodes.isRevoked(serial),
+    isRevoked: (serial) => nodes.certificates.isRevoked(serial),
+    presentName: (serial) => nodes.certificates.presentName(serial),
     isNode: (name) => nodes.has(name),
     now,
   });

@@ -5,6 +5,7 @@ import { OpenProblem } from '../host/open-problem.js';
 import { receiveLease } from '../lease/lease-contact.js';
 import { AddressWatch } from '../membership/address-watch.js';
 import { addressHints } from '../membership/own-address.js';
+import { AddressChoice } from '../names/address-choice.js';
 import { Connection } from './connection.js';
 import { enrollNode } from './enrollment.js';
 import type { ClusterOptions } from './options.js';
@@ -18,6 +19,7 @@ const gossipRetryMs = 5000;
 export class ClusterNode {
   readonly #options: ClusterOptions;
   readonly #addressWatch: AddressWatch;
+  readonly #addressChoice: AddressChoice;
   /** Why this node hasn't joined the cluster yet. */
   readonly #problem = new OpenProblem();
   readonly #abort = new AbortController();
@@ -29,16 +31,31 @@ export class ClusterNode {
   constructor(options: ClusterOptions) {
     const { config, logger, membership } = options;
     this.#options = options;
+    const changed = (address: string) => {
+      membership.announceAt(address);
+      this.#connection?.addressChanged();
+    };
+    const choice = new AddressChoice({
+      membership,
+      logger,
+      changed: (address) => {
+        membership.leaveWith({ next: options.identity.enrolled.node });
+        changed(address);
+      },
+      stored: () => addressHints(config, options.identity.current),
+      store: async (address) => {
+        await options.identity.saveAddress(address);
+        this.#connection?.link.reportChanged();
+      },
+    });
+    this.#addressChoice = choice;
     this.#addressWatch = new AddressWatch({
       get hints() {
-        return addressHints(config, options.identity.current);
+        return choice.hints;
       },
       logger,
       announced: () => membership.address,
-      changed: (address) => {
-        membership.announceAt(address);
-        this.#connection?.addressChanged();
-      },
+      changed,
     });
   }
 
@@ -75,6 +92,7 @@ export class ClusterNode {
   /** Closes the connection. The node still belongs to the cluster. */
   async stop(): Promise<void> {
     this.#addressWatch.stop();
+    this.#addressChoice.stop();
     this.#abort.abort();
     await this.#work;
     await this.#connection?.close();
@@ -115,7 +133,10 @@ export class ClusterNode {
   }
 
   async #connect(): Promise<void> {
-    this.#connection = await Connection.open(this.#options, () => this.#removed());
+    this.#connection = await Connection.open(this.#options, {
+      removed: () => this.#removed(),
+      address: (request) => this.#addressChoice.answer(request),
+    });
   }
 
   #removed(): void {

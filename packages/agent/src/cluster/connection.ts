@@ -7,7 +7,7 @@ import { leaseReport, longestWait, receiveLease, whyNoManifests } from '../lease
 import type { LeaseAction } from '../lease/lease-keeper.js';
 import type { ControllerAddresses } from '../link/controller-addresses.js';
 import { createShippers } from '../link/create-shippers.js';
-import { ControllerLink } from '../link/link.js';
+import { ControllerLink, type LinkOptions } from '../link/link.js';
 import { KeyChanges } from '../membership/key-changes.js';
 import { Presence } from '../membership/presence.js';
 import { EnrollAgain } from './enroll-again.js';
@@ -15,6 +15,9 @@ import { findController } from './find-controller.js';
 import { HostMaintenance } from './host-maintenance.js';
 import { hostState } from './host-state.js';
 import type { ClusterOptions } from './options.js';
+
+/** Handles the messages whose effects outlast a connection. */
+type Owner = Required<Pick<LinkOptions, 'removed' | 'address'>>;
 
 /**
  * The connection of an enrolled node to its cluster: the gossip with other nodes, and the link to the
@@ -26,6 +29,7 @@ export class Connection {
   readonly #enrollAgain: EnrollAgain;
   readonly #options: ClusterOptions;
   readonly #presence: Presence;
+  readonly #renewal: CertificateRenewal;
   readonly #keyChanges: KeyChanges;
   readonly #maintenance: HostMaintenance;
   readonly #shippers: ReturnType<typeof createShippers>;
@@ -36,23 +40,23 @@ export class Connection {
 
   /**
    * Joins the gossip if the lease allows it, and starts to connect to the controller. Throws
-   * `failed_precondition` if the gossip's address is in use. `removed`: the controller removed this node.
+   * `failed_precondition` if the gossip's address is in use.
    */
-  static async open(options: ClusterOptions, removed: () => void): Promise<Connection> {
+  static async open(options: ClusterOptions, owner: Owner): Promise<Connection> {
     const { identity, lease, membership } = options;
     const isInGossip = lease.demands.gossip;
     const { seeds, keys } = gossipEntry(identity.enrolled);
     if (isInGossip) await membership.start(seeds, keys);
     const checkpoint = new CheckpointFiles(options.config.dataDir, options.logger);
     await checkpoint.load();
-    return new Connection(options, checkpoint, isInGossip, removed);
+    return new Connection(options, checkpoint, isInGossip, owner);
   }
 
   private constructor(
     options: ClusterOptions,
     checkpoint: CheckpointFiles,
     isInGossip: boolean,
-    removed: () => void,
+    owner: Owner,
   ) {
     const { logger, identity, lease, membership, telemetry } = options;
     const entry = () => gossipEntry(identity.enrolled);
@@ -62,7 +66,7 @@ export class Connection {
     this.#presence = new Presence({ membership, logger, entry }, isInGossip);
     this.#presence.want(lease.demands.gossip);
     const controller = findController(options, () => this.link.redial('the controller has new addresses'));
-    this.link = this.#createLink(controller, removed);
+    this.link = this.#createLink(controller, owner);
     this.#keyChanges = new KeyChanges({
       logger,
       stored: entry().keys,
@@ -72,12 +76,18 @@ export class Connection {
     });
     this.#maintenance = new HostMaintenance(options, this.link);
     this.#shippers = createShippers(this.link, telemetry.spools, logger);
-    const renewal = new CertificateRenewal({
+    this.#renewal = new CertificateRenewal({
       controller: () => controller.address,
       logger,
       identity: () => identity.enrolled,
       renewed: async (renewed) => {
+        const { node } = identity.enrolled;
         await identity.renew(renewed);
+        if (renewed.node !== node) {
+          logger.info({ before: node, now: renewed.node }, 'this node was renamed');
+          membership.rename(renewed.node);
+          this.#presence.rejoin();
+        }
         this.link.redial('the certificate was renewed');
       },
     });
@@ -89,12 +99,12 @@ export class Connection {
     this.#parts.add('enrollment', () => this.#enrollAgain.stop());
     this.#parts.add('link', () => this.link.stop());
     for (const shipper of this.#shippers) this.#parts.add('shipper', () => shipper.stop());
-    this.#parts.add('certificate renewal', () => renewal.stop());
+    this.#parts.add('certificate renewal', () => this.#renewal.stop());
     this.#parts.add('claims', () => membership.claims.answerWith(undefined));
     membership.claims.answerWith(async (request) => controller.answer(request));
     this.#parts.add('maintenance', () => this.#maintenance.stop());
     this.link.start();
-    renewal.start();
+    this.#renewal.start();
   }
 
   /** Whether the controller ever accepted this connection. */
@@ -123,7 +133,7 @@ export class Connection {
     this.link.redial("this host's address has changed");
   }
 
-  #createLink(controller: ControllerAddresses, removed: () => void): ControllerLink {
+  #createLink(controller: ControllerAddresses, owner: Owner): ControllerLink {
     const { logger, identity, lease, membership, converger, telemetry, backoff } = this.#options;
     return new ControllerLink({
       controller,
@@ -145,9 +155,14 @@ export class Connection {
         membership.addSeeds(seeds);
         void identity.saveSeeds(seeds);
       },
-      removed,
+      removed: () => owner.removed(),
       checkpoint: this.checkpoint,
-      ended: (error) => this.#enrollAgain.linkEnded(error, controller.address),
+      address: (request) => owner.address(request),
+      hostNames: (names) => void this.#options.hostNames.receive(names),
+      ended: (error) => {
+        if (error.reason === 'node-renamed') this.#renewal.renewNow();
+        this.#enrollAgain.linkEnded(error, controller.address);
+      },
       copied: () => this.#presence.copy(true),
       connected: (isOpen) => this.#connected(isOpen),
     });
@@ -179,6 +194,7 @@ export class Connection {
   }
 
   #connected(isOpen: boolean): void {
+    this.#options.hostNames.linked(isOpen);
     for (const shipper of this.#shippers) {
       if (isOpen) shipper.resume();
       else shipper.pause();

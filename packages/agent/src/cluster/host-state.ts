@@ -5,11 +5,14 @@ import type { ClusterOptions } from './options.js';
 export function hostState({
   config: { dataDir },
   membership,
+  identity,
+  hostNames,
 }: ClusterOptions): NonNullable<NodeReport['host']> {
   return {
     clockMs: Date.now(),
     dataDir,
     ...diskSpace(dataDir),
     tcpOnly: [...(membership.stats()?.tcpOnly ?? [])],
+    naming: { chosenAddress: identity.current?.chosenAddress ?? '', ...hostNames.report() },
   };
 }

@@ -5,6 +5,7 @@ import type { IdentityKeeper } from '../enrol/identity-keeper.js';
 import type { Backoff } from '../host/backoff.js';
 import type { LeaseKeeper } from '../lease/lease-keeper.js';
 import type { Membership } from '../membership/membership.js';
+import type { HostNames } from '../names/host-names.js';
 import type { Telemetry } from '../observe/telemetry.js';
 import type { SecretStore } from '../secrets/secret-store.js';
 
@@ -16,6 +17,7 @@ export interface ClusterOptions {
   readonly identity: IdentityKeeper;
   readonly lease: LeaseKeeper;
   readonly membership: Membership;
+  readonly hostNames: HostNames;
   readonly converger: Converger;
   readonly telemetry: Telemetry;
   readonly secrets: Pick<SecretStore, 'redactor'>;

@@ -30,6 +30,7 @@ export async function leaveCluster(options: ClusterOptions, connection: Connecti
   const mayReturn = identity.hasReturned && !connection.hasConnected;
   const hint = mayReturn ? { hint: 'restart the agent to enroll again with the join token' } : {};
   logger.warn({ cluster: clusterName, ...hint }, 'the controller removed this node; services keep running');
+  if (options.hostNames.isOn) options.membership.leaveWith({ removed: '1' });
   const steps = [
     async () => {
       const token = mayReturn ? undefined : await readableToken(cluster);
@@ -38,6 +39,7 @@ export async function leaveCluster(options: ClusterOptions, connection: Connecti
       await identity.remove();
     },
     () => connection.close(),
+    () => options.hostNames.clear(),
     () => connection.checkpoint.delete(),
     () => telemetry.delete(),
     () => lease.forget(),

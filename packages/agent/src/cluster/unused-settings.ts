@@ -12,7 +12,7 @@ export function warnOfUnusedSettings(
     const hint = `to move the node, run \`shoal node rm ${node}\` in its present cluster, then restart the agent`;
     logger.error({ hint }, `the join token is for another cluster; this node belongs to ${clusterName}`);
   }
-  if (configured.name !== node) {
+  if (configured.name !== node && identity.formerNode === undefined) {
     logger.warn(
       { configured: configured.name, name: node },
       'the node was enrolled under another name than node.name and keeps that name',

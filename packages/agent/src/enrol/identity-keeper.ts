@@ -92,7 +92,17 @@ export class IdentityKeeper {
   async renew(renewed: NodeIdentity): Promise<void> {
     // The link may have delivered newer gossip keys than the renewal.
     const { gossipKeys: _, ...changes } = renewed;
-    await this.#changeOrLog(changes);
+    const { node } = this.enrolled;
+    await this.#changeOrLog(renewed.node === node ? changes : { ...changes, formerNode: node });
+  }
+
+  /** Saves the address that an operator chose; empty: automatic. Rejects if that fails, and keeps the old one. */
+  async saveAddress(chosenAddress: string): Promise<void> {
+    const before = this.enrolled.chosenAddress ?? '';
+    await this.#change({ chosenAddress }).catch((thrown: unknown) => {
+      this.#current = { ...this.enrolled, chosenAddress: before };
+      throw thrown;
+    });
   }
 
   /** Deletes the stored identity of a removed node. Later changes have no effect. */

@@ -26,6 +26,8 @@ export class CertificateRenewal {
   readonly #backoff = new Backoff({ first: 5000, longest: 600_000 });
   #timer: NodeJS.Timeout | undefined;
   #stopped = false;
+  #isRequested = false;
+  #isRenewing = false;
 
   constructor(options: RenewalOptions) {
     this.#options = options;
@@ -36,6 +38,12 @@ export class CertificateRenewal {
     this.#schedule(renewalDue(this.#options.identity()) - this.#now());
   }
 
+  /** Renews the certificate before it is due. */
+  renewNow(): void {
+    this.#isRequested = true;
+    if (!this.#isRenewing) this.#schedule(0);
+  }
+
   stop(): void {
     this.#stopped = true;
     clearTimeout(this.#timer);
@@ -43,6 +51,7 @@ export class CertificateRenewal {
 
   #schedule(waitMs: number): void {
     if (this.#stopped) return;
+    clearTimeout(this.#timer);
     this.#timer = setTimeout(() => void this.#due(), Math.min(Math.max(waitMs, 0), longestWait));
     this.#timer.unref();
   }
@@ -50,10 +59,13 @@ export class CertificateRenewal {
   async #due(): Promise<void> {
     const identity = this.#options.identity();
     const left = renewalDue(identity) - this.#now();
-    if (left > 0) return this.#schedule(left);
+    if (left > 0 && !this.#isRequested) return this.#schedule(left);
+    this.#isRenewing = true;
     try {
       const fresh = await renew(this.#options.controller(), identity, this.#now());
+      if (this.#stopped) return;
       await this.#options.renewed(fresh);
+      this.#isRequested = false;
       this.#backoff.reset();
       this.#options.logger.info({ expiresAt: new Date(fresh.expiresAt) }, 'certificate renewed');
       this.#schedule(renewalDue(fresh) - this.#now());
@@ -71,6 +83,8 @@ export class CertificateRenewal {
         );
       } else this.#options.logger.warn(record, 'renewing the certificate failed; retrying');
       this.#schedule(this.#backoff.next());
+    } finally {
+      this.#isRenewing = false;
     }
   }
 }

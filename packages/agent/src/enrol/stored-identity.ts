@@ -8,6 +8,10 @@ export interface NodeIdentity {
   readonly clusterId: string;
   readonly clusterName: string;
   readonly node: string;
+  /** The name before the last rename. */
+  readonly formerNode?: string;
+  /** The IP address that an operator chose. Absent or empty: automatic. */
+  readonly chosenAddress?: string;
   readonly keyPem: string;
   readonly certificatePem: string;
   readonly caPem: string;

@@ -5,6 +5,8 @@ export interface LeaseTrust {
   readonly manifestPublicKeyPem: string;
   readonly clusterId: string;
   readonly node: string;
+  /** After a rename, the stored lease has this name until the next one arrives. */
+  readonly formerNode?: string;
 }
 
 /**
@@ -17,7 +19,10 @@ export function verifyLease(document: SignedDocument__Output, trust: LeaseTrust)
     const message = `the lease has format ${String(lease.format)}, this agent supports format 2`;
     throw new ShoalError('lease-format-unknown', message, { hint: 'upgrade the agent' });
   }
-  if (lease.clusterId !== trust.clusterId || lease.node !== trust.node) {
+  if (
+    lease.clusterId !== trust.clusterId ||
+    ![trust.node, trust.formerNode ?? trust.node].includes(lease.node)
+  ) {
     throw new ShoalError(
       'lease-other-node',
       `the lease is for node ${lease.node} of cluster ${lease.clusterId}, but this is node ${trust.node} of cluster ${trust.clusterId}`,

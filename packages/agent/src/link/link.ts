@@ -1,7 +1,10 @@
 import {
+  type AddressRequest__Output,
+  type AddressResult,
   type ControllerMessage__Output,
   type ErrorCode,
   type Hello,
+  type HostNames__Output,
   type LinkClient,
   type LiveTraffic__Output,
   type Logger,
@@ -58,6 +61,10 @@ export interface LinkOptions {
   task?(task: SignedDocument__Output | null): void;
   /** The controller asks to look for system updates. Default: ignored. */
   checkUpdates?(request: number): void;
+  /** A step in changing a node's address. Never rejects. Default: ignored. */
+  address?(request: AddressRequest__Output): Promise<AddressResult>;
+  /** The nodes for /etc/hosts. Default: ignored. */
+  hostNames?(names: HostNames__Output): void;
   seeds(seeds: readonly string[]): void;
   /** The controller removed the node from the cluster. */
   removed(): void;
@@ -270,6 +277,7 @@ export class ControllerLink {
     if (message.liveTraffic !== null) this.#options.liveTraffic?.(message.liveTraffic);
     if (message.lease !== null) this.#options.leased(message.lease);
     this.#serveCheckpoint(message);
+    this.#serveNames(message);
     if (message.drain !== null) void converger.drain(message.drain.services);
     if (message.taskOrder !== null) this.#options.task?.(message.taskOrder.task);
     if (message.checkUpdates > 0) this.#options.checkUpdates?.(message.checkUpdates);
@@ -298,6 +306,12 @@ export class ControllerLink {
       this.#outbox.membersResult({ id: message.members.id, membersJson });
       this.#flush();
     }
+  }
+
+  #serveNames({ address, hostNames }: ControllerMessage__Output): void {
+    if (hostNames) this.#options.hostNames?.(hostNames);
+    const answer = address && this.#options.address?.(address);
+    if (answer) void this.#answer(answer, (result) => this.#outbox.addressResult(result));
   }
 
   #serveCheckpoint({ checkpoint, stateCopy }: ControllerMessage__Output): void {

@@ -1,4 +1,5 @@
 import type {
+  AddressResult,
   AgentMessage,
   CheckResult,
   FullOfferRequest,
@@ -37,6 +38,7 @@ export class Outbox {
   #repairs: RepairResult[] = [];
   #programs: ProgramsResult[] = [];
   #members: MembersResult[] = [];
+  #addresses: AddressResult[] = [];
   /** Only for the newest offer. */
   #fullOffer: FullOfferRequest | undefined;
 
@@ -59,6 +61,7 @@ export class Outbox {
     this.#repairs = [];
     this.#programs = [];
     this.#members = [];
+    this.#addresses = [];
     this.#fullOffer = undefined;
   }
 
@@ -103,6 +106,10 @@ export class Outbox {
     this.#fullOffer = request;
   }
 
+  addressResult(result: AddressResult): void {
+    this.#addresses.push(result);
+  }
+
   membersResult(result: MembersResult): void {
     this.#members.push(result);
   }
@@ -120,6 +127,7 @@ export class Outbox {
       this.#repairs.length === 0 &&
       this.#programs.length === 0 &&
       this.#members.length === 0 &&
+      this.#addresses.length === 0 &&
       this.#fullOffer === undefined
     );
   }
@@ -136,6 +144,7 @@ export class Outbox {
       checkResult: this.#checks.shift() ?? null,
       probeResult: this.#probes.shift() ?? null,
       membersResult: this.#members.shift() ?? null,
+      addressResult: this.#addresses.shift() ?? null,
       stateCopy: this.#copies.shift() ?? null,
       repairResult: this.#repairs.shift() ?? null,
       programsResult: this.#programs.shift() ?? null,

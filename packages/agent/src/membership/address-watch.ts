@@ -3,7 +3,7 @@ import { isIP } from 'node:net';
 import { formatAddress, type Logger, parseAddress, routedAddress, ShoalError } from '@shoal/common';
 import { untilNextRound } from '../host/next-round.js';
 import { OpenProblem } from '../host/open-problem.js';
-import { type AddressHints, hostAddresses } from './own-address.js';
+import { type AddressHints, hostAddresses, ownAddress, usableChoice } from './own-address.js';
 
 /** The present state of the host's network. */
 export interface HostNetwork {
@@ -78,6 +78,7 @@ export class AddressWatch {
 
   /** Compares the announced address with those of the host. */
   async check(): Promise<void> {
+    if (this.#options.hints.chosen && (await this.#followChoice())) return;
     const { host, port } = parseAddress(this.#options.announced());
     if (isIP(host) === 0) return;
     const has = this.#network.addresses().includes(host);
@@ -93,6 +94,26 @@ export class AddressWatch {
       this.#options.logger.warn({ before: host, now: present }, "this host's address has changed");
       this.#options.changed(formatAddress({ host: present, port }));
     } else if (!has) this.#report(host);
+  }
+
+  /** Leaves the chosen address when the host loses it, and returns to it later. False if it plays no part now. */
+  async #followChoice(): Promise<boolean> {
+    const { hints, logger } = this.#options;
+    const addresses = () => this.#network.addresses();
+    const before = this.#options.announced();
+    const isUsable = usableChoice(hints, addresses) !== undefined;
+    if (isUsable) this.problem.clear();
+    if (isUsable === (parseAddress(before).host === hints.chosen)) return isUsable;
+    const now = await ownAddress(hints, addresses);
+    if (this.#stopped || now === before) return false;
+    this.#had = false;
+    this.#isGuess = configured(hints) === undefined;
+    logger.warn(
+      { before, now },
+      isUsable ? 'the chosen address is back' : 'this host lost the chosen address',
+    );
+    this.#options.changed(now);
+    return true;
   }
 
   /**

@@ -17,11 +17,12 @@ import { ClaimListener } from './claim-listener.js';
 import { type KnownMembers, loadKnownMembers, saveKnownMembers } from './known-members.js';
 import { type BackendPorts, OfflineBackends } from './offline-backends.js';
 import { isRejoining, offlineNodes, type PoolQuestion, poolNodes } from './pool.js';
-import { type NodeFacts, nodeTags } from './tags.js';
+import { type Farewell, type NodeFacts, nodeTags } from './tags.js';
 
 /** What membership needs. */
 export interface MembershipOptions {
   readonly node: string;
+  readonly formerNode?: string | undefined;
   readonly dataDir: string;
   readonly listen: string;
   readonly advertise?: string;
@@ -55,6 +56,10 @@ export class Membership {
   readonly #options: MembershipOptions;
   #known: KnownMembers = { peers: [], incarnation: 0, members: [] };
   #gossip: Gossip | undefined;
+  #name: string;
+  #formerName: string | undefined;
+  /** Published before this node leaves. */
+  #farewell: Farewell | undefined;
   #advertise: string | undefined;
   /** The gossip still announces the previous address. */
   #isMoving = false;
@@ -75,6 +80,8 @@ export class Membership {
 
   constructor(options: MembershipOptions) {
     this.#options = options;
+    this.#name = options.node;
+    this.#formerName = options.formerNode;
     this.#advertise = options.advertise;
     this.claims = new ClaimListener(options.listen, options.logger);
   }
@@ -91,11 +98,12 @@ export class Membership {
   async start(seeds: readonly string[], keys: readonly Uint8Array[]): Promise<void> {
     if (this.#gossip !== undefined) return;
     this.#seeds = seeds;
+    this.#farewell = undefined;
     const tags = nodeTags(this.#options.facts());
     this.claims.portIsFree(false);
     try {
       this.#gossip = await Gossip.start({
-        name: this.#options.node,
+        name: this.#name,
         bind: parseAddress(this.#options.listen),
         ...(this.#advertise === undefined ? {} : { advertise: parseAddress(this.#advertise) }),
         tags,
@@ -123,7 +131,7 @@ export class Membership {
     const gossip = this.#gossip;
     if (gossip === undefined) return;
     clearTimeout(this.#rejoin);
-    if (options.publishFacts === true) {
+    if (options.publishFacts === true || (this.#farewell !== undefined && options.silently !== true)) {
       this.factsChanged();
       await gossip.tagsTold({ timeoutMs: reasonMs });
     }
@@ -166,6 +174,23 @@ export class Membership {
   announceAt(address: string): void {
     this.#advertise = address;
     this.#isMoving = true;
+  }
+
+  /** Uses another name from the next `start` on. */
+  rename(name: string): void {
+    this.#formerName = this.#name;
+    this.#name = name;
+    this.leaveWith({ next: name });
+  }
+
+  /** Sets the reason that other nodes see when this one next leaves. */
+  leaveWith(farewell: Farewell): void {
+    this.#farewell = farewell;
+  }
+
+  /** The ports that load balancers on this node use. */
+  get backendPorts(): BackendPorts {
+    return this.#offline.ports;
   }
 
   /** All members in the gossip's view. Empty outside the gossip. */
@@ -227,7 +252,7 @@ export class Membership {
   /** Publishes this node's facts if they changed. */
   factsChanged(): void {
     if (this.#gossip === undefined) return;
-    const tags = nodeTags(this.#options.facts());
+    const tags = nodeTags({ ...this.#options.facts(), farewell: this.#farewell });
     const text = JSON.stringify(tags);
     if (text === this.#tags) return;
     this.#tags = text;
@@ -241,6 +266,7 @@ export class Membership {
       members: this.#gossip?.members().map(memberView),
       hasMet: this.#hasMet,
       known: this.#known.members,
+      formerName: this.#formerName,
       serves: (member) => this.#offline.serves(member),
       pools: this.#pools,
       frozen: this.#frozen,
@@ -251,7 +277,7 @@ export class Membership {
     const self = this.#gossip?.self;
     if (self !== undefined) return memberView(self);
     return {
-      name: this.#options.node,
+      name: this.#name,
       address: this.#advertise ?? this.#options.listen,
       state: 'alive',
       tags: nodeTags(this.#options.facts()),

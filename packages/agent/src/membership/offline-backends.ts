@@ -42,6 +42,10 @@ export class OfflineBackends {
     this.#options = options;
   }
 
+  get ports(): BackendPorts {
+    return this.#ports;
+  }
+
   /** The ports in use may have changed. */
   usePorts(ports: BackendPorts): void {
     this.#ports = ports;

@@ -9,6 +9,8 @@ export interface AddressHints {
   readonly listen: string;
   /** gossip.advertise */
   readonly advertise?: string;
+  /** The IP address that an operator chose; empty: none. It comes first, as long as the host has it. */
+  readonly chosen?: string;
   /** host:port of the controller. The network that leads there is used if there are several. */
   readonly controller?: string;
 }
@@ -18,21 +20,39 @@ export function addressHints({ gossip, cluster }: AgentConfig, identity?: NodeId
   if (cluster === undefined) return gossip;
   return {
     ...gossip,
+    ...(identity?.chosenAddress ? { chosen: identity.chosenAddress } : {}),
     controller: confirmedAddress(identity?.controller, cluster.controller) ?? cluster.controller,
   };
 }
 
 /**
- * The address at which other nodes reach this node's gossip, host:port. It is the configured one, otherwise
- * the one that it listens on. If that is every address, it is the source address of packets to the
+ * The address at which other nodes reach this node's gossip, host:port. It is the chosen or configured one,
+ * otherwise the one that it listens on. If that is every address, it is the source address of packets to the
  * controller, or else the first one that isn't loopback.
  */
-export async function ownAddress(hints: AddressHints): Promise<string> {
-  if (hints.advertise !== undefined) return hints.advertise;
+export async function ownAddress(
+  hints: AddressHints,
+  addresses: () => readonly string[] = hostAddresses,
+): Promise<string> {
   const { host, port } = parseAddress(hints.listen);
+  const chosen = usableChoice(hints, addresses);
+  if (chosen !== undefined) return formatAddress({ host: chosen, port });
+  if (hints.advertise !== undefined) return hints.advertise;
   if (host !== '0.0.0.0' && host !== '::') return hints.listen;
   const routed = hints.controller === undefined ? undefined : await routedAddress(hints.controller);
   return formatAddress({ host: routed ?? firstAddress() ?? '127.0.0.1', port });
+}
+
+/** The chosen address, if the host has it and the gossip listens on it. */
+export function usableChoice(
+  { chosen, listen }: AddressHints,
+  addresses: () => readonly string[],
+): string | undefined {
+  if (!chosen || !addresses().includes(chosen)) return undefined;
+  const { host } = parseAddress(listen);
+  return host === chosen || host === '::' || (host === '0.0.0.0' && !chosen.includes(':'))
+    ? chosen
+    : undefined;
 }
 
 /** All present addresses of the host. */

@@ -93,3 +93,26 @@ t.test('a node that has started looks for the members that it knew', async (t) =
   for (const [why, question, expected] of rejoining)
     t.equal(isRejoining(questionOf(question)), expected, why);
 });
+
+t.test('a node is in the pool exactly once while it changes its name or address', async (t) => {
+  const moving = (word: string, next: string) => ({ ...member(word), tags: { ...member(word).tags, next } });
+  const base = {
+    self: member('a'),
+    hasMet: true,
+    known: [],
+    serves: () => true,
+    pools: 'live',
+    frozen: undefined,
+  } as const;
+  const names = (question: PoolQuestion) =>
+    poolNodes(question)
+      .map(({ name }) => name)
+      .join(' ');
+  const pool = (...members: MemberView[]) => names({ ...base, members });
+  t.equal(pool(moving('b:left', 'b')), 'a b');
+  t.equal(pool(moving('b:left', 'c')), 'a b');
+  t.equal(pool(moving('b:left', 'c'), member('c::::b')), 'a c');
+  t.equal(pool(moving('b', 'c'), member('c::::b')), 'a c', 'the news arrived out of order');
+  t.equal(pool(moving('b:left', 'c'), { ...member('c:left:::b'), since: 1 }), 'a', 'it was stopped later');
+  t.equal(names({ ...base, members: undefined, formerName: 'z', known: list('z::::a b') }), 'a b');
+});

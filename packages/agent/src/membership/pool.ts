@@ -5,6 +5,8 @@ import { keptMembers, neededMembers } from './kept-members.js';
 /** Everything that decides which nodes templates see. */
 export interface PoolQuestion {
   readonly self: MemberView;
+  /** This node's name before its last rename. */
+  readonly formerName?: string | undefined;
   /** The members in the gossip, including this node; undefined: this node isn't in the gossip. */
   readonly members: readonly MemberView[] | undefined;
   /** This node has seen another living member since it joined the gossip. */
@@ -32,7 +34,12 @@ export interface PoolQuestion {
  *      uncertain, otherwise those that the services need.
  */
 export function poolNodes(question: PoolQuestion): readonly MemberView[] {
-  return [...chosen(question)].sort((a, b) => (a.name < b.name ? -1 : 1));
+  const { self, formerName } = question;
+  const isFormerSelf = (node: MemberView) =>
+    node !== self && node.name === formerName && node.address === self.address;
+  return chosen(question)
+    .filter((node) => !isFormerSelf(node))
+    .sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
 /** Whether this node has started and hasn't found any of the members yet that it knew before. */
@@ -44,24 +51,39 @@ function chosen(question: PoolQuestion): readonly MemberView[] {
   const { self, members, known, pools, frozen } = question;
   if (frozen !== undefined) return withSelf(frozen, self);
   if (members === undefined || isRejoining(question)) return withSelf(known, self);
-  const living = withSelf(members.filter(isServing).map(asAlive), self);
+  const living = withSelf(
+    members.filter((member) => isServing(member) && !hasSuccessor(member, members)).map(asAlive),
+    self,
+  );
   const present = [...living, ...offlineNodes(question).filter(question.serves).map(asAlive)];
   const kept = pools === 'live' ? neededMembers : keptMembers;
   return [...present, ...kept(present, known, members)];
 }
 
 /**
- * Nodes that this node's load balancers may have used when their agents went offline: dead in the gossip, or
- * not known there (any more). Another node that is alive at the same address has replaced them.
+ * Nodes that this node's load balancers may have used when their agents went offline: dead in the gossip,
+ * about to rejoin it with another name or address, or not known there (any more). Another node that is alive
+ * at the same address has replaced them.
  */
 export function offlineNodes({ self, members = [], known }: PoolQuestion): readonly MemberView[] {
   const inGossip = new Set([self.name, ...members.map(({ name }) => name)]);
-  const dead = members.filter(({ state, tags }) => state === 'dead' && tags['role'] === 'agent');
+  const dead = members
+    .filter(({ state, tags }) => state === 'dead' || (state === 'left' && tags['next'] !== undefined))
+    .filter((member) => member.tags['role'] === 'agent' && !hasSuccessor(member, members));
   const missing = known.filter(({ name }) => !inGossip.has(name));
   const offline = [...dead, ...missing];
   if (offline.length === 0) return offline;
   const hosts = new Set([self, ...members.filter(isServing)].map(hostOf));
   return offline.filter((node) => !hosts.has(hostOf(node)));
+}
+
+/** Whether a member was renamed, and has joined with its new name since. */
+export function hasSuccessor({ name, tags, since }: MemberView, members: readonly MemberView[]): boolean {
+  const { next = name } = tags;
+  // A member that left earlier is a former holder of that name.
+  return (
+    next !== name && members.some((other) => other.name === next && (isServing(other) || other.since > since))
+  );
 }
 
 function hostOf({ address }: MemberView): string {

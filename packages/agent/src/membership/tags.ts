@@ -1,5 +1,8 @@
 import { type LeaseState, leaseTag } from '@shoal/common';
 
+/** Tags of a leaving node. `next`: it rejoins immediately with this name. `removed`: it won't return. */
+export type Farewell = { readonly next: string } | { readonly removed: '1' };
+
 /** Facts that a node gossips about itself. */
 export interface NodeFacts {
   readonly clusterId: string;
@@ -13,6 +16,7 @@ export interface NodeFacts {
   readonly services: readonly { readonly name: string; readonly health: string }[];
   /** Services that load balancers should send no new requests to; `*`: all. Default: none. */
   readonly draining?: readonly string[];
+  readonly farewell?: Farewell | undefined;
 }
 
 /** Most bytes for a member's tags: memberlist allows 512, and Serf's format uses one. */
@@ -38,6 +42,7 @@ export function nodeTags(facts: NodeFacts, limit: number = maxTagBytes): Record<
     lease: leaseTag(facts.lease.state, facts.lease.leftMs),
     rev: String(facts.revision),
     ...drainTag(facts.draining ?? []),
+    ...facts.farewell,
   };
   const marks = facts.services.map(({ name, health }) => `${name}:${healthMarks[health] ?? '?'}`);
   for (let kept = marks.length; kept > 0; kept -= 1) {

@@ -43,6 +43,8 @@ const argumentKinds: Readonly<Record<string, readonly (NameKind | 'contexts' | '
   'controller rm': ['controllers'],
   'node show': ['nodes'],
   'node rm': ['nodes'],
+  'node rename': ['nodes'],
+  'node readdress': ['nodes'],
   'node drain': ['nodes'],
   'node undrain': ['nodes'],
   'host adopt': ['nodes', 'nothing'],

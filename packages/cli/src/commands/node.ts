@@ -9,6 +9,7 @@ import type { Palette } from '../output/text.js';
 import { ago, localTime, printable, shortHash, warningText } from '../output/text.js';
 import { addDrainCommands } from './drain.js';
 import { driftState } from './drift.js';
+import { addNameCommands } from './node-names.js';
 
 /** A status word in the color for its meaning. */
 export function paintStatus(status: string, paint: Palette): string {
@@ -77,6 +78,8 @@ function nodeDetail(n: NodeView, paint: Palette): string {
     ],
     ['site', n.site],
     ['address', n.address || '-'],
+    ...(n.chosenAddress === undefined ? [] : [['chosen address', printable(n.chosenAddress)]]),
+    ...(n.formerNames === undefined ? [] : [['former names', n.formerNames.join(', ')]]),
     ['agent', n.agentVersion || '-'],
     ['enrolled', localTime(n.enrolledAt)],
     ['certificate until', localTime(n.certificateExpiresAt)],
@@ -103,7 +106,7 @@ function nodeDetail(n: NodeView, paint: Palette): string {
   return n.failed === null ? body : `${body}\n${failureLines(n.name, n.failed.failure, paint)}`;
 }
 
-/** `shoal node ls|show|drain|undrain|rm`. */
+/** `shoal node ls|show|drain|undrain|rename|readdress|rm`. */
 export function addNodeCommands(program: Command): void {
   const node = program.command('node').description('Manage the nodes of the cluster');
   node
@@ -127,6 +130,7 @@ export function addNodeCommands(program: Command): void {
       }),
     );
   addDrainCommands(node);
+  addNameCommands(node);
   node
     .command('rm <name>')
     .description(

@@ -23,6 +23,7 @@ export const eventKinds: readonly EventKind[] = Object.keys({
   'node-joined': true,
   'node-left': true,
   'node-removed': true,
+  'node-changed': true,
   'node-returned': true,
   recovery: true,
   rollout: true,

@@ -15,6 +15,7 @@ import type { GossipKeyOperations } from './operations/gossip-key-operations.js'
 import type { HostCheckOperations } from './operations/host-check-operations.js';
 import type { LicenseOperations } from './operations/license-operations.js';
 import type { MaintenanceOperations } from './operations/maintenance-operations.js';
+import type { NameOperations } from './operations/name-operations.js';
 import type { PackageOperations } from './operations/package-operations.js';
 import type { RecoveryOperations } from './operations/recovery-operations.js';
 import type { RolloutOperations } from './operations/rollout-operations.js';
@@ -52,6 +53,7 @@ export type {
   IdentityProof,
   LicenseOperations,
   MaintenanceOperations,
+  NameOperations,
   NewFactor,
   PackageOperations,
   RecoveryOperations,
@@ -79,6 +81,7 @@ export interface OperationTypes
     DriftOperations,
     HostCheckOperations,
     AdoptionOperations,
+    NameOperations,
     GossipKeyOperations,
     TakeoverOperations,
     ControllerChangeOperations,

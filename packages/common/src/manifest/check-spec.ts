@@ -18,6 +18,8 @@ export interface SpecSurroundings {
   readonly nodes: readonly NodePlace[];
   /** Names of nodes that were removed from it. Default: none. */
   readonly removed?: readonly string[];
+  /** Present names of renamed nodes, by their former ones. Default: none. */
+  readonly renamed?: ReadonlyMap<string, string>;
   /** The names of existing secrets, and how to set a missing one. Default: none. */
   readonly secrets?: { readonly names: readonly string[]; readonly howToSet: (name: string) => string };
 }
@@ -64,7 +66,7 @@ function checkNeeds(service: ServiceSpec, path: DocumentPath, { services }: Spec
 }
 
 /** Checks the names in the rollout's settings. */
-function checkRollout({ rollout }: Spec, { nodes, removed }: SpecSurroundings, report: Report): void {
+function checkRollout({ rollout }: Spec, { nodes, ...former }: SpecSurroundings, report: Report): void {
   const names = nodes.map(({ name }) => name);
   const sites = [...new Set(nodes.map(({ site }) => site))];
   for (const [index, site] of (rollout?.order ?? []).entries()) {
@@ -74,7 +76,7 @@ function checkRollout({ rollout }: Spec, { nodes, removed }: SpecSurroundings, r
   const canary = rollout?.canary?.nodes;
   for (const [index, name] of (Array.isArray(canary) ? canary : []).entries()) {
     if (names.includes(name)) continue;
-    report(['rollout', 'canary', 'nodes', index], unknownName('node', name, names, removed));
+    report(['rollout', 'canary', 'nodes', index], unknownName('node', name, names, former));
   }
 }
 
@@ -91,8 +93,10 @@ function unknownName(
   kind: string,
   name: string,
   known: readonly string[],
-  removed: readonly string[] = [],
+  { removed = [], renamed }: Pick<SpecSurroundings, 'removed' | 'renamed'>,
 ): string {
+  if (kind === 'node' && renamed?.has(name))
+    return `node "${name}" was renamed to "${renamed.get(name)}"; change it here too`;
   return kind === 'node' && removed.includes(name)
     ? `node "${name}" was removed from the cluster; remove it here too, or enroll a host with that name`
     : `unknown ${kind} "${name}"${meantOrKnown(name, known)}`;
@@ -112,7 +116,7 @@ function unknownBlueprint(wanted: string, blueprints: BlueprintSet): string {
 function checkNodes(
   service: ServiceSpec,
   path: DocumentPath,
-  { nodes, removed }: SpecSurroundings,
+  { nodes, ...former }: SpecSurroundings,
   report: Report,
 ): void {
   const names = nodes.map(({ name }) => name);
@@ -124,7 +128,7 @@ function checkNodes(
     place: DocumentPath,
     part: 'key' | 'value',
   ) => {
-    if (!known.includes(name)) report(place, unknownName(kind, name, known, removed), part);
+    if (!known.includes(name)) report(place, unknownName(kind, name, known, former), part);
   };
   if (Array.isArray(service.nodes)) {
     for (const [i, name] of service.nodes.entries())

@@ -104,5 +104,8 @@ export function services(): Pick<Services, 'Enrollment' | 'Link' | 'Operations' 
 
 /** Any client constructor of `services()`. */
 export type ServiceClient = ServiceClientConstructor;
+export type { AddressRequest, AddressRequest__Output } from './generated/shoal/v1/AddressRequest.js';
+export type { AddressResult, AddressResult__Output } from './generated/shoal/v1/AddressResult.js';
 export type { Checkpoint, Checkpoint__Output } from './generated/shoal/v1/Checkpoint.js';
+export type { HostNames, HostNames__Output } from './generated/shoal/v1/HostNames.js';
 export type { KeptCheckpoint, KeptCheckpoint__Output } from './generated/shoal/v1/KeptCheckpoint.js';

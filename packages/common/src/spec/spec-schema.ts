@@ -73,6 +73,7 @@ export const specSchema: JsonSchema = {
       additionalProperties: service,
     },
     rollout: rolloutSchema,
+    hostsFile: { type: 'boolean' },
   },
   // For anchors that services merge; ignored otherwise.
   patternProperties: { '^x-': {} },

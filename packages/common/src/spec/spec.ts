@@ -115,4 +115,6 @@ export interface Spec {
   readonly cluster: string;
   readonly services: Readonly<Record<string, ServiceSpec>>;
   readonly rollout?: RolloutPolicy;
+  /** List all nodes in /etc/hosts on every node. Default: false. */
+  readonly hostsFile?: boolean;
 }

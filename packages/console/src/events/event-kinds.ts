@@ -20,6 +20,7 @@ export const eventTopics = {
       'node-joined',
       'node-left',
       'node-removed',
+      'node-changed',
       'drain',
       'drain-ended',
     ],

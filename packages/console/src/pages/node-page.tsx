@@ -8,6 +8,7 @@ import { LogPanel } from '../logs/log-panel.js';
 import type { PageProps } from '../shell.js';
 import { cluster } from '../state/cluster.js';
 import { may } from '../state/roles.js';
+import { nodePath } from '../state/router.js';
 import { useRights } from '../state/session.js';
 import { useStore } from '../state/store.js';
 import { AdoptDialog } from '../ui/adopt-dialog.js';
@@ -16,6 +17,7 @@ import { Drifts } from '../ui/drifts.js';
 import { Failure } from '../ui/failure.js';
 import { Link } from '../ui/link.js';
 import { Facts, Hashes, Services } from '../ui/node-details.js';
+import { ReaddressNode, RenameNode } from '../ui/node-names.js';
 import { NodeSteps } from '../ui/node-steps.js';
 import { Loading, Page, Section } from '../ui/page.js';
 import { RemoveNode } from '../ui/remove-node.js';
@@ -25,34 +27,55 @@ import { NodeBadge, nodeLook } from '../ui/status.js';
 export function NodePage({ user, params }: PageProps): JSX.Element {
   const name = params['name'] ?? '';
   const node = useStore(cluster, (state) => state.nodes.get(name));
-  const loaded = useStore(cluster, (state) => state.loaded);
-  if (node === undefined) {
-    return (
-      <Page title={name}>
-        {loaded ? (
-          <p>
-            There is no node <code>{name}</code> in {user.scope === undefined ? 'this cluster' : 'your scope'}
-            . <Link to="/nodes">Show all nodes</Link>
-          </p>
-        ) : (
-          <Loading what="the node" />
-        )}
-      </Page>
-    );
-  }
+  // The dialog stays open while the node disappears from this page.
+  const [renaming, setRenaming] = useState(false);
   return (
-    <NodeContent node={node} mayRemove={may(user.role, 'admin')} mayOperate={may(user.role, 'operator')} />
+    <>
+      {node === undefined ? (
+        <MissingNode name={name} isScoped={user.scope !== undefined} />
+      ) : (
+        <NodeContent
+          node={node}
+          isAdmin={may(user.role, 'admin')}
+          mayOperate={may(user.role, 'operator')}
+          onRename={() => setRenaming(true)}
+        />
+      )}
+      {renaming && <RenameNode name={name} onClose={() => setRenaming(false)} />}
+    </>
   );
+}
+
+function MissingNode({ name, isScoped }: { name: string; isScoped: boolean }): JSX.Element {
+  const loaded = useStore(cluster, (state) => state.loaded);
+  const present = useStore(
+    cluster,
+    ({ nodes }) => [...nodes.values()].find(({ formerNames }) => formerNames?.includes(name))?.name,
+  );
+  const text =
+    present === undefined ? (
+      <p>
+        There is no node <code>{name}</code> in {isScoped ? 'your scope' : 'this cluster'}.{' '}
+        <Link to="/nodes">Show all nodes</Link>
+      </p>
+    ) : (
+      <p>
+        This node was renamed to <Link to={nodePath(present)}>{present}</Link>.
+      </p>
+    );
+  return <Page title={name}>{loaded ? text : <Loading what="the node" />}</Page>;
 }
 
 interface NodeContentProps {
   readonly node: NodeView;
-  readonly mayRemove: boolean;
+  readonly isAdmin: boolean;
   readonly mayOperate: boolean;
+  readonly onRename: () => void;
 }
 
-function NodeContent({ node, mayRemove, mayOperate }: NodeContentProps): JSX.Element {
+function NodeContent({ node, isAdmin, mayOperate, onRename }: NodeContentProps): JSX.Element {
   const [removing, setRemoving] = useState(false);
+  const [readdressing, setReaddressing] = useState(false);
   const [draining, setDraining] = useState<{ readonly service: string | undefined }>();
   const [adopting, setAdopting] = useState(false);
   const mayAdopt = useRights().scope === undefined && mayOperate;
@@ -73,7 +96,17 @@ function NodeContent({ node, mayRemove, mayOperate }: NodeContentProps): JSX.Ele
           Drain…
         </button>
       )}
-      {mayRemove && (
+      {isAdmin && node.connected && (
+        <>
+          <button type="button" class="button" onClick={onRename}>
+            Rename…
+          </button>
+          <button type="button" class="button" onClick={() => setReaddressing(true)}>
+            Change address…
+          </button>
+        </>
+      )}
+      {isAdmin && (
         <button type="button" class="button" onClick={() => setRemoving(true)}>
           Remove node…
         </button>
@@ -128,6 +161,7 @@ function NodeContent({ node, mayRemove, mayOperate }: NodeContentProps): JSX.Ele
         <DrainDialog node={node} service={draining.service} onClose={() => setDraining(undefined)} />
       )}
       {adopting && <AdoptDialog node={node.name} onClose={() => setAdopting(false)} />}
+      {readdressing && <ReaddressNode node={node} onClose={() => setReaddressing(false)} />}
       {removing && <RemoveNode name={node.name} onClose={() => setRemoving(false)} />}
     </Page>
   );

@@ -122,6 +122,8 @@ export function Facts({ node }: { node: NodeView }): JSX.Element {
   const facts: readonly (readonly [string, ComponentChildren])[] = [
     ['site', node.site],
     ['gossip address', node.address === '' ? '–' : <code>{node.address}</code>],
+    ...(node.chosenAddress === undefined ? [] : [['chosen address', node.chosenAddress] as const]),
+    ...(node.formerNames === undefined ? [] : [['former names', node.formerNames.join(', ')] as const]),
     ['gossip status', node.member ?? 'not a member'],
     ['gossip key', node.gossipKeys === null ? '–' : <code>{node.gossipKeys.primary}</code>],
     ['lease', <Lease key="lease" node={node} />],

@@ -3,6 +3,7 @@ import {
   type ApplyResult,
   type BlueprintSet,
   type Logger,
+  parseSpec,
   type RolloutStatus,
   type RolloutStrategy,
   ShoalError,
@@ -19,6 +20,7 @@ import type { Scopes } from '../scopes/scopes.js';
 import { putJson } from '../store/json.js';
 import { keys } from '../store/keys.js';
 import type { SerialQueue } from '../store/serial-queue.js';
+import type { Transaction } from '../store/store.js';
 import { checkKept, newestSecrets, useWrites } from '../vault/secrets.js';
 import type { Vault } from '../vault/vault.js';
 import type { Losses } from './losses.js';
@@ -53,6 +55,8 @@ interface Change extends SpecText {
   readonly strategy?: RolloutStrategy;
   /** The audit record. Default: `spec.apply`. */
   readonly audited?: { readonly operation: string; readonly input: Readonly<Record<string, unknown>> };
+  /** More for the same transaction. */
+  readonly together?: Transaction;
 }
 
 /** Commits specs as revisions, and starts their rollouts. */
@@ -69,10 +73,13 @@ export class SpecChanges {
    *
    * @throws ShoalError `invalid_input` with all problems, `conflict` if `basedOn` isn't the newest revision
    */
-  async apply(input: Omit<Change, 'secrets' | 'audited'>, actor: Actor): Promise<ApplyResult> {
+  async apply(input: Omit<Change, 'secrets' | 'audited' | 'together'>, actor: Actor): Promise<ApplyResult> {
     const { checker, queue } = this.#parts;
     const { spec, blueprints, warnings } = await checker.check(input);
-    const applied = await queue.run(() => this.#commit(input, spec, blueprints, actor));
+    const applied = await queue.run(() => {
+      checker.checkNodes({ spec, blueprints }, input);
+      return this.#commit(input, spec, blueprints, actor);
+    });
     return warnings.length === 0
       ? applied
       : { ...applied, warnings: [...warnings, ...(applied.warnings ?? [])] };
@@ -106,9 +113,24 @@ export class SpecChanges {
     };
     return queue.run(async () => {
       checkKept(content.secrets, vault, input.revision);
-      await checker.checkStored(content, change);
-      return this.#commit(change, content.spec, content.blueprints, actor);
+      const present = { ...change, spec: checker.withPresentNames(text, input.revision) };
+      const spec = parseSpec(present.spec, file);
+      await checker.checkStored({ ...content, spec }, present);
+      return this.#commit(present, spec, content.blueprints, actor);
     });
+  }
+
+  /**
+   * Commits an edited text of the newest revision, `basedOn`, with the same blueprints and secrets. Must be
+   * called within the queue. Returns the new revision.
+   */
+  async amend(
+    edit: Required<Pick<Change, 'spec' | 'file' | 'reason' | 'basedOn' | 'together'>>,
+    actor: Actor,
+  ): Promise<number> {
+    const { blueprints, secrets } = await this.#parts.manifests.content(edit.basedOn);
+    const spec = parseSpec(edit.spec, edit.file);
+    return (await this.#commit({ ...edit, secrets, confirmed: true }, spec, blueprints, actor)).revision;
   }
 
   async #commit(input: Change, spec: Spec, blueprints: BlueprintSet, actor: Actor): Promise<ApplyResult> {
@@ -149,8 +171,9 @@ export class SpecChanges {
       ...snapshot.writes,
       ...useWrites(versions, revision),
       audit,
+      ...(input.together?.writes ?? []),
     ];
-    await rollouts.commit(rollout, head, writes);
+    await rollouts.commit(rollout, head, writes, input.together?.compare);
     logger.info({ revision, author: actor.name, reason }, 'revision committed');
     return { revision, changed: true, ...(warnings.length === 0 ? {} : { warnings }) };
   }

@@ -5,7 +5,11 @@ import {
   checkSpec,
   featuresOf,
   formatProblem,
+  namedNodes,
   parseYaml,
+  presentNames,
+  renamedSince,
+  renameNodes,
   ShoalError,
   type Spec,
   type SpecSurroundings,
@@ -38,7 +42,7 @@ export interface CheckedSpec {
 export interface SpecCheckerComponents {
   readonly clusterName: string;
   readonly manifests: Pick<Manifests, 'content'>;
-  readonly nodes: Pick<Nodes, 'places' | 'addressedPlaces' | 'removedNames'>;
+  readonly nodes: Pick<Nodes, 'has' | 'places' | 'addressedPlaces' | 'certificates'>;
   readonly rollouts: Pick<Rollouts, 'head'>;
   readonly vault: Pick<Vault, 'names'>;
   readonly license: Pick<LicenseKeeper, 'name' | 'effective'>;
@@ -87,6 +91,17 @@ export class SpecChecker {
     await this.#checkFeatures(content, document);
   }
 
+  /** The text of a revision with the names that its nodes have now. */
+  withPresentNames(text: string, revision: number): string {
+    return renameNodes(text, renamedSince(this.#parts.nodes.places(), revision));
+  }
+
+  /** Runs the part of `check` again that depends on the nodes, if a spec names one that is gone by now. */
+  checkNodes({ spec, blueprints }: Omit<CheckedSpec, 'warnings'>, { spec: text, file }: SpecText): void {
+    if ([...namedNodes(spec)].every((name) => this.#parts.nodes.has(name))) return;
+    checkSpec(spec, blueprints, this.#surroundings(), parseYaml(text, file));
+  }
+
   /** Features used by the running or the newest revision stay allowed. */
   async #checkFeatures(
     wanted: Pick<RevisionContent, 'spec' | 'blueprints'>,
@@ -109,6 +124,12 @@ export class SpecChecker {
       names: vault.names(),
       howToSet: (name: string) => `set it first: shoal secret set ${name}`,
     };
-    return { nodes: nodes.places(), removed: nodes.removedNames(), secrets };
+    const places = nodes.places();
+    return {
+      nodes: places,
+      removed: nodes.certificates.removedNames(),
+      renamed: presentNames(places),
+      secrets,
+    };
   }
 }

@@ -140,7 +140,7 @@ export class SpecPlanner {
    */
   async removalWarnings(name: string): Promise<readonly string[]> {
     const { nodes, manifests, rollouts } = this.#parts;
-    const node = nodes.view(name);
+    const node = { name, site: nodes.view(name).site };
     const { latest } = rollouts.head;
     return latest === 0 ? [] : removalWarnings((await manifests.content(latest)).spec, node, nodes.places());
   }

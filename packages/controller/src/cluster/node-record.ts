@@ -1,4 +1,4 @@
-import { ShoalError } from '@shoal/common';
+import { type NamedNode, ShoalError } from '@shoal/common';
 
 /** The controller's member name in the gossip, which nodes can't use. */
 export const controllerName = 'controller';
@@ -12,8 +12,7 @@ export interface NodeCertificate {
 }
 
 /** A node as stored, key `nodes/<name>`. */
-export interface NodeRecord {
-  readonly name: string;
+export interface NodeRecord extends NamedNode {
   readonly site: string;
   readonly enrolledAt: number;
   readonly agentVersion: string;
@@ -66,4 +65,9 @@ export function checkSiteName(site: string): void {
       `site: expected 1 to 63 of a-z, 0-9, '-' and '.', found ${JSON.stringify(site.slice(0, 80))}`,
     );
   }
+}
+
+/** Makes an agent renew its certificate, which gives it the new name. */
+export function renamedError(from: string, to: string): ShoalError {
+  return new ShoalError('node-renamed', `Node "${from}" was renamed to "${to}"`);
 }

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { identify, type Principal, ShoalError } from '@shoal/common';
+import { renamedError } from '../cluster/node-record.js';
 
 /** The part of a grpc-js server call that identifies the caller. */
 export interface AuthenticatedCall {
@@ -11,6 +12,8 @@ export interface CallersOptions {
   readonly caPem: string;
   /** Whether the certificate with this serial was revoked. */
   readonly isRevoked: (serial: string) => boolean;
+  /** The present name of the certificate's node, if that was renamed. Default: none was. */
+  readonly presentName?: (serial: string) => string | undefined;
   /** Whether a node with this name is enrolled. */
   readonly isNode: (name: string) => boolean;
   readonly now: () => number;
@@ -101,11 +104,14 @@ export class Callers {
   }
 
   /**
-   * The calling node.
+   * The calling node, with its present name. A certificate with a former name needs `mayBeRenamed`.
    * @throws ShoalError like `principal`; `permission_denied` if it is an operator, `unauthenticated` if the
    * node isn't enrolled
    */
-  node(call: AuthenticatedCall): Principal {
+  node(
+    call: AuthenticatedCall,
+    { mayBeRenamed = false }: { readonly mayBeRenamed?: boolean } = {},
+  ): Principal {
     const principal = this.principal(call);
     if (principal.kind !== 'node') {
       throw new ShoalError(
@@ -113,11 +119,13 @@ export class Callers {
         'Only nodes can make this call, but the certificate belongs to an operator',
       );
     }
-    if (!this.#options.isNode(principal.name)) {
+    const name = this.#options.presentName?.(principal.serial) ?? principal.name;
+    if (name !== principal.name && !mayBeRenamed) throw renamedError(principal.name, name);
+    if (!this.#options.isNode(name)) {
       throw new ShoalError('node-not-enrolled', `Node "${principal.name}" is not enrolled`, {
         hint: 'Enroll it with a new join token.',
       });
     }
-    return principal;
+    return { ...principal, name };
   }
 }

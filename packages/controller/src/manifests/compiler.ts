@@ -1,6 +1,7 @@
 import {
   compileManifest,
   contentHash,
+  formerNameAt,
   type Manifest,
   manifestContent,
   placementOf,
@@ -44,13 +45,16 @@ export class SpecCompiler {
   /** The node's manifest, or the error if it can't be compiled for this node. */
   compile(node: NodePlace): CompiledManifest | ShoalError {
     const ofSite = this.#nodes.get(node.site) ?? new Map<string, CompiledManifest | ShoalError>();
-    const known = ofSite.get(node.name);
+    // A renamed node keeps what earlier revisions gave it, for example when a rollout is undone.
+    const former = this.#revision === 0 ? undefined : formerNameAt(node, this.#revision);
+    const key = former === undefined ? node.name : `${node.name} ${former.name}`;
+    const known = ofSite.get(key);
     if (known !== undefined) return known;
-    const shared = this.#shared(node);
+    const shared = this.#shared({ name: former?.name ?? node.name, site: node.site });
     const made = ShoalError.is(shared)
       ? shared
       : { ...shared, manifest: { ...shared.manifest, node: node.name } };
-    ofSite.set(node.name, made);
+    ofSite.set(key, made);
     this.#nodes.set(node.site, ofSite);
     return made;
   }

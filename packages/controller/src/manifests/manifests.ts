@@ -1,4 +1,4 @@
-import type { BlueprintSet, LoadedBlueprint, SignedDocument, Spec } from '@shoal/common';
+import type { BlueprintSet, LoadedBlueprint, NamedNode, SignedDocument, Spec } from '@shoal/common';
 import {
   blueprintHash,
   manifestHead,
@@ -15,8 +15,7 @@ import { type CompiledManifest, SpecCompiler } from './compiler.js';
 import type { Revisions } from './revisions.js';
 
 /** A node's name and site. */
-export interface NodePlace {
-  readonly name: string;
+export interface NodePlace extends NamedNode {
   readonly site: string;
 }
 

@@ -11,6 +11,8 @@ export interface HostCondition {
   readonly disk: DiskSpace | undefined;
   /** Gossip members that answer it over TCP, but not over UDP. */
   readonly tcpOnly: readonly string[];
+  /** Why /etc/hosts isn't up to date. Absent: it is. */
+  readonly hostsProblem?: string;
 }
 
 interface Received {
@@ -42,6 +44,11 @@ export class HostReports {
     this.#reports.set(node, { latest: { state, at }, earlier });
   }
 
+  /** Undefined if the node isn't connected, or its agent is too old. */
+  naming(node: string): NonNullable<HostState['naming']> | undefined {
+    return this.#reports.get(node)?.latest.state.naming ?? undefined;
+  }
+
   forget(node: string): void {
     this.#reports.delete(node);
   }
@@ -53,7 +60,7 @@ export class HostReports {
     return [...this.#reports]
       .sort(([a], [b]) => (a < b ? -1 : 1))
       .map(([name, { latest, earlier }]) => {
-        const { dataDir, totalBytes, freeBytes, tcpOnly } = latest.state;
+        const { dataDir, totalBytes, freeBytes, tcpOnly, naming } = latest.state;
         // A delayed report looks like a clock that is behind, so the better of two counts.
         const aheadMs = earlier && nearerToZero(ahead(latest), ahead(earlier));
         return {
@@ -62,6 +69,7 @@ export class HostReports {
           dataDir,
           disk: totalBytes === 0 ? undefined : { totalBytes, freeBytes },
           tcpOnly,
+          ...(naming?.hostsProblem ? { hostsProblem: naming.hostsProblem } : {}),
         };
       });
   }

@@ -14,6 +14,7 @@ export interface NodeFacts {
 export interface KnownNode {
   readonly record: NodeRecord;
   readonly facts: NodeFacts | null;
+  readonly chosenAddress?: string | undefined;
   readonly measured: MeasuredState | null;
   /** Services that operators want drained. */
   readonly drainAsked: readonly string[];
@@ -47,6 +48,8 @@ export function nodeView(node: KnownNode): NodeView {
     name: record.name,
     site: record.site,
     address: facts?.address ?? '',
+    ...(node.chosenAddress ? { chosenAddress: node.chosenAddress } : {}),
+    ...(record.formerNames && { formerNames: record.formerNames.map(({ name }) => name) }),
     agentVersion: facts?.agentVersion ?? record.agentVersion,
     facts: facts?.facts ?? {},
     enrolledAt: record.enrolledAt,

@@ -200,11 +200,11 @@ t.test("a removal deletes the node's data, and its certificates stay revoked acr
   const session = w.link(nodes);
   await nodes.remove('a');
   t.same(session.ends, [undefined]);
-  t.equal(nodes.isRevoked('s1'), true);
+  t.equal(nodes.certificates.isRevoked('s1'), true);
   t.throws(() => nodes.session('a'), { code: 'not_found' });
   t.same(await listJson(w.store, keys.targets), []);
   const again = await w.nodes();
-  t.same([again.has('a'), again.isRevoked('s1')], [false, true]);
+  t.same([again.has('a'), again.certificates.isRevoked('s1')], [false, true]);
 });
 
 t.test('a drain request is stored, sent, and deleted with the node', async (t) => {

@@ -19,16 +19,17 @@ import type { EventBus } from './event-bus.js';
 import { Holds } from './holds.js';
 import { HostReports } from './host-reports.js';
 import type { KeyHolder } from './key-holder.js';
-import { type Entry, newEntry } from './node-entry.js';
+import { NodeCertificates } from './node-certificates.js';
+import { type Entry, newEntry, placeOf } from './node-entry.js';
 import { nodeView } from './node-view.js';
-import { observeNode, type RolloutQuery } from './observe.js';
+import type { RolloutQuery } from './observe.js';
+import { observeEntries } from './observe-entries.js';
 import type { ObservedNode, Presence } from './observed-node.js';
 import { Offers } from './offers.js';
-import { isOutstanding, presenceOf } from './presence.js';
+import { presenceOf } from './presence.js';
 import { type MeasuredState, mergeReport } from './report.js';
-import { revokeStored } from './revoke-stored.js';
 import type { Session } from './session.js';
-import { readNodes, readRevoked, storeReports } from './stored-nodes.js';
+import { readNodes, storeReports } from './stored-nodes.js';
 import type { Targets } from './targets.js';
 
 /** How often reports are stored, ms. */
@@ -58,9 +59,9 @@ export interface NodesComponents {
 export class Nodes {
   readonly #parts: NodesComponents;
   #entries = new Map<string, Entry>();
-  #revoked = new Map<string, string>();
   readonly #listeners: ((node: string) => void)[] = [];
   readonly offers: Offers;
+  readonly certificates: NodeCertificates;
   readonly copies: Copies = new Copies(() => this.#monotonic());
   readonly holds: Holds = new Holds();
   readonly hosts: HostReports = new HostReports(() => this.#monotonic());
@@ -69,6 +70,7 @@ export class Nodes {
   constructor(parts: NodesComponents) {
     this.#parts = parts;
     this.offers = new Offers(parts);
+    this.certificates = new NodeCertificates(parts.store);
     this.holds.onReleased(() => {
       for (const { node } of this.sessions()) this.drainChanged(node);
       void this.repeatOffers();
@@ -79,7 +81,8 @@ export class Nodes {
   async start(): Promise<void> {
     const { store, membership } = this.#parts;
     this.#entries = await readNodes(store, this.#monotonic());
-    this.#revoked = await readRevoked(store);
+    await this.certificates.load();
+    for (const { record } of this.#entries.values()) this.certificates.track(record);
     membership.onChange((member) => {
       this.#parts.events.publish({ type: 'member', member });
       if (this.#entries.has(member.name)) this.#changed(member.name);
@@ -95,7 +98,7 @@ export class Nodes {
     const { store, events } = this.#parts;
     const before = [...this.#entries];
     const stored = await readNodes(store, this.#monotonic());
-    this.#revoked = await readRevoked(store);
+    await this.certificates.load();
     for (const [name, { record, session }] of before) {
       if (stored.get(name)?.record.enrolledAt === record.enrolledAt) continue;
       session?.close();
@@ -137,15 +140,6 @@ export class Nodes {
     return this.#entries.has(name);
   }
 
-  isRevoked(serial: string): boolean {
-    return this.#revoked.has(serial);
-  }
-
-  /** Names of nodes that were ever removed. */
-  removedNames(): string[] {
-    return [...this.#revoked.values()];
-  }
-
   record(name: string): NodeRecord | undefined {
     return this.#entries.get(name)?.record;
   }
@@ -153,7 +147,7 @@ export class Nodes {
   /** Name and site of all nodes, sorted by name. */
   places(): NodePlace[] {
     return [...this.#entries.values()]
-      .map(({ record }) => ({ name: record.name, site: record.site }))
+      .map(({ record }) => placeOf(record))
       .sort((a, b) => (a.name < b.name ? -1 : 1));
   }
 
@@ -176,7 +170,7 @@ export class Nodes {
   /** Name and site of a node; undefined if there is none with this name. */
   place(name: string): NodePlace | undefined {
     const record = this.record(name);
-    return record === undefined ? undefined : { name, site: record.site };
+    return record === undefined ? undefined : placeOf(record);
   }
 
   /**
@@ -225,6 +219,7 @@ export class Nodes {
     const entry = this.#entries.get(record.name);
     if (entry === undefined) this.#entries.set(record.name, newEntry(record, this.#monotonic()));
     else entry.record = record;
+    this.certificates.track(record);
     this.#changed(record.name);
   }
 
@@ -233,15 +228,31 @@ export class Nodes {
    * @throws ShoalError `not_found`
    */
   async remove(name: string): Promise<void> {
-    const { targets, drains, events } = this.#parts;
     const entry = this.#entry(name);
-    const certificates = await revokeStored(this.#parts.store, name);
-    for (const { serial } of certificates) this.#revoked.set(serial, name);
-    this.#entries.delete(name);
-    targets.forget(name);
-    drains.forget(name);
-    this.hosts.forget(name);
+    await this.certificates.revoke(name);
+    this.#forget(name);
     entry.session?.removed();
+  }
+
+  /** Call this after storing a node under another name. Returns its connection, which the caller must close. */
+  renamed(from: string, record: NodeRecord): Session | null {
+    const entry = this.#entry(from);
+    this.#entries.set(record.name, {
+      ...entry,
+      record,
+      session: null,
+      awaySince: this.#monotonic(),
+      dirty: true,
+    });
+    this.#forget(from);
+    this.stored(record);
+    return entry.session;
+  }
+
+  #forget(name: string): void {
+    const { targets, drains, events } = this.#parts;
+    this.#entries.delete(name);
+    for (const part of [targets, drains, this.hosts]) part.forget(name);
     events.publish({ type: 'node-removed', name });
     this.#changed(name);
   }
@@ -343,27 +354,11 @@ export class Nodes {
   }
 
   /** Observes all nodes for a rollout, whose revisions must be prepared. */
-  observe({ revision, back, ranks, touched }: RolloutQuery): Map<string, ObservedNode> {
-    const { manifests, targets, drains } = this.#parts;
-    const observed = new Map<string, ObservedNode>();
-    for (const [name, entry] of this.#entries) {
-      const { record, measured } = entry;
-      const known = {
-        presence: this.#presence(entry),
-        site: record.site,
-        measured,
-        drainAsked: drains.get(name),
-        target: targets.get(name),
-        revision,
-        next: manifests.at(record, revision),
-        back: manifests.at(record, back(name)),
-        rank: ranks.get(name) ?? 0,
-        touched,
-        isOutstanding: isOutstanding(entry),
-      };
-      observed.set(name, observeNode(known));
-    }
-    return observed;
+  observe(query: RolloutQuery): Map<string, ObservedNode> {
+    return observeEntries(this.#entries, query, {
+      ...this.#parts,
+      presence: (entry) => this.#presence(entry),
+    });
   }
 
   /** The reported gossip keys of all nodes. */
@@ -411,6 +406,7 @@ export class Nodes {
     return nodeView({
       record: entry.record,
       facts: entry.facts,
+      chosenAddress: this.hosts.naming(entry.record.name)?.chosenAddress,
       measured: entry.measured,
       drainAsked: this.#parts.drains.get(entry.record.name),
       connected: entry.session !== null,

@@ -15,7 +15,7 @@ type State = Omit<ControllerMessage, 'sequence' | keyof Request>;
 /** Parts that must all arrive, one per message. */
 type Request = Pick<
   ControllerMessage,
-  'check' | 'probe' | 'stateCopy' | 'members' | 'repair' | 'findPrograms'
+  'check' | 'probe' | 'stateCopy' | 'members' | 'repair' | 'findPrograms' | 'address' | 'hostNames'
 >;
 
 /**

@@ -1,6 +1,8 @@
 import type { KeyObject } from 'node:crypto';
 import { randomUUID } from 'node:crypto';
 import {
+  type AddressRequest,
+  type AddressResult__Output,
   type AgentMessage__Output,
   type Checkpoint,
   type CheckRequest,
@@ -8,6 +10,7 @@ import {
   type FoundProgram,
   type FullOfferRequest__Output,
   type Hello__Output,
+  type HostNames,
   type MemberView,
   type NodeReport__Output,
   notProbed,
@@ -33,6 +36,8 @@ const membersTimeoutMs = 10_000;
 const stateCopyTimeoutMs = 10_000;
 /** Time limit for reading the programs of a node, ms. */
 const programsTimeoutMs = 90_000;
+/** Time limit for a step in changing an address, ms. */
+const addressTimeoutMs = 10_000;
 /** Time limit for a repair, ms; packages may have to be installed. */
 const repairTimeoutMs = 600_000;
 
@@ -52,6 +57,7 @@ interface Answer {
   readonly check?: CheckResult__Output;
   readonly probe?: { readonly tcp: string; readonly udp: string };
   readonly members?: string;
+  readonly address?: AddressResult__Output;
   readonly copy?: Buffer;
   readonly programs?: ProgramsResult__Output;
   readonly repair?: RepairResult__Output;
@@ -121,6 +127,7 @@ export class Session {
     if (message.membersResult !== null) {
       this.#answer(message.membersResult.id, { members: message.membersResult.membersJson });
     }
+    if (message.addressResult) this.#answer(message.addressResult.id, { address: message.addressResult });
     if (message.stateCopy) this.#answer(message.stateCopy.id, { copy: message.stateCopy.copy });
     if (message.programsResult) this.#answer(message.programsResult.id, { programs: message.programsResult });
     if (message.fullOffer !== null) this.#offerWhole(message.fullOffer);
@@ -323,6 +330,21 @@ export class Session {
     );
     if (programs?.error === '') return JSON.parse(programs.programsJson) as FoundProgram[];
     throw new ShoalError('adoption-impossible', `Can't adopt programs on ${this.node}: ${programs?.error}`);
+  }
+
+  /**
+   * Runs a step in changing a node's address.
+   * @throws ShoalError `deadline_exceeded`, `unavailable`
+   */
+  async address(request: AddressRequest): Promise<Omit<AddressResult__Output, 'id'>> {
+    const { address } = await this.#ask('address', addressTimeoutMs, (id) =>
+      this.#outbox.request({ address: { ...request, id } }),
+    );
+    return address ?? { address: '', error: "the agent didn't answer" };
+  }
+
+  hostNames(hostNames: HostNames): void {
+    this.#outbox.request({ hostNames });
   }
 
   async #ask(kind: Waiting['kind'], timeoutMs: number, send: (id: string) => void): Promise<Answer> {

@@ -20,12 +20,6 @@ export async function readNodes(store: Store, now: number): Promise<Map<string, 
   return entries;
 }
 
-/** Reads the serials of all revoked certificates, with the names of their nodes. */
-export async function readRevoked(store: Store): Promise<Map<string, string>> {
-  const revoked = await listJson<{ readonly serial: string; readonly node: string }>(store, keys.revoked);
-  return new Map(revoked.map(({ serial, node }) => [serial, node]));
-}
-
 /** Stores new reports. They are only used to show the last known state after a restart. */
 export async function storeReports(
   entries: ReadonlyMap<string, Entry>,

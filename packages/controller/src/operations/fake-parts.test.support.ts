@@ -58,7 +58,10 @@ const member: MemberView = {
 
 function fakeCluster(
   note: Note,
-): Pick<OperationParts, 'status' | 'license' | 'tokens' | 'nodes' | 'nodeChanges' | 'membership'> {
+): Pick<
+  OperationParts,
+  'status' | 'license' | 'tokens' | 'nodes' | 'nodeChanges' | 'nodeNames' | 'membership'
+> {
   return {
     status: {
       view: async () => ({
@@ -133,6 +136,10 @@ function fakeCluster(
         note('nodeChanges.remove', { name, actor, keepGossipKey });
         return !keepGossipKey;
       },
+    },
+    nodeNames: {
+      rename: async (_, name) => ({ name, revision: 2, warnings: [] }),
+      readdress: async (name, address) => ({ name, address, previous: node.address }),
     },
     membership: { members: () => [member] },
   };

@@ -21,6 +21,7 @@ import type { LicenseKeeper } from '../license/license-keeper.js';
 import type { Maintenance } from '../maintenance/maintenance.js';
 import type { Revisions } from '../manifests/revisions.js';
 import type { ControllerChanges } from '../moving/controller-changes.js';
+import type { NodeNames } from '../names/node-names.js';
 import type { EventBus } from '../nodes/event-bus.js';
 import type { LiveTraffic } from '../nodes/live-traffic.js';
 import type { Nodes } from '../nodes/nodes.js';
@@ -53,6 +54,7 @@ export interface OperationParts {
     session(name: string): Pick<Session, 'members' | 'repair'>;
   };
   readonly nodeChanges: Pick<NodeChanges, 'drain' | 'undrain' | 'remove'>;
+  readonly nodeNames: Pick<NodeNames, 'rename' | 'readdress'>;
   readonly membership: Pick<Membership, 'members'>;
   readonly gossipKeys: Pick<
     GossipKeys,

@@ -30,6 +30,8 @@ const inputs: Readonly<Record<string, Record<string, unknown>>> = {
   'node.get': { name: 'web1' },
   'node.drain': { name: 'web1', service: 'web' },
   'node.undrain': { name: 'web1' },
+  'node.rename': { name: 'web1', newName: 'web2' },
+  'node.readdress': { name: 'web1', address: 'auto' },
   'node.check-removal': { name: 'web1' },
   'controller.remove': { name: 'c2' },
   'node.remove': { name: 'web1', keepGossipKey: true },

@@ -19,6 +19,7 @@ import { gossipKeyOperations } from './gossip-key-operations.js';
 import { hostCheckOperations } from './host-check-operations.js';
 import { licenseOperations } from './license-operations.js';
 import { maintenanceOperations } from './maintenance-operations.js';
+import { nameOperations } from './name-operations.js';
 import { packageOperations } from './package-operations.js';
 import { recoveryOperations } from './recovery-operations.js';
 import { rolloutOperations } from './rollout-operations.js';
@@ -45,6 +46,7 @@ export const operationTable: OperationTable = {
   ...driftOperations,
   ...hostCheckOperations,
   ...adoptionOperations,
+  ...nameOperations,
   ...gossipKeyOperations,
   ...takeoverOperations,
   ...controllerChangeOperations,

@@ -1,4 +1,5 @@
-import { isRolloutEnded, parseSpec, type RecoveryResult } from '@shoal/common';
+import { createHash } from 'node:crypto';
+import { isRolloutEnded, parseSpec, type RecoveryResult, renamedSince, renameNodes } from '@shoal/common';
 import type { NodeRecord } from '../cluster/node-record.js';
 import type { RevisionRecord } from '../manifests/revisions.js';
 import type { DrainRequest } from '../nodes/drain-requests.js';
@@ -81,7 +82,17 @@ export function decide(
   const revision = unusedNumber(next.head.latest, situation.ahead);
   const rollout = choice === 'apply' ? 'running' : 'paused';
   const reason = `${choice === 'adopt' ? 'continues' : 'restores'} revision ${record.number} after a restore of the controller`;
-  const again = { ...record, number: revision, author: decider.by, createdAt: decider.at, reason };
+  const spec = renameNodes(record.spec, renamedSince(next.under<NodeRecord>(keys.nodes), record.number));
+  const specHash = createHash('sha256').update(spec).digest('hex');
+  const again = {
+    ...record,
+    spec,
+    specHash,
+    number: revision,
+    author: decider.by,
+    createdAt: decider.at,
+    reason,
+  };
   commit(next, again, rollout, isExact ? next.head.active : 0);
   return { next, result: { revision, rollout } };
 }

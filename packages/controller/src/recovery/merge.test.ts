@@ -34,3 +34,14 @@ t.test("an aborted revision isn't active because its rollout ended here without 
   t.same(merged(side('succeeded', 2), side('aborted', 1)).head, { latest: 2, active: 1 });
   t.same(merged(side('running', 1), side('succeeded', 2)).head, { latest: 2, active: 2 });
 });
+
+t.test('a node that one side renamed stays one node, with its drain', async (t) => {
+  const side = (name: string, more = {}) => ({
+    [keys.node(name)]: { name, enrolledAt: 5, certificates: [{ serial: 'first' }], ...more },
+    [keys.drain(name)]: { node: name, services: ['*'] },
+    [keys.head]: { latest: 0, active: 0 },
+  });
+  const renamed = side('b', { formerNames: [{ name: 'a', until: 0 }] });
+  for (const next of [merged(side('a'), renamed), merged(renamed, side('a'))])
+    t.same(Object.fromEntries(next), renamed);
+});

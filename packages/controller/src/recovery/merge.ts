@@ -7,6 +7,7 @@ import type { Header } from '../rollout/stored.js';
 import { keys } from '../store/keys.js';
 import type { StoredSecret, StoredValue } from '../vault/vault.js';
 import type { StateCopy } from './checkpoint.js';
+import { isSameNode, mergeRenames } from './merge-renames.js';
 import { Snapshot } from './snapshot.js';
 
 /** The controller's data together with a copy. Targets are still the controller's. */
@@ -35,6 +36,7 @@ export function merge(local: Snapshot, { snapshot: copy, mark }: StateCopy): Mer
     ...(withSecrets ? mergeSecrets(next, copy) : []),
     ...addMissing(keys.uploadedBlueprints).map((name) => `Blueprint ${name} was uploaded`),
     ...addMissing(keys.licenses).map(() => 'A license was installed'),
+    ...mergeRenames(next, copy, (until) => Math.max(numbers.get(until) ?? until, local.head.latest)),
     ...mergeNodes(next, copy),
     ...mergeDrains(next, copy, mark.at),
     ...mergeGossipKeys(next, copy),
@@ -95,12 +97,15 @@ function* mergeNodes(next: Snapshot, copy: Snapshot): Generator<string> {
     for (const key of [keys.node(name), keys.target(name), keys.drain(name)]) next.delete(key);
     yield `Node ${name} was removed`;
   }
+  const renamed = next.under<NodeRecord>(keys.nodes).filter(({ formerNames }) => formerNames);
   for (const record of copy.under<NodeRecord>(keys.nodes).filter((one) => !isRevoked(one))) {
-    const present = next.value<NodeRecord>(keys.node(record.name));
+    const present = next.value<NodeRecord>(
+      keys.node(renamed.find((one) => isSameNode(one, record))?.name ?? record.name),
+    );
     // A later removal must revoke the certificates that either side issued.
     const all = [...record.certificates, ...(present?.certificates ?? [])];
     const certificates = [...new Map(all.map((one) => [one.serial, one])).values()];
-    next.set(keys.node(record.name), { ...(present ?? record), certificates });
+    next.set(keys.node(present?.name ?? record.name), { ...(present ?? record), certificates });
     if (present === undefined) yield `Node ${record.name} joined`;
   }
 }

@@ -7,7 +7,7 @@ import type { TargetChange, Targets } from '../nodes/targets.js';
 import { putJson, type Stored } from '../store/json.js';
 import { keys } from '../store/keys.js';
 import type { SerialQueue } from '../store/serial-queue.js';
-import type { Store, Write } from '../store/store.js';
+import type { Compare, Store, Write } from '../store/store.js';
 import { supersede } from './machine.js';
 import type { Advance, RolloutState } from './state.js';
 import type { StepEvents } from './step-events.js';
@@ -89,10 +89,15 @@ export class Rollouts {
 
   /**
    * Commits a revision with its rollout, which supersedes a running one. `head`: the head that was read;
-   * `writes`: the revision's own keys.
+   * `writes`: the revision's own keys; `compare`: more conditions.
    * @throws ShoalError `conflict` if another commit came first
    */
-  async commit(begun: RolloutState, head: Stored<Head>, writes: readonly Write[]): Promise<void> {
+  async commit(
+    begun: RolloutState,
+    head: Stored<Head>,
+    writes: readonly Write[],
+    compare: readonly Compare[] = [],
+  ): Promise<void> {
     const { store, events } = this.#parts;
     this.#parts.checkStart?.();
     const running = this.#newest;
@@ -103,6 +108,7 @@ export class Rollouts {
     const next: Head = { latest: state.revision, active: head.value.active };
     const result = await store.transact({
       compare: [
+        ...compare,
         { key: keys.head, modRevision: head.modRevision },
         ...(isSuperseding
           ? [{ key: keys.rollout(superseded.revision), modRevision: running.modRevision }]

@@ -85,6 +85,7 @@ const hostKinds: readonly EventKind[] = [
   'node-joined',
   'node-left',
   'node-removed',
+  'node-changed',
   'node-returned',
   'node-unreachable',
 ];

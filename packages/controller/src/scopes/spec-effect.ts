@@ -48,6 +48,7 @@ export function changesOutside(
   const found = changesOutsideAt(scope, before, after, places);
   if (!isSame(before.spec.rollout ?? {}, after.spec.rollout ?? {}))
     found.push("the cluster's rollout settings");
+  if (Boolean(before.spec.hostsFile) !== Boolean(after.spec.hostsFile)) found.push('/etc/hosts on all nodes');
   if (found.length > 0) return found;
   // Edits of others' services that have no effect today could have one later.
   return namesOf(before, after)

@@ -13,9 +13,14 @@ import { controllerName } from '../cluster/node-record.js';
 import type { HostCondition } from '../nodes/host-reports.js';
 import type { Member } from '../roster/roster.js';
 
-/** Full disks, wrong clocks and blocked UDP. */
+/** Full disks, wrong clocks, blocked UDP and outdated hosts files. */
 export function hostNotices(hosts: readonly HostCondition[]): Notice[] {
-  return [...hosts.flatMap(diskNotices), ...clockNotices(hosts), ...udpNotices(hosts)];
+  return [
+    ...hosts.flatMap(diskNotices),
+    ...clockNotices(hosts),
+    ...udpNotices(hosts),
+    ...hostsFileNotices(hosts),
+  ];
 }
 
 function subjectOf(name: string): NoticeSubject {
@@ -24,6 +29,21 @@ function subjectOf(name: string): NoticeSubject {
 
 function check(text: string): NoticeAction {
   return { code: 'doctor', text, command: 'shoal doctor', link: null };
+}
+
+function hostsFileNotices(hosts: readonly HostCondition[]): Notice[] {
+  const failing = hosts.filter(({ hostsProblem }) => hostsProblem !== undefined);
+  const names = listed(
+    failing.map(({ name }) => name),
+    3,
+  );
+  return failing.slice(0, 1).map(({ name, hostsProblem = '' }) =>
+    createNotice({
+      code: 'hosts-file-outdated',
+      subject: subjectOf(name),
+      text: `/etc/hosts can't be updated on ${names}: ${plainText(hostsProblem, 200)}. Fix the file; agents retry every minute`,
+    }),
+  );
 }
 
 function diskNotices({ name, dataDir, disk }: HostCondition): Notice[] {

@@ -1,4 +1,4 @@
-import type { MemberView } from '@shoal/common';
+import type { MemberView, NamedNode } from '@shoal/common';
 import type { NodeRecord } from '../cluster/node-record.js';
 import type { Presence } from '../nodes/observed-node.js';
 import type { MeasuredState } from '../nodes/report.js';
@@ -13,8 +13,8 @@ import { reachOf } from './reach-events.js';
 /** The cluster's nodes as the timeline sees them. */
 export interface WatchedNodes {
   readonly nodes: {
-    places(): readonly { readonly name: string }[];
-    record(name: string): Pick<NodeRecord, 'enrolledAt'> | undefined;
+    places(): readonly NamedNode[];
+    record(name: string): Pick<NodeRecord, 'enrolledAt' | 'formerNames'> | undefined;
     presence(name: string): Presence | undefined;
     measured(name: string): MeasuredState | null;
     onChange(listener: (node: string) => void): void;
@@ -134,7 +134,7 @@ export class NodeWatch {
   #compare(name: string, { now, drafts, changed, connected, topics }: Look): void {
     const before = this.#known.get(name);
     const seen = this.#see(name, now);
-    const found = compareNode(before?.known, seen, {
+    const found = compareNode(this.#continued(name, seen), seen, {
       now,
       by: this.#requester(name),
       unseen: before === undefined || this.#met.has(name) ? '' : ' while the controller was off',
@@ -151,6 +151,23 @@ export class NodeWatch {
     if (json !== before?.json) changed.set(name, known === undefined ? undefined : { known, json });
     if (found.isPending || (seen !== undefined && seen.reach === undefined)) this.#uncertain.add(name);
     if (seen?.reach === 'up') connected.push(name);
+  }
+
+  /** What was reported about a node, also under a former name. A rename is neither a removal nor a join. */
+  #continued(name: string, seen: SeenNode | undefined): KnownNode | undefined {
+    const { nodes } = this.#parts;
+    const own = this.#known.get(name)?.known;
+    if (own?.enrolledAt === seen?.enrolledAt) return own;
+    const predecessorOf = (node: string): KnownNode | undefined => {
+      const { formerNames = [], enrolledAt } = nodes.record(node) ?? {};
+      return formerNames
+        .map((former) => this.#known.get(former.name)?.known)
+        .find((known) => known?.enrolledAt === enrolledAt);
+    };
+    const isRenamed =
+      own !== undefined &&
+      nodes.places().some((node) => node.formerNames && predecessorOf(node.name) === own);
+    return predecessorOf(name) ?? (isRenamed ? undefined : own);
   }
 
   #remember({ now, changed, connected, topics }: Look): void {

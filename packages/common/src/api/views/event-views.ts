@@ -22,6 +22,7 @@ export type EventKind =
   | 'node-joined'
   | 'node-left'
   | 'node-removed'
+  | 'node-changed'
   | 'node-returned'
   | 'node-unreachable'
   | 'recovery'

@@ -120,6 +120,10 @@ export interface NodeView {
   readonly site: string;
   /** Gossip address, host:port; empty until the node first connects. */
   readonly address: string;
+  /** The IP address from `node.readdress`. Absent: automatic, or the node isn't connected. */
+  readonly chosenAddress?: string;
+  /** Oldest first. Absent: it was never renamed. */
+  readonly formerNames?: readonly string[];
   readonly agentVersion: string;
   readonly facts: Readonly<Record<string, string>>;
   readonly enrolledAt: Timestamp;

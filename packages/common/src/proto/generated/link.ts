@@ -3,6 +3,8 @@ import type { EnumTypeDefinition, MessageTypeDefinition } from '@grpc/proto-load
 
 import type { AddControllerRequest as _shoal_v1_AddControllerRequest, AddControllerRequest__Output as _shoal_v1_AddControllerRequest__Output } from './shoal/v1/AddControllerRequest.js';
 import type { AddControllerResponse as _shoal_v1_AddControllerResponse, AddControllerResponse__Output as _shoal_v1_AddControllerResponse__Output } from './shoal/v1/AddControllerResponse.js';
+import type { AddressRequest as _shoal_v1_AddressRequest, AddressRequest__Output as _shoal_v1_AddressRequest__Output } from './shoal/v1/AddressRequest.js';
+import type { AddressResult as _shoal_v1_AddressResult, AddressResult__Output as _shoal_v1_AddressResult__Output } from './shoal/v1/AddressResult.js';
 import type { AgentMessage as _shoal_v1_AgentMessage, AgentMessage__Output as _shoal_v1_AgentMessage__Output } from './shoal/v1/AgentMessage.js';
 import type { BatchAck as _shoal_v1_BatchAck, BatchAck__Output as _shoal_v1_BatchAck__Output } from './shoal/v1/BatchAck.js';
 import type { Certificates as _shoal_v1_Certificates, Certificates__Output as _shoal_v1_Certificates__Output } from './shoal/v1/Certificates.js';
@@ -19,6 +21,7 @@ import type { FullOfferRequest as _shoal_v1_FullOfferRequest, FullOfferRequest__
 import type { GatePolicy as _shoal_v1_GatePolicy, GatePolicy__Output as _shoal_v1_GatePolicy__Output } from './shoal/v1/GatePolicy.js';
 import type { GossipKeys as _shoal_v1_GossipKeys, GossipKeys__Output as _shoal_v1_GossipKeys__Output } from './shoal/v1/GossipKeys.js';
 import type { Hello as _shoal_v1_Hello, Hello__Output as _shoal_v1_Hello__Output } from './shoal/v1/Hello.js';
+import type { HostNames as _shoal_v1_HostNames, HostNames__Output as _shoal_v1_HostNames__Output } from './shoal/v1/HostNames.js';
 import type { HostState as _shoal_v1_HostState, HostState__Output as _shoal_v1_HostState__Output } from './shoal/v1/HostState.js';
 import type { Identity as _shoal_v1_Identity, Identity__Output as _shoal_v1_Identity__Output } from './shoal/v1/Identity.js';
 import type { KeptCheckpoint as _shoal_v1_KeptCheckpoint, KeptCheckpoint__Output as _shoal_v1_KeptCheckpoint__Output } from './shoal/v1/KeptCheckpoint.js';
@@ -31,6 +34,7 @@ import type { ManifestDelta as _shoal_v1_ManifestDelta, ManifestDelta__Output as
 import type { ManifestDeltaPart as _shoal_v1_ManifestDeltaPart, ManifestDeltaPart__Output as _shoal_v1_ManifestDeltaPart__Output } from './shoal/v1/ManifestDeltaPart.js';
 import type { MembersRequest as _shoal_v1_MembersRequest, MembersRequest__Output as _shoal_v1_MembersRequest__Output } from './shoal/v1/MembersRequest.js';
 import type { MembersResult as _shoal_v1_MembersResult, MembersResult__Output as _shoal_v1_MembersResult__Output } from './shoal/v1/MembersResult.js';
+import type { Naming as _shoal_v1_Naming, Naming__Output as _shoal_v1_Naming__Output } from './shoal/v1/Naming.js';
 import type { NodeReport as _shoal_v1_NodeReport, NodeReport__Output as _shoal_v1_NodeReport__Output } from './shoal/v1/NodeReport.js';
 import type { Offer as _shoal_v1_Offer, Offer__Output as _shoal_v1_Offer__Output } from './shoal/v1/Offer.js';
 import type { OfferedPackage as _shoal_v1_OfferedPackage, OfferedPackage__Output as _shoal_v1_OfferedPackage__Output } from './shoal/v1/OfferedPackage.js';
@@ -73,6 +77,8 @@ export interface ProtoGrpcType {
     v1: {
       AddControllerRequest: MessageTypeDefinition<_shoal_v1_AddControllerRequest, _shoal_v1_AddControllerRequest__Output>
       AddControllerResponse: MessageTypeDefinition<_shoal_v1_AddControllerResponse, _shoal_v1_AddControllerResponse__Output>
+      AddressRequest: MessageTypeDefinition<_shoal_v1_AddressRequest, _shoal_v1_AddressRequest__Output>
+      AddressResult: MessageTypeDefinition<_shoal_v1_AddressResult, _shoal_v1_AddressResult__Output>
       AgentMessage: MessageTypeDefinition<_shoal_v1_AgentMessage, _shoal_v1_AgentMessage__Output>
       BatchAck: MessageTypeDefinition<_shoal_v1_BatchAck, _shoal_v1_BatchAck__Output>
       Certificates: MessageTypeDefinition<_shoal_v1_Certificates, _shoal_v1_Certificates__Output>
@@ -97,6 +103,7 @@ export interface ProtoGrpcType {
       GatePolicy: MessageTypeDefinition<_shoal_v1_GatePolicy, _shoal_v1_GatePolicy__Output>
       GossipKeys: MessageTypeDefinition<_shoal_v1_GossipKeys, _shoal_v1_GossipKeys__Output>
       Hello: MessageTypeDefinition<_shoal_v1_Hello, _shoal_v1_Hello__Output>
+      HostNames: MessageTypeDefinition<_shoal_v1_HostNames, _shoal_v1_HostNames__Output>
       HostState: MessageTypeDefinition<_shoal_v1_HostState, _shoal_v1_HostState__Output>
       Identity: MessageTypeDefinition<_shoal_v1_Identity, _shoal_v1_Identity__Output>
       KeptCheckpoint: MessageTypeDefinition<_shoal_v1_KeptCheckpoint, _shoal_v1_KeptCheckpoint__Output>
@@ -113,6 +120,7 @@ export interface ProtoGrpcType {
       ManifestDeltaPart: MessageTypeDefinition<_shoal_v1_ManifestDeltaPart, _shoal_v1_ManifestDeltaPart__Output>
       MembersRequest: MessageTypeDefinition<_shoal_v1_MembersRequest, _shoal_v1_MembersRequest__Output>
       MembersResult: MessageTypeDefinition<_shoal_v1_MembersResult, _shoal_v1_MembersResult__Output>
+      Naming: MessageTypeDefinition<_shoal_v1_Naming, _shoal_v1_Naming__Output>
       NodeReport: MessageTypeDefinition<_shoal_v1_NodeReport, _shoal_v1_NodeReport__Output>
       Offer: MessageTypeDefinition<_shoal_v1_Offer, _shoal_v1_Offer__Output>
       OfferedPackage: MessageTypeDefinition<_shoal_v1_OfferedPackage, _shoal_v1_OfferedPackage__Output>

@@ -796,6 +796,15 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         type: 'string',
         description: 'Gossip address, host:port; empty until the node first connects.',
       },
+      chosenAddress: {
+        type: 'string',
+        description: "The IP address from `node.readdress`. Absent: automatic, or the node isn't connected.",
+      },
+      formerNames: {
+        type: 'array',
+        items: { type: 'string' },
+        description: 'Oldest first. Absent: it was never renamed.',
+      },
       agentVersion: { type: 'string' },
       facts: { type: 'object', additionalProperties: { type: 'string' } },
       enrolledAt: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
@@ -3502,6 +3511,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
           'node-joined',
           'node-left',
           'node-removed',
+          'node-changed',
           'node-returned',
           'node-unreachable',
           'recovery',
@@ -4129,6 +4139,58 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
       additionalProperties: false,
     },
     output: { $ref: '#/components/schemas/ApplyResult' },
+  },
+  'node.rename': {
+    description:
+      'The node must be connected. Its services keep running. Logs and events so far keep the old name.',
+    input: {
+      type: 'object',
+      properties: {
+        name: { type: 'string', minLength: 1, maxLength: 200 },
+        newName: { type: 'string', minLength: 1, maxLength: 200 },
+      },
+      required: ['name', 'newName'],
+      additionalProperties: false,
+    },
+    output: {
+      type: 'object',
+      properties: {
+        name: { type: 'string', description: 'The new name.' },
+        revision: {
+          anyOf: [{ type: 'number' }, { type: 'null' }],
+          description: "The revision that has the new name; null: the spec doesn't name the node.",
+        },
+        warnings: { type: 'array', items: { type: 'string' } },
+      },
+      required: ['name', 'revision', 'warnings'],
+      additionalProperties: false,
+    },
+  },
+  'node.readdress': {
+    description: "The node must be connected. If the address doesn't work, the node keeps the previous one.",
+    input: {
+      type: 'object',
+      properties: {
+        name: { type: 'string', minLength: 1, maxLength: 200 },
+        address: {
+          type: 'string',
+          description: "One of the host's IP addresses, or `auto`.",
+          maxLength: 100,
+        },
+      },
+      required: ['name', 'address'],
+      additionalProperties: false,
+    },
+    output: {
+      type: 'object',
+      properties: {
+        name: { type: 'string' },
+        address: { type: 'string', description: 'What the node announces now, host:port.' },
+        previous: { type: 'string' },
+      },
+      required: ['name', 'address', 'previous'],
+      additionalProperties: false,
+    },
   },
   'gossip-key.list': {
     input: {
@@ -6007,6 +6069,7 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
               'node-joined',
               'node-left',
               'node-removed',
+              'node-changed',
               'node-returned',
               'node-unreachable',
               'recovery',
@@ -6078,6 +6141,7 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
               'node-joined',
               'node-left',
               'node-removed',
+              'node-changed',
               'node-returned',
               'node-unreachable',
               'recovery',

@@ -10,6 +10,7 @@ import type { FullOfferRequest as _shoal_v1_FullOfferRequest, FullOfferRequest__
 import type { StateCopyResult as _shoal_v1_StateCopyResult, StateCopyResult__Output as _shoal_v1_StateCopyResult__Output } from '../../shoal/v1/StateCopyResult.js';
 import type { ProbeResult as _shoal_v1_ProbeResult, ProbeResult__Output as _shoal_v1_ProbeResult__Output } from '../../shoal/v1/ProbeResult.js';
 import type { ProgramsResult as _shoal_v1_ProgramsResult, ProgramsResult__Output as _shoal_v1_ProgramsResult__Output } from '../../shoal/v1/ProgramsResult.js';
+import type { AddressResult as _shoal_v1_AddressResult, AddressResult__Output as _shoal_v1_AddressResult__Output } from '../../shoal/v1/AddressResult.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface AgentMessage {
@@ -52,8 +53,13 @@ export interface AgentMessage {
    * The answer to `ControllerMessage.find_programs`.
    */
   'programsResult'?: (_shoal_v1_ProgramsResult | null);
+  /**
+   * The answer to `ControllerMessage.address`.
+   */
+  'addressResult'?: (_shoal_v1_AddressResult | null);
   '_probeResult'?: "probeResult";
   '_programsResult'?: "programsResult";
+  '_addressResult'?: "addressResult";
 }
 
 export interface AgentMessage__Output {
@@ -96,6 +102,11 @@ export interface AgentMessage__Output {
    * The answer to `ControllerMessage.find_programs`.
    */
   'programsResult'?: (_shoal_v1_ProgramsResult__Output | null);
+  /**
+   * The answer to `ControllerMessage.address`.
+   */
+  'addressResult'?: (_shoal_v1_AddressResult__Output | null);
   '_probeResult'?: "probeResult";
   '_programsResult'?: "programsResult";
+  '_addressResult'?: "addressResult";
 }

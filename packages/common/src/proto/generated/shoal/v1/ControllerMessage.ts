@@ -12,6 +12,8 @@ import type { Checkpoint as _shoal_v1_Checkpoint, Checkpoint__Output as _shoal_v
 import type { StateCopyRequest as _shoal_v1_StateCopyRequest, StateCopyRequest__Output as _shoal_v1_StateCopyRequest__Output } from '../../shoal/v1/StateCopyRequest.js';
 import type { TaskOrder as _shoal_v1_TaskOrder, TaskOrder__Output as _shoal_v1_TaskOrder__Output } from '../../shoal/v1/TaskOrder.js';
 import type { ProbeRequest as _shoal_v1_ProbeRequest, ProbeRequest__Output as _shoal_v1_ProbeRequest__Output } from '../../shoal/v1/ProbeRequest.js';
+import type { AddressRequest as _shoal_v1_AddressRequest, AddressRequest__Output as _shoal_v1_AddressRequest__Output } from '../../shoal/v1/AddressRequest.js';
+import type { HostNames as _shoal_v1_HostNames, HostNames__Output as _shoal_v1_HostNames__Output } from '../../shoal/v1/HostNames.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface ControllerMessage {
@@ -87,9 +89,16 @@ export interface ControllerMessage {
    * Report the running programs that can be adopted, with their configuration. The value is the id of the request.
    */
   'findPrograms'?: (string);
+  'address'?: (_shoal_v1_AddressRequest | null);
+  /**
+   * Sent if `Naming.hosts_digest` is outdated, and when the list changes.
+   */
+  'hostNames'?: (_shoal_v1_HostNames | null);
   '_probe'?: "probe";
   '_findPrograms'?: "findPrograms";
   '_claim'?: "claim";
+  '_address'?: "address";
+  '_hostNames'?: "hostNames";
 }
 
 export interface ControllerMessage__Output {
@@ -165,7 +174,14 @@ export interface ControllerMessage__Output {
    * Report the running programs that can be adopted, with their configuration. The value is the id of the request.
    */
   'findPrograms'?: (string);
+  'address'?: (_shoal_v1_AddressRequest__Output | null);
+  /**
+   * Sent if `Naming.hosts_digest` is outdated, and when the list changes.
+   */
+  'hostNames'?: (_shoal_v1_HostNames__Output | null);
   '_probe'?: "probe";
   '_findPrograms'?: "findPrograms";
   '_claim'?: "claim";
+  '_address'?: "address";
+  '_hostNames'?: "hostNames";
 }

@@ -1,5 +1,6 @@
 // Original file: shoal/v1/link.proto
 
+import type { Naming as _shoal_v1_Naming, Naming__Output as _shoal_v1_Naming__Output } from '../../shoal/v1/Naming.js';
 import type { Long } from '@grpc/proto-loader';
 
 /**
@@ -20,6 +21,11 @@ export interface HostState {
    * Gossip members that answer this node over TCP, but not over UDP.
    */
   'tcpOnly'?: (string)[];
+  /**
+   * Absent: the agent can't be renamed or readdressed, and doesn't understand `ControllerMessage.host_names`.
+   */
+  'naming'?: (_shoal_v1_Naming | null);
+  '_naming'?: "naming";
 }
 
 /**
@@ -40,4 +46,9 @@ export interface HostState__Output {
    * Gossip members that answer this node over TCP, but not over UDP.
    */
   'tcpOnly': (string)[];
+  /**
+   * Absent: the agent can't be renamed or readdressed, and doesn't understand `ControllerMessage.host_names`.
+   */
+  'naming'?: (_shoal_v1_Naming__Output | null);
+  '_naming'?: "naming";
 }

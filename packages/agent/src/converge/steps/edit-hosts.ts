@@ -1,0 +1,57 @@
+import { readFile, realpath, rename, rm, truncate, writeFile } from 'node:fs/promises';
+import { dirname } from 'node:path';
+import { syncDirectory } from '@shoal/common';
+import { runCommand } from '../../host/command.js';
+import { restoreLabels } from '../../host/selinux.js';
+import { StepError } from '../../host/step-error.js';
+import { statOf } from './disk.js';
+import { stagedPath } from './replace.js';
+import { writeStaged } from './write-staged.js';
+
+export const hostsPath = '/etc/hosts';
+/** Shoal shouldn't rewrite a larger file. */
+const mostBytes = 4 * 1024 * 1024;
+
+let lastEdit: Promise<unknown> = Promise.resolve();
+
+/** Changes the hosts file, after the edits in progress. It is only written if its text changes. */
+export function editHosts(edit: (text: string) => string, file: string = hostsPath): Promise<void> {
+  const edited = lastEdit.then(async () => {
+    const text = (await readHosts(file)) ?? '';
+    const next = edit(text);
+    if (next === text) return;
+    if (text.includes('\0')) throw new StepError(`${file} is binary or UTF-16, expected plain text`);
+    await writeHosts(file, Buffer.from(next, 'latin1'));
+  });
+  lastEdit = edited.catch(() => undefined);
+  return edited;
+}
+
+/** The file with one character for each byte, so that any encoding survives; undefined if there is none. */
+export async function readHosts(file: string = hostsPath): Promise<string | undefined> {
+  const stat = await statOf(file);
+  if (stat === undefined) return undefined;
+  if (stat.size > mostBytes) throw new StepError(`${file} is larger than ${mostBytes} bytes`);
+  return readFile(file, 'latin1');
+}
+
+async function writeHosts(file: string, content: Buffer): Promise<void> {
+  const stat = await statOf(file);
+  // On some systems it is a link, which has to stay.
+  const path = stat === undefined ? file : await realpath(file);
+  const { mode, uid, gid } = (await statOf(path)) ?? { mode: 0o644, uid: -1, gid: -1 };
+  const staged = stagedPath(path);
+  try {
+    await writeStaged(staged, content, { mode: mode & 0o777, owner: { uid, gid } });
+    await rename(staged, path);
+    await syncDirectory(dirname(path));
+    await restoreLabels([path], runCommand);
+  } catch (thrown) {
+    await rm(staged, { force: true });
+    // A container's hosts file is a mount of its own and can't be replaced, only written.
+    if ((thrown as NodeJS.ErrnoException).code !== 'EBUSY') throw thrown;
+    // Without emptying it first, because programs look up names meanwhile.
+    await writeFile(path, content, { flag: 'r+' });
+    await truncate(path, content.length);
+  }
+}

@@ -1,0 +1,41 @@
+import type { Manifests } from '../manifests/manifests.js';
+import type { DrainRequests } from './drain-requests.js';
+import type { Entry } from './node-entry.js';
+import { observeNode, type RolloutQuery } from './observe.js';
+import type { ObservedNode, Presence } from './observed-node.js';
+import { isOutstanding } from './presence.js';
+import type { Targets } from './targets.js';
+
+interface Sources {
+  readonly manifests: Pick<Manifests, 'at'>;
+  readonly targets: Pick<Targets, 'get'>;
+  readonly drains: Pick<DrainRequests, 'get'>;
+  readonly presence: (entry: Entry) => Presence;
+}
+
+/** Collects what a rollout needs to know about each node. */
+export function observeEntries(
+  entries: ReadonlyMap<string, Entry>,
+  { revision, back, ranks, touched }: RolloutQuery,
+  { manifests, targets, drains, presence }: Sources,
+): Map<string, ObservedNode> {
+  const observed = new Map<string, ObservedNode>();
+  for (const [name, entry] of entries) {
+    const { record, measured } = entry;
+    const known = {
+      presence: presence(entry),
+      site: record.site,
+      measured,
+      drainAsked: drains.get(name),
+      target: targets.get(name),
+      revision,
+      next: manifests.at(record, revision),
+      back: manifests.at(record, back(name)),
+      rank: ranks.get(name) ?? 0,
+      touched,
+      isOutstanding: isOutstanding(entry),
+    };
+    observed.set(name, observeNode(known));
+  }
+  return observed;
+}
