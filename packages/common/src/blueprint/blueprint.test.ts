@@ -108,7 +108,7 @@ t.test('faults are told with file, line and column', async (t) => {
     [
       'type: dir,',
       'type: directory,',
-      'web/blueprint.yaml:9:22: steps[0].type: expected one of "directory", "file", "link", "group", "user", "download", "archive", "hosts", "wait", "dropin", "package", "selinux", "unit", "exec", "service", found string "dir"',
+      'web/blueprint.yaml:9:22: steps[0].type: expected one of "directory", "file", "link", "group", "user", "download", "archive", "hosts", "wait", "dropin", "package", "selinux", "unit", "exec", "service", "adopted", found string "dir"',
     ],
     [
       'mode: 755, path: /etc',

@@ -18,7 +18,7 @@ export const adoptionOperations: Rows<AdoptionOperations> = {
     role: 'operator',
     stream: false,
     http: { method: 'POST', path: '/nodes/:node/adoption/apply' },
-    audit: { input: (input) => input },
+    audit: { input: ({ node, program, secretsOnly }) => ({ node, program, secretsOnly }) },
     run: (input, { parts, actor }) => parts.adoptions.apply(input, actor),
   },
 };
