@@ -81,7 +81,8 @@ export function csvEntries(
       name: cell('name').toLowerCase() || (cell('address') && cell('host').toLowerCase()),
       ssh: cell('address') || cell('host'),
       user: cell('user'),
-      port: cell('port'),
+      // Spreadsheets may format whole numbers with decimals.
+      port: cell('port').replace(/[.,]00?$/, ''),
       site: cell('site'),
       fingerprint: cell('fingerprint'),
       labels: labelsOf(cell('labels'), `${source}:${line}`),

@@ -10,7 +10,7 @@ function read(text: string, options: ListOptions = {}): string[] {
 
 t.test("a spreadsheet's title, separators, empty rows and other columns are handled", async (t) => {
   const sheet =
-    '\uFEFFsep=;\r\nServer;;;;\r\n"Rack 19;;\r\nHost name;IP address;SSH port;Site;Notes\r\nWEB-1;192.0.2.1 ;2222;berlin;"a; b\r\nc"\r\n;;;;\r\nweb-2;;;;19" #2\r\n';
+    '\uFEFFsep=;\r\nServer;;;;\r\n"Rack 19;;\r\nHost name;IP address;SSH port;Site;Notes\r\nWEB-1;192.0.2.1 ;2222.0;berlin;"a; b\r\nc"\r\n;;;;\r\nweb-2;;;;19" #2\r\n';
   for (const separator of [';', ',', '\t']) {
     const warnings: string[] = [];
     const hosts = read(sheet.replaceAll(';', separator), {

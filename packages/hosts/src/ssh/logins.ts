@@ -33,10 +33,16 @@ export class Logins {
   readonly #failures = new Map<string, ShoalError>();
   readonly #passwords = new Map<string, string>();
   readonly #prompting = new Set<string>();
+  /** The password that was given last, and how often in a row sudo has refused one. */
+  #password: string | undefined;
+  #refusals = 0;
+  /** The one host that may try a password now. */
+  #turn: Target | undefined;
 
   constructor(options: LoginsOptions) {
     this.#options = options;
-    this.#ssh = new Ssh({ ...options, sudoPassword: async ({ name }) => this.#passwords.get(name) });
+    this.#password = options.sudoPassword;
+    this.#ssh = new Ssh({ ...options, sudoPassword: (target) => this.#passwordFor(target) });
   }
 
   /** Logs in to all hosts. Rejects only if the operator cancels. */
@@ -45,11 +51,10 @@ export class Logins {
       targets.filter(({ name }) => this.#failures.get(name)?.reason === reason);
     await eachHost(targets, (target) => this.#attempt(target));
     await this.#settleKeys(failed('ssh-host-key-unknown'));
-    for (const target of this.#options.terminal === undefined ? [] : failed('ssh-login-refused')) {
-      this.#prompting.add(target.name);
-      await this.#attempt(target);
-    }
-    await this.#settleSudo(failed('ssh-sudo-password'));
+    const refused = this.#options.terminal === undefined ? [] : failed('ssh-login-refused');
+    for (const { name } of refused) this.#prompting.add(name);
+    for (const target of [...failed('ssh-sudo-password'), ...refused]) await this.#attemptAlone(target);
+    this.#turn = undefined;
   }
 
   /** Throws the error of a host that failed in `open`. Otherwise returns that connection first, then new ones. */
@@ -80,6 +85,7 @@ export class Logins {
 
   #fail({ name }: Target, error: unknown): undefined {
     if (this.#options.signal?.aborted) throw new ShoalError('cancelled', 'Cancelled. Nothing was changed');
+    if (ShoalError.from(error).reason === 'cancelled') throw error;
     this.#failures.set(name, ShoalError.from(error));
   }
 
@@ -113,28 +119,31 @@ export class Logins {
     });
   }
 
-  /** One host after another, each with the password that was given last. */
-  async #settleSudo(targets: readonly Target[]): Promise<void> {
-    let password = this.#options.sudoPassword;
-    const terminal = password === undefined ? this.#options.terminal : undefined;
-    let refusals = 0;
-    for (const target of targets) {
-      password ??= await terminal?.askPassword(target, false);
-      if (password === undefined) this.#advise(target, 'Use a terminal or --sudo-password-file.');
-      else if (refusals >= mostRefusals)
-        this.#advise(target, "The password wasn't tried here, because it was refused twice.");
-      else {
-        refusals = (await this.#refuses(target, password)) ? refusals + 1 : 0;
-        if (refusals === 0 || terminal === undefined) continue;
-        password = await terminal.askPassword(target, true);
-        refusals = (await this.#refuses(target, password)) ? refusals + 1 : 0;
-      }
+  /** Logs in while no other host does, so that questions can be asked. */
+  async #attemptAlone(target: Target): Promise<void> {
+    this.#turn = target;
+    await this.#attempt(target);
+    const wasTried = this.#passwords.has(target.name);
+    if (this.#failures.get(target.name)?.reason !== 'ssh-sudo-password') {
+      if (wasTried) this.#refusals = 0;
+    } else if (!wasTried) {
+      this.#advise(
+        target,
+        this.#password === undefined
+          ? 'Use a terminal or --sudo-password-file.'
+          : "The password wasn't tried here, because it was refused twice.",
+      );
+    } else if (++this.#refusals < mostRefusals && this.#options.sudoPassword === undefined) {
+      this.#password = await this.#options.terminal?.askPassword(target, true);
+      await this.#attemptAlone(target);
     }
   }
 
-  async #refuses(target: Target, password: string): Promise<boolean> {
-    this.#passwords.set(target.name, password);
-    await this.#attempt(target);
-    return this.#failures.get(target.name)?.reason === 'ssh-sudo-password';
+  async #passwordFor(target: Target): Promise<string | undefined> {
+    if (target === this.#turn && this.#refusals < mostRefusals) {
+      this.#password ??= await this.#options.terminal?.askPassword(target, false);
+      if (this.#password !== undefined) this.#passwords.set(target.name, this.#password);
+    }
+    return this.#passwords.get(target.name);
   }
 }
