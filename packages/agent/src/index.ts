@@ -8,6 +8,7 @@ export type { AgentConfig, AgentConfigSources } from './config.js';
 export { resetAgent } from './enrol/reset.js';
 export { type InspectedAgent, inspectAgent } from './inspect.js';
 export type { AgentStatus } from './local-api/status.js';
+export { stopServices } from './stop-services.js';
 
 /** An agent in this process. */
 export interface RunningAgent {

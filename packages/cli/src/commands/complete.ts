@@ -42,6 +42,7 @@ const argumentKinds: Readonly<Record<string, readonly (NameKind | 'contexts' | '
   'controller add': ['nothing'],
   'controller rm': ['controllers'],
   'node show': ['nodes'],
+  'host remove': ['nodes'],
   'node rm': ['nodes'],
   'node rename': ['nodes'],
   'node readdress': ['nodes'],

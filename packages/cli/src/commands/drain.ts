@@ -70,8 +70,11 @@ interface Wait {
   readonly timeoutMs: number;
 }
 
-/** @throws ShoalError `unavailable` on timeout or interruption */
-async function waitUntilQuiet(
+/**
+ * Waits until a drained node gets no more requests.
+ * @throws ShoalError `unavailable` on timeout or interruption
+ */
+export async function waitUntilQuiet(
   context: CommandContext,
   client: ControllerClient,
   { name, service, timeoutMs }: Wait,

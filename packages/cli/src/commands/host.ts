@@ -2,6 +2,7 @@ import type { Command } from 'commander';
 import { addHostAddCommand } from './host-add.js';
 import { addHostAdoptCommand } from './host-adopt.js';
 import { addHostCheckCommand } from './host-check.js';
+import { addHostRemoveCommand } from './host-remove.js';
 
 /** `shoal host ...`: the commands that work on hosts over SSH. */
 export function addHostCommands(program: Command): void {
@@ -9,4 +10,5 @@ export function addHostCommands(program: Command): void {
   addHostAddCommand(host);
   addHostCheckCommand(host);
   addHostAdoptCommand(host);
+  addHostRemoveCommand(host);
 }

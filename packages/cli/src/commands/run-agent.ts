@@ -7,7 +7,7 @@ const nextSteps = `Its services keep running. To join the cluster as a new node:
   3. Run: systemctl start shoal-agent
 `;
 
-/** `shoal agent run|reset`. Loads the agent only when needed. */
+/** `shoal agent run|reset|stop-services`. Loads the agent only when needed. */
 export function addAgentCommand(program: Command): void {
   const agent = program.command('agent').description('Run the agent, the process on each host');
   addRunFlags(agent.command('run'), '/etc/shoal/agent.yaml')
@@ -27,5 +27,11 @@ export function addAgentCommand(program: Command): void {
         node === undefined ? 'This host had no identity.\n' : `This host is no longer ${node}.\n`,
       );
       process.stdout.write(nextSteps);
+    });
+  addRunFlags(agent.command('stop-services'), '/etc/shoal/agent.yaml')
+    .description("Stop and disable this host's services before uninstalling; stop the agent first")
+    .action(async (flags: RunFlags) => {
+      const { stopServices } = await import('@shoal/agent');
+      for (const unit of await stopServices(runOptions(flags))) process.stdout.write(`stopped ${unit}\n`);
     });
 }

@@ -21,6 +21,7 @@ export const hostReasons = {
   'host-service-failed': 'step_failed',
   'host-wait-timeout': 'deadline_exceeded',
   'host-list-invalid': 'invalid_input',
+  'host-not-removable': 'failed_precondition',
   'host-not-the-node': 'failed_precondition',
   'host-removal-failed': 'step_failed',
 } as const;

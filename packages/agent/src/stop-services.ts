@@ -1,0 +1,39 @@
+import { lockDirectory } from '@shoal/common';
+import { type AgentConfigSources, readAgentConfig } from './config.js';
+import { convergePaths } from './converge/paths.js';
+import { StateFile } from './converge/state.js';
+import { runCommand } from './host/command.js';
+import { SecretStore } from './secrets/secret-store.js';
+import { changeUnit, showUnit } from './supervise/systemctl.js';
+
+/**
+ * Stops and disables the units of this host's services, in reverse order. Their files and packages stay.
+ * Resolves with the units' names.
+ *
+ * @throws ShoalError `failed_precondition` while the agent is running
+ */
+export async function stopServices(options: AgentConfigSources): Promise<string[]> {
+  const { dataDir, supervisor } = await readAgentConfig(options);
+  const lock = await lockDirectory(dataDir);
+  try {
+    const secrets = new SecretStore(dataDir);
+    await secrets.load();
+    const state = new StateFile(convergePaths(dataDir).state, secrets);
+    await state.load();
+    const units = state.current.services.toReversed().flatMap(({ supervised, process, units }) =>
+      // Child processes have ended with the agent.
+      supervised && supervisor === 'systemd' && process.unit !== undefined ? [process.unit, ...units] : units,
+    );
+    const stopped: string[] = [];
+    for (const unit of new Set(units)) {
+      const { found, file } = await showUnit(runCommand, unit);
+      if (!found) continue;
+      await changeUnit(runCommand, 'stop', unit);
+      if (file === 'enabled') await changeUnit(runCommand, 'disable', unit);
+      stopped.push(unit);
+    }
+    return stopped;
+  } finally {
+    await lock.release();
+  }
+}

@@ -1,0 +1,1 @@
+export { type PlannedRemoval, type RemovalCluster, type RemovalResult, removeHosts } from './remove-hosts.js';
