@@ -2,6 +2,7 @@ import { until } from '@shoal/common/testing/until';
 import t, { type Test } from 'tap';
 import { admin, agents, apply, ended, fixture, specOf, start } from './controller.test.support.js';
 import { enroll, FakeAgent } from './link/fake-agent.test.support.js';
+import { DrainRequests } from './nodes/drain-requests.js';
 
 const named = (body: string) => specOf(body).replace('nodes: all', 'nodes: [a, b] # a is the first');
 
@@ -75,6 +76,19 @@ t.test('a rename is complete if the controller stops before the agent has the na
   await t.rejects(old.connect(), /renamed to "c"/, 'the old certificate does not count for the new "a"');
   await nodeChanges.remove('c', admin, { keepGossipKey: true });
   t.match(await old.connect(), { removed: true });
+});
+
+t.test("a rename continues if the store can't be read right after the commit", async (t) => {
+  const { controller, a, rename } = await cluster(t);
+  const load = t.capture(DrainRequests.prototype, 'load', async () => {
+    load.restore();
+    throw new Error('the store is unavailable');
+  });
+  const renaming = rename('a', 'c');
+  await a.ended();
+  t.match(controller.parts.nodes.view('c'), { formerNames: ['a'] });
+  t.equal(a.offers.length, 1, 'it got no manifest without its service');
+  await Promise.all([controller.stop(), renaming]);
 });
 
 t.test('names for /etc/hosts are sent while the spec asks for them, and never to old agents', async (t) => {

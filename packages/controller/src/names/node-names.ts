@@ -15,6 +15,7 @@ const acknowledgeMs = 500;
 const returnMs = 20_000;
 /** Time for the gossip to reach the other nodes too, ms. */
 const spreadMs = 1000;
+const retryMs = 1000;
 
 /** Renames and readdresses nodes, one at a time. */
 export class NodeNames {
@@ -104,14 +105,27 @@ export class NodeNames {
 
   /** The store decides whether the node was renamed: an error can also come after the transaction. */
   async #followStore({ from, to }: Rename, actor: Actor): Promise<void> {
-    const { store, nodes, targets, drains } = this.#parts;
-    const record = (await getJson<NodeRecord>(store, keys.node(to)))?.value;
+    const record = await this.#readBack(to);
     if (record?.formerNames?.at(-1)?.name !== from) return;
-    await Promise.all([targets.load(store), drains.load()]);
-    const session = nodes.renamed(from, record);
+    const session = this.#parts.nodes.renamed(from, record);
     this.#addEvent(to, actor, `renamed ${from} to ${to}`);
     await pause(acknowledgeMs);
     session?.close(renamedError(from, to));
+  }
+
+  /** Doesn't give up: the rollout would remove the services from a node that still has its old name in memory. */
+  async #readBack(name: string): Promise<NodeRecord | undefined> {
+    const { store, targets, drains, logger } = this.#parts;
+    for (;;) {
+      try {
+        const stored = await getJson<NodeRecord>(store, keys.node(name));
+        if (stored !== undefined) await Promise.all([targets.load(store), drains.load()]);
+        return stored?.value;
+      } catch (err) {
+        logger.warn({ err, node: name }, 'renamed node not read; trying again');
+        await pause(retryMs, undefined, { signal: this.#stopping.signal });
+      }
+    }
   }
 
   async #returns(name: string): Promise<boolean> {

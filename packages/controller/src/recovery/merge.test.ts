@@ -1,5 +1,6 @@
 import t from 'tap';
 import { keys } from '../store/keys.js';
+import { decide } from './decision.js';
 import { merge } from './merge.js';
 import { Snapshot } from './snapshot.js';
 
@@ -44,4 +45,22 @@ t.test('a node that one side renamed stays one node, with its drain', async (t) 
   const renamed = side('b', { formerNames: [{ name: 'a', until: 0 }] });
   for (const next of [merged(side('a'), renamed), merged(renamed, side('a'))])
     t.same(Object.fromEntries(next), renamed);
+});
+
+t.test('the spec of a backup is applied with the names that the nodes have now', async (t) => {
+  const spec = (node: string) => `cluster: shop\nservices: { web: { blueprint: web, nodes: [${node}] } }\n`;
+  const side = (name: string, number: number, more = {}) =>
+    new Snapshot([
+      [keys.node(name), { name, enrolledAt: 5, certificates: [], ...more }],
+      [keys.head, { latest: number, active: number }],
+      [keys.revision(number), { number, createdAt: number, spec: spec(name), file: 'cluster.yaml' }],
+    ]);
+  const mark = { kind: 'checkpoint', run: 'x', at: 2, revision: 2, digest: '' } as const;
+  const copy = { mark, history: {}, snapshot: side('b', 2, { formerNames: [{ name: 'a', until: 1 }] }) };
+  const { next } = decide(
+    'apply',
+    { local: side('a', 1), copy, ahead: [], reports: new Map() },
+    { by: 'ann', at: 3 },
+  );
+  t.hasStrict(next.wanted, { number: 3, spec: spec('b') });
 });
