@@ -65,7 +65,7 @@ t.test('bare hosts pass, also with noexec /tmp, and nothing changes on them', as
   const before = await Promise.all([four, five, six].map(snapshot));
   const started = performance.now();
   const { stdout } = await cluster.controller.exec(procedure('The check', {}, 'hosts.md')('host check'));
-  t.comment(`three hosts in ${Math.round(performance.now() - started)} ms\n${stdout}`);
+  t.comment(`three hosts in ${Math.round(performance.now() - started)} ms`);
   for (const name of names) t.match(stdout, new RegExp(`^${name}( +ok){11} +Debian 12`, 'm'));
   t.same(await Promise.all([four, five, six].map(snapshot)), before);
   t.comment(`${before.flat().length} files and ports are unchanged`);
@@ -94,7 +94,7 @@ t.test(
       /^again: .*same machine/,
       /^gone: .*refused/,
     ]);
-    t.match(texts(checks, 'warning').join('\n'), /web-6: .*clones.*: web-5, web-6/);
+    t.match(texts(checks, 'warning').join('\n'), /web-6: Clones.*: web-5, web-6/);
   },
 );
 
@@ -142,7 +142,6 @@ t.test('faults of hosts are shown with their remedies', async (t) => {
     { what: 'the lock and the port to be taken' },
   );
   const { code, stdout } = await run(names);
-  t.comment(stdout);
   t.equal(code, 7);
   t.match(stdout, /web-4: nginx already runs here.*\n.*shoal host adopt/);
   t.match(stdout, /web-5: Service "web" needs TCP port 8080, which is in use by perl \(pid \d+\)/);

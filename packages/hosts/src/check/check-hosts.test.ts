@@ -48,6 +48,7 @@ t.test('only the node itself can have its name, also after an interrupted enroll
   const member = [{ ready: true, member: true, site: 'berlin' }];
   t.match(await check(identity, '10.0.0.1:9896'), member);
   t.match(await check(`${identity}; advertises yes`, '192.0.2.9:9896'), member);
+  t.match(await check('unit shoal-agent', '10.0.0.1:9896'), member, 'it joined during the check');
   t.match(await check('enrolling yes', ''), member);
   for (const facts of [identity, 'enrolling yes', ''])
     t.match(lines(await check(facts, '192.0.2.9:9896')), [/taken by another machine/]);
@@ -84,7 +85,7 @@ t.test("one host's firewall doesn't fail its partners", async (t) => {
     path: (_, to, protocol) => (to === 'h2' && protocol === 'udp' ? 'silent' : 'answered'),
   }).check(3);
   t.same(lines(checks), ['h2 problem: UDP from h1, h3, the controller, node gets no answer']);
-  t.match(JSON.stringify(checks), 'ufw allow 9896/udp');
+  t.match(JSON.stringify(checks), 'ufw allow 9896');
 });
 
 t.test("what couldn't be measured never passes", async (t) => {

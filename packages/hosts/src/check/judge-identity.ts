@@ -26,9 +26,11 @@ function isElsewhere({ facts }: Examined, node: PlannedHostView['node']): boolea
 
 /** Whether the host is the node of its name, or was interrupted while it became that node. */
 export function isMember(host: Examined, { node }: PlannedHostView, clusterId: string): boolean {
-  const { identity, isEnrolling } = host.facts;
+  const { identity, isEnrolling, units } = host.facts;
   if (node === null || isElsewhere(host, node)) return false;
-  if (identity === undefined) return isEnrolling && (node.address === '' || node.connected);
+  // A running agent may have joined since the facts were read.
+  const isJoining = isEnrolling || units.includes('shoal-agent');
+  if (identity === undefined) return isJoining && (node.address === '' || node.connected);
   return identity.clusterId === clusterId && identity.node === host.name;
 }
 
@@ -79,7 +81,7 @@ export function judgeTwins(host: Examined, alike: readonly Examined[]): HostFind
   if (alike.length === 1 || host.facts.machineId === '') return [];
   return [
     warning(
-      `These hosts are clones with the same machine id: ${names(alike)}`,
+      `Clones share one machine id: ${names(alike)}`,
       'DHCP can give them the same address. On each clone: rm -f /etc/machine-id /var/lib/dbus/machine-id && systemd-machine-id-setup',
     ),
   ];

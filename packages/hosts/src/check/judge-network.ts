@@ -19,14 +19,13 @@ function isBlocked(path: Path, protocol: Protocol): boolean {
   return path[protocol] === 'silent' || path[protocol] === 'refused';
 }
 
-function openPort({ facts }: Examined, protocol: Protocol): string {
-  const port = `${probePort}/${protocol}`;
+function openPort({ facts }: Examined): string {
   const command = {
-    firewalld: `: firewall-cmd --permanent --add-port=${port} && firewall-cmd --reload`,
-    ufw: `: ufw allow ${port}`,
+    firewalld: `: firewall-cmd --permanent --add-port=${probePort}/tcp --add-port=${probePort}/udp && firewall-cmd --reload`,
+    ufw: `: ufw allow ${probePort}`,
     other: '',
   }[facts.firewall];
-  return `Allow incoming ${port} in the firewalls of the network and of this host${command}`;
+  return `Open port ${probePort}, TCP and UDP, in the firewalls of the network and of this host${command}`;
 }
 
 /** Whether the host reaches the gRPC port of each controller. One is enough to join. */
@@ -69,7 +68,7 @@ export function judgePaths(host: Examined, protocol: Protocol, pathsOf: PathsOf)
       const ports = [...new Set(blocked.map(({ port }) => `${port}/${protocol}`))].join(', ');
       const remedy =
         far === 'from'
-          ? openPort(host, protocol)
+          ? openPort(host)
           : `Allow ${ports} and its answers in the firewalls of both hosts and of the network`;
       return problem(`${label} ${far} ${namesOf(blocked, far)} gets no answer`, remedy);
     }
@@ -77,7 +76,7 @@ export function judgePaths(host: Examined, protocol: Protocol, pathsOf: PathsOf)
     if (far === 'to') return skipped(`The test of ${label} to ${namesOf(unknown, far)} was interrupted`);
     return skipped(
       unknown.length === paths.length
-        ? `Incoming ${label} can only be checked while Perl listens on the host`
+        ? `Incoming ${label} is unknown: the test's listener, which needs Perl or Python, wasn't running`
         : `${label} from ${namesOf(unknown, far)} is unknown: the partner is offline, or its agent is too old`,
     );
   });

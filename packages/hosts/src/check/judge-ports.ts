@@ -78,7 +78,14 @@ export function judgePorts(facts: Facts, services: PlannedHostView['services']):
   const problems = [
     ...inTheWay(facts, agentPorts)
       .filter(({ holder }) => !shoalUnits.includes(holder?.unit))
-      .map((socket) => problem(inUse(socket, 'The agent'), 'Stop that program, or move it to another port')),
+      .map((socket) =>
+        problem(
+          inUse(socket, 'The agent'),
+          socket.holder?.name === 'shoal-check'
+            ? 'Another check is running. Try again in a minute'
+            : 'Stop that program, or move it to another port',
+        ),
+      ),
     ...services.flatMap((service) => serviceProblems(facts, service)),
   ];
   const ports = new Set(

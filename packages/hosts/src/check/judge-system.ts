@@ -15,8 +15,8 @@ import { about } from './finding.js';
 const mebibyte = 1024 * 1024;
 /** Space for the programs, the package files and the agent's first data, MiB. */
 const neededMebibytes: Readonly<Record<string, number>> = {
-  '/usr/lib/shoal': 150,
-  '/var/cache/shoal': 100,
+  '/usr/lib/shoal': 180,
+  '/var/cache/shoal': 70,
   '/var/lib/shoal': 50,
 };
 /** The oldest C library that Shoal's Node.js runs with. It is also that of Red Hat 8. */

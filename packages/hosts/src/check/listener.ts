@@ -27,13 +27,39 @@ while (my @ready = $select->can_read) {
 }
 `;
 
+// The same for Red Hat's family, whose base system has Python instead of Perl.
+const pythonScript = `
+import select, signal, socket, sys
+signal.alarm(${scriptTimeoutMs / 1000})
+family = socket.AF_INET6 if ":" in sys.argv[1] else socket.AF_INET
+tcp, udp = socket.socket(family), socket.socket(family, socket.SOCK_DGRAM)
+tcp.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+for one in tcp, udp:
+    one.bind((sys.argv[1], ${probePort}))
+    one.setblocking(False)
+tcp.listen(64)
+print("listening", flush=True)
+while True:
+    for ready in select.select([tcp, udp, 0], [], [])[0]:
+        try:
+            if ready is tcp: tcp.accept()[0].close()
+            elif ready is udp:
+                packet, sender = udp.recvfrom(100)
+                if packet == b"${probePacket}": udp.sendto(b"ok", sender)
+            else: sys.exit()
+        except OSError: pass
+`;
+
+/** Perl exits with 2 if a module is missing, and the shell with 127 if Perl is. */
+const startScript = 'perl -e "$1" "$3" || case $? in 2 | 127) python3 -I -B -c "$2" "$3" ;; *) false ;; esac';
+
 /** Stands in for the agent on a host's gossip port. */
 export interface Listener {
   /** Resolves when the port is free again, with whether it was listening until now. */
   stop(): Promise<boolean>;
 }
 
-/** Listens on TCP and UDP at this address of the host. Undefined if it can't: no Perl, or the port is in use. */
+/** Listens on TCP and UDP at this address of the host. Undefined without Perl and Python, or if the port is in use. */
 export function listen(
   remote: Remote,
   address: string,
@@ -47,7 +73,13 @@ export function listen(
     };
     const onLine = (line: string) => line === 'listening' && resolve({ stop });
     const ended = remote
-      .run('perl -e "$@"', { args: [perlScript, address], input, onLine, signal, timeoutMs: scriptTimeoutMs })
+      .run(startScript, {
+        args: [perlScript, pythonScript, address],
+        input,
+        onLine,
+        signal,
+        timeoutMs: scriptTimeoutMs,
+      })
       .then(
         ({ code }) => code === 0 && input.writableEnded,
         () => false,

@@ -115,7 +115,7 @@ function withoutListener(path: Path): Path {
 
 /**
  * Measures the paths between a group of hosts, the controller and some nodes, in both directions. A host whose
- * gossip port is in use, or that has an enrolled agent, only probes others.
+ * gossip port is in use, or that has an enrolled or running agent, only probes others.
  * @throws ShoalError if the controller fails
  */
 export async function measurePaths(
@@ -125,7 +125,10 @@ export async function measurePaths(
   signal: AbortSignal | undefined,
 ): Promise<Path[]> {
   const free = hosts.filter(
-    ({ facts }) => facts.identity === undefined && !facts.sockets.some(({ port }) => port === probePort),
+    ({ facts }) =>
+      facts.identity === undefined &&
+      !facts.units.includes('shoal-agent') &&
+      !facts.sockets.some(({ port }) => port === probePort),
   );
   const listeners = await Promise.all(free.map(({ remote, address }) => listen(remote, address, signal)));
   const stop = () => Promise.all(listeners.map((listener) => listener?.stop()));
