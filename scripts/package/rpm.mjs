@@ -1,6 +1,6 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
 import { root } from './repository.mjs';
 import { debianFile, purgeScript, scriptlets } from './rpm-scripts.mjs';
 
@@ -63,15 +63,13 @@ function specOf(name, version, tree) {
   const [summary, ...description] = debianFile(name, 'control').split('\nDescription: ')[1].split('\n');
   const { license } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
   const paths = readdirSync(tree, { recursive: true }).sort();
-  const ownLibraries = paths.filter((path) => /\.so\.\d+$/.test(path)).map((path) => basename(path));
   return [
-    ...(ownLibraries.length === 0 ? [] : [`%global __requires_exclude ^(${ownLibraries.join('|')})`]),
     `Name: ${name}`,
     `Version: ${version}`,
     'Release: 1',
     `Summary: ${summary}`,
     `License: ${license}`,
-    'AutoProv: no',
+    '%global __provides_exclude_from ^/usr/',
     ...(name === 'shoal' ? [] : [`Requires: shoal >= ${version}, systemd, findutils`]),
     ...(name === 'shoal' ? [] : ['Requires(post): systemd, coreutils, grep']),
     ...(name === 'shoal-controller' ? ['Requires(post): shadow-utils'] : []),

@@ -48,9 +48,10 @@ process: { unit: tool.service }
 });
 
 async function apply(services: object) {
-  const spec = JSON.stringify({ cluster: 'lab', services });
-  const { code, stdout, stderr } = await cluster.apply(spec, 'test', { check: false });
-  return { code, text: `${stdout}${stderr}`.replace(/\s+/g, ' ') };
+  await controller.write('/root/cluster.yaml', JSON.stringify({ cluster: 'shoal', services }));
+  const command = 'shoal apply /root/cluster.yaml --yes --reason test > /root/applied 2>&1';
+  const { code } = await controller.exec(command, { ...slow, check: false });
+  return { code, text: (await controller.read('/root/applied')).replace(/\s+/g, ' ') };
 }
 const service = (blueprint: string, params: object) => ({ blueprint, nodes: 'all', params });
 const tool = (params: object) => apply({ tool: service('tool', params) });
@@ -83,13 +84,8 @@ t.test("the controller's package starts it, keeps an edited configuration, and c
 });
 
 t.test('a controller on Debian adds the host', async (t) => {
-  await sh('dnf -y install ./shoal-[0-9]*.rpm ./shoal-agent*.rpm'); //TMP
-  await host.write(
-    '/etc/shoal/agent.yaml',
-    `cluster:\n  controller: controller:9898\n  token: ${(await cluster.shoal(['token', 'create'])).stdout}`,
-    0o600,
-  ); //TMP
-  await sh('systemctl enable --now shoal-agent; sleep 10'); //TMP
+  await controller.exec(`cd /opt/shoal-rpms\n${procedure('Install', {}, 'systems.md')('package add')}`, slow);
+  await cluster.shoal(['host', 'add', 'el', '--ssh', 'ops@el'], slow);
   t.match(await cluster.ask<NodeView[]>('node', 'ls'), [{ connected: true, facts: { osFamily: 'redhat' } }]);
 });
 
@@ -102,8 +98,11 @@ t.test('a package step installs and changes versions, and is undone with its dep
 
   await sh("systemd-run sh -c 'echo $$$$ > /var/lib/dnf/rpmdb_lock.pid; exec sleep 600'");
   const waiting = tool({ version: '1:1.0-1.el9' });
-  await sh('sleep 6; kill $(cat /var/lib/dnf/rpmdb_lock.pid)');
-  t.comment(JSON.stringify(await waiting), await sh('journalctl -u shoal-agent | grep "in use" || true'));
+  const isReported = async () =>
+    /dnf is in use by sleep \(process \d+\)/.test(await controller.read('/root/applied'));
+  await lab.waitFor(isReported, { what: "the report of dnf's lock", timeoutMs: 120_000 });
+  await sh('kill $(cat /var/lib/dnf/rpmdb_lock.pid)');
+  t.match(await waiting, { code: 0 }, 'it waits for another dnf');
   t.equal(await versions('tool*'), '1.0 1.0');
 
   await failing('2.0');
