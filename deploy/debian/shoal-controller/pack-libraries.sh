@@ -1,7 +1,8 @@
 #!/bin/sh
 # Packs this host's libatomic1 for new hosts without a package source. Node.js needs it, and a minimal system lacks it.
 set -e
-command -v dpkg-deb >/dev/null || exit 0
+# The .rpm packages have no keep-package.sh.
+[ -e /usr/lib/shoal/keep-package.sh ] || exit 0
 umask 022
 . /etc/os-release
 libraries=/var/lib/shoal/libraries
