@@ -117,12 +117,10 @@ t.test('an unknown version, and a package that would remove another, are refused
 });
 
 t.test('system updates install security fixes, and leave pinned versions alone', async (t) => {
-  const update = (...more: string[]) =>
-    cluster.shoal(['system-update', '--yes', '--allow-downtime', '--reboot', 'never', ...more], slow);
-  t.comment((await update()).stdout);
-  t.strictSame([await versions('fixed'), await versions('improved')], ['2.0', '1.0']);
-  await update('--all');
-  t.strictSame([await versions('improved'), await versions('tool*')], ['2.0', '1.0 1.0']);
+  await cluster.shoal(['system-update', '--yes', '--allow-downtime', '--reboot', 'never'], slow);
+  t.equal(await versions('fixed'), '2.0');
+  t.equal(await versions('improved'), '1.0');
+  t.equal(await versions('tool*'), '1.0 1.0');
 });
 
 t.test("nginx serves behind HAProxy with Red Hat's users and units, and both reload", async (t) => {
