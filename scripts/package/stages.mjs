@@ -1,5 +1,5 @@
 // What goes where in each package. Each stage fills a directory tree and returns it with the package's name.
-import { spawnSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { bundle } from './bundle.mjs';
@@ -16,6 +16,8 @@ export async function stageCommand({ directory, version, licenseKeys }) {
   const runtime = packagedNode();
   const node = join(runtime, 'bin/node');
   copy(node, `${library}/node`, 0o755);
+  // Debug symbols are a fifth of what each host has to unpack.
+  execFileSync('strip', [join(tree, library, 'node')]);
   put('usr/bin/shoal', readFileSync(join(root, 'deploy/debian/shoal/shoal.sh')), 0o755);
   const inside = await bundle({
     entry: 'packages/cli/dist/main.js',
