@@ -5,7 +5,7 @@ import { until } from '@shoal/common/testing/until';
 import t from 'tap';
 import type { RunningController } from './controller.js';
 import { admin, agents, apply, blueprint, ended, fixture, specOf, start } from './controller.test.support.js';
-import type { FakeAgent } from './link/fake-agent.test.support.js';
+import { enroll, FakeAgent } from './link/fake-agent.test.support.js';
 import type { RolloutRequest } from './rollout/driver.js';
 
 const rolloutOf = (strategy: string): string => `rollout: ${strategy}\n`;
@@ -154,4 +154,23 @@ t.test('a node that was offline is shown as succeeded once it has caught up', as
   await b.connect();
   await ended(controller, 2);
   t.same(await statuses(controller), ['a succeeded', 'b succeeded']);
+});
+
+t.test('a node that joined after the rollout and failed can be retried', async (t) => {
+  const controller = await start(t, fixture(t));
+  const { driver, nodes, tokens } = controller.parts;
+  await agents(t, controller, ['a']);
+  await apply(controller, specOf('one'));
+  await ended(controller, 1);
+  const { token } = await tokens.create({ ttlMs: 60_000, uses: 1, createdBy: 'ann' });
+  const b = new FakeAgent(controller.addresses.grpc, await enroll(controller.addresses.grpc, token, 'b'));
+  t.teardown(() => b.close());
+  b.behavior = 'fail';
+  await b.connect();
+  await until('b has failed', () => nodes.view('b').status === 'failed');
+  b.behavior = 'converge';
+  t.same([await driver.retryNode('a'), await driver.retryNode('b')], [false, true]);
+  t.not(nodes.view('b').status, 'failed');
+  await until('b is up to date', () => nodes.view('b').status === 'ok');
+  t.equal(await driver.retryNode('b'), false);
 });

@@ -114,6 +114,17 @@ export const clusterOperations: Rows<ClusterOperations> = {
     audit: { input: drainOf },
     run: ({ name, service }, { parts }) => parts.nodeChanges.undrain(name, service),
   },
+  'node.retry': {
+    name: 'node.retry',
+    summary: 'Let a new node try again to set up its services',
+    role: 'admin',
+    stream: false,
+    http: { method: 'POST', path: '/nodes/:name/retry' },
+    audit: { input: ({ name }) => ({ name }) },
+    run: async ({ name }, { parts }) => ({
+      retried: await parts.driver.retryNode(parts.nodes.view(name).name),
+    }),
+  },
   'node.remove': {
     name: 'node.remove',
     summary: 'Remove a node from the cluster',

@@ -250,6 +250,7 @@ function fakeChanges(
       list: async () => [rollout],
     },
     driver: {
+      retryNode: async () => false,
       request: async (request, actor) => {
         note('driver.request', { request, actor });
         return rollout;

@@ -81,7 +81,7 @@ export interface OperationParts {
   readonly people: Pick<People, keyof People>;
   readonly account: Pick<Account, keyof Account>;
   readonly recovery: Pick<Recovery, 'view' | 'decide'>;
-  readonly driver: Pick<RolloutDriver, 'request'>;
+  readonly driver: Pick<RolloutDriver, 'request' | 'retryNode'>;
   readonly systemUpdates: Pick<SystemUpdates, 'check' | 'plan' | 'start'>;
   readonly maintenance: Pick<Maintenance, 'get' | 'abort'>;
   /** Absent: traffic isn't stored. */

@@ -130,6 +130,10 @@ function rolloutParts(
       },
     },
     driver: {
+      retryNode(node) {
+        reach.checkChange(node, undefined);
+        return driver.retryNode(node);
+      },
       request: async (request, actor) =>
         scopedRollout(await driver.request(request, actor, check), reach, true),
     },

@@ -18,6 +18,7 @@ import { keepTime } from './clock.js';
 import { adoptions, proofs } from './keep-targets.js';
 import { advance, nextDeadline, resumeAfterStart } from './machine.js';
 import { applyRequest } from './requests.js';
+import { retryNode } from './retry-node.js';
 import { noRollout, type Rollouts } from './rollouts.js';
 import type { ClockReading, Observation, RolloutState } from './state.js';
 import { hasLateNodes, rolloutView } from './view.js';
@@ -134,6 +135,11 @@ export class RolloutDriver {
       this.#wakeUp.now();
       return rolloutView(next.state);
     });
+  }
+
+  /** See `retryNode`. */
+  retryNode(name: string): Promise<boolean> {
+    return retryNode(name, this.#parts, () => this.#stopped);
   }
 
   async #notNewest(revision: number, newest: number): Promise<ShoalError> {

@@ -5,7 +5,7 @@ import { installPackages } from './install-packages.js';
 import { Join } from './join.js';
 import type { NodeWatch } from './node-watch.js';
 import type { AddCluster } from './options.js';
-import { waitForServices } from './serve.js';
+import { retryServices, waitForServices } from './serve.js';
 
 /** What the hosts of an addition share. */
 export interface Shared {
@@ -28,8 +28,9 @@ export async function addHost(
   try {
     job.signal.throwIfAborted();
     const isChanged = await setUp(job, passed(job, check), shared);
+    const isRetried = await retryServices(job, shared.cluster, shared.nodes);
     const message = await waitForServices(job, shared.cluster, shared.nodes);
-    return { outcome: isChanged ? 'added' : 'unchanged', message };
+    return { outcome: isChanged || isRetried ? 'added' : 'unchanged', message };
   } catch (thrown) {
     if (job.signal.aborted) return { outcome: 'interrupted', message: 'add it again to continue' };
     const { message, reason, hint } = ShoalError.from(thrown);

@@ -43,9 +43,13 @@ const installDeb = `
   done
   if [ -n "$missing" ]; then
     apt-get --quiet update
-    apt-get --quiet --yes --no-remove --option=Dpkg::Use-Pty=0 install $missing || return 1
+    apt-get --quiet --yes --no-remove --option=Dpkg::Use-Pty=0 --mark-auto install $missing || return 1
   fi
-  dpkg --force-confdef --force-confold --refuse-downgrade --install "$@"`;
+  dpkg --force-confdef --force-confold --refuse-downgrade --install "$@" || return 1
+  # So that libraries are removed together with Shoal.
+  for file; do
+    case $file in ./shoal*) ;; *) apt-mark auto "$(dpkg-deb --field "$file" Package)" > /dev/null || true ;; esac
+  done`;
 
 /** The host's sources are only used for a missing dependency. dnf waits for its lock, and reports that. */
 const installRpm = `

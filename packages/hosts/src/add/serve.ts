@@ -6,6 +6,13 @@ import type { AddCluster } from './options.js';
 /** Health is unknown briefly after the agent's start, and forever without a health check. */
 const triesForHealth = 5;
 
+/** Lets a node try again whose services failed when it was added before. Resolves with whether it does. */
+export async function retryServices(job: HostJob, cluster: AddCluster, nodes: NodeWatch): Promise<boolean> {
+  if (!(await nodes.find(job))?.failed) return false;
+  const { retried } = await job.ask(() => cluster.call('node.retry', { name: job.target.name }));
+  return retried;
+}
+
 /** The step `serve`: waits until the controller sees the node up to date and healthy. Returns what it serves. */
 export async function waitForServices(job: HostJob, cluster: AddCluster, nodes: NodeWatch): Promise<string> {
   job.report('serve', 'running');
@@ -34,7 +41,7 @@ function obstacleOf(node: NodeView, hasSpec: boolean): NotYet | undefined {
     const { service, step, message } = node.failed.failure;
     const where = service === '' ? `Step ${step}` : `Step ${step} of service ${service}`;
     throw new ShoalError('host-service-failed', `${where} failed: ${message}`, {
-      hint: 'The host has joined. Fix the cause, then apply the spec again: shoal apply',
+      hint: 'The host has joined. Fix the cause, then add it again. If a later rollout failed on it: shoal rollout retry',
     });
   }
   const sick = node.services.find(({ health, process }) => health === 'unhealthy' || process === 'failed');

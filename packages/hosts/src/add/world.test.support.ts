@@ -168,6 +168,8 @@ export class World {
         this.tokens.push({ id: next, state: 'active' });
         return { id: next, token: `secret-${next}` };
       }
+      case 'node.retry':
+        return { retried: false };
       case 'token.list':
         return { tokens: this.tokens };
       case 'token.revoke':

@@ -36,6 +36,8 @@ export interface ClusterOperations {
    */
   'node.drain': { input: DrainInput; output: NodeView };
   'node.undrain': { input: DrainInput; output: NodeView };
+  /** Does nothing unless the node failed, and joined after the newest rollout. For others, use `rollout.retry`. */
+  'node.retry': { input: { name: Name }; output: { retried: boolean } };
   /**
    * The node's certificate is revoked; its services keep running. The node knows the gossip keys, so they are
    * rotated, unless `keepGossipKey` or the configuration (`gossip.rotateOnRemoval`) says otherwise.

@@ -3846,6 +3846,22 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
     },
     output: { $ref: '#/components/schemas/Node' },
   },
+  'node.retry': {
+    description:
+      'Does nothing unless the node failed, and joined after the newest rollout. For others, use `rollout.retry`.',
+    input: {
+      type: 'object',
+      properties: { name: { type: 'string', minLength: 1, maxLength: 200 } },
+      required: ['name'],
+      additionalProperties: false,
+    },
+    output: {
+      type: 'object',
+      properties: { retried: { type: 'boolean' } },
+      required: ['retried'],
+      additionalProperties: false,
+    },
+  },
   'node.remove': {
     description:
       "The node's certificate is revoked; its services keep running. The node knows the gossip keys, so they are rotated, unless `keepGossipKey` or the configuration (`gossip.rotateOnRemoval`) says otherwise.",
