@@ -21,7 +21,7 @@ export interface JoinSettings {
 export class AgentConfig {
   readonly #document: Document;
 
-  /** @throws ShoalError `host-step-failed` unless the text is empty or a YAML mapping */
+  /** @throws ShoalError `host-setup-failed` unless the text is empty or a YAML mapping */
   constructor(text: string) {
     const document: Document = parseDocument(text);
     const [error] = document.errors;
@@ -29,7 +29,7 @@ export class AgentConfig {
     if (error !== undefined || !(isEmpty || isMap(document.contents))) {
       // The parser's message quotes the file, which may hold a token.
       const line = error?.linePos?.[0].line ?? 1;
-      throw new ShoalError('host-step-failed', `${configPath} is invalid in line ${line}`, {
+      throw new ShoalError('host-setup-failed', `${configPath} is invalid in line ${line}`, {
         hint: 'Correct or delete the file, then add the host again.',
       });
     }

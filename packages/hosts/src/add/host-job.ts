@@ -73,7 +73,7 @@ export class HostJob {
     }
     const first = lines.findIndex((line) => /^(E:|Error|dpkg.*error)/.test(line));
     const cause = first < 0 ? lines.slice(-3) : lines.slice(first, first + 3);
-    throw new ShoalError('host-step-failed', cause.join(' '), {
+    throw new ShoalError('host-setup-failed', cause.join(' '), {
       hint: 'Fix this on the host, then add it again.',
     });
   }

@@ -16,7 +16,7 @@ export const hostReasons = {
   'host-add-interrupted': 'unavailable',
   'host-check-failed': 'step_failed',
   'host-disk-full': 'resource_exhausted',
-  'host-step-failed': 'step_failed',
+  'host-setup-failed': 'step_failed',
   'host-join-failed': 'step_failed',
   'host-service-failed': 'step_failed',
   'host-wait-timeout': 'deadline_exceeded',
