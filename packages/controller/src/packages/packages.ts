@@ -53,7 +53,8 @@ export class Packages {
 
   /** A package's bytes. The receiver must verify the checksum. Throws `package-missing`. */
   async *read(sha256: string, start = 0): AsyncIterable<Buffer> {
-    const found = (await this.#catalog.all()).find(({ view }) => view.sha256 === sha256);
+    // Several platforms can have the same file. The newest copy counts, so that adding it again repairs it.
+    const found = (await this.#catalog.all()).findLast(({ view }) => view.sha256 === sha256);
     if (found === undefined) {
       throw new ShoalError('package-missing', 'The controller has no package with this checksum', {
         hint: 'To list its packages: shoal package ls',
