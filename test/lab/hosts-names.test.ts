@@ -47,6 +47,11 @@ t.teardown(async () => {
 const waitFor = (what: string, holds: () => Promise<boolean>) =>
   cluster.lab.waitFor(holds, { what, timeoutMs: 90_000 });
 const otherAddress = (last: number) => web1.address.replace(/\d+$/, String(last));
+const hasLogs = (node: string) =>
+  waitFor(
+    `logs of ${node}`,
+    async () => (await cluster.shoal(['logs', '--node', node, '-n', '1'])).stdout !== '',
+  );
 const rolledOut = () =>
   waitFor(
     'the rollout',
@@ -95,7 +100,7 @@ async function underTraffic(t: Test, change: () => Promise<void>): Promise<void>
     await change();
   } finally {
     const report = await load.stop();
-    t.comment(describeLoad(report).replaceAll('\n', '\n# '));
+    t.comment(describeLoad(report));
     t.ok(report.requests > 0);
     t.equal(report.standardFailures, 0, 'no request failed');
   }
@@ -105,6 +110,7 @@ async function underTraffic(t: Test, change: () => Promise<void>): Promise<void>
 t.test('a server and its load balancer are renamed under traffic', async (t) => {
   await resolves(lb, 'web1', web1.address);
   await underTraffic(t, async () => {
+    await hasLogs('web1');
     await timed(t, procedure('Rename a node', {}, 'networks.md')('rename'));
     await rolledOut();
     await timed(t, 'shoal node rename lb1 edge');
@@ -112,11 +118,7 @@ t.test('a server and its load balancer are renamed under traffic', async (t) => 
   });
   await resolves(lb, 'shop-1', web1.address);
   await resolves(lb, 'web1', '');
-  for (const node of ['web1', 'shop-1'])
-    await waitFor(
-      `logs of ${node}`,
-      async () => (await cluster.shoal(['logs', '--node', node, '-n', '1'])).stdout !== '',
-    );
+  for (const node of ['web1', 'shop-1']) await hasLogs(node);
 });
 
 t.test('a server is readdressed under traffic, unless the address is unusable', async (t) => {
