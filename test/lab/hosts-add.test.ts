@@ -37,7 +37,6 @@ await t.test(`one command until ${count} bare hosts serve`, async (t) => {
   const { code, stdout, stderr } = await controller.exec(command, long);
   seconds = (performance.now() - began) / 1000;
   if (!t.equal(code, 0, 'it succeeds')) t.comment(stdout, stderr, await cluster.journals());
-  t.comment(stdout.match(/^web-1 .*$/gm)?.join('\n'));
   for (const { name, address } of hosts)
     t.match(await lab.fetch(`http://${address}/`), { status: 200, body: 'hello' }, name);
   t.match(stdout, /^web-1 +install +\| Setting up shoal-agent/m, "with dpkg's output");

@@ -16,7 +16,6 @@ async function add(words: string): Promise<{ code: number; output: string }> {
   const script = `echo $$ > /root/pid; exec shoal host add --user ops --timeout 3m ${words} > /root/output 2>&1`;
   const { code } = await controller.exec(script, { timeoutMs: 400_000, check: false });
   const output = (await controller.exec('cat /root/output && rm /root/output')).stdout;
-  t.comment(output.match(/^\S+ .*(waiting|failed|added|interrupted)\b.*$/gm)?.join('\n') ?? output);
   return { code, output };
 }
 
@@ -111,7 +110,7 @@ await t.test(
     t.equal(await Promise.race([web.shutsDownToReboot(), adding]), true);
     await web.boot();
     const { code, output } = await adding;
-    if (!t.equal(code, 0)) t.comment(await cluster.journals());
+    if (!t.equal(code, 0)) t.comment(output, await cluster.journals());
     t.match(output, /copy +skipped[\s\S]*connection was lost[\s\S]*Setting up slow/);
     t.match(await lab.fetch(`http://${web.address}/`), { body: 'hello' });
     t.equal((await web.exec('dpkg --audit; find /var/cache -name "shoal*"')).stdout, '');
