@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { mkdir, rename, rm, stat, symlink } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { listed, syncDirectory } from '@shoal/common';
+import { restoreLabels } from '../../host/selinux.js';
 import { StepError } from '../../host/step-error.js';
 import { ConfigFiles } from '../adopt/config-files.js';
 import { carriedPaths, describeChange, type FileChange, fileChanges } from '../adopt/file-changes.js';
@@ -51,6 +52,7 @@ export const adoptedHandler: StepHandler<RenderedAdopted, AdoptedUndo> = {
         await mkdir(dirname(path), { recursive: true, mode: 0o755 });
         await stage(wanted, stagedPath(path));
         await rename(stagedPath(path), path);
+        await restoreLabels([path], context.run);
       }
       await syncDirectory(dirname(path));
     }
