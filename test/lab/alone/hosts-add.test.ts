@@ -1,9 +1,9 @@
 import type { NodeView, TokenView } from '@shoal/common';
 import t from 'tap';
-import { setUpWithAnsible } from './ansible-setup.js';
-import { createCluster } from './cluster.js';
-import { procedure } from './procedure.js';
-import { createOperator, enableSsh, trustHosts } from './ssh.js';
+import { setUpWithAnsible } from '../ansible-setup.js';
+import { createCluster } from '../cluster.js';
+import { procedure } from '../procedure.js';
+import { createOperator, enableSsh, trustHosts } from '../ssh.js';
 
 const count = Number(process.env['SHOAL_LAB_NODES'] ?? 10);
 const named = (prefix: string): string[] => Array.from({ length: count }, (_, n) => `${prefix}-${n + 1}`);
