@@ -58,7 +58,7 @@ export function wordOf(step: Wanted): string {
 export async function simulate(step: Wanted, ask: RunCommand): Promise<AptResult> {
   const lines: string[] = [];
   const onLine = (line: string) => lines.push(line);
-  const command = ['apt-get', 'install', '--simulate', ...aptOptions, wordOf(step)];
+  const command = ['apt-get', 'install', '--simulate', '--allow-downgrades', ...aptOptions, wordOf(step)];
   return { ...(await ask(command, { timeoutMs: askTimeoutMs, environment: aptEnvironment, onLine })), lines };
 }
 

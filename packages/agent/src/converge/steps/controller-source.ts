@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { diskError, privateAptOption, setUpPrivateApt, writeFileAtomic } from '@shoal/common';
+import { diskError, listed, privateAptOption, setUpPrivateApt, writeFileAtomic } from '@shoal/common';
 import { type RunCommand, wrapping } from '../../host/command.js';
 import { PassingError } from '../../host/step-error.js';
 import type { RenderedPackage } from '../render/rendered.js';
@@ -80,17 +80,44 @@ async function download(
     );
     return 'host';
   }
-  const planned = new Set(
-    lines.map((line) => /^Inst (\S+) (?:\[\S+\] )?\((\S+)/.exec(line)?.slice(1).join('=')),
-  );
-  const needed = offered.filter((one) => planned.has(wordOf(one)));
+  const planned = plannedVersions(lines);
+  const needed = offered.filter((one) => planned.get(one.name) === one.version);
   for (const [index, one] of needed.entries()) {
     context.output(
       `downloading ${one.name} ${one.version} from the controller (${index + 1} of ${needed.length})`,
     );
     await packages.download(one, join(directory, fileOf(one)), context.signal);
   }
+  await warnIfOutdated(step, needed, context);
   return 'controller';
+}
+
+/** By name, from lines such as `Inst nginx [1.18] (1.22 Debian [amd64])`. */
+function plannedVersions(lines: readonly string[]): Map<string, string> {
+  const found = lines.join('\n').matchAll(/^Inst (\S+) (?:\[\S+\] )?\((\S+)/gm);
+  return new Map([...found].map(([, name = '', version = '']) => [name, version]));
+}
+
+/** Uses the lists that the host already has, because its sources may be unreachable. */
+async function warnIfOutdated(
+  step: RenderedPackage,
+  needed: readonly Offered[],
+  context: StepContext,
+): Promise<void> {
+  const own = plannedVersions((await simulate(step, context.ask)).lines);
+  const newer: string[] = [];
+  for (const { name, version } of needed) {
+    const other = own.get(name) ?? version;
+    if (other === version) continue;
+    const { code } = await context.ask(['dpkg', '--compare-versions', other, 'gt', version], {
+      timeoutMs: 60_000,
+    });
+    if (code === 0) newer.push(wordOf({ name, version: other }));
+  }
+  if (newer.length === 0) return;
+  context.output(
+    `warning: this host's apt sources have newer packages: ${listed(newer, 3)}. The controller's may lack security fixes. Run "shoal system-update", and "shoal package fetch" on the controller's host`,
+  );
 }
 
 function fileOf({ name, sha256 }: Offered): string {
