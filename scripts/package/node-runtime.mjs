@@ -1,4 +1,4 @@
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -20,6 +20,14 @@ export function packagedNode() {
   const expected = integrity[process.arch];
   if (expected === undefined) throw new Error(`no Node.js is pinned for the architecture "${process.arch}"`);
   return fetchNode(packagedVersion, expected);
+}
+
+/** Removes debug symbols if it can: they are a fifth of what each host has to unpack. */
+export function stripSymbols(program) {
+  if (spawnSync('strip', [program]).status === 0) return;
+  console.warn(
+    `warning: Node.js keeps its debug symbols: for smaller packages, install "binutils" for ${process.arch}`,
+  );
 }
 
 /**

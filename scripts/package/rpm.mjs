@@ -18,7 +18,8 @@ export function hasRpmbuild() {
 export function buildRpm({ name, tree, version, date, out }) {
   adapt(name, tree, out);
   const rpmVersion = version.replaceAll('-', '_');
-  const file = `${name}-${rpmVersion}-1.${architectures[process.arch]}.rpm`;
+  const architecture = architectures[process.arch];
+  const file = `${name}-${rpmVersion}-1.${architecture}.rpm`;
   writeFileSync(`${tree}.spec`, specOf(name, rpmVersion, tree));
   const macros = {
     _topdir: `${tree}.work`,
@@ -36,7 +37,7 @@ export function buildRpm({ name, tree, version, date, out }) {
     clamp_mtime_to_source_date_epoch: 1,
   };
   const defines = Object.entries(macros).map(([macro, value]) => `--define=${macro} ${value}`);
-  execFileSync('rpmbuild', ['-bb', '--quiet', ...defines, `${tree}.spec`], {
+  execFileSync('rpmbuild', ['-bb', '--quiet', `--target=${architecture}`, ...defines, `${tree}.spec`], {
     stdio: ['ignore', 'ignore', 'inherit'],
     env: { ...process.env, SOURCE_DATE_EPOCH: String(date) },
   });
@@ -72,7 +73,7 @@ function specOf(name, version, tree) {
     '%global __provides_exclude_from ^/usr/',
     ...(name === 'shoal' ? [] : [`Requires: shoal >= ${version}, systemd, findutils`]),
     ...(name === 'shoal' ? [] : ['Requires(post): systemd, coreutils, grep']),
-    ...(name === 'shoal-controller' ? ['Requires(post): shadow-utils'] : []),
+    ...(name === 'shoal-controller' ? ['Requires(post): shadow-utils', 'Recommends: openssh-clients'] : []),
     '%description',
     ...description.map((line) => line.replace(/^ \.?/, '')),
     '%install',

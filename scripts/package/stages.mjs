@@ -1,10 +1,10 @@
 // What goes where in each package. Each stage fills a directory tree and returns it with the package's name.
-import { execFileSync, spawnSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { bundle } from './bundle.mjs';
 import { copyModule } from './native.mjs';
-import { packagedNode } from './node-runtime.mjs';
+import { packagedNode, stripSymbols } from './node-runtime.mjs';
 import { nodeNotice, notices } from './notices.mjs';
 import { root } from './repository.mjs';
 
@@ -16,8 +16,7 @@ export async function stageCommand({ directory, version, licenseKeys }) {
   const runtime = packagedNode();
   const node = join(runtime, 'bin/node');
   copy(node, `${library}/node`, 0o755);
-  // Debug symbols are a fifth of what each host has to unpack.
-  execFileSync('strip', [join(tree, library, 'node')]);
+  stripSymbols(join(tree, library, 'node'));
   put('usr/bin/shoal', readFileSync(join(root, 'deploy/debian/shoal/shoal.sh')), 0o755);
   const inside = await bundle({
     entry: 'packages/cli/dist/main.js',
