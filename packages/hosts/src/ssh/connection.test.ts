@@ -1,8 +1,9 @@
 import { createHash, randomBytes } from 'node:crypto';
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { type Test, t } from 'tap';
+import { needs } from './scripts.test.support.js';
 import { Ssh, type SshOptions } from './ssh.js';
 import { needsSshd, type SshdOptions, startSshd } from './sshd.test.support.js';
 
@@ -16,7 +17,7 @@ async function host(t: Test, server: SshdOptions = {}, client: SshOptions = {}) 
 const odd = ['', ' a  b ', `it's "$HOME" \`id\` \\n \\ ! *`, 'two\nlines\r\n\n', '-n', 'Łódź ā 東京'];
 
 for (const shell of ['sh', 'bash', 'tcsh', 'fish', 'zsh']) {
-  const skip = needsSshd.skip || (!existsSync(`/bin/${shell}`) && `needs ${shell}`);
+  const skip = needsSshd.skip || needs(`/bin/${shell}`).skip;
   t.test(
     `arguments and output are exact behind banners and the login shell ${shell}`,
     { skip },

@@ -1,16 +1,15 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { accessSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { hostKeyOf } from './host-key.js';
+import { needs } from './scripts.test.support.js';
 import type { Target } from './target.js';
 
-/** Options for tests that start an sshd: they are skipped where it isn't installed. */
-export const needsSshd: { skip: string | false } = {
-  skip: !existsSync('/usr/sbin/sshd') && 'needs the package openssh-server',
-};
+/** Options for tests that start an sshd. */
+export const needsSshd: { skip: string | false } = needs('/usr/sbin/sshd');
 
 /** An sshd on loopback. Its scripts run on this machine as the current user, so they must be harmless. */
 export interface Sshd {
@@ -42,6 +41,7 @@ export async function startSshd(
   t: { teardown(end: () => void): void },
   options: SshdOptions = {},
 ): Promise<Sshd> {
+  accessSync('/usr/sbin/sshd');
   const directory = mkdtempSync(join(tmpdir(), 'shoal-sshd-'));
   writeFiles(directory, options);
   const sockets: Socket[] = [];
