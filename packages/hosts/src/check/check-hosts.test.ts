@@ -68,6 +68,19 @@ t.test('a running nginx is a problem only if a planned service would replace it'
   t.match(await world.check(1, { ignore: ['ports'] }), [{ ready: true }]);
 });
 
+t.test('a stopped nginx with its own configuration is not replaced either', async (t) => {
+  const world = worldWith({
+    facts: { h1: 'configured /etc/nginx/nginx.conf', h2: 'configured /etc/haproxy/haproxy.cfg' },
+  });
+  t.same(lines(await world.check(2)), []);
+  world.planned = { services: [{ name: 'web', units: ['nginx'], ports: [] }] };
+  const checks = await world.check(2);
+  t.same(lines(checks), [
+    'h1 problem: nginx is stopped, and service "web" would replace its configuration: /etc/nginx/nginx.conf',
+  ]);
+  t.match(JSON.stringify(checks), 'shoal host add --ignore ports', 'the console has no such flag');
+});
+
 t.test('the eleventh host needs a license, and a failed host takes no place', async (t) => {
   t.same(lines(await worldWith({ room: 10 }).check(11)), [
     'h11 problem: It would exceed the limit of the free tier: 10 nodes',

@@ -1,3 +1,24 @@
+import { settingsScript } from './settings-script.js';
+
+/** The part of `factsScript` that reads the files of the agent, and of programs that a service could replace. */
+export const configurationScript: string = String.raw`
+${settingsScript}
+sed -n -E 's/^  "(clusterId|clusterName|node)": "(.*)",?$/identity-\1 \2/p' "$data/identity.json"
+[ -e "$data/enrolling.json" ] && echo "enrolling yes"
+grep -q '^[^#]*advertise *:' /etc/shoal/agent.yaml && echo "advertises yes"
+
+if dpkg --version > /dev/null; then
+  sum=md5sum packaged=$(dpkg-query --status nginx nginx-common haproxy krakend)
+else
+  sum=sha256sum packaged=$(rpm --query --dump nginx nginx-core haproxy krakend)
+fi
+$sum /etc/nginx/nginx.conf /etc/nginx/conf.d/*.conf /etc/nginx/sites-enabled/* \
+  /etc/haproxy/haproxy.cfg /etc/haproxy/conf.d/*.cfg /etc/krakend/krakend.json |
+  while read -r checksum file; do
+    case $packaged in *"$checksum"*) ;; *) echo "configured $file" ;; esac
+  done
+`;
+
 /** Prints a `Report` about a host, and writes nothing. Of the node's identity it prints only names. */
 export const factsScript: string = String.raw`
 echo "time $(date +%s)"
@@ -22,11 +43,7 @@ for wanted in /usr/lib/shoal /var/cache/shoal /var/lib/shoal /etc/shoal; do
   echo "disk $wanted $(stat -L -c '%d' $path) $mode $(stat -f -c '%S %b %a %c %d' $path) $(stat -L -c %m $path)"
 done
 
-agent=/var/lib/shoal/agent
-sed -n -E 's/^  "(clusterId|clusterName|node)": "(.*)",?$/identity-\1 \2/p' $agent/identity.json
-[ -e $agent/enrolling.json ] && echo "enrolling yes"
-grep -q '^[^#]*advertise *:' /etc/shoal/agent.yaml && echo "advertises yes"
-
+${configurationScript}
 # The kernel lists listening TCP sockets first, so the connections of a busy host aren't read.
 sockets=$(
   for file in /proc/net/tcp /proc/net/tcp6; do awk 'NR > 1 { if ($4 != "0A") exit; print "tcp", $0 }' $file; done

@@ -38,6 +38,8 @@ export interface Facts {
   readonly isTmpNoexec: boolean;
   /** Active services, without the suffix. */
   readonly units: readonly string[];
+  /** Configuration files of nginx, HAProxy and KrakenD that were edited or added. */
+  readonly configured: readonly string[];
   readonly firewall: 'firewalld' | 'ufw' | 'other';
   readonly disks: readonly Disk[];
   readonly identity:
@@ -101,6 +103,7 @@ export function parseFacts(output: string): Facts {
     addresses: report.all('address'),
     isTmpNoexec: report.one('tmp').split(',').includes('noexec'),
     units,
+    configured: report.all('configured'),
     firewall: units.includes('firewalld') ? 'firewalld' : is('ufw') ? 'ufw' : 'other',
     disks: disksOf(report),
     identity:

@@ -1,6 +1,7 @@
 import {
   addressesOverlap,
   type HostFinding,
+  listed,
   type NeededPortView,
   type PlannedHostView,
   probePort,
@@ -18,6 +19,8 @@ const agentPorts: readonly NeededPortView[] = [
 ];
 /** An agent on a controller's host is given another port. */
 const shoalUnits: readonly unknown[] = ['shoal-agent', 'shoal-controller'];
+const replace =
+  'To replace it, stop it and move its own configuration files away, or run: shoal host add --ignore ports NAME';
 const adopt =
   'To keep it, leave this host out of the service\'s "nodes" in the spec, add the host, then run: shoal host adopt NAME';
 
@@ -57,9 +60,17 @@ function serviceProblems(
     ...running.map((unit) =>
       problem(
         `${unit} already runs here, and service "${name}" would replace its configuration`,
-        remedy(unit, 'To replace it, stop it first or use --ignore ports'),
+        remedy(unit, replace),
       ),
     ),
+    ...units.flatMap((unit) => {
+      const files = facts.configured.filter((file) => file.startsWith(`/etc/${unit}/`));
+      if (running.includes(unit) || files.length === 0) return [];
+      return problem(
+        `${unit} is stopped, and service "${name}" would replace its configuration: ${listed(files, 3)}`,
+        `To replace it, move these files away, or copy them and run: shoal host add --ignore ports NAME. To keep it, leave this host out of the service's "nodes" in the spec`,
+      );
+    }),
     ...inTheWay(facts, ports)
       .filter(({ holder }) => !running.includes(holder?.unit ?? ''))
       .map((socket) =>

@@ -1,3 +1,5 @@
+import { settingsScript } from '../check/settings-script.js';
+
 /** Defines `$format`, `has PACKAGE` (also if only its configuration is left), and `has_controller`. */
 const prelude = `
 format=deb
@@ -11,9 +13,8 @@ has_controller() { has shoal-controller || [ -d /var/lib/shoal/controller ]; }
 
 /** Prints `KEY VALUE` lines, and changes nothing. The identity's keys stay on the host. `$1`: services will be stopped. */
 export const surveyScript: string = `${prelude}
-setting() { sed -n -E "s/^$1: *[\\"']?([^\\"'#]*[^\\"'#[:space:]]).*/\\1/p" /etc/shoal/agent.yaml 2> /dev/null; }
-data=$(setting dataDir)
-echo "dataDir \${data:=/var/lib/shoal/agent}"
+${settingsScript}
+echo "dataDir $data"
 echo "supervisor $(setting supervisor)"
 for file in identity.json identity.json.left enrolling.json removed.json; do
   [ -e "$data/$file" ] || continue
@@ -32,10 +33,8 @@ exit 0`;
 /** Also ends an agent that is between two restarts. */
 export const stopAgentScript = '! systemctl cat shoal-agent > /dev/null 2>&1 || systemctl stop shoal-agent';
 
-/** Purges the packages, and deletes what an interrupted addition leaves. */
-export const purgeScript: string = `${prelude}
-set -e
-work=/var/cache/shoal-install
+/** Defines `purge PACKAGE...`, which waits for dpkg's lock. */
+export const purgeFunction = `
 # dpkg, unlike apt, never removes other packages. Its output is collected, so a lost connection can't end it.
 purge() {
   for attempt in $(seq 150); do
@@ -47,7 +46,13 @@ purge() {
   echo "$output" >&2
   return 1
 }
+`;
 
+/** Purges the packages, and deletes what an interrupted addition leaves. */
+export const purgeScript: string = `${prelude}
+set -e
+work=/var/cache/shoal-install
+${purgeFunction}
 packages=
 if has shoal-agent; then packages=shoal-agent; fi
 if has shoal && ! has_controller; then packages="$packages shoal"; fi
