@@ -89,8 +89,7 @@ interface RowProps {
 }
 
 function Row({ number, row, onChange, onRemove }: RowProps): JSX.Element {
-  const { labels = {}, fingerprint = '' } = row.more;
-  const more = [...Object.entries(labels).map((pair) => pair.join('=')), fingerprint].join(' ').trim();
+  const { fingerprint } = row.more;
   return (
     <fieldset class="host-row" aria-label={`Host ${number}`}>
       <span class="host-number muted">{number}</span>
@@ -111,7 +110,7 @@ function Row({ number, row, onChange, onRemove }: RowProps): JSX.Element {
       <button type="button" class="button" aria-label={`Remove host ${number}`} onClick={onRemove}>
         Remove
       </button>
-      {more !== '' && <p class="hint">{more}</p>}
+      {fingerprint !== undefined && <p class="hint">{fingerprint}</p>}
     </fieldset>
   );
 }

@@ -7,8 +7,8 @@ export interface HostRow {
   readonly user: string;
   readonly port: string;
   readonly site: string;
-  /** From a list. The form has no fields for them. */
-  readonly more: Pick<NewHost, 'labels' | 'fingerprint'>;
+  /** From a list. The form has no field for it. */
+  readonly more: Pick<NewHost, 'fingerprint'>;
 }
 
 const storageKey = 'shoal-new-hosts';

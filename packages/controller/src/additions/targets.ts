@@ -16,7 +16,7 @@ export async function readHostList(bytes: Uint8Array, source = 'The list'): Prom
 }
 
 /** The host for the audit log. People type `user:password@host`, and refused requests are recorded too. */
-export function withoutPassword({ labels: _, ...host }: NewHost): Record<string, unknown> {
+export function withoutPassword(host: NewHost): Record<string, unknown> {
   const hidden = (field: string, text: string) =>
     text.replace(field === 'user' ? /:.*/s : /:(?!\/\/).*(?=@)/s, ':...');
   return Object.fromEntries(

@@ -11,7 +11,6 @@ const headings = {
   user: ['user', 'username', 'login', 'sshuser'],
   port: ['port', 'sshport'],
   site: ['site'],
-  labels: ['labels'],
   fingerprint: ['fingerprint', 'hostkey'],
 };
 
@@ -85,7 +84,6 @@ export function csvEntries(
       port: cell('port').replace(/[.,]00?$/, ''),
       site: cell('site'),
       fingerprint: cell('fingerprint'),
-      labels: labelsOf(cell('labels'), `${source}:${line}`),
     };
   });
 }
@@ -114,13 +112,4 @@ function rowsOf(
     throw listError(source, plainText(messageOf(error)));
   }
   return rows;
-}
-
-function labelsOf(cell: string, place: string): Record<string, string> | undefined {
-  const pairs = cell.match(/[^\s,;]+/g)?.map((pair) => {
-    const [, key, value] = /^([^=]+)=(.*)$/.exec(pair) ?? [];
-    if (key === undefined) throw listError(place, `labels: expected KEY=VALUE, found "${plainText(pair)}"`);
-    return [key, value];
-  });
-  return pairs && Object.fromEntries(pairs);
 }

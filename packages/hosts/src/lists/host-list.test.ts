@@ -22,14 +22,11 @@ t.test("a spreadsheet's title, separators, empty rows and other columns are hand
   }
 });
 
-t.test('columns give labels, fingerprints and IPv6 addresses', async (t) => {
+t.test('columns give fingerprints and IPv6 addresses', async (t) => {
   const fingerprint = `SHA256:${'a'.repeat(43)}`;
-  t.strictSame(
-    parseHostList(
-      `name,ssh,labels,fingerprint\na,ops@[2001:db8::1]:22,x=1 y=2,256 ${fingerprint} a (ED25519)`,
-    ),
-    [{ name: 'a', host: '2001:db8::1', user: 'ops', port: 22, labels: { x: '1', y: '2' }, fingerprint }],
-  );
+  t.strictSame(parseHostList(`name,ssh,fingerprint\na,ops@[2001:db8::1]:22,256 ${fingerprint} a (ED25519)`), [
+    { name: 'a', host: '2001:db8::1', user: 'ops', port: 22, fingerprint },
+  ]);
 });
 
 t.test('a plain list has one host per line', async (t) => {

@@ -11,7 +11,6 @@ export interface Target {
   readonly user?: string;
   readonly port?: number;
   readonly site?: string;
-  readonly labels?: Readonly<Record<string, string>>;
   /** `SHA256:...`: confirms the host key if the host is unknown. */
   readonly fingerprint?: string;
 }
@@ -25,7 +24,6 @@ export interface TargetInput {
   readonly user?: string | undefined;
   readonly port?: number | string | undefined;
   readonly site?: string | undefined;
-  readonly labels?: Readonly<Record<string, string>> | undefined;
   readonly fingerprint?: string | undefined;
 }
 
@@ -41,7 +39,6 @@ export function parseTarget(input: TargetInput): Target {
     ...(user === undefined ? {} : { user }),
     ...(port === '' ? {} : { port: Number(port) }),
     ...(input.site ? { site: input.site } : {}),
-    ...(input.labels === undefined ? {} : { labels: input.labels }),
     ...(input.fingerprint ? { fingerprint: parseFingerprint(input.fingerprint) } : {}),
   };
   checkDestination(target);

@@ -14,7 +14,6 @@ export type NewHost = {
   readonly port?: number;
   /** @maxLength 200 */
   readonly site?: string;
-  readonly labels?: Readonly<Record<string, string>>;
   /** `SHA256:...`: confirms the host key if it matches. @maxLength 100 */
   readonly fingerprint?: string;
 };

@@ -3297,7 +3297,6 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
           },
           port: { description: 'Default: 22.', type: 'integer', minimum: 1, maximum: 65535 },
           site: { type: 'string', maxLength: 200 },
-          labels: { type: 'object', additionalProperties: { type: 'string' } },
           fingerprint: {
             type: 'string',
             description: '`SHA256:...`: confirms the host key if it matches.',
@@ -5884,7 +5883,6 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
               },
               port: { description: 'Default: 22.', type: 'integer', minimum: 1, maximum: 65535 },
               site: { type: 'string', maxLength: 200 },
-              labels: { type: 'object', additionalProperties: { type: 'string' } },
               fingerprint: {
                 type: 'string',
                 description: '`SHA256:...`: confirms the host key if it matches.',
@@ -5929,7 +5927,6 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
               },
               port: { description: 'Default: 22.', type: 'integer', minimum: 1, maximum: 65535 },
               site: { type: 'string', maxLength: 200 },
-              labels: { type: 'object', additionalProperties: { type: 'string' } },
               fingerprint: {
                 type: 'string',
                 description: '`SHA256:...`: confirms the host key if it matches.',
