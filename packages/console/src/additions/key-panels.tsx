@@ -23,7 +23,8 @@ export function AllowKey({
 }: {
   addition: AdditionView;
 }): JSX.Element | null {
-  if (allowCommand === null || hosts.every(({ check }) => check?.system)) return null;
+  if (allowCommand === null || hosts.every(({ check, status }) => check?.system && status !== 'failed'))
+    return null;
   return (
     <Section title="Let the controller log in">
       <p>

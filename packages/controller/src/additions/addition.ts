@@ -141,12 +141,13 @@ export function afterWork(addition: Addition): Addition {
     : { ...addition, state: 'waiting' };
 }
 
-/** The host after an error. */
+/** The host after an error. One that has joined counts as added, because it may not have the key any more. */
 export function failed(
   host: AdditionHost,
   { message, hint }: { readonly message: string; readonly hint?: string | undefined },
 ): AdditionHost {
   const problem = { text: short(message), remedy: hint === undefined ? null : short(hint) };
+  if (host.joined) return { ...host, problem, status: 'added' };
   return { ...host, problem, status: host.status === 'installing' ? 'failed' : 'blocked' };
 }
 
@@ -181,5 +182,5 @@ export function checked(host: AdditionHost, check: HostCheckView): AdditionHost 
 export function installed(host: AdditionHost, result: AddHostResult): AdditionHost {
   if (host.status === 'blocked' || result.outcome === 'interrupted') return host;
   if (result.outcome !== 'failed') return { ...host, status: 'added', problem: null };
-  return { ...failed(host, result), status: result.step === 'serve' ? 'added' : 'failed' };
+  return { ...failed(host, result), status: host.joined || result.step === 'serve' ? 'added' : 'failed' };
 }

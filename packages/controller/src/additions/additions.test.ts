@@ -183,6 +183,20 @@ t.test(
   },
 );
 
+t.test('a host loses the key when it has joined, and never needs it again', needsSshd, async (t) => {
+  const { scene, faults, calls, install } = await begin(t, { a: 'slow-service', b: 'slow' });
+  await install();
+  await until('the deletion', () => scene.additions.get(1).hosts[0]?.access === 'deleted');
+  t.same(statuses(scene.additions.get(1)), ['installing deleted', 'installing needed']);
+  faults.set('b', 'no-packages');
+  await scene.restart();
+  t.same(statuses(await scene.reaches('waiting')), ['added deleted', 'failed needed']);
+  t.same(
+    calls.filter((call) => call.startsWith('delete')),
+    ['delete a'],
+  );
+});
+
 t.test('canceling stops installations, and keeps what has joined', needsSshd, async (t) => {
   const { scene, install } = await begin(t, { a: 'slow-service', b: 'slow' });
   await install();

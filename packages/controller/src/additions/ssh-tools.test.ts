@@ -1,8 +1,17 @@
 import { execFileSync } from 'node:child_process';
-import { copyFileSync, lstatSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  copyFileSync,
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  readFileSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { needsSshd, startSshd } from '@shoal/hosts/testing/ssh/sshd';
 import t, { type Test } from 'tap';
+import { newHost } from './addition.js';
 import { ann, createScene } from './additions.test.support.js';
 import { type Operations, sshTools } from './ssh-tools.js';
 
@@ -55,4 +64,21 @@ t.test('a host whose key has changed gets no login', needsSshd, async (t) => {
   for (const end of ['', '.pub']) copyFileSync(home(`key${end}`), home(`host${end}`));
   t.match(await cancel(), { access: 'left', accessProblem: /has changed/ });
   t.match(keys(), 'shoal-addition');
+});
+
+t.test('the services of a host that has joined are awaited without a login', needsSshd, async (t) => {
+  const { target, directory } = await startSshd(t);
+  const answers: Record<string, unknown> = {
+    'status.get': { revision: { running: 1 } },
+    'node.get': { connected: true, status: 'ok', failed: null, services: [{ service: 'web' }] },
+  };
+  const { signal } = new AbortController();
+  const tools = sshTools(
+    { actor: ann, publicKey: '', privateKey: () => '', sudoPassword: undefined, signal },
+    { call: async (name) => answers[name], async *watch() {} },
+  );
+  t.match(await tools.install([{ ...newHost(target), joined: true }], () => {}), [
+    { outcome: 'added', message: 'serves web' },
+  ]);
+  t.notOk(existsSync(join(directory, 'log')));
 });

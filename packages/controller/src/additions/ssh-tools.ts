@@ -58,7 +58,10 @@ export function sshTools(access: HostAccess, operations: Operations): HostTools 
     },
     async install(hosts, onEvent) {
       const { addHosts } = await import('@shoal/hosts/add');
-      return withSsh(access, hosts, (ssh) => addHosts({ ...optionsOf(ssh, hosts), cluster, onEvent }));
+      const joined = hosts.filter((host) => host.joined).map(({ target }) => target.name);
+      return withSsh(access, hosts, (ssh) =>
+        addHosts({ ...optionsOf(ssh, hosts), joined, cluster, onEvent }),
+      );
     },
     // Without sudo: it may be refused or need a password, and root shouldn't edit a file that the user controls.
     deleteKey: (host) =>

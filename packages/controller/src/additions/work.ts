@@ -1,7 +1,16 @@
 import { type AddHostResult, type HostCheckView, plainText, ShoalError } from '@shoal/common';
 import type { AddEvent } from '@shoal/hosts/add';
 import type { HostKey, Target } from '@shoal/hosts/ssh';
-import { type AdditionHost, afterWork, checked, failed, installed, isAdded, scanned } from './addition.js';
+import {
+  type AdditionHost,
+  afterWork,
+  checked,
+  failed,
+  hostOf,
+  installed,
+  isAdded,
+  scanned,
+} from './addition.js';
 import type { AdditionStore } from './addition-store.js';
 import type { AdditionOutput } from './output.js';
 
@@ -114,27 +123,44 @@ async function check(job: Work): Promise<void> {
   );
 }
 
-function install(job: Work): Promise<void> {
+/** The join is stored first, so that a later leader doesn't try to log in without the key. */
+async function afterJoin(job: Work, name: string): Promise<void> {
+  const { id, additions, tools } = job;
+  const set = (fields: Partial<AdditionHost>) => (host: AdditionHost) =>
+    host.target.name === name ? { ...host, ...fields } : host;
+  await changeHosts(job, set({ joined: true }));
+  const host = hostOf(additions.get(id), name);
+  if (host.access === 'deleted') return;
+  await tools.deleteKey(host);
+  // Also after an abort: the deletion can't be repeated.
+  await additions.change(id, (addition) => ({
+    ...addition,
+    hosts: addition.hosts.map(set({ access: 'deleted' })),
+  }));
+}
+
+async function install(job: Work): Promise<void> {
   const { output, tools, now } = job;
-  // All results are stored again at the end, and a failure is reported there.
-  const early = (storing: Promise<void>) => void storing.catch(() => undefined);
+  // What fails here is repeated at the end, and reported there.
+  const begun: Promise<void>[] = [];
+  const early = (task: Promise<void>) => begun.push(task.catch(() => undefined));
   const onEvent = (event: AddEvent): void => {
     if (event.type === 'step' && event.step === 'join' && ['done', 'skipped'].includes(event.state))
-      early(changeHosts(job, (host) => (host.target.name === event.host ? { ...host, joined: true } : host)));
+      early(afterJoin(job, event.host));
     if (event.type === 'checked') early(storeChecks(job, event.checks));
     else if (event.type === 'result') early(storeResults(job, [event]));
     else if (event.type === 'step')
       output.add(event.host, { at: now(), step: event.step, kind: event.state, text: event.text });
     else output.add(event.host, { at: now(), step: event.step, kind: 'output', text: event.line });
   };
-  return withHosts(
+  await withHosts(
     job,
     ({ status }) => status === 'installing',
     async (hosts) => {
       for (const { target } of hosts) await output.load(target.name);
       await storeResults(job, await tools.install(hosts, onEvent));
     },
-  );
+  ).finally(() => Promise.all(begun));
 }
 
 /** `everywhere`: also on hosts that haven't joined, and on those where it failed before. */

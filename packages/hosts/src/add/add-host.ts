@@ -27,7 +27,8 @@ export async function addHost(
 ): Promise<Ending> {
   try {
     job.signal.throwIfAborted();
-    const isChanged = await setUp(job, passed(job, check), shared);
+    if (job.hasJoined) job.report('join', 'skipped', 'the node has joined');
+    const isChanged = job.hasJoined || (await setUp(job, passed(job, check), shared));
     const isRetried = await retryServices(job, shared.cluster, shared.nodes);
     const message = await waitForServices(job, shared.cluster, shared.nodes);
     return { outcome: isChanged || isRetried ? 'added' : 'unchanged', message };

@@ -10,7 +10,8 @@ import type { AddOptions } from './options.js';
  */
 export async function addHosts(options: AddOptions): Promise<AddHostResult[]> {
   const began = performance.now();
-  const { targets, connect, onEvent, parallel = defaultParallel } = options;
+  const { joined = [], connect, onEvent, parallel = defaultParallel } = options;
+  const targets = options.targets.filter(({ name }) => !joined.includes(name));
   // The hosts that are installed first keep the connection of their check.
   const first = new Set(targets.slice(0, parallel).map(({ name }) => name));
   const kept = new Map<string, Remote>();
@@ -30,7 +31,7 @@ export async function addHosts(options: AddOptions): Promise<AddHostResult[]> {
     return remote ?? (await connect(target, signal));
   };
   try {
-    const checks = await check({ ...options, connect: connectAndKeep });
+    const checks = targets.length === 0 ? [] : await check({ ...options, targets, connect: connectAndKeep });
     return await installHosts({ ...options, checks, connect: reuse }, began);
   } finally {
     await Promise.all([...kept.values()].map((remote) => remote.close()));

@@ -21,6 +21,7 @@ function isTemporary(thrown: unknown): boolean {
 export class HostJob {
   readonly target: Target;
   readonly signal: AbortSignal;
+  readonly hasJoined: boolean;
   step: AddHostStep = 'check';
   readonly #options: InstallOptions;
   #remote: Remote | undefined;
@@ -28,6 +29,7 @@ export class HostJob {
   constructor(target: Target, options: InstallOptions) {
     this.target = target;
     this.signal = options.signal ?? new AbortController().signal;
+    this.hasJoined = options.joined?.includes(target.name) ?? false;
     this.#options = options;
   }
 

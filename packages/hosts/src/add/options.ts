@@ -36,6 +36,8 @@ export type AddEvent =
 
 interface CommonOptions {
   readonly targets: readonly Target[];
+  /** Names of targets that joined in an earlier run. They get no login: only their services are awaited. */
+  readonly joined?: readonly string[];
   /** Is called again after a lost connection. Every connection is closed by the end. */
   readonly connect: Connect;
   readonly cluster: AddCluster;
