@@ -22,6 +22,20 @@ t.test('passwords, tokens and private keys are taken out, and restored exactly',
     '{ "name": "X-Token",\n "value": "hunter2" }',
     '{"users": {"ann": "$2y$05$hunter2hunter2hunter2"}}',
     'password: hunter2',
+    '  acl valid_token req.hdr(x-token) -m str hunter2',
+    '  http-request deny unless { req.hdr(x-api-key) -i -m str first hunter2 }',
+    '  tcp-check send AUTH\\ hunter2\\r\\n',
+    '  tcp-check send "AUTH ann hunter2\\r\\n"',
+    '  user ann insecure-password $hunter2',
+    'if ($http_x_token !~* "^hunter2$") { return 403; }',
+    'proxy_set_header X-Auth hunter2;',
+    'proxy_set_header Ocp-Apim-Subscription-Key hunter2;',
+    'fastcgi_param APP_KEY base64:hunter2;',
+    'passenger_env_var SECRET_KEY_BASE hunter2;',
+    '{"password": "$hunter2"}',
+    '{"api_keys": ["first",\n "hunter2"]}',
+    '{"cypher_key": "hunter2", "secret_url": "base64key://hunter2"}',
+    '{"connection_string": "ann:hunter2@tcp(db:3306)/shop"}',
     '-----BEGIN EC PRIVATE KEY-----\nhunter2\n-----END EC PRIVATE KEY-----',
   ]) {
     const secrets = {};
@@ -44,6 +58,8 @@ ssl_certificate_key /etc/ssl/site.key;
 proxy_set_header Authorization $http_authorization;
 proxy_set_header Authorization "";
 add_header Access-Control-Allow-Credentials true;
+acl has_token req.hdr(authorization) -m found
+acl is_token path_beg /token
 location /token { proxy_pass http://backend:80/; }
 "input_headers": ["Authorization", "Accept"], "client_secret": "{{ .auth.value }}"`;
   t.equal(extractSecrets(text, {}), text);

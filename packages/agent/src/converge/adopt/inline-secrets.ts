@@ -1,8 +1,10 @@
 import { StepError } from '../../host/step-error.js';
 
-const sensitive = String.raw`[\w.-]{0,60}(?:passw(?:or)?d|passphrase|pwd|(?:db|mail|smtp|redis|admin|auth)_pass|secret|token|api[_-]?key|(?:access|private|signing|cookie)[_-]?key|authorization|credentials?)(?:[_-]?key)?`;
+const keyKinds = 'api|access|app|auth|c[iy]pher|cookie|encryption|hmac|license|private|signing|subscription';
+const sensitive = String.raw`[\w.-]{0,60}(?:passw(?:or)?d|passphrase|pwd|(?:db|mail|smtp|redis|admin|auth)_pass|secret|token|(?:${keyKinds})[_-]?key|x[_-]auth|authorization|credentials?)(?:[_-]?key(?:_base)?)?`;
 const quoted = String.raw`"((?:[^"\\\n]|\\.)+)"`;
 const value = String.raw`(?:${quoted}|'([^'\n]+)'|((?:\\.|[^\s"'\\])(?:\\.|[^\s\\])*?)(?=;?(?:\s|$)))`;
+const aclStart = String.raw`\(${sensitive}\)(?:[ \t]+-(?:m[ \t]+\w+|i))*[ \t]+`;
 
 /** The first group that matches is the secret. */
 const patterns = [
@@ -10,18 +12,28 @@ const patterns = [
   String.raw`://[^\s/:@"']*:([^\s/"']+)@`,
   String.raw`\b(?:Bearer|Basic)\\? ((?=[a-z]*[\d=_+/-]|\w{16})[\w.~+/=-]{8,})`,
   String.raw`\bstats[ \t]+auth[ \t]+${value}`,
+  // HAProxy: the health check of Redis, and all values of an ACL.
+  String.raw`\bsend[ \t]+["']?AUTH\\? (.+?)(?:\\r)?\\n`,
+  String.raw`${aclStart}([^\s#}-]\S*(?:[ \t]+[^\s#}]\S*)+)`,
+  `${aclStart}${value}`,
   String.raw`\bmap\s+\$${sensitive}\s+\S+\s*\{([^}]+)\}`,
   String.raw`(\$(?:2[aby]|apr1|[56y])\$[\w./$=]{16,})`,
   String.raw`\bsecure_link_md5\s+${value}`,
   String.raw`"(?:${sensitive}|pass)"\s*:\s*${quoted}`,
+  String.raw`"${sensitive}s?"\s*:\s*\[\s*((?:"(?:[^"\\\n]|\\.)*"\s*,\s*)*"(?:[^"\\\n]|\\.)*")`,
+  String.raw`"[\w.-]+:([^\s"]+)@(?:tcp|unix)\(`,
+  String.raw`\bbase64key://([\w+/=-]+)`,
   String.raw`"key"\s*:\s*"(?!X-)([^"\n]{16,})"`,
   String.raw`"name"\s*:\s*"${sensitive}"\s*,\s*"value"\s*:\s*${quoted}`,
   String.raw`[?&]${sensitive}=([^\s&;"']+)`,
-  String.raw`(?<![^\s$("'])${sensitive}["')]?(?:[ \t]*(?:!?=|:)[ \t]*|[ \t]+(?:-m str |-i )?)${value}`,
+  String.raw`(?<![^\s$("']|\bacl )${sensitive}["']?(?:[ \t]*(?:!?=|!?~\*?|:)[ \t]*|[ \t]+)${value}`,
 ].map((source) => new RegExp(source, 'dgi'));
 
-/** Variables, templates, switches and punctuation in the place of a value. */
-const notSecret = /^(?:(?:\w+ )?\$\{?\w+\}?|%\[.*|\{\{.*|on|off|always|true|false|if|unless|-\w|\W+)$/;
+/** Templates, switches and punctuation in the place of a value. */
+const notSecret = /^(?:%\[.*|\{\{.*|on|off|always|true|false|if|unless|-\w|\W+)$/;
+const variable = /^(?:\w+ )?\$\{?\w+\}?$/;
+/** JSON and HAProxy's unquoted values have no variables. */
+const literalPlace = /^"[\w.-]+"\s*:|^insecure-password\s+[$']/;
 /** The controller stores no shorter secret. */
 const shortest = 4;
 
@@ -32,6 +44,7 @@ function spansOf(text: string): Span[] {
     [...text.matchAll(pattern)].flatMap((match): Span[] => {
       const span = match.indices?.slice(1).find((group) => group !== undefined);
       if (span === undefined || notSecret.test(text.slice(...span)) || isProse(text, span)) return [];
+      if (variable.test(text.slice(...span)) && !literalPlace.test(match[0])) return [];
       return [span[1] - span[0] < shortest ? [match.index, span[1]] : span];
     }),
   );
@@ -46,8 +59,9 @@ function spansOf(text: string): Span[] {
 
 /** A plain word in the middle of a comment, as in "# the token expires daily". */
 function isProse(text: string, [start, end]: Span): boolean {
-  const before = text.slice(text.lastIndexOf('\n', start) + 1, start);
-  return /^\s*#/.test(before) && /^[a-z]+ [a-z]$/.test(text.slice(start, end + 2));
+  // This comes first, because finding the start of the line is slow in minified JSON.
+  if (!/^[a-z]+ [a-z]$/.test(text.slice(start, end + 2))) return false;
+  return /^\s*#/.test(text.slice(text.lastIndexOf('\n', start) + 1, start));
 }
 
 /** Replaces what looks like a password, token or private key. */

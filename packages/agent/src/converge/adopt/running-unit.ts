@@ -14,6 +14,8 @@ import type { Invocation, Program } from './program.js';
 export const programs: Readonly<Record<AdoptableProgram, Program>> = { nginx, haproxy, krakend };
 
 const timeoutMs = 30_000;
+/** Variables that choose which code is loaded. The unit's user may own the files that they name. */
+const loadsCode = /^(PATH$|GCONV_PATH$|LD_|BASH_)/;
 
 /** A systemd unit whose main process is one of the programs. */
 export interface RunningUnit extends Invocation {
@@ -47,9 +49,13 @@ export async function runningUnit(
   if (basename(executable) !== program) return undefined;
   const directory = /\/.*/.exec(one('WorkingDirectory'))?.[0] ?? '/';
   const environment = await environmentOf(one('Environment'), all('EnvironmentFiles'));
-  const command = [...(one('User') === '' ? [] : await asUserOf(pid)), executable];
+  // These are set last, after root's own commands. The others may be secret, and stay off the command line.
+  const variables = Object.entries(environment);
+  const late = variables.filter(([name]) => loadsCode.test(name)).map((entry) => entry.join('='));
+  const others = Object.fromEntries(variables.filter(([name]) => !loadsCode.test(name)));
+  const command = [...(one('User') === '' ? [] : await asUserOf(pid)), 'env', ...late, executable];
   // With FC_OUT, KrakenD's check would write a file.
-  const options = { timeoutMs, directory, environment: { ...environment, FC_OUT: '' } };
+  const options = { timeoutMs, directory, environment: { ...others, FC_OUT: '' } };
   const invocation: Invocation = {
     directory,
     environment,
