@@ -1,8 +1,12 @@
+import { once } from 'node:events';
 import { until } from '@shoal/common/testing/until';
 import t, { type Test } from 'tap';
 import { admin, agents, apply, ended, fixture, specOf, start } from './controller.test.support.js';
 import { enroll, FakeAgent } from './link/fake-agent.test.support.js';
 import { DrainRequests } from './nodes/drain-requests.js';
+import { updateJson } from './store/json.js';
+import { keys } from './store/keys.js';
+import { LmdbStore } from './store/lmdb-store.js';
 
 const named = (body: string) => specOf(body).replace('nodes: all', 'nodes: [a, b] # a is the first');
 
@@ -88,6 +92,33 @@ t.test("a rename continues if the store can't be read right after the commit", a
   await a.ended();
   t.match(controller.parts.nodes.view('c'), { formerNames: ['a'] });
   t.equal(a.offers.length, 1, 'it got no manifest without its service');
+  await Promise.all([controller.stop(), renaming]);
+});
+
+t.test("an open stream of a renamed node doesn't count for a new node with the old name", async (t) => {
+  const { controller, a, rename } = await cluster(t);
+  const logs = a.openLogs();
+  const ship = (sequence: number) => {
+    logs.write({ spoolId: 'one', records: [{ sequence, atMs: Date.now(), service: 'web', line: 'old' }] });
+    return once(logs, 'data');
+  };
+  await ship(1);
+  const renaming = rename('a', 'c');
+  await a.ended();
+  const { token } = await controller.parts.tokens.create({ ttlMs: 600_000, uses: 1, createdBy: 'ann' });
+  await enroll(controller.addresses.grpc, token, 'a');
+  await t.rejects(ship(2), /renamed to "c"/);
+  await Promise.all([controller.stop(), renaming]);
+});
+
+t.test('a rename covers a certificate that is newer than a restored backup', async (t) => {
+  const opened = t.capture(LmdbStore, 'open', LmdbStore.open);
+  const { controller, a, rename } = await cluster(t);
+  const store = await (opened()[0] as { returned: Promise<LmdbStore> }).returned;
+  await updateJson<object>(store, keys.node('a'), (record) => ({ ...record, certificates: [] }));
+  const renaming = rename('a', 'c');
+  await a.ended();
+  await t.rejects(a.connect(), /renamed to "c"/);
   await Promise.all([controller.stop(), renaming]);
 });
 

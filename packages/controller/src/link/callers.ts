@@ -128,4 +128,16 @@ export class Callers {
     }
     return { ...principal, name };
   }
+
+  /**
+   * Checks the result of `node` again, for a stream that stays open. Another node may have the name by now.
+   * @throws ShoalError if the node was removed or renamed since
+   */
+  confirmNode({ name, serial }: Principal): void {
+    const { isNode, isRevoked, presentName } = this.#options;
+    if (!isNode(name) || isRevoked(serial))
+      throw new ShoalError('node-not-enrolled', `Node "${name}" is not enrolled`);
+    const present = presentName?.(serial) ?? name;
+    if (present !== name) throw renamedError(name, present);
+  }
 }

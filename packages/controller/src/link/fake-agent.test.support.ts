@@ -263,6 +263,11 @@ export class FakeAgent {
     return ship(this.#link.ShipLogs(), { spoolId, records });
   }
 
+  /** A stream of logs that stays open. */
+  openLogs(): ReturnType<InstanceType<Grpc['Link']>['ShipLogs']> {
+    return this.#link.ShipLogs();
+  }
+
   /** Sends one batch of samples. Resolves with the acknowledgment. */
   shipStats(batch: StatBatch): Promise<BatchAck__Output> {
     return ship(this.#link.ShipStats(), batch);

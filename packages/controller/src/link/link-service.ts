@@ -7,6 +7,7 @@ import {
   type Hello__Output,
   type LinkHandlers,
   type Logger,
+  type Principal,
   ShoalError,
   type SignedDocument,
   type StepEvent__Output,
@@ -91,11 +92,12 @@ export function createLinkHandlers(parts: LinkComponents): LinkHandlers {
     }),
     ShipLogs: (call) => {
       refusing(call, () => {
-        const { name } = callers.node(call);
+        const caller = callers.node(call);
+        const { name } = caller;
         void serveBulk(
           call,
           ({ spoolId, records }) => ({ spoolId, records }),
-          ({ spoolId, records }) => stillNode(name, parts, () => logs.append(name, spoolId, records)),
+          ({ spoolId, records }) => stillNode(caller, callers, () => logs.append(name, spoolId, records)),
           logger.child({ node: name, bulk: 'logs' }),
           stopping,
         );
@@ -103,7 +105,8 @@ export function createLinkHandlers(parts: LinkComponents): LinkHandlers {
     },
     ShipStats: (call) => {
       refusing(call, () => {
-        const { name } = callers.node(call);
+        const caller = callers.node(call);
+        const { name } = caller;
         const firstNew = new FirstNew();
         const clock = new NodeClock();
         void serveBulk(
@@ -114,7 +117,7 @@ export function createLinkHandlers(parts: LinkComponents): LinkHandlers {
             first: firstNew.of(batch),
           }),
           ({ spoolId, records, first }) =>
-            stillNode(name, parts, () => stats.append(name, spoolId, records, first)),
+            stillNode(caller, callers, () => stats.append(name, spoolId, records, first)),
           logger.child({ node: name, bulk: 'stats' }),
           stopping,
         );
@@ -123,13 +126,13 @@ export function createLinkHandlers(parts: LinkComponents): LinkHandlers {
   };
 }
 
-/** Ends the bulk streams of a removed node at the next batch. */
+/** Ends the bulk streams of a removed or renamed node at the next batch. */
 async function stillNode(
-  name: string,
-  { nodes }: LinkComponents,
+  caller: Principal,
+  callers: Callers,
   append: () => Promise<number>,
 ): Promise<number> {
-  if (!nodes.has(name)) throw new ShoalError('node-not-enrolled', `Node "${name}" is not enrolled`);
+  callers.confirmNode(caller);
   return append();
 }
 
@@ -171,34 +174,36 @@ function serveControl(call: ControlStream, parts: LinkComponents): void {
       const { claim } = parts.takeover;
       call.write({ sequence: 1, removed: true, ...(claim === undefined ? {} : { claim }) });
     }
-    const { name } = parts.callers.node(call);
+    const caller = parts.callers.node(call);
     const waitMs = parts.admission.admit();
     if (waitMs > 0) {
       call.emit('error', retryLater(waitMs));
       return;
     }
-    new ControlLink(call, name, parts).run();
+    new ControlLink(call, caller, parts).run();
   });
 }
 
 /** Connects a control stream to its session. */
 class ControlLink implements SessionListener {
   readonly #call: ControlStream;
+  readonly #caller: Principal;
   readonly #node: string;
   readonly #parts: LinkComponents;
   readonly #session: Session;
   readonly #timer: NodeJS.Timeout;
 
-  constructor(call: ControlStream, node: string, parts: LinkComponents) {
+  constructor(call: ControlStream, caller: Principal, parts: LinkComponents) {
     this.#call = call;
-    this.#node = node;
+    this.#caller = caller;
+    this.#node = caller.name;
     this.#parts = parts;
     const sink: MessageSink = {
       write: (message) => call.write(message),
       once: (event, listener) => call.once(event, listener),
       permit: parts.permit,
     };
-    this.#session = new Session(node, sink, this, (reason) => this.#finish(reason), publicKeyOf(call));
+    this.#session = new Session(caller.name, sink, this, (reason) => this.#finish(reason), publicKeyOf(call));
     this.#timer = setTimeout(() => {
       if (!this.#session.begun)
         this.#fail(new ShoalError('agent-hello-timeout', 'The agent sent no hello in time'));
@@ -245,9 +250,8 @@ class ControlLink implements SessionListener {
 
   #begin({ hello }: AgentMessage__Output): void {
     redirectOnStandby(this.#call, this.#parts);
-    // The node was removed after the stream was opened. The next call notifies its agent.
-    if (!this.#parts.nodes.has(this.#node))
-      throw new ShoalError('node-not-enrolled', `Node "${this.#node}" is not enrolled`);
+    // The node may have been removed or renamed since the stream opened. The next call notifies its agent.
+    this.#parts.callers.confirmNode(this.#caller);
     if (hello === null) return;
     const { nodes, drains, leases, clusterId, gossipKeys, gossipSeeds, siteSeen, logger } = this.#parts;
     siteSeen(this.#node, hello.site);
@@ -256,6 +260,7 @@ class ControlLink implements SessionListener {
     // During a hold, `renewLeases` decides.
     const lease = isHeld ? undefined : this.#lease(leases);
     nodes.copies.linked(this.#session, this.#agent(hello));
+    nodes.certificates.connected(this.#caller);
     nodes.connected(this.#session, lease !== undefined);
     const welcome = {
       clusterId,

@@ -55,13 +55,17 @@ export async function storeRename(
   };
 }
 
-async function moveKeys({ store, rollouts }: NamesComponents, { from, to }: Rename): Promise<Transaction> {
+async function moveKeys(
+  { store, rollouts, nodes }: NamesComponents,
+  { from, to }: Rename,
+): Promise<Transaction> {
   const record = await getJson<NodeRecord>(store, keys.node(from));
   if (record === undefined) throw busy(from);
   const formerNames = [...(record.value.formerNames ?? []), { name: from, until: rollouts.head.latest }];
+  const certificates = nodes.certificates.allOf(record.value);
   const writes: Write[] = [
     { type: 'delete', key: keys.node(from) },
-    putJson(keys.node(to), { ...record.value, name: to, formerNames }),
+    putJson(keys.node(to), { ...record.value, name: to, formerNames, certificates }),
   ];
   for (const key of [keys.target, keys.drain, keys.report]) {
     const stored = await getJson<object>(store, key(from));

@@ -1,4 +1,5 @@
-import type { NodeRecord } from '../cluster/node-record.js';
+import type { Principal } from '@shoal/common';
+import type { NodeCertificate, NodeRecord } from '../cluster/node-record.js';
 import { listJson } from '../store/json.js';
 import { keys } from '../store/keys.js';
 import type { Store } from '../store/store.js';
@@ -9,6 +10,8 @@ export class NodeCertificates {
   readonly #store: Store;
   #revoked = new Map<string, string>();
   readonly #renamed = new Map<string, string>();
+  /** The certificate of each node's last connection, by name. */
+  readonly #used = new Map<string, NodeCertificate>();
 
   constructor(store: Store) {
     this.#store = store;
@@ -25,9 +28,22 @@ export class NodeCertificates {
     if (formerNames !== undefined) for (const { serial } of certificates) this.#renamed.set(serial, name);
   }
 
+  /** Call this when an agent has connected. */
+  connected({ name, serial, notAfter }: Principal): void {
+    this.#used.set(name, { serial, notAfter });
+  }
+
+  /** All certificates of a connected node. After a restore, its record may lack the one that it uses. */
+  allOf({ name, certificates }: NodeRecord): readonly NodeCertificate[] {
+    const used = this.#used.get(name);
+    if (used === undefined || certificates.some(({ serial }) => serial === used.serial)) return certificates;
+    return [...certificates, used];
+  }
+
   /** See `revokeStored`. */
   async revoke(node: string): Promise<void> {
     for (const { serial } of await revokeStored(this.#store, node)) this.#revoked.set(serial, node);
+    this.#used.delete(node);
   }
 
   isRevoked(serial: string): boolean {
