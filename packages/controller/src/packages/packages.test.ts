@@ -73,3 +73,17 @@ t.test('a step gets the packages of its platform, in parts', async (t) => {
   t.equal(String(await packages.part('web', 5)), '');
   await t.rejects(packages.part('lost', 0), { code: 'not_found', hint: /Add it again/ });
 });
+
+t.test('the index is read only at the start of a download', async (t) => {
+  const directory = t.testdir({
+    repository: {
+      'shoal-packages.json': JSON.stringify([added('web', 'debian-12')]),
+      'debian-12': { amd64: { 'web.deb': 'hello' } },
+    },
+  });
+  const served = below(directory);
+  await served.part('web', 0);
+  writeFileSync(join(directory, 'repository/shoal-packages.json'), '[]');
+  t.equal(String(await served.part('web', 2)), 'llo');
+  await t.rejects(served.part('web', 0), { code: 'not_found' });
+});

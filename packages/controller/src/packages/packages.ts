@@ -19,6 +19,8 @@ const partBytes = 256 * 1024;
 /** Serves the packages on this controller's host. It never changes them. */
 export class Packages {
   readonly #catalog: Catalog;
+  /** By checksum, as found when the last download started. */
+  #paths = new Map<string, string>();
 
   constructor(directories: Partial<PackageDirectories> = {}) {
     this.#catalog = new Catalog(directories);
@@ -53,15 +55,18 @@ export class Packages {
 
   /** A package's bytes. The receiver must verify the checksum. Throws `package-missing`. */
   async *read(sha256: string, start = 0): AsyncIterable<Buffer> {
-    // Several platforms can have the same file. The newest copy counts, so that adding it again repairs it.
-    const found = (await this.#catalog.all()).findLast(({ view }) => view.sha256 === sha256);
-    if (found === undefined) {
+    if (start === 0 || !this.#paths.has(sha256)) {
+      // Several platforms can have the same file. The newest copy counts, so that adding it again repairs it.
+      this.#paths = new Map((await this.#catalog.all()).map(({ view, path }) => [view.sha256, path]));
+    }
+    const path = this.#paths.get(sha256);
+    if (path === undefined) {
       throw new ShoalError('package-missing', 'The controller has no package with this checksum', {
         hint: 'To list its packages: shoal package ls',
       });
     }
     try {
-      yield* createReadStream(found.path, { start, highWaterMark: partBytes });
+      yield* createReadStream(path, { start, highWaterMark: partBytes });
     } catch (error) {
       throw new ShoalError('package-missing', `The controller can't read a package: ${messageOf(error)}`, {
         hint: "Add it again on the controller's host: sudo shoal package add FILE",
