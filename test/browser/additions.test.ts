@@ -40,7 +40,8 @@ async function fillForm(t: Test, story: Story): Promise<void> {
   await upload('name,port\nweb-3,ssh\n');
   t.match(await dialog.getByRole('alert').textContent(), /hosts\.csv.*2.*port/i);
   await checkLooks(t, page, 'addition-list');
-  await upload('\ufeffNew servers;;\r\nName;Address;Port\r\nweb-3;127.0.0.3;22\r\n');
+  await upload('\ufeffNew servers;;\r\nName;Address;Port;Rack\r\nweb-3;127.0.0.3;22;7\r\n');
+  await page.getByText('hosts.csv: ignored columns: Rack').waitFor();
   await field(story, 3, 'Name').waitFor();
   await page.reload();
   t.equal(await field(story, 3, 'Address').inputValue(), '127.0.0.3');

@@ -3,7 +3,7 @@ import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { call } from '../api/operations.js';
 import { useRequest } from '../lib/use-request.js';
 import { navigate } from '../state/router.js';
-import { ErrorNotice } from '../ui/notice.js';
+import { ErrorNotice, Notice } from '../ui/notice.js';
 import { ImportList } from './import-list.js';
 import { type HostRow, hostOf, isFilled, nextRow, rowOf, savedRows, saveRows } from './rows.js';
 
@@ -19,6 +19,7 @@ const fields = [
 export function HostsForm(): JSX.Element {
   const [rows, setRows] = useState(savedRows);
   const [importing, setImporting] = useState(false);
+  const [warnings, setWarnings] = useState<readonly string[]>([]);
   const [focus, setFocus] = useState<{ row: number }>();
   const form = useRef<HTMLFormElement>(null);
   const { busy, error, run } = useRequest();
@@ -54,6 +55,15 @@ export function HostsForm(): JSX.Element {
             onRemove={() => resize(rows.toSpliced(index, 1), index - 1)}
           />
         ))}
+        {warnings.length > 0 && (
+          <Notice tone="warn" title="Parts of the list weren’t imported" urgent>
+            <ul class="problems">
+              {warnings.map((warning) => (
+                <li key={warning}>{warning}</li>
+              ))}
+            </ul>
+          </Notice>
+        )}
         {error !== undefined && <ErrorNotice error={error} />}
         <div class="actions">
           <button
@@ -73,7 +83,10 @@ export function HostsForm(): JSX.Element {
       </form>
       {importing && (
         <ImportList
-          onHosts={(hosts) => setRows([...filled, ...hosts.map(rowOf)])}
+          onHosts={(hosts, ignored) => {
+            setRows([...filled, ...hosts.map(rowOf)]);
+            setWarnings(ignored);
+          }}
           onClose={() => setImporting(false)}
         />
       )}

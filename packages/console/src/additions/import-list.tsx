@@ -10,7 +10,7 @@ import { FormDialog } from '../ui/form-dialog.js';
 const mostBytes = 256 * 1024 + 1;
 
 interface ImportListProps {
-  readonly onHosts: (hosts: readonly NewHost[]) => void;
+  readonly onHosts: (hosts: readonly NewHost[], warnings: readonly string[]) => void;
   readonly onClose: () => void;
 }
 
@@ -22,7 +22,11 @@ export function ImportList({ onHosts, onClose }: ImportListProps): JSX.Element {
   const submit = async () => {
     const bytes = await (file ?? new Blob([text])).slice(0, mostBytes).arrayBuffer();
     const content = base64(new Uint8Array(bytes));
-    onHosts((await call('addition.read-list', { content, ...(file && { file: file.name }) })).hosts);
+    const { hosts, warnings } = await call('addition.read-list', {
+      content,
+      ...(file && { file: file.name }),
+    });
+    onHosts(hosts, warnings);
     onClose();
   };
   const isEmpty = file === undefined && text.trim() === '';

@@ -296,10 +296,13 @@ t.test('a password in an address is kept out of the audit log', async (t) => {
 
 t.test('lists are decoded and limited', async (t) => {
   const sheet = Buffer.from(
-    '\ufeffNew servers;;\r\nName;Address;User\r\nweb-4;web-4.test;ops\r\n',
+    '\ufeffNew servers;;\r\nName;Address;User;Rack\r\nweb-4;web-4.test;ops;7\r\n',
     'utf16le',
   );
-  t.same(await readHostList(sheet), [{ name: 'web-4', host: 'web-4.test', user: 'ops' }]);
+  t.same(await readHostList(sheet), {
+    hosts: [{ name: 'web-4', host: 'web-4.test', user: 'ops' }],
+    warnings: ['The list: ignored columns: Rack'],
+  });
   const many = Array.from({ length: 101 }, (_, n) => `web-${n}\n`).join('');
   await t.rejects(readHostList(Buffer.from(many)), /has 101 hosts/);
   await t.rejects(readHostList(Buffer.alloc(300_000, 'a')), /larger than 256 KiB/);

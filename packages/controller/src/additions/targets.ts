@@ -1,16 +1,23 @@
-import { decodeText, type NewHost, ShoalError } from '@shoal/common';
+import { decodeText, type NewHost, type OperationOutput, ShoalError } from '@shoal/common';
 import type { Target } from '@shoal/hosts/ssh';
 
 const most = { hosts: 100, listBytes: 256 * 1024 };
 const hint = 'Split the list, or use: shoal host add --file';
 
 /** @throws ShoalError `invalid_input` with the line of the mistake */
-export async function readHostList(bytes: Uint8Array, source = 'The list'): Promise<readonly Target[]> {
+export async function readHostList(
+  bytes: Uint8Array,
+  source = 'The list',
+): Promise<OperationOutput<'addition.read-list'>> {
   if (bytes.length > most.listBytes)
     throw new ShoalError('addition-hosts-invalid', `${source} is larger than 256 KiB`, { hint });
   const { parseHostList } = await import('@shoal/hosts/lists');
-  const targets = parseHostList(decodeText(bytes, source), { source });
-  if (targets.length <= most.hosts) return targets;
+  const warnings: string[] = [];
+  const targets = parseHostList(decodeText(bytes, source), {
+    source,
+    onWarning: (text) => warnings.push(text),
+  });
+  if (targets.length <= most.hosts) return { hosts: targets, warnings };
   const message = `${source} has ${targets.length} hosts, but an addition can have only ${most.hosts}`;
   throw new ShoalError('addition-hosts-invalid', message, { hint });
 }

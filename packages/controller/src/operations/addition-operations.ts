@@ -10,7 +10,7 @@ export const additionOperations: Rows<AdditionOperations> = {
     role: 'admin',
     stream: false,
     http: { method: 'POST', path: '/additions/read-list' },
-    run: async ({ content, file }) => ({ hosts: await readHostList(Buffer.from(content, 'base64'), file) }),
+    run: ({ content, file }) => readHostList(Buffer.from(content, 'base64'), file),
   },
   'addition.create': {
     name: 'addition.create',

@@ -16,7 +16,11 @@ export interface AdditionOperations {
       /** The file's name, for errors. */
       file?: Name;
     };
-    output: { hosts: readonly NewHost[] };
+    output: {
+      hosts: readonly NewHost[];
+      /** Which columns, variables and hosts were ignored. */
+      warnings: readonly string[];
+    };
   };
   /** Creates a key pair, and reads the host keys. */
   'addition.create': {
