@@ -94,3 +94,17 @@ t.test('a login that runs no commands is explained', needsSshd, async (t) => {
   const waiting = await host(t, { profile: 'read answer' }, { timeoutMs: 1000 });
   await t.rejects(waiting.connect(), { name: 'ShoalError', reason: 'ssh-timeout' });
 });
+
+t.test('simultaneous logins try a wrong password twice in all', needsSshd, async (t) => {
+  const sshd = await startSshd(t, { sudoPassword: 'right' });
+  const sudoPassword = async ({ name }: { name: string }) => (name === 'good' ? 'right' : 'wrong');
+  const ssh = new Ssh({ isolated: sshd.isolated, sudoPassword });
+  t.teardown(() => ssh.close());
+  const logIn = (name: string) => ssh.connect({ ...sshd.target, name }).then(() => 'open', String);
+  await logIn('good');
+  const outcomes = await Promise.all(['a', 'b', 'c', 'd'].map(logIn));
+  t.equal(outcomes.filter((text) => text.includes("wasn't tried here")).length, 2);
+  t.equal(await logIn('good'), 'open', 'a host that accepted its password still gets it');
+  t.match(await logIn('a'), "wasn't tried here");
+  t.equal(readFileSync(join(sshd.directory, 'refused'), 'utf8'), 'wrong\nwrong\n');
+});

@@ -6,11 +6,13 @@ import { type Limit, SshProcess, within } from './process.js';
 import type { Remote, RunOptions, RunResult } from './remote.js';
 import { ScriptOutput } from './script-output.js';
 import { type Elevation, loginCommand, rootLine, scriptLine } from './shell.js';
+import type { SudoGuard } from './sudo-guard.js';
 import type { Target } from './target.js';
 
 /** One login to a host. Each script is a session that shares it. */
 export class Connection implements Remote {
   readonly target: Target;
+  readonly prompted: boolean;
   readonly #args: readonly string[];
   readonly #master: SshProcess;
   #elevation: Elevation = 'none';
@@ -19,6 +21,7 @@ export class Connection implements Remote {
   /** `args`: ssh's arguments, from the control socket to the host. `prompts`: ssh may ask on the terminal. */
   constructor(target: Target, args: readonly string[], prompts: boolean) {
     this.target = target;
+    this.prompted = prompts;
     this.#args = [...args, loginCommand];
     const master = ['-oControlMaster=yes', `-oBatchMode=${prompts ? 'no' : 'yes'}`];
     this.#master = new SshProcess([...master, ...this.#args], prompts);
@@ -28,7 +31,11 @@ export class Connection implements Remote {
   }
 
   /** Runs all further scripts through sudo. Throws if that doesn't work. */
-  async useSudo(limit: Limit, sudoPassword: () => Promise<string | undefined>): Promise<void> {
+  async useSudo(
+    limit: Limit,
+    guard: SudoGuard,
+    sudoPassword: () => Promise<string | undefined>,
+  ): Promise<void> {
     this.#elevation = 'sudo';
     try {
       await this.run(':', limit);
@@ -39,7 +46,7 @@ export class Connection implements Remote {
       // A second line would be read as a command.
       if (/[\r\n]/.test(password)) throw sudoPasswordFailure(this.target, 'needs a password of one line');
       this.#elevation = { password };
-      await this.run(':', limit);
+      await guard.attempt(this.target, () => this.run(':', limit));
     }
   }
 

@@ -14,3 +14,6 @@ export async function eachHost<Host, Result>(
   await Promise.all(Array.from({ length: atOnce }, worker));
   return results;
 }
+
+/** Each connection is an ssh process, so only this many stay open while they aren't used. */
+export const mostIdle = 16;

@@ -1,7 +1,9 @@
 import { appendFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ShoalError } from '@shoal/common';
+import { until } from '@shoal/common/testing/until';
 import { type Test, t } from 'tap';
+import { eachHost, mostIdle } from './each-host.js';
 import { Logins, type LoginsOptions } from './logins.js';
 import { needsSshd, startSshd } from './sshd.test.support.js';
 
@@ -55,3 +57,13 @@ t.test(
     t.equal(file('refused'), 'wrong\nwrong\n');
   },
 );
+
+t.test('a long list keeps few connections, and the others log in again', needsSshd, async (t) => {
+  const { isolated, target, connections } = await startSshd(t);
+  const targets = Array.from({ length: mostIdle + 2 }, (_, n) => ({ ...target, name: `web-${n}` }));
+  const logins = new Logins({ isolated, fingerprints: [] });
+  t.teardown(() => logins.close());
+  await logins.open(targets);
+  await until('the other connections to close', () => connections() === mostIdle);
+  await t.resolves(eachHost(targets, async (one) => (await logins.connect(one)).run(':')));
+});

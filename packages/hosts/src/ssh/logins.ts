@@ -1,5 +1,5 @@
 import { ShoalError } from '@shoal/common';
-import { eachHost } from './each-host.js';
+import { eachHost, mostIdle } from './each-host.js';
 import type { HostKey } from './host-key.js';
 import type { Connect, Remote } from './remote.js';
 import type { SshSettings } from './settings.js';
@@ -21,9 +21,6 @@ export interface LoginsOptions extends SshSettings {
   readonly signal?: AbortSignal;
 }
 
-/** Hosts may share an account that is locked after three wrong passwords. */
-const mostRefusals = 2;
-
 /** An operator's logins to a list of hosts. All questions are asked at the start. */
 export class Logins {
   readonly #options: LoginsOptions;
@@ -33,9 +30,8 @@ export class Logins {
   readonly #failures = new Map<string, ShoalError>();
   readonly #passwords = new Map<string, string>();
   readonly #prompting = new Set<string>();
-  /** The password that was given last, and how often in a row sudo has refused one. */
+  /** The password that was given last. */
   #password: string | undefined;
-  #refusals = 0;
   /** The one host that may try a password now. */
   #turn: Target | undefined;
 
@@ -57,13 +53,19 @@ export class Logins {
     this.#turn = undefined;
   }
 
-  /** Throws the error of a host that failed in `open`. Otherwise returns that connection first, then new ones. */
+  /** Throws the error of a host that failed in `open`. Otherwise returns a kept connection first, then new ones. */
   readonly connect: Connect = async (target, signal) => {
     const failure = this.#failures.get(target.name);
     if (failure !== undefined) throw failure;
     const opened = this.#unused.get(target.name);
     this.#unused.delete(target.name);
-    if (opened !== undefined) return { target, run: opened.run.bind(opened), close: () => opened.close() };
+    if (opened !== undefined)
+      return {
+        target,
+        prompted: opened.prompted === true,
+        run: opened.run.bind(opened),
+        close: () => opened.close(),
+      };
     return await (this.#prompting.has(target.name) ? this.#ssh.connectWithPrompts : this.#ssh.connect)(
       target,
       signal,
@@ -77,7 +79,9 @@ export class Logins {
   async #attempt(target: Target): Promise<void> {
     this.#failures.delete(target.name);
     try {
-      this.#unused.set(target.name, await this.connect(target, this.#options.signal));
+      const remote = await this.connect(target, this.#options.signal);
+      if (remote.prompted || this.#unused.size < mostIdle) this.#unused.set(target.name, remote);
+      else await remote.close();
     } catch (error) {
       this.#fail(target, error);
     }
@@ -123,24 +127,16 @@ export class Logins {
   async #attemptAlone(target: Target): Promise<void> {
     this.#turn = target;
     await this.#attempt(target);
-    const wasTried = this.#passwords.has(target.name);
-    if (this.#failures.get(target.name)?.reason !== 'ssh-sudo-password') {
-      if (wasTried) this.#refusals = 0;
-    } else if (!wasTried) {
-      this.#advise(
-        target,
-        this.#password === undefined
-          ? 'Use a terminal or --sudo-password-file.'
-          : "The password wasn't tried here, because it was refused twice.",
-      );
-    } else if (++this.#refusals < mostRefusals && this.#options.sudoPassword === undefined) {
+    if (this.#failures.get(target.name)?.reason !== 'ssh-sudo-password') return;
+    if (this.#password === undefined) this.#advise(target, 'Use a terminal or --sudo-password-file.');
+    else if (this.#ssh.mayTryPassword && this.#options.sudoPassword === undefined) {
       this.#password = await this.#options.terminal?.askPassword(target, true);
       await this.#attemptAlone(target);
     }
   }
 
   async #passwordFor(target: Target): Promise<string | undefined> {
-    if (target === this.#turn && this.#refusals < mostRefusals) {
+    if (target === this.#turn) {
       this.#password ??= await this.#options.terminal?.askPassword(target, false);
       if (this.#password !== undefined) this.#passwords.set(target.name, this.#password);
     }

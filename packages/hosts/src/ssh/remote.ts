@@ -24,6 +24,8 @@ export interface RunResult {
 /** An open connection to a host, with root's rights. */
 export interface Remote {
   readonly target: Target;
+  /** ssh asked for a passphrase or password, and would ask again for a new connection. */
+  readonly prompted?: boolean;
   /**
    * Runs a POSIX sh script as root in `/`, with `LC_ALL=C`, umask 022 and the system's `PATH`. `SSH_CONNECTION`
    * is set, and `SHOAL_SSH_USER` is the user who logged in. Resolves for every exit code. Several can run at once.

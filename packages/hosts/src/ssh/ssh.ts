@@ -7,6 +7,7 @@ import { type HostKey, hostKeyOf, recordKey, unconfirmedKey } from './host-key.j
 import { type Limit, runSsh, within } from './process.js';
 import type { Connect, Remote } from './remote.js';
 import { createDirectory, knownHostsFiles, quotePath, type SshSettings } from './settings.js';
+import { SudoGuard } from './sudo-guard.js';
 import { checkDestination, type Target } from './target.js';
 
 /** How to log in to hosts. */
@@ -23,12 +24,18 @@ export interface SshOptions extends SshSettings {
 export class Ssh {
   readonly #options: SshOptions;
   readonly #connections: Connection[] = [];
+  readonly #sudo = new SudoGuard();
   #directory: Promise<string> | undefined;
   #files = 0;
   #closed = false;
 
   constructor(options: SshOptions = {}) {
     this.#options = options;
+  }
+
+  /** False once sudo has refused too many passwords. */
+  get mayTryPassword(): boolean {
+    return this.#sudo.mayTry;
   }
 
   /** An unknown host key is trusted only if it has the target's fingerprint. */
@@ -95,7 +102,7 @@ export class Ssh {
     try {
       const userId = await within(connection.logIn(), limit);
       if (userId !== 0 && this.#options.asUser !== true)
-        await connection.useSudo(limit, async () => this.#options.sudoPassword?.(target));
+        await connection.useSudo(limit, this.#sudo, async () => this.#options.sudoPassword?.(target));
       return connection;
     } catch (error) {
       await connection.close();

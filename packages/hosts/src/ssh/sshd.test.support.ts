@@ -22,6 +22,8 @@ export interface Sshd {
   readonly configFile: string;
   /** Logs in without a question: `new Ssh({ isolated })`. */
   readonly isolated: { readonly privateKey: string; readonly knownHosts: string };
+  /** How many connections are open. */
+  connections(): number;
   /** Breaks all open connections. */
   disconnect(): void;
 }
@@ -77,6 +79,7 @@ export async function startSshd(
     directory,
     configFile: join(directory, 'ssh_config'),
     isolated: { privateKey: readFileSync(join(directory, 'key'), 'utf8'), knownHosts },
+    connections: () => sockets.filter(({ destroyed }) => !destroyed).length,
     disconnect,
   };
 }
