@@ -1,5 +1,6 @@
 import type { NodeView } from '@shoal/common';
 import { t } from 'tap';
+import { mostIdle } from '../ssh/each-host.js';
 import { type RemovalOptions, removeHosts } from './remove-hosts.js';
 import { leftoversScript, purgeScript, stopAgentScript, surveyScript } from './scripts.js';
 
@@ -98,4 +99,44 @@ t.test('a failed removal continues when it is repeated', async (t) => {
   t.match(first.results, [{ error: { message: 'its last words', hint: 'again' } }]);
   const second = await remove({ a: member('a') }, { node: { name: 'other' } });
   t.strictSame(second.changes, ['stop a', 'purge a']);
+});
+
+t.test("a node whose agent hasn't received its rename is removed under the new name", async (t) => {
+  const node = { name: 'new', formerNames: ['old'] };
+  t.strictSame((await remove({ new: member('old') }, { node })).changes, [
+    'stop new',
+    'remove new',
+    'purge new',
+  ]);
+  const refused = { changes: { length: 0 }, results: [{ error: { message: 'renamed to new' } }] };
+  t.match(await remove({ old: member('old') }, { node }), refused);
+  const offline = { node: { ...node, connected: false } };
+  t.match(
+    await remove({ old: `${member('old')}expiresAt 3000` }, offline),
+    refused,
+    'it missed a certificate',
+  );
+  const namesake = `${member('old')}expiresAt 9000`;
+  t.strictSame((await remove({ new: namesake }, { node })).changes, []);
+  t.strictSame((await remove({ old: namesake }, offline)).changes, ['stop old', 'purge old']);
+});
+
+t.test('a long list keeps few connections, and those that needed a question', async (t) => {
+  const open = new Set<string>();
+  const names = Array.from({ length: 100 }, (_, n) => `web-${n}`);
+  const { results } = await remove(Object.fromEntries(names.map((name) => [name, ''])), {
+    async connect(target) {
+      const { name } = target;
+      open.add(name);
+      return {
+        target,
+        prompted: name === 'web-99',
+        close: async () => void open.delete(name),
+        run: async () => ({ code: open.has(name) ? 0 : 1, stdout: member(name), stderr: '' }),
+      };
+    },
+    confirm: async () => void t.strictSame([open.size, open.has('web-99')], [mostIdle + 1, true]),
+  });
+  t.ok(results.every(({ outcome }) => outcome === 'removed'));
+  t.equal(open.size, 0);
 });

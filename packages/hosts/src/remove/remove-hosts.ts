@@ -1,5 +1,5 @@
 import { type NodeView, ShoalError, type ShoalErrorJson } from '@shoal/common';
-import { eachHost } from '../ssh/each-host.js';
+import { eachHost, mostIdle } from '../ssh/each-host.js';
 import { lastLines } from '../ssh/failures.js';
 import type { Connect, Remote, RunOptions } from '../ssh/remote.js';
 import type { Target } from '../ssh/target.js';
@@ -65,6 +65,7 @@ export async function removeHosts(options: RemovalOptions): Promise<RemovalResul
           ? new ShoalError('cancelled', 'Interrupted', { hint: again })
           : ShoalError.from(error);
       }
+      if (removals.indexOf(removal) >= mostIdle) await removal.release();
     });
   try {
     await stage((removal) => removal.check());
@@ -113,6 +114,7 @@ class Removal implements PlannedRemoval {
       name: this.target.name,
       clusterId: cluster.id,
       node: this.node,
+      nodes: cluster.nodes,
       stopServices,
     });
   }
@@ -156,6 +158,13 @@ class Removal implements PlannedRemoval {
     const host = this.target.name;
     if (this.error !== undefined) return { host, outcome: 'failed', kept: [], error: this.error.toJSON() };
     return { host, outcome: this.#survey.has('installed') ? 'removed' : 'unchanged', kept: this.#kept };
+  }
+
+  /** Closes the connection until the next script, unless a new login needs a question. */
+  async release(): Promise<void> {
+    if (this.#remote?.prompted) return;
+    await this.close();
+    this.#remote = undefined;
   }
 
   async close(): Promise<void> {

@@ -16,7 +16,7 @@ t.test('a renamed node is removed only under its new name', needs('/usr/bin/dpkg
   });
   const survey = parseSurvey(runBelow(root, surveyScript).stdout);
   const check = (name: string, node?: NodeView) =>
-    checkRemovable(survey, { name, node, clusterId: 'ours', stopServices: false });
+    checkRemovable(survey, { name, node, nodes: [], clusterId: 'ours', stopServices: false });
   t.doesNotThrow(() => check('shop', { certificateExpiresAt: 5000 } as NodeView));
   t.throws(() => check('web'), /is the node shop/);
 });

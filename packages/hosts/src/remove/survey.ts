@@ -14,6 +14,7 @@ export interface Request {
   readonly clusterId: string;
   /** Undefined: the cluster has no such node, or not any more. */
   readonly node: NodeView | undefined;
+  readonly nodes: readonly NodeView[];
   readonly stopServices: boolean;
 }
 
@@ -30,6 +31,12 @@ export function checkRemovable(host: Survey, request: Request): void {
   const wrong = mismatch(host, request);
   if (wrong !== undefined) throw notTheNode(name, wrong);
   const refusal = (message: string, hint: string) => new ShoalError('host-not-removable', message, { hint });
+  const renamed = node === undefined ? request.nodes.find((one) => missedRename(host, one)) : undefined;
+  if (renamed !== undefined)
+    throw refusal(
+      `${name} was renamed to ${renamed.name}`,
+      `Use that name: shoal host remove ${renamed.name} --ssh ADDRESS`,
+    );
   if (!host.has('installed') && (node !== undefined || host.has('running')))
     throw refusal(
       `The agent on ${name} wasn't installed from a package`,
@@ -55,11 +62,24 @@ function mismatch(host: Survey, { name, clusterId, node }: Request): string | un
   if (host.has('standalone')) return 'runs a standalone agent';
   if (host.has('running') && !host.has('data'))
     return "runs an agent whose data directory isn't set in /etc/shoal/agent.yaml";
-  if (own !== undefined && own !== name) return `is the node ${plainText(own)}`;
+  if (own !== undefined && own !== name && !node?.formerNames?.includes(own))
+    return `is the node ${plainText(own)}`;
   if (node === undefined) return undefined;
   if (!host.has('expiresAt')) return "isn't a node of this cluster";
-  // A replaced host has the same name, but its own certificate. Those count whole seconds.
-  if (Math.abs(Number(host.get('expiresAt')) - node.certificateExpiresAt) >= 1000)
-    return "doesn't have that node's current certificate";
-  return undefined;
+  // A replaced host has the same name, but its own certificate.
+  return hasCertificate(host, node) ? undefined : "doesn't have that node's current certificate";
+}
+
+/** Certificates count whole seconds. */
+function hasCertificate(host: Survey, node: NodeView): boolean {
+  return Math.abs(Number(host.get('expiresAt')) - node.certificateExpiresAt) < 1000;
+}
+
+/** Whether the host is this node under a former name. An offline one may have missed a certificate too. */
+function missedRename(host: Survey, node: NodeView): boolean {
+  if (!node.formerNames?.includes(host.get('node') ?? '')) return false;
+  return (
+    hasCertificate(host, node) ||
+    (!node.connected && Number(host.get('expiresAt')) < node.certificateExpiresAt)
+  );
 }
