@@ -1,4 +1,4 @@
-import { readdir, readFile } from 'node:fs/promises';
+import { readdir, readFile, readlink, stat, symlink, writeFile } from 'node:fs/promises';
 import t, { type Test } from 'tap';
 import { systemClock } from '../../host/clock.js';
 import type { Supervisor } from '../../supervise/supervisor.js';
@@ -16,6 +16,7 @@ function scene(t: Test, wanted: Record<string, string>) {
   const carried = { digest: '', notify: 'reload', carried: true } as const;
   const context = testContext({
     directory,
+    guard: { dataDir: `${directory}/data`, own: `${directory}/data/web` },
     service: { process: { unit: 'web.service' } } as RenderedService,
     supervisor: {
       kind: 'systemd',
@@ -25,7 +26,12 @@ function scene(t: Test, wanted: Record<string, string>) {
     ask: async () => ({ code: 0, signal: null, missing: false, timedOut: false, lines: ['MainPID=0'] }),
     applied: { definition: '', files: { [`${directory}/own/a`]: carried, [`${directory}/own/b`]: carried } },
   });
-  return { own: `${directory}/own`, step, context };
+  return {
+    own: `${directory}/own`,
+    copies: `${directory}/data/web/before-shoal${directory}/own`,
+    step,
+    context,
+  };
 }
 
 t.test('files are edited, added and removed together, and restored together', async (t) => {
@@ -39,6 +45,34 @@ t.test('files are edited, added and removed together, and restored together', as
   await adoptedHandler.undo(undo, context);
   t.same(await readdir(own), ['a', 'b']);
   t.match(await readFile(`${own}/a`, 'utf8'), 'one');
+});
+
+t.test(
+  "a host's file or link that is added to the spec is saved where the program can't load it",
+  async (t) => {
+    const { own, copies, step, context } = scene(t, { 'own/a': '', 'own/c': '', 'own/d': '', 'own/e': '' });
+    await writeFile(`${own}/c`, 'Büro', 'latin1');
+    await symlink('c', `${own}/d`);
+    await adoptedHandler.apply(step, context);
+    t.same(await readdir(own), ['a', 'c', 'd', 'e']);
+    t.same(await readdir(copies), ['c', 'd']);
+    t.equal(await readFile(`${copies}/c`, 'latin1'), 'Büro');
+    t.equal((await stat(`${copies}/c`)).mode & 0o777, 0o600);
+    t.equal(await readlink(`${copies}/d`), 'c');
+  },
+);
+
+t.test('takeovers save each version of a file that they overwrite once', async (t) => {
+  const { own, copies, step, context } = scene(t, { 'own/b': 'other' });
+  const lines: string[] = [];
+  const first = { ...context, applied: undefined, output: (line: string) => void lines.push(line) };
+  for (const text of ['old', 'old', 'edited']) {
+    await writeFile(`${own}/b`, text);
+    await adoptedHandler.apply({ ...step, overwrite: true }, first);
+  }
+  t.same(await readdir(copies), ['b', 'b.2']);
+  t.equal(await readFile(`${copies}/b`, 'utf8'), 'old');
+  t.equal(lines.at(-1), `A copy of ${own}/b is kept as ${copies}/b.2`);
 });
 
 t.test('a takeover needs the same files and a running program', async (t) => {

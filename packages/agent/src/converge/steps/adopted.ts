@@ -6,6 +6,7 @@ import { restoreLabels } from '../../host/selinux.js';
 import { StepError } from '../../host/step-error.js';
 import { ConfigFiles } from '../adopt/config-files.js';
 import { carriedPaths, describeChange, type FileChange, fileChanges } from '../adopt/file-changes.js';
+import { keepOriginal } from '../adopt/keep-original.js';
 import { programs, type RunningUnit, runningUnit } from '../adopt/running-unit.js';
 import type { AdoptedFile, RenderedAdopted } from '../render/rendered.js';
 import { holds, type StepContext, type StepHandler } from './handler.js';
@@ -46,6 +47,7 @@ export const adoptedHandler: StepHandler<RenderedAdopted, AdoptedUndo> = {
 
   async apply(step, context) {
     const changes = await fileChanges(step, context.applied);
+    await keepOriginals(changes, context);
     for (const { path, wanted } of changes) {
       if (wanted === undefined) await rm(path, { force: true });
       else {
@@ -94,6 +96,18 @@ function unitOf(
   { service, ask }: StepContext,
 ): Promise<RunningUnit | undefined> {
   return runningUnit(program, service.process.unit ?? '', ask);
+}
+
+/** Saves the files that the spec didn't carry before, because no revision can bring them back. */
+async function keepOriginals(
+  changes: readonly FileChange[],
+  { applied, guard, output }: StepContext,
+): Promise<void> {
+  const carried = new Set(carriedPaths(applied));
+  for (const { path, found } of changes) {
+    if (found !== undefined && !carried.has(path))
+      output(`A copy of ${path} is kept as ${await keepOriginal(found, guard.own)}`);
+  }
 }
 
 /** A file keeps its owner. A new one gets the owner of its directory. */
