@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { t } from 'tap';
@@ -43,7 +44,12 @@ t.test('what a service takes the place of on a host is named, once, and kept', a
 
   const found = await replacedFiles(service, inForce(), question);
   const [one, two] = ['one.conf', 'two.conf'].map((name) => join(dir, 'sites', name));
-  t.strictSame(found, { overwritten: [config], unused: [one, two], advice: ['To keep them, set keep.'] });
+  t.strictSame(found, {
+    overwritten: [config],
+    unused: [one, two],
+    advice: ['To keep them, set keep.'],
+    isRunning: true,
+  });
   if (found === undefined) return;
   t.equal(
     replacedWords(found),
@@ -54,9 +60,8 @@ t.test('what a service takes the place of on a host is named, once, and kept', a
   await keepCopies(found);
   t.equal(readFileSync(`${config}.before-shoal`, 'utf8'), 'own', 'the first copy stays');
 
-  const nothing = async (state: ConvergeState, supervisor = question.supervisor) =>
-    t.equal(await replacedFiles(service, state, { ...question, supervisor }), undefined);
-  await nothing(inForce(), supervised('stopped'));
+  const nothing = async (state: ConvergeState) =>
+    t.equal(await replacedFiles(service, state, question), undefined);
   await nothing(inForce({ name: 'web' }));
   await nothing(inForce({ name: 'web', replaces: [config, sites] }));
   await nothing(
@@ -68,6 +73,32 @@ t.test('what a service takes the place of on a host is named, once, and kept', a
     { overwritten: [], unused: [one, two] },
     'no longer kept',
   );
+});
+
+t.test("a stopped program's file is kept, unless it is from a package or from Shoal", async (t) => {
+  const files = {
+    edited: 'own',
+    packaged: 'default',
+    left: '# Written by Shoal from the blueprint',
+    same: '{}',
+  };
+  const dir = t.testdir({ ...files, unused: 'site' });
+  const service = {
+    name: 'web',
+    steps: Object.keys(files).map((name) => ({ type: 'file', path: join(dir, name), content: '{}' })),
+    replaces: [{ path: dir }],
+  } as unknown as RenderedService;
+  const digestLine = (hash: string) => `${dir}/packaged ${createHash(hash).update('default').digest('hex')}`;
+  // Answers as rpm and as dpkg.
+  const run: RunCommand = async (command, options) => {
+    options.onLine?.(digestLine('sha256'));
+    return { ...(await noPackage(command, options)), code: 0, lines: [`app: ${dir}`, digestLine('md5')] };
+  };
+  const found = await replacedFiles(service, inForce(), { run, supervisor: supervised('stopped') });
+  const edited = join(dir, 'edited');
+  t.equal(found && replacedWords(found), `${edited} is replaced. A copy is kept as ${edited}.before-shoal.`);
+  if (found !== undefined) await keepCopies(found);
+  t.equal(readFileSync(`${edited}.before-shoal`, 'utf8'), 'own');
 });
 
 t.test("dpkg's digests of configuration files are read", async (t) => {
