@@ -1,36 +1,15 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import type {
-  HashView,
-  Hello__Output,
-  Logger,
-  NodeReport__Output,
-  NodeView,
-  NodeWithAddress,
-} from '@shoal/common';
-import { nearest, parseAddress, ShoalError } from '@shoal/common';
-import type { Membership } from '../cluster/membership.js';
+import type { Hello__Output, NodeReport__Output } from '@shoal/common';
+import { ShoalError } from '@shoal/common';
 import type { NodeRecord } from '../cluster/node-record.js';
-import type { Manifests, NodePlace } from '../manifests/manifests.js';
-import type { Store } from '../store/store.js';
-import type { Vault } from '../vault/vault.js';
 import { Copies, type LinkedAgent } from './copies.js';
-import type { DrainRequests } from './drain-requests.js';
-import type { EventBus } from './event-bus.js';
 import { Holds } from './holds.js';
-import { HostReports } from './host-reports.js';
-import type { KeyHolder } from './key-holder.js';
 import { NodeCertificates } from './node-certificates.js';
-import { type Entry, newEntry, placeOf } from './node-entry.js';
-import { nodeView } from './node-view.js';
-import type { RolloutQuery } from './observe.js';
-import { observeEntries } from './observe-entries.js';
-import type { ObservedNode, Presence } from './observed-node.js';
-import { Offers } from './offers.js';
-import { presenceOf } from './presence.js';
-import { type MeasuredState, mergeReport } from './report.js';
+import { NodeDirectory, type NodesComponents } from './node-directory.js';
+import { newEntry } from './node-entry.js';
+import { mergeReport } from './report.js';
 import type { Session } from './session.js';
 import { readNodes, storeReports } from './stored-nodes.js';
-import type { Targets } from './targets.js';
 
 /** How often reports are stored, ms. */
 const persistIntervalMs = 2000;
@@ -41,35 +20,18 @@ const never = Number.NEGATIVE_INFINITY;
 /** How many nodes get offers before other work gets its turn: about 10 ms of work. */
 const offersAtOnce = 40;
 
-export interface NodesComponents {
-  readonly store: Store;
-  readonly targets: Targets;
-  readonly drains: DrainRequests;
-  readonly manifests: Manifests;
-  readonly vault: Pick<Vault, 'sealFor'>;
-  readonly membership: Membership;
-  readonly events: EventBus;
-  readonly logger: Logger;
-  readonly now: () => number;
-  /** A clock in ms that is never set. Default: the process's own. */
-  readonly monotonic?: () => number;
-}
-
-/** All nodes of the cluster with their records, reports, connections and targets. */
-export class Nodes {
+/** Keeps the directory current: handles records, connections and reports, and sends nodes their targets. */
+export class Nodes extends NodeDirectory {
   readonly #parts: NodesComponents;
-  #entries = new Map<string, Entry>();
   readonly #listeners: ((node: string) => void)[] = [];
-  readonly offers: Offers;
   readonly certificates: NodeCertificates;
-  readonly copies: Copies = new Copies(() => this.#monotonic());
+  readonly copies: Copies = new Copies(() => this.monotonic());
   readonly holds: Holds = new Holds();
-  readonly hosts: HostReports = new HostReports(() => this.#monotonic());
   #timers: readonly NodeJS.Timeout[] = [];
 
   constructor(parts: NodesComponents) {
+    super(parts);
     this.#parts = parts;
-    this.offers = new Offers(parts);
     this.certificates = new NodeCertificates(parts.store);
     this.holds.onReleased(() => {
       for (const { node } of this.sessions()) this.drainChanged(node);
@@ -80,12 +42,12 @@ export class Nodes {
   /** Reads the stored nodes and starts to follow the gossip. */
   async start(): Promise<void> {
     const { store, membership } = this.#parts;
-    this.#entries = await readNodes(store, this.#monotonic());
+    this.entries = await readNodes(store, this.monotonic());
     await this.certificates.load();
-    for (const { record } of this.#entries.values()) this.certificates.track(record);
+    for (const { record } of this.entries.values()) this.certificates.track(record);
     membership.onChange((member) => {
       this.#parts.events.publish({ type: 'member', member });
-      if (this.#entries.has(member.name)) this.#changed(member.name);
+      if (this.entries.has(member.name)) this.#changed(member.name);
     });
     this.#timers = [
       setInterval(() => void this.persist(), persistIntervalMs).unref(),
@@ -96,14 +58,14 @@ export class Nodes {
   /** Reads records and revocations again. Agents of removed or replaced nodes must authenticate again. */
   async reload(): Promise<void> {
     const { store, events } = this.#parts;
-    const before = [...this.#entries];
-    const stored = await readNodes(store, this.#monotonic());
+    const before = [...this.entries];
+    const stored = await readNodes(store, this.monotonic());
     await this.certificates.load();
     for (const [name, { record, session }] of before) {
       if (stored.get(name)?.record.enrolledAt === record.enrolledAt) continue;
       session?.close();
       if (stored.has(name)) continue;
-      this.#entries.delete(name);
+      this.entries.delete(name);
       events.publish({ type: 'node-removed', name });
       this.#changed(name);
     }
@@ -121,68 +83,11 @@ export class Nodes {
   }
 
   #changed(name: string): void {
-    const entry = this.#entries.get(name);
+    const entry = this.entries.get(name);
     if (entry !== undefined) {
-      this.#parts.events.publish(() => ({ type: 'node', node: this.#view(entry) }));
+      this.#parts.events.publish(() => ({ type: 'node', node: this.viewOf(entry) }));
     }
     for (const listener of this.#listeners) listener(name);
-  }
-
-  #entry(name: string): Entry {
-    const entry = this.#entries.get(name);
-    if (entry !== undefined) return entry;
-    const near = nearest(name, [...this.#entries.keys()]);
-    const hint = near === undefined ? 'List them: shoal node ls' : `Did you mean "${near}"?`;
-    throw new ShoalError('node-unknown', `There is no node "${name}"`, { hint });
-  }
-
-  has(name: string): boolean {
-    return this.#entries.has(name);
-  }
-
-  record(name: string): NodeRecord | undefined {
-    return this.#entries.get(name)?.record;
-  }
-
-  /** Name and site of all nodes, sorted by name. */
-  places(): NodePlace[] {
-    return [...this.#entries.values()]
-      .map(({ record }) => placeOf(record))
-      .sort((a, b) => (a.name < b.name ? -1 : 1));
-  }
-
-  /** Like `places`, with the host part of each known gossip address. */
-  addressedPlaces(): NodeWithAddress[] {
-    return this.places().map((place) => {
-      const address = this.#entries.get(place.name)?.facts?.address ?? '';
-      return address === '' ? place : { ...place, address: parseAddress(address, 0).host };
-    });
-  }
-
-  /** The last known gossip address of each node; empty if it never connected. */
-  gossipAddresses(): { readonly address: string; readonly connected: boolean }[] {
-    return [...this.#entries.values()].map(({ facts, session }) => ({
-      address: facts?.address ?? '',
-      connected: session !== null,
-    }));
-  }
-
-  /** Name and site of a node; undefined if there is none with this name. */
-  place(name: string): NodePlace | undefined {
-    const record = this.record(name);
-    return record === undefined ? undefined : placeOf(record);
-  }
-
-  /**
-   * The node's connection.
-   * @throws ShoalError `not_found`, or `unavailable` if it isn't connected
-   */
-  session(name: string): Session {
-    const { session } = this.#entry(name);
-    if (session !== null) return session;
-    throw new ShoalError('node-not-connected', `Node "${name}" is not connected`, {
-      hint: `Check when it was last seen: shoal node show ${name}`,
-    });
   }
 
   /**
@@ -190,34 +95,17 @@ export class Nodes {
    * agent is connected.
    */
   async refusal(name: string, newcomer: LinkedAgent): Promise<ShoalError | undefined> {
-    const entry = this.#entries.get(name);
+    const entry = this.entries.get(name);
     if (entry === undefined) return undefined;
     return entry.session === null
       ? this.copies.reserved(name, newcomer, entry.awaySince)
       : await this.copies.refusal(entry.session, newcomer);
   }
 
-  sessions(): Session[] {
-    return [...this.#entries.values()].map(({ session }) => session).filter((session) => session !== null);
-  }
-
-  measured(name: string): MeasuredState | null {
-    return this.#entries.get(name)?.measured ?? null;
-  }
-
-  view(name: string): NodeView {
-    return this.#view(this.#entry(name));
-  }
-
-  /** Sorted by name. */
-  views(): NodeView[] {
-    return this.places().map(({ name }) => this.view(name));
-  }
-
   /** Call this after storing the record of a new node, or of one with a new certificate or site. */
   stored(record: NodeRecord): void {
-    const entry = this.#entries.get(record.name);
-    if (entry === undefined) this.#entries.set(record.name, newEntry(record, this.#monotonic()));
+    const entry = this.entries.get(record.name);
+    if (entry === undefined) this.entries.set(record.name, newEntry(record, this.monotonic()));
     else entry.record = record;
     this.certificates.track(record);
     this.#changed(record.name);
@@ -228,7 +116,7 @@ export class Nodes {
    * @throws ShoalError `not_found`
    */
   async remove(name: string): Promise<void> {
-    const entry = this.#entry(name);
+    const entry = this.entry(name);
     await this.certificates.revoke(name);
     this.#forget(name);
     entry.session?.removed();
@@ -236,12 +124,12 @@ export class Nodes {
 
   /** Call this after storing a node under another name. Returns its connection, which the caller must close. */
   renamed(from: string, record: NodeRecord): Session | null {
-    const entry = this.#entry(from);
-    this.#entries.set(record.name, {
+    const entry = this.entry(from);
+    this.entries.set(record.name, {
       ...entry,
       record,
       session: null,
-      awaySince: this.#monotonic(),
+      awaySince: this.monotonic(),
       dirty: true,
     });
     this.#forget(from);
@@ -251,7 +139,7 @@ export class Nodes {
 
   #forget(name: string): void {
     const { targets, drains, events } = this.#parts;
-    this.#entries.delete(name);
+    this.entries.delete(name);
     for (const part of [targets, drains, this.hosts]) part.forget(name);
     events.publish({ type: 'node-removed', name });
     this.#changed(name);
@@ -259,26 +147,26 @@ export class Nodes {
 
   /** Registers a new connection, and closes the previous one. `leased`: it got a new lease. */
   connected(session: Session, leased: boolean): void {
-    const entry = this.#entry(session.node);
+    const entry = this.entry(session.node);
     const old = entry.session;
     entry.session = session;
-    entry.leaseAt = leased ? this.#monotonic() : never;
+    entry.leaseAt = leased ? this.monotonic() : never;
     old?.close(new ShoalError('agent-reconnected', 'The agent opened a newer connection'));
   }
 
   disconnected(session: Session): void {
-    const entry = this.#entries.get(session.node);
+    const entry = this.entries.get(session.node);
     if (entry?.session !== session) return;
     entry.session = null;
     this.hosts.forget(session.node);
-    entry.awaySince = this.#monotonic();
+    entry.awaySince = this.monotonic();
     // It was connected until now, even if it sent nothing for a while.
     if (entry.lastSeenAt !== null) this.seen(session.node);
     this.#changed(session.node);
   }
 
   seen(name: string): void {
-    const entry = this.#entries.get(name);
+    const entry = this.entries.get(name);
     if (entry === undefined) return;
     entry.lastSeenAt = this.#parts.now();
     entry.dirty = true;
@@ -286,7 +174,7 @@ export class Nodes {
 
   /** Handles an agent's report; `hello` is set for the first one on a connection. */
   reported(name: string, report: NodeReport__Output, hello: Hello__Output | undefined): void {
-    const entry = this.#entries.get(name);
+    const entry = this.entries.get(name);
     if (entry === undefined) return;
     if (hello !== undefined) {
       entry.facts = { agentVersion: hello.agentVersion, address: hello.gossipAddress, facts: hello.facts };
@@ -301,7 +189,7 @@ export class Nodes {
 
   /** Offers the node its manifest if it needs it. Errors are logged, so that other nodes still get theirs. */
   reconcile(name: string): void {
-    const entry = this.#entries.get(name);
+    const entry = this.entries.get(name);
     if (entry === undefined || this.holds.isHeld) return;
     try {
       this.offers.reconcile(entry);
@@ -320,7 +208,7 @@ export class Nodes {
 
   /** Offers manifests to all nodes that need theirs and weren't offered it on their connection. */
   async repeatOffers(): Promise<void> {
-    await this.#eachInTurns([...this.#entries.keys()], (name) => this.reconcile(name));
+    await this.#eachInTurns([...this.entries.keys()], (name) => this.reconcile(name));
   }
 
   /** Handles the nodes in groups, so that offers can be sent and answers received in between. */
@@ -333,95 +221,21 @@ export class Nodes {
 
   /** Call this after changing a node's drain request. */
   drainChanged(name: string): void {
-    if (!this.holds.isHeld) this.#entries.get(name)?.session?.drain(this.#parts.drains.get(name));
+    if (!this.holds.isHeld) this.entries.get(name)?.session?.drain(this.#parts.drains.get(name));
     this.#changed(name);
-  }
-
-  /** Services that the node should run. */
-  desiredServices(name: string): readonly string[] {
-    const compiled = this.offers.desired(this.#entry(name));
-    if (compiled === undefined || ShoalError.is(compiled)) return [];
-    return compiled.manifest.services.map((service) => service.name);
   }
 
   /** Calls `renew` for leases older than `renewAfterMs`. If it returns false, the lease stays due. */
   renewLeases(renewAfterMs: number, renew: (session: Session) => boolean): void {
-    const now = this.#monotonic();
-    for (const entry of this.#entries.values()) {
+    const now = this.monotonic();
+    for (const entry of this.entries.values()) {
       if (entry.session === null || now - entry.leaseAt < renewAfterMs) continue;
       entry.leaseAt = renew(entry.session) ? now : never;
     }
   }
 
-  /** Observes all nodes for a rollout, whose revisions must be prepared. */
-  observe(query: RolloutQuery): Map<string, ObservedNode> {
-    return observeEntries(this.#entries, query, {
-      ...this.#parts,
-      presence: (entry) => this.#presence(entry),
-    });
-  }
-
-  /** The reported gossip keys of all nodes. */
-  keyHolders(): Map<string, KeyHolder> {
-    const holders = new Map<string, KeyHolder>();
-    for (const [name, entry] of this.#entries) holders.set(name, this.#keyHolder(entry));
-    return holders;
-  }
-
-  /** The reported gossip keys of a node; undefined if there is none with this name. */
-  keyHolder(name: string): KeyHolder | undefined {
-    const entry = this.#entries.get(name);
-    return entry === undefined ? undefined : this.#keyHolder(entry);
-  }
-
-  #keyHolder(entry: Entry): KeyHolder {
-    const { record, measured } = entry;
-    return {
-      presence: this.#presence(entry),
-      enrolledAt: record.enrolledAt,
-      keys: measured?.gossipKeys ?? null,
-    };
-  }
-
-  /** Whether the node can be reached; undefined if there is none with this name. */
-  presence(name: string): Presence | undefined {
-    const entry = this.#entries.get(name);
-    return entry === undefined ? undefined : this.#presence(entry);
-  }
-
-  #presence(entry: Entry): Presence {
-    const { membership } = this.#parts;
-    // Connected nodes don't need the gossip's state, which is expensive to look up.
-    const isLinked = entry.session !== null && entry.measured !== null;
-    const state = isLinked ? undefined : membership.member(entry.record.name)?.state;
-    return presenceOf(entry, state, this.#monotonic());
-  }
-
-  #view(entry: Entry): NodeView {
-    const compiled = this.offers.desired(entry);
-    const desired: HashView | null =
-      compiled === undefined || ShoalError.is(compiled)
-        ? null
-        : { hash: compiled.hash, revision: compiled.manifest.revision };
-    return nodeView({
-      record: entry.record,
-      facts: entry.facts,
-      chosenAddress: this.hosts.naming(entry.record.name)?.chosenAddress,
-      measured: entry.measured,
-      drainAsked: this.#parts.drains.get(entry.record.name),
-      connected: entry.session !== null,
-      lastSeenAt: entry.lastSeenAt,
-      member: this.#parts.membership.member(entry.record.name)?.state ?? null,
-      desired,
-    });
-  }
-
-  #monotonic(): number {
-    return (this.#parts.monotonic ?? (() => performance.now()))();
-  }
-
   /** Stores new reports. */
   persist(): Promise<void> {
-    return storeReports(this.#entries, this.#parts);
+    return storeReports(this.entries, this.#parts);
   }
 }
