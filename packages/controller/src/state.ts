@@ -29,6 +29,7 @@ import type { LicenseKeeper } from './license/license-keeper.js';
 import { Maintenance } from './maintenance/maintenance.js';
 import { Manifests } from './manifests/manifests.js';
 import { Revisions } from './manifests/revisions.js';
+import { checkNameFree } from './names/check-name-free.js';
 import { DrainRequests } from './nodes/drain-requests.js';
 import { EventBus } from './nodes/event-bus.js';
 import type { Holds } from './nodes/holds.js';
@@ -102,10 +103,13 @@ export interface ControllerState {
 
 function createEnrolment(
   parts: StateComponents,
-  rest: Pick<ControllerState, 'nodes' | 'leases' | 'growth' | 'tokens' | 'gossipKeys'>,
+  rest: Pick<
+    ControllerState,
+    'nodes' | 'leases' | 'growth' | 'tokens' | 'gossipKeys' | 'rollouts' | 'manifests'
+  >,
 ): Enrolment {
   const { config, store, cluster, logger, now } = parts;
-  const { nodes, leases, growth, tokens, gossipKeys } = rest;
+  const { nodes, leases, growth, tokens, gossipKeys, rollouts, manifests } = rest;
   const { id, name, authority, signingKey } = cluster;
   return new Enrolment(
     {
@@ -116,6 +120,8 @@ function createEnrolment(
       logger,
       cluster: { id, name, authority, manifestPublicKeyPem: signingKey.publicKeyPem },
       gossipKeys: () => gossipKeys.current(),
+      checkName: (node) =>
+        checkNameFree(node, { nodes: nodes.places(), active: rollouts.head.active }, manifests),
       stored: (record) => nodes.stored(record),
     },
     { certificateTtlMs: config.certificateTtlMs, now },
@@ -159,7 +165,6 @@ export async function openState(parts: StateComponents, stops: Parts): Promise<C
     now,
     ...(parts.gossipKeySettleMs === undefined ? {} : { settleMs: parts.gossipKeySettleMs }),
   });
-  const enrolment = createEnrolment(parts, { nodes, leases, growth, tokens, gossipKeys });
   const moves = new NodeMoves({ store, nodes, growth, license, logger });
   const stepEvents = new StepEvents(store, logger);
   stops.add('step events', () => stepEvents.stop());
@@ -176,6 +181,15 @@ export async function openState(parts: StateComponents, stops: Parts): Promise<C
     queue,
     checkStart: () => maintenance.checkNoRun(),
     logger,
+  });
+  const enrolment = createEnrolment(parts, {
+    nodes,
+    leases,
+    growth,
+    tokens,
+    gossipKeys,
+    rollouts,
+    manifests,
   });
   const maintenance: Maintenance = new Maintenance({ ...parts, nodes, drains, rollouts, manifests, queue });
   const driver = new RolloutDriver({

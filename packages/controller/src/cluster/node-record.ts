@@ -31,6 +31,14 @@ export function withCertificate(record: NodeRecord, certificate: NodeCertificate
   return { ...record, certificates: [...valid, certificate] };
 }
 
+/** The certificates of both lists, each one once. */
+export function mergeCertificates(
+  a: readonly NodeCertificate[],
+  b: readonly NodeCertificate[],
+): NodeCertificate[] {
+  return [...new Map([...a, ...b].map((one) => [one.serial, one])).values()];
+}
+
 /** When the newest certificate expires, ms since the epoch. */
 export function certificateExpiry(record: NodeRecord): number {
   return Math.max(0, ...record.certificates.map(({ notAfter }) => notAfter));

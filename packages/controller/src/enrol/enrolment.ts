@@ -39,6 +39,8 @@ export interface EnrolmentComponents {
   };
   /** The current keys, the primary one first; none if gossip isn't encrypted. */
   readonly gossipKeys: () => readonly Buffer[];
+  /** Rejects if a name that no node has can't be used yet. Default: all can. */
+  readonly checkName?: (name: string) => Promise<void>;
   /** Called after storing a record. */
   readonly stored: (record: NodeRecord) => void;
 }
@@ -81,6 +83,7 @@ export class Enrolment {
       const token = await tokens.find(request.secret, repeated);
       if (repeated) return this.renew(name, request.csrPem, gossipSeeds);
       if (name === controllerName || present !== undefined) throw nameTaken(name);
+      await this.#parts.checkName?.(name);
       growth.check(place);
       const issued = await this.#issue(name, request.csrPem);
       const record: NodeRecord = {

@@ -68,6 +68,21 @@ export async function enroll(
   }
 }
 
+/** Renews a certificate like an agent, which gives a renamed node its new name. */
+export async function renew(address: string, old: FakeIdentity): Promise<FakeIdentity> {
+  const { keyPem, csrPem } = await createKeyAndCsr();
+  const client = new (services().Enrollment)(address, credentialsOf(old), controllerChannelOptions);
+  return new Promise<FakeIdentity>((resolve, reject) => {
+    client.Renew({ csrPem }, (error, answer) =>
+      answer === undefined ? reject(fromServiceError(error)) : resolve({ ...answer, keyPem }),
+    );
+  }).finally(() => client.close());
+}
+
+function credentialsOf({ caPem, keyPem, certificatePem }: FakeIdentity) {
+  return credentials.createSsl(Buffer.from(caPem), Buffer.from(keyPem), Buffer.from(certificatePem));
+}
+
 const idle: NodeReport = { full: true, state: 'IDLE', services: [], runningHash: '', runningRevision: 0 };
 
 /** A node for tests. It uses the agents' protocol, and converges immediately, fails or never answers. */
@@ -98,14 +113,7 @@ export class FakeAgent {
 
   constructor(address: string, identity: FakeIdentity) {
     this.identity = identity;
-    const [ca, key, certificate] = [identity.caPem, identity.keyPem, identity.certificatePem].map((pem) =>
-      Buffer.from(pem),
-    );
-    this.#link = new (services().Link)(
-      address,
-      credentials.createSsl(ca, key, certificate),
-      controllerChannelOptions,
-    );
+    this.#link = new (services().Link)(address, credentialsOf(identity), controllerChannelOptions);
   }
 
   /** Opens the control stream; resolves with the welcome. */

@@ -1,5 +1,5 @@
 import type { Principal } from '@shoal/common';
-import type { NodeCertificate, NodeRecord } from '../cluster/node-record.js';
+import { mergeCertificates, type NodeCertificate, type NodeRecord } from '../cluster/node-record.js';
 import { listJson } from '../store/json.js';
 import { keys } from '../store/keys.js';
 import type { Store } from '../store/store.js';
@@ -10,8 +10,8 @@ export class NodeCertificates {
   readonly #store: Store;
   #revoked = new Map<string, string>();
   readonly #renamed = new Map<string, string>();
-  /** The certificate of each node's last connection, by name. */
-  readonly #used = new Map<string, NodeCertificate>();
+  /** The certificates that nodes have connected with, by name. */
+  readonly #used = new Map<string, readonly NodeCertificate[]>();
 
   constructor(store: Store) {
     this.#store = store;
@@ -30,19 +30,23 @@ export class NodeCertificates {
 
   /** Call this when an agent has connected. */
   connected({ name, serial, notAfter }: Principal): void {
-    this.#used.set(name, { serial, notAfter });
+    this.#used.set(name, mergeCertificates(this.#usedBy(name), [{ serial, notAfter }]));
+  }
+
+  /** Without the certificates of a renamed node that had this name before. */
+  #usedBy(name: string): NodeCertificate[] {
+    return (this.#used.get(name) ?? []).filter(({ serial }) => (this.presentName(serial) ?? name) === name);
   }
 
   /** All certificates of a connected node. After a restore, its record may lack the one that it uses. */
   allOf({ name, certificates }: NodeRecord): readonly NodeCertificate[] {
-    const used = this.#used.get(name);
-    if (used === undefined || certificates.some(({ serial }) => serial === used.serial)) return certificates;
-    return [...certificates, used];
+    return mergeCertificates(certificates, this.#usedBy(name));
   }
 
   /** See `revokeStored`. */
   async revoke(node: string): Promise<void> {
-    for (const { serial } of await revokeStored(this.#store, node)) this.#revoked.set(serial, node);
+    for (const { serial } of await revokeStored(this.#store, node, this.#usedBy(node)))
+      this.#revoked.set(serial, node);
     this.#used.delete(node);
   }
 

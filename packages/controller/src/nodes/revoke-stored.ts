@@ -1,5 +1,5 @@
 import { ShoalError } from '@shoal/common';
-import type { NodeCertificate, NodeRecord } from '../cluster/node-record.js';
+import { mergeCertificates, type NodeCertificate, type NodeRecord } from '../cluster/node-record.js';
 import { getJson, putJson } from '../store/json.js';
 import { keys } from '../store/keys.js';
 import type { Store } from '../store/store.js';
@@ -9,15 +9,19 @@ const attempts = 20;
 
 /**
  * Deletes a node from the store and revokes its certificates, including one that was issued just now. Returns
- * the certificates.
+ * the certificates. `used`: those that it connected with, which a restored record may lack.
  *
  * @throws ShoalError `conflict` if its record kept changing
  */
-export async function revokeStored(store: Store, name: string): Promise<readonly NodeCertificate[]> {
+export async function revokeStored(
+  store: Store,
+  name: string,
+  used: readonly NodeCertificate[],
+): Promise<readonly NodeCertificate[]> {
   const own = [keys.node(name), keys.target(name), keys.drain(name), keys.report(name), keys.nodeAhead(name)];
   for (let attempt = 0; attempt < attempts; attempt += 1) {
     const stored = await getJson<NodeRecord>(store, keys.node(name));
-    const certificates = stored?.value.certificates ?? [];
+    const certificates = mergeCertificates(stored?.value.certificates ?? [], used);
     const { committed } = await store.transact({
       compare: [{ key: keys.node(name), modRevision: stored?.modRevision ?? 0 }],
       writes: [

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { NodeRecord } from '../cluster/node-record.js';
+import { mergeCertificates, type NodeRecord } from '../cluster/node-record.js';
 import type { KeyRing } from '../gossip-keys/ring.js';
 import type { RevisionRecord } from '../manifests/revisions.js';
 import type { DrainRequest } from '../nodes/drain-requests.js';
@@ -103,8 +103,7 @@ function* mergeNodes(next: Snapshot, copy: Snapshot): Generator<string> {
       keys.node(renamed.find((one) => isSameNode(one, record))?.name ?? record.name),
     );
     // A later removal must revoke the certificates that either side issued.
-    const all = [...record.certificates, ...(present?.certificates ?? [])];
-    const certificates = [...new Map(all.map((one) => [one.serial, one])).values()];
+    const certificates = mergeCertificates(record.certificates, present?.certificates ?? []);
     next.set(keys.node(present?.name ?? record.name), { ...(present ?? record), certificates });
     if (present === undefined) yield `Node ${record.name} joined`;
   }
