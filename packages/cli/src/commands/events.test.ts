@@ -76,7 +76,8 @@ test('following continues after a restart of the controller, without a gap or du
 
 test('kinds, nodes and services are completed', async (t) => {
   const program = createProgram();
-  t.match(wantedAt(program, ['events', '--kind', '']).words, ['alert', 'alert-resolved', 'backup']);
+  const { words } = wantedAt(program, ['events', '--kind', '']);
+  for (const kind of ['alert', 'alert-resolved', 'backup']) t.ok(words.includes(kind), kind);
   t.equal(wantedAt(program, ['events', '--node', '']).kind, 'nodes');
   t.equal(wantedAt(program, ['events', '--service', '']).kind, 'services');
 });
