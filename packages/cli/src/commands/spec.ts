@@ -1,6 +1,5 @@
-import { createHash } from 'node:crypto';
 import type { Plan, RolloutStrategy } from '@shoal/common';
-import { readStandardInput, readTextFile, ShoalError, withPlainLineEnds } from '@shoal/common';
+import { contentHash, readStandardInput, readTextFile, ShoalError, withPlainLineEnds } from '@shoal/common';
 import type { Command } from 'commander';
 import type { CommandContext } from '../context.js';
 import { action } from '../context.js';
@@ -78,7 +77,7 @@ async function apply(context: CommandContext, file: string, flags: ApplyFlags): 
     const change = await reviewChange(context, client, input, flags.yes === true);
     const applied = await commitOnce(context, client, {
       send: () => client.call('spec.apply', change),
-      specHash: async () => createHash('sha256').update(change.spec).digest('hex'),
+      specHash: async () => contentHash(change.spec),
     });
     await followApplied(context, client, applied, flags);
   });

@@ -10,7 +10,7 @@ export function manifestContent({ format, services }: Manifest): string {
   return canonicalJson({ format, services });
 }
 
-/** The hash of a manifest's content: SHA-256, hex. */
+/** The hash of a manifest's content, or of a spec's text: SHA-256, hex. */
 export function contentHash(content: string | Uint8Array): string {
   return createHash('sha256').update(content).digest('hex');
 }

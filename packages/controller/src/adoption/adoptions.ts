@@ -1,7 +1,7 @@
-import { createHash } from 'node:crypto';
 import {
   type AdoptionPlan,
   type ApplyResult,
+  contentHash,
   editYaml,
   type FoundProgram,
   listed,
@@ -90,7 +90,7 @@ export class Adoptions {
       programs,
       basedOn,
       spec,
-      specHash: createHash('sha256').update(spec).digest('hex'),
+      specHash: contentHash(spec),
       text: unifiedDiff(before, spec, basedOn === 0 ? 'nothing' : `revision ${basedOn}`, 'proposal'),
       differences: tried.differences,
       warnings: [...warnings, ...tried.warnings],

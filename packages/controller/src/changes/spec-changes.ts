@@ -1,7 +1,7 @@
-import { createHash } from 'node:crypto';
 import {
   type ApplyResult,
   type BlueprintSet,
+  contentHash,
   type Logger,
   parseSpec,
   type RolloutStatus,
@@ -148,7 +148,7 @@ export class SpecChanges {
       reason: input.reason,
       file: input.file,
       spec: input.spec,
-      specHash: createHash('sha256').update(input.spec).digest('hex'),
+      specHash: contentHash(input.spec),
       basedOn: latest,
       blueprints: snapshot.hashes,
       secrets: versions,

@@ -1,5 +1,11 @@
-import { createHash } from 'node:crypto';
-import { isRolloutEnded, parseSpec, type RecoveryResult, renamedSince, renameNodes } from '@shoal/common';
+import {
+  contentHash,
+  isRolloutEnded,
+  parseSpec,
+  type RecoveryResult,
+  renamedSince,
+  renameNodes,
+} from '@shoal/common';
 import type { NodeRecord } from '../cluster/node-record.js';
 import type { RevisionRecord } from '../manifests/revisions.js';
 import type { DrainRequest } from '../nodes/drain-requests.js';
@@ -83,7 +89,7 @@ export function decide(
   const rollout = choice === 'apply' ? 'running' : 'paused';
   const reason = `${choice === 'adopt' ? 'continues' : 'restores'} revision ${record.number} after a restore of the controller`;
   const spec = renameNodes(record.spec, renamedSince(next.under<NodeRecord>(keys.nodes), record.number));
-  const specHash = createHash('sha256').update(spec).digest('hex');
+  const specHash = contentHash(spec);
   const again = {
     ...record,
     spec,
