@@ -52,7 +52,7 @@ export function parseTarget(input: TargetInput): Target {
  */
 export function checkDestination({ host, user, port }: Target): void {
   if (!/^\w[\w.+-]{0,252}$/.test(host) && !isIPv6(host))
-    throw invalid('address', 'a host name, an IP address or an alias from ssh_config', host);
+    throw invalid('address', 'a host name or an IP address', host);
   if (user !== undefined && !/^\w[\w.@+-]{0,127}$/.test(user)) throw invalid('user', 'a login name', user);
   if (port !== undefined && !(Number.isInteger(port) && port >= 1 && port <= 65_535))
     throw invalid('port', portExpected, String(port));
