@@ -111,7 +111,9 @@ await t.test(
     await web.boot();
     const { code, output } = await adding;
     if (!t.equal(code, 0)) t.comment(output, await cluster.journals());
-    t.match(output, /copy +skipped[\s\S]*connection was lost[\s\S]*Setting up slow/);
+    t.match(output, /copy +skipped[\s\S]*Setting up slow/);
+    // This can come after the installation: ssh connects again by itself if a script finds the connection dead.
+    t.match(output, 'connection was lost');
     t.match(await lab.fetch(`http://${web.address}/`), { body: 'hello' });
     t.equal((await web.exec('dpkg --audit; find /var/cache -name "shoal*"')).stdout, '');
   },
