@@ -30,7 +30,7 @@ t.test("an adoption and a rename exceed etcd's 128 operations, and the next lead
   const readable = [plan, await parts.revisions.get()];
   t.notOk(JSON.stringify(readable).includes('hunter2'), 'no secret in plan or spec');
   const { token } = await parts.tokens.create({ ttlMs: 600_000, uses: 1, createdBy: 'ann' });
-  await enroll(addresses.grpc, token, 'a');
+  await t.rejects(enroll(addresses.grpc, token, 'a'), /still uses the name "a"/);
   const old = new FakeAgent(addresses.grpc, a.identity);
   t.teardown(() => old.close());
   await t.rejects(old.connect(), /renamed to "c"/);
