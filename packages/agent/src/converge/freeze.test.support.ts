@@ -1,6 +1,7 @@
 import fs from 'node:fs/promises';
 import { syncBuiltinESMExports } from 'node:module';
 import type { RunCommand } from '../host/command.js';
+import { forgetHostsEdits } from './steps/edit-hosts.js';
 
 /** Calls that change the disk, or are about to. */
 const changing = [
@@ -63,6 +64,7 @@ export function createFreezer(counts: Counts = () => true): Freezer {
       left = point;
     },
     disarm: () => {
+      forgetHostsEdits();
       left = Number.POSITIVE_INFINITY;
     },
     wrap: (run) => async (command, options) => {

@@ -55,3 +55,8 @@ async function writeHosts(file: string, content: Buffer): Promise<void> {
     await truncate(path, content.length);
   }
 }
+
+/** For tests that simulate a kill: a new process doesn't wait for the edits of the old one. */
+export function forgetHostsEdits(): void {
+  lastEdit = Promise.resolve();
+}
