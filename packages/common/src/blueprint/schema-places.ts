@@ -22,22 +22,31 @@ export function parameterPlaces(
 }
 
 /** A value and its parts, following `items`, `properties` and `additionalProperties`. */
-export function schemaPlaces(
-  schema: unknown,
-  value: unknown,
-  path: DocumentPath,
-  siblings: SchemaPlace['siblings'] = {},
-): SchemaPlace[] {
-  if (!isMapping(schema)) return [];
-  const own = { path, schema, value, siblings };
-  if (Array.isArray(value)) {
-    return [own, ...value.flatMap((item, index) => schemaPlaces(schema['items'], item, [...path, index]))];
-  }
-  if (!isMapping(value)) return [own];
+export function schemaPlaces(schema: unknown, value: unknown, path: DocumentPath): SchemaPlace[] {
+  const places: SchemaPlace[] = [];
+  if (isMapping(schema)) addPlaces({ path, schema, value, siblings: {} }, places);
+  return places;
+}
+
+function addPlaces(place: SchemaPlace, places: SchemaPlace[]): void {
+  places.push(place);
+  const { path, schema, value } = place;
+  const add = (
+    key: string | number,
+    part: unknown,
+    item: unknown,
+    siblings: SchemaPlace['siblings'],
+  ): void => {
+    if (isMapping(part)) addPlaces({ path: [...path, key], schema: part, value: item, siblings }, places);
+  };
+  if (Array.isArray(value))
+    for (const [index, item] of value.entries()) add(index, schema['items'], item, {});
+  if (!isMapping(value)) return;
   const properties = isMapping(schema['properties']) ? schema['properties'] : {};
-  const members = [...new Set([...Object.keys(properties), ...Object.keys(value)])].flatMap((key) => {
-    const member = Object.hasOwn(properties, key) ? properties[key] : schema['additionalProperties'];
-    return schemaPlaces(member, Object.hasOwn(value, key) ? value[key] : undefined, [...path, key], value);
-  });
-  return [own, ...members];
+  for (const key of Object.keys(properties)) {
+    add(key, properties[key], Object.hasOwn(value, key) ? value[key] : undefined, value);
+  }
+  for (const key of Object.keys(value)) {
+    if (!Object.hasOwn(properties, key)) add(key, schema['additionalProperties'], value[key], value);
+  }
 }
