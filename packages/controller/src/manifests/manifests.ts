@@ -69,10 +69,9 @@ export class Manifests {
   readonly #clusterId: string;
   readonly #privateKeyPem: string;
   readonly #contents = new Map<number, RevisionContent>();
-  /** Least recently used first. */
-  readonly #compilers = new Map<number, SpecCompiler>();
-  /** The most recently used revision. */
-  #newest = 0;
+  /** By revision. */
+  readonly #compilers = new Map<number, { readonly compiler: SpecCompiler; lastUse: number }>();
+  #uses = 0;
   /** Cached by hash; never outdated. */
   readonly #blueprints = new Map<string, LoadedBlueprint>();
 
@@ -130,26 +129,25 @@ export class Manifests {
   }
 
   #compiler(revision: number): SpecCompiler {
+    this.#uses += 1;
     const known = this.#compilers.get(revision);
-    if (known !== undefined && this.#newest === revision) return known;
+    if (known !== undefined) {
+      known.lastUse = this.#uses;
+      return known.compiler;
+    }
     const content = this.#contents.get(revision);
     if (content === undefined) throw new ShoalError('internal', `Revision ${revision} was not prepared`);
-    const compiler = known ?? new SpecCompiler(content, this.#clusterId, revision);
-    this.#newest = revision;
-    this.#compilers.delete(revision);
-    this.#compilers.set(revision, compiler);
-    // Rollouts alternate between two revisions for each node, so the limit is only checked when a revision is
-    // added.
-    if (known === undefined) this.#dropOldest();
+    const compiler = new SpecCompiler(content, this.#clusterId, revision);
+    this.#makeRoom();
+    this.#compilers.set(revision, { compiler, lastUse: this.#uses });
     return compiler;
   }
 
-  #dropOldest(): void {
-    let bytes = 0;
-    for (const compiler of this.#compilers.values()) bytes += compiler.bytes;
-    for (const [revision, compiler] of this.#compilers) {
-      const isWithin = bytes <= keptBytes && this.#compilers.size <= keptRevisions;
-      if (isWithin || revision === this.#newest) return;
+  #makeRoom(): void {
+    const cached = [...this.#compilers].sort(([, a], [, b]) => a.lastUse - b.lastUse);
+    let bytes = cached.reduce((sum, [, { compiler }]) => sum + compiler.bytes, 0);
+    for (const [revision, { compiler }] of cached) {
+      if (bytes <= keptBytes && this.#compilers.size < keptRevisions) return;
       this.#compilers.delete(revision);
       bytes -= compiler.bytes;
     }

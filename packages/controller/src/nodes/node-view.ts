@@ -2,6 +2,7 @@ import type { DriftView, HashView, MemberState, NodeView } from '@shoal/common';
 import { certificateExpiry, type NodeRecord } from '../cluster/node-record.js';
 import type { MeasuredState } from './report.js';
 import { isHealthy, isSettled } from './report.js';
+import type { Writable } from './writable.js';
 
 /** What a node's agent reported about itself when it last connected. */
 export interface NodeFacts {
@@ -44,12 +45,10 @@ function statusOf({ measured, connected, member, desired }: KnownNode): NodeView
 export function nodeView(node: KnownNode): NodeView {
   const { record, facts, measured, connected, lastSeenAt, member, desired } = node;
   const runs = measured !== null && measured.runningHash !== '';
-  return {
+  const view: Writable<NodeView> = {
     name: record.name,
     site: record.site,
     address: facts?.address ?? '',
-    ...(node.chosenAddress ? { chosenAddress: node.chosenAddress } : {}),
-    ...(record.formerNames && { formerNames: record.formerNames.map(({ name }) => name) }),
     agentVersion: facts?.agentVersion ?? record.agentVersion,
     facts: facts?.facts ?? {},
     enrolledAt: record.enrolledAt,
@@ -67,11 +66,14 @@ export function nodeView(node: KnownNode): NodeView {
     drainAsked: node.drainAsked,
     drifts: measured?.drifts ?? [],
     lease: measured?.lease ?? null,
-    ...(measured?.updates === undefined ? {} : { updates: measured.updates.found }),
-    ...(measured?.retry === undefined ? {} : { retry: measured.retry }),
-    ...(measured?.certificates === undefined ? {} : { certificates: measured.certificates }),
     status: statusOf(node),
   };
+  if (node.chosenAddress) view.chosenAddress = node.chosenAddress;
+  if (record.formerNames) view.formerNames = record.formerNames.map(({ name }) => name);
+  if (measured?.updates !== undefined) view.updates = measured.updates.found;
+  if (measured?.retry !== undefined) view.retry = measured.retry;
+  if (measured?.certificates !== undefined) view.certificates = measured.certificates;
+  return view;
 }
 
 /**

@@ -3,6 +3,7 @@ import type { CompiledManifest } from '../manifests/compiler.js';
 import type { ObservedNode, Presence } from './observed-node.js';
 import { isHealthy, isSettled, type MeasuredState } from './report.js';
 import type { Target } from './targets.js';
+import type { Writable } from './writable.js';
 
 type Compiled = CompiledManifest | ShoalError | undefined;
 
@@ -49,6 +50,10 @@ function servicesOf(compiled: Compiled): readonly ManifestService[] {
   return compiled === undefined || ShoalError.is(compiled) ? [] : compiled.manifest.services;
 }
 
+function hasPeers({ peers }: ManifestService): boolean {
+  return peers !== undefined;
+}
+
 function failedOf({ next, measured, revision }: KnownForRollout): ObservedNode['failed'] {
   if (ShoalError.is(next)) {
     const failure = { service: '', step: 'compile', message: next.message, output: '', undone: true };
@@ -68,8 +73,7 @@ function runsTouched({ next, measured }: KnownForRollout, touched: ReadonlySet<s
 export function observeNode(known: KnownForRollout): ObservedNode {
   const { measured, next, back, target, touched, drainAsked } = known;
   const affected = touched === undefined ? [] : runsTouched(known, touched);
-  const withPeers = [...servicesOf(next), ...servicesOf(back)].filter(({ peers }) => peers !== undefined);
-  return {
+  const observed: Writable<ObservedNode> = {
     presence: known.presence,
     site: known.site,
     rank: known.rank,
@@ -78,12 +82,17 @@ export function observeNode(known: KnownForRollout): ObservedNode {
     running: measured?.runningHash ?? '',
     failed: failedOf(known),
     settled: (measured === null || isSettled(measured)) && !known.isOutstanding,
-    ...(measured?.retry === undefined ? {} : { retry: measured.retry }),
     healthy: isHealthy(measured),
     affected: affected.length > 0,
     drained: affected.some((name) => drainAsked.includes(name) || drainAsked.includes('*')),
-    ...(withPeers.length === 0 ? {} : { peerServices: withPeers.map(({ name }) => name) }),
     good: target?.good ?? 0,
     attempt: target?.attempt ?? 0,
   };
+  if (measured?.retry !== undefined) observed.retry = measured.retry;
+  if (servicesOf(next).some(hasPeers) || servicesOf(back).some(hasPeers)) {
+    observed.peerServices = [...servicesOf(next), ...servicesOf(back)]
+      .filter(hasPeers)
+      .map(({ name }) => name);
+  }
+  return observed;
 }

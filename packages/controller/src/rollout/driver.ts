@@ -17,12 +17,13 @@ import { previousOf } from './batches.js';
 import { type ChangeSummary, summarizeChange } from './change-summary.js';
 import { keepTime } from './clock.js';
 import { adoptions, proofs } from './keep-targets.js';
+import { type LeftBehind, leftBehindBy } from './left-behind.js';
 import { advance, nextDeadline, resumeAfterStart } from './machine.js';
 import { applyRequest } from './requests.js';
 import { retryNode } from './retry-node.js';
 import { noRollout, type Rollouts } from './rollouts.js';
 import type { ClockReading, Observation, RolloutState } from './state.js';
-import { hasLateNodes, rolloutView } from './view.js';
+import { rolloutView } from './view.js';
 import { WakeUp } from './wake-up.js';
 
 /** How often a running rollout is checked if nothing happens, ms: nodes become offline by time alone. */
@@ -67,6 +68,8 @@ export class RolloutDriver {
   /** Nodes that changed since they were last checked. */
   #dirty = new Set<string>();
   #change: ChangeSummary | undefined;
+  /** Cached, because each report of a node asks for it. */
+  #leftBehind: LeftBehind | undefined;
   /** How long the current turn has spent on observing nodes, ms. */
   #lookedMs = 0;
 
@@ -201,10 +204,10 @@ export class RolloutDriver {
     const state = this.#parts.rollouts.newest;
     if (state === undefined) return false;
     if (!isRolloutEnded(state.status)) return true;
-    if (!hasLateNodes(state)) return false;
-    const deadline = nextDeadline(state);
+    if (this.#leftBehind?.state !== state) this.#leftBehind = leftBehindBy(state);
+    const { nodes, deadline } = this.#leftBehind;
     if (deadline !== undefined && deadline <= this.#parts.clocks().at) return true;
-    return state.nodes.some(({ node, status }) => status !== 'succeeded' && dirty.has(node));
+    return [...dirty].some((node) => nodes.has(node));
   }
 
   async #advance(): Promise<void> {

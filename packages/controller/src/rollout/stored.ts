@@ -102,14 +102,14 @@ export function rolloutWrites(before: RolloutState | undefined, state: RolloutSt
   const { nodes, ...header } = state;
   const { revision } = state;
   // Unchanged nodes are the same objects, because the state machine reuses them.
-  const places = new Map(before?.nodes.map((node, position) => [node, position]));
   const writes: Write[] = [putJson(keys.rollout(revision), header)];
   for (const [position, node] of nodes.entries()) {
-    if (places.get(node) === position) continue;
+    if (before?.nodes[position] === node) continue;
     writes.push(putJson(`${keys.rolloutNodes(revision)}${node.node}`, { position, ...node }));
   }
-  const names = new Set(nodes.map(({ node }) => node));
-  for (const { node } of before?.nodes ?? []) {
+  const moved = (before?.nodes ?? []).filter(({ node }, position) => nodes[position]?.node !== node);
+  const names = new Set(moved.length === 0 ? [] : nodes.map(({ node }) => node));
+  for (const { node } of moved) {
     if (!names.has(node)) writes.push({ type: 'delete', key: `${keys.rolloutNodes(revision)}${node}` });
   }
   return writes;

@@ -37,9 +37,9 @@ t.test('simultaneous requests for a turn share the next one', async (t) => {
   t.equal(turns, 2, 'none after the stop');
 });
 
-t.test("a long observation is followed by a pause of four times its length, a short one isn't", async (t) => {
+t.test("a long observation is followed by a pause of 15 times its length, a short one isn't", async (t) => {
   let at = 0;
-  let lookedMs = 50;
+  let lookedMs = 14;
   const begun: number[] = [];
   let finish: () => void = () => undefined;
   const wakeUp = new WakeUp(

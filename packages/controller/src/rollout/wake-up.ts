@@ -1,12 +1,12 @@
 import { longestTimerMs } from '@shoal/common';
 
 /** After a shorter look, ms, the next turn can follow immediately. */
-const shortLookMs = 5;
+const shortLookMs = 1;
 /**
  * Pause after a longer look, as a multiple of its duration, so that reports of many nodes are handled
  * together.
  */
-const restFactor = 4;
+const restFactor = 15;
 const longestRestMs = 1000;
 
 /**
