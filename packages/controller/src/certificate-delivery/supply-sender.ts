@@ -82,7 +82,7 @@ export class SupplySender {
     if (this.#sent.get(session) === description) return true;
     this.#sent.set(session, description);
     session.supply({
-      certificates: this.#sealed(session, stored),
+      certificates: stored.length === 0 ? [] : this.#sealed(session, stored),
       caPem,
       ...(sets.length > 0 && { keySets: keySets.sealed(session, sets) }),
       ...(challenges && { challenges: { thumbprint: challenges.thumbprint, hosts: [...challenges.hosts] } }),

@@ -19,14 +19,22 @@ export interface CallersOptions {
   readonly now: () => number;
 }
 
-/** How many verified certificates are cached; beyond that, all are verified again. */
-const keptCertificates = 2000;
+/** How many verified certificates are cached: more than a cluster has nodes. Beyond that, all are verified again. */
+const keptCertificates = 25_000;
 
 /** A verified certificate. */
 interface Identified {
   readonly principal: Principal;
   /** When it was verified, ms since the epoch. If the clock is set back before this, it is verified again. */
   readonly at: number;
+}
+
+const presented = new WeakMap<AuthenticatedCall, Buffer | undefined>();
+
+/** The caller's certificate, DER. It is read once for each call, because Node.js converts all its details each time. */
+export function certificateOf(call: AuthenticatedCall): Buffer | undefined {
+  if (!presented.has(call)) presented.set(call, call.getAuthContext()?.sslPeerCertificate?.raw);
+  return presented.get(call);
 }
 
 /** Identifies gRPC callers by their client certificates. */
@@ -45,7 +53,7 @@ export class Callers {
   /** The owner of the presented certificate, even if it was revoked. */
   #holder(call: AuthenticatedCall): Principal {
     const { clusterId, caPem, now } = this.#options;
-    const certificate = call.getAuthContext()?.sslPeerCertificate?.raw;
+    const certificate = certificateOf(call);
     if (certificate === undefined) {
       throw new ShoalError(
         'client-certificate-missing',

@@ -1,4 +1,3 @@
-import { type KeyObject, X509Certificate } from 'node:crypto';
 import { Metadata, type ServerDuplexStream, status } from '@grpc/grpc-js';
 import {
   type AgentMessage__Output,
@@ -34,7 +33,7 @@ import type { LogStorage, StatStorage } from '../telemetry/storage.js';
 import { readPackagePart } from '../upgrade/package-parts.js';
 import type { Admission } from './admission.js';
 import { serveBulk } from './bulk.js';
-import type { Callers } from './callers.js';
+import { type Callers, certificateOf } from './callers.js';
 import { unary } from './grpc-server.js';
 
 /** Seconds between an agent's reports when nothing changes. */
@@ -152,11 +151,6 @@ function refusing(call: { emit(event: 'error', error: Error): boolean }, body: (
   }
 }
 
-function publicKeyOf(call: ControlStream): KeyObject | undefined {
-  const certificate = call.getAuthContext()?.sslPeerCertificate?.raw;
-  return certificate === undefined ? undefined : new X509Certificate(certificate).publicKey;
-}
-
 function retryLater(ms: number): Error {
   const metadata = new Metadata();
   metadata.set('retry-after-ms', String(ms));
@@ -210,7 +204,13 @@ class ControlLink implements SessionListener {
       once: (event, listener) => call.once(event, listener),
       permit: parts.permit,
     };
-    this.#session = new Session(caller.name, sink, this, (reason) => this.#finish(reason), publicKeyOf(call));
+    this.#session = new Session(
+      caller.name,
+      sink,
+      this,
+      (reason) => this.#finish(reason),
+      certificateOf(call),
+    );
     this.#timer = setTimeout(() => {
       if (!this.#session.begun)
         this.#fail(new ShoalError('agent-hello-timeout', 'The agent sent no hello in time'));

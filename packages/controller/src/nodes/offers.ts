@@ -116,7 +116,8 @@ export class Offers {
    */
   sealed(session: Session, manifest: Manifest, unstored?: readonly StoredValue[]): SealedSecret[] {
     const { vault, logger } = this.#parts;
-    if (session.publicKey === undefined) return [];
+    const hasSecrets = manifest.services.some(({ secrets = [] }) => secrets.length > 0);
+    if (!hasSecrets || session.publicKey === undefined) return [];
     try {
       return vault.sealFor(manifest, session.publicKey, unstored);
     } catch (error) {

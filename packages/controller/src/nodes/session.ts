@@ -1,5 +1,4 @@
-import type { KeyObject } from 'node:crypto';
-import { randomUUID } from 'node:crypto';
+import { type KeyObject, randomUUID, X509Certificate } from 'node:crypto';
 import {
   type AddressRequest,
   type AddressResult__Output,
@@ -72,8 +71,8 @@ interface Waiting {
 /** The control stream of an agent. */
 export class Session {
   readonly node: string;
-  /** Encrypts secrets that only this node can read. */
-  readonly publicKey: KeyObject | undefined;
+  readonly #certificate: Buffer | undefined;
+  #publicKey: KeyObject | undefined;
   readonly #outbox: Outbox;
   readonly #listener: SessionListener;
   readonly #end: (reason: ShoalError | undefined) => void;
@@ -92,7 +91,7 @@ export class Session {
   #closed = false;
 
   /**
-   * `end`: closes the stream, with an error or normally. `publicKey`: from the agent's certificate; without
+   * `end`: closes the stream, with an error or normally. `certificate`: the agent's, DER; without
    * it no secrets can be sent.
    */
   constructor(
@@ -100,13 +99,19 @@ export class Session {
     sink: MessageSink,
     listener: SessionListener,
     end: (reason: ShoalError | undefined) => void,
-    publicKey?: KeyObject,
+    certificate?: Buffer,
   ) {
     this.node = node;
-    this.publicKey = publicKey;
+    this.#certificate = certificate;
     this.#outbox = new Outbox(sink);
     this.#listener = listener;
     this.#end = end;
+  }
+
+  /** Encrypts secrets that only this node can read. The first use takes a millisecond, and memory. */
+  get publicKey(): KeyObject | undefined {
+    if (this.#certificate !== undefined) this.#publicKey ??= new X509Certificate(this.#certificate).publicKey;
+    return this.#publicKey;
   }
 
   /** Whether the first message (hello and full report) was received. */
