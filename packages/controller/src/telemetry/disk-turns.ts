@@ -1,10 +1,12 @@
 import { Turns } from '../store/turns.js';
 
 /**
- * Node.js does all file operations in four threads, in order of arrival. One of them stays free, so that the
- * store never waits behind the logs and stats of thousands of nodes.
+ * Node.js does all file operations in four threads, in order of arrival, so the store must not wait behind thousands
+ * of journals. But each operation also takes a turn of the event loop, and a busy controller has only a few in a second.
  */
-const turns = new Turns(3);
+export const journalsAtOnce: number = 64;
+
+const turns = new Turns(journalsAtOnce);
 
 /** Runs file operations of a journal when it is their turn. `work` must not call this again. */
 export function inDiskTurn<T>(work: () => Promise<T>): Promise<T> {

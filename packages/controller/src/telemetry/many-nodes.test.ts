@@ -1,5 +1,6 @@
 import { readdirSync, readlinkSync } from 'node:fs';
 import t, { type Test } from 'tap';
+import { journalsAtOnce } from './disk-turns.js';
 import { sample, silent } from './fixtures.test.support.js';
 import { realDisk } from './segment-writer.js';
 import { StatRing } from './stat-ring.js';
@@ -27,7 +28,7 @@ function openFilesIn(dir: string): string[] {
   });
 }
 
-t.test("journals keep no files open, and leave one of Node's four threads to others", async (t) => {
+t.test('journals keep no files open, and only a limited number write at once', async (t) => {
   const dir = t.testdir({});
   let syncing = 0;
   let most = 0;
@@ -38,13 +39,14 @@ t.test("journals keep no files open, and leave one of Node's four threads to oth
     syncing -= 1;
   };
   const storage = await open(t, dir, { io: { sync } });
+  const many = Array.from({ length: 3 * journalsAtOnce }, (_, index) => `web${index}`);
   for (const sequence of [1, 2]) {
     await Promise.all(
-      nodes.map((node) => storage.append(node, 'a', [sample(sequence, now, { a: sequence })])),
+      many.map((node) => storage.append(node, 'a', [sample(sequence, now, { a: sequence })])),
     );
   }
-  t.equal(storage.samples, 24);
-  t.ok(most <= 3, `${most} at once`);
+  t.equal(storage.samples, 2 * many.length);
+  t.ok(most <= journalsAtOnce, `${most} at once`);
   t.same(openFilesIn(dir), []);
 });
 
@@ -72,4 +74,18 @@ t.test('a smaller ring has the newest samples, and knows that it lacks others', 
     ['b', 2, 2],
   ]);
   t.same([small.overflowed, ring.resized(3).overflowed], [true, false]);
+});
+
+t.test('a ring keeps its samples as it grows, gets new metrics and wraps around', async (t) => {
+  const ring = new StatRing(10);
+  for (let at = 1; at <= 13; at += 1)
+    ring.add({ at, values: at === 7 ? { late: 70 } : { a: at } }, 'spool', at);
+  const values: number[] = [];
+  ring.each(
+    undefined,
+    (_spool, sequence) => sequence === 12,
+    (_metric, _at, value) => values.push(value),
+  );
+  t.same(values, [4, 5, 6, 8, 9, 10, 11, 13, 70]);
+  t.equal(ring.earliest, 4);
 });
