@@ -1,7 +1,7 @@
-import { setFlagsFromString } from 'node:v8';
 import { runUntilSignal } from '@shoal/common';
 import { hasStagedData } from './backup/replace-data.js';
 import { type ControllerOptions, startController } from './controller.js';
+import { saveMemory } from './save-memory.js';
 import { SerialQueue } from './store/serial-queue.js';
 
 /**
@@ -17,13 +17,6 @@ export async function runController(options: ControllerOptions): Promise<void> {
     (signal, fail) => startRestartable({ ...options, signal }, fail),
     (controller) => controller.reload(),
   );
-}
-
-function saveMemory(): void {
-  // With enough free memory, V8 lets the heap grow to four times its live size before it collects garbage.
-  setFlagsFromString('--heap-growing-percent=25');
-  // Each TLS connection keeps a few bytes from the pool, and with them a whole block of 8 KiB or more.
-  Buffer.poolSize = 1024;
 }
 
 async function startRestartable(options: ControllerOptions, fail: (error: unknown) => void) {
