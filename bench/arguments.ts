@@ -17,6 +17,8 @@ export interface BenchFlags {
   /** Of `propagation`: the numbers of nodes, one run each; whether each ends with a restart of the controller. */
   readonly links: readonly number[] | undefined;
   readonly restart: boolean;
+  /** Of `logs`: gigabytes of text, one run each. */
+  readonly sizes: readonly number[] | undefined;
   /** Of those that leave something to chance: what determines it. */
   readonly seed: number | undefined;
 }
@@ -40,6 +42,7 @@ const settings = {
     encrypted: { type: 'boolean' },
     seed: { type: 'string' },
     links: { type: 'string' },
+    sizes: { type: 'string' },
     restart: { type: 'boolean' },
   },
 } as const;
@@ -66,6 +69,7 @@ export function readArguments(
     encrypted,
     seed: wholeAbove0('seed', seed),
     links: values.links?.split(',').flatMap((text) => wholeAbove0('links', text) ?? []),
+    sizes: values.sizes?.split(',').flatMap((text) => above0('sizes', text) ?? []),
     restart: values.restart ?? false,
   };
   return { name: help ? undefined : name, flags, json };

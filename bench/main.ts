@@ -6,10 +6,12 @@ import { footprint } from './footprint.js';
 import { gossip } from './gossip.js';
 import { membersOf } from './gossip-options.js';
 import { gossipStress } from './gossip-stress.js';
+import { compareLogs, logSizes } from './logs.js';
 import {
   checkNeeds,
   debian,
   file,
+  freeSpace,
   type Need,
   networkNamespaces,
   openFiles,
@@ -86,6 +88,18 @@ const benchmarks: Readonly<Record<string, Benchmark>> = {
     validate: membersOf,
     needs: () => gossipNeeds,
     run: gossipStress,
+  },
+  logs: {
+    summary:
+      'storing and searching 0.1, 1 and 10 GB of logs, beside zstd with ripgrep (10 minutes; --sizes GB,GB,...)',
+    options: ['sizes'],
+    needs: (flags) => [
+      program('zstd'),
+      program('rg', 'ripgrep'),
+      program('gzip'),
+      freeSpace(2.5 * Math.max(...logSizes(flags))),
+    ],
+    run: compareLogs,
   },
   propagation: {
     summary:

@@ -1,5 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { diskSpace } from '@shoal/common';
 import { UsageError } from './arguments.js';
 
 /** Something that a benchmark can't run without. */
@@ -34,6 +36,15 @@ export function openFiles(count: number): Need {
     what: `${count} open files`,
     remedy: `Raise the limit as root: ulimit -n ${count}`,
     isMet: () => limit() === 'unlimited' || Number(limit()) >= count,
+  };
+}
+
+/** Free space for temporary files. */
+export function freeSpace(gigabytes: number): Need {
+  return {
+    what: `${gigabytes} GB in ${tmpdir()}`,
+    remedy: 'Set TMPDIR to a directory on a larger disk',
+    isMet: () => (diskSpace(tmpdir())?.freeBytes ?? 0) >= gigabytes * 1e9,
   };
 }
 

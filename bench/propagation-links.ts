@@ -1,23 +1,7 @@
-import { setTimeout as delay } from 'node:timers/promises';
-import { credentials } from '@grpc/grpc-js';
-import {
-  canonicalJson,
-  controllerChannelOptions,
-  createKeyAndCsr,
-  createLogger,
-  type EnrollmentClient,
-  fetchCaByFingerprint,
-  fromServiceError,
-  type Identity__Output,
-  type Manifest,
-  type NodeReport,
-  parseAddress,
-  parseJoinToken,
-  ShoalError,
-  services,
-} from '@shoal/common';
+import { canonicalJson, createLogger, type Manifest, type NodeReport } from '@shoal/common';
 import type { NodeIdentity } from '../packages/agent/src/enrol/stored-identity.js';
 import type { ControllerLink } from '../packages/agent/src/link/link.js';
+import { enrollNodes } from './enroll-nodes.js';
 import { hostState, sendSamples, statusesOf } from './propagation-host.js';
 import { type Arrival, usesPerToken } from './propagation-messages.js';
 import { inTurn } from './propagation-turns.js';
@@ -26,13 +10,8 @@ const agent = new URL('../../packages/agent/dist', import.meta.url).pathname;
 const { ControllerLink: Link } = (await import(
   `${agent}/link/link.js`
 )) as typeof import('../packages/agent/src/link/link.js');
-const { identityOf } = (await import(
-  `${agent}/enrol/stored-identity.js`
-)) as typeof import('../packages/agent/src/enrol/stored-identity.js');
 
 const logger = createLogger({ name: 'link', level: 'silent' });
-/** Links that one worker opens in a second: the controller admits 200 of all workers together. */
-const linksPerSecond = 48;
 
 /** Nodes of one worker: the agents' own links, with certificates of their own, and no host behind them. */
 export class Links {
@@ -53,7 +32,7 @@ export class Links {
   async open(tokens: readonly string[], nodes: readonly string[]): Promise<void> {
     for (const [index, token] of tokens.entries()) {
       const share = nodes.slice(index * usesPerToken, (index + 1) * usesPerToken);
-      for await (const identity of this.#enroll(token, share)) {
+      for await (const identity of enrollNodes(this.#controller, token, share)) {
         const link = this.#link(identity);
         this.#links.push(link);
         link.start();
@@ -76,23 +55,6 @@ export class Links {
   /** What arrived since the last call. */
   collect(): Arrival[] {
     return this.#arrivals.splice(0);
-  }
-
-  async *#enroll(token: string, nodes: readonly string[]): AsyncIterable<NodeIdentity> {
-    const { caFingerprint, clusterId, secret } = parseJoinToken(token);
-    const { host, port } = parseAddress(this.#controller);
-    const caPem = await fetchCaByFingerprint({ host, port, fingerprint: caFingerprint, timeoutMs: 30_000 });
-    const ssl = credentials.createSsl(Buffer.from(caPem));
-    const client = new (services().Enrollment)(this.#controller, ssl, controllerChannelOptions);
-    // The certificates differ, but one key for all saves time.
-    const { keyPem, csrPem } = await createKeyAndCsr();
-    for (const node of nodes) {
-      const paced = delay(1000 / linksPerSecond);
-      const request = { secret, clusterId, node, site: 'default', csrPem, agentVersion: 'bench' };
-      yield identityOf(await enroll(client, request), keyPem, Date.now());
-      await paced;
-    }
-    client.close();
   }
 
   /** Runs what it is offered as soon as the link has verified it. */
@@ -160,19 +122,4 @@ export class Links {
 /** ms since the epoch, with fractions. */
 export function now(): number {
   return performance.timeOrigin + performance.now();
-}
-
-/** Like an agent, it repeats a request whose connection was lost. */
-async function enroll(
-  client: EnrollmentClient,
-  request: Parameters<EnrollmentClient['Enroll']>[0],
-): Promise<Identity__Output> {
-  for (let attempt = 1; ; attempt += 1) {
-    const answer = await new Promise<Identity__Output | ShoalError>((resolve) => {
-      client.Enroll(request, (error, identity) => resolve(identity ?? fromServiceError(error)));
-    });
-    if (!ShoalError.is(answer)) return answer;
-    if (answer.code !== 'unavailable' || attempt === 10) throw answer;
-    await delay(1000);
-  }
 }

@@ -67,14 +67,14 @@ export class ControllerProcess {
     this.#metrics = parts.metrics;
   }
 
-  /** `endpoints`: of the gateway that every node runs; they make the manifest long. */
-  static async start(directory: string, endpoints: number): Promise<ControllerProcess> {
+  /** `endpoints`: of the gateway that every node runs; they make the manifest long. `settings`: more YAML. */
+  static async start(directory: string, endpoints: number, settings = ''): Promise<ControllerProcess> {
     const config = join(directory, 'controller.yaml');
     const listen = `{ listen: "${address}:0" }`;
     const [httpPort, grpcPort] = await Promise.all([freePort(address), freePort(address)]);
     await writeFile(
       config,
-      `cluster: { name: bench }\ndataDir: ${directory}/controller\nhttp: { listen: "${address}:${httpPort}", tls: "off" }\ngrpc: { listen: "${address}:${grpcPort}" }\ngossip: ${listen}\nlog: { level: warn }\n`,
+      `cluster: { name: bench }\ndataDir: ${directory}/controller\nhttp: { listen: "${address}:${httpPort}", tls: "off" }\ngrpc: { listen: "${address}:${grpcPort}" }\ngossip: ${listen}\nlog: { level: warn }\n${settings}`,
     );
     const vendor = await TestVendor.create();
     const program = [

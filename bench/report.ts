@@ -16,6 +16,8 @@ export interface Figure {
   readonly unit: string;
   /** The most that it is meant to be. */
   readonly aim?: number;
+  /** The least that it is meant to be. */
+  readonly least?: number;
   readonly ratio?: { readonly to: string; readonly value: number; readonly peer?: number };
 }
 
@@ -53,7 +55,8 @@ function amount(value: number, unit: string): string {
   return unit === '' ? number(value) : `${number(value)} ${unit}`;
 }
 
-function aimOf({ value, unit, aim }: Figure): string {
+function aimOf({ value, unit, aim, least }: Figure): string {
+  if (least !== undefined) return `${amount(least, unit)} or more (${value >= least ? 'met' : 'missed'})`;
   return aim === undefined ? '-' : `${amount(aim, unit)} (${value <= aim ? 'met' : 'missed'})`;
 }
 

@@ -9,11 +9,11 @@ export const sharedDirectories = {
   console: 'packages/console/dist',
 };
 
-/** The process in which the controller reads the files of a certificate. It is installed beside `controller.cjs`. */
-export const certificateReader = {
-  entry: 'packages/controller/dist/certificates/import/reader-main.js',
-  outfile: 'certificate-reader.cjs',
-};
+/** What the controller runs in other processes and threads. They are installed beside `controller.cjs`. */
+export const controllerHelpers = [
+  { entry: 'packages/controller/dist/certificates/import/reader-main.js', outfile: 'certificate-reader.cjs' },
+  { entry: 'packages/controller/dist/telemetry/search/worker-main.js', outfile: 'log-worker.cjs' },
+];
 
 /**
  * Bundles all of Shoal into one directory: `shoal.cjs` loads `agent.cjs` and `controller.cjs` when they are needed. They read
@@ -26,7 +26,7 @@ export async function bundleProgram(directory) {
     { entry: 'packages/cli/dist/main.js', outfile: 'shoal.cjs', separate },
     { entry: 'packages/cli/dist/agent-main.js', outfile: 'agent.cjs' },
     { entry: 'packages/controller/dist/index.js', outfile: 'controller.cjs', external: ['lmdb'] },
-    certificateReader,
+    ...controllerHelpers,
   ];
   const inside = await Promise.all(
     bundles.map((options) => bundle({ ...options, outfile: join(directory, options.outfile) })),

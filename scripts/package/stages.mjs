@@ -6,7 +6,7 @@ import { bundle } from './bundle.mjs';
 import { copyModule } from './native.mjs';
 import { packagedNode, stripSymbols } from './node-runtime.mjs';
 import { nodeNotice, notices } from './notices.mjs';
-import { certificateReader } from './program.mjs';
+import { controllerHelpers } from './program.mjs';
 import { root } from './repository.mjs';
 
 const library = 'usr/lib/shoal';
@@ -74,10 +74,9 @@ export async function stageController({ directory, version, built }) {
     outfile: join(tree, library, 'controller.cjs'),
     external: ['lmdb'],
   });
-  const reader = await bundle({
-    ...certificateReader,
-    outfile: join(tree, library, certificateReader.outfile),
-  });
+  for (const { entry, outfile } of controllerHelpers) {
+    inside.push(...(await bundle({ entry, outfile: join(tree, library, outfile) })));
+  }
   const native = copyModule('lmdb', join(tree, library));
   const console = join(root, 'packages/console/dist');
   if (!existsSync(join(console, 'index.html')))
@@ -92,7 +91,7 @@ export async function stageController({ directory, version, built }) {
   cpSync(join(root, 'deploy/prometheus'), join(tree, 'usr/share/doc/shoal-controller/examples/prometheus'), {
     recursive: true,
   });
-  put('usr/share/doc/shoal-controller/copyright', notices([...new Set([...inside, ...reader]), ...native]));
+  put('usr/share/doc/shoal-controller/copyright', notices([...new Set(inside), ...native]));
   return { name: 'shoal-controller', tree };
 }
 

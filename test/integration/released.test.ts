@@ -5,6 +5,7 @@ import { promisify } from 'node:util';
 import { createProgram } from '@shoal/cli';
 import { createLogger } from '@shoal/common';
 import { type RunningController, startController } from '@shoal/controller';
+import { allLines, filesIn, openLogs } from '@shoal/controller/testing/logs';
 import t, { type Test } from 'tap';
 import { temporaryDirectory } from '../demo.js';
 import { type ApiDocument, apiLines } from './api-lines.js';
@@ -47,6 +48,26 @@ t.test('released audit entries are imported into the chain', async (t) => {
   const { problems, imported } = await auditKeeper.verify();
   t.same(problems, []);
   t.ok(imported >= 3);
+});
+
+t.test('released log lines are found by words and fields, also after they were packed', async (t) => {
+  const directory = await temporaryDirectory(t);
+  await promisify(execFile)('tar', ['-xzf', join(released, 'controller.tar.gz'), '-C', directory]);
+  const dir = join(directory, 'controller/logs');
+  const written = (await readFile(join(dir, 'node-3/0000000001.seg'), 'utf8'))
+    .split('\n')
+    .filter((line) => line.startsWith('['))
+    .map((line) => JSON.parse(line) as [number, number, string, string, string, Record<string, string>?])
+    .filter(([, , , , line, fields]) => line.includes('curl') && fields?.['status'] === '200');
+  const storage = await openLogs(t, dir);
+  await storage.retain();
+  t.same([filesIn(dir, '.pack').length, filesIn(dir, '.seg').length], [3, 0]);
+  const lines = await allLines(storage, { node: 'node-3', search: 'curl status=200' });
+  t.ok(lines.length > 0);
+  t.same(
+    lines.map(({ at, service, source, line, fields }) => [at, service, source, line, fields]),
+    written.map(([, ...stored]) => stored),
+  );
 });
 
 t.test('every command and flag still exists', async (t) => {

@@ -85,7 +85,7 @@ export const cases: Readonly<Record<string, Case>> = {
   ...each('maintenance.get blueprint.list upgrade.get recovery.get', plain),
   ...each('node.list event.watch rollout.get rollout.watch', reporting),
   ...each('drift.list stat.query stat.latest', { ...reporting, ...byNode }),
-  ...each('log.search event.list', { ...reporting, ...byBoth }),
+  ...each('log.search log.histogram event.list', { ...reporting, ...byBoth }),
   ...each('log.watch event.follow', { ...reporting, ...byBoth, input: { backlog: 1000 } }),
   'traffic.query': { ...reporting, ...byBoth, input: { by: 'route' } },
   'node.get': { aim: ({ node }) => ({ name: node }), names: 'node' },

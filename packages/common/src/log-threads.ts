@@ -7,4 +7,3 @@ export { ShoalError } from './errors/shoal-error.js';
 export { diskFullBytes, requireSpace } from './files/disk-space.js';
 export { writeFileAtomic } from './files/write-file-atomic.js';
 export { fieldsOfLine } from './log-lines/parse-line.js';
-export type { LogRecord__Output } from './proto/generated/shoal/v1/LogRecord.js';

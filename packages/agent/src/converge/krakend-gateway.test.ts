@@ -1,11 +1,11 @@
 import { chmodSync, readFileSync, readlinkSync, statSync, writeFileSync } from 'node:fs';
 import { get } from 'node:http';
 import { join } from 'node:path';
+import { parseLine } from '@shoal/common';
 import { until } from '@shoal/common/testing/until';
 import { t } from 'tap';
 import { systemClock } from '../host/clock.js';
 import { readServiceMetrics } from '../observe/host/service-metrics.js';
-import { parseLine } from '../observe/parse/parse-line.js';
 import { fetchText, member, startHost } from './harness.test.support.js';
 import {
   endpoint,

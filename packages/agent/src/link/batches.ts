@@ -1,27 +1,34 @@
 import type { LogBatch, StatBatch, TrafficCounts } from '@shoal/common';
+import { parseLine } from '@shoal/common';
 import type { SpooledLine } from '../observe/log-collector.js';
-import { parseLine } from '../observe/parse/parse-line.js';
 import type { SpoolRecord } from '../observe/spool/entry.js';
 import type { SpooledSample } from '../observe/stat-collector.js';
 import type { CountsRow } from '../observe/traffic/slot-counts.js';
 
 /**
  * Log lines for sending. They are parsed here and not when read, so that the spool stores each line only
- * once.
+ * once. `controllerParsers`: their fields aren't sent, because the controller finds them when it needs them.
  */
-export function logBatch(spoolId: string, records: readonly SpoolRecord<SpooledLine>[]): LogBatch {
+export function logBatch(
+  spoolId: string,
+  records: readonly SpoolRecord<SpooledLine>[],
+  controllerParsers: readonly string[] = [],
+): LogBatch {
   return {
     spoolId,
     records: records.map(({ sequence, payload }) => {
       const parsed = parseLine(payload.x ?? 'plain', payload.l, payload.t);
-      return {
+      const record = {
         sequence,
         atMs: parsed.at ?? payload.t,
         service: payload.v,
         source: payload.s,
         line: payload.l,
-        fields: { ...payload.f, ...parsed.fields },
+        fields: payload.f ?? {},
       };
+      if (payload.x !== undefined && controllerParsers.includes(payload.x))
+        return { ...record, parser: payload.x };
+      return { ...record, fields: { ...payload.f, ...parsed.fields } };
     }),
   };
 }

@@ -6,7 +6,7 @@ import { Shipper } from './shipper.js';
 
 /** Shippers for logs and metrics. They are paused until the link is open. */
 export function createShippers(
-  link: Pick<ControllerLink, 'client'>,
+  link: Pick<ControllerLink, 'client' | 'logParsers'>,
   { logs, stats }: Spools,
   logger: Logger,
 ): readonly Pick<Shipper<unknown, unknown>, 'resume' | 'pause' | 'stop'>[] {
@@ -14,7 +14,7 @@ export function createShippers(
     new Shipper({
       spool: logs,
       open: () => link.client?.shipLogs(),
-      batch: logBatch,
+      batch: (spoolId, records) => logBatch(spoolId, records, link.logParsers),
       logger,
       what: 'logs',
     }),

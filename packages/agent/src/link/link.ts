@@ -105,6 +105,7 @@ export class ControllerLink {
   #running: Promise<void> | undefined;
   #wake: () => void = () => undefined;
   #lastError = '';
+  #logParsers: readonly string[] = [];
   /** The newest claim when the last connection was dialed, or when its controller last sent something. */
   #linkClaim: string | undefined;
 
@@ -144,6 +145,11 @@ export class ControllerLink {
   /** The client of the open connection, also for bulk streams; undefined without one. */
   get client(): LinkClient | undefined {
     return this.#state === 'connected' ? this.#dialed?.client : undefined;
+  }
+
+  /** The parsers of log lines that the controller has. */
+  get logParsers(): readonly string[] {
+    return this.#logParsers;
   }
 
   start(): void {
@@ -262,6 +268,7 @@ export class ControllerLink {
       return;
     }
     this.#state = 'connected';
+    this.#logParsers = welcome.logParsers;
     this.#options.controller.confirm();
     this.#lastError = '';
     this.#options.logger.info(

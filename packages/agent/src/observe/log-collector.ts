@@ -1,8 +1,8 @@
+import type { ParserName } from '@shoal/common';
 import { type LogSource, noRedactor, type Redactor } from '@shoal/common';
 import type { Logger } from 'pino';
 import { isPattern } from '../host/name-pattern.js';
 import type { ObservedService } from './observed-service.js';
-import type { ParserName } from './parse/parse-line.js';
 import type { Spool } from './spool/spool.js';
 import { FileTail } from './tail/file-tail.js';
 import { JournalTail } from './tail/journal-tail.js';

@@ -69,15 +69,21 @@ async function answersOf({ logs, stats, traffic }: WholeHistory, now: number): P
   const searches: LogQuery[] = [
     { limit: 10_000 },
     { limit: 7 },
+    { search: '1', oldest: true, limit: 8 },
     { node: 'p1', grep: '1$', limit: 9 },
     { within, limit: 5 },
     { until: start + 90_000, limit: 11 },
   ];
   for (const query of searches) {
     const answer = await logs.search(query);
-    found[JSON.stringify(query)] = { ...answer, lines: plain(answer.lines) };
+    found[JSON.stringify(query)] = {
+      ...answer,
+      lines: plain(answer.lines),
+      next: answer.next?.split('/')[0],
+    };
   }
   const { length } = (await logs.search({ limit: 10_000 })).lines;
+  found['histogram'] = await logs.histogram({ since: start, until: now, service: 'web' });
   found['backlog'] = plain(await followed(logs, { backlog: 15 }, 15));
   found['arrived'] = plain(await followed(logs, { arrivedWithin: dayMs }, length)).sort(
     (a, b) => a.at - b.at,

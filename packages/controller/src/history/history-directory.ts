@@ -24,7 +24,7 @@ export interface PartFile {
 
 /** Whether this is a path that storages write. None of them leads out of a part's directory. */
 export function isPartFile(path: string): boolean {
-  return /^(logs|stats|traffic)(\/\w[\w.-]*)+\/(\d{10}\.seg|checkpoint\.json)$/.test(path);
+  return /^(logs|stats|traffic)(\/\w[\w.-]*)+\/(\d{10}\.(seg|pack)|checkpoint\.json)$/.test(path);
 }
 
 /** Whether this text can identify a part. */

@@ -1,18 +1,41 @@
 import type { LogLine } from '@shoal/common';
 import type { Arrival } from '../telemetry/arrived-lines.js';
 import { nodesOf } from '../telemetry/holdings.js';
-import { mergeSearches } from '../telemetry/log-search.js';
 import { defaultBacklog, type OpenLogStorage } from '../telemetry/log-storage.js';
+import { countQuery, mergeHistograms } from '../telemetry/search/histogram.js';
+import { mergeSearches } from '../telemetry/search/log-search.js';
 import type { FollowQuery, FoundLines, LogQuery, LogStorage } from '../telemetry/storage.js';
 import type { LogQuestion } from './questions.js';
 import { type AskedPart, Survey, type SurveyComponents } from './survey.js';
 
 /** The logs of all controllers. New lines go to `own`. */
-export function mergedLogs(own: OpenLogStorage, components: SurveyComponents): LogStorage {
-  const start = ({ node }: LogQuery): Promise<Survey> => Survey.start(components, { of: 'logs', node });
+export function mergedLogs(
+  own: OpenLogStorage,
+  components: SurveyComponents & { readonly now: () => number },
+): LogStorage {
+  const start = ({ node, search, before, after, oldest }: LogQuery, counts = false): Promise<Survey> => {
+    const isPlain = !(search || before || after || oldest || counts);
+    return Survey.start(
+      components,
+      { of: 'logs', node },
+      ({ searchesWords = false }) => isPlain || searchesWords,
+    );
+  };
   return {
     append: (...batch) => own.append(...batch),
     search: async (query) => search(await start(query), query),
+    async histogram(asked) {
+      const query = countQuery(asked, components.now());
+      const { since, until, steps } = query;
+      const survey = await start(query, true);
+      const parts = await survey.ask('histogram', (part) => ({
+        ...questionOf(query, part),
+        since,
+        until,
+        steps,
+      }));
+      return { ...mergeHistograms(steps, parts), ...survey.gaps };
+    },
     async *follow(query, signal) {
       const startedAt = performance.now();
       const survey = await start(query);
@@ -39,7 +62,7 @@ function questionOf({ within, ...query }: LogQuery, { held, skip }: AskedPart): 
 
 async function search(survey: Survey, query: LogQuery): Promise<FoundLines> {
   const results = await survey.ask('search', (part) => questionOf(query, part));
-  return { ...mergeSearches(results, query.limit), ...survey.gaps };
+  return { ...mergeSearches(results, query), ...survey.gaps };
 }
 
 /** `waitedMs`: how long ago the follower asked. */

@@ -2,8 +2,9 @@ import type { LatestSample, Scope } from '@shoal/common';
 import type { Arrival } from '../telemetry/arrived-lines.js';
 import type { Holdings } from '../telemetry/holdings.js';
 import type { Telemetry } from '../telemetry/open-telemetry.js';
+import type { CountQuery } from '../telemetry/search/histogram.js';
 import type { StatMean, StatQuestion } from '../telemetry/stat-buckets.js';
-import type { FoundLines, LogQuery } from '../telemetry/storage.js';
+import type { FoundLines, LogHistogram, LogQuery } from '../telemetry/storage.js';
 import type { Steps } from '../telemetry/traffic/steps.js';
 import type { StepCounts } from '../telemetry/traffic/traffic-groups.js';
 import { placesOf, type TrafficQuestion } from '../telemetry/traffic/traffic-question.js';
@@ -16,13 +17,17 @@ export type Topic =
   | { readonly of: 'traffic'; readonly question: TrafficQuestion };
 
 /** The answer to it. */
-export type Inventory = Partial<TrafficInventory> & { readonly held: Holdings };
+export type Inventory = Partial<TrafficInventory> & {
+  readonly held: Holdings;
+  /** Earlier versions ignore `search`, `before`, `after` and `oldest`. */
+  readonly searchesWords?: true;
+};
 
 /** Answers the first question, from memory. */
 export function inventoryOf(part: Telemetry, topic: Topic): Inventory {
   return topic.of === 'traffic'
     ? part.traffic.inventory(topic.question)
-    : { held: part[topic.of].held(topic.node) };
+    : { held: part[topic.of].held(topic.node), searchesWords: true };
 }
 
 /** A `LogQuery` as JSON. */
@@ -33,6 +38,7 @@ export interface LogQuestion extends Omit<LogQuery, 'within'> {
 /** The second question to a part, and the pieces of its answer. Both travel between versions, as JSON. */
 export interface Questions {
   search: { input: LogQuestion; piece: FoundLines };
+  histogram: { input: LogQuestion & Pick<CountQuery, 'since' | 'until' | 'steps'>; piece: LogHistogram };
   /** The period is relative, because the controllers' clocks can differ. */
   arrived: { input: { query: LogQuestion; withinMs: number }; piece: Arrival };
   stats: { input: { question: StatQuestion; skip: Holdings }; piece: readonly StatMean[] };
@@ -74,6 +80,9 @@ export const answers: {
 } = {
   async *search({ logs }, query) {
     yield await logs.search(queryOf(query));
+  },
+  async *histogram({ logs }, { since, until, steps, ...query }) {
+    yield await logs.count({ ...queryOf(query), since, until, steps });
   },
   arrived: ({ logs }, { query, withinMs }, now) => logs.arrived(queryOf(query), now - withinMs),
   async *stats({ stats }, { question, skip }) {

@@ -35,6 +35,7 @@ export interface AskedPart extends Found {
 const waitsMs = {
   inventory: 2000,
   search: 17_000,
+  histogram: 17_000,
   arrived: 17_000,
   stats: 5000,
   latest: 5000,
@@ -62,13 +63,21 @@ export class Survey {
     this.#components = components;
   }
 
-  /** Runs the first round. */
-  static async start(components: SurveyComponents, topic: Topic): Promise<Survey> {
+  /** Runs the first round. Controllers whose parts can't answer count as missing. */
+  static async start(
+    components: SurveyComponents,
+    topic: Topic,
+    canAnswer: (part: Inventory) => boolean = () => true,
+  ): Promise<Survey> {
     const survey = new Survey(components);
     const others = components.others?.list() ?? [];
     const remote = await Promise.all(others.map((other) => survey.#inventories(other, topic)));
+    for (const part of remote.flat()) if (!canAnswer(part)) survey.#missing.add(part.controller ?? '');
     // Only the leader's own part grows in the meantime. It is the last, so no other depends on its inventory.
-    const found = newestParts<Found>([...remote.flat(), ...components.local.inventories(topic)]);
+    const found = newestParts<Found>([
+      ...remote.flat().filter(canAnswer),
+      ...components.local.inventories(topic),
+    ]);
     const counted = found.map((part) => part.counted ?? {});
     survey.#parts = found.map((part, index) => ({
       ...part,
@@ -145,7 +154,9 @@ export class Survey {
 /** Whether the caller has to change the query, as with a pattern that takes too long. */
 function isAboutQuery(error: unknown): boolean {
   return (
-    ShoalError.is(error) && (error.reason.startsWith('pattern-') || error.reason === 'stats-too-many-points')
+    ShoalError.is(error) &&
+    (error.reason.startsWith('pattern-') ||
+      ['log-search-invalid', 'stats-too-many-points'].includes(error.reason))
   );
 }
 

@@ -9,6 +9,7 @@ import {
 import { formatAddress, parseAddress, ShoalError, toServiceError } from '@shoal/common';
 import { listenFailure } from '../cluster/listen-failure.js';
 import { AcceptedSockets } from './accepted-sockets.js';
+import { decodeLogBatch } from './decode-log-batch.js';
 import type { MutualTlsCredentials } from './mutual-tls.js';
 
 /** Largest message that is received, in bytes. */
@@ -75,11 +76,18 @@ export async function startGrpcServer(options: {
   // that.
   if (process.env['GRPC_VERBOSITY'] === undefined) setLogVerbosity(logVerbosity.NONE);
   const server = new Server(channelOptions);
-  for (const { definition, handlers } of services) server.addService(definition, handlers);
+  for (const { definition, handlers } of services) server.addService(withOwnDecoders(definition), handlers);
   const { host } = parseAddress(listen);
   const port = await bind(server, listen, credentials);
   const sockets = new AcceptedSockets(port);
   return { address: formatAddress({ host, port }), stop: () => stop(server, sockets) };
+}
+
+function withOwnDecoders(definition: ServiceDefinition): ServiceDefinition {
+  const { ShipLogs } = definition;
+  return ShipLogs
+    ? { ...definition, ShipLogs: { ...ShipLogs, requestDeserialize: decodeLogBatch } }
+    : definition;
 }
 
 function bind(server: Server, listen: string, credentials: MutualTlsCredentials): Promise<number> {

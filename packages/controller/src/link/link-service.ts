@@ -7,6 +7,7 @@ import {
   type LinkHandlers,
   type Logger,
   type Principal,
+  parserNames,
   ShoalError,
   type SignedDocument,
   type StepEvent__Output,
@@ -34,6 +35,7 @@ import { readPackagePart } from '../upgrade/package-parts.js';
 import type { Admission } from './admission.js';
 import { serveBulk } from './bulk.js';
 import { type Callers, certificateOf } from './callers.js';
+import type { ReceivedLogBatch } from './decode-log-batch.js';
 import { unary } from './grpc-server.js';
 
 /** Seconds between an agent's reports when nothing changes. */
@@ -102,7 +104,7 @@ export function createLinkHandlers(parts: LinkComponents): LinkHandlers {
         const { name } = caller;
         void serveBulk(
           call,
-          ({ spoolId, records }) => ({ spoolId, records }),
+          (batch): ReceivedLogBatch => batch,
           ({ spoolId, records }) => stillNode(caller, callers, () => logs.append(name, spoolId, records)),
           logger.child({ node: name, bulk: 'logs' }),
           stopping,
@@ -274,6 +276,7 @@ class ControlLink implements SessionListener {
       controllerVersion: version,
       gossipSeeds: [...gossipSeeds(this.#call.getHost())],
       reportIntervalS,
+      logParsers: [...parserNames],
     };
     this.#session.claim(this.#parts.takeover.claim);
     this.#session.welcome(welcome, isHeld ? [] : gossipKeys(), lease);

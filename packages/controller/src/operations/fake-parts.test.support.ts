@@ -323,6 +323,10 @@ function fakeTelemetry(
         note('logs.search', query);
         return { lines: [logLine], truncated: false };
       },
+      histogram: async (query) => {
+        note('logs.histogram', query);
+        return { since: 0, stepMs: 1000, counts: [1], truncated: false };
+      },
       async *follow(query, signal) {
         note('logs.follow', query);
         yield logLine;

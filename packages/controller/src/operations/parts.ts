@@ -96,7 +96,7 @@ export interface OperationParts {
   readonly canary?: Pick<CanaryComparison, 'of'>;
   readonly packages: Pick<Packages, 'list' | 'forHost' | 'read'>;
   readonly upgrades: Pick<Upgrades, 'versions' | 'plan' | 'start'>;
-  readonly logs: Pick<LogStorage, 'search' | 'follow'>;
+  readonly logs: Pick<LogStorage, 'search' | 'histogram' | 'follow'>;
   readonly stats: Pick<StatStorage, 'query' | 'latest'>;
   readonly traffic: Pick<TrafficStorage, 'query'>;
   readonly liveTraffic: Pick<LiveTraffic, 'watch'>;

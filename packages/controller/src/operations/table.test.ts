@@ -94,6 +94,7 @@ const inputs: Readonly<Record<string, Record<string, unknown>>> = {
   'revision.list': { limit: 5 },
   'revision.diff': { from: 1, to: 2 },
   'log.search': { node: 'web1', grep: 'a.*b', since: 1, until: 2, limit: 10 },
+  'log.histogram': { search: 'status=5*', points: 10 },
   'log.watch': { backlog: 1 },
   'traffic.query': { by: 'route', service: 'web', since: 1, until: 2, points: 10, limit: 5 },
   'service.get': { name: 'web' },

@@ -44,6 +44,19 @@ export const telemetryOperations: Rows<TelemetryOperations> = {
       return parts.logs.search({ limit: 200, ...input });
     },
   },
+  'log.histogram': {
+    name: 'log.histogram',
+    summary: 'Count the matching log lines over time',
+    role: 'viewer',
+    scope: 'filtered',
+    stream: false,
+    http: { method: 'GET', path: '/logs/histogram' },
+    run: async (input, { parts }) => {
+      checkRange(input.since, input.until);
+      await refuseUnknownNode(input.node, parts);
+      return parts.logs.histogram(input);
+    },
+  },
   'log.watch': {
     name: 'log.watch',
     summary: 'Show the latest log lines, then new ones as they arrive',

@@ -4,7 +4,7 @@ import type { EventFilter, IndexedEvent } from '../timeline/event-index.js';
 import type { Timeline } from '../timeline/timeline.js';
 import type { Reach } from './reach.js';
 
-type Logs = Pick<LogStorage, 'search' | 'follow'>;
+type Logs = Pick<LogStorage, 'search' | 'histogram' | 'follow'>;
 type Stats = Pick<StatStorage, 'query' | 'latest'>;
 type Traffic = Pick<TrafficStorage, 'query'>;
 type Events = Pick<Timeline, 'list' | 'follow'>;
@@ -20,6 +20,7 @@ export function scopedLogs(logs: Logs, reach: Reach): Logs {
   };
   return {
     search: (query) => logs.search(limited(query)),
+    histogram: (query) => logs.histogram(limited(query)),
     follow: (query, signal) => logs.follow(limited(query), signal),
   };
 }

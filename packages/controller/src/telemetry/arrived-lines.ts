@@ -1,10 +1,10 @@
-import type { LogLine } from '@shoal/common';
-import { blockAt, blocksOf, recordsOf } from './block.js';
+import type { Logger, LogLine } from '@shoal/common';
 import type { Journal } from './journal.js';
 import type { JournalSet } from './journal-set.js';
-import { createLineMatcher } from './line-matcher.js';
-import { fitsNode, linesOf, type StoredLine } from './log-line.js';
-import type { Segment } from './segment.js';
+import { type LineBlock, logLineOf, type NewLine } from './log-line.js';
+import { endOf, type ReadPosition, readAfter } from './read-in-order.js';
+import { createLineFilter, fitsNode } from './search/line-filter.js';
+import { Newest } from './search/newest.js';
 import type { LogQuery } from './storage.js';
 import { Turns } from './turns.js';
 
@@ -15,33 +15,30 @@ export interface Arrival {
   readonly lines: readonly LogLine[];
 }
 
-interface Place {
+/** The next batch of a node. */
+interface Head {
   readonly node: string;
-  readonly journal: Journal<StoredLine>;
-  readonly segment: Readonly<Segment>;
-  readonly offset: number;
-  readonly end: number;
-  /** When it arrived, ms since the epoch; never earlier than the block before it. */
+  readonly block: LineBlock;
+  /** ms since the epoch; never earlier than the batch before it. */
   readonly received: number;
+  readonly rest: AsyncIterator<LineBlock>;
 }
 
-async function placesOf(journals: JournalSet<StoredLine>, query: LogQuery, since: number): Promise<Place[]> {
-  const places: Place[] = [];
-  const turns = new Turns();
-  for (const name of journals.nodes.filter((node) => fitsNode(node, query))) {
-    const journal = journals.get(name);
-    let received = since;
-    for (const segment of (journal?.segments ?? []).map((found) => ({ ...found }))) {
-      if (journal === undefined || segment.received < since) continue;
-      for (const { header, offset, end } of blocksOf(await journal.read(segment), false)) {
-        if (header.received < since) continue;
-        received = Math.max(received, header.received);
-        places.push({ node: name, journal, segment, offset, end, received });
-      }
-      if (turns.isOver) await turns.next();
-    }
+/** The batches that arrived since a time, up to `end`. */
+async function* blocksSince(
+  journal: Journal<NewLine>,
+  since: number,
+  end: ReadPosition,
+  logger: Logger,
+): AsyncGenerator<LineBlock> {
+  const isBeforeEnd = ({ segment, offset }: ReadPosition): boolean =>
+    (segment - end.segment || offset - end.offset) < 0;
+  for (let position: ReadPosition = { segment: 0, offset: 0 }; isBeforeEnd(position); ) {
+    const read = await readAfter(journal, position, logger, since);
+    if (read === undefined) return;
+    yield* read.blocks.filter((block) => block.header.received >= since && isBeforeEnd(block));
+    position = read.next;
   }
-  return places.sort((a, b) => a.received - b.received);
 }
 
 /**
@@ -49,18 +46,36 @@ async function placesOf(journals: JournalSet<StoredLine>, query: LogQuery, since
  * gets them. `since`: ms since the epoch.
  */
 export async function* arrivedLines(
-  journals: JournalSet<StoredLine>,
+  { journals, logger }: { readonly journals: JournalSet<NewLine>; readonly logger: Logger },
   query: LogQuery,
   since: number,
 ): AsyncGenerator<Arrival> {
-  const matcher = query.grep === undefined ? undefined : createLineMatcher(query.grep);
-  for (const { node, journal, segment, offset, end, received } of await placesOf(journals, query, since)) {
-    const data = await journal.read(segment, offset, end);
-    const block = blockAt(data, 0, false);
-    if (block === undefined) continue;
-    const place = { header: block.header, segment: segment.number, offset };
-    const lines = linesOf(node, place, recordsOf<StoredLine>(data, block), query);
-    const matches = matcher?.(lines);
-    yield { afterMs: received - since, lines: lines.filter((_, index) => matches?.[index] ?? true) };
+  const filter = createLineFilter(query);
+  const heads = new Newest<Head>({
+    limit: Number.POSITIVE_INFINITY,
+    size: 0,
+    sizeOf: () => 0,
+    compare: (a, b) => a.received - b.received,
+  });
+  const advance = async ({ node, rest, received }: Omit<Head, 'block'>): Promise<void> => {
+    const { done, value: block } = await rest.next();
+    if (!done) heads.add({ node, rest, block, received: Math.max(received, block.header.received) });
+  };
+  const sources = journals.nodes.flatMap((node) => {
+    const journal = fitsNode(node, query) ? journals.get(node) : undefined;
+    return journal === undefined
+      ? []
+      : { node, received: since, rest: blocksSince(journal, since, endOf(journal), logger) };
+  });
+  for (const source of sources) await advance(source);
+  const turns = new Turns();
+  for (let head = heads.takeLeast(); head !== undefined; head = heads.takeLeast()) {
+    const { node, block, received } = head;
+    yield {
+      afterMs: received - since,
+      lines: filter.select(node, [block]).map((placed) => logLineOf(node, placed)),
+    };
+    if (turns.isOver) await turns.next();
+    await advance(head);
   }
 }

@@ -6,7 +6,7 @@ import { crc32 } from 'node:zlib';
  *
  * <crc, 8 hex digits> <header as JSON>\n<payload: one JSON text a line>
  *
- * The CRC-32 covers header and payload.
+ * The CRC-32 covers header and payload. The payload of log lines is in columns instead, see `details`.
  */
 export interface BlockHeader {
   /** The node's spool that the records come from. */
@@ -21,6 +21,11 @@ export interface BlockHeader {
   readonly count: number;
   /** Length of the payload in bytes. */
   readonly bytes: number;
+  /**
+   * The payload is `Columns`, and its first part has this length. Such a header is stored with `length` instead of
+   * `bytes`, so that earlier versions take the block for an incomplete end.
+   */
+  readonly details?: number;
   /** Earliest and latest time of a record, ms since the epoch. */
   readonly min: number;
   readonly max: number;
@@ -29,6 +34,12 @@ export interface BlockHeader {
    * times can be wrong.
    */
   readonly received: number;
+}
+
+/** Log lines without the cost of JSON, see `packs/columns.ts`. */
+export interface Columns {
+  readonly details: Buffer;
+  readonly text: Buffer;
 }
 
 /** A block with its position in the segment. */
@@ -53,8 +64,17 @@ export function encodeBlock(header: Omit<BlockHeader, 'bytes' | 'count'>, lines:
   return Buffer.concat([Buffer.from(`${crc} ${head}\n`), payload]);
 }
 
-function checksum(head: string, payload: Uint8Array): string {
-  return crc32(payload, crc32(head)).toString(16).padStart(8, '0');
+/** Encodes a block of log lines. */
+export function encodeColumnBlock(header: Omit<BlockHeader, 'bytes'>, { details, text }: Columns): Buffer {
+  const head = JSON.stringify({ ...header, details: details.length, length: details.length + text.length });
+  return Buffer.concat([Buffer.from(`${checksum(head, details, text)} ${head}\n`), details, text]);
+}
+
+function checksum(head: string, ...payload: Uint8Array[]): string {
+  return payload
+    .reduce((crc, part) => crc32(part, crc), crc32(head))
+    .toString(16)
+    .padStart(8, '0');
 }
 
 /** The block at `offset`; undefined if there is none, it is incomplete, or `verify` finds it damaged. */
@@ -74,7 +94,8 @@ export function blockAt(segment: Buffer, offset: number, verify: boolean): Place
 
 function parseHeader(head: string): BlockHeader | undefined {
   try {
-    const header = JSON.parse(head) as BlockHeader;
+    const header = JSON.parse(head) as BlockHeader & { length?: number };
+    if (header.length !== undefined) Object.assign(header, { bytes: header.length });
     return typeof header.spool === 'string' && Number.isSafeInteger(header.bytes) && header.bytes >= 0
       ? header
       : undefined;

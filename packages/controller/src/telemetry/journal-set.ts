@@ -4,8 +4,8 @@ import { type Logger, ShoalError, validateNodeName } from '@shoal/common';
 import { inDiskTurn } from './disk-turns.js';
 import { type Holdings, type Run, spoolKey } from './holdings.js';
 import { Journal, type StoredBatch } from './journal.js';
-import type { JournalRecord } from './new-blocks.js';
-import type { Segment } from './segment.js';
+import type { Encode, JournalRecord } from './new-blocks.js';
+import { type Segment, sizeOnDisk } from './segment.js';
 import { type DiskIo, realDisk } from './segment-writer.js';
 
 /** How much is kept. Older records are deleted, and the oldest ones if the total is too large. */
@@ -26,10 +26,17 @@ export interface JournalSetOptions<T> {
   readonly segmentBytes?: number;
   /** Files are closed at this age, ms. Default: a day, or less if retention keeps less than four days. */
   readonly segmentMs?: number;
+  /** Whether to close a node's open segment before that. `journals`: how many there are. Default: no. */
+  readonly closesEarly?: (open: Readonly<Segment>, journals: number) => boolean;
+  /** How often retention runs, ms. Default: a minute. */
+  readonly retainEveryMs?: number;
+  /** Called after each run of retention. Segments may have been closed. */
+  readonly onRetained?: () => void;
   /** Logs a warning if deleting old records fails. */
   readonly logger: Logger;
   /** See `JournalOptions`. */
   readonly isShared?: boolean;
+  readonly encode?: Encode<T>;
   readonly onStored: (node: string, batch: StoredBatch<T>) => void;
 }
 
@@ -48,7 +55,7 @@ export class JournalSet<T> {
 
   private constructor(options: JournalSetOptions<T>) {
     this.#options = options;
-    this.#timer = setInterval(() => this.#retainLater(), retentionTickMs);
+    this.#timer = setInterval(() => this.#retainLater(), options.retainEveryMs ?? retentionTickMs);
     this.#timer.unref();
   }
 
@@ -65,8 +72,12 @@ export class JournalSet<T> {
     return [...this.#journals.keys()];
   }
 
+  get all(): readonly Journal<T>[] {
+    return [...this.#journals.values()];
+  }
+
   get bytes(): number {
-    return [...this.#journals.values()].reduce((sum, journal) => sum + journal.bytes, 0);
+    return this.all.reduce((sum, journal) => sum + journal.bytes, 0);
   }
 
   /** The journal of a node; undefined if it never sent anything. */
@@ -103,6 +114,7 @@ export class JournalSet<T> {
         dir: join(this.#options.dir, node),
         now: this.#options.now,
         isShared: this.#options.isShared === true,
+        encode: this.#options.encode,
         io: { ...realDisk, ...this.#options.io },
         segmentBytes:
           this.#options.segmentBytes ?? Math.min(8 * mib, Math.ceil(this.#options.retention.bytes / 8)),
@@ -136,18 +148,28 @@ export class JournalSet<T> {
   async #retain(): Promise<void> {
     const { ageMs, bytes } = this.#options.retention;
     const oldest = this.#options.now() - ageMs;
-    const journals = [...this.#journals.values()];
+    const journals = this.all;
     const { segmentMs = Math.min(dayMs, ageMs / 4) } = this.#options;
-    for (const journal of journals) await journal.maintain(this.#options.now() - segmentMs);
-    const segments: { readonly journal: Journal<T>; readonly segment: Readonly<Segment> }[] = journals
-      .flatMap((journal) => journal.deletable.map((segment) => ({ journal, segment })))
-      .sort((a, b) => a.segment.received - b.segment.received);
+    const now = this.#options.now();
+    const isDue = (open: Readonly<Segment>): boolean =>
+      open.firstReceived < now - segmentMs || this.#options.closesEarly?.(open, journals.length) === true;
+    for (const journal of journals) await journal.maintain(isDue);
+    for (const journal of journals) {
+      for (const segment of journal.deletable) if (segment.received < oldest) await journal.delete(segment);
+    }
     let total = this.bytes;
+    // Each journal's segments are in order, so only its first ones can be the oldest.
+    const segments = journals
+      .flatMap((journal) =>
+        oldestOf(journal.deletable, total - bytes).map((segment) => ({ journal, segment })),
+      )
+      .sort((a, b) => a.segment.received - b.segment.received);
     for (const { journal, segment } of segments) {
-      if (segment.received >= oldest && total <= bytes) continue;
-      total -= segment.bytes;
+      if (total <= bytes) break;
+      total -= sizeOnDisk(segment);
       await journal.delete(segment);
     }
+    this.#options.onRetained?.();
   }
 
   async close(): Promise<void> {
@@ -157,4 +179,12 @@ export class JournalSet<T> {
     await this.#retaining?.catch(() => undefined);
     for (const journal of this.#journals.values()) await journal.stop();
   }
+}
+
+/** The fewest first segments that take at least this much space. */
+function oldestOf(segments: readonly Readonly<Segment>[], bytes: number): readonly Readonly<Segment>[] {
+  let count = 0;
+  for (let sum = 0; sum < bytes && count < segments.length; count += 1)
+    sum += sizeOnDisk(segments[count] as Segment);
+  return segments.slice(0, count);
 }

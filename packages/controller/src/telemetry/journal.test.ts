@@ -28,7 +28,7 @@ function range(from: number, to: number): string[] {
 }
 
 async function segmentsOf(dir: string, node: string): Promise<string[]> {
-  return (await readdir(join(dir, node))).filter((file) => file.endsWith('.seg')).sort();
+  return (await readdir(join(dir, node))).filter((file) => /\.(seg|pack)$/.test(file)).sort();
 }
 
 t.test('nothing is acknowledged into a file that somebody deleted', async (t) => {
@@ -109,7 +109,7 @@ function damaged(data: Buffer, at: number): Buffer {
 t.test('the highest stored sequence number survives the deletion of its segments', async (t) => {
   const dir = t.testdir({});
   const clock = { now };
-  const options = { now: () => clock.now, segmentBytes: 1000, retention: { ageMs: 60_000, bytes: 1e9 } };
+  const options = { now: () => clock.now, segmentBytes: 400, retention: { ageMs: 60_000, bytes: 1e9 } };
   const storage = await open(t, dir, options);
   for (let from = 1; from <= 91; from += 10) await storage.append('web1', 'a', logRecords(from, from + 9));
   t.ok((await segmentsOf(dir, 'web1')).length > 3, 'several segments');
@@ -134,7 +134,7 @@ t.test('the highest stored sequence number survives the deletion of its segments
 t.test('retention by size deletes the oldest of all nodes', async (t) => {
   const dir = t.testdir({});
   const clock = { now };
-  const options = { now: () => clock.now, segmentBytes: 1000, retention: { ageMs: 1e9, bytes: 10_000 } };
+  const options = { now: () => clock.now, segmentBytes: 500, retention: { ageMs: 1e9, bytes: 10_000 } };
   const storage = await open(t, dir, options);
   for (let from = 1; from <= 991; from += 10) {
     clock.now += 1;
@@ -152,10 +152,11 @@ t.test('retention that fails in the background is logged', async (t) => {
   const dir = t.testdir({});
   const messages: string[] = [];
   const logger = createLogger({ name: 'test', destination: { write: (line) => void messages.push(line) } });
-  const options = { segmentBytes: 1000, retention: { ageMs: 1e9, bytes: 3000 }, logger };
+  const options = { segmentBytes: 400, retention: { ageMs: 1e9, bytes: 3000 }, logger };
   const storage = await open(t, dir, options);
   await storage.append('web1', 'a', logRecords(1, 20));
   await storage.append('web1', 'a', logRecords(21, 40));
+  await storage.retain();
   const [first = ''] = await segmentsOf(dir, 'web1');
   // A folder in its place can't be deleted like a file.
   await rm(join(dir, 'web1', first));
@@ -168,7 +169,7 @@ t.test('retention that fails in the background is logged', async (t) => {
 
 t.test('a full disk accepts no records and loses none', async (t) => {
   const dir = t.testdir({});
-  let space = 1500;
+  let space = 500;
   const io = {
     async write(...args: Parameters<typeof realDisk.write>) {
       const [file, data, offset, position] = args;

@@ -1,17 +1,19 @@
-import { mkdir, open, readdir, readFile, rm } from 'node:fs/promises';
+import { mkdir, open, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { diskError, diskFullBytes, requireSpace, ShoalError } from '@shoal/common';
-import { type BlockHeader, blocksOf } from './block.js';
+import type { BlockHeader } from './block.js';
 import { type Checkpoint, readCheckpoint, writeCheckpoint } from './checkpoint.js';
+import { findSegments } from './find-segments.js';
 import { Held } from './held.js';
 import type { Run } from './holdings.js';
-import { type Batch, type JournalRecord, newBlocks } from './new-blocks.js';
-import { addBlock, emptySegment, type Segment, segmentFile, segmentNumber, summarize } from './segment.js';
+import { type Batch, type Encode, type JournalRecord, newBlocks } from './new-blocks.js';
+import type { SegmentPlace } from './packs/pieces.js';
+import { addBlock, emptySegment, packFile, type Segment, segmentFile, sizeOnDisk } from './segment.js';
 import { type DiskIo, SegmentWriter } from './segment-writer.js';
 
 /** Durable records and their position. */
 export interface StoredBatch<T> {
-  readonly header: Pick<BlockHeader, 'spool' | 'shared'>;
+  readonly header: Pick<BlockHeader, 'spool' | 'shared' | 'received'>;
   readonly segment: number;
   readonly offset: number;
   readonly records: readonly JournalRecord<T>[];
@@ -27,6 +29,8 @@ export interface JournalOptions<T> {
   readonly maxSpools?: number;
   /** Whether other controllers may get the same records. Default: false. */
   readonly isShared?: boolean;
+  /** Default: the records' texts. */
+  readonly encode?: Encode<T> | undefined;
   readonly onStored: (batch: StoredBatch<T>) => void;
   /** Called when a segment was closed. */
   readonly onClosed: () => void;
@@ -68,7 +72,8 @@ export class Journal<T> {
     this.#held = held;
     this.#checkpointed = new Set(checkpoint.segments.map(({ number }) => number));
     const last = segments.at(-1);
-    const reopen = last !== undefined && !this.#checkpointed.has(last.number);
+    const reopen =
+      last !== undefined && last.packedBytes === undefined && !this.#checkpointed.has(last.number);
     this.#active = reopen ? last : undefined;
     this.#closed = reopen ? segments.slice(0, -1) : [...segments];
     const highest = Math.max(0, ...this.#checkpointed, last?.number ?? 0);
@@ -89,21 +94,8 @@ export class Journal<T> {
   static async open<T>(options: JournalOptions<T>): Promise<Journal<T>> {
     await mkdir(options.dir, { recursive: true, mode: 0o700 });
     const checkpoint = await readCheckpoint(options.dir);
-    const known = new Map(checkpoint.segments.map((segment) => [segment.number, segment]));
     const held = new Held(checkpoint.held, options.maxSpools);
-    const numbers = (await readdir(options.dir)).map(segmentNumber).filter((number) => number !== undefined);
-    const segments: Segment[] = [];
-    for (const number of numbers.sort((a, b) => a - b)) {
-      const closed = known.get(number);
-      if (closed !== undefined) {
-        segments.push(closed);
-        continue;
-      }
-      const blocks = blocksOf(await readFile(join(options.dir, segmentFile(number))), true);
-      for (const { header } of blocks) held.raise(header);
-      if (blocks.length > 0 || number === numbers.at(-1)) segments.push(summarize(number, blocks));
-    }
-    return new Journal(options, checkpoint, segments, held);
+    return new Journal(options, checkpoint, await findSegments(options.dir, checkpoint, held), held);
   }
 
   /** All segments, oldest first. */
@@ -134,11 +126,17 @@ export class Journal<T> {
     return first === undefined || first.number === 1 ? 0 : first.firstReceived;
   }
 
+  /** Size on disk. */
   get bytes(): number {
-    return this.segments.reduce((sum, segment) => sum + segment.bytes, 0);
+    return this.#closed.reduce((sum, segment) => sum + sizeOnDisk(segment), this.#active?.bytes ?? 0);
   }
 
-  /** The durable content of a segment, or a part of it; empty if retention has just deleted it. */
+  /** Where a segment is, and how long it is now. */
+  placeOf({ number, bytes }: Readonly<Segment>): SegmentPlace {
+    return { dir: this.#options.dir, number, bytes };
+  }
+
+  /** The durable content of an unpacked segment, or a part of it; empty if retention has just deleted it. */
   async read(segment: Readonly<Segment>, start: number = 0, end: number = segment.bytes): Promise<Buffer> {
     const data = Buffer.allocUnsafe(end - start);
     try {
@@ -193,14 +191,22 @@ export class Journal<T> {
   }
 
   async #write(group: readonly Pending<T>[]): Promise<void> {
-    const { now, isShared } = this.#options;
-    const prepared = newBlocks(group, this.#held, { received: now(), ...(isShared ? { shared: true } : {}) });
-    if (prepared.length === 0) return;
+    const { now, isShared, encode } = this.#options;
+    const prepared = newBlocks(
+      group,
+      this.#held,
+      { received: now(), ...(isShared ? { shared: true } : {}) },
+      encode,
+    );
+    const [first] = prepared;
+    if (first === undefined) return;
     // Logs and stats can wait on the nodes. The controller's state needs the last space.
     requireSpace(this.#options.dir, diskFullBytes);
     const { segment, writer } = await this.#open();
     try {
-      await writer.append(Buffer.concat(prepared.map(({ data }) => data)));
+      await writer.append(
+        prepared.length === 1 ? first.data : Buffer.concat(prepared.map(({ data }) => data)),
+      );
     } catch (thrown) {
       // Somebody deleted the file. The node sends the records again, and they start a new one.
       if ((thrown as NodeJS.ErrnoException).code === 'ENOENT') await this.#close();
@@ -256,16 +262,31 @@ export class Journal<T> {
   }
 
   /**
-   * Closes the open segment if its first batch arrived before `time`, so that retention can delete it later.
-   * Also writes a checkpoint that failed before.
+   * Closes the open segment if it is due, so that it can be packed and deleted. Also writes a checkpoint that
+   * failed before.
    */
-  async maintain(time: number): Promise<void> {
-    await this.#idle();
-    const old = this.#active !== undefined && this.#active.firstReceived < time;
-    const missing = this.#closed.some(({ number }) => !this.#checkpointed.has(number));
-    if (this.#stopped || !(old || missing)) return;
-    this.#busy = this.#work(() => (old ? this.#close() : this.#checkpoint()));
+  async maintain(isDue: (open: Readonly<Segment>) => boolean): Promise<void> {
+    const mustClose = (): boolean => this.#active !== undefined && isDue(this.#active);
+    const isMissing = (): boolean => this.#closed.some(({ number }) => !this.#checkpointed.has(number));
+    if (!mustClose() && !isMissing()) return;
+    do await this.#idle();
+    while (this.#busy !== undefined);
+    if (this.#stopped || !(mustClose() || isMissing())) return;
+    this.#busy = this.#work(() => (mustClose() ? this.#close() : this.#checkpoint()));
     await this.#busy;
+  }
+
+  /** Replaces a deletable segment with its pack. `write` creates that, and returns its size. */
+  async pack(segment: Readonly<Segment>, write: () => Promise<number>): Promise<void> {
+    const find = (): Segment | undefined => this.#closed.find((closed) => closed === segment);
+    // Retention can delete the segment at any time.
+    const packedBytes = await write().catch((thrown: unknown) => {
+      if (find() !== undefined) throw thrown;
+    });
+    const kept = find();
+    if (kept !== undefined) kept.packedBytes = packedBytes ?? undefined;
+    const replaced = kept === undefined ? packFile(segment.number) : segmentFile(segment.number);
+    await rm(join(this.#options.dir, replaced), { force: true });
   }
 
   /** Waits for current writes. Their errors are reported to their callers. */
@@ -278,7 +299,8 @@ export class Journal<T> {
     if (index === -1 || !this.#checkpointed.has(segment.number)) return;
     this.#closed.splice(index, 1);
     this.#noteDeleted(segment);
-    await rm(join(this.#options.dir, segmentFile(segment.number)), { force: true });
+    for (const file of [segmentFile, packFile])
+      await rm(join(this.#options.dir, file(segment.number)), { force: true });
   }
 
   /** Finishes pending writes and refuses new ones. */

@@ -1,46 +1,82 @@
-import type { LogLine, LogRecord__Output } from '@shoal/common';
-import { holds } from './holdings.js';
-import type { StoredBatch } from './journal.js';
+import { fieldsOfLine, type LogLine, type LogPosition } from '@shoal/common/log-threads';
+import type { BlockHeader } from './block.js';
 import type { JournalRecord } from './new-blocks.js';
-import type { LogQuery } from './storage.js';
+import type { ReceivedLine } from './storage.js';
 
 /** Longest stored line, in characters; agents already cut lines at 64 KiB. */
 const longestLine = 65_536;
+/** How far a line's time can be after its arrival, ms. Otherwise, it would stay the newest line until then. */
+const mostAheadMs = 300_000;
 
-/** The stored form of a line: sequence, time, service, source, line, and fields if there are any. */
-export type StoredLine = readonly [
+/** The stored form of a line. Its parser finds more fields when they are needed. */
+export type StoredLine<Text = string> = readonly [
   sequence: number,
   at: number,
   service: string,
   source: string,
-  line: string,
-  fields?: Readonly<Record<string, string>>,
+  line: Text,
+  fields?: Readonly<Record<string, string>> | undefined,
+  parser?: string,
 ];
 
-/** Converts a record to its stored form. An invalid time is replaced by the current one. */
-export function toJournalRecord(record: LogRecord__Output, now: number): JournalRecord<StoredLine> {
-  const at = Number.isSafeInteger(record.atMs) && record.atMs > 0 ? record.atMs : now;
-  const line = record.line.length > longestLine ? record.line.slice(0, longestLine) : record.line;
-  const hasFields = Object.keys(record.fields).length > 0;
-  const item: StoredLine = hasFields
-    ? [record.sequence, at, record.service, record.source, line, record.fields]
-    : [record.sequence, at, record.service, record.source, line];
-  return { sequence: record.sequence, at, text: JSON.stringify(item), item };
+/** A line on its way to the disk. */
+export type NewLine = StoredLine<ReceivedLine['line']>;
+
+/** Converts a record to its stored form. An invalid or future time is replaced by the current one. */
+export function toJournalRecord(record: ReceivedLine, now: number): JournalRecord<NewLine> {
+  const { sequence, atMs, service, source, fields, parser } = record;
+  const at = Number.isSafeInteger(atMs) && atMs > 0 && atMs <= now + mostAheadMs ? atMs : now;
+  const line = record.line.length > longestLine ? textOf(record.line).slice(0, longestLine) : record.line;
+  return { sequence, at, item: [sequence, at, service, source, line, fields, parser ?? ''] };
 }
 
-/** Where a block of lines is. */
-export type BlockPlace = Omit<StoredBatch<StoredLine>, 'records'>;
+/** Invalid UTF-8 becomes U+FFFD. */
+export function textOf(line: ReceivedLine['line']): string {
+  return typeof line === 'string' ? line : Buffer.from(line.buffer, line.byteOffset, line.length).toString();
+}
+
+/** The line as a search would find it. */
+export function decoded([sequence, at, service, source, line, fields, parser = '']: NewLine): StoredLine {
+  return [sequence, at, service, source, textOf(line), fields, parser];
+}
+
+/** Whether a line was stored with fields. They needn't occur in its text. */
+export function hasOwnFields(stored: NewLine): boolean {
+  for (const _name in stored[5]) return true;
+  return false;
+}
+
+/** All fields of a line. */
+export function fieldsOf(stored: StoredLine): LogLine['fields'] {
+  const [, , , , line, own, parser] = stored;
+  if (!parser) return own ?? {};
+  const parsed = fieldsOfLine(parser, line);
+  return hasOwnFields(stored) ? { ...own, ...parsed } : parsed;
+}
+
+/** The lines of one batch. */
+export interface LineBlock {
+  readonly header: Pick<BlockHeader, 'spool' | 'shared' | 'received'>;
+  /** Where it was written. That doesn't change when the segment is packed. */
+  readonly segment: number;
+  readonly offset: number;
+  readonly lines: readonly StoredLine[];
+}
+
+/** A line and where it is. */
+export interface PlacedLine {
+  readonly stored: StoredLine;
+  readonly block: LineBlock;
+  /** In the block. */
+  readonly index: number;
+}
 
 /**
  * The position of a line: segment, block, index in the block, node. With several controllers, it is the position
  * in the node's spool, which is the same on all of them. See `cursorSeries` for the order.
  */
-function cursorOf(
-  node: string,
-  { header, segment, offset }: BlockPlace,
-  index: number,
-  sequence: number,
-): string {
+export function cursorOf(node: string, { stored: [sequence], block, index }: PlacedLine): string {
+  const { header, segment, offset } = block;
   if (header.shared) return `s${header.spool}:${String(sequence).padStart(16, '0')}@${node}`;
   const place = [
     String(segment).padStart(10, '0'),
@@ -50,39 +86,13 @@ function cursorOf(
   return `${place.join('.')}@${node}`;
 }
 
-/** The lines of a block that match a query, except for its pattern and node. */
-export function linesOf(
-  node: string,
-  place: BlockPlace,
-  block: readonly StoredLine[],
-  query: LogQuery,
-): LogLine[] {
-  const lines: LogLine[] = [];
-  block.forEach((stored, index) => {
-    if (!fits(stored, query) || holds(query.skip, node, place.header.spool, stored[0])) return;
-    const [sequence, at, service, source, line, fields = {}] = stored;
-    lines.push({ node, service, source, at, line, fields, cursor: cursorOf(node, place, index, sequence) });
-  });
-  return lines;
+/** A line as operations return it. */
+export function logLineOf(node: string, placed: PlacedLine): LogLine {
+  const [, at, service, source, line] = placed.stored;
+  return { node, service, source, at, line, fields: fieldsOf(placed.stored), cursor: cursorOf(node, placed) };
 }
 
 /** Sorts lines by time, then by position. */
-export function compareLines(a: LogLine, b: LogLine): number {
+export function compareLines(a: LogPosition, b: LogPosition): number {
   return a.at - b.at || (a.cursor < b.cursor ? -1 : a.cursor > b.cursor ? 1 : 0);
-}
-
-/** Whether a query includes the lines of a node. */
-export function fitsNode(node: string, query: LogQuery): boolean {
-  return (query.node === undefined || query.node === node) && (query.within?.hasNode(node) ?? true);
-}
-
-function fits(stored: StoredLine, query: LogQuery): boolean {
-  const [, at, service, source] = stored;
-  return (
-    (query.service === undefined || query.service === service) &&
-    (query.within?.services?.includes(service) ?? true) &&
-    (query.source === undefined || query.source === source) &&
-    (query.since === undefined || at >= query.since) &&
-    (query.until === undefined || at <= query.until)
-  );
 }

@@ -4,7 +4,7 @@ import { logRecords, silent } from './fixtures.test.support.js';
 import { type OpenLogStorage, openLogStorage } from './log-storage.js';
 import type { LogQuery } from './storage.js';
 
-const now = 5_000_000;
+const now = 50_000_000;
 
 async function open(t: Test, segmentBytes?: number): Promise<OpenLogStorage> {
   const retention = { ageMs: 1e12, bytes: 1e9 };
@@ -147,9 +147,10 @@ t.test('a line without a plausible time gets its time of arrival', async (t) => 
   const storage = await open(t);
   await storage.append('web1', 'a', logRecords(1, 1, { atMs: Number.NaN }));
   await storage.append('web1', 'a', logRecords(2, 2, { atMs: 0 }));
+  await storage.append('web1', 'a', logRecords(3, 3, { atMs: now + 86_400_000 }));
   t.same(
     (await storage.search({})).lines.map(({ at }) => at),
-    [now, now],
+    [now, now, now],
   );
 });
 

@@ -1,14 +1,30 @@
-import { cursorSeries, type Logger, type LogLine, type LogRecord__Output, ShoalError } from '@shoal/common';
+import { cursorSeries, type Logger, type LogLine, ShoalError } from '@shoal/common';
 import { BoundedQueue } from '../store/bounded-queue.js';
 import { type Arrival, arrivedLines } from './arrived-lines.js';
 import { type Holdings, runOf } from './holdings.js';
 import type { StoredBatch } from './journal.js';
 import { JournalSet, type Retention } from './journal-set.js';
-import { createLineMatcher } from './line-matcher.js';
-import { fitsNode, linesOf, type StoredLine, toJournalRecord } from './log-line.js';
-import { searchLogs } from './log-search.js';
+import { decoded, logLineOf, type NewLine, toJournalRecord } from './log-line.js';
+import { encodeLineBlock } from './packs/columns.js';
+import { packSegment } from './packs/pack-segment.js';
+import { Packer } from './packs/packer.js';
+import { isWorthPacking } from './packs/worth-packing.js';
+import { endOf, type ReadPosition, readAfter } from './read-in-order.js';
+import { type CountQuery, countLines, countQuery } from './search/histogram.js';
+import { createLineFilter, fitsNode } from './search/line-filter.js';
+import { searchLogs } from './search/log-search.js';
+import { isSmall, type ScanComponents } from './search/scan.js';
+import { inWorker } from './search/workers.js';
 import type { DiskIo } from './segment-writer.js';
-import type { FollowQuery, LogQuery, LogStorage } from './storage.js';
+import type {
+  FollowQuery,
+  FoundLines,
+  HistogramQuery,
+  LogHistogram,
+  LogQuery,
+  LogStorage,
+  ReceivedLine,
+} from './storage.js';
 
 export interface LogStorageOptions {
   /** Contains one directory per node. */
@@ -24,6 +40,8 @@ export interface LogStorageOptions {
   readonly io?: Partial<DiskIo>;
   /** For tests. */
   readonly segmentBytes?: number;
+  /** Time limit of a search, ms. Default: 15 s. */
+  readonly searchMs?: number;
 }
 
 /** An open log storage, with figures for metrics. */
@@ -36,9 +54,18 @@ export interface OpenLogStorage extends LogStorage {
   held(node?: string): Holdings;
   /** The lines that were received since a time, ms since the epoch, in that order. */
   arrived(query: LogQuery, since: number): AsyncIterable<Arrival>;
+  /** `histogram` with given steps. */
+  count(query: CountQuery): Promise<LogHistogram>;
+  /** The position after the last line of each node. */
+  ends(): ReadonlyMap<string, ReadPosition>;
+  /** The next lines of a node in order of arrival, and the position after them. See `readAfter`. */
+  read(
+    node: string,
+    after: ReadPosition,
+  ): Promise<{ lines: readonly LogLine[]; next: ReadPosition } | undefined>;
   /** `existing`: the lines that come first. Default: those of this storage. */
   follow(query: FollowQuery, signal: AbortSignal, existing?: AsyncIterable<LogLine>): AsyncIterable<LogLine>;
-  /** Deletes lines beyond the retention; done automatically every minute. */
+  /** Packs segments and deletes lines beyond the retention; done automatically every ten seconds. */
   retain(): Promise<void>;
   /** Ends all followers. Appended lines are durable. */
   close(): Promise<void>;
@@ -50,8 +77,9 @@ const maxLag = 10_000;
 export const defaultBacklog = 20;
 /** Time limit for a follower's pattern, ms; lower than for a search, because it runs for all new lines. */
 const followBudgetMs = 100;
+const retainEveryMs = 10_000;
 
-type Follower = (node: string, batch: StoredBatch<StoredLine>) => void;
+type Follower = (node: string, batch: StoredBatch<NewLine>) => void;
 
 function isAfter(line: LogLine, last: ReadonlyMap<string, string>): boolean {
   return last.size === 0 || line.cursor > (last.get(cursorSeries(line)) ?? '');
@@ -59,15 +87,24 @@ function isAfter(line: LogLine, last: ReadonlyMap<string, string>): boolean {
 
 class FileLogStorage implements OpenLogStorage {
   readonly #now: () => number;
-  readonly #journals: JournalSet<StoredLine>;
+  readonly #journals: JournalSet<NewLine>;
+  readonly #scan: ScanComponents;
+  readonly #packer: Packer;
   readonly #followers: Set<Follower>;
   readonly #queues = new Set<BoundedQueue<LogLine>>();
   #lines = 0;
   #offered = 0;
 
-  constructor(now: () => number, journals: JournalSet<StoredLine>, followers: Set<Follower>) {
+  constructor(
+    { now, logger, searchMs = 15_000 }: LogStorageOptions,
+    journals: JournalSet<NewLine>,
+    packer: Packer,
+    followers: Set<Follower>,
+  ) {
     this.#now = now;
     this.#journals = journals;
+    this.#scan = { journals, logger, searchMs };
+    this.#packer = packer;
     this.#followers = followers;
     followers.add((_node, { records }) => {
       this.#lines += records.length;
@@ -82,7 +119,7 @@ class FileLogStorage implements OpenLogStorage {
     return this.#journals.bytes;
   }
 
-  async append(node: string, spoolId: string, records: readonly LogRecord__Output[]): Promise<number> {
+  async append(node: string, spoolId: string, records: readonly ReceivedLine[]): Promise<number> {
     const now = this.#now();
     const converted = records.map((record) => toJournalRecord(record, now));
     const upto = await this.#journals.append(node, spoolId, converted, runOf(records));
@@ -90,8 +127,36 @@ class FileLogStorage implements OpenLogStorage {
     return upto;
   }
 
-  search(query: LogQuery): Promise<{ lines: readonly LogLine[]; truncated: boolean }> {
-    return searchLogs(this.#journals, query);
+  search(query: LogQuery): Promise<FoundLines> {
+    return searchLogs(this.#scan, query);
+  }
+
+  histogram(query: HistogramQuery): Promise<LogHistogram> {
+    return this.count(countQuery(query, this.#now()));
+  }
+
+  count(query: CountQuery): Promise<LogHistogram> {
+    return countLines(this.#scan, query);
+  }
+
+  ends(): ReadonlyMap<string, ReadPosition> {
+    const journals = this.#journals;
+    return new Map(
+      journals.nodes.flatMap((node) => {
+        const journal = journals.get(node);
+        return journal === undefined ? [] : [[node, endOf(journal)] as const];
+      }),
+    );
+  }
+
+  async read(node: string, after: ReadPosition): ReturnType<OpenLogStorage['read']> {
+    const journal = this.#journals.get(node);
+    const read = journal && (await readAfter(journal, after, this.#scan.logger));
+    if (read === undefined) return undefined;
+    const lines = read.blocks.flatMap((block) =>
+      block.lines.map((stored, index) => logLineOf(node, { stored, block, index })),
+    );
+    return { lines, next: read.next };
   }
 
   held(node?: string): Holdings {
@@ -99,7 +164,7 @@ class FileLogStorage implements OpenLogStorage {
   }
 
   arrived(query: LogQuery, since: number): AsyncIterable<Arrival> {
-    return arrivedLines(this.#journals, query, since);
+    return arrivedLines(this.#scan, query, since);
   }
 
   async *follow(
@@ -140,15 +205,11 @@ class FileLogStorage implements OpenLogStorage {
   }
 
   #subscribe(query: LogQuery): { queue: BoundedQueue<LogLine>; stop: () => void } {
-    const matcher = query.grep === undefined ? undefined : createLineMatcher(query.grep, followBudgetMs);
+    const filter = createLineFilter(query, followBudgetMs);
     const follower: Follower = (node, { records, ...place }) => {
       if (!fitsNode(node, query)) return;
-      const stored = records.map(({ item }) => item);
-      const lines = linesOf(node, place, stored, query);
-      const matches = matcher?.(lines);
-      for (const [index, line] of lines.entries()) {
-        if (matches === undefined || matches[index] === true) queue.push(line);
-      }
+      const block = { ...place, lines: records.map(({ item }) => decoded(item)) };
+      for (const placed of filter.select(node, [block])) queue.push(logLineOf(node, placed));
     };
     const queue = new BoundedQueue<LogLine>(maxLag, () => {
       this.#followers.delete(guarded);
@@ -167,12 +228,14 @@ class FileLogStorage implements OpenLogStorage {
     return { queue, stop: () => void queue.return() };
   }
 
-  retain(): Promise<void> {
-    return this.#journals.retain();
+  async retain(): Promise<void> {
+    await this.#journals.retain();
+    await this.#packer.run();
   }
 
   async close(): Promise<void> {
     for (const queue of [...this.#queues]) queue.end();
+    await this.#packer.stop();
     await this.#journals.close();
   }
 }
@@ -180,11 +243,22 @@ class FileLogStorage implements OpenLogStorage {
 /** Opens the storage of log lines. Incomplete writes from a crash are cut off. */
 export async function openLogStorage(options: LogStorageOptions): Promise<OpenLogStorage> {
   const followers = new Set<Follower>();
-  const journals = await JournalSet.open<StoredLine>({
+  let packer: Packer | undefined;
+  const journals = await JournalSet.open<NewLine>({
     ...options,
+    encode: encodeLineBlock,
+    retainEveryMs,
+    closesEarly: (open, nodes) =>
+      isWorthPacking(open, { nodes, retainedBytes: options.retention.bytes, now: options.now() }),
+    onRetained: () => void packer?.run(),
     onStored: (node, batch) => {
       for (const follower of followers) follower(node, batch);
     },
   });
-  return new FileLogStorage(options.now, journals, followers);
+  packer = new Packer(
+    journals,
+    (place) => (isSmall(place) ? packSegment(place) : inWorker('pack', place)),
+    options,
+  );
+  return new FileLogStorage(options, journals, packer, followers);
 }

@@ -10,8 +10,8 @@ export interface JournalRecord<T> {
   readonly at: number;
   /** Start of the period that it is about, which ends at `at`. Default: `at`. */
   readonly from?: number;
-  /** The stored text: JSON on one line. */
-  readonly text: string;
+  /** The stored text: JSON on one line. Absent if the journal has its own `Encode`. */
+  readonly text?: string;
   /** The original item, passed to `onStored`. */
   readonly item: T;
 }
@@ -31,11 +31,21 @@ export interface NewBlock<T> {
   readonly data: Buffer;
 }
 
+/** Creates the bytes of a block. */
+export type Encode<T> = (header: NewBlock<T>['header'], records: readonly JournalRecord<T>[]) => Buffer;
+
+const encodeTexts: Encode<unknown> = (header, records) =>
+  encodeBlock(
+    header,
+    records.map(({ text = 'null' }) => text),
+  );
+
 /** Creates blocks of the new records, skipping duplicates among the batches as well. */
 export function newBlocks<T>(
   batches: readonly Batch<T>[],
   held: Held,
   common: Pick<BlockHeader, 'received' | 'shared'>,
+  encode: Encode<T> = encodeTexts,
 ): readonly NewBlock<T>[] {
   const upto = new Map<string, number>();
   const blocks: NewBlock<T>[] = [];
@@ -50,8 +60,7 @@ export function newBlocks<T>(
     upto.set(spool, last);
     const from = sent === undefined ? 1 : held.startOf(spool, sent);
     const header = { spool, upto: last, ...timesOf(records), ...common, ...(from > 1 ? { from } : {}) };
-    const texts = records.map(({ text }) => text);
-    blocks.push({ header, records, data: encodeBlock(header, texts) });
+    blocks.push({ header, records, data: encode(header, records) });
   }
   return blocks;
 }

@@ -5,6 +5,8 @@ export interface Segment {
   readonly number: number;
   /** Size of the complete, durable blocks; anything after them isn't part of the segment. */
   bytes: number;
+  /** Size of the pack that has replaced its file. Absent: it isn't packed. */
+  packedBytes?: number | undefined;
   records: number;
   /** Earliest and latest time of a record; Infinity and -Infinity if empty. */
   min: number;
@@ -14,15 +16,23 @@ export interface Segment {
   received: number;
 }
 
-const extension = '.seg';
-
 export function segmentFile(number: number): string {
-  return `${String(number).padStart(10, '0')}${extension}`;
+  return `${String(number).padStart(10, '0')}.seg`;
 }
 
-/** The number in a segment's file name; undefined for other files. */
+/** The name of a segment's compressed form. */
+export function packFile(number: number): string {
+  return `${String(number).padStart(10, '0')}.pack`;
+}
+
+/** The number in the name of a segment or a pack; undefined for other files. */
 export function segmentNumber(file: string): number | undefined {
-  return /^\d{10}\.seg$/.test(file) ? Number(file.slice(0, -extension.length)) : undefined;
+  return /^\d{10}\.(seg|pack)$/.test(file) ? Number.parseInt(file, 10) : undefined;
+}
+
+/** The space that a segment takes, in bytes. */
+export function sizeOnDisk({ bytes, packedBytes }: Readonly<Segment>): number {
+  return packedBytes ?? bytes;
 }
 
 export function emptySegment(number: number): Segment {

@@ -11,14 +11,24 @@ import type {
 } from '@shoal/common';
 import type { Holdings } from './holdings.js';
 
+/** A `LogRecord` whose line can still be UTF-8. */
+export interface ReceivedLine extends Omit<LogRecord__Output, 'line'> {
+  readonly line: string | Uint8Array;
+}
+
 export interface LogQuery {
   readonly node?: string;
   readonly service?: string;
   readonly source?: string;
+  readonly search?: string;
   readonly grep?: string;
   readonly since?: number;
   readonly until?: number;
   readonly limit?: number;
+  /** See `log.search`. */
+  readonly before?: string;
+  readonly after?: string;
+  readonly oldest?: boolean;
   /** Which lines the caller may read. Default: all. */
   readonly within?: { readonly hasNode: (node: string) => boolean; readonly services: Scope['services'] };
   /** Lines to leave out, because another storage has them. */
@@ -27,6 +37,14 @@ export interface LogQuery {
 
 /** The result of a search. */
 export type FoundLines = OperationOutput<'log.search'>;
+
+export interface HistogramQuery extends LogQuery {
+  /** Maximum number of steps. Default: 60. */
+  readonly points?: number;
+}
+
+/** The number of matching lines over time. */
+export type LogHistogram = OperationOutput<'log.histogram'>;
 
 export interface FollowQuery extends LogQuery {
   /** How many existing lines come first. */
@@ -50,8 +68,9 @@ export interface LogStorage {
    * sequence number of this node and spool are dropped, so that nothing is stored twice, even after a crash
    * before the acknowledgment. Returns the highest stored sequence number.
    */
-  append(node: string, spoolId: string, records: readonly LogRecord__Output[]): Promise<number>;
+  append(node: string, spoolId: string, records: readonly ReceivedLine[]): Promise<number>;
   search(query: LogQuery): Promise<FoundLines>;
+  histogram(query: HistogramQuery): Promise<LogHistogram>;
   follow(query: FollowQuery, signal: AbortSignal): AsyncIterable<LogLine>;
 }
 

@@ -1,4 +1,4 @@
-import { jsonObject } from '../json-object.js';
+import { jsonObject } from '@shoal/common';
 
 /** How far a source has been read; JSON that the spool doesn't interpret. */
 export type Position = { readonly [key: string]: string | number };

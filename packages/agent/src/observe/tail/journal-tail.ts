@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process';
 import { setTimeout as pause } from 'node:timers/promises';
+import { jsonObject } from '@shoal/common';
 import type { Logger } from 'pino';
 import { LineSplitter } from '../../host/line-splitter.js';
-import { jsonObject } from '../json-object.js';
 import type { Position } from '../spool/entry.js';
 import type { LineSink, SourceLine } from './line-sink.js';
 

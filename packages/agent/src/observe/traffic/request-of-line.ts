@@ -1,7 +1,5 @@
 import type { TrafficFields } from '@shoal/common';
-import { jsonObject } from '../json-object.js';
-import { timeOfMembers } from '../parse/json-line.js';
-import { type ParserName, parseLine } from '../parse/parse-line.js';
+import { jsonObject, type ParserName, parseLine, timeOfMembers } from '@shoal/common';
 
 /** A request from a line of an access log. Texts are as in the log. */
 export interface LoggedRequest {

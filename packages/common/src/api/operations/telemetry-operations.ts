@@ -10,6 +10,13 @@ type LogFilter = {
   /** Only lines of this source, as named by the blueprint: access, error, journal, stdout. */
   source?: Name;
   /**
+   * Words and conditions that must all be true, separated by spaces: `timeout`, `time*`, `"connection refused"`,
+   * `-health`, `status=502`, `status=5*`, `level!=info`, `duration>1`. Words ignore case. Much faster than `grep`.
+   * @minLength 1
+   * @maxLength 500
+   */
+  search?: string;
+  /**
    * A regular expression that lines must match. Lines of access logs also match in their short form (`200 GET
    * /`). Start with `(?i)` to ignore case. Expressions that could take too long are refused.
    * @minLength 1
@@ -28,10 +35,40 @@ export interface TelemetryOperations {
       until?: Timestamp;
       /** Maximum number of lines. @minimum 1 @maximum 10000 @default 200 */
       limit?: Integer;
+      /** Only lines before this one: its `at`, a slash and its `cursor`. @pattern ^\d{1,16}/ @maxLength 300 */
+      before?: string;
+      /** Only lines after this one, like `before`. @pattern ^\d{1,16}/ @maxLength 300 */
+      after?: string;
+      /** Return the oldest matching lines instead of the newest. */
+      oldest?: boolean;
     };
     output: {
       lines: readonly LogLine[];
-      /** There are more matching lines; these are the newest. */
+      /** There may be more matching lines: the limit, 8 MiB or 15 s were reached. */
+      truncated: boolean;
+      /**
+       * If it is truncated, pass this as `before` to continue, or with `oldest` as `after`. If this is absent too, the
+       * lines have gaps: ask for fewer nodes.
+       */
+      next?: string;
+      /** Controllers that didn't answer, so what they received is left out. Absent if all answered. */
+      missing?: readonly string[];
+    };
+  };
+  'log.histogram': {
+    input: LogFilter & {
+      /** Only lines up to this time. Default: now. The default of `since` is an hour earlier. */
+      until?: Timestamp;
+      /** Maximum number of steps. @minimum 2 @maximum 1000 @default 60 */
+      points?: Integer;
+    };
+    output: {
+      /** Start of the first step. The first and the last step can reach beyond the range. */
+      since: Timestamp;
+      stepMs: Integer;
+      /** The number of matching lines in each step. */
+      counts: readonly Integer[];
+      /** Counting was stopped after 15 s. Older lines are missing. */
       truncated: boolean;
       /** Controllers that didn't answer, so what they received is left out. Absent if all answered. */
       missing?: readonly string[];

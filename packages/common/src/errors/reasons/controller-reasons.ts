@@ -245,6 +245,8 @@ export const controllerReasons = {
   'pattern-unsupported': 'invalid_input',
   'pattern-nested-repeat': 'invalid_input',
   'pattern-too-slow': 'invalid_input',
+  'log-search-invalid': 'invalid_input',
+  'log-file-damaged': 'failed_precondition',
   'stats-too-many-points': 'resource_exhausted',
   'history-changing': 'failed_precondition',
   'history-invalid': 'invalid_input',

@@ -5910,6 +5910,13 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
           description:
             'Only lines of this source, as named by the blueprint: access, error, journal, stdout.',
         },
+        search: {
+          type: 'string',
+          description:
+            'Words and conditions that must all be true, separated by spaces: `timeout`, `time*`, `"connection refused"`, `-health`, `status=502`, `status=5*`, `level!=info`, `duration>1`. Words ignore case. Much faster than `grep`.',
+          minLength: 1,
+          maxLength: 500,
+        },
         grep: {
           type: 'string',
           description:
@@ -5934,6 +5941,19 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
           maximum: 10000,
           default: 200,
         },
+        before: {
+          type: 'string',
+          description: 'Only lines before this one: its `at`, a slash and its `cursor`.',
+          pattern: '^\\d{1,16}/',
+          maxLength: 300,
+        },
+        after: {
+          type: 'string',
+          description: 'Only lines after this one, like `before`.',
+          pattern: '^\\d{1,16}/',
+          maxLength: 300,
+        },
+        oldest: { type: 'boolean', description: 'Return the oldest matching lines instead of the newest.' },
       },
       additionalProperties: false,
     },
@@ -5941,7 +5961,15 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
       type: 'object',
       properties: {
         lines: { type: 'array', items: { $ref: '#/components/schemas/LogLine' } },
-        truncated: { type: 'boolean', description: 'There are more matching lines; these are the newest.' },
+        truncated: {
+          type: 'boolean',
+          description: 'There may be more matching lines: the limit, 8 MiB or 15 s were reached.',
+        },
+        next: {
+          type: 'string',
+          description:
+            'If it is truncated, pass this as `before` to continue, or with `oldest` as `after`. If this is absent too, the lines have gaps: ask for fewer nodes.',
+        },
         missing: {
           type: 'array',
           items: { type: 'string' },
@@ -5950,6 +5978,82 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
         },
       },
       required: ['lines', 'truncated'],
+      additionalProperties: false,
+    },
+  },
+  'log.histogram': {
+    input: {
+      type: 'object',
+      properties: {
+        node: { type: 'string', minLength: 1, maxLength: 200, description: 'Only lines of this node.' },
+        service: { type: 'string', minLength: 1, maxLength: 200, description: 'Only lines of this service.' },
+        source: {
+          type: 'string',
+          minLength: 1,
+          maxLength: 200,
+          description:
+            'Only lines of this source, as named by the blueprint: access, error, journal, stdout.',
+        },
+        search: {
+          type: 'string',
+          description:
+            'Words and conditions that must all be true, separated by spaces: `timeout`, `time*`, `"connection refused"`, `-health`, `status=502`, `status=5*`, `level!=info`, `duration>1`. Words ignore case. Much faster than `grep`.',
+          minLength: 1,
+          maxLength: 500,
+        },
+        grep: {
+          type: 'string',
+          description:
+            'A regular expression that lines must match. Lines of access logs also match in their short form (`200 GET /`). Start with `(?i)` to ignore case. Expressions that could take too long are refused.',
+          minLength: 1,
+          maxLength: 500,
+        },
+        since: {
+          type: 'integer',
+          description: 'Only lines from this time on, in milliseconds since the epoch.',
+          minimum: 0,
+        },
+        until: {
+          type: 'integer',
+          description: 'Only lines up to this time. Default: now. The default of `since` is an hour earlier.',
+          minimum: 0,
+        },
+        points: {
+          type: 'integer',
+          description: 'Maximum number of steps.',
+          minimum: 2,
+          maximum: 1000,
+          default: 60,
+        },
+      },
+      additionalProperties: false,
+    },
+    output: {
+      type: 'object',
+      properties: {
+        since: {
+          type: 'integer',
+          description: 'Start of the first step. The first and the last step can reach beyond the range.',
+          minimum: 0,
+        },
+        stepMs: { type: 'integer' },
+        counts: {
+          type: 'array',
+          items: { type: 'integer' },
+          description: 'The number of matching lines in each step.',
+        },
+        truncated: {
+          type: 'boolean',
+          description: 'Counting was stopped after 15 s. Older lines are missing.',
+        },
+        missing: {
+          type: 'array',
+          items: { type: 'string' },
+          description:
+            "Controllers that didn't answer, so what they received is left out. Absent if all answered.",
+        },
+      },
+      required: ['since', 'stepMs', 'counts', 'truncated'],
       additionalProperties: false,
     },
   },
@@ -5965,6 +6069,13 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
           maxLength: 200,
           description:
             'Only lines of this source, as named by the blueprint: access, error, journal, stdout.',
+        },
+        search: {
+          type: 'string',
+          description:
+            'Words and conditions that must all be true, separated by spaces: `timeout`, `time*`, `"connection refused"`, `-health`, `status=502`, `status=5*`, `level!=info`, `duration>1`. Words ignore case. Much faster than `grep`.',
+          minLength: 1,
+          maxLength: 500,
         },
         grep: {
           type: 'string',

@@ -1,5 +1,6 @@
+import { isAscii } from 'node:buffer';
 import { type Columns, encodeColumnBlock } from '../block.js';
-import { hasOwnFields, type StoredLine } from '../log-line.js';
+import { hasOwnFields, type NewLine, type StoredLine, textOf } from '../log-line.js';
 import type { Encode } from '../new-blocks.js';
 import { decodeNumbers, encodeNumbers } from './numbers.js';
 
@@ -19,27 +20,42 @@ const columns = 4;
  * `text` has each line with a line end. `details` has `Names` as JSON, a line end, and four columns of numbers: kind,
  * length in UTF-16 units, and the steps of time and sequence number.
  */
-export function encodeColumns(lines: readonly StoredLine[]): Columns & { readonly names: Names } {
+export function encodeColumns(lines: readonly NewLine[]): Columns & { readonly names: Names } {
   const count = lines.length;
   const { kinds, indexes } = kindsOf(lines);
   const names: Names = lines.some(hasOwnFields)
     ? { count, kinds, fields: lines.map((line) => (hasOwnFields(line) ? line[5] : 0)) }
     : { count, kinds };
   const numbers = new Float64Array(columns * count);
+  const { text, lengths } = joined(lines.map((line) => line[4]));
   numbers.set(indexes);
+  numbers.set(lengths, count);
   lines.forEach((line, row) => {
     const before = row === 0 ? undefined : lines[row - 1];
-    numbers[count + row] = line[4].length;
     numbers[2 * count + row] = line[1] - (before?.[1] ?? 0);
     numbers[3 * count + row] = line[0] - (before?.[0] ?? 0);
   });
-  const texts = lines.map((line) => line[4]);
-  texts.push('');
   const details = Buffer.concat([Buffer.from(`${JSON.stringify(names)}\n`), encodeNumbers(numbers)]);
-  return { details, text: Buffer.from(texts.join('\n')), names };
+  return { details, text, names };
 }
 
-function kindsOf(lines: readonly StoredLine[]): { kinds: Kind[]; indexes: number[] } {
+function joined(lines: readonly NewLine[4][]): { text: Buffer; lengths: number[] } {
+  if (lines.every((line) => typeof line !== 'string')) {
+    const lengths = lines.map(({ length }) => length);
+    const text = Buffer.allocUnsafe(lengths.reduce((sum, length) => sum + length + 1, 0));
+    let end = 0;
+    for (const line of lines) {
+      text.set(line, end);
+      end += line.length + 1;
+      text[end - 1] = 0x0a;
+    }
+    if (isAscii(text)) return { text, lengths };
+  }
+  const texts = lines.map(textOf);
+  return { text: Buffer.from([...texts, ''].join('\n')), lengths: texts.map(({ length }) => length) };
+}
+
+function kindsOf(lines: readonly NewLine[]): { kinds: Kind[]; indexes: number[] } {
   const kinds: Kind[] = [];
   const known = new Map<string, number>();
   let last = 0;
@@ -72,5 +88,5 @@ export function decodeColumns(details: Buffer, text: string): StoredLine[] {
 }
 
 /** How the journals of logs encode a batch. */
-export const encodeLineBlock: Encode<StoredLine> = (header, records) =>
+export const encodeLineBlock: Encode<NewLine> = (header, records) =>
   encodeColumnBlock({ ...header, count: records.length }, encodeColumns(records.map(({ item }) => item)));

@@ -130,7 +130,7 @@ export class TrafficIntake {
   /** Deletes old files up to `counted`: everything in them is counted on disk. */
   async maintain(counted: number): Promise<void> {
     const now = this.#options.now();
-    await this.#journal.maintain(now - segmentMs);
+    await this.#journal.maintain(({ firstReceived }) => firstReceived < now - segmentMs);
     let bytes = this.bytes;
     for (const segment of this.#journal.deletable) {
       if (segment.number > counted || (bytes <= keptBytes && segment.received > now - keptMs)) return;

@@ -24,6 +24,11 @@ export interface LogRecord {
    * What the source's parser found: level, status, method, path, ...
    */
   'fields'?: ({[key: string]: string});
+  /**
+   * One of `Welcome.log_parsers`. Then `fields` only has what isn't in the line, such as the journal's priority.
+   */
+  'parser'?: (string);
+  '_parser'?: "parser";
 }
 
 export interface LogRecord__Output {
@@ -48,4 +53,9 @@ export interface LogRecord__Output {
    * What the source's parser found: level, status, method, path, ...
    */
   'fields': ({[key: string]: string});
+  /**
+   * One of `Welcome.log_parsers`. Then `fields` only has what isn't in the line, such as the journal's priority.
+   */
+  'parser'?: (string);
+  '_parser'?: "parser";
 }

@@ -12,6 +12,10 @@ export interface Welcome {
    * Seconds between the agent's reports when nothing changes.
    */
   'reportIntervalS'?: (number);
+  /**
+   * The controller finds the fields of log lines with these parsers itself: see `LogRecord.parser`.
+   */
+  'logParsers'?: (string)[];
 }
 
 export interface Welcome__Output {
@@ -25,4 +29,8 @@ export interface Welcome__Output {
    * Seconds between the agent's reports when nothing changes.
    */
   'reportIntervalS': (number);
+  /**
+   * The controller finds the fields of log lines with these parsers itself: see `LogRecord.parser`.
+   */
+  'logParsers': (string)[];
 }

@@ -1,4 +1,4 @@
-import type { LogSource } from '@shoal/common';
+import type { LogSource } from '../blueprint/blueprint.js';
 import { parseCombined } from './combined.js';
 import { parseJsonLine } from './json-line.js';
 import { parseKrakend } from './krakend.js';
@@ -28,3 +28,11 @@ const parsers: Record<ParserName, (line: string) => ParsedLine> = {
   'nginx-error': parseNginxError,
   krakend: parseKrakend,
 };
+
+/** The names of all parsers. */
+export const parserNames: readonly ParserName[] = Object.keys(parsers) as ParserName[];
+
+/** The fields of a line. A parser that this version doesn't know finds none. */
+export function fieldsOfLine(parser: string, line: string): ParsedLine['fields'] {
+  return Object.hasOwn(parsers, parser) ? parsers[parser as ParserName](line).fields : {};
+}

@@ -23,14 +23,18 @@ export class Newest<T> {
     this.#compare = options.compare;
   }
 
-  /** Whether items below the least one are ignored. */
-  get full(): boolean {
-    return this.#heap.length >= this.#options.limit || this.overflowed;
-  }
-
   /** Whether items were dropped because of the total size. */
   get overflowed(): boolean {
     return this.#floor !== undefined;
+  }
+
+  /** The greatest of those. */
+  get floor(): T | undefined {
+    return this.#floor;
+  }
+
+  get length(): number {
+    return this.#heap.length;
   }
 
   /** The least item. */
@@ -45,15 +49,16 @@ export class Newest<T> {
     const [least] = heap;
     if (heap.length >= limit) {
       if (least === undefined || this.#compare(item, least) <= 0) return;
-      this.#dropLeast();
+      this.takeLeast();
     }
     heap.push(item);
     this.#rise(heap.length - 1);
     this.#size += sizeOf(item);
-    while (this.#size > size && heap.length > 1) this.#floor = this.#dropLeast();
+    while (this.#size > size && heap.length > 1) this.#floor = this.takeLeast();
   }
 
-  #dropLeast(): T | undefined {
+  /** Removes the least item. */
+  takeLeast(): T | undefined {
     const [least] = this.#heap;
     const last = this.#heap.pop();
     if (least === undefined || last === undefined) return undefined;

@@ -1,5 +1,6 @@
+import { readFileSync } from 'node:fs';
 import { createContext, Script } from 'node:vm';
-import { type ErrorReason, ShoalError } from '@shoal/common';
+import { type ErrorReason, ShoalError } from '@shoal/common/log-threads';
 
 /** Longest pattern, in characters. */
 const longestPattern = 500;
@@ -86,10 +87,10 @@ const script = new Script('task()');
  */
 function bounded(task: () => void, budgetMs: number): void {
   context['task'] = task;
-  const before = process.cpuUsage();
+  const before = threadCpuMs();
   try {
     while (!endsWithin(budgetMs)) {
-      const usedMs = process.cpuUsage(before).user / 1000;
+      const usedMs = threadCpuMs() - before;
       if (usedMs < budgetMs / 2) continue;
       refuse(
         'pattern-too-slow',
@@ -99,6 +100,16 @@ function bounded(task: () => void, budgetMs: number): void {
     }
   } finally {
     context['task'] = undefined;
+  }
+}
+
+/** Processor time of this thread in ms (`utime` in proc(5)); without /proc, that of the process. */
+function threadCpuMs(): number {
+  try {
+    const stat = readFileSync('/proc/thread-self/stat', 'latin1');
+    return Number(stat.slice(stat.lastIndexOf(')')).split(' ')[12]) * 10;
+  } catch {
+    return process.cpuUsage().user / 1000;
   }
 }
 
@@ -129,4 +140,9 @@ export function createMatcher(pattern: string, budgetMs: number = defaultBudgetM
     }
     return matches;
   };
+}
+
+/** A pattern that matches exactly this text. */
+export function escapeText(text: string): string {
+  return text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
 }

@@ -1,4 +1,4 @@
-import { jsonObject } from '../json-object.js';
+import { jsonObject } from '../text/json-object.js';
 import { presentFields } from './fields.js';
 import { maxFields, type ParsedLine } from './parsed-line.js';
 
@@ -13,7 +13,7 @@ export function parseJsonLine(line: string): ParsedLine {
   if (members === undefined) return { fields: {} };
   const timeName = timeNames.find((name) => timeOf(members[name]) !== undefined);
   const fields: Record<string, string> = {};
-  collect(members, '', fields, 0);
+  collect(members, '', fields, 0, maxFields);
   if (timeName !== undefined) delete fields[timeName];
   const level = levelWord(members['level']);
   if (level !== undefined) fields['level'] = level;
@@ -30,20 +30,27 @@ export function timeOfMembers(members: Readonly<Record<string, unknown>>): numbe
   return undefined;
 }
 
+/** `room`: how many more fields there can be. Returns the room that is left. */
 function collect(
   members: Readonly<Record<string, unknown>>,
   prefix: string,
   fields: Record<string, string>,
   depth: number,
-): void {
-  for (const [name, value] of Object.entries(members)) {
-    if (Object.keys(fields).length >= maxFields) return;
+  room: number,
+): number {
+  let left = room;
+  for (const name in members) {
+    if (left === 0) break;
+    const value = members[name];
     if (typeof value === 'object' && value !== null && !Array.isArray(value)) {
-      if (depth < 3) collect(value as Record<string, unknown>, `${prefix}${name}.`, fields, depth + 1);
+      if (depth < 3)
+        left = collect(value as Record<string, unknown>, `${prefix}${name}.`, fields, depth + 1, left);
     } else if (typeof value === 'string' || typeof value === 'number' || typeof value === 'boolean') {
-      fields[`${prefix}${name}`] = String(value);
+      fields[prefix + name] = String(value);
+      left -= 1;
     }
   }
+  return left;
 }
 
 /** The latest time in ISO 8601. Many lines in a row have the same one, because it is in whole seconds. */

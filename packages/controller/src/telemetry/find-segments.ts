@@ -1,0 +1,44 @@
+import { readdir, readFile, rm, stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import { blocksOf } from './block.js';
+import type { Checkpoint } from './checkpoint.js';
+import type { Held } from './held.js';
+import { readPackSummary } from './packs/pack-file.js';
+import { packFile, type Segment, segmentFile, segmentNumber, summarize } from './segment.js';
+
+/**
+ * The segments in a journal's directory, oldest first. Those that the checkpoint lacks are read, and added to `held`.
+ * What an interrupted packing left behind is deleted.
+ */
+export async function findSegments(dir: string, checkpoint: Checkpoint, held: Held): Promise<Segment[]> {
+  const files = new Set(await readdir(dir));
+  for (const file of files) if (/^\..+\.tmp$/.test(file)) await rm(join(dir, file), { force: true });
+  const known = new Map(checkpoint.segments.map((segment) => [segment.number, segment]));
+  const numbers = [...new Set([...files].flatMap((file) => segmentNumber(file) ?? []))].sort((a, b) => a - b);
+  const segments: Segment[] = [];
+  for (const number of numbers) {
+    const closed = known.get(number);
+    const pack = join(dir, packFile(number));
+    if (!files.has(segmentFile(number))) {
+      const segment = closed ?? (await fromPack(pack, held));
+      if (segment !== undefined)
+        segments.push({ ...segment, packedBytes: segment.packedBytes ?? (await stat(pack)).size });
+      continue;
+    }
+    if (files.has(packFile(number))) await rm(pack);
+    if (closed !== undefined) {
+      segments.push({ ...closed, packedBytes: undefined });
+      continue;
+    }
+    const blocks = blocksOf(await readFile(join(dir, segmentFile(number))), true);
+    for (const { header } of blocks) held.raise(header);
+    if (blocks.length > 0 || number === numbers.at(-1)) segments.push(summarize(number, blocks));
+  }
+  return segments;
+}
+
+async function fromPack(path: string, held: Held): Promise<Segment | undefined> {
+  const summary = await readPackSummary(path);
+  for (const run of summary?.runs ?? []) held.raise(run);
+  return summary?.segment;
+}

@@ -1,0 +1,55 @@
+import { hashWords } from './words.js';
+
+/** With these, the filter wrongly has about one word in a hundred. Stored packs depend on `probes`. */
+const bitsPerWord = 10;
+const probes = 6;
+
+/** A Bloom filter of the words in a text. */
+export function bloomOf(text: Uint8Array): Buffer {
+  const hashes = distinctWords(text);
+  const bloom = Buffer.alloc(Math.ceil((hashes.length * bitsPerWord) / 8) + 1);
+  for (let index = 0; index < hashes.length; index += 1) {
+    const hash = hashes[index] as number;
+    for (let probe = 0; probe < probes; probe += 1) {
+      const bit = bitOf(hash, probe, bloom.length);
+      bloom[bit >>> 3] = (bloom[bit >>> 3] ?? 0) | (1 << (bit & 7));
+    }
+  }
+  return bloom;
+}
+
+/** False if the word is certainly missing. */
+export function mayHave(bloom: Uint8Array, hash: number): boolean {
+  for (let probe = 0; probe < probes; probe += 1) {
+    const bit = bitOf(hash, probe, bloom.length);
+    if (((bloom[bit >>> 3] ?? 0) & (1 << (bit & 7))) === 0) return false;
+  }
+  return true;
+}
+
+function bitOf(hash: number, probe: number, bytes: number): number {
+  const step = Math.imul(hash ^ (hash >>> 15), 0x2c1b3c6d) | 1;
+  return ((hash + Math.imul(probe, step)) & 0x7fffffff) % (bytes << 3);
+}
+
+/** Reused, because new memory costs as much as filling it. */
+let scratch = new Int32Array(0);
+
+/** A `Set` is too slow for this, so it uses a table with open addressing. Valid until the next call. */
+function distinctWords(text: Uint8Array): Int32Array {
+  if (scratch.length < 4 * text.length + 2) scratch = new Int32Array(5 * text.length + 2);
+  const hashes = scratch;
+  const count = hashWords(text, hashes);
+  const mask = 2 ** Math.ceil(Math.log2(count * 1.2 + 1)) - 1;
+  const table = scratch.subarray(count, count + mask + 1).fill(0);
+  let distinct = 0;
+  for (let index = 0; index < count; index += 1) {
+    const hash = hashes[index] as number;
+    let slot = (hash ^ (hash >>> 16)) & mask;
+    while (table[slot] !== hash && table[slot] !== 0) slot = (slot + 1) & mask;
+    if (table[slot] !== 0) continue;
+    table[slot] = hash;
+    hashes[distinct++] = hash;
+  }
+  return hashes.subarray(0, distinct);
+}

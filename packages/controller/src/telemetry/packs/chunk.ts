@@ -1,0 +1,82 @@
+import { deflateSync, inflateSync } from 'node:zlib';
+import type { Columns } from '../block.js';
+import type { LineBlock } from '../log-line.js';
+import { bloomOf } from './bloom.js';
+import { decodeColumns, encodeColumns } from './columns.js';
+
+/** Consecutive blocks as compressed `Columns`. Their details begin with a `BlockTable` as JSON and a line end. */
+export interface Chunk extends Columns {
+  /** The words of texts, stored fields, services and sources. */
+  readonly bloom: Buffer;
+  readonly hasFields: boolean;
+}
+
+interface BlockTable {
+  readonly spools: readonly string[];
+  /** Offset and time of arrival are steps from the block before. */
+  readonly blocks: readonly (readonly [
+    offset: number,
+    received: number,
+    spool: number,
+    shared: number,
+    lines: number,
+  ])[];
+}
+
+/** Level 6 makes text an eighth smaller, but takes three times as long. */
+const level = 3;
+const outputBytes = 512 * 1024;
+
+export function encodeChunk(blocks: readonly LineBlock[]): Chunk {
+  const { details, text, names } = encodeColumns(blocks.flatMap((block) => block.lines));
+  const others = [
+    ...names.kinds.flat(),
+    ...(names.fields ?? []).flatMap((fields) => Object.values(fields || {})),
+  ];
+  return {
+    text: deflateSync(text, { level, memLevel: 9, chunkSize: outputBytes / 8 }),
+    details: deflateSync(Buffer.concat([Buffer.from(`${JSON.stringify(tableOf(blocks))}\n`), details])),
+    bloom: bloomOf(Buffer.concat([text, Buffer.from(others.join(' '))])),
+    hasFields: names.fields !== undefined,
+  };
+}
+
+function tableOf(blocks: readonly LineBlock[]): BlockTable {
+  const spools = [...new Set(blocks.map(({ header }) => header.spool))];
+  return {
+    spools,
+    blocks: blocks.map(({ offset, header, lines }, index) => [
+      offset - (blocks[index - 1]?.offset ?? 0),
+      header.received - (blocks[index - 1]?.header.received ?? 0),
+      spools.indexOf(header.spool),
+      header.shared ? 1 : 0,
+      lines.length,
+    ]),
+  };
+}
+
+/** Throws if the data is damaged. */
+export function decodeText(text: Buffer): string {
+  return inflateSync(text, { chunkSize: outputBytes }).toString();
+}
+
+/** `text`: from `decodeText`, or empty. Throws if the data is damaged. */
+export function decodeChunk(segment: number, compressed: Buffer, text: string): LineBlock[] {
+  const data = inflateSync(compressed);
+  const lineEnd = data.indexOf(0x0a);
+  const { spools, blocks } = JSON.parse(data.toString('utf8', 0, lineEnd)) as BlockTable;
+  const all = decodeColumns(data.subarray(lineEnd + 1), text);
+  let [row, offset, received] = [0, 0, 0];
+  return blocks.map(([offsetStep, receivedStep, spool, shared, length]) => {
+    row += length;
+    offset += offsetStep;
+    received += receivedStep;
+    const header = { spool: spools[spool] ?? '', received };
+    return {
+      segment,
+      offset,
+      lines: all.slice(row - length, row),
+      header: shared === 1 ? { ...header, shared: true } : header,
+    };
+  });
+}

@@ -1,0 +1,154 @@
+import { type FileHandle, open } from 'node:fs/promises';
+import { crc32 } from 'node:zlib';
+import { ShoalError } from '@shoal/common/log-threads';
+import type { BlockHeader } from '../block.js';
+import type { Segment } from '../segment.js';
+import type { Chunk } from './chunk.js';
+
+/** Consecutive blocks of a segment. Times are ms since the epoch. */
+export interface Span {
+  /** Offsets in the segment as it was written. */
+  readonly start: number;
+  readonly end: number;
+  readonly count: number;
+  /** Earliest and latest time of a line. */
+  readonly min: number;
+  readonly max: number;
+  /** When the last of them arrived. */
+  readonly received: number;
+}
+
+/** What a journal needs from a pack if its checkpoint is lost. */
+export interface PackSummary {
+  readonly segment: Segment;
+  /** The last block of each run of sequence numbers. */
+  readonly runs: readonly Pick<BlockHeader, 'spool' | 'from' | 'upto' | 'received'>[];
+}
+
+/** A chunk in the index, with the lengths of its parts in bytes. */
+interface Entry extends Span {
+  readonly bloom: number;
+  readonly details: number;
+  readonly text: number;
+  readonly hasFields: boolean;
+}
+
+interface Index extends PackSummary {
+  readonly chunks: readonly Entry[];
+}
+
+/** A chunk of an open pack. */
+export interface PackedChunk extends Span, Pick<Chunk, 'bloom' | 'hasFields'> {
+  read(): Promise<Pick<Chunk, 'details' | 'text'>>;
+}
+
+/**
+ * A pack begins with this, then three numbers of 32 bits: the CRC-32 of index and filters, and the length of each.
+ * They are followed by the index as JSON, all filters, and the details and text of each chunk.
+ */
+const magic = Buffer.from('SHL2');
+const headBytes = 16;
+
+export function encodePack(summary: PackSummary, chunks: readonly (readonly [Span, Chunk])[]): Buffer {
+  const entries = chunks.map(
+    ([{ start, end, count, min, max, received }, { bloom, details, text, hasFields }]): Entry => {
+      return {
+        start,
+        end,
+        count,
+        min,
+        max,
+        received,
+        bloom: bloom.length,
+        details: details.length,
+        text: text.length,
+        hasFields,
+      };
+    },
+  );
+  const index = Buffer.from(JSON.stringify({ ...summary, chunks: entries }));
+  const blooms = Buffer.concat(chunks.map(([, { bloom }]) => bloom));
+  const head = Buffer.concat([magic], headBytes);
+  head.writeUInt32BE(crc32(blooms, crc32(index)), 4);
+  head.writeUInt32BE(index.length, 8);
+  head.writeUInt32BE(blooms.length, 12);
+  return Buffer.concat([head, index, blooms, ...chunks.flatMap(([, { details, text }]) => [details, text])]);
+}
+
+/** The error for a pack or segment that can't be read. */
+export function damaged(path: string, cause?: unknown): ShoalError {
+  return new ShoalError('log-file-damaged', `${path} is damaged`, {
+    hint: 'Check the disk. Delete this file to stop this message.',
+    cause,
+  });
+}
+
+/** Whether this is an error from `damaged`. */
+export function isDamage(thrown: unknown): thrown is ShoalError {
+  return ShoalError.is(thrown) && thrown.reason === 'log-file-damaged';
+}
+
+/** Reads a part of a file; less if the file ends before. */
+export async function readPart(file: FileHandle, position: number, length: number): Promise<Buffer> {
+  const { buffer, bytesRead } = await file.read(Buffer.allocUnsafe(length), 0, length, position);
+  return buffer.subarray(0, bytesRead);
+}
+
+/** Reads the index. @throws ShoalError `log-file-damaged` */
+export async function readPack(
+  file: FileHandle,
+  path: string,
+): Promise<PackSummary & { chunks: PackedChunk[] }> {
+  const [head, { size }] = await Promise.all([readPart(file, 0, headBytes), file.stat()]);
+  if (head.length < headBytes || !head.subarray(0, 4).equals(magic)) throw damaged(path);
+  const indexBytes = head.readUInt32BE(8);
+  const data = await readPart(file, headBytes, Math.min(size, indexBytes + head.readUInt32BE(12)));
+  if (crc32(data) !== head.readUInt32BE(4)) throw damaged(path);
+  const index = parseIndex(data.toString('utf8', 0, indexBytes), path);
+  let bloomEnd = indexBytes;
+  let dataEnd = headBytes + data.length;
+  const chunks = index.chunks.map(
+    ({ start, end, count, min, max, received, hasFields, ...lengths }): PackedChunk => {
+      const position = dataEnd;
+      bloomEnd += lengths.bloom;
+      dataEnd += lengths.details + lengths.text;
+      const read = async () => {
+        const both = await readPart(file, position, lengths.details + lengths.text);
+        return { details: both.subarray(0, lengths.details), text: both.subarray(lengths.details) };
+      };
+      return {
+        start,
+        end,
+        count,
+        min,
+        max,
+        received,
+        hasFields,
+        bloom: data.subarray(bloomEnd - lengths.bloom, bloomEnd),
+        read,
+      };
+    },
+  );
+  return { segment: index.segment, runs: index.runs, chunks };
+}
+
+function parseIndex(text: string, path: string): Index {
+  try {
+    return JSON.parse(text) as Index;
+  } catch (thrown) {
+    throw damaged(path, thrown);
+  }
+}
+
+/** Undefined if the pack is damaged. */
+export async function readPackSummary(path: string): Promise<PackSummary | undefined> {
+  const file = await open(path, 'r');
+  try {
+    return await readPack(file, path);
+  } catch (thrown) {
+    if (!isDamage(thrown)) throw thrown;
+    return undefined;
+  } finally {
+    await file.close();
+  }
+}

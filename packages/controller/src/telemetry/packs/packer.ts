@@ -1,0 +1,75 @@
+import type { Logger } from '@shoal/common';
+import type { JournalSet } from '../journal-set.js';
+import type { NewLine } from '../log-line.js';
+import type { Segment } from '../segment.js';
+import type { SegmentPlace } from './pieces.js';
+
+/** How long a segment is left alone after its packing failed, ms. */
+const retryMs = 60_000;
+
+/** Packs the closed segments of all nodes in the background, one at a time. */
+export class Packer {
+  readonly #journals: JournalSet<NewLine>;
+  readonly #pack: (place: SegmentPlace) => Promise<number>;
+  readonly #logger: Logger;
+  readonly #now: () => number;
+  readonly #failedAt = new WeakMap<Segment, number>();
+  #running: Promise<void> | undefined;
+  #isDue = false;
+  #stopped = false;
+
+  /** `pack`: see `packSegment`. */
+  constructor(
+    journals: JournalSet<NewLine>,
+    pack: (place: SegmentPlace) => Promise<number>,
+    { logger, now }: { readonly logger: Logger; readonly now: () => number },
+  ) {
+    this.#journals = journals;
+    this.#pack = pack;
+    this.#logger = logger;
+    this.#now = now;
+  }
+
+  /** Resolves when all closed segments are packed. Failures are logged, and tried again by a later call. */
+  run(): Promise<void> {
+    this.#isDue = true;
+    this.#running ??= this.#work();
+    return this.#running;
+  }
+
+  async #work(): Promise<void> {
+    do {
+      this.#isDue = false;
+      await this.#packAll();
+    } while (this.#isDue);
+    this.#running = undefined;
+  }
+
+  async #packAll(): Promise<void> {
+    const failures: unknown[] = [];
+    for (const journal of this.#journals.all) {
+      for (const segment of journal.deletable) {
+        if (this.#stopped) return;
+        if (segment.packedBytes !== undefined || this.#hasJustFailed(segment)) continue;
+        try {
+          await journal.pack(segment, () => this.#pack(journal.placeOf(segment)));
+        } catch (thrown) {
+          this.#failedAt.set(segment, this.#now());
+          failures.push(thrown);
+        }
+      }
+    }
+    if (failures.length > 0)
+      this.#logger.warn({ err: failures[0], files: failures.length }, 'logs not compressed');
+  }
+
+  #hasJustFailed(segment: Segment): boolean {
+    return Math.abs(this.#now() - (this.#failedAt.get(segment) ?? Number.NEGATIVE_INFINITY)) < retryMs;
+  }
+
+  /** Finishes the current segment. */
+  async stop(): Promise<void> {
+    this.#stopped = true;
+    await this.#running;
+  }
+}

@@ -1,0 +1,134 @@
+import { type FileHandle, open } from 'node:fs/promises';
+import { join } from 'node:path';
+import { blockAt, blocksOf, type PlacedBlock, recordsOf } from '../block.js';
+import type { LineBlock, StoredLine } from '../log-line.js';
+import { packFile, segmentFile } from '../segment.js';
+import { mayHave } from './bloom.js';
+import { decodeChunk, decodeText } from './chunk.js';
+import { decodeColumns } from './columns.js';
+import { damaged, type PackedChunk, readPack, readPart, type Span } from './pack-file.js';
+
+/** A segment of log lines, which can be packed or deleted at any moment. */
+export interface SegmentPlace {
+  readonly dir: string;
+  readonly number: number;
+  /** Its durable length as it was written. */
+  readonly bytes: number;
+}
+
+/** What a reader needs. Lines can be left out or lack their text, if that is allowed here. */
+export interface Wanted {
+  /** Hashes of words that must all occur. */
+  readonly words?: readonly number[];
+  /** Gets the texts of many lines at once; false if none of them is wanted. */
+  readonly mayBeIn?: (text: string, hasFields: boolean) => boolean;
+  /** Default: true. */
+  readonly needsText?: boolean;
+  /** Blocks that arrived before this time aren't needed, ms since the epoch. */
+  readonly receivedSince?: number;
+}
+
+/** Blocks that are read together, from a segment or from its pack. */
+export interface Piece extends Span {
+  /** @throws ShoalError `log-file-damaged` */
+  read(wanted?: Wanted): Promise<readonly LineBlock[]>;
+}
+
+/** A piece ends with the block that reaches this size. Larger ones compress better, but take longer to search. */
+const pieceBytes = 240 * 1024;
+
+/**
+ * Calls `use` with the pieces that end after the offset `from`, in order of arrival. The first one can begin before
+ * it. There are none if the segment was deleted.
+ * @throws ShoalError `log-file-damaged`
+ */
+export async function withPieces<T>(
+  { dir, number, bytes }: SegmentPlace,
+  from: number,
+  use: (pieces: Piece[]) => Promise<T>,
+): Promise<T> {
+  // In this order, because the segment is only deleted once its pack exists.
+  const raw = await openIfExists(join(dir, segmentFile(number)));
+  if (raw !== undefined) {
+    const data = await readPart(raw, from, bytes - from).finally(() => raw.close());
+    return use(rawPieces({ dir, number }, data, blocksOf(data, false), from));
+  }
+  const path = join(dir, packFile(number));
+  const file = await openIfExists(path);
+  try {
+    const chunks = file === undefined ? [] : (await readPack(file, path)).chunks;
+    const inRange = chunks.filter(({ start, end }) => end > from && start < bytes);
+    return await use(inRange.map((chunk) => packedPiece(number, chunk, path)));
+  } finally {
+    await file?.close();
+  }
+}
+
+function openIfExists(path: string): Promise<FileHandle | undefined> {
+  return open(path, 'r').catch((thrown: NodeJS.ErrnoException) => {
+    if (thrown.code !== 'ENOENT') throw thrown;
+    return undefined;
+  });
+}
+
+/** `from`: the offset of `data` in the segment. */
+export function rawPieces(
+  { dir, number: segment }: Omit<SegmentPlace, 'bytes'>,
+  data: Buffer,
+  blocks: readonly PlacedBlock[],
+  from: number,
+): Piece[] {
+  const groups: PlacedBlock[][] = [];
+  for (const block of blocks) {
+    const last = groups.at(-1);
+    if (last === undefined || block.offset - (last[0]?.offset ?? 0) >= pieceBytes) groups.push([block]);
+    else last.push(block);
+  }
+  return groups.map((group) => ({
+    start: from + (group[0]?.offset ?? 0),
+    end: from + (group.at(-1)?.end ?? 0),
+    count: group.reduce((sum, { header }) => sum + header.count, 0),
+    min: Math.min(...group.map(({ header }) => header.min)),
+    max: Math.max(...group.map(({ header }) => header.max)),
+    received: Math.max(...group.map(({ header }) => header.received)),
+    read: async ({ receivedSince = 0 } = {}) =>
+      group
+        .filter(({ header }) => header.received >= receivedSince)
+        .map((block) => {
+          if (blockAt(data, block.offset, true) === undefined) throw damaged(join(dir, segmentFile(segment)));
+          return {
+            header: block.header,
+            segment,
+            offset: from + block.offset,
+            lines: linesOf(data, block),
+          };
+        }),
+  }));
+}
+
+/** Earlier versions wrote JSON. */
+function linesOf(data: Buffer, block: PlacedBlock): readonly StoredLine[] {
+  if (block.header.details === undefined) return recordsOf<StoredLine>(data, block);
+  const textStart = block.payloadStart + block.header.details;
+  return decodeColumns(
+    data.subarray(block.payloadStart, textStart),
+    data.toString('utf8', textStart, block.end),
+  );
+}
+
+function packedPiece(segment: number, chunk: PackedChunk, path: string): Piece {
+  const { start, end, count, min, max, received } = chunk;
+  const read: Piece['read'] = async ({ words = [], mayBeIn, needsText = true } = {}) => {
+    if (!words.every((hash) => mayHave(chunk.bloom, hash))) return [];
+    const parts = await chunk.read();
+    try {
+      const text = needsText ? decodeText(parts.text) : '';
+      return needsText && mayBeIn?.(text, chunk.hasFields) === false
+        ? []
+        : decodeChunk(segment, parts.details, text);
+    } catch (thrown) {
+      throw damaged(path, thrown);
+    }
+  };
+  return { start, end, count, min, max, received, read };
+}

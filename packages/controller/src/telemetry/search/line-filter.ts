@@ -1,0 +1,91 @@
+import { accessText } from '@shoal/common/log-threads';
+import { holds } from '../holdings.js';
+import { fieldsOf, type LineBlock, type PlacedLine } from '../log-line.js';
+import type { Wanted } from '../packs/pieces.js';
+import { hashesOf } from '../packs/words.js';
+import type { LogQuery } from '../storage.js';
+import { createMatcher, parsePattern } from './pattern.js';
+import { shortFormMatters, tracesOf } from './pattern-traces.js';
+import { createTermMatcher } from './term-matcher.js';
+
+/** A query without functions, so that it can be sent to another thread. */
+export interface PlainQuery extends Omit<LogQuery, 'within'> {
+  readonly within?: Pick<NonNullable<LogQuery['within']>, 'services'>;
+}
+
+/** Both ends are included; ms since the epoch. */
+export interface Period {
+  readonly since?: number | undefined;
+  readonly until?: number | undefined;
+}
+
+/** Selects the lines that a query asks for, except by node and position. */
+export interface LineFilter extends Wanted {
+  /** Whether only the time decides. */
+  readonly takesAll: boolean;
+  /** `period`: replaces that of the query. @throws ShoalError `pattern-too-slow` */
+  select(node: string, blocks: readonly LineBlock[], period?: Period): PlacedLine[];
+}
+
+/** Whether a query includes the lines of a node. */
+export function fitsNode(node: string, query: LogQuery): boolean {
+  return (query.node === undefined || query.node === node) && (query.within?.hasNode(node) ?? true);
+}
+
+/**
+ * `budgetMs`: see `createMatcher`.
+ * @throws ShoalError `invalid_input` for an invalid search or pattern
+ */
+export function createLineFilter(query: PlainQuery, budgetMs?: number): LineFilter {
+  const { service, source, search, grep, skip } = query;
+  const services = query.within?.services;
+  const terms = search === undefined ? undefined : createTermMatcher(search);
+  const traces = grep === undefined ? [] : tracesOf(parsePattern(grep));
+  const byPattern = grep === undefined ? undefined : patternFilter(grep, budgetMs);
+  const hasTraces = (text: string): boolean => traces.every((trace) => trace.test(text));
+  const hasSkip = skip !== undefined && Object.keys(skip).length > 0;
+  return {
+    takesAll:
+      !hasSkip && [service, source, search, grep, services].every((condition) => condition === undefined),
+    words: [...hashesOf(`${service ?? ''} ${source ?? ''}`), ...(terms?.words ?? [])],
+    mayBeIn: (text, hasFields) => hasTraces(text) && (terms?.mayBeIn(text, hasFields) ?? true),
+    select(node, blocks, { since = 0, until = Number.POSITIVE_INFINITY } = query) {
+      const found: PlacedLine[] = [];
+      for (const block of blocks) {
+        block.lines.forEach((stored, index) => {
+          const fits =
+            stored[1] >= since &&
+            stored[1] <= until &&
+            (service === undefined || service === stored[2]) &&
+            (source === undefined || source === stored[3]) &&
+            (services === undefined || services.includes(stored[2])) &&
+            !(hasSkip && holds(skip, node, block.header.spool, stored[0])) &&
+            hasTraces(stored[4]) &&
+            (terms === undefined || terms.matches(stored));
+          if (fits) found.push({ stored, block, index });
+        });
+      }
+      return byPattern?.(found) ?? found;
+    },
+  };
+}
+
+/** Access logs in JSON also match in the short form that people see. */
+function patternFilter(
+  pattern: string,
+  budgetMs: number | undefined,
+): (lines: readonly PlacedLine[]) => PlacedLine[] {
+  const match = createMatcher(pattern, budgetMs);
+  const matters = shortFormMatters(parsePattern(pattern));
+  return (lines) => {
+    const written = match(lines.map(({ stored }) => stored[4]));
+    const short = lines.map(({ stored }, index) =>
+      written[index] || !stored[4].startsWith('{') || !matters(stored[4])
+        ? undefined
+        : accessText({ line: stored[4], fields: fieldsOf(stored) }),
+    );
+    const shown = match(short.filter((text) => text !== undefined));
+    let next = 0;
+    return lines.filter((_, index) => written[index] || (short[index] !== undefined && shown[next++]));
+  };
+}

@@ -1,0 +1,98 @@
+import type { LogLine } from '@shoal/common';
+import { cursorOf, logLineOf } from '../log-line.js';
+import { isDamage } from '../packs/pack-file.js';
+import { packSegment } from '../packs/pack-segment.js';
+import { type Piece, type SegmentPlace, withPieces } from '../packs/pieces.js';
+import { type Steps, stepCount } from '../traffic/steps.js';
+import { Hits } from './hits.js';
+import { createLineFilter, type PlainQuery } from './line-filter.js';
+
+/** A question to one segment of a node. */
+export interface SegmentQuestion {
+  readonly node: string;
+  readonly place: SegmentPlace;
+  readonly query: PlainQuery;
+}
+
+/** `damage`: why a part of the segment was left out. */
+export interface Read {
+  readonly damage?: string | undefined;
+}
+
+/** Work on one segment. Inputs and outputs can be sent to another thread. */
+export const segmentTasks: {
+  readonly search: typeof search;
+  readonly count: typeof count;
+  readonly pack: typeof packSegment;
+} = { search, count, pack: packSegment };
+
+export type TaskName = keyof typeof segmentTasks;
+export type TaskInput<Name extends TaskName> = Parameters<(typeof segmentTasks)[Name]>[0];
+export type TaskOutput<Name extends TaskName> = Awaited<ReturnType<(typeof segmentTasks)[Name]>>;
+
+/** The best lines of a segment, see `Hits.lines`. */
+async function search({ node, place, query }: SegmentQuestion): Promise<Read & { lines: LogLine[] }> {
+  const filter = createLineFilter(query);
+  const hits = new Hits(query);
+  const damage = await eachPiece(
+    place,
+    (pieces) => hits.promising(pieces, (piece) => piece),
+    async (piece) => {
+      if (!hits.mayBeAmong(piece)) return;
+      const found = filter.select(node, await piece.read(filter), hits.period);
+      // The best lines come first, so that few others have to be parsed.
+      for (const placed of query.oldest ? found : found.reverse()) {
+        if (hits.wants({ at: placed.stored[1], cursor: cursorOf(node, placed) }))
+          hits.add(logLineOf(node, placed));
+      }
+    },
+  );
+  return { lines: hits.lines, damage };
+}
+
+/** The number of matching lines in each step. The query's period must be within the steps. */
+async function count({
+  node,
+  place,
+  query,
+  steps,
+}: SegmentQuestion & { steps: Steps }): Promise<Read & { counts: number[] }> {
+  const { since = steps.since, until = steps.until - 1 } = query;
+  const filter = createLineFilter(query);
+  const wanted = { ...filter, needsText: query.search !== undefined || query.grep !== undefined };
+  const counts = new Array<number>(stepCount(steps)).fill(0);
+  const stepOf = (at: number): number => Math.floor((at - steps.since) / steps.stepMs);
+  const add = (at: number, lines: number): void => {
+    counts[stepOf(at)] = (counts[stepOf(at)] ?? 0) + lines;
+  };
+  const damage = await eachPiece(
+    place,
+    (pieces) => pieces.filter(({ min, max }) => max >= since && min <= until),
+    async (piece) => {
+      const { min, max } = piece;
+      if (filter.takesAll && min >= since && max <= until && stepOf(min) === stepOf(max))
+        add(min, piece.count);
+      else
+        for (const { stored } of filter.select(node, await piece.read(wanted), { since, until }))
+          add(stored[1], 1);
+    },
+  );
+  return { counts, damage };
+}
+
+/** Damaged pieces don't stop the others. */
+async function eachPiece(
+  place: SegmentPlace,
+  choose: (pieces: Piece[]) => Piece[],
+  use: (piece: Piece) => Promise<void>,
+): Promise<Read['damage']> {
+  let damage: Read['damage'];
+  const note = (thrown: unknown): void => {
+    if (!isDamage(thrown)) throw thrown;
+    damage = thrown.message;
+  };
+  await withPieces(place, 0, async (pieces) => {
+    for (const piece of choose(pieces)) await use(piece).catch(note);
+  }).catch(note);
+  return damage;
+}
