@@ -108,9 +108,10 @@ export class Shipper<T, B> {
 
   #acknowledged(stream: ClientDuplexStream<B, BatchAck__Output>, ack: BatchAck__Output): void {
     const { spool } = this.#options;
-    if (stream !== this.#stream || ack.spoolId !== spool.id) return;
+    if (stream !== this.#stream || spool.lastOf(ack.spoolId) === 0) return;
     this.#backoff.reset();
-    spool.acknowledge(ack.sequence);
+    // After a restore from an older copy, the controller has more of an id than the spool.
+    spool.acknowledge(Math.min(ack.sequence, spool.lastOf(ack.spoolId)));
     clearTimeout(this.#ackTimer);
     this.#ackTimer = undefined;
     this.#pump();
@@ -141,7 +142,9 @@ export class Shipper<T, B> {
       if (last === undefined) break;
       if (stream !== this.#stream) return;
       this.#sent = last.sequence;
-      const hasRoom = stream.write(this.#options.batch(spool.id, records, this.#everSent + 1));
+      const hasRoom = stream.write(
+        this.#options.batch(spool.idOf(last.sequence), records, this.#everSent + 1),
+      );
       this.#everSent = Math.max(this.#everSent, this.#sent);
       if (!hasRoom) break;
     }

@@ -1,4 +1,5 @@
 import { jsonObject } from '@shoal/common';
+import type { SpoolId } from './spool-ids.js';
 
 /** How far a source has been read; JSON that the spool doesn't interpret. */
 export type Position = { readonly [key: string]: string | number };
@@ -15,6 +16,8 @@ export type SpoolEntry<T> =
   /** The first line of each segment, with everything needed to continue from this segment alone. */
   | {
       readonly spool: string;
+      /** Absent: all records are sent under the id `spool`. */
+      readonly ids?: readonly SpoolId[];
       readonly created: number;
       readonly next: number;
       readonly acked: number;
@@ -24,6 +27,8 @@ export type SpoolEntry<T> =
   | {
       readonly q: number;
       readonly d: T;
+      /** A new id for this record and the following ones. */
+      readonly i?: string | undefined;
       readonly k?: string;
       readonly p?: Position;
       readonly m?: Record<string, Position | null>;

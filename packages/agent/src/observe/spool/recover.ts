@@ -1,14 +1,17 @@
-import { randomBytes } from 'node:crypto';
 import type { FileHandle } from 'node:fs/promises';
 import { open, readdir, rename, stat, unlink } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import type { Logger } from 'pino';
 import type { Position, SpoolHeader } from './entry.js';
 import { isSegmentName, recoverSegment, type Segment, type SegmentState, segmentPath } from './segment.js';
+import { newSpoolId, type SpoolId } from './spool-ids.js';
 
 /** An opened or new spool. */
 export interface OpenedSpool {
   readonly id: string;
+  /** Oldest first, never empty. */
+  readonly ids: SpoolId[];
+  readonly isNew: boolean;
   readonly createdAt: number;
   readonly positions: Map<string, Position>;
   /** Oldest first, never empty. `current` writes to the last one. */
@@ -32,11 +35,13 @@ export async function openSpoolFiles(directory: string, now: number, logger: Log
     await rename(newest, `${newest}.damaged`);
     names.pop();
   }
-  const id = randomBytes(8).toString('hex');
+  const id = newSpoolId(now);
   const header = { spool: id, created: now, next: 1, acked: 0, positions: {} };
   const { segment, file } = await createSegment(directory, header);
   return {
     id,
+    ids: [{ id, first: 1 }],
+    isNew: true,
     createdAt: now,
     positions: new Map(),
     segments: [segment],
@@ -64,6 +69,8 @@ async function reopen(
   segments.push(newest.segment);
   return {
     id: newest.header.spool,
+    ids: newest.ids,
+    isNew: false,
     createdAt: newest.header.created,
     positions: newest.positions,
     segments,

@@ -2,6 +2,7 @@ import { type FileHandle, open, readFile, truncate } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Position, SpoolEntry, SpoolHeader, SpoolRecord } from './entry.js';
 import { parseEntry } from './entry.js';
+import type { SpoolId } from './spool-ids.js';
 
 /** An append-only file of the spool. */
 export interface Segment {
@@ -17,6 +18,7 @@ export interface Segment {
 export interface SegmentState {
   readonly segment: Segment;
   readonly header: SpoolHeader;
+  readonly ids: SpoolId[];
   readonly acked: number;
   readonly positions: Map<string, Position>;
 }
@@ -45,6 +47,7 @@ export async function recoverSegment(path: string): Promise<SegmentState | undef
   const state: SegmentState & { acked: number } = {
     segment: { path, first: header.next, last: header.next - 1, bytes: headerEnd + 1 },
     header,
+    ids: [...(header.ids ?? [{ id: header.spool, first: 1 }])],
     acked: header.acked,
     positions: new Map(Object.entries(header.positions)),
   };
@@ -65,6 +68,7 @@ function replay(state: SegmentState & { acked: number }, entry: SpoolEntry<unkno
   if ('q' in entry) {
     if (entry.q !== state.segment.last + 1) return false;
     state.segment.last = entry.q;
+    if (entry.i !== undefined) state.ids.push({ id: entry.i, first: entry.q });
     if (entry.k !== undefined && entry.p !== undefined) state.positions.set(entry.k, entry.p);
     if (entry.m !== undefined) movePositions(state.positions, entry.m);
   } else if ('m' in entry) {

@@ -6,6 +6,7 @@ import type { Logger } from 'pino';
 import type { Position, SpoolRecord } from './entry.js';
 import { createSegment, type OpenedSpool, openSpoolFiles } from './recover.js';
 import { movePositions, type Segment, SegmentReader } from './segment.js';
+import { idsAfter, newSpoolId, type SpoolId } from './spool-ids.js';
 
 /** Options of a spool. */
 export interface SpoolOptions {
@@ -41,13 +42,16 @@ export interface SpoolInput<T> {
  * they match: nothing is read twice or skipped.
  */
 export class Spool<T> {
-  /** Random id of the spool. Sequence numbers only have a meaning within it. */
+  /** The id that the spool was created with. Records are sent under `idOf`. */
   readonly id: string;
   /** When the spool was created, milliseconds since the epoch. */
   readonly createdAt: number;
   readonly #options: Required<SpoolOptions>;
   readonly #positions: Map<string, Position>;
   readonly #segments: Segment[];
+  readonly #ids: SpoolId[];
+  /** The id for this run's records, until the first one is written. */
+  #newId: string | undefined;
   #current: FileHandle;
   #last: number;
   #durable: number;
@@ -66,6 +70,8 @@ export class Spool<T> {
   private constructor(options: Required<SpoolOptions>, opened: OpenedSpool) {
     this.#options = options;
     this.id = opened.id;
+    this.#ids = opened.ids;
+    this.#newId = opened.isNew ? undefined : newSpoolId(options.now());
     this.createdAt = opened.createdAt;
     this.#positions = opened.positions;
     this.#segments = opened.segments;
@@ -116,6 +122,17 @@ export class Spool<T> {
     return this.#blocked === undefined && this.bytes < this.#options.maxBytes;
   }
 
+  /** The id under which a record that isn't acknowledged is sent. */
+  idOf(sequence: number): string {
+    return this.#ids.findLast(({ first }) => first <= sequence)?.id ?? this.id;
+  }
+
+  /** The last record that has this id; 0 if the id is unknown. */
+  lastOf(id: string): number {
+    const index = this.#ids.findIndex((other) => other.id === id);
+    return index < 0 ? 0 : (this.#ids[index + 1]?.first ?? this.#last + 1) - 1;
+  }
+
   /** Calls `listener` whenever `durable` increases. Returns a function that stops this. */
   onDurable(listener: () => void): () => void {
     this.#durableListeners.add(listener);
@@ -149,20 +166,24 @@ export class Spool<T> {
     });
   }
 
-  /** The next saved records after `after`, in order; about 256 KiB at most. Empty if there are none yet. */
+  /**
+   * The next saved records after `after`, in order and with the same id; about 256 KiB at most. Empty if there
+   * are none yet.
+   */
   async read(after: number): Promise<readonly SpoolRecord<T>[]> {
     let from = Math.max(after, this.#acked);
     while (from < this.#durable) {
+      const upTo = Math.min(this.#durable, this.lastOf(this.idOf(from + 1)));
       const reader = await this.#readerFor(from);
       if (reader === undefined) return [];
-      const read = await reader.next(this.#durable);
+      const read = await reader.next(upTo);
       this.#readerAfter = read.at(-1)?.sequence ?? this.#readerAfter;
       const records = read.filter((record) => record.sequence > from);
       if (records.length > 0) return records;
-      if (read.length > 0 || !reader.exhausted) continue;
+      if (read.length > 0) continue;
       const { path, last } = reader.segment;
       this.#options.logger.error({ file: path }, 'skipping records of a spool segment that cannot be read');
-      from = last;
+      from = Math.min(last, upTo);
     }
     return [];
   }
@@ -215,9 +236,12 @@ export class Spool<T> {
     let sequence = this.#last;
     const lines = inputs.map(({ payload, key, position, moved }) => {
       sequence += 1;
-      return JSON.stringify({ q: sequence, d: payload, k: key, p: position, m: moved });
+      const id = sequence === this.#last + 1 ? this.#newId : undefined;
+      return JSON.stringify({ q: sequence, d: payload, i: id, k: key, p: position, m: moved });
     });
     await this.#writeLines(lines);
+    if (this.#newId !== undefined) this.#ids.push({ id: this.#newId, first: this.#last + 1 });
+    this.#newId = undefined;
     for (const { key, position, moved } of inputs) {
       if (key !== undefined && position !== undefined) this.#positions.set(key, position);
       if (moved !== undefined) movePositions(this.#positions, moved);
@@ -266,6 +290,7 @@ export class Spool<T> {
     await this.#sync();
     const next = await createSegment(this.#options.directory, {
       spool: this.id,
+      ids: idsAfter(this.#ids, this.#acked),
       created: this.createdAt,
       next: this.#last + 1,
       acked: this.#acked,

@@ -4,7 +4,8 @@ import type { LogRecord as _shoal_v1_LogRecord, LogRecord__Output as _shoal_v1_L
 
 export interface LogBatch {
   /**
-   * Identity of the agent's spool: random, made with the spool. Sequence numbers are counted within it.
+   * Identity of the agent's spool: random. Sequence numbers are counted within it. Newer agents use another one for the records
+   * of each run, so its first number may be above 1.
    */
   'spoolId'?: (string);
   'records'?: (_shoal_v1_LogRecord)[];
@@ -12,7 +13,8 @@ export interface LogBatch {
 
 export interface LogBatch__Output {
   /**
-   * Identity of the agent's spool: random, made with the spool. Sequence numbers are counted within it.
+   * Identity of the agent's spool: random. Sequence numbers are counted within it. Newer agents use another one for the records
+   * of each run, so its first number may be above 1.
    */
   'spoolId': (string);
   'records': (_shoal_v1_LogRecord__Output)[];
