@@ -1,5 +1,5 @@
 import type { LogBatch, StatBatch, TrafficCounts } from '@shoal/common';
-import { parseLine } from '@shoal/common';
+import { earliestLogTime, parseLine } from '@shoal/common';
 import type { SpooledLine } from '../observe/log-collector.js';
 import type { SpoolRecord } from '../observe/spool/entry.js';
 import type { SpooledSample } from '../observe/stat-collector.js';
@@ -20,7 +20,8 @@ export function logBatch(
       const parsed = parseLine(payload.x ?? 'plain', payload.l, payload.t);
       const record = {
         sequence,
-        atMs: parsed.at ?? payload.t,
+        // With 0, the controller uses the time of arrival.
+        atMs: parsed.at ?? (payload.t < earliestLogTime ? 0 : payload.t),
         service: payload.v,
         source: payload.s,
         line: payload.l,

@@ -2,7 +2,7 @@ import t from 'tap';
 import { parseGoDuration } from './krakend.js';
 import { parseLine } from './parse-line.js';
 
-const readAt = Date.UTC(2026, 10, 21, 9);
+const readAt = Date.UTC(2026, 10, 22, 9);
 
 t.test('lines are parsed by their source’s parser; others stay unchanged', (t) => {
   const combined =
