@@ -1,4 +1,4 @@
-import { readdir } from 'node:fs/promises';
+import { opendir, readdir } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 
 /** Whether a path with `*` can match several files. */
@@ -11,14 +11,28 @@ export function isPattern(path: string): boolean {
  * hidden one.
  */
 export async function namesAt(pattern: string): Promise<string[]> {
-  const [folder, last] = [dirname(pattern), basename(pattern)];
+  const folder = dirname(pattern);
   const folders = isPattern(folder) ? await namesAt(folder) : [folder];
-  const parts = last.split('*').map((part) => part.replace(/[.*+?^${}()|[\]\\]/g, '\\$&'));
-  const fits = new RegExp(`^${last.startsWith('*') ? '(?!\\.)' : ''}${parts.join('.*')}$`, 's');
+  const fits = nameTest(basename(pattern));
   const found: string[] = [];
   for (const directory of folders) {
     const names = await readdir(directory).catch(() => []);
-    found.push(...names.filter((name) => fits.test(name)).map((name) => join(directory, name)));
+    for (const name of names) if (fits.test(name)) found.push(join(directory, name));
   }
   return found.sort();
+}
+
+/** The same paths in any order, without keeping them in memory. */
+export async function* eachNameAt(pattern: string): AsyncGenerator<string> {
+  const folder = dirname(pattern);
+  const fits = nameTest(basename(pattern));
+  for await (const directory of isPattern(folder) ? eachNameAt(folder) : [folder]) {
+    const entries = await opendir(directory, { bufferSize: 256 }).catch(() => []);
+    for await (const { name } of entries) if (fits.test(name)) yield join(directory, name);
+  }
+}
+
+function nameTest(name: string): RegExp {
+  const parts = name.split('*').map((part) => part.replace(/[.*+?^${}()|[\]\\]/g, '\\$&'));
+  return new RegExp(`^${name.startsWith('*') ? '(?!\\.)' : ''}${parts.join('.*')}$`, 's');
 }

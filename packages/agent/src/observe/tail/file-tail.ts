@@ -3,15 +3,16 @@ import { basename, dirname, join } from 'node:path';
 import type { Logger } from 'pino';
 import type { SplitLine } from '../../host/line-splitter.js';
 import { fileEvent } from './file-watch.js';
+import { asFilePosition, type FilePosition, freeKey, isInodeOf } from './fingerprint.js';
 import { keepLooking } from './keep-looking.js';
 import type { LineSink } from './line-sink.js';
 import { LogFile } from './log-file.js';
-import { asFilePosition, type FilePosition, TailedFile } from './tailed-file.js';
+import { TailedFile } from './tailed-file.js';
 
 /** Options of a tail. */
 export interface FileTailOptions {
   readonly path: string;
-  /** Prefix of the keys of this tail's positions; a key is `<prefix><inode>`. */
+  /** Prefix of the keys of this tail's positions. The inode that a file had at first follows it. */
   readonly keyPrefix: string;
   readonly sink: LineSink;
   readonly logger: Logger;
@@ -23,6 +24,8 @@ export interface FileTailOptions {
   readonly drainMs?: number;
   /** Whether somebody waits for the next lines, so that a busy file is checked more often. Default: never. */
   readonly isAwaited?: () => boolean;
+  /** Most files of a pattern that are followed. Default 1000. */
+  readonly maxFiles?: number;
   readonly now?: () => number;
 }
 
@@ -31,7 +34,15 @@ const awaitedMs = 25;
 
 /** The options with their defaults. */
 export function tailOptions(options: FileTailOptions): Required<FileTailOptions> {
-  return { busyMs: 250, quietMs: 2000, drainMs: 10_000, isAwaited: () => false, now: Date.now, ...options };
+  return {
+    busyMs: 250,
+    quietMs: 2000,
+    drainMs: 10_000,
+    maxFiles: 1000,
+    isAwaited: () => false,
+    now: Date.now,
+    ...options,
+  };
 }
 
 /** How long to wait after a check that found new data, milliseconds. */
@@ -86,11 +97,15 @@ export class FileTail {
     await this.#closeAll();
   }
 
+  get #logs(): LogFile[] {
+    return this.#current === undefined ? [...this.#draining] : [this.#current, ...this.#draining];
+  }
+
   async #closeAll(): Promise<void> {
-    const open = [this.#current, ...this.#draining];
+    const open = this.#logs;
     this.#current = undefined;
     this.#draining = [];
-    for (const log of open) await log?.file.close();
+    for (const log of open) await log.file.close();
   }
 
   async #wait(moved: boolean): Promise<void> {
@@ -116,7 +131,7 @@ export class FileTail {
     return found.ino !== file.inode || found.size !== file.readTo || found.mtimeMs !== this.#modifiedMs;
   }
 
-  /** Opens the files that an earlier run was reading, even if they were renamed. */
+  /** Opens the files that an earlier run was reading, even if they were renamed or restored from a copy. */
   async #recover(): Promise<void> {
     const { path, keyPrefix, sink, logger } = this.#options;
     // Start over after an incomplete recovery.
@@ -124,18 +139,29 @@ export class FileTail {
     const known = sink.positions(keyPrefix);
     this.#seenBefore = known.size > 0;
     const candidates = known.size > 0 ? await rotatedNames(path) : [];
+    const missing = new Map<string, FilePosition | undefined>();
     for (const [key, value] of known) {
       const position = asFilePosition(value);
-      const file = position === undefined ? undefined : await findFile(candidates, position);
-      if (file === undefined) {
-        await sink.mark({ [key]: null });
-        logger.warn({ file: path, position: value }, 'a log file was removed before all of it was read');
+      const file = position && (await findFile(candidates, position));
+      if (file === undefined) missing.set(key, position);
+      else await this.#continue(file, key);
+    }
+    for (const [key, position] of missing) {
+      const taken = this.#logs.map(({ file }) => file.inode);
+      const file = position && (await findRestored(path, position, taken));
+      if (file !== undefined) {
+        await this.#continue(file, key);
         continue;
       }
-      const isCurrent = (await stat(path).catch(() => undefined))?.ino === file.inode;
-      if (isCurrent && this.#current === undefined) this.#current = this.#logOf(file);
-      else this.#draining.push(this.#logOf(file));
+      await sink.mark({ [key]: null });
+      logger.warn({ file: path, position }, 'a log file was removed before all of it was read');
     }
+  }
+
+  async #continue(file: TailedFile, key: string): Promise<void> {
+    const isCurrent = (await stat(this.#options.path).catch(() => undefined))?.ino === file.inode;
+    if (isCurrent && this.#current === undefined) this.#current = this.#logOf(file, key);
+    else this.#draining.push(this.#logOf(file, key));
   }
 
   /** Checks all files once. Returns whether there was new data. */
@@ -160,18 +186,20 @@ export class FileTail {
     if (rest === undefined) return;
     const { path, sink, logger } = this.#options;
     logger.info({ file: path }, 'the log file was truncated; reading it from the beginning');
-    const copy = await findCopy(path, before);
+    const copy = await findCopy(path, before, [log.file.inode]);
     const lines = copy === undefined ? (rest.line === undefined ? [] : [rest.line]) : await readCopy(copy);
     const at = { key: log.key, position: log.file.position };
     await sink.append(
       lines.map(({ end: _, ...line }) => ({ ...line, ...at })),
       this.#abort.signal,
     );
+    // These lines can't be read again, so the last one must not wait for a continuation.
+    if (lines.length > 0) await sink.mark({ [at.key]: at.position });
   }
 
   /** Opens the file at the path if it is a new one. */
   async #follow(): Promise<void> {
-    const { path, sink } = this.#options;
+    const { path, keyPrefix, sink } = this.#options;
     const found = await stat(path).catch((error: NodeJS.ErrnoException) => {
       if (error.code === 'ENOENT' || error.code === 'ENOTDIR') return undefined;
       throw error;
@@ -184,10 +212,15 @@ export class FileTail {
     }
     const fromBeginning = this.#seenBefore || found.birthtimeMs >= sink.since;
     const opened = await TailedFile.open(path, fromBeginning ? 'beginning' : 'end');
+    const key = freeKey(
+      keyPrefix,
+      opened.inode,
+      this.#logs.map((log) => log.key),
+    );
     if (this.#current !== undefined) this.#draining.push(this.#current);
-    this.#current = this.#logOf(opened);
+    this.#current = this.#logOf(opened, key);
     this.#seenBefore = true;
-    await sink.mark({ [this.#current.key]: opened.position });
+    await sink.mark({ [key]: await opened.fullPositionAt(opened.readTo) });
   }
 
   async #drain(log: LogFile): Promise<boolean> {
@@ -204,8 +237,8 @@ export class FileTail {
     return log.read(this.#abort.signal, this.#options.now);
   }
 
-  #logOf(file: TailedFile): LogFile {
-    return new LogFile(file, this.#options.keyPrefix, this.#options.sink, this.#options.now());
+  #logOf(file: TailedFile, key: string): LogFile {
+    return new LogFile(file, key, this.#options.sink, this.#options.now());
   }
 }
 
@@ -232,20 +265,36 @@ async function findFile(
   return undefined;
 }
 
+/** The file with the same content under another inode. `taken`: inodes of files that are being read. */
+async function findRestored(
+  path: string,
+  position: FilePosition,
+  taken: readonly number[],
+): Promise<TailedFile | undefined> {
+  const info = await stat(path).catch(() => undefined);
+  // It was truncated. Its key has to stay with it, because requests are counted by key.
+  if (info !== undefined && isInodeOf(position, info)) return undefined;
+  return findCopy(path, position, taken);
+}
+
 /**
- * The newest copy with the same beginning that continues where the file was read to; undefined if there is
- * none.
+ * The file at the path, or else the newest next to it, that continues where the original was read to; undefined if
+ * there is none. `except`: inodes.
  */
-async function findCopy(path: string, position: FilePosition): Promise<TailedFile | undefined> {
-  const found: { candidate: string; mtimeMs: number }[] = [];
+async function findCopy(
+  path: string,
+  position: FilePosition,
+  except: readonly number[],
+): Promise<TailedFile | undefined> {
+  const found: { candidate: string; rank: number }[] = [];
   for (const candidate of await rotatedNames(path)) {
     const info = await stat(candidate).catch(() => undefined);
-    if (candidate !== path && info?.isFile() && info.size >= position.o)
-      found.push({ candidate, mtimeMs: info.mtimeMs });
+    if (info?.isFile() && !except.includes(info.ino))
+      found.push({ candidate, rank: candidate === path ? Number.MAX_VALUE : info.mtimeMs });
   }
-  for (const { candidate } of found.sort((a, b) => b.mtimeMs - a.mtimeMs)) {
-    const copy = await TailedFile.resumeCopy(candidate, position).catch(() => undefined);
-    if (copy !== undefined) return copy;
+  for (const { candidate } of found.sort((a, b) => b.rank - a.rank)) {
+    const copy = await TailedFile.resumeCopy(candidate, [position]).catch(() => undefined);
+    if (copy !== undefined) return copy.file;
   }
   return undefined;
 }

@@ -1,13 +1,16 @@
 import type { SplitLine } from '../../host/line-splitter.js';
+import type { FilePosition } from './fingerprint.js';
 import type { LineSink } from './line-sink.js';
 import type { TailedFile } from './tailed-file.js';
 
 const pieceBytes = 64 * 1024;
 /** After this time without new data, a last line without a line end is passed on, milliseconds. */
-const restMs = 5000;
+export const restMs = 5000;
 /** Programs that write whole blocks leave a line unfinished until the next block, which may take longer. */
 const blockBytes = 4096;
 const blockRestMs = 60_000;
+const utf16Notice =
+  "[shoal] This log file is in UTF-16 and isn't collected. Configure the program to write UTF-8.";
 
 /** An open log file whose lines go to a sink, each with the position after it. */
 export class LogFile {
@@ -19,11 +22,12 @@ export class LogFile {
   #grownBy = 0;
   /** When the file last had nothing more to read. */
   #exhaustedAt = 0;
+  #sent: FilePosition | undefined;
 
-  /** `keyPrefix`: first part of the position's key, which ends with the inode. */
-  constructor(file: TailedFile, keyPrefix: string, sink: LineSink, now: number) {
+  /** `key`: of its position. */
+  constructor(file: TailedFile, key: string, sink: LineSink, now: number) {
     this.file = file;
-    this.key = `${keyPrefix}${file.inode}`;
+    this.key = key;
     this.#sink = sink;
     this.#grownAt = now;
   }
@@ -31,6 +35,11 @@ export class LogFile {
   /** When new data last arrived. */
   get grownAt(): number {
     return this.#grownAt;
+  }
+
+  /** The position after the last line that was passed on; undefined if there was none. */
+  get sent(): FilePosition | undefined {
+    return this.#sent;
   }
 
   /** Passes on all new lines; resolves with whether there were any. */
@@ -63,12 +72,23 @@ export class LogFile {
   }
 
   async #deliver(lines: readonly SplitLine[], signal: AbortSignal): Promise<void> {
-    if (lines.length === 0) return;
+    const last = lines.at(-1);
+    if (last === undefined) return;
     const { key, file } = this;
     const after = this.#exhaustedAt;
-    await this.#sink.append(
-      lines.map(({ end, ...line }) => ({ ...line, after, key, position: file.positionAt(end) })),
-      signal,
-    );
+    const position = await file.fullPositionAt(last.end);
+    if (!file.isUtf16) {
+      const placed = lines.map(({ end, text, ...line }) => ({
+        ...line,
+        text: text.charCodeAt(0) === 0xfeff ? text.slice(1) : text,
+        after,
+        key,
+        position: end === last.end ? position : file.positionAt(end),
+      }));
+      await this.#sink.append(placed, signal);
+    } else if (this.#sent === undefined) {
+      await this.#sink.append([{ text: utf16Notice, fields: { level: 'warning' }, key, position }], signal);
+    }
+    this.#sent = position;
   }
 }

@@ -1,52 +1,49 @@
-import { createHash } from 'node:crypto';
+import type { Stats } from 'node:fs';
 import type { FileHandle } from 'node:fs/promises';
 import { LineSplitter, type SplitLine } from '../../host/line-splitter.js';
-import type { Position } from '../spool/entry.js';
+import {
+  beginningTest,
+  bytesBefore,
+  digest,
+  type FilePosition,
+  fingerprintBytes,
+  isInodeOf,
+} from './fingerprint.js';
 import { openLog } from './open-log.js';
 
-const fingerprintBytes = 256;
-
-/**
- * Position in a file: inode, offset after the last complete line, and a digest of the first bytes, because
- * inodes are reused.
- */
-export type FilePosition = { i: number; o: number; n: number; h: string };
-
-/** Converts a position from the spool; undefined if it isn't one of a file. */
-export function asFilePosition(position: Position): FilePosition | undefined {
-  const { i, o, n, h } = position as Partial<FilePosition>;
-  const sound =
-    typeof i === 'number' && typeof o === 'number' && typeof n === 'number' && typeof h === 'string';
-  return sound ? { i, o, n, h } : undefined;
+/** A file that continues at one of several positions. */
+export interface Resumed {
+  readonly file: TailedFile;
+  readonly from: FilePosition;
 }
 
-/** An open log file that is read line by line. It is identified by inode, so it can be renamed. */
+/** An open log file that is read line by line. It can be renamed meanwhile. */
 export class TailedFile {
   readonly inode: number;
   readonly #file: FileHandle;
+  readonly #bornAt: number;
   #splitter: LineSplitter;
   #lineEnd: number;
+  /** The first bytes, as far as they were read. */
+  #head: Buffer;
   #fingerprint: { n: number; h: string };
 
-  private constructor(
-    file: FileHandle,
-    inode: number,
-    offset: number,
-    fingerprint: { n: number; h: string },
-  ) {
+  private constructor(file: FileHandle, info: Stats, offset: number, head: Buffer) {
     this.#file = file;
-    this.inode = inode;
+    this.inode = info.ino;
+    this.#bornAt = Math.floor(info.birthtimeMs);
     this.#splitter = new LineSplitter({ offset });
     this.#lineEnd = offset;
-    this.#fingerprint = fingerprint;
+    this.#head = head;
+    this.#fingerprint = { n: head.length, h: digest(head) };
   }
 
   /** Opens the file and starts at its beginning, its end, or an offset. */
   static async open(path: string, from: 'beginning' | 'end' | number): Promise<TailedFile> {
     const file = await openLog(path);
-    const { ino, size } = await file.stat();
-    const offset = from === 'beginning' ? 0 : Math.min(from === 'end' ? size : from, size);
-    return new TailedFile(file, ino, offset, await digest(file, offset));
+    const info = await file.stat();
+    const offset = from === 'beginning' ? 0 : Math.min(from === 'end' ? info.size : from, info.size);
+    return new TailedFile(file, info, offset, await bytesBefore(file, Math.min(offset, fingerprintBytes)));
   }
 
   /**
@@ -54,27 +51,51 @@ export class TailedFile {
    * same beginning but got shorter, a power cut lost its end, so reading continues at the new end.
    */
   static async resume(path: string, position: FilePosition): Promise<TailedFile | undefined> {
-    return TailedFile.#resume(path, position, (inode) => inode === position.i);
+    return (await TailedFile.#resume(path, [position], async (_, info) => isInodeOf(position, info)))?.file;
   }
 
-  /** Opens a copy of that file at the position in the original. Undefined if it begins differently. */
-  static async resumeCopy(path: string, position: FilePosition): Promise<TailedFile | undefined> {
-    return TailedFile.#resume(path, position, (inode) => inode !== position.i && position.n > 0);
+  /**
+   * Opens a copy at the position in its original: the furthest of these positions up to which the content is the
+   * same. Undefined if there is none.
+   */
+  static resumeCopy(path: string, positions: readonly FilePosition[]): Promise<Resumed | undefined> {
+    const furthestFirst = positions.filter(({ n }) => n > 0).sort((a, b) => b.o - a.o);
+    return TailedFile.#resume(
+      path,
+      furthestFirst,
+      async ({ o, t }, { size }, file) =>
+        size >= o && (t === undefined || t === digest(await bytesBefore(file, o))),
+    );
   }
 
   static async #resume(
     path: string,
-    position: FilePosition,
-    isMeant: (inode: number) => boolean,
-  ): Promise<TailedFile | undefined> {
+    positions: readonly FilePosition[],
+    isMeant: (position: FilePosition, info: Stats, file: FileHandle) => Promise<boolean>,
+  ): Promise<Resumed | undefined> {
+    if (positions.length === 0) return undefined;
     const file = await openLog(path);
-    const { ino, size } = await file.stat();
-    const same = isMeant(ino) && (await beginsWith(file, position.n, position.h));
-    if (!same) {
-      await file.close();
-      return undefined;
+    let resumed: Resumed | undefined;
+    try {
+      const info = await file.stat();
+      const head = await bytesBefore(file, Math.min(info.size, fingerprintBytes));
+      for (const from of positions.filter(beginningTest(head))) {
+        if (!(await isMeant(from, info, file))) continue;
+        resumed = {
+          file: new TailedFile(file, info, Math.min(from.o, info.size), head.subarray(0, from.n)),
+          from,
+        };
+        break;
+      }
+      return resumed;
+    } finally {
+      if (resumed === undefined) await file.close();
     }
-    return new TailedFile(file, ino, Math.min(position.o, size), { n: position.n, h: position.h });
+  }
+
+  /** The file begins with a byte order mark of UTF-16, or with ASCII characters in that encoding. */
+  get isUtf16(): boolean {
+    return /^(?:\xff\xfe|\xfe\xff|\0?(?:[ -~]\0){4})/.test(this.#head.toString('latin1', 0, 9));
   }
 
   /** How far it has been read: the end of the last complete line. */
@@ -97,6 +118,11 @@ export class TailedFile {
     return { i: this.inode, o: offset, ...this.#fingerprint };
   }
 
+  /** That position with all that identifies the file. It costs a read. */
+  async fullPositionAt(offset: number): Promise<FilePosition> {
+    return { ...this.positionAt(offset), b: this.#bornAt, t: digest(await bytesBefore(this.#file, offset)) };
+  }
+
   /**
    * Checks whether the file was truncated or rewritten in place (`copytruncate`), and starts over if so. If
    * it only got shorter, reading continues at its end. After a restart, resolves with the line that had been
@@ -104,14 +130,14 @@ export class TailedFile {
    */
   async noticeTruncation(): Promise<{ readonly line: SplitLine | undefined } | undefined> {
     const { size } = await this.#file.stat();
-    const same = await beginsWith(this.#file, this.#fingerprint.n, this.#fingerprint.h);
+    const same = this.#head.equals(await bytesBefore(this.#file, this.#head.length));
     if (same && size >= this.#splitter.offset) return undefined;
     const offset = same && this.#fingerprint.n > 0 ? size : 0;
     const line = this.#splitter.flush();
     this.#splitter = new LineSplitter({ offset });
     this.#lineEnd = offset;
     if (offset > 0) return undefined;
-    this.#fingerprint = await digest(this.#file, 0);
+    await this.#readHead();
     return { line };
   }
 
@@ -121,8 +147,13 @@ export class TailedFile {
     if (bytesRead === 0) return { lines: [], bytes: 0 };
     const lines = this.#splitter.push(buffer.subarray(0, bytesRead));
     this.#lineEnd = lines.at(-1)?.end ?? this.#lineEnd;
-    if (this.#fingerprint.n < fingerprintBytes) this.#fingerprint = await digest(this.#file, this.#lineEnd);
+    if (this.#fingerprint.n < fingerprintBytes) await this.#readHead();
     return { lines, bytes: bytesRead };
+  }
+
+  async #readHead(): Promise<void> {
+    this.#head = await bytesBefore(this.#file, Math.min(this.#lineEnd, fingerprintBytes));
+    this.#fingerprint = { n: this.#head.length, h: digest(this.#head) };
   }
 
   /** The unfinished last line, for a file that no longer grows. */
@@ -135,17 +166,4 @@ export class TailedFile {
   async close(): Promise<void> {
     await this.#file.close();
   }
-}
-
-async function digest(file: FileHandle, upTo: number): Promise<{ n: number; h: string }> {
-  const buffer = Buffer.alloc(Math.min(upTo, fingerprintBytes));
-  const { bytesRead } = await file.read(buffer, 0, buffer.length, 0);
-  const hash = createHash('sha256').update(buffer.subarray(0, bytesRead)).digest('hex').slice(0, 16);
-  return { n: bytesRead, h: hash };
-}
-
-async function beginsWith(file: FileHandle, length: number, hash: string): Promise<boolean> {
-  if (length === 0) return true;
-  const found = await digest(file, length);
-  return found.n === length && found.h === hash;
 }
