@@ -3,8 +3,10 @@ import { type LogSource, noRedactor, type Redactor } from '@shoal/common';
 import type { Logger } from 'pino';
 import { isPattern } from '../host/name-pattern.js';
 import type { ObservedService } from './observed-service.js';
+import { shownFields, shownLine } from './shown-line.js';
 import type { Spool } from './spool/spool.js';
 import { FileTail } from './tail/file-tail.js';
+import { JoiningSink } from './tail/joining-sink.js';
 import { JournalTail } from './tail/journal-tail.js';
 import type { LineSink, SourceLine } from './tail/line-sink.js';
 import { PatternTail } from './tail/pattern-tail.js';
@@ -101,8 +103,14 @@ export class LogCollector {
 
   #tailOf(service: string, source: LogSource): Tail {
     if (source.stdout === true) return this.#outputOf(service, source);
-    if (source.traffic === undefined) return this.#reader(service, source, this.#sink(service, source));
+    if (source.traffic === undefined) return this.#joiningTail(service, source);
     return this.#countingTail(service, source);
+  }
+
+  #joiningTail(service: string, source: LogSource): Tail {
+    const sink = new JoiningSink(this.#sink(service, source));
+    const reader = this.#reader(service, source, sink);
+    return { start: () => reader.start(), stop: () => reader.stop().then(() => sink.settle()) };
   }
 
   #reader(service: string, source: LogSource, sink: LineSink): Tail {
@@ -118,7 +126,9 @@ export class LogCollector {
 
   #outputOf(service: string, source: LogSource): Tail {
     const sink = this.#sink(service, source);
-    const buffer = new StdoutBuffer({ sink, logger: this.#logger, service, now: this.#now });
+    const joining = source.traffic === undefined ? new JoiningSink(sink) : undefined;
+    const output = joining === undefined ? { sink } : { sink: joining, flush: () => joining.flush() };
+    const buffer = new StdoutBuffer({ ...output, logger: this.#logger, service, now: this.#now });
     return {
       start: () =>
         this.#outputs.set(service, (line) => {
@@ -146,28 +156,22 @@ export class LogCollector {
     });
   }
 
-  /** Drop the cut end before redacting: a partial secret wouldn't be recognized. */
-  #redacted({ text, isCut = false }: SourceLine): string {
-    const redactor = this.#redactor();
-    return redactor.text(isCut ? text.slice(0, redactor.whole(text)) : text);
-  }
-
   #sink(service: string, source: LogSource): LineSink {
     const spool = this.#spool;
     const parser = source.parser ?? 'plain';
-    const payload = (line: SourceLine): SpooledLine => ({
+    const payload = (line: SourceLine, fields: SourceLine['fields']): SpooledLine => ({
       t: line.at ?? this.#now(),
       v: service,
       s: source.source,
-      l: this.#redacted(line),
+      l: shownLine(line, this.#redactor()),
       ...(parser === 'plain' ? {} : { x: parser }),
-      ...(line.fields === undefined ? {} : { f: line.fields }),
+      ...(fields === undefined ? {} : { f: fields }),
     });
     return {
       append: (lines, signal) =>
         spool.append(
           lines.map((line) => ({
-            payload: payload(line),
+            payload: payload(line, shownFields(line)),
             ...(line.key === undefined ? {} : { key: line.key }),
             ...(line.position === undefined ? {} : { position: line.position }),
           })),

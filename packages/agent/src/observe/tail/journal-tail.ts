@@ -85,7 +85,9 @@ export class JournalTail {
     const splitter = new LineSplitter({ limit: maxEntryBytes });
     try {
       for await (const chunk of child.stdout) {
-        const lines = splitter.push(chunk as Buffer).flatMap(({ text }) => journalLine(text, key) ?? []);
+        const lines = splitter
+          .push(chunk as Buffer)
+          .flatMap(({ text, isCut }) => (isCut ? cutJournalLine(text, key) : journalLine(text, key)) ?? []);
         if (lines.length > 0) await sink.append(lines, this.#abort.signal);
         if ((chunk as Buffer).length < fullBytes) await this.#wait(gatherMs);
       }
@@ -130,6 +132,15 @@ export function journalLine(entry: string, key: string): SourceLine | undefined 
     key,
     position: { c: cursor },
   };
+}
+
+/** The start of the message, from an entry whose JSON is incomplete. Its cursor may be missing. */
+function cutJournalLine(entry: string, key: string): SourceLine {
+  const [, text = '', bytes] =
+    /"MESSAGE" ?: ?(?:"((?:[^"\\]|\\u\w{4}|\\[^u]){0,65536})|\[([\d, ]*\d))/.exec(entry) ?? [];
+  const message = jsonObject(bytes === undefined ? `{"m":"${text}"}` : `{"m":[${bytes}]}`)?.['m'];
+  const cursor = /"__CURSOR" ?: ?"([^"]+)"/.exec(entry)?.[1];
+  return { text: messageText(message) ?? '', isCut: true, ...(cursor && { key, position: { c: cursor } }) };
 }
 
 /** journalctl prints text that isn't UTF-8 as an array of bytes. */

@@ -10,6 +10,8 @@ export interface StdoutBufferOptions {
   /** Most waiting lines; the oldest are dropped first. Default 2000. */
   readonly maxLines?: number;
   readonly now?: () => number;
+  /** Sends what the sink holds back, because output can't be read again. Default: nothing. */
+  readonly flush?: () => Promise<void>;
 }
 
 /**
@@ -24,7 +26,7 @@ export class StdoutBuffer {
   #flushing: Promise<void> | undefined;
 
   constructor(options: StdoutBufferOptions) {
-    this.#options = { maxLines: 2000, now: Date.now, ...options };
+    this.#options = { maxLines: 2000, now: Date.now, flush: () => Promise.resolve(), ...options };
   }
 
   /** Takes a line without waiting. */
@@ -43,6 +45,7 @@ export class StdoutBuffer {
   async stop(): Promise<void> {
     const timer = setTimeout(() => this.#abort.abort(), 200);
     await this.#flushing;
+    await this.#options.flush();
     clearTimeout(timer);
     this.#abort.abort();
   }
