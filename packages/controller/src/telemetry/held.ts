@@ -1,7 +1,7 @@
 import type { BlockHeader } from './block.js';
 import type { Run } from './holdings.js';
 
-/** How many spools of a node are tracked. An agent only creates a new one if it loses its data directory. */
+/** How many spools of a node are tracked. An agent uses a new id each time that it starts. */
 const spoolsOfNode = 32;
 /** How many runs of a spool are tracked. Each time that this controller becomes the leader adds one. */
 const mostRuns = 256;
@@ -18,6 +18,7 @@ export interface HeldSpool {
 
 /** The highest stored sequence number of each spool, so that repeated batches are stored once. */
 export class Held {
+  /** Least recently raised first. */
   readonly #spools = new Map<string, HeldSpool>();
   /** The latest run that each spool sent. It can end with records that weren't worth storing. */
   readonly #sent = new Map<string, Run>();
@@ -26,7 +27,8 @@ export class Held {
   /** `most`: how many spools are tracked. */
   constructor(spools: Readonly<Record<string, HeldSpool>> = {}, most: number = spoolsOfNode) {
     this.#most = most;
-    for (const [spool, held] of Object.entries(spools)) this.#spools.set(spool, held);
+    const byAge = Object.entries(spools).sort(([, a], [, b]) => a.at - b.at);
+    for (const [spool, held] of byAge) this.#spools.set(spool, held);
   }
 
   /** The highest stored sequence number; 0: none. */
@@ -42,6 +44,11 @@ export class Held {
   /** What was stored from each spool. */
   get runs(): (readonly [spool: string, runs: readonly Run[]])[] {
     return [...this.#spools.keys()].map((spool) => [spool, this.#runs(spool)]);
+  }
+
+  /** The same without the spools that have sent nothing since this time, ms since the epoch. */
+  runsSince(time: number): Held['runs'] {
+    return this.runs.filter(([spool]) => (this.#spools.get(spool)?.at ?? 0) >= time);
   }
 
   #lastRun(spool: string): Run {
@@ -72,13 +79,14 @@ export class Held {
   }: Pick<BlockHeader, 'spool' | 'from' | 'upto' | 'received'>): void {
     if (upto <= this.upto(spool)) return;
     const runs = extended(this.#runs(spool), [from, upto]);
+    this.#spools.delete(spool);
     this.#spools.set(spool, runs.at(-1)?.[0] === 1 ? { upto, at } : { upto, at, runs });
     this.#sent.delete(spool);
     if (this.#spools.size <= this.#most) return;
-    const [oldest] = [...this.#spools].sort(([, a], [, b]) => a.at - b.at);
+    const [oldest] = this.#spools.keys();
     if (oldest === undefined) return;
-    this.#spools.delete(oldest[0]);
-    this.#sent.delete(oldest[0]);
+    this.#spools.delete(oldest);
+    this.#sent.delete(oldest);
   }
 
   toJSON(): Readonly<Record<string, HeldSpool>> {

@@ -89,7 +89,7 @@ export class JournalSet<T> {
   held(only?: string): Holdings {
     const nodes = this.nodes.filter((node) => node === (only ?? node));
     const held = nodes.flatMap((node) =>
-      (this.get(node)?.runs ?? []).map(([spool, runs]) => [spoolKey(node, spool), runs] as const),
+      (this.get(node)?.keptRuns ?? []).map(([spool, runs]) => [spoolKey(node, spool), runs] as const),
     );
     return Object.fromEntries(held);
   }

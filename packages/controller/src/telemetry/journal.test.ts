@@ -125,6 +125,7 @@ t.test('the highest stored sequence number survives the deletion of its segments
   t.same(await linesOf(storage), [], 'all are gone');
   t.same(await segmentsOf(dir, 'web1'), []);
   t.equal(storage.bytes, 0);
+  t.same(storage.held(), {}, "other controllers needn't know of its spool");
   await storage.close();
   const again = await open(t, dir, options);
   t.equal(await again.append('web1', 'a', logRecords(51, 112)), 112);

@@ -118,6 +118,16 @@ export class Journal<T> {
     return this.#held.runs;
   }
 
+  /** The same without the spools whose records were all deleted. */
+  get keptRuns(): Held['runs'] {
+    return this.#held.runsSince(
+      this.segments.reduce(
+        (first, { firstReceived }) => Math.min(first, firstReceived),
+        Number.POSITIVE_INFINITY,
+      ),
+    );
+  }
+
   /** Nothing that was received since this time has been deleted. */
   get completeSince(): number {
     if (this.#deletedUntil !== undefined) return this.#deletedUntil + 1;
