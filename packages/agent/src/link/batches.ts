@@ -56,6 +56,16 @@ export function statBatch(
   };
 }
 
-function trafficCounts([by, name, requests, errors, refused, buckets, counts]: CountsRow): TrafficCounts {
-  return { by, name, requests, errors, refused, buckets: [...buckets], bucketCounts: [...counts] };
+function trafficCounts(row: CountsRow): TrafficCounts {
+  const [by, name, requests, errors, refused, buckets, counts, classes = []] = row;
+  return {
+    by,
+    name,
+    requests,
+    errors,
+    refused,
+    buckets: [...buckets],
+    bucketCounts: [...counts],
+    statusClasses: [...classes],
+  };
 }

@@ -4,8 +4,8 @@ import type { LoggedRequest } from './request-of-line.js';
 export interface BackendCall {
   /** host:port */
   readonly backend: string;
-  /** Answered with 500 to 599, or not at all. */
-  readonly isError: boolean;
+  /** The backend's answer; 500 or more if there was none. */
+  readonly status: number;
   /** Earlier ones failed, so another backend was tried. */
   readonly isLast: boolean;
 }
@@ -25,7 +25,7 @@ export function backendsOfRequest({
     const address = addressOf(backend);
     if (address === undefined) return [];
     const answered = statusOf(backendStatus) ?? status;
-    return [{ backend: address, isError: answered >= 500, isLast: true }];
+    return [{ backend: address, status: answered, isLast: true }];
   }
   const found = backend.split(separator, mostCalls);
   const statuses = backendStatus.split(separator, mostCalls);
@@ -34,7 +34,7 @@ export function backendsOfRequest({
     if (address === undefined) return [];
     const isLast = index === found.length - 1;
     const answered = statusOf(statuses[index]) ?? (isLast ? status : 502);
-    return [{ backend: address, isError: answered >= 500, isLast }];
+    return [{ backend: address, status: answered, isLast }];
   });
 }
 

@@ -68,7 +68,7 @@ t.test('clients are grouped by network', (t) => {
 
 t.test('each backend that was tried is counted, and the earlier ones failed', (t) => {
   const calls = (backend: string | undefined, backendStatus: string | undefined, status = 200) =>
-    backendsOfRequest({ backend, backendStatus, status }).map((call) => [call.backend, call.isError]);
+    backendsOfRequest({ backend, backendStatus, status }).map((call) => [call.backend, call.status >= 500]);
   t.strictSame(calls('10.0.0.1:80', '200'), [['10.0.0.1:80', false]]);
   t.strictSame(calls('10.0.0.1:80, 10.0.0.2:80', '502, 200'), [
     ['10.0.0.1:80', true],

@@ -1,8 +1,8 @@
 import { type SparseCounts, toSparse } from '@shoal/common/latency-buckets';
 
-/** Whether a request succeeded, and how fast. */
+/** How a request was answered, and how fast. */
 export interface Outcome {
-  readonly isError: boolean;
+  readonly status: number;
   readonly isRefused: boolean;
   /** Number of the latency's bucket; undefined if the latency is unknown. */
   readonly bucket: number | undefined;
@@ -13,13 +13,17 @@ export class RequestCounts {
   requests = 0;
   errors = 0;
   refused = 0;
+  /** Requests with 1xx, 2xx, 3xx and 4xx. */
+  readonly statusClasses: number[] = [0, 0, 0, 0];
   /** Counts of the buckets from `#first` on. */
   readonly #latencies: number[] = [];
   #first = 0;
 
-  add({ isError, isRefused, bucket }: Outcome): void {
+  add({ status, isRefused, bucket }: Outcome): void {
     this.requests += 1;
-    if (isError) this.errors += 1;
+    const index = Math.floor(status / 100) - 1;
+    if (status >= 500) this.errors += 1;
+    else if (index >= 0) this.statusClasses[index] = (this.statusClasses[index] ?? 0) + 1;
     if (isRefused) this.refused += 1;
     if (bucket !== undefined) this.#addLatency(bucket);
   }

@@ -26,16 +26,16 @@ export class RequestGroups {
   count(request: LoggedRequest, slot: SlotCounts): void {
     const { status, seconds, isRefused, path, client } = request;
     const bucket = seconds === undefined ? undefined : bucketOf(seconds);
-    const outcome = { isError: status >= 500, isRefused, bucket };
+    const outcome = { status, isRefused, bucket };
     slot.add('all', '', outcome);
     const route = path === undefined ? undefined : routeOfPath(path);
     if (route !== undefined) slot.add('route', this.#routes.count(route), outcome);
     const network = client === undefined ? undefined : clientNetwork(client);
     if (network !== undefined) slot.add('client', this.#clients.count(network), outcome);
-    for (const { backend, isError, isLast } of backendsOfRequest(request)) {
+    for (const call of backendsOfRequest(request)) {
       // Only the time until the last one answered is known.
-      const part = { isError, isRefused: false, bucket: isLast ? bucket : undefined };
-      slot.add('backend', this.#backends.count(backend), part);
+      const part = { status: call.status, isRefused: false, bucket: call.isLast ? bucket : undefined };
+      slot.add('backend', this.#backends.count(call.backend), part);
     }
   }
 }

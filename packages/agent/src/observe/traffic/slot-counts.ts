@@ -12,6 +12,8 @@ export type CountsRow = readonly [
   refused: number,
   buckets: readonly number[],
   bucketCounts: readonly number[],
+  /** 1xx to 4xx. Absent in the spool of an older agent. */
+  statusClasses?: readonly number[],
 ];
 
 /** A service's requests in ten seconds, as they are in the spool. Names are short because there are many. */
@@ -50,9 +52,9 @@ export class SlotCounts {
 
   rows(): CountsRow[] {
     return Object.entries(this.#groups).flatMap(([by, groups]) =>
-      Array.from(groups, ([name, { requests, errors, refused, latencies }]): CountsRow => {
+      Array.from(groups, ([name, { requests, errors, refused, latencies, statusClasses }]): CountsRow => {
         const { buckets, bucketCounts } = latencies;
-        return [by as Grouping, name, requests, errors, refused, buckets, bucketCounts];
+        return [by as Grouping, name, requests, errors, refused, buckets, bucketCounts, statusClasses];
       }),
     );
   }

@@ -160,7 +160,7 @@ t.test('a request counts for its service, route, backends and network of clients
   traffic.line('web', source, accessLine(again));
   traffic.line('web', source, '{"status":500}');
   const [slot] = traffic.unsent.take();
-  t.strictSame(slot?.c[0], ['all', '', 5, 1, 0, [bucketOf(0.01)], [4]]);
+  t.strictSame(slot?.c[0], ['all', '', 5, 1, 0, [bucketOf(0.01)], [4], [0, 4, 0, 0]]);
   traffic.line('web', source, accessLine(again));
   t.strictSame(taken(traffic), {
     [`${start} web all`]: [1, 0],
@@ -209,6 +209,30 @@ t.test('many old requests wait for a sample in limited memory', (t) => {
   const slots = traffic.unsent.take();
   t.equal(slots.length, 500, 'the newest');
   t.ok(slots.every(({ t: at }) => at > start - 5_000_000));
+  t.end();
+});
+
+t.test("requests are counted by their status class, and backends by their own answer's", (t) => {
+  const traffic = new Traffic(() => start);
+  traffic.follow([{ service: 'web', logs: [source], metrics: [] }]);
+  for (const status of [101, 200, 299, 304, 404, 499, 503])
+    traffic.line('web', source, JSON.stringify({ status }));
+  traffic.line(
+    'web',
+    source,
+    '{"status":200,"upstream":"a:80, b:80, c:80","upstreamStatus":"404, 000, 200"}',
+  );
+  t.strictSame(
+    traffic.unsent
+      .take()[0]
+      ?.c.map(([, name, requests, errors, , , , classes]) => [name, requests, errors, classes]),
+    [
+      ['', 8, 1, [1, 3, 1, 2]],
+      ['a:80', 1, 0, [0, 0, 0, 1]],
+      ['b:80', 1, 0, [0, 0, 0, 0]],
+      ['c:80', 1, 0, [0, 1, 0, 0]],
+    ],
+  );
   t.end();
 });
 

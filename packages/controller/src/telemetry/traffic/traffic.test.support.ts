@@ -57,6 +57,7 @@ export function sampleOf(
       refused: 0,
       buckets: [...buckets],
       bucketCounts: [...bucketCounts],
+      statusClasses: [0, group.requests.filter(({ failed }) => !failed).length, 0, 0],
     };
   });
   const slot = { service, atMs: Math.floor(atMs / 10_000) * 10_000, counts };

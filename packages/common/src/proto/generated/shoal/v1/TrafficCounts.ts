@@ -28,6 +28,10 @@ export interface TrafficCounts {
    */
   'buckets'?: (number)[];
   'bucketCounts'?: (number)[];
+  /**
+   * Requests that were answered with 1xx, 2xx, 3xx and 4xx, in this order; `errors` has 5xx. Empty: the agent doesn't count them.
+   */
+  'statusClasses'?: (number)[];
 }
 
 /**
@@ -57,4 +61,8 @@ export interface TrafficCounts__Output {
    */
   'buckets': (number)[];
   'bucketCounts': (number)[];
+  /**
+   * Requests that were answered with 1xx, 2xx, 3xx and 4xx, in this order; `errors` has 5xx. Empty: the agent doesn't count them.
+   */
+  'statusClasses': (number)[];
 }
