@@ -13,8 +13,19 @@ scrape_configs:
     static_configs:
       - targets: [127.0.0.1:9897]
 
-  # The agents. They have no authentication, so they listen on loopback. Run a Prometheus agent on each host, as here, or
-  # set metrics.listen to an address that only Prometheus can reach.
+  # The agents' metrics, served by the controller, which also lists the nodes. With TLS, add "scheme: https" to the job,
+  # and the CA to both the job and the discovery. With several controllers, use their load balancer here.
   - job_name: shoal-agent
-    static_configs:
-      - targets: [127.0.0.1:9899]
+    authorization:
+      credentials_file: /etc/prometheus/shoal-metrics-token
+    http_sd_configs:
+      - url: http://127.0.0.1:9897/metrics/targets
+        authorization:
+          credentials_file: /etc/prometheus/shoal-metrics-token
+
+  # Or scrape the agents directly. That adds spool and gossip metrics, and works while the controller is down. They have
+  # no authentication, so they listen on loopback. Run a Prometheus agent on each host, as here, or set metrics.listen to
+  # an address that only Prometheus can reach.
+  # - job_name: shoal-agent
+  #   static_configs:
+  #     - targets: [127.0.0.1:9899]

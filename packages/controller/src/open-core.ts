@@ -293,6 +293,7 @@ export async function openCore(foundation: Foundation, leadership: Leadership, s
     store,
     membership,
     ...foundation.history.own,
+    allStats: stats,
     alerts,
   });
   addControllersMetrics(metrics.registry, shared);

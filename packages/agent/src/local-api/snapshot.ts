@@ -1,9 +1,7 @@
+import { leaseStates } from '@shoal/common';
 import type { GossipStats } from '@shoal/gossip';
 import type { MetricsSnapshot } from './metrics.js';
 import type { AgentStatus } from './status.js';
-
-/** Their index is the metric's value. */
-const leaseStates: readonly string[] = ['active', 'restored', 'warning', 'expired', 'degraded'];
 
 /** What the agent's metrics are computed from. */
 export interface SnapshotSources {

@@ -46,3 +46,6 @@ export const longestLeaseMs: number = 90 * 86_400_000;
  * - `restored`: connected again; the node is leaving the degraded state.
  */
 export type LeaseState = 'active' | 'warning' | 'expired' | 'degraded' | 'restored';
+
+/** All states. Their index is the value of the metric `shoal_agent_lease_state`. */
+export const leaseStates: readonly LeaseState[] = ['active', 'restored', 'warning', 'expired', 'degraded'];

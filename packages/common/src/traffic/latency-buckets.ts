@@ -34,7 +34,7 @@ function edge(bucket: number): number {
 }
 
 /** The latency that differs least, relatively, from all others of the bucket. */
-function middle(bucket: number): number {
+export function middle(bucket: number): number {
   return bucket === 0 ? shortest : (edge(bucket) * 2) / (growth + 1);
 }
 

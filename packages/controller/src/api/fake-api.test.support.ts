@@ -90,7 +90,8 @@ export async function createFakeApi(t: Test, options: FakeApiOptions): Promise<F
     stats: { samples: 4, bytes: 50 },
     backups: { notices: () => [], view: () => ({ lastGoodAt: null, destination: null, nextAt: null }) },
     alerts: { notices: () => [] },
-    traffic: { bytes: 20 },
+    traffic: { bytes: 20, totals: { read: () => [] } },
+    allStats: parts.stats,
   });
   const dispatcher = createDispatcher({ parts, store, logger, now, observe: metrics.observeOperation });
   const dataDir = options.dataDir ?? t.testdir({});

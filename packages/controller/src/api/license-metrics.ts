@@ -1,4 +1,4 @@
-import type { LeaseState, LicenseView } from '@shoal/common';
+import { type LicenseView, leaseStates } from '@shoal/common';
 import { Gauge, type Registry } from 'prom-client';
 import type { GrowthGate } from '../license/growth-gate.js';
 import type { Leases } from '../license/leases.js';
@@ -22,13 +22,6 @@ const statuses = Object.keys({
   grace: 0,
   expired: 0,
 } satisfies Record<LicenseView['status'], 0>);
-const leaseStates = Object.keys({
-  active: 0,
-  warning: 0,
-  expired: 0,
-  degraded: 0,
-  restored: 0,
-} satisfies Record<LeaseState, 0>);
 
 /** Problems that need no attention: a newer license is in force, or the status already shows the expiry. */
 const settled: readonly string[] = ['superseded', 'expired'];

@@ -1,4 +1,40 @@
-import { Counter, Gauge, type Registry } from 'prom-client';
+import { Counter, Gauge, type Metric, Registry } from 'prom-client';
+
+/** One series. `metricName`: for the parts of a histogram. */
+export interface MetricSeries {
+  readonly labels: Readonly<Record<string, string | number>>;
+  readonly value: number;
+  readonly metricName?: string;
+}
+
+/** A metric with its series, in the shape of prom-client's `getMetricsAsJSON`. */
+export interface MetricFamily {
+  readonly name: string;
+  readonly help: string;
+  readonly type: 'counter' | 'gauge' | 'histogram';
+  readonly values: readonly MetricSeries[];
+}
+
+/**
+ * Adds a metric whose series are kept elsewhere. prom-client's own classes would check and copy each series at each
+ * scrape, and can't set a histogram's buckets.
+ */
+export function addFamily(
+  registry: Registry,
+  family: Omit<MetricFamily, 'values'>,
+  read: () => MetricFamily['values'],
+): void {
+  const metric = { ...family, get: async (): Promise<MetricFamily> => ({ ...family, values: read() }) };
+  // A registry reads only the name and `get`.
+  registry.registerMetric(metric as unknown as Metric);
+}
+
+/** These metrics in Prometheus' text format. */
+export function metricsText(families: readonly MetricFamily[]): Promise<string> {
+  const registry = new Registry();
+  for (const family of families) addFamily(registry, family, () => family.values);
+  return registry.metrics();
+}
 
 /** Adds a gauge that is read when metrics are collected. */
 export function addGauge(

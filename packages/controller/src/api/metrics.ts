@@ -18,18 +18,21 @@ import type { Store } from '../store/store.js';
 import type { Takeover } from '../takeover/takeover.js';
 import type { OpenLogStorage } from '../telemetry/log-storage.js';
 import type { OpenStatStorage } from '../telemetry/stat-storage.js';
+import type { StatStorage } from '../telemetry/storage.js';
 import type { OpenTrafficStorage } from '../telemetry/traffic/traffic-storage.js';
 import { addAlertMetrics } from './alert-metrics.js';
 import { addBackupMetrics } from './backup-metrics.js';
 import { addLicenseMetrics } from './license-metrics.js';
 import { addMaintenanceMetrics, type MaintenanceMetricsComponents } from './maintenance-metrics.js';
 import { addGauge, addTotal } from './metric-kinds.js';
+import { NodeMetrics } from './node-metrics.js';
 import { registryWithProcessMetrics } from './process-metrics.js';
 import { addTakeoverMetrics } from './takeover-metrics.js';
+import { addTrafficMetrics } from './traffic-metrics.js';
 
 export interface MetricsComponents extends MaintenanceMetricsComponents {
   readonly store: Pick<Store, 'revision'>;
-  readonly nodes: Pick<Nodes, 'views'> & { readonly offers: Pick<Nodes['offers'], 'counts'> };
+  readonly nodes: Pick<Nodes, 'view' | 'views'> & { readonly offers: Pick<Nodes['offers'], 'counts'> };
   /** Default: never on hold. */
   readonly holds?: Holds;
   readonly rollouts: Pick<Rollouts, 'statuses'>;
@@ -43,12 +46,16 @@ export interface MetricsComponents extends MaintenanceMetricsComponents {
   readonly logs: Pick<OpenLogStorage, 'counts' | 'bytes'>;
   readonly stats: Pick<OpenStatStorage, 'samples' | 'bytes'>;
   readonly alerts: Pick<Alerts, 'notices'>;
-  readonly traffic: Pick<OpenTrafficStorage, 'bytes'>;
+  readonly traffic: Pick<OpenTrafficStorage, 'bytes' | 'totals'>;
+  /** Unlike `stats`, it includes what other controllers received. */
+  readonly allStats: Pick<StatStorage, 'latest'>;
 }
 
 /** The controller's metrics, for Prometheus. docs/metrics.md lists them. */
 export interface Metrics {
   readonly registry: Registry;
+  /** The agents' metrics. They aren't in the registry. */
+  readonly nodes: NodeMetrics;
   observeOperation(observation: OperationObservation): void;
   observeHttp(method: string, route: string, status: number, seconds: number): void;
   /** Sets the function that counts open event streams. */
@@ -232,6 +239,7 @@ export function createMetrics(components: MetricsComponents): Metrics {
   );
   addMaintenanceMetrics(registry, components);
   addAlertMetrics(registry, components);
+  addTrafficMetrics(registry, components.traffic.totals);
   let streams = () => 0;
   addGauge(registry, 'shoal_event_streams', 'Open server-sent event streams.', () => streams());
   const registers = [registry];
@@ -263,6 +271,7 @@ export function createMetrics(components: MetricsComponents): Metrics {
   });
   return {
     registry,
+    nodes: new NodeMetrics(components.nodes, components.allStats),
     observeOperation({ operation, door, code, seconds: took, stream }) {
       calls.inc({ operation, door, code });
       if (!stream) callSeconds.observe({ operation, door }, took);

@@ -5,7 +5,6 @@ import { type FastifyInstance, type FastifyReply, type FastifyRequest, fastify }
 import type { ConsoleAddress } from '../access/console-address.js';
 import { firstRunLink, isFirstRunPending, offerFirstRun } from '../access/first-run.js';
 import type { Login } from '../access/login.js';
-import { hashOf, isSecretOf } from '../access/secrets.js';
 import type { Sessions } from '../access/sessions.js';
 import type { Users } from '../access/users.js';
 import type { ApiTokens } from '../api-tokens/api-tokens.js';
@@ -16,16 +15,15 @@ import type { LoginFactors } from '../second-factor/login-factors.js';
 import type { SingleSignOn } from '../sso/single-sign-on.js';
 import type { Store } from '../store/store.js';
 import type { Timeline } from '../timeline/timeline.js';
-import { type Authentication, createAuthentication, requiredActor } from './authentication.js';
+import { createAuthentication } from './authentication.js';
 import { addCliLoginRoutes } from './cli-login-routes.js';
 import { addConsoleFiles, securityHeaders } from './console-files.js';
 import { createErrorHandler } from './error-reply.js';
 import { addInvitationRoutes } from './invitation-routes.js';
 import type { Metrics } from './metrics.js';
-import { checkMetricsPermission } from './metrics-permission.js';
-import { readMetricsToken } from './metrics-token.js';
+import { addMetricsRoutes } from './metrics-routes.js';
 import { addOperationRoutes } from './operation-routes.js';
-import { addOriginChecks, bearerOf, type OriginOptions, transportHeaders } from './request-origin.js';
+import { addOriginChecks, type OriginOptions, transportHeaders } from './request-origin.js';
 import { addSessionRoutes } from './session-routes.js';
 import { addSsoRoutes } from './sso-routes.js';
 import { defaultStreamLimits, StreamLimiter, type StreamLimits } from './stream-limiter.js';
@@ -104,7 +102,8 @@ export async function createApiServer(options: ApiServerOptions): Promise<ApiSer
   });
   addCliLoginRoutes(app, { ...options, audit: options.dispatcher.audit });
   addInvitationRoutes(app, { ...options, audit: options.dispatcher.audit });
-  await addOwnRoutes(app, options, authentication);
+  app.get('/healthz', async () => ({ status: 'ok' }));
+  await addMetricsRoutes(app, { ...options, authentication, audit: options.dispatcher.audit });
   await addConsoleFiles(app, options.consoleDir);
   await app.ready();
   const pruning = setInterval(() => {
@@ -162,23 +161,6 @@ function createApp(options: ApiServerOptions): FastifyInstance {
     metrics.observeHttp(request.method, route, reply.statusCode, reply.elapsedTime / 1000);
   });
   return app;
-}
-
-async function addOwnRoutes(
-  app: FastifyInstance,
-  { dataDir, metrics, dispatcher, now }: ApiServerOptions,
-  authentication: Authentication,
-): Promise<void> {
-  const tokenHash = hashOf(await readMetricsToken(dataDir));
-  app.get('/healthz', async () => ({ status: 'ok' }));
-  app.get('/metrics', async (request, reply) => {
-    const bearer = bearerOf(request);
-    if (bearer === undefined || !isSecretOf(bearer, tokenHash)) {
-      await authentication.require(request);
-      await checkMetricsPermission(requiredActor(request), dispatcher.audit, now());
-    }
-    return reply.type(metrics.registry.contentType).send(await metrics.registry.metrics());
-  });
 }
 
 async function announceFirstRun(options: ApiServerOptions): Promise<string | undefined> {

@@ -256,6 +256,13 @@ t.test(
   },
 );
 
+t.test("a follower forwards requests for the nodes' metrics, with the address that was asked", async (t) => {
+  const { a, b } = await startFronts(t);
+  a.http.attach(({ headers, url }, response) => response.end(`http://${headers.host}${url}`));
+  for (const url of [`${b.url}/metrics/targets`, `${b.url}/metrics/nodes/web1`])
+    t.equal(await (await fetch(url)).text(), url);
+});
+
 t.test("balancers drop a leader that can't use etcd, but keep the followers that reach it", async (t) => {
   const { a, b, elect } = await startFronts(t);
   lead(a, 'a');

@@ -24,6 +24,9 @@ export interface HttpFrontComponents extends FrontComponents {
 /** Time for requests to finish when the routes are detached, ms. */
 const graceMs = 1000;
 
+/** Only the leader can answer these. */
+const leadersPaths = /^\/(api|metrics)\//;
+
 const pathOf = ({ url = '' }: IncomingMessage): string => url.split('?')[0] ?? '';
 
 /** Receives HTTP requests, and passes them to the leader's routes, here or elsewhere. */
@@ -82,7 +85,7 @@ export class HttpFront {
     const isCutOff = path === '/metrics' && this.#parts.shared?.roster.storeProblem() !== undefined;
     const routes = isCutOff ? undefined : this.#local.current;
     if (routes !== undefined) return this.#serve(routes, request, response);
-    if (own !== undefined && isRead(request) && !path.startsWith('/api/')) {
+    if (own !== undefined && isRead(request) && !leadersPaths.test(path)) {
       if (path !== '/metrics') return own.pages(request, response);
       if (isSecretOf(bearerOf(request) ?? '', hashOf(own.metricsToken))) return this.#sendMetrics(response);
     }

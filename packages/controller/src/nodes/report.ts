@@ -9,6 +9,7 @@ import type {
   ServiceStatusView,
   StepFailure__Output,
 } from '@shoal/common';
+import { leaseStates } from '@shoal/common';
 import { type SupplyInUse, supplyOf } from './supply-report.js';
 import { type TaskReport, tasksOf } from './task-report.js';
 import { type UpdateReport, updatesOf } from './update-report.js';
@@ -106,8 +107,6 @@ function gossipKeysOf({ gossipKeys }: NodeReport__Output): GossipKeyState | null
   const held = gossipKeys.held.filter((key) => fingerprint.test(key)).slice(0, maxKeys);
   return { primary: gossipKeys.primary, held };
 }
-
-const leaseStates = ['active', 'warning', 'expired', 'degraded', 'restored'] as const;
 
 function leaseOf({ lease }: NodeReport__Output): NodeLeaseView | null {
   const state = leaseStates.find((known) => known === lease?.state);

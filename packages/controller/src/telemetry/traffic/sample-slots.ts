@@ -6,7 +6,7 @@ import { slotMs } from './recent-slots.js';
 /** Divisions that nodes send. */
 const divisions: readonly Division[] = ['all', 'route', 'backend', 'client'];
 /** Longest name that is stored, characters. */
-const longestName = 200;
+export const longestName: number = 200;
 
 /**
  * The requests of a sample. Times in the future count as now, requests older than `ageMs` are dropped, and so are
@@ -25,7 +25,8 @@ function slotAt(ms: number): number {
   return Math.floor(ms / slotMs) * slotMs;
 }
 
-type SentCounts = StatSample__Output['traffic'][number]['counts'][number];
+/** The requests of one group, as a node sent them. */
+export type SentCounts = StatSample__Output['traffic'][number]['counts'][number];
 
 function rowOf(service: string, counts: SentCounts): CountRow[] {
   const { requests, errors, refused } = counts;

@@ -26,6 +26,12 @@ export interface TrafficIntakeOptions {
   readonly io?: Partial<DiskIo>;
   /** Called with each sample, once, as soon as it is durable. */
   readonly onReceived: (traffic: ReceivedTraffic) => void;
+  /** Called with each sample that arrives for the first time, as soon as it is durable. `replay` doesn't call it. */
+  readonly onNew: (node: string, sample: StatSample__Output) => void;
+}
+
+interface NewTraffic extends ReceivedTraffic {
+  readonly sample: StatSample__Output;
 }
 
 type Line = readonly [number: number, node: string, site: string, slots: readonly PeriodRows[]];
@@ -44,24 +50,27 @@ const maxSpools = 20_000;
  */
 export class TrafficIntake {
   readonly #options: TrafficIntakeOptions;
-  readonly #journal: Journal<ReceivedTraffic>;
+  readonly #journal: Journal<NewTraffic>;
   #number = 0;
 
-  private constructor(options: TrafficIntakeOptions, journal: Journal<ReceivedTraffic>) {
+  private constructor(options: TrafficIntakeOptions, journal: Journal<NewTraffic>) {
     this.#options = options;
     this.#journal = journal;
   }
 
   static async open(options: TrafficIntakeOptions): Promise<TrafficIntake> {
     await mkdir(options.dir, { recursive: true, mode: 0o700 });
-    const journal = await Journal.open<ReceivedTraffic>({
+    const journal = await Journal.open<NewTraffic>({
       dir: options.dir,
       now: options.now,
       io: { ...realDisk, ...options.io },
       segmentBytes,
       maxSpools,
       onStored: ({ records }) => {
-        for (const { item } of records) options.onReceived(item);
+        for (const { item } of records) {
+          options.onReceived(item);
+          options.onNew(item.node, item.sample);
+        }
       },
       onClosed: () => undefined,
     });
@@ -106,16 +115,12 @@ export class TrafficIntake {
     const now = this.#options.now();
     const records = samples.flatMap((sample) => {
       const slots = slotsOf(sample.traffic, now, this.#options.ageMs);
-      return slots.length === 0 ? [] : [this.#record(sample.sequence, now, { node, site, slots })];
+      return slots.length === 0 ? [] : [this.#record(sample.sequence, now, { node, site, slots, sample })];
     });
     await this.#journal.append(spoolKey(node, spoolId), records, runOf(samples));
   }
 
-  #record(
-    sequence: number,
-    at: number,
-    traffic: Omit<ReceivedTraffic, 'number'>,
-  ): JournalRecord<ReceivedTraffic> {
+  #record(sequence: number, at: number, traffic: Omit<NewTraffic, 'number'>): JournalRecord<NewTraffic> {
     this.#number += 1;
     const item = { number: this.#number, ...traffic };
     const line: Line = [item.number, item.node, item.site, item.slots];

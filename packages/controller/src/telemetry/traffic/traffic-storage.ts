@@ -16,6 +16,7 @@ import { TrafficArchive } from './traffic-archive.js';
 import { type StepCounts, TrafficGroups } from './traffic-groups.js';
 import { type ReceivedTraffic, TrafficIntake } from './traffic-intake.js';
 import { answerTraffic, placesOf, type TrafficQuestion, trafficQuestion } from './traffic-question.js';
+import { TrafficTotals } from './traffic-totals.js';
 
 export interface TrafficStorageOptions {
   readonly dir: string;
@@ -45,6 +46,8 @@ export interface TrafficInventory {
 export interface OpenTrafficStorage extends TrafficStorage {
   /** Size on disk. */
   readonly bytes: number;
+  /** Requests since it was opened, without those that another controller may have counted. */
+  readonly totals: Pick<TrafficTotals, 'read'>;
   /** Stores the requests of new samples, and resolves once they are durable. `firstNew`: see `StatStorage`. */
   append(
     node: string,
@@ -74,6 +77,7 @@ const readMs = 250;
 const resentShare = 0.1;
 
 class FileTrafficStorage implements OpenTrafficStorage {
+  readonly totals: TrafficTotals;
   readonly #options: TrafficStorageOptions;
   readonly #intake: TrafficIntake;
   readonly #cluster: TrafficArchive;
@@ -95,7 +99,9 @@ class FileTrafficStorage implements OpenTrafficStorage {
       readonly resent: ResentTraffic;
     },
     last: LastSamples,
+    totals: TrafficTotals,
   ) {
+    this.totals = totals;
     this.#options = options;
     this.#intake = intake;
     this.#cluster = archives.cluster;
@@ -255,6 +261,7 @@ function halfOf({ ageMs, bytes }: Retention): Retention {
 export async function openTrafficStorage(options: TrafficStorageOptions): Promise<OpenTrafficStorage> {
   const { dir, now } = options;
   const last = new LastSamples();
+  const totals = new TrafficTotals({ now, isNode: (node) => options.siteOf(node) !== undefined });
   const archives: { cluster?: TrafficArchive; nodes?: TrafficArchive } = {};
   const receive = (traffic: ReceivedTraffic): void => {
     const { number, node, slots } = traffic;
@@ -271,6 +278,7 @@ export async function openTrafficStorage(options: TrafficStorageOptions): Promis
     ageMs,
     dir: join(dir, 'received'),
     onReceived: receive,
+    onNew: (node, sample) => totals.add(node, sample.traffic),
   });
   const shared = {
     ...options,
@@ -288,5 +296,5 @@ export async function openTrafficStorage(options: TrafficStorageOptions): Promis
   await intake.replay(Math.max(cluster.storedUpto, nodes.storedUpto));
   const retention = { ageMs, bytes: options.retention.bytes * resentShare };
   const resent = await ResentTraffic.open({ ...options, dir: join(dir, 'resent'), retention });
-  return new FileTrafficStorage(options, intake, { cluster, nodes, resent }, last);
+  return new FileTrafficStorage(options, intake, { cluster, nodes, resent }, last, totals);
 }
