@@ -21,6 +21,7 @@ scrape_configs:
     http_sd_configs:
       - url: http://127.0.0.1:9897/metrics/targets
         authorization:
+          type: Bearer # Prometheus 2.42 has no default here.
           credentials_file: /etc/prometheus/shoal-metrics-token
 
   # Or scrape the agents directly. That adds spool and gossip metrics, and works while the controller is down. They have
