@@ -88,9 +88,9 @@ export async function stageController({ directory, version, built }) {
   unit('shoal-upgrade.socket');
   unit('shoal-upgrade@.service');
   put('etc/shoal/controller.yaml', readFileSync(join(root, 'deploy/config/controller.yaml')), 0o640);
-  cpSync(join(root, 'deploy/prometheus'), join(tree, 'usr/share/doc/shoal-controller/examples/prometheus'), {
-    recursive: true,
-  });
+  const examples = join(tree, 'usr/share/doc/shoal-controller/examples');
+  for (const name of ['prometheus', 'grafana'])
+    cpSync(join(root, 'deploy', name), join(examples, name), { recursive: true });
   put('usr/share/doc/shoal-controller/copyright', notices([...new Set(inside), ...native]));
   return { name: 'shoal-controller', tree };
 }
