@@ -36,7 +36,7 @@ const layers = {
     ['peers'],
     ['etcd'],
     ['roster'],
-    ['store'],
+    ['store', 'syslog'],
     ['config'],
   ],
   agent: [

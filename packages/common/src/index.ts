@@ -160,6 +160,7 @@ export * from './text/decode-text.js';
 export * from './text/json-object.js';
 export * from './text/plain-text.js';
 export * from './text/read-text.js';
+export * from './time/backoff.js';
 export * from './time/long-timer.js';
 export * from './time/time-left.js';
 export * from './time/utc-time.js';

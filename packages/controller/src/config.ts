@@ -18,7 +18,7 @@ import {
   alertsSchema,
   readAlertSettings,
 } from './config/alert-settings.js';
-import { type AuditSettings, auditSchema, syslogTarget } from './config/audit-settings.js';
+import { type AuditSettings, auditSchema } from './config/audit-settings.js';
 import {
   type BackupFile,
   type BackupSettings,
@@ -29,6 +29,7 @@ import {
 import { type HttpSettings, publicHttpProperties, readHttpSettings } from './config/http-settings.js';
 import { readSsoSettings, type SsoFile, type SsoSettings, ssoSchema } from './config/sso-settings.js';
 import { checkEtcdSettings, type StoreSettings, storeSchema } from './config/store-settings.js';
+import { syslogTarget } from './config/syslog-settings.js';
 
 /** How much is kept. Older data is deleted, and the oldest if the total is too large. */
 export interface RetentionConfig {
@@ -302,7 +303,7 @@ export async function readControllerSettings(
  */
 export async function readControllerConfig(sources: ControllerConfigSources): Promise<ControllerConfig> {
   const read = await readLayers(sources);
-  if (read.audit?.syslog !== undefined) syslogTarget(read.audit.syslog);
+  if (read.audit?.syslog !== undefined) syslogTarget(read.audit.syslog, 'audit.syslog');
   if (read.store?.etcd !== undefined) checkEtcdSettings(read.store.etcd);
   const { leaseTtl, certificateTtl, retention: kept, alerts, sso, acme, ...rest } = read;
   return {

@@ -9,7 +9,7 @@ import {
   type OperationInput,
   ShoalError,
 } from '@shoal/common';
-import type { SyslogSettings } from '../config/audit-settings.js';
+import type { SyslogSettings } from '../config/syslog-settings.js';
 import type { RetentionConfig } from '../config.js';
 import { SerialQueue } from '../store/serial-queue.js';
 import type { Actor } from './actor.js';

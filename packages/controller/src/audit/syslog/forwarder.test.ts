@@ -7,7 +7,7 @@ import { type AuditEntry, CertificateAuthority } from '@shoal/common';
 import { ownNetwork } from '@shoal/common/testing/own-network';
 import { until } from '@shoal/common/testing/until';
 import t, { type Test } from 'tap';
-import type { SyslogSettings } from '../../config/audit-settings.js';
+import type { SyslogSettings } from '../../config/syslog-settings.js';
 import { auditWrite } from '../audit.js';
 import { change, openLog, refusal, type TestLog } from '../chain.test.support.js';
 

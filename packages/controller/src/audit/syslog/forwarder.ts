@@ -1,13 +1,13 @@
 import { hostname } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
 import { type AuditStatus, ignoreDiskFull, type Logger, messageOf, plainText } from '@shoal/common';
-import type { SyslogSettings } from '../../config/audit-settings.js';
+import type { SyslogSettings } from '../../config/syslog-settings.js';
 import { getJson, updateJson } from '../../store/json.js';
 import { keys } from '../../store/keys.js';
+import { sendToSyslog } from '../../syslog/transport.js';
 import type { Chain } from '../chain.js';
 import { auditPrefix, decodeEntry, keyOf, sequenceOf, viewOf } from '../entries.js';
 import { syslogMessage } from './message.js';
-import { sendToSyslog } from './transport.js';
 
 const batchSize = 500;
 const pollMs = 500;

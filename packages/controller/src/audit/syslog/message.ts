@@ -1,5 +1,5 @@
 import { type AuditEntry, unicodeEscape } from '@shoal/common';
-import { facilities } from '../../config/audit-settings.js';
+import { formatSyslog } from '../../syslog/format.js';
 
 const severities = { refused: 4, failed: 4, ok: 5, started: 6 };
 /** With the header, this fits the 8 KiB that rsyslog accepts by default. */
@@ -10,17 +10,21 @@ function asciiJson(entry: AuditEntry): string {
   return JSON.stringify(entry).replace(/[^ -~]/g, unicodeEscape);
 }
 
-const headerField = (text: string, most: number): string =>
-  text.replace(/[^!-~]/g, '_').slice(0, most) || '-';
-
 /** An entry as an RFC 5424 message. Its MSGID is the operation, and its text is the entry as JSON. */
 export function syslogMessage(entry: AuditEntry, host: string, facility: string = 'audit'): string {
-  const priority = (facilities[facility] ?? 0) * 8 + severities[entry.result];
   let json = asciiJson(entry);
   if (json.length > longestJson) {
     const input = { truncated: JSON.stringify(entry.input ?? null).slice(0, 300) };
     json = asciiJson({ ...entry, input, outcome: entry.outcome.slice(0, 300) });
   }
-  const time = new Date(entry.at).toISOString();
-  return `<${priority}>1 ${time} ${headerField(host, 255)} shoal - ${headerField(entry.operation, 32)} - ${json}`;
+  const severity = severities[entry.result];
+  return formatSyslog({
+    facility,
+    severity,
+    at: entry.at,
+    host,
+    app: 'shoal',
+    id: entry.operation,
+    text: json,
+  });
 }

@@ -4,8 +4,9 @@ import { once } from 'node:events';
 import { connect, isIP, type Socket } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { connect as connectTls } from 'node:tls';
-import { type Address, readTextFile, ShoalError } from '@shoal/common';
-import { type SyslogSettings, syslogTarget } from '../../config/audit-settings.js';
+import type { Address } from '@shoal/common';
+import { type SyslogSettings, syslogTarget } from '../config/syslog-settings.js';
+import { readTlsFiles } from '../config/tls-files.js';
 
 /** How long a server gets to refuse what was sent. */
 const refusalMs = 200;
@@ -51,7 +52,7 @@ async function sendStream(
   socket.on('error', () => undefined).resume();
   try {
     await once(socket, ready, { signal });
-    socket.write(messages.map((message) => `${message.length} ${message}`).join(''));
+    socket.write(messages.map((message) => `${Buffer.byteLength(message)} ${message}`).join(''));
     const ended = once(socket, 'end', { signal });
     if (await Promise.race([ended, delay(refusalMs, false)]))
       throw new Error('The server closed the connection');
@@ -62,14 +63,7 @@ async function sendStream(
   }
 }
 
-/** With an empty text as the CA, Node.js would trust the public CAs. */
-async function readPem(file: string): Promise<string> {
-  const text = await readTextFile(file);
-  if (text.includes('-----BEGIN ')) return text.replace(/\r\n?/g, '\n');
-  throw new ShoalError('syslog-settings-invalid', `${file} contains no certificate or key in PEM format`);
-}
-
-/** Sends ASCII messages, and rejects if they may not have arrived. Certificates are read each time. */
+/** Sends messages, and rejects if they may not have arrived. Certificates are read each time. */
 export async function sendToSyslog(
   settings: SyslogSettings,
   messages: readonly string[],
@@ -78,10 +72,7 @@ export async function sendToSyslog(
   const { protocol, ...address } = syslogTarget(settings);
   if (protocol === 'udp') return sendDatagrams(address, messages, signal);
   if (protocol === 'tcp') return sendStream(connect(address), 'connect', messages, signal);
-  const files = [settings.caFile, settings.certificateFile, settings.keyFile];
-  const [ca, cert, key] = await Promise.all(
-    files.map((file) => (file === undefined ? undefined : readPem(file))),
-  );
+  const tls = await readTlsFiles(settings);
   const name = isIP(address.host) === 0 ? { servername: address.host } : {};
-  return sendStream(connectTls({ ...address, ...name, ca, cert, key }), 'secureConnect', messages, signal);
+  return sendStream(connectTls({ ...address, ...name, ...tls }), 'secureConnect', messages, signal);
 }
