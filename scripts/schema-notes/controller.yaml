@@ -164,3 +164,39 @@ alerts.receivers[].smtp:
 alerts.receivers[].from: "Sender of e-mails. Default: the address in email."
 alerts.receivers[].user: Login at the mail server.
 alerts.receivers[].passwordFile: File with the password for the mail server. It is only sent encrypted.
+export: Other systems that get logs or metrics.
+export[].name: Identifies the destination in notices and metrics. A new name starts with new data.
+export[].otlp:
+  {
+    description: "Address of an OTLP/HTTP receiver, without /v1/logs.",
+    examples: ["https://otel.example.com:4318"],
+  }
+export[].remoteWrite:
+  {
+    description: Address for Prometheus remote write.,
+    examples: ["https://prometheus.example.com/api/v1/write"],
+  }
+export[].elasticsearch:
+  { description: Address of Elasticsearch or OpenSearch., examples: ["https://search.example.com:9200"] }
+export[].syslog:
+  {
+    description: "Protocol, host and port. Default port: 514, or 6514 for TLS.",
+    examples: ["tls://logs.example.com"],
+  }
+export[].send: "What is sent. Default: all that the protocol can carry."
+export[].services: Only the logs of these services.
+export[].sources: Only the logs from these sources, such as access.
+export[].interval: "Time between two samples of the metrics; at least 1s. Default: 30s."
+export[].spool: "Disk for metrics that weren't sent yet; at least 1MiB. Default: 256MiB."
+export[].labels: Labels for all metrics.
+export[].index: "Index or data stream. Default: logs-shoal-default."
+export[].facility: "Facility of the messages. Default: local0."
+export[].headers: HTTP headers that aren't secret.
+export[].headerFiles: Files with the values of secret HTTP headers.
+export[].tokenFile: File with a bearer token.
+export[].apiKeyFile: File with an encoded API key of Elasticsearch.
+export[].user: User for basic authentication.
+export[].passwordFile: File with that user's password.
+export[].caFile: "File with the CA of the server's certificate. Default: the public CAs."
+export[].certificateFile: File with a client certificate, if the server requires one.
+export[].keyFile: File with the client certificate's key.

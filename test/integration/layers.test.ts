@@ -21,7 +21,7 @@ const layers = {
     ['access'],
     ['scopes'],
     ['upgrade', 'packages', 'acme'],
-    ['backup'],
+    ['backup', 'export'],
     ['alerts', 'timeline'],
     ['system-update'],
     ['maintenance', 'key-rotation'],

@@ -26,7 +26,14 @@ import {
   backupSchema,
   readBackupSettings,
 } from './config/backup-settings.js';
+import {
+  type ExportFile,
+  type ExportSettings,
+  exportSchema,
+  readExportSettings,
+} from './config/export-settings.js';
 import { type HttpSettings, publicHttpProperties, readHttpSettings } from './config/http-settings.js';
+import { parseSize, sizeSchema } from './config/size.js';
 import { readSsoSettings, type SsoFile, type SsoSettings, ssoSchema } from './config/sso-settings.js';
 import { checkEtcdSettings, type StoreSettings, storeSchema } from './config/store-settings.js';
 import { syslogTarget } from './config/syslog-settings.js';
@@ -86,6 +93,7 @@ export interface ControllerConfig {
   readonly acme?: AcmeSettings;
   readonly alerts: AlertSettings;
   readonly backup: BackupSettings;
+  readonly export?: readonly ExportSettings[];
 }
 
 interface RetentionFile {
@@ -96,7 +104,7 @@ interface RetentionFile {
 interface ConfigFile
   extends Omit<
     ControllerConfig,
-    'retention' | 'leaseTtlMs' | 'certificateTtlMs' | 'sso' | 'acme' | 'alerts' | 'backup'
+    'retention' | 'leaseTtlMs' | 'certificateTtlMs' | 'sso' | 'acme' | 'alerts' | 'backup' | 'export'
   > {
   readonly retention: {
     readonly logs: RetentionFile;
@@ -111,6 +119,7 @@ interface ConfigFile
   readonly acme?: AcmeFile;
   readonly alerts: AlertsFile;
   readonly backup: BackupFile;
+  readonly export?: readonly ExportFile[];
 }
 
 /** The keys of `controller.yaml`, for callers that start a controller in their own process. */
@@ -119,18 +128,12 @@ export type ControllerSettings = { readonly [K in keyof ConfigFile]?: Partial<Co
 const text = { type: 'string', minLength: 1 };
 const address = { ...text, pattern: addressPattern, expected: addressExpected };
 const duration = { ...text, pattern: durationPattern, expected: durationExpected };
-const size = {
-  type: ['string', 'integer'],
-  pattern: '^[0-9]+ ?([KMG]iB)?$',
-  minimum: 1,
-  expected: 'a size such as 64MiB or 1GiB, or a number of bytes',
-};
 
 function section(properties: Record<string, unknown>): unknown {
   return { type: 'object', additionalProperties: false, properties };
 }
 
-const retention = section({ age: duration, bytes: size });
+const retention = section({ age: duration, bytes: sizeSchema });
 const eventRetention = section({
   age: duration,
   count: { type: 'integer', minimum: 1000, maximum: 1_000_000 },
@@ -187,6 +190,7 @@ export const controllerConfigSchema: JsonSchema = {
     acme: acmeSchema,
     alerts: alertsSchema,
     backup: backupSchema,
+    export: exportSchema,
   },
 };
 
@@ -246,14 +250,6 @@ function flatten(settings: object, prefix = ''): Record<string, unknown> {
   return flat;
 }
 
-const units: Readonly<Record<string, number>> = { '': 1, KiB: 1024, MiB: 1024 ** 2, GiB: 1024 ** 3 };
-
-function parseSize(value: string | number): number {
-  if (typeof value === 'number') return value;
-  const [, digits = '0', unit = ''] = /^([0-9]+) ?([KMG]iB)?$/.exec(value) ?? [];
-  return Number(digits) * (units[unit] ?? 1);
-}
-
 function retentionOf(path: string, { age, bytes }: RetentionFile): RetentionConfig {
   const parsed = { ageMs: parseDuration(age), bytes: parseSize(bytes) };
   if (parsed.bytes < smallestRetention) {
@@ -305,7 +301,7 @@ export async function readControllerConfig(sources: ControllerConfigSources): Pr
   const read = await readLayers(sources);
   if (read.audit?.syslog !== undefined) syslogTarget(read.audit.syslog, 'audit.syslog');
   if (read.store?.etcd !== undefined) checkEtcdSettings(read.store.etcd);
-  const { leaseTtl, certificateTtl, retention: kept, alerts, sso, acme, ...rest } = read;
+  const { leaseTtl, certificateTtl, retention: kept, alerts, sso, acme, export: exported, ...rest } = read;
   return {
     ...rest,
     http: readHttpSettings(read.http),
@@ -322,5 +318,6 @@ export async function readControllerConfig(sources: ControllerConfigSources): Pr
     ...(acme && { acme: readAcmeSettings(acme) }),
     alerts: readAlertSettings(alerts),
     backup: readBackupSettings(read.backup),
+    ...(exported && { export: readExportSettings(exported) }),
   };
 }

@@ -5,6 +5,7 @@ import { type ClusterIdentity, openClusterIdentity } from './cluster/cluster-ide
 import { hostsOf, ServerCertificate } from './cluster/server-certificate.js';
 import type { ControllerConfig } from './config.js';
 import type { ControllerOptions } from './controller-options.js';
+import { type Exports, openExports } from './export/exports.js';
 import { type History, openHistory } from './history/history.js';
 import { openServers, type Servers } from './open-servers.js';
 import type { Roster } from './roster/roster.js';
@@ -36,6 +37,7 @@ export interface StoredCluster {
 export interface Foundation extends Setup, StoredCluster {
   readonly servers: Servers;
   readonly history: History;
+  readonly exports: Exports;
   /** Finds a node's site. It is set once the state is open. */
   readonly sites: { of: (node: string) => string | undefined };
 }
@@ -85,5 +87,6 @@ export async function openFoundation(base: Setup & StoredCluster, stops: Parts):
   const others = roster &&
     peers && { peers, list: () => roster.members().filter(({ name }) => name !== roster.self.name) };
   const history = await openHistory({ ...base, others, siteOf: (node) => sites.of(node) }, stops);
-  return { ...base, servers, history, sites };
+  const exports = await openExports({ ...base, logs: history.own.logs }, stops);
+  return { ...base, servers, history, exports, sites };
 }

@@ -18,6 +18,7 @@ import { addAccessMetrics } from './api/access-metrics.js';
 import { addAuditMetrics } from './api/audit-metrics.js';
 import { addCertificateMetrics } from './api/certificate-metrics.js';
 import { addControllersMetrics } from './api/controllers-metrics.js';
+import { addExportMetrics } from './api/export-metrics.js';
 import { addHostMetrics } from './api/host-metrics.js';
 import { createMetrics, type Metrics } from './api/metrics.js';
 import { AuditKeeper } from './audit/audit-keeper.js';
@@ -233,6 +234,7 @@ export async function openCore(foundation: Foundation, leadership: Leadership, s
     backups,
     hosts,
     auditKeeper,
+    exports: foundation.exports,
     upgrades,
     takeover,
     cluster,
@@ -301,6 +303,9 @@ export async function openCore(foundation: Foundation, leadership: Leadership, s
   addCertificateMetrics(metrics.registry, certificates, now);
   addHostMetrics(metrics.registry, hosts);
   addAccessMetrics(metrics.registry, access.accessNotices);
+  addExportMetrics(metrics.registry, foundation.exports);
+  const exported = async () => [...(await metrics.registry.getMetricsAsJSON()), ...metrics.nodes.all()];
+  stops.add('export of metrics', foundation.exports.useMetrics(exported));
   const dispatcher = createDispatcher({
     holds: state.holds,
     parts,

@@ -1,4 +1,5 @@
 import { addControllersMetrics } from './api/controllers-metrics.js';
+import { addExportMetrics } from './api/export-metrics.js';
 import { registryWithProcessMetrics } from './api/process-metrics.js';
 import type { Foundation } from './foundation.js';
 import { createFollowerLink } from './link/follower-link.js';
@@ -9,6 +10,8 @@ export function serveAsFollower(foundation: Foundation, shared: SharedController
   const { follower } = foundation.servers;
   const registry = registryWithProcessMetrics();
   addControllersMetrics(registry, shared);
+  addExportMetrics(registry, foundation.exports);
+  foundation.exports.useMetrics(() => registry.getMetricsAsJSON());
   follower.metrics = registry;
   follower.link = createFollowerLink(foundation);
   follower.list = () => listControllers(shared);

@@ -56,7 +56,7 @@ export async function stageData(
 
 /** Makes staged data also replace the logs and metrics, because they are another cluster's. */
 export async function stageEmptyHistory(directory: string): Promise<void> {
-  for (const name of ['logs', 'stats', 'traffic', 'history'])
+  for (const name of ['logs', 'stats', 'traffic', 'history', 'export'])
     await mkdir(join(directory, name), { mode: 0o700 });
 }
 

@@ -69,7 +69,8 @@ export interface AlertsFile
 const duration = { type: 'string', pattern: durationPattern, expected: durationExpected };
 const share = { type: 'number', exclusiveMinimum: 0, maximum: 1 };
 const path = { type: 'string', pattern: '^/', expected: 'an absolute path' };
-const url = {
+/** JSON Schema of an address for HTTP requests. */
+export const httpUrlSchema: JsonSchema = {
   type: 'string',
   pattern: '^https?://[^\\s/@?#]+([/?][^\\s#]*)?$',
   expected: 'an address that starts with https:// or http:// and has no user or password',
@@ -85,9 +86,9 @@ const receiver = {
   additionalProperties: false,
   properties: {
     // Addresses of chats are secret, so errors don't show them.
-    webhook: { ...url, writeOnly: true },
+    webhook: { ...httpUrlSchema, writeOnly: true },
     webhookFile: path,
-    alertmanager: url,
+    alertmanager: httpUrlSchema,
     tokenFile: path,
     email: mailbox,
     smtp: { type: 'string', pattern: addressPattern, expected: addressExpected },
@@ -119,7 +120,7 @@ export const alertsSchema: JsonSchema = {
     latencyFloor: duration,
     diskUsed: share,
     memoryUsed: share,
-    console: url,
+    console: httpUrlSchema,
     receivers: { type: 'array', maxItems: 50, items: receiver },
   },
 };
@@ -176,7 +177,7 @@ function receiverOf(file: ReceiverFile, where: string): ReceiverSettings {
 }
 
 /** The pattern accepts some addresses that can't exist, such as `https://a:99999`. */
-function checkUrl(key: string, url: string): string {
+export function checkUrl(key: string, url: string): string {
   if (URL.canParse(url)) return url;
   throw new ShoalError('config-invalid', `${key}: the address is invalid`);
 }

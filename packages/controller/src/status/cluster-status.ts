@@ -10,6 +10,7 @@ import {
 import type { Alerts } from '../alerts/alerts.js';
 import type { AuditKeeper } from '../audit/audit-keeper.js';
 import type { Backups } from '../backup/backups.js';
+import type { Exports } from '../export/exports.js';
 import type { GossipKeys } from '../gossip-keys/gossip-keys.js';
 import type { LicenseKeeper } from '../license/license-keeper.js';
 import { type RefusedRequests, refusedNotices, refusedRequests } from '../license/refused-requests.js';
@@ -52,6 +53,7 @@ export interface StatusComponents {
   readonly upgrades: Pick<Upgrades, 'notices'>;
   readonly accessNotices: () => Promise<readonly Notice[]>;
   readonly auditKeeper: Pick<AuditKeeper, 'notices'>;
+  readonly exports: Pick<Exports, 'notices'>;
   readonly vault: Pick<Vault, 'problem'>;
   readonly stats: Pick<StatStorage, 'query' | 'latest'>;
   readonly alerts: Pick<Alerts, 'notices'>;
@@ -126,6 +128,7 @@ export class ClusterStatus {
       ...drainNotices(views),
       ...access,
       ...this.#parts.backups.notices(),
+      ...this.#parts.exports.notices(),
       ...rotationNotices(gossipKeys.view(), at),
       ...(vault.problem === undefined ? [] : [vaultNotice(vault.problem)]),
     ];
@@ -149,6 +152,8 @@ function within(parts: StatusComponents, reach: Reach): StatusComponents {
     // The others quote the host that failed.
     maintenance: { notices: () => parts.maintenance.notices().filter(({ severity }) => severity === 'info') },
     backups: { view: () => parts.backups.view(), notices: () => [] },
+    // A destination's error can quote log lines of any node.
+    exports: { notices: () => [] },
   };
 }
 

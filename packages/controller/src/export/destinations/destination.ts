@@ -1,0 +1,22 @@
+/** What became of the items of one request. Those that are neither dropped nor retried were accepted. */
+export interface Outcome<T> {
+  /** How many were rejected permanently. */
+  readonly dropped?: number;
+  /** Those to send again. */
+  readonly retry?: readonly T[];
+  /** How long the server asked to wait, ms. */
+  readonly retryAfterMs?: number;
+  /** The request was too large, and nothing was accepted. */
+  readonly isTooLarge?: boolean;
+  /** Why items weren't accepted. Contains no secrets. */
+  readonly reason?: string;
+}
+
+/** Sends items in one request. If it rejects, all are sent again. */
+export type Destination<T> = (items: readonly T[], signal: AbortSignal) => Promise<Outcome<T>>;
+
+/** Who exports. */
+export interface Origin {
+  readonly cluster: { readonly id: string; readonly name: string };
+  readonly controller: string;
+}
