@@ -253,6 +253,20 @@ groups:
           summary: "Audit entries of {{ $labels.instance }} are waiting for syslog"
           description: "Run shoal status to see why."
 
+      - alert: ShoalExportBehind
+        expr: shoal_export_backlog_seconds > 900
+        labels: { severity: warning }
+        annotations:
+          summary: "The export of {{ $labels.data }} from {{ $labels.instance }} to {{ $labels.destination }} is behind"
+          description: "Run shoal status, or read that controller's log, to see why."
+
+      - alert: ShoalExportLosesData
+        expr: increase(shoal_export_dropped_total[15m]) + increase(shoal_export_gaps_total[15m]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "Some {{ $labels.data }} from {{ $labels.instance }} didn't reach {{ $labels.destination }}"
+          description: "Run shoal status, or read that controller's log, to see why."
+
       - alert: ShoalBackupFailing
         expr: shoal_backup_failing == 1
         for: 30m

@@ -258,6 +258,26 @@ tests:
             value: 1
       - { expr: ALERTS, eval_time: 40m, exp_samples: [] }
 
+  - name: an export that is behind, and then loses data
+    interval: 1m
+    input_series:
+      - { series: shoal_export_backlog_seconds, values: "0+60x20 0x40" }
+      - { series: shoal_export_dropped_total, values: "0x60" }
+      - { series: shoal_export_gaps_total, values: "0x20 1x40" }
+    promql_expr_test:
+      - { expr: ALERTS, eval_time: 10m, exp_samples: [] }
+      - expr: ALERTS
+        eval_time: 18m
+        exp_samples:
+          - labels: 'ALERTS{alertname="ShoalExportBehind",alertstate="firing",severity="warning"}'
+            value: 1
+      - expr: ALERTS
+        eval_time: 25m
+        exp_samples:
+          - labels: 'ALERTS{alertname="ShoalExportLosesData",alertstate="firing",severity="warning"}'
+            value: 1
+      - { expr: ALERTS, eval_time: 50m, exp_samples: [] }
+
   - name: a damaged audit log, then a syslog outage
     interval: 1m
     input_series:
