@@ -26,6 +26,8 @@ const needed = [
   'nginx',
   'libnginx-mod-stream',
   'socat',
+  'prometheus',
+  'victoria-metrics',
 ];
 /** Seconds that one test file may take: SHOAL_LAB_TIMEOUT, for those that can be made longer. */
 const timeout = Number(process.env.SHOAL_LAB_TIMEOUT ?? 900);
@@ -63,6 +65,9 @@ async function runLab() {
   mkdirSync(join(output, '..'), { recursive: true });
   rmSync(output, { force: true });
   const files = partOf(chosen(process.argv.slice(2)), process.env.SHOAL_LAB_PART);
+  // Compiled before the tests begin, whose time is limited.
+  if (files.some((file) => file.includes('operate-export')))
+    step('node', 'scripts/otel-collector.mjs', '--install');
   const tap = ['run', `--jobs=${jobs}`, `--timeout=${timeout}`, `--output-file=${output}`, ...files];
   const { status } = spawnSync(join(root, 'node_modules/.bin/tap'), tap, { cwd: root, stdio: 'inherit' });
   const { sweepDeadRuns } = await lab('run-record.js');

@@ -1,0 +1,21 @@
+// A small OpenTelemetry Collector for tests: `node scripts/otel-collector.mjs [--install]`. Compiles it from
+// test/interop/otel-collector if it is missing, and prints its path. It needs Go 1.25.
+// With --install, Debian's Go is installed where there is none.
+import { join } from 'node:path';
+import { compileGo, goRelease } from './go-program.mjs';
+
+const root = join(import.meta.dirname, '..');
+
+try {
+  goRelease({ install: process.argv.includes('--install'), oldest: 25 });
+  const path = compileGo({
+    sources: join(root, 'test/interop/otel-collector'),
+    output: join(root, 'out/otel-collector/otel-collector'),
+    what: 'the OpenTelemetry Collector',
+    args: ['-ldflags', '-s -w'],
+  });
+  console.log(path);
+} catch (error) {
+  console.error(error.message);
+  process.exitCode = 1;
+}
