@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { t } from 'tap';
 import { logRecords } from './bundle.js';
-import { redactorFor, withoutSecrets } from './secrets.js';
+import { redactorFor, secretFiles, withoutSecrets } from './secrets.js';
 
 t.test('secrets are removed from settings and logs, and the rest stays', async (t) => {
   const directory = t.testdir({ s3: 'planted/s3+key\n', chat: 'https://planted.example.com\n' });
@@ -28,4 +28,10 @@ t.test('secrets are removed from settings and logs, and the rest stays', async (
     {},
     /@db:5432.*expected a mapping/s,
   ]);
+});
+
+t.test('HTTP headers count as secrets, whatever their names', async (t) => {
+  const config = { export: [{ headers: { 'x-team': 'abcdef123' }, headerFiles: { 'x-auth': '/nowhere' } }] };
+  t.same(secretFiles(config), ['/nowhere']);
+  t.notMatch(withoutSecrets({ config, log: 'sent abcdef123' }, await redactorFor(config)), 'abcdef123');
 });

@@ -1,8 +1,8 @@
 import { createRedactor, isSecretName, type NamedValue, type Redactor, readTextFile } from '@shoal/common';
 
 const hidden = '[redacted]';
-/** Besides secrets: fields with the content of managed files, or the output of their programs. */
-const otherHiddenFields = new Set(['accessKeyId', 'difference', 'output']);
+/** Besides secrets: fields with the content of managed files, the output of their programs, or HTTP headers. */
+const otherHiddenFields = new Set(['accessKeyId', 'difference', 'headers', 'output']);
 /** Shorter values would also match ordinary words. */
 const shortestSecret = 6;
 
@@ -25,7 +25,9 @@ function isHidden(name: string): boolean {
 function textsIn(value: unknown, name = ''): NamedValue[] {
   if (typeof value === 'string') return [{ name, value }];
   if (typeof value !== 'object' || value === null) return [];
-  return Object.entries(value).flatMap(([key, inner]) => textsIn(inner, key));
+  // Headers can have any name.
+  const ownName = name === 'headers' ? name : name === 'headerFiles' ? 'secretFile' : undefined;
+  return Object.entries(value).flatMap(([key, inner]) => textsIn(inner, ownName ?? key));
 }
 
 /** The files with secrets that a configuration names: `tokenFile`, `passwordFile` and so on. */

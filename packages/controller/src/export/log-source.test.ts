@@ -165,3 +165,18 @@ t.test('lines are sent while the positions cannot be saved', { skip: !full && 'n
   t.same(texts(await drain(source)), ['a line 1']);
   t.same(await drain(source), []);
 });
+
+t.test('retention is reported if it deletes lines that arrived while a batch was sent', async (t) => {
+  const { logs, gaps, open, pass, drain } = await setUp(t, { retention: { ageMs: 1e6, bytes: 1e9 } });
+  const source = await open();
+  await logs.append('a', 's', logRecords(1, 1));
+  await pass(source);
+  const batch = await source.take();
+  await logs.append('a', 's', logRecords(2, 2));
+  await pass(source, 2e6);
+  await logs.retain();
+  await logs.append('a', 's', logRecords(3, 3));
+  await pass(source);
+  await batch?.done();
+  t.same([texts(await drain(source)), gaps.length], [['a line 3'], 1]);
+});

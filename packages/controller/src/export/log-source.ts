@@ -103,7 +103,11 @@ export class LogSource implements Source<LogLine> {
     }
     if (reached.size === 0) return undefined;
     const done = (): void => {
-      for (const [node, position] of reached) this.#move(node, position);
+      for (const [node, position] of reached) {
+        // More lines may have arrived while the batch was sent.
+        const isLast = position.isLast && !isBefore(position, this.#latest.ends.get(node) ?? beginning);
+        this.#move(node, { ...position, isLast });
+      }
     };
     return { items, done };
   }

@@ -200,3 +200,16 @@ t.test(
     t.match(gaps[0], "couldn't be written");
   },
 );
+
+t.test('a server that is too slow for a batch gets smaller ones', async (t) => {
+  const clock = { now: 0 };
+  const source = oneBatch(4000);
+  const slow: Destination<number> = async ({ length }) => {
+    clock.now += 15_000;
+    if (length > 600) throw new Error('no answer');
+    return {};
+  };
+  const sender = send(t, source, slow, clock);
+  await until('the batch is sent', () => source.isDone);
+  t.match(sender.state, { sent: 4000, dropped: 0 });
+});

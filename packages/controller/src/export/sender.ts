@@ -38,6 +38,7 @@ export interface Gaps {
 
 const mostItems = 5000;
 const stepMs = 1000;
+const slowMs = 10_000;
 /** How long a request in progress can delay the stop, ms. If it is cut off, its items are sent again later. */
 const graceMs = 2000;
 /** Repeated drops are logged at most this often, ms. */
@@ -50,7 +51,7 @@ export class Sender<T> {
   readonly #cutOff = new AbortController();
   readonly #backoff = new Backoff();
   #running: Promise<void> | undefined;
-  /** Most items of a request. It is halved when one is too large, and grows slowly. */
+  /** Most items of a request. It is halved when one is too large or times out, and grows slowly. */
   #limit = mostItems;
   #sent = 0;
   #dropped = 0;
@@ -125,9 +126,12 @@ export class Sender<T> {
   }
 
   async #send(items: readonly T[]): Promise<Outcome<T>> {
+    const startedAt = this.#parts.now();
     try {
       return await this.#parts.destination(items, this.#cutOff.signal);
     } catch (thrown) {
+      // A slow server may need less at once.
+      if (this.#parts.now() - startedAt >= slowMs) this.#limit = Math.ceil(items.length / 2);
       // Node.js reports one error for each address of a host.
       return {
         retry: items,

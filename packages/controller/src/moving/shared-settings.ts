@@ -16,7 +16,9 @@ export function sharedSettings(settings: Settings): Settings {
 /** The files and folders that settings name. */
 export function pathsIn(value: unknown, setting = ''): { readonly setting: string; readonly path: string }[] {
   if (typeof value === 'string')
-    return /File$|^(license|blueprints|backup\.folder)$/.test(setting) ? [{ setting, path: value }] : [];
+    return /File$|\.headerFiles\.|^(license|blueprints|backup\.folder)$/.test(setting)
+      ? [{ setting, path: value }]
+      : [];
   if (Array.isArray(value)) return value.flatMap((item) => pathsIn(item, setting));
   return Object.entries(value ?? {}).flatMap(([key, item]) =>
     pathsIn(item, setting === '' ? key : `${setting}.${key}`),

@@ -61,6 +61,11 @@ t.test('each protocol has its own permanent errors', async (t) => {
   );
 });
 
+t.test('samples that are too old for Prometheus are dropped, although it answers 500', async (t) => {
+  const { url } = await startServer(t, (response) => response.writeHead(500).end('too old sample'));
+  t.equal(verdict(await remoteWrite(settingsOf({ remoteWrite: url }), origin)(points, signal)), 'drop');
+});
+
 t.test('Retry-After is read as seconds or as a date', async (t) => {
   const headers = ['120', 'Thu, 01 Jan 1970 00:01:00 GMT', '99999999999', 'soon', '', undefined];
   t.same(

@@ -5,7 +5,7 @@ import type { Point } from '../snapshot.js';
 import type { Destination, Origin } from './destination.js';
 import { wellFormed } from './line-facts.js';
 import { post } from './post.js';
-import { refusalOf } from './refusal.js';
+import { isTemporary, refusalOf } from './refusal.js';
 
 type Labels = Readonly<Record<string, string>>;
 
@@ -82,6 +82,10 @@ export function remoteWrite(settings: ExportSettings, { cluster, controller }: O
   const common = { job: 'shoal-controller', instance: controller, cluster: cluster.name, ...settings.labels };
   return async (points, signal) => {
     const body = compress(writeRequest(points, common, controller));
-    return refusalOf(await post(settings, { headers, body, signal }), points) ?? {};
+    const answer = await post(settings, { headers, body, signal });
+    // Older versions of Prometheus answer this with 500, although it would never accept them.
+    const isRetried = (status: number): boolean =>
+      isTemporary(status) && !answer.body.includes('too old sample');
+    return refusalOf(answer, points, isRetried) ?? {};
   };
 }
