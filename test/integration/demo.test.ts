@@ -155,6 +155,17 @@ test('a demo with the service on this machine: start, stop and start again', asy
     for (let i = 0; i < 50 && !lines.includes('node-3'); i++)
       lines = (await shoal(cwd, 'logs', '--source', 'access')).stdout;
     for (const name of ['node-1', 'node-2', 'node-3']) t.match(lines, name);
+    const logs = async (...args: string[]) => (await shoal(cwd, 'logs', 'status=2*', ...args)).stdout;
+    const [around, histogram, fields, all] = await Promise.all([
+      logs('-n', '1', '-C', '1'),
+      logs('--histogram'),
+      logs('--fields', '--source', 'Access log'),
+      logs('--all', '--json'),
+    ]);
+    t.match(around, /^> .* 200 GET/m);
+    t.match(histogram, /█/);
+    t.match(fields, /^status +\d+ +\S+ +200$/m);
+    t.match(JSON.parse(all.split('\n')[0] ?? ''), { fields: { status: '200' } });
     let sampled: { node: string }[] = [];
     for (let i = 0; i < 50 && sampled.length < 3; i++) {
       sampled = JSON.parse((await shoal(cwd, 'stats', '--json')).stdout) as { node: string }[];

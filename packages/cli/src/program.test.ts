@@ -32,7 +32,8 @@ test('completion depends on the position of the word', async (t) => {
   for (const line of ['node show ', 'logs --node ', 'drift ', 'gossip-key ignore a ', 'logs --node=n'])
     t.equal(at(line), 'nodes', line);
   for (const line of ['logs -f --service ', 'drift repair a ']) t.equal(at(line), 'services', line);
-  t.equal(at('logs --source '), 'sources');
+  t.equal(at('logs timeout --source '), 'sources');
+  t.equal(at('logs '), '', 'words are not files');
   for (const line of ['rollout retry --revision ', 'revision diff 3 ', '--json revision restore '])
     t.equal(at(line), 'revisions', line);
   t.equal(at('secret rm '), 'secrets');

@@ -1,7 +1,13 @@
 export * from './adoption/found-program.js';
 export * from './api/access-text.js';
 export * from './api/create-notice.js';
-export { cursorSeries, type LogPosition, logPosition, parseLogPosition } from './api/log-cursor.js';
+export {
+  compareLines,
+  cursorSeries,
+  type LogPosition,
+  logPosition,
+  parseLogPosition,
+} from './api/log-cursor.js';
 export { memberView } from './api/member-view.js';
 export * from './api/notice-text.js';
 export * from './api/only-reads.js';

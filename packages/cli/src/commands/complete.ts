@@ -38,6 +38,7 @@ const flagKinds: Readonly<Record<string, NameKind | 'contexts'>> = {
  */
 const argumentKinds: Readonly<Record<string, readonly (NameKind | 'contexts' | 'nothing')[]>> = {
   login: ['nothing'],
+  logs: ['nothing'],
   'context use': ['contexts'],
   'context rm': ['contexts'],
   'controller add': ['nothing'],

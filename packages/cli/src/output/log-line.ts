@@ -1,22 +1,20 @@
-import { accessText, type LogLine } from '@shoal/common';
+import type { LogLine } from '@shoal/common';
+import { markHits, nothingSought, type Sought, shownText } from '@shoal/common/log-search';
 import { localTime, type Palette, printable } from './text.js';
 
-/** The pattern as `log.search` understands it; undefined if it is invalid. */
-export function grepExpression(pattern: string): RegExp | undefined {
-  try {
-    return pattern.startsWith('(?i)') ? new RegExp(pattern.slice(4), 'i') : new RegExp(pattern);
-  } catch {
-    return undefined;
-  }
-}
-
 /**
- * A log line for the terminal, with a line end. JSON access logs are shortened, except with `raw`, or if only
- * the original contains the search pattern (`sought`).
+ * A log line for the terminal, with its hits highlighted and a line end. Further lines of an entry are indented,
+ * so that they can't pass for other entries. `raw`: JSON access logs aren't shortened.
  */
-export function logLineText(log: LogLine, paint: Palette, raw: boolean, sought?: RegExp): string {
-  const short = raw ? undefined : accessText(log);
-  const text = short === undefined || sought?.test(short) === false ? log.line : short;
+export function logLineText(
+  log: LogLine,
+  paint: Palette,
+  raw: boolean,
+  sought: Sought = nothingSought,
+): string {
+  const text = markHits(shownText(log, raw, sought), log, sought)
+    .map((part) => (part.isHit ? paint.bold(paint.warn(printable(part.text))) : printable(part.text)))
+    .join('');
   const origin = `${paint.bold(log.node)} ${log.service}/${log.source}`;
-  return `${paint.dim(localTime(log.at))} ${origin} ${printable(text)}\n`;
+  return `${paint.dim(localTime(log.at))} ${origin} ${text.replaceAll('\n', '\n    ')}\n`;
 }

@@ -1,7 +1,9 @@
 import type { GossipKeyRotationView, GossipKeyWait } from '@shoal/common';
+import { soughtBy } from '@shoal/common/log-search';
 import { test } from 'tap';
 import { rotateQuestion, waitedForLines, waitHint } from './gossip-keys.js';
-import { grepExpression, logLineText } from './log-line.js';
+import { logLineText } from './log-line.js';
+import { fieldsText, histogramText } from './log-summaries.js';
 import { formatTable } from './table.js';
 import { ago, bytes, lasting, palette, printable, shortHash } from './text.js';
 
@@ -122,14 +124,16 @@ test('JSON access logs are shortened, other lines are shown unchanged', async (t
   t.match(logLineText(log, plain, true), / n1 web\/access \{"path":"\/a"\}\n$/);
   t.match(logLineText({ ...log, line: 'GET /a 200' }, plain, false), / GET \/a 200\n$/, 'already short');
   t.match(logLineText({ ...log, fields: {} }, plain, false), / \{"path":"\/a"\}\n$/);
-  t.match(logLineText(log, plain, false, grepExpression('^200')), / 200 GET \/a /);
+  t.match(logLineText(log, plain, false, soughtBy({ grep: '^200' })), / 200 GET \/a /);
   t.match(
-    logLineText(log, plain, false, grepExpression('"path"')),
+    logLineText(log, plain, false, soughtBy({ grep: '"path"' })),
     / \{"path":"\/a"\}\n$/,
     'matches are shown',
   );
-  t.equal(grepExpression('(?i)get')?.test('GET'), true);
-  t.equal(grepExpression('('), undefined, 'the controller reports what is wrong with it');
+  const trace = { ...log, line: 'Error: boom\n\tat a\r\n\u001b[2J', fields: {} };
+  t.match(logLineText(trace, plain, false), / Error: boom\n {4}\tat a\\x0d\n {4}\\x1b\[2J\n$/, 'indented');
+  const marking = { ...plain, warn: (text: string) => `[${text}]` };
+  t.match(logLineText(trace, marking, false, soughtBy({ search: 'BOOM' })), / Error: \[boom\]\n/);
   const scaled = { ...log, fields: { ...fields, duration: '12e-3' } };
   t.match(logLineText(scaled, plain, false), /GET \/a {2}0\.012 s /, 'seconds are written out');
   const evil = { ...log, fields: { ...fields, path: '/\u001b[2J' } };
@@ -142,4 +146,16 @@ test('names in any script are aligned', async (t) => {
     { heading: 'X', cell: () => 'x' },
   ];
   t.equal(formatTable(['運用', 'cafe\u0301'], columns), 'NAME  X\n運用  x\ncafe\u0301  x\n');
+});
+
+test('a histogram shows even one line, and values of fields cannot control the terminal', async (t) => {
+  t.match(
+    histogramText({ since: 0, stepMs: 60_000, counts: [1000, 0, 1], truncated: false }),
+    / 1000 {2}█{40}\n.* 0\n.* 1 {2}█\n1001 lines, in steps of 1m\n$/,
+  );
+  const values = [{ value: '/a\n\u001b', count: 3 }];
+  t.equal(
+    fieldsText([{ field: 'path', isOrigin: false, lines: 4, distinct: 2, values }], 4),
+    'FIELD  LINES  SHARE  VALUE\npath       3  75.0%  /a\\u000a\\u001b\n           1  25.0%  (1 more)\n',
+  );
 });

@@ -18,3 +18,8 @@ export function parseLogPosition(text: string): LogPosition {
   const slash = text.indexOf('/');
   return { at: Number(text.slice(0, slash)), cursor: text.slice(slash + 1) };
 }
+
+/** Negative if `a` comes first in the order of all log lines. */
+export function compareLines(a: LogPosition, b: LogPosition): number {
+  return a.at - b.at || (a.cursor < b.cursor ? -1 : a.cursor > b.cursor ? 1 : 0);
+}

@@ -10,6 +10,7 @@ export * from './escape-invisible.js';
 export * from './history-words.js';
 export * from './latency-text.js';
 export * from './listed.js';
+export * from './log-words.js';
 export * from './long-text.js';
 export * from './maintenance-words.js';
 export * from './parameter-rows.js';

@@ -1,4 +1,4 @@
-import { fieldsOfLine, type LogLine, type LogPosition } from '@shoal/common/log-threads';
+import { fieldsOfLine, type LogLine } from '@shoal/common/log-threads';
 import type { BlockHeader } from './block.js';
 import type { JournalRecord } from './new-blocks.js';
 import type { ReceivedLine } from './storage.js';
@@ -92,7 +92,4 @@ export function logLineOf(node: string, placed: PlacedLine): LogLine {
   return { node, service, source, at, line, fields: fieldsOf(placed.stored), cursor: cursorOf(node, placed) };
 }
 
-/** Sorts lines by time, then by position. */
-export function compareLines(a: LogPosition, b: LogPosition): number {
-  return a.at - b.at || (a.cursor < b.cursor ? -1 : a.cursor > b.cursor ? 1 : 0);
-}
+export { compareLines } from '@shoal/common/log-cursor';
