@@ -58,7 +58,7 @@ once(
 );
 once(
   'console',
-  digestOf(root, ['packages/console', 'packages/common/src/api', 'package-lock.json']),
+  digestOf(root, ['packages/console', 'packages/common/src', 'package-lock.json']),
   existsSync(join(root, 'packages/console/dist/index.html')),
   () => run('Building the console', 'npm', ['run', 'build', '--workspace', '@shoal/console']),
 );

@@ -6,9 +6,8 @@ import { loadLogic } from './console-logic.js';
 interface Logic {
   placeInput(http: string, input: object): { method: string; path: string; body: object | undefined };
   createEventParser(onEvent: (event: { event: string; data: string }) => void): (text: string) => void;
-  LogBuffer: new (
-    limit: number,
-  ) => { add(line: LogLine): boolean; lines: readonly LogLine[]; dropped: number };
+  mergeLines(lines: readonly LogLine[], added: readonly LogLine[]): LogLine[];
+  collapsed(text: string): { start: string; rest: string } | undefined;
   severity(line: LogLine): string | undefined;
   chartGroups(series: readonly StatSeries[]): readonly { title: string; minScale: number }[];
   applyEvents(state: object, events: readonly object[]): { nodes: ReadonlyMap<string, NodeView> };
@@ -22,7 +21,7 @@ const logic = await loadLogic<Logic>([
   'api/routes',
   'api/event-stream',
   'logs/log-buffer',
-  'logs/log-rows',
+  'logs/log-looks',
   'charts/chart-groups',
   'state/cluster',
 ]);
@@ -73,13 +72,17 @@ test('server-sent events are parsed from chunks of any size', async (t) => {
   }
 });
 
-test('log lines are deduplicated and limited', async (t) => {
-  const buffer = new logic.LogBuffer(10);
-  for (let n = 0; n < 30; n += 1) buffer.add(line({ cursor: `${n}` }));
-  t.ok(buffer.lines.length <= 12);
-  t.equal(buffer.lines.length + buffer.dropped, 30);
-  t.equal(buffer.add(line({ cursor: '29' })), false, 'a duplicate');
-  t.equal(buffer.add(line({ cursor: '29', node: 'b' })), true, 'each node has its own cursors');
+test('log lines are sorted by time and deduplicated', async (t) => {
+  const first = line({ at: 1, cursor: '9' });
+  const second = line({ at: 2, cursor: '1' });
+  const third = line({ at: 3, cursor: '1', node: 'b' });
+  t.strictSame(logic.mergeLines([first, third], [{ ...third }, second]), [first, second, third]);
+});
+
+test('long log entries are collapsed', async (t) => {
+  t.equal(logic.collapsed('1\n2\n3\n4'), undefined);
+  t.strictSame(logic.collapsed('1\n2\n3\n4\n5'), { start: '1\n2\n3', rest: '2 more lines' });
+  t.strictSame(logic.collapsed('x'.repeat(65_536)), { start: `${'x'.repeat(600)}…`, rest: 'all' });
 });
 
 test('log lines are colored by level or status', async (t) => {

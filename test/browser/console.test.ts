@@ -151,7 +151,8 @@ async function logs(t: Test, { page, cluster }: Story): Promise<void> {
   await goTo(page, 'Logs');
   const rows = page.locator('.log-row');
   await logRow(page, '/seen/by/the/console').waitFor();
-  await page.getByLabel('Pattern').fill('/only/th.s');
+  await page.getByLabel('Search logs').fill('/only/th.s');
+  await page.getByRole('button', { name: 'Regex' }).click();
   await cluster.ask(1, '/only/this');
   await cluster.ask(3, '/nothing/else');
   await logRow(page, '/only/this').waitFor();
@@ -169,7 +170,8 @@ async function logs(t: Test, { page, cluster }: Story): Promise<void> {
   await page.getByRole('button', { name: 'Raw' }).click();
   await raw.waitFor();
   await checkLooks(t, page, 'logs');
-  await page.getByLabel('Pattern').fill('([');
+  await page.getByLabel('Search logs').fill('([');
+  await page.keyboard.press('Enter');
   await page.getByRole('alert').waitFor();
   await checkLooks(t, page, 'logs-bad-pattern');
 }

@@ -66,6 +66,13 @@ export function withNodes(nodes: readonly NodeView[], trouble: Trouble = 'none')
     'gossip-key.list': () => ({ encrypted: false, members: nodes.length + 1, keys: [], rotation: null }),
     'stat.query': () => ({ series: [] }),
     'stat.latest': () => ({ nodes: [] }),
+    'log.search': () => ({ lines: [], truncated: false }),
+    'log.histogram': () => ({
+      since: Date.now() - 120_000,
+      stepMs: 60_000,
+      counts: [0, 0],
+      truncated: false,
+    }),
     'service.list': () => ({ services: [] }),
     'traffic.query': (input) => trafficView(input, {}),
     'event.list': () => ({ events: [], truncated: false }),

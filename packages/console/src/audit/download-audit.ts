@@ -1,5 +1,6 @@
 import { escapeInvisible } from '@shoal/common/words';
 import { call } from '../api/operations.js';
+import { saveFile } from '../lib/save-file.js';
 import type { AuditFilter } from './audit-filters.js';
 
 /** Saves all matching entries as JSON lines, newest first. Pages are kept as blobs, which browsers can put on disk. */
@@ -12,7 +13,5 @@ export async function downloadAudit(filter: AuditFilter): Promise<void> {
     if (next === undefined) break;
     position = { before: next };
   }
-  const href = URL.createObjectURL(new Blob(parts, { type: 'application/jsonl' }));
-  Object.assign(document.createElement('a'), { href, download: 'shoal-audit.jsonl' }).click();
-  setTimeout(() => URL.revokeObjectURL(href), 60_000);
+  saveFile('shoal-audit.jsonl', new Blob(parts, { type: 'application/jsonl' }));
 }

@@ -61,7 +61,7 @@ function last(points: ChartGroup['series'][number]['points'], { group, from, to 
 }
 
 /** The plot of a chart. It is created again for other lines or another theme. */
-function usePlot(content: PlotContent, pointer: PointerTime) {
+export function usePlot(content: PlotContent, pointer?: PointerTime) {
   const frame = useRef<HTMLDivElement>(null);
   const latest = useRef(content);
   latest.current = content;
@@ -73,14 +73,14 @@ function usePlot(content: PlotContent, pointer: PointerTime) {
     const element = frame.current;
     if (element === null) return;
     const made = createPlot(element, () => latest.current);
-    const stopFollowing = followPointer(element, made, pointer);
+    const stopFollowing = pointer && followPointer(element, made, pointer);
     const observer = new ResizeObserver(() =>
       made.setSize({ width: element.clientWidth, height: plotHeight }),
     );
     observer.observe(element);
     plot.current = made;
     return () => {
-      stopFollowing();
+      stopFollowing?.();
       observer.disconnect();
       made.destroy();
     };

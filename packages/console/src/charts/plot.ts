@@ -1,10 +1,16 @@
 import uPlot from 'uplot';
-import { axisTime } from '../lib/time.js';
+import { axisTime, tickTime } from '../lib/time.js';
 import type { ChartGroup } from './chart-groups.js';
 import type { ChartMark } from './marks.js';
 
 /** Height of a chart with its time axis, pixels. */
 export const plotHeight = 132;
+
+const bars = {
+  paths: uPlot.paths.bars?.({ size: [0.8] }) ?? (() => null),
+  width: 0,
+  points: { show: false },
+};
 
 /** What a plot shows. Times in ms since the epoch. */
 export interface PlotContent {
@@ -12,6 +18,8 @@ export interface PlotContent {
   readonly marks: readonly ChartMark[];
   readonly from: number;
   readonly to: number;
+  /** Draws bars instead of lines. */
+  readonly hasBars?: boolean;
 }
 
 /** Draws a chart in `element`. `content` is called for each drawing. */
@@ -54,12 +62,12 @@ function options(element: HTMLElement, content: () => PlotContent): uPlot.Option
     ticks: { show: false },
     grid: { stroke: color('--chart-grid'), width: 1 },
   };
-  const { group } = content();
+  const { group, hasBars = false } = content();
   const tones = { bad: color('--bad'), busy: color('--busy'), warn: color('--warn') };
   return {
     width: Math.max(element.clientWidth, 100),
     height: plotHeight,
-    padding: [8, 18, 0, 0],
+    padding: [8, hasBars ? 26 : 18, 0, 0],
     legend: { show: false },
     cursor: { show: false },
     scales: {
@@ -70,9 +78,14 @@ function options(element: HTMLElement, content: () => PlotContent): uPlot.Option
       {
         ...axis,
         size: 22,
-        space: 70,
+        space: hasBars ? 96 : 70,
         grid: { show: false },
-        values: (_, splits) => splits.map((at) => axisTime(at * 1000, content().to - content().from)),
+        values: (_, splits, __, ___, seconds) => {
+          const spanMs = content().to - content().from;
+          return splits.map((at) =>
+            hasBars ? tickTime(at * 1000, seconds * 1000, spanMs) : axisTime(at * 1000, spanMs),
+          );
+        },
       },
       { ...axis, size: 62, space: 28, values: (_, splits) => splits.map(group.format) },
     ],
@@ -85,6 +98,7 @@ function options(element: HTMLElement, content: () => PlotContent): uPlot.Option
         spanGaps: group.spanGaps ?? false,
         points: { size: 5, show: hasFewPoints },
         ...(group.series.length === 1 && (number ?? 0) === 0 ? { fill: color('--fill-0') } : {}),
+        ...(hasBars ? { ...bars, fill: color('--line-0') } : {}),
       })),
     ],
     hooks: { draw: [(plot) => drawMarks(plot, content().marks, tones)] },

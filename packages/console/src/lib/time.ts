@@ -48,7 +48,12 @@ export function clockTime(at: number): string {
   return `${two(date.getHours())}:${two(date.getMinutes())}:${two(date.getSeconds())}.${ms}`;
 }
 
-const dayAndMonth = (date: Date) => date.toLocaleDateString('en-US', { month: 'short', day: 'numeric' });
+const dayFormat = new Intl.DateTimeFormat('en-US', { month: 'short', day: 'numeric' });
+
+/** `Nov 20`. */
+export function dayAndMonth(date: Date): string {
+  return dayFormat.format(date);
+}
 
 /** A point in a chart that covers `spanMs`: `14:03:20`, `Nov 20, 14:03`. */
 export function momentInChart(at: number, spanMs: number): string {
@@ -60,4 +65,11 @@ export function momentInChart(at: number, spanMs: number): string {
 /** A label of a chart's time axis: `14:03`, or `Nov 20` if the chart covers several days. */
 export function axisTime(at: number, spanMs: number): string {
   return spanMs <= 2 * day ? clockTime(at).slice(0, 5) : dayAndMonth(new Date(at));
+}
+
+/** A label of a time axis that can be zoomed to any span, with labels `tickMs` apart. */
+export function tickTime(at: number, tickMs: number, spanMs: number): string {
+  if (tickMs >= day) return dayAndMonth(new Date(at));
+  const time = clockTime(at).slice(0, tickMs < second ? 12 : tickMs < minute ? 8 : 5);
+  return spanMs > 2 * day ? `${dayAndMonth(new Date(at))}, ${time}` : time;
 }

@@ -1,119 +1,118 @@
+import { logPosition } from '@shoal/common/log-cursor';
+import {
+  filterOfView,
+  type LogView,
+  logViewPath,
+  soughtBy,
+  viewOfFilter,
+  withCondition,
+} from '@shoal/common/log-search';
 import type { JSX } from 'preact';
-import { useEffect, useRef, useState } from 'preact/hooks';
-import type { ApiError } from '../api/api-error.js';
-import { count } from '../lib/format.js';
+import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { useStore } from '../state/store.js';
+import { CopyButton } from '../ui/copy-button.js';
 import { Icon } from '../ui/icon.js';
 import { MissingHistory } from '../ui/missing-history.js';
 import { ErrorNotice } from '../ui/notice.js';
-import { LogFilters } from './log-filters.js';
-import { type LogFilter, LogFollower, rowLimit } from './log-follower.js';
+import { DownloadLogs } from './download-logs.js';
+import { LogContext } from './log-context.js';
+import { LogFeed } from './log-feed.js';
+import { LogFields } from './log-fields.js';
+import { type ChangeView, LogFilters } from './log-filters.js';
+import { LogHistogram } from './log-histogram.js';
+import { LogList } from './log-list.js';
+import type { RowSettings } from './log-row.js';
+import { SearchBox } from './search-box.js';
+import { TimeRange } from './time-range.js';
 
 interface LogPanelProps {
-  /** Shows only the lines of this node. */
-  readonly node?: string;
-  /** The first filter. */
-  readonly initial?: Partial<LogFilter>;
+  readonly view: LogView;
+  readonly onView: (view: LogView) => void;
+  /** For the page of a node: without the choice of node and time, the histogram, and frequent values. */
+  readonly isBrief?: boolean;
 }
 
-/** Live log lines with filters. */
-export function LogPanel({ node, initial }: LogPanelProps): JSX.Element {
-  const [filter, setFilter] = useState<LogFilter>({
-    ...{ node: node ?? '', service: '', source: '', grep: '' },
-    ...initial,
-  });
-  const [raw, setRaw] = useState(false);
-  const view = useFollower(filter);
-  const labels = { connecting: 'connecting…', live: 'live', lost: 'disconnected, reconnecting…' };
+/** Searches and follows logs. */
+export function LogPanel({ view, onView, isBrief = false }: LogPanelProps): JSX.Element {
+  const { feed, filter, change, settings } = useSearch({ view, onView, isBrief });
+  const { lines, error, missing } = useStore(feed.state);
+  const [isDownloading, setDownloading] = useState(false);
+  const fixed = () => ({ until: Date.now(), ...filter });
+  const link = () => `${window.location.origin}${logViewPath({ ...viewOfFilter(fixed()), raw: view.raw })}`;
+  const onAllTime = view.since === 'all' ? undefined : () => change({ since: 'all', until: '' });
   return (
-    <div class="logs">
-      <div class="log-controls">
-        <LogFilters filter={filter} fixedNode={node !== undefined} onChange={setFilter} />
-        <div class="log-buttons">
+    <div class={isBrief ? 'logs brief' : 'logs'}>
+      <SearchBox view={view} onChange={change} />
+      <div class="log-filters">
+        <LogFilters view={view} lines={lines} fixedNode={isBrief} onChange={change} />
+        {!isBrief && <TimeRange view={view} onChange={change} />}
+      </div>
+      {error !== undefined && <ErrorNotice error={error} />}
+      <MissingHistory missing={missing} what="log lines" />
+      {!isBrief && (
+        <LogHistogram view={view} searchId={feed} onChange={change} hidesError={error !== undefined} />
+      )}
+      <div class="log-results">
+        {!isBrief && <LogFields lines={lines} onFilter={settings.onFilter} />}
+        <LogList key={feed} feed={feed} settings={settings} onAllTime={onAllTime}>
           <button
             type="button"
-            class="button"
-            aria-pressed={raw}
+            class="button small"
+            aria-pressed={settings.raw}
             title="Show access log lines in their original format"
-            onClick={() => setRaw(!raw)}
+            onClick={() => change({ raw: settings.raw ? '' : '1' })}
           >
             Raw
           </button>
-          <button
-            type="button"
-            class="button"
-            aria-pressed={view.paused}
-            onClick={() => view.setPaused(!view.paused)}
-          >
-            <Icon name={view.paused ? 'play' : 'pause'} />
-            {view.paused ? 'Resume' : 'Pause'}
+          <CopyButton text={link} label="Copy link" />
+          <button type="button" class="button small" onClick={() => setDownloading(true)}>
+            <Icon name="down" />
+            Download
           </button>
-          <button type="button" class="button" aria-pressed={view.atEnd} onClick={view.toEnd}>
-            <Icon name="end" />
-            Follow
-          </button>
-        </div>
+        </LogList>
       </div>
-      {view.refused !== undefined && <ErrorNotice error={view.refused} />}
-      <MissingHistory missing={view.missing} what="log lines" />
-      <div
-        ref={view.scroller}
-        class={raw ? 'log-scroller raw' : 'log-scroller'}
-        role="log"
-        aria-live="off"
-        aria-label="Log lines"
-        // biome-ignore lint/a11y/noNoninteractiveTabindex: without the focus, the keyboard can't scroll it.
-        tabIndex={0}
-        onScroll={view.onScroll}
-      />
-      <p class="log-foot muted">
-        <span>{view.refused === undefined ? labels[view.state] : 'stopped'}</span>
-        <span>
-          {view.shown === 0 && view.state === 'live'
-            ? 'no lines yet'
-            : `${count(view.shown, 'line')} shown, at most ${rowLimit}`}
-          {view.waiting > 0 && `, ${view.waiting} waiting`}
-        </span>
-      </p>
+      {view.line !== '' && (
+        <LogContext key={view.line} {...settings} position={view.line} onClose={() => change({ line: '' })} />
+      )}
+      {isDownloading && <DownloadLogs filter={filter} onClose={() => setDownloading(false)} />}
     </div>
   );
 }
 
-/** The state of a log follower, which is replaced whenever `filter` changes. */
-function useFollower(filter: LogFilter) {
-  const scroller = useRef<HTMLDivElement>(null);
-  const follower = useRef<LogFollower>(null);
-  const [state, setState] = useState<'connecting' | 'live' | 'lost'>('connecting');
-  const [refused, setRefused] = useState<ApiError>();
-  const [missing, setMissing] = useState<readonly string[]>();
-  const [paused, setPaused] = useState(false);
-  const [waiting, setWaiting] = useState(0);
-  const [shown, setShown] = useState(0);
-  const [atEnd, setAtEnd] = useState(true);
+/** The feed of a view. It is replaced when the view selects other lines, or the same search is sent again. */
+function useSearch(props: Required<LogPanelProps>) {
+  const { view, isBrief } = props;
+  const latest = useRef(props);
+  latest.current = props;
+  const [repeats, setRepeats] = useState(0);
+  const selected = logViewPath({ ...view, raw: '', line: '' });
+  const filter = useMemo(() => filterOfView(view, Date.now()), [selected, repeats]);
+  const feed = useMemo(() => new LogFeed(filter), [filter]);
   useEffect(() => {
-    if (scroller.current === null) return;
-    const made = new LogFollower(scroller.current, filter, {
-      onState: setState,
-      onRefused: setRefused,
-      onMissing: setMissing,
-      onWaiting: setWaiting,
-      onShown: setShown,
-    });
-    follower.current = made;
-    for (const reset of [() => setRefused(undefined), () => setPaused(false), () => setAtEnd(true)]) reset();
-    setState('connecting');
-    setWaiting(0);
-    setShown(0);
-    made.start();
-    return () => made.stop();
-  }, [filter]);
-  useEffect(() => follower.current?.setPaused(paused), [paused]);
-  const onScroll = () => {
-    const element = scroller.current;
-    if (element === null || follower.current === null) return;
-    const end = element.scrollHeight - element.scrollTop - element.clientHeight < 24;
-    follower.current.atEnd = end;
-    setAtEnd(end);
+    feed.start();
+    return () => feed.stop();
+  }, [feed]);
+  const change: ChangeView = (changed) => {
+    const { view: old, onView } = latest.current;
+    const next = { ...old, ...changed };
+    if (logViewPath(next) === logViewPath(old)) setRepeats((count) => count + 1);
+    else onView(next);
   };
-  const toEnd = () => follower.current?.toEnd();
-  return { scroller, state, refused, missing, paused, setPaused, waiting, shown, atEnd, onScroll, toEnd };
+  const settings = useMemo(
+    (): Omit<RowSettings, 'onToggle'> => ({
+      raw: view.raw !== '',
+      sought: soughtBy(filter),
+      origin: isBrief ? 'service' : 'node',
+      onContext: (line) => change({ line: logPosition(line) }),
+      onFilter: ({ field, value, isOrigin }, isNegated) =>
+        change({
+          line: '',
+          ...(isOrigin
+            ? { [field]: value }
+            : { search: withCondition(view.search, field, value, isNegated) }),
+        }),
+    }),
+    [filter, view.raw, isBrief],
+  );
+  return { feed, filter, change, settings };
 }

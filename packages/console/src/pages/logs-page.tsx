@@ -1,16 +1,20 @@
+import { logViewPath, parseLogView } from '@shoal/common/log-search';
 import type { JSX } from 'preact';
 import { LogPanel } from '../logs/log-panel.js';
 import type { PageProps } from '../shell.js';
-import { location } from '../state/router.js';
+import { location, navigate } from '../state/router.js';
+import { useStore } from '../state/store.js';
 import { Page } from '../ui/page.js';
 
-/** Live log lines from all nodes. The address can select a node and a service. */
+/** Searches the logs of all nodes. The address holds the whole view, and Back returns to the previous one. */
 export function LogsPage(_: PageProps): JSX.Element {
-  const { query } = location.get();
-  const initial = { node: query.get('node') ?? '', service: query.get('service') ?? '' };
+  const { query } = useStore(location);
   return (
     <Page title="Logs">
-      <LogPanel initial={initial} />
+      <LogPanel
+        view={parseLogView(query)}
+        onView={(view) => navigate(logViewPath(view), { keepScroll: true })}
+      />
     </Page>
   );
 }

@@ -4,7 +4,7 @@ import { useState } from 'preact/hooks';
 import { ChartPanel } from '../charts/chart-panel.js';
 import { offlineReason } from '../lib/node-summary.js';
 import { LeaseNotice } from '../license/license-badge.js';
-import { LogPanel } from '../logs/log-panel.js';
+import { NodeLogs } from '../logs/node-logs.js';
 import type { PageProps } from '../shell.js';
 import { cluster } from '../state/cluster.js';
 import { may } from '../state/roles.js';
@@ -141,9 +141,7 @@ function NodeContent({ node, isAdmin, mayOperate, onRename }: NodeContentProps):
         />
       </Section>
       <ChartPanel node={node.name} />
-      <Section title="Logs">
-        <LogPanel node={node.name} />
-      </Section>
+      <NodeLogs node={node.name} />
       <div class="columns">
         <div class="column">
           <Section title="Configuration">

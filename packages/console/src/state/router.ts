@@ -1,3 +1,4 @@
+import { logViewPath } from '@shoal/common/log-search';
 import { createStore, type Store } from './store.js';
 
 /** The current address. */
@@ -14,11 +15,11 @@ const read = (): Location => ({
 export const location: Store<Location> = createStore(read());
 
 /** Opens another page of the console. */
-export function navigate(to: string, options: { replace?: boolean } = {}): void {
+export function navigate(to: string, options: { replace?: boolean; keepScroll?: boolean } = {}): void {
   if (options.replace) window.history.replaceState(null, '', to);
   else window.history.pushState(null, '', to);
   location.set(read());
-  window.scrollTo(0, 0);
+  if (!options.keepScroll) window.scrollTo(0, 0);
 }
 
 /** Changes a parameter of the current address. An empty value removes it. */
@@ -72,7 +73,7 @@ export function servicePath(name: string): string {
 
 /** The address of the log lines of a service, on one node or on all. */
 export function logsPath(service: string, node = ''): string {
-  return `/logs?${new URLSearchParams({ service, ...(node === '' ? {} : { node }) })}`;
+  return logViewPath({ service, node });
 }
 
 /** The address of a blueprint's page. `name` may include the version. */

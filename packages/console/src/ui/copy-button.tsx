@@ -5,7 +5,7 @@ import { Icon } from './icon.js';
 const failed = 'Copying failed. Select the text and copy it.';
 
 /** Copies `text` to the clipboard and shows whether that worked. */
-export function CopyButton({ text, label }: { text: string; label: string }): JSX.Element {
+export function CopyButton({ text, label }: { text: string | (() => string); label: string }): JSX.Element {
   const [outcome, setOutcome] = useState<'' | 'Copied' | typeof failed>('');
   useEffect(() => {
     if (outcome === '') return;
@@ -14,7 +14,7 @@ export function CopyButton({ text, label }: { text: string; label: string }): JS
   }, [outcome]);
   const onClick = async (event: MouseEvent) => {
     const near = event.currentTarget instanceof HTMLElement ? event.currentTarget : document.body;
-    setOutcome((await copy(text, near)) ? 'Copied' : failed);
+    setOutcome((await copy(typeof text === 'string' ? text : text(), near)) ? 'Copied' : failed);
   };
   return (
     <span class="copy">

@@ -6,11 +6,20 @@ interface SelectFilterProps {
   readonly all: string;
   readonly value: string;
   readonly values: readonly string[];
+  /** The label of a name. Default: the name. */
+  readonly titleOf?: (name: string) => string;
   readonly onChange: (value: string) => void;
 }
 
 /** Selects one name, or everything. */
-export function SelectFilter({ label, all, value, values, onChange }: SelectFilterProps): JSX.Element {
+export function SelectFilter({
+  label,
+  all,
+  value,
+  values,
+  titleOf,
+  onChange,
+}: SelectFilterProps): JSX.Element {
   // The address can name something that no longer exists.
   const shown = value === '' || values.includes(value) ? values : [value, ...values];
   return (
@@ -18,7 +27,7 @@ export function SelectFilter({ label, all, value, values, onChange }: SelectFilt
       <option value="">{all}</option>
       {shown.map((name) => (
         <option key={name} value={name}>
-          {name}
+          {titleOf?.(name) ?? name}
         </option>
       ))}
     </select>
