@@ -26,8 +26,10 @@ export function histogramText({ since, stepMs, counts }: OperationOutput<'log.hi
 /** The frequent values of each field, with their share of `total` lines. */
 export function fieldsText(fields: readonly FieldValues[], total: number): string {
   const rows = fields.flatMap(({ field, isOrigin, lines, distinct, values }) => {
+    // The origin is selected by flags, not by conditions.
+    const name = isOrigin ? `--${field}` : escapeInvisible(field);
     const named = values.map(({ value, count }, index) => ({
-      field: index === 0 ? escapeInvisible(field) : '',
+      field: index === 0 ? name : '',
       value: isOrigin && field === 'source' ? sourceText(value) : valueText(value),
       count,
     }));
