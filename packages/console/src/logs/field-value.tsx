@@ -13,14 +13,19 @@ export interface FieldAndValue {
 /** Narrows the search to lines with a value, or with `isNegated` to lines without it. */
 export type FilterBy = (value: FieldAndValue, isNegated: boolean) => void;
 
+/** The name of a field, as people read it. */
+export function fieldTitle({ field, isOrigin }: Omit<FieldAndValue, 'value'>): string {
+  return isOrigin && field === 'source' ? 'log type' : escapeInvisible(field);
+}
+
 /** A value, as a button that filters by it, and another that excludes it. */
 export function FieldValue({ onFilter, ...own }: FieldAndValue & { onFilter: FilterBy }): JSX.Element {
   const { field, value, isOrigin } = own;
   const text = escapeInvisible(isOrigin && field === 'source' ? logSourceTitle(value) : value);
   if (value === '' || !isSearchableField(field)) return <span class="log-value">{text}</span>;
   const label = (verb: string) => ({
-    title: `${verb} ${field} ${text}`,
-    'aria-label': `${verb} ${field} ${text}`,
+    title: `${verb} ${fieldTitle(own)} ${text}`,
+    'aria-label': `${verb} ${fieldTitle(own)} ${text}`,
   });
   return (
     <>

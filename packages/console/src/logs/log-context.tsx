@@ -9,7 +9,7 @@ import {
 } from '@shoal/common/log-search';
 import { logSourceTitle } from '@shoal/common/words';
 import type { JSX } from 'preact';
-import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { ApiError } from '../api/api-error.js';
 import { CopyButton } from '../ui/copy-button.js';
 import { Dialog } from '../ui/dialog.js';
@@ -76,7 +76,7 @@ function useContextOf(position: string, limits: Limits): Context {
   useEffect(() => {
     const abort = new AbortController();
     const search = searchUntil(abort.signal);
-    lineAt(search, position)
+    void lineAt(search, position)
       .then(async (line) =>
         line === undefined ? 'gone' : { line, ...(await linesAround(search, line, limits)) },
       )
@@ -96,6 +96,12 @@ function Neighbors({ line, before, after, raw, sought, onFilter, onMore }: Neigh
   const anchor = useRef<HTMLDivElement>(null);
   const [open, setOpen] = useState<string>();
   useEffect(() => anchor.current?.scrollIntoView({ block: 'center' }), []);
+  // Older lines must not move those that are in view.
+  const earlierTop = useMemo(() => anchor.current?.offsetTop, [before]);
+  useLayoutEffect(() => {
+    if (earlierTop !== undefined)
+      anchor.current?.parentElement?.scrollBy(0, anchor.current.offsetTop - earlierTop);
+  }, [before]);
   const settings = useMemo((): RowSettings => {
     const onToggle = (one: LogLine) => setOpen((key) => (key === lineKey(one) ? undefined : lineKey(one)));
     return { raw, sought: nothingSought, origin: 'none', onFilter, onToggle };

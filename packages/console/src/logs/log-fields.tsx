@@ -1,10 +1,9 @@
 import type { LogLine } from '@shoal/common';
 import { type FieldValues, frequentValues } from '@shoal/common/log-search';
-import { escapeInvisible } from '@shoal/common/words';
 import type { JSX } from 'preact';
-import { useMemo, useRef, useState } from 'preact/hooks';
+import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { formatNumber } from '../lib/format.js';
-import { FieldValue, type FilterBy } from './field-value.js';
+import { FieldValue, type FilterBy, fieldTitle } from './field-value.js';
 
 const valuesPerField = 5;
 const mostFields = 40;
@@ -18,7 +17,15 @@ export function LogFields({
   lines: readonly LogLine[];
   onFilter: FilterBy;
 }): JSX.Element {
-  const [isOpen, setOpen] = useState(() => window.matchMedia('(min-width: 861px)').matches);
+  const [isOpen, setOpen] = useState(false);
+  // On a narrow page, they are above the lines and would push them out of view.
+  useEffect(() => {
+    const wide = window.matchMedia('(min-width: 861px)');
+    const follow = (): void => setOpen(wide.matches);
+    follow();
+    wide.addEventListener('change', follow);
+    return () => wide.removeEventListener('change', follow);
+  }, []);
   const [isPointedAt, setPointedAt] = useState(false);
   // New lines must not reorder the values under the pointer.
   const counted = useRef(lines);
@@ -57,7 +64,7 @@ function Field(props: { counted: FieldValues; total: number; onFilter: FilterBy 
   return (
     <details open={isOpen} onToggle={(event) => setOpen(event.currentTarget.open)}>
       <summary>
-        {isOrigin && field === 'source' ? 'log type' : escapeInvisible(field)}{' '}
+        {fieldTitle(props.counted)}{' '}
         <span class="hint">{distinct === 1 ? '1 value' : `${formatNumber(distinct)} values`}</span>
       </summary>
       <ul>

@@ -5,8 +5,7 @@ import { logSourceTitle } from '@shoal/common/words';
 import { Component, type JSX } from 'preact';
 import { absoluteTime, clockTime, dayAndMonth } from '../lib/time.js';
 import { CopyButton } from '../ui/copy-button.js';
-import { Icon } from '../ui/icon.js';
-import { FieldValue, type FilterBy } from './field-value.js';
+import { FieldValue, type FilterBy, fieldTitle } from './field-value.js';
 import { collapsed, severity, visibleText } from './log-looks.js';
 
 /** What the rows of a list have in common. They are only drawn again when this object is replaced. */
@@ -47,8 +46,7 @@ export class LogRow extends Component<LogRowProps> {
       <div class={`log-row log-${severity(line) ?? 'plain'}${isOpen ? ' open' : ''}`}>
         {/* biome-ignore lint/a11y/noStaticElementInteractions lint/a11y/useKeyWithClickEvents: the button inside is for the keyboard. */}
         <div class="log-line" onClick={onClick}>
-          <button type="button" class="log-toggle" aria-expanded={isOpen} title={absoluteTime(line.at)}>
-            <Icon name="chevron" />
+          <button type="button" class="log-toggle" aria-expanded={isOpen}>
             <time dateTime={date.toISOString()}>
               {!isToday && `${dayAndMonth(date)} `}
               {clockTime(line.at)}
@@ -104,11 +102,12 @@ function Details({ line, settings: { onFilter, onContext } }: LogRowProps): JSX.
         )}
         <CopyButton text={line.line} label="Copy text" />
         <CopyButton text={lineLink(line)} label="Copy link to line" />
+        <span class="hint">{absoluteTime(line.at)}</span>
       </div>
       <dl>
         {values.map((one) => (
           <div key={`${one.isOrigin} ${one.field}`}>
-            <dt>{visibleText(one.field)}</dt>
+            <dt>{fieldTitle(one)}</dt>
             <dd>
               <FieldValue {...one} onFilter={onFilter} />
             </dd>
