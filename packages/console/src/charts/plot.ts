@@ -78,7 +78,8 @@ function options(element: HTMLElement, content: () => PlotContent): uPlot.Option
       {
         ...axis,
         size: 22,
-        space: hasBars ? 96 : 70,
+        // Labels of bars over several days have both date and time.
+        space: () => (hasBars && content().to - content().from > 2 * 86_400_000 ? 96 : 70),
         grid: { show: false },
         values: (_, splits, __, ___, seconds) => {
           const spanMs = content().to - content().from;

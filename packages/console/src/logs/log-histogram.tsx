@@ -79,10 +79,9 @@ function Total({ counts, stepMs, truncated }: OperationOutput<'log.histogram'>):
     <span>
       <strong>{truncated ? `At least ${total}` : total}</strong>{' '}
       <span class="hint">
-        {truncated
-          ? 'Counting took too long, so older lines are missing.'
-          : `${duration(stepMs)} per bar. Click or drag to zoom.`}
-      </span>
+        {truncated ? 'Counting took too long, so older lines are missing.' : `${duration(stepMs)} per bar.`}
+      </span>{' '}
+      <span class="hint log-zoom-hint">Click or drag to zoom.</span>
     </span>
   );
 }

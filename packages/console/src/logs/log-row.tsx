@@ -37,6 +37,8 @@ export class LogRow extends Component<LogRowProps> {
     const { raw, sought, origin, onToggle } = settings;
     const text = shownText(line, raw, sought);
     const short = isOpen ? undefined : collapsed(text);
+    const hits = (part: string): number => markHits(part, line, sought).filter(({ isHit }) => isHit).length;
+    const hidesHit = short !== undefined && hits(text) > hits(short.start);
     const date = new Date(line.at);
     const isToday = date.toDateString() === new Date().toDateString();
     const onClick = (): void => {
@@ -58,9 +60,14 @@ export class LogRow extends Component<LogRowProps> {
               {line.service} <span class="muted">{logSourceTitle(line.source)}</span>
             </span>
           )}
-          <span class="log-text">
+          <span class={text.includes('\n') ? 'log-text multiline' : 'log-text'}>
             <Marked text={short?.start ?? text} line={line} sought={sought} />
-            {short !== undefined && <span class="log-more">Show {short.rest}</span>}
+            {short !== undefined && (
+              <span class="log-more">
+                Show {short.rest}
+                {hidesHit && ', with hits'}
+              </span>
+            )}
           </span>
         </div>
         {isOpen && <Details {...this.props} />}
