@@ -141,14 +141,26 @@ function printStored(run: LogRun, { histogram, fields, all, around }: LogFlags):
   return around === undefined ? printNewest(run) : printAround(run, around);
 }
 
+/** An older controller's error names keys and operations that the user never typed. */
+function explainOlderController(error: unknown): never {
+  const isUnknown = /unknown key "(search|before|after|oldest)"|no operation "log\.histogram"/;
+  if (!ShoalError.is(error) || !isUnknown.test(error.message)) throw error;
+  throw new ShoalError('argument-invalid', 'The controller is too old for words, --all, -C and --histogram', {
+    hint: 'Upgrade it, or search with --grep and --lines.',
+    cause: error,
+  });
+}
+
 async function logs(context: CommandContext, words: readonly string[], flags: LogFlags): Promise<void> {
   const filter = filterOf(words, flags);
   if (flags.link) return printLink(context, filter, flags);
-  await context.withClient(async (client) => {
-    const run = { context, client, filter, raw: flags.raw === true, limit: flags.lines };
-    if (flags.follow) await follow(run);
-    else if (!(await printStored(run, flags))) await warnAboutUnknown(context, client, filter);
-  });
+  await context
+    .withClient(async (client) => {
+      const run = { context, client, filter, raw: flags.raw === true, limit: flags.lines };
+      if (flags.follow) await follow(run);
+      else if (!(await printStored(run, flags))) await warnAboutUnknown(context, client, filter);
+    })
+    .catch(explainOlderController);
 }
 
 /** `shoal logs [WORDS...]`. */
