@@ -32,8 +32,10 @@ export function soughtBy({ search = '', grep = '' }: { search?: string; grep?: s
 }
 
 function wordPattern(text: string, isPrefix: boolean): RegExp {
-  // A word also begins after `\n` in JSON, and after the color of a terminal.
-  const start = /^[a-z0-9]/i.test(text) ? String.raw`(?:(?<![a-z0-9])|(?<=\\[nrt]|[[;]\d{0,3}m))` : '';
+  // A word also begins after an escape in JSON, and after the color of a terminal.
+  const start = /^[a-z0-9]/i.test(text)
+    ? String.raw`(?:(?<![a-z0-9])|(?<=\\(?:[nrt]|u[0-9a-f]{4})|[[;]\d{0,3}m))`
+    : '';
   const end = !isPrefix && /[a-z0-9]$/i.test(text) ? '(?![a-z0-9])' : '';
   return new RegExp(`${start}${text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')}${end}`, 'gi');
 }
