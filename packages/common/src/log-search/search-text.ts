@@ -3,14 +3,17 @@ export interface SearchTerm {
   /** As it was typed. */
   readonly whole: string;
   readonly field: string | undefined;
+  readonly comparison: '=' | '<' | '<=' | '>' | '>=';
   readonly text: string;
+  /** The last word can go on. */
   readonly isPrefix: boolean;
   readonly isNegated: boolean;
+  readonly hasOpenQuote: boolean;
 }
 
 const fieldName = String.raw`[A-Za-z_@][\w.@-]*`;
 const termPattern = new RegExp(
-  String.raw`(-(?=\S))?(?:(${fieldName})(!=|=|<=|>=|<|>))?(?:"((?:[^"\\]|\\.)*)"?(\*?)|(\S*))`,
+  String.raw`(-(?=\S))?(?:(${fieldName})(!=|=|<=|>=|<|>))?(?:"((?:[^"\\]|\\.)*)("?)(\*?)|(\S*))`,
   'gs',
 );
 /** Longer values are searched by their start, because a search has at most 500 characters. */
@@ -19,10 +22,13 @@ const longestValue = 150;
 /** Splits a search into its terms. It accepts any text: the controller reports mistakes. */
 export function searchTerms(search: string): SearchTerm[] {
   const matches = [...search.matchAll(termPattern)].filter(([whole]) => whole !== '');
-  return matches.map(([whole, minus, field, operator, quoted, star, bare = '']) => {
+  return matches.map(([whole, minus, field, operator, quoted, closing, star, bare = '']) => {
     const isPrefix = quoted === undefined ? bare.endsWith('*') : star === '*';
     const text = quoted?.replace(/\\(["\\])/g, '$1') ?? (isPrefix ? bare.slice(0, -1) : bare);
-    return { whole, field, text, isPrefix, isNegated: (minus !== undefined) !== (operator === '!=') };
+    const comparison =
+      operator === undefined || operator === '!=' ? '=' : (operator as SearchTerm['comparison']);
+    const isNegated = (minus !== undefined) !== (operator === '!=');
+    return { whole, field, comparison, text, isPrefix, isNegated, hasOpenQuote: closing === '' };
   });
 }
 

@@ -1,6 +1,7 @@
 import { accessText } from '../api/access-text.js';
 import type { LogLine } from '../api/views/cluster-views.js';
 import { searchTerms } from './search-text.js';
+import { wordPattern } from './word-pattern.js';
 
 /** What to highlight in the lines that a search has found. */
 export interface Sought {
@@ -26,18 +27,13 @@ export function soughtBy({ search = '', grep = '' }: { search?: string; grep?: s
   const terms = searchTerms(search).filter(({ isNegated }) => !isNegated);
   const words = terms.filter(({ field, text }) => field === undefined && text !== '');
   return {
-    patterns: [...words.map(({ text, isPrefix }) => wordPattern(text, isPrefix)), ...grepPattern(grep)],
+    patterns: [...words.map(({ text, isPrefix }) => everyWord(text, isPrefix)), ...grepPattern(grep)],
     fields: terms.flatMap(({ field }) => field ?? []),
   };
 }
 
-function wordPattern(text: string, isPrefix: boolean): RegExp {
-  // A word also begins after an escape in JSON, and after the color of a terminal.
-  const start = /^[a-z0-9]/i.test(text)
-    ? String.raw`(?:(?<![a-z0-9])|(?<=\\(?:[nrt]|u[0-9a-f]{4})|[[;]\d{0,3}m))`
-    : '';
-  const end = !isPrefix && /[a-z0-9]$/i.test(text) ? '(?![a-z0-9])' : '';
-  return new RegExp(`${start}${text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')}${end}`, 'gi');
+function everyWord(text: string, isPrefix: boolean): RegExp {
+  return new RegExp(wordPattern(text, isPrefix), 'gi');
 }
 
 function grepPattern(grep: string): RegExp[] {
@@ -59,7 +55,7 @@ export function shownText(line: LogLine, raw: boolean, { patterns }: Sought): st
 export function markHits(text: string, { fields }: Pick<LogLine, 'fields'>, sought: Sought): TextPart[] {
   const values = Object.entries(fields).filter(([name]) => sought.fields.includes(name));
   const start = text.slice(0, longestMarked);
-  const hits = [...sought.patterns, ...values.map(([, value]) => wordPattern(value, false))]
+  const hits = [...sought.patterns, ...values.map(([, value]) => everyWord(value, false))]
     .flatMap((pattern) => [...start.matchAll(pattern)])
     .map(({ index, 0: hit }) => ({ from: index, to: index + hit.length }))
     .filter(({ from, to }) => to > from)

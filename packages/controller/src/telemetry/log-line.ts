@@ -91,5 +91,3 @@ export function logLineOf(node: string, placed: PlacedLine): LogLine {
   const [, at, service, source, line] = placed.stored;
   return { node, service, source, at, line, fields: fieldsOf(placed.stored), cursor: cursorOf(node, placed) };
 }
-
-export { compareLines } from '@shoal/common/log-cursor';

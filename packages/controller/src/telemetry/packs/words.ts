@@ -2,9 +2,6 @@
 const isWordByte = Uint8Array.from({ length: 256 }, (_, byte) =>
   Number(/[a-z0-9]/i.test(String.fromCharCode(byte))),
 );
-/** A word also begins after `\n`, `\r`, `\t` or `\u0026` in JSON, and after the color of a terminal. */
-export const wordStart = '(?:(?<![A-Za-z0-9])|(?<=\\\\(?:[nrt]|u[0-9a-f]{4})|[[;]\\d{0,3}m))';
-export const wordEnd = '(?![A-Za-z0-9])';
 
 // FNV-1a, 32 bits. Stored packs depend on it.
 const basis = 0x811c9dc5 | 0;
@@ -40,7 +37,7 @@ export function hashWords(text: Uint8Array, hashes: Int32Array): number {
   return count;
 }
 
-/** Where a word begins after an escape or a color, as in `wordStart`; 0: nowhere. */
+/** Where a word begins after an escape or a color, as in `wordPattern`; 0: nowhere. */
 function innerStart(text: Uint8Array, start: number): number {
   if (text[start - 1] === backslash) {
     const letter = String.fromCharCode((text[start] ?? 0) | lowerCase);

@@ -1,5 +1,10 @@
-import { type LogLine, type LogPosition, logPosition, parseLogPosition } from '@shoal/common/log-threads';
-import { compareLines } from '../log-line.js';
+import {
+  compareLines,
+  type LogLine,
+  type LogPosition,
+  logPosition,
+  parseLogPosition,
+} from '@shoal/common/log-threads';
 import type { FoundLines, LogQuery } from '../storage.js';
 import type { Period } from './line-filter.js';
 import { Newest } from './newest.js';

@@ -61,7 +61,7 @@ export function createLineFilter(query: PlainQuery, budgetMs?: number): LineFilt
             (services === undefined || services.includes(stored[2])) &&
             !(hasSkip && holds(skip, node, block.header.spool, stored[0])) &&
             hasTraces(stored[4]) &&
-            (terms === undefined || terms.matches(stored));
+            (terms === undefined || terms.matches(stored, node));
           if (fits) found.push({ stored, block, index });
         });
       }

@@ -1,5 +1,5 @@
 import { type AST, parseRegExpLiteral } from '@eslint-community/regexpp';
-import { escapeText } from './pattern.js';
+import { escapeText } from '@shoal/common/log-threads';
 
 /** One of these texts occurs in each match. */
 type Choice = readonly string[];

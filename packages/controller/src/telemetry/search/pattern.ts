@@ -141,8 +141,3 @@ export function createMatcher(pattern: string, budgetMs: number = defaultBudgetM
     return matches;
   };
 }
-
-/** A pattern that matches exactly this text. */
-export function escapeText(text: string): string {
-  return text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
-}

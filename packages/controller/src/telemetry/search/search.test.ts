@@ -1,7 +1,6 @@
-import { accessText, type LogLine, type LogRecord__Output, logPosition } from '@shoal/common';
+import { accessText, compareLines, type LogLine, type LogRecord__Output, logPosition } from '@shoal/common';
 import t from 'tap';
 import { logRecords } from '../fixtures.test.support.js';
-import { compareLines } from '../log-line.js';
 import type { LogQuery } from '../storage.js';
 import { allLines, filesIn, now, openLogs } from '../storage.test.support.js';
 import { Hits } from './hits.js';
@@ -48,6 +47,7 @@ const cases: readonly (readonly [LogQuery, string])[] = [
   [{ search: 'duration>1' }, 'slow'],
   [{ search: 'duration<=0.002' }, 'ok'],
   [{ search: 'took=0.01 token' }, 'pino'],
+  [{ search: 'node=web1 service=web source=tr*' }, 'trace'],
   [{ search: 'level=error' }, 'pino'],
   [{ search: 'unit="watch.service"' }, 'journal'],
   [{ search: 'constructor=*' }, ''],

@@ -1,8 +1,7 @@
-import type { LogLine } from '@shoal/common';
+import { type SearchTerm, wordPattern } from '@shoal/common/log-threads';
 import { fieldsOf, hasOwnFields, type StoredLine } from '../log-line.js';
-import { hashesOf, wordEnd, wordStart } from '../packs/words.js';
-import { escapeText } from './pattern.js';
-import { type FieldTerm, numberOf, parseSearch, type TextTerm } from './search-terms.js';
+import { hashesOf } from '../packs/words.js';
+import { numberOf, parseSearch } from './search-terms.js';
 
 /** The terms of a search, ready to run. */
 export interface TermMatcher {
@@ -10,19 +9,19 @@ export interface TermMatcher {
   readonly words: readonly number[];
   /** See `Wanted`. */
   mayBeIn(text: string, hasFields: boolean): boolean;
-  matches(line: StoredLine): boolean;
+  matches(line: StoredLine, node: string): boolean;
 }
 
-/** Parsers convert these, so their values needn't occur in the line. */
-const convertedFields = ['level', 'seconds'];
+/** Their values needn't occur in the line: parsers convert them, or they are its origin. */
+const unwrittenFields = ['level', 'seconds', 'node', 'service', 'source'];
 
 /** @throws ShoalError `log-search-invalid` */
 export function createTermMatcher(search: string): TermMatcher {
   const terms = parseSearch(search);
   const texts = terms
-    .filter((term) => !('field' in term))
-    .map((term) => ({ ...term, pattern: patternOf(term) }));
-  const conditions = terms.filter((term) => 'field' in term);
+    .filter((term) => term.field === undefined)
+    .map((term) => ({ ...term, pattern: wordPattern(term.text, term.isPrefix) }));
+  const conditions = terms.filter((term) => term.field !== undefined);
   const written = conditions.filter(isAsWritten);
   // Looking for these is much cheaper than parsing the line.
   const traces = written.flatMap(({ text }) => text.match(/[A-Za-z0-9]+/g) ?? []);
@@ -34,32 +33,32 @@ export function createTermMatcher(search: string): TermMatcher {
     ),
     mayBeIn: (text, hasFields) =>
       (hasFields || hasTraces(text)) && required.every(({ pattern }) => pattern.test(text)),
-    matches(line) {
+    matches(line, node) {
       if (!texts.every(({ pattern, isNegated }) => pattern.test(line[4]) !== isNegated)) return false;
       if (conditions.length === 0) return true;
       if (!hasTraces(line[4]) && !hasOwnFields(line)) return false;
       const fields = fieldsOf(line);
-      return conditions.every((term) => isTrue(term, fields) !== term.isNegated);
+      const origin = { node, service: line[2], source: line[3] };
+      return conditions.every((term) => {
+        const field = term.field ?? '';
+        return isTrue(term, ownValue(fields, field) ?? ownValue(origin, field)) !== term.isNegated;
+      });
     },
   };
 }
 
-function patternOf({ text, isPrefix }: TextTerm): RegExp {
-  const literal = escapeText(text);
-  // Looking back afterwards lets V8 search for the text first.
-  const start = /^[A-Za-z0-9]/.test(text) ? `(?<=${wordStart}${literal})` : '';
-  return new RegExp(`${literal}${start}${!isPrefix && /[A-Za-z0-9]$/.test(text) ? wordEnd : ''}`, 'i');
-}
-
 /** Whether the words of the value occur in each line that has it. */
-function isAsWritten({ field, comparison, text, isNegated }: FieldTerm): boolean {
+function isAsWritten({ field = '', comparison, text, isNegated }: SearchTerm): boolean {
   // JSON can write 0.01 as 0.010 or 1e-2.
   if (!Number.isNaN(numberOf(text)) && !/^\d{1,15}$/.test(text)) return false;
-  return comparison === '=' && !isNegated && !convertedFields.includes(field) && /^[\w ./:@-]*$/.test(text);
+  return comparison === '=' && !isNegated && !unwrittenFields.includes(field) && /^[\w ./:@-]*$/.test(text);
 }
 
-function isTrue({ field, comparison, text, isPrefix }: FieldTerm, fields: LogLine['fields']): boolean {
-  const value = Object.hasOwn(fields, field) ? fields[field] : undefined;
+function ownValue(fields: Readonly<Record<string, string>>, name: string): string | undefined {
+  return Object.hasOwn(fields, name) ? fields[name] : undefined;
+}
+
+function isTrue({ comparison, text, isPrefix }: SearchTerm, value: string | undefined): boolean {
   if (comparison === '=') return isPrefix ? value?.startsWith(text) === true : (value ?? '') === text;
   const difference = numberOf(value) - numberOf(text);
   return (
