@@ -137,6 +137,8 @@ t.test('the copy of copytruncate is not sent again if it matches the pattern', a
     await writeFile(file, 'new\n');
   };
   await appendFile(file, 'two\n');
-  await until('all lines', () => sink.texts.includes('three'));
-  t.strictSame(sink.texts, ['one', 'two', 'new', 'three']);
+  await until('the position in the copy', () => sink.known.size === 2);
+  await appendFile(file, 'last\n');
+  await until('all lines', () => sink.texts.includes('last'));
+  t.strictSame(sink.texts, ['one', 'two', 'three', 'new', 'last']);
 });

@@ -1,5 +1,4 @@
-import { readdir, stat } from 'node:fs/promises';
-import { basename, dirname, join } from 'node:path';
+import { stat } from 'node:fs/promises';
 import type { Logger } from 'pino';
 import type { SplitLine } from '../../host/line-splitter.js';
 import { fileEvent } from './file-watch.js';
@@ -7,6 +6,7 @@ import { asFilePosition, type FilePosition, freeKey, isInodeOf } from './fingerp
 import { keepLooking } from './keep-looking.js';
 import type { LineSink } from './line-sink.js';
 import { LogFile } from './log-file.js';
+import { findCopy, findFile, rotatedNames, sendTruncated } from './rotated-files.js';
 import { TailedFile } from './tailed-file.js';
 
 /** Options of a tail. */
@@ -101,6 +101,10 @@ export class FileTail {
     return this.#current === undefined ? [...this.#draining] : [this.#current, ...this.#draining];
   }
 
+  get #inodes(): number[] {
+    return this.#logs.map(({ file }) => file.inode);
+  }
+
   async #closeAll(): Promise<void> {
     const open = this.#logs;
     this.#current = undefined;
@@ -147,15 +151,24 @@ export class FileTail {
       else await this.#continue(file, key);
     }
     for (const [key, position] of missing) {
-      const taken = this.#logs.map(({ file }) => file.inode);
-      const file = position && (await findRestored(path, position, taken));
-      if (file !== undefined) {
-        await this.#continue(file, key);
-        continue;
-      }
+      if (position !== undefined && (await this.#recoverFromCopy(key, position))) continue;
       await sink.mark({ [key]: null });
       logger.warn({ file: path, position }, 'a log file was removed before all of it was read');
     }
+  }
+
+  /** Continues a file that was truncated, or restored under another inode. False if it is gone. */
+  async #recoverFromCopy(key: string, position: FilePosition): Promise<boolean> {
+    const { path } = this.#options;
+    const info = await stat(path).catch(() => undefined);
+    if (this.#current === undefined && info !== undefined && isInodeOf(position, info)) {
+      this.#current = this.#logOf(await TailedFile.open(path, 'beginning'), key);
+      await this.#sendTruncated(this.#current, position);
+      return true;
+    }
+    const restored = await findCopy(path, position, this.#inodes);
+    if (restored !== undefined) await this.#continue(restored, key);
+    return restored !== undefined;
   }
 
   async #continue(file: TailedFile, key: string): Promise<void> {
@@ -176,25 +189,16 @@ export class FileTail {
     return (await this.#read(this.#current)) || moved;
   }
 
-  /**
-   * Reads lines that were truncated before they were read from the copy that `copytruncate` made, unless that
-   * is already compressed.
-   */
   async #noticeTruncation(log: LogFile): Promise<void> {
     const before = log.file.position;
     const rest = await log.file.noticeTruncation();
-    if (rest === undefined) return;
+    if (rest !== undefined) await this.#sendTruncated(log, before, rest.line);
+  }
+
+  async #sendTruncated(log: LogFile, before: FilePosition, rest?: SplitLine): Promise<void> {
     const { path, sink, logger } = this.#options;
     logger.info({ file: path }, 'the log file was truncated; reading it from the beginning');
-    const copy = await findCopy(path, before, [log.file.inode]);
-    const lines = copy === undefined ? (rest.line === undefined ? [] : [rest.line]) : await readCopy(copy);
-    const at = { key: log.key, position: log.file.position };
-    await sink.append(
-      lines.map(({ end: _, ...line }) => ({ ...line, ...at })),
-      this.#abort.signal,
-    );
-    // These lines can't be read again, so the last one must not wait for a continuation.
-    if (lines.length > 0) await sink.mark({ [at.key]: at.position });
+    await sendTruncated({ path, log, before, rest, taken: this.#inodes }, sink, this.#abort.signal);
   }
 
   /** Opens the file at the path if it is a new one. */
@@ -239,75 +243,5 @@ export class FileTail {
 
   #logOf(file: TailedFile, key: string): LogFile {
     return new LogFile(file, key, this.#options.sink, this.#options.now());
-  }
-}
-
-/**
- * The path, and names next to it that start with the same name: rotation may have renamed the file to one of
- * them.
- */
-async function rotatedNames(path: string): Promise<string[]> {
-  const directory = dirname(path);
-  const names = await readdir(directory).catch(() => []);
-  return names.filter((name) => name.startsWith(basename(path))).map((name) => join(directory, name));
-}
-
-async function findFile(
-  candidates: readonly string[],
-  position: FilePosition,
-): Promise<TailedFile | undefined> {
-  for (const candidate of candidates) {
-    const found = await stat(candidate).catch(() => undefined);
-    if (found?.ino !== position.i || !found.isFile()) continue;
-    const file = await TailedFile.resume(candidate, position).catch(() => undefined);
-    if (file !== undefined) return file;
-  }
-  return undefined;
-}
-
-/** The file with the same content under another inode. `taken`: inodes of files that are being read. */
-async function findRestored(
-  path: string,
-  position: FilePosition,
-  taken: readonly number[],
-): Promise<TailedFile | undefined> {
-  const info = await stat(path).catch(() => undefined);
-  // It was truncated. Its key has to stay with it, because requests are counted by key.
-  if (info !== undefined && isInodeOf(position, info)) return undefined;
-  return findCopy(path, position, taken);
-}
-
-/**
- * The file at the path, or else the newest next to it, that continues where the original was read to; undefined if
- * there is none. `except`: inodes.
- */
-async function findCopy(
-  path: string,
-  position: FilePosition,
-  except: readonly number[],
-): Promise<TailedFile | undefined> {
-  const found: { candidate: string; rank: number }[] = [];
-  for (const candidate of await rotatedNames(path)) {
-    const info = await stat(candidate).catch(() => undefined);
-    if (info?.isFile() && !except.includes(info.ino))
-      found.push({ candidate, rank: candidate === path ? Number.MAX_VALUE : info.mtimeMs });
-  }
-  for (const { candidate } of found.sort((a, b) => b.rank - a.rank)) {
-    const copy = await TailedFile.resumeCopy(candidate, [position]).catch(() => undefined);
-    if (copy !== undefined) return copy.file;
-  }
-  return undefined;
-}
-
-async function readCopy(copy: TailedFile): Promise<SplitLine[]> {
-  const lines: SplitLine[] = [];
-  const buffer = Buffer.allocUnsafe(64 * 1024);
-  try {
-    for (let piece = await copy.read(buffer); piece.bytes > 0; piece = await copy.read(buffer))
-      lines.push(...piece.lines);
-    const rest = copy.flush();
-    return rest === undefined ? lines : [...lines, rest];
-  } finally {
-    await copy.close();
   }
 }
