@@ -3,6 +3,7 @@ import type { Columns } from '../block.js';
 import type { LineBlock } from '../log-line.js';
 import { bloomOf } from './bloom.js';
 import { decodeColumns, encodeColumns } from './columns.js';
+import { type TextParts, textParts } from './text-parts.js';
 
 /** Consecutive blocks as compressed `Columns`. Their details begin with a `BlockTable` as JSON and a line end. */
 export interface Chunk extends Columns {
@@ -56,12 +57,12 @@ function tableOf(blocks: readonly LineBlock[]): BlockTable {
 }
 
 /** Throws if the data is damaged. */
-export function decodeText(text: Buffer): string {
-  return inflateSync(text, { chunkSize: outputBytes }).toString();
+export function decodeText(text: Buffer): TextParts {
+  return textParts(inflateSync(text, { chunkSize: outputBytes }));
 }
 
 /** `text`: from `decodeText`, or empty. Throws if the data is damaged. */
-export function decodeChunk(segment: number, compressed: Buffer, text: string): LineBlock[] {
+export function decodeChunk(segment: number, compressed: Buffer, text: TextParts): LineBlock[] {
   const data = inflateSync(compressed);
   const lineEnd = data.indexOf(0x0a);
   const { spools, blocks } = JSON.parse(data.toString('utf8', 0, lineEnd)) as BlockTable;

@@ -3,6 +3,7 @@ import { type Columns, encodeColumnBlock } from '../block.js';
 import { hasOwnFields, type NewLine, type StoredLine, textOf } from '../log-line.js';
 import type { Encode } from '../new-blocks.js';
 import { decodeNumbers, encodeNumbers } from './numbers.js';
+import { lineReader, type TextParts } from './text-parts.js';
 
 type Kind = readonly [service: string, source: string, parser: string];
 
@@ -71,18 +72,18 @@ function kindsOf(lines: readonly NewLine[]): { kinds: Kind[]; indexes: number[] 
 }
 
 /** If `text` is empty, so are the lines' texts. */
-export function decodeColumns(details: Buffer, text: string): StoredLine[] {
+export function decodeColumns(details: Buffer, text: TextParts): StoredLine[] {
   const lineEnd = details.indexOf(0x0a);
   const { count, kinds, fields } = JSON.parse(details.toString('utf8', 0, lineEnd)) as Names;
   const numbers = decodeNumbers(details.subarray(lineEnd + 1), columns * count);
+  const nextLine = lineReader(text);
   const lines: StoredLine[] = [];
-  for (let row = 0, start = 0, at = 0, sequence = 0; row < count; row += 1) {
+  for (let row = 0, at = 0, sequence = 0; row < count; row += 1) {
     const kind = kinds[numbers[row] ?? 0] as Kind;
-    const end = start + (numbers[count + row] ?? 0);
+    const line = nextLine(numbers[count + row] ?? 0);
     at += numbers[2 * count + row] ?? 0;
     sequence += numbers[3 * count + row] ?? 0;
-    lines.push([sequence, at, kind[0], kind[1], text.slice(start, end), fields?.[row] || undefined, kind[2]]);
-    start = end + 1;
+    lines.push([sequence, at, kind[0], kind[1], line, fields?.[row] || undefined, kind[2]]);
   }
   return lines;
 }

@@ -8,6 +8,7 @@ import type { ReadPosition } from '../read-in-order.js';
 import { emptySegment } from '../segment.js';
 import { allLines, filesIn, now, openLogs } from '../storage.test.support.js';
 import { decodeNumbers, encodeNumbers } from './numbers.js';
+import { lineReader, textParts } from './text-parts.js';
 import { isWorthPacking } from './worth-packing.js';
 
 const first = 'web1/0000000001';
@@ -186,4 +187,14 @@ t.test("a damaged segment doesn't stop a search", async (t) => {
   writeFileSync(join(dir, `${first}.seg`), readFileSync(join(dir, `${first}.seg`)).fill(0xff, 200, 250));
   const { length } = await allLines(storage);
   t.ok(length > 20_000 && length < 30_000, `${length} lines`);
+});
+
+t.test('entries with several lines are read across the parts of a text', async (t) => {
+  const entries = Array.from({ length: 300 }, (_, index) =>
+    `${'é'.repeat(index)}\n`.repeat(index % 7 === 0 ? 400 : index % 3),
+  );
+  const parts = textParts(Buffer.from(`${entries.join('\n')}\n`));
+  const next = lineReader(parts);
+  t.ok(parts.length > 10);
+  t.ok(entries.every((entry) => next(entry.length) === entry));
 });

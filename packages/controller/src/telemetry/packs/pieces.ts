@@ -7,6 +7,7 @@ import { mayHave } from './bloom.js';
 import { decodeChunk, decodeText } from './chunk.js';
 import { decodeColumns } from './columns.js';
 import { damaged, type PackedChunk, readPack, readPart, type Span } from './pack-file.js';
+import { type TextParts, textParts } from './text-parts.js';
 
 /** A segment of log lines, which can be packed or deleted at any moment. */
 export interface SegmentPlace {
@@ -21,7 +22,7 @@ export interface Wanted {
   /** Hashes of words that must all occur. */
   readonly words?: readonly number[];
   /** Gets the texts of many lines at once; false if none of them is wanted. */
-  readonly mayBeIn?: (text: string, hasFields: boolean) => boolean;
+  readonly mayBeIn?: (text: TextParts, hasFields: boolean) => boolean;
   /** Default: true. */
   readonly needsText?: boolean;
   /** Blocks that arrived before this time aren't needed, ms since the epoch. */
@@ -112,7 +113,7 @@ function linesOf(data: Buffer, block: PlacedBlock): readonly StoredLine[] {
   const textStart = block.payloadStart + block.header.details;
   return decodeColumns(
     data.subarray(block.payloadStart, textStart),
-    data.toString('utf8', textStart, block.end),
+    textParts(data.subarray(textStart, block.end)),
   );
 }
 
@@ -122,7 +123,7 @@ function packedPiece(segment: number, chunk: PackedChunk, path: string): Piece {
     if (!words.every((hash) => mayHave(chunk.bloom, hash))) return [];
     const parts = await chunk.read();
     try {
-      const text = needsText ? decodeText(parts.text) : '';
+      const text = needsText ? decodeText(parts.text) : [];
       return needsText && mayBeIn?.(text, chunk.hasFields) === false
         ? []
         : decodeChunk(segment, parts.details, text);

@@ -48,7 +48,9 @@ export function createLineFilter(query: PlainQuery, budgetMs?: number): LineFilt
     takesAll:
       !hasSkip && [service, source, search, grep, services].every((condition) => condition === undefined),
     words: [...hashesOf(`${service ?? ''} ${source ?? ''}`), ...(terms?.words ?? [])],
-    mayBeIn: (text, hasFields) => hasTraces(text) && (terms?.mayBeIn(text, hasFields) ?? true),
+    mayBeIn: (text, hasFields) =>
+      traces.every((trace) => text.some((part) => trace.test(part))) &&
+      (terms?.mayBeIn(text, hasFields) ?? true),
     select(node, blocks, { since = 0, until = Number.POSITIVE_INFINITY } = query) {
       const found: PlacedLine[] = [];
       for (const block of blocks) {

@@ -1,5 +1,6 @@
 import { type SearchTerm, wordPattern } from '@shoal/common/log-threads';
 import { fieldsOf, hasOwnFields, type StoredLine } from '../log-line.js';
+import type { TextParts } from '../packs/text-parts.js';
 import { hashesOf } from '../packs/words.js';
 import { numberOf, parseSearch } from './search-terms.js';
 
@@ -8,7 +9,7 @@ export interface TermMatcher {
   /** Hashes of words that each matching line has. */
   readonly words: readonly number[];
   /** See `Wanted`. */
-  mayBeIn(text: string, hasFields: boolean): boolean;
+  mayBeIn(text: TextParts, hasFields: boolean): boolean;
   matches(line: StoredLine, node: string): boolean;
 }
 
@@ -32,7 +33,8 @@ export function createTermMatcher(search: string): TermMatcher {
       hashesOf(isPrefix ? text.replace(/[A-Za-z0-9]+$/, '') : text),
     ),
     mayBeIn: (text, hasFields) =>
-      (hasFields || hasTraces(text)) && required.every(({ pattern }) => pattern.test(text)),
+      (hasFields || traces.every((trace) => text.some((part) => part.includes(trace)))) &&
+      required.every(({ pattern }) => text.some((part) => pattern.test(part))),
     matches(line, node) {
       if (!texts.every(({ pattern, isNegated }) => pattern.test(line[4]) !== isNegated)) return false;
       if (conditions.length === 0) return true;
