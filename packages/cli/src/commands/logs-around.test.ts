@@ -21,3 +21,9 @@ test('close hits of one node share their context, and no line is repeated', asyn
     ['a1 a2! a3! a4', 'b1 b2! b3', 'a8 a9! a10'],
   );
 });
+
+test('after Ctrl-C, hits are shown without their context', async (t) => {
+  t.strictSame(await groupsAround(search, [line('a', 2)], 1, AbortSignal.abort()), [
+    [{ ...line('a', 2), hit: true }],
+  ]);
+});

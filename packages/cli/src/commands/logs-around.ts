@@ -8,19 +8,22 @@ export interface LineInContext extends LogLine {
 
 /**
  * The hits with up to `count` lines before and after each. A group has consecutive lines of one node, service and
- * source; hits that are close share it.
+ * source; hits that are close share it. After `stop` has aborted, the remaining hits stand alone.
  */
 export async function groupsAround(
   search: SearchLogs,
   hits: readonly LogLine[],
   count: number,
+  stop?: AbortSignal,
 ): Promise<LineInContext[][]> {
   const cursors = new Set(hits.map(({ cursor }) => cursor));
   const groups: LineInContext[][] = [];
   const latest = new Map<string, LineInContext[]>();
   for (const hit of hits) {
-    const { before, after } = await linesAround(search, hit, { before: count, after: count });
-    const lines = [...before.lines, hit, ...after.lines].map((line) => ({
+    const around = stop?.aborted
+      ? undefined
+      : await linesAround(search, hit, { before: count, after: count });
+    const lines = [...(around?.before.lines ?? []), hit, ...(around?.after.lines ?? [])].map((line) => ({
       ...line,
       hit: cursors.has(line.cursor),
     }));

@@ -83,7 +83,8 @@ export async function printAround(run: LogRun, count: number): Promise<boolean> 
   const { paint } = context;
   const found = await findNewest(run, limit);
   const sought = soughtBy(filter);
-  for (const [index, group] of (await groupsAround(searchOf(run), found.lines, count)).entries()) {
+  const groups = await groupsAround(searchOf(run), found.lines, count, context.interrupted);
+  for (const [index, group] of groups.entries()) {
     if (index > 0 && !context.json) context.print(`${paint.dim('--')}\n`);
     for (const line of group) {
       context.showLine(line, ({ hit }) =>

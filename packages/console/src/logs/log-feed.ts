@@ -5,7 +5,7 @@ import { ApiError } from '../api/api-error.js';
 import { call } from '../api/operations.js';
 import { watch } from '../api/watch.js';
 import { createStore, type Store } from '../state/store.js';
-import { mergeLines, resumeAt } from './log-buffer.js';
+import { lineKey, mergeLines } from './log-buffer.js';
 
 /** The lines of a filter, as far as they are loaded. */
 export interface FeedState {
@@ -120,11 +120,11 @@ export class LogFeed {
       this.#change({ stream });
       if (this.#search === undefined) void this.#load(firstLines);
     };
-    const input = () => {
-      if (this.state.get().stream === 'connecting') return { ...this.#filter, backlog: 0 };
-      const since = resumeAt(this.state.get().lines);
-      return { ...this.#filter, ...(since === undefined ? {} : { since }), backlog: liveLimit };
-    };
+    // After a reconnect, one more than fits, so that drawing notices a gap.
+    const input = () => ({
+      ...this.#filter,
+      backlog: this.state.get().stream === 'connecting' ? 0 : liveLimit + 1,
+    });
     const onOpen = (): void => {
       if (this.#search !== undefined) this.#askForMissing();
       enter('live');
@@ -162,16 +162,18 @@ export class LogFeed {
     clearTimeout(this.#drawing);
     this.#drawing = undefined;
     if (this.#waiting.length === 0) return;
-    if (this.#isHeld) {
-      this.#change({ waiting: this.#waiting.length });
-      return;
-    }
     const { lines, older } = this.state.get();
+    const shown = new Set(lines.map(lineKey));
     // A late line from before the loaded ones is found with the older lines.
     const fitting = this.#waiting.filter(
-      (line) => older === undefined || compareLines(line, parseLogPosition(older)) > 0,
+      (line) =>
+        !shown.has(lineKey(line)) && (older === undefined || compareLines(line, parseLogPosition(older)) > 0),
     );
-    this.#waiting = [];
+    this.#waiting = this.#isHeld ? fitting : [];
+    if (this.#isHeld || fitting.length === 0) {
+      this.#change({ waiting: fitting.length });
+      return;
+    }
     const merged = mergeLines(lines, fitting);
     const first = merged.length > liveLimit ? merged.at(-liveLimit) : undefined;
     if (first !== undefined) this.#search?.abort();

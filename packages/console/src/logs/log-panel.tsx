@@ -72,7 +72,14 @@ export function LogPanel({ view, onView, isBrief = false }: LogPanelProps): JSX.
         </LogList>
       </div>
       {view.line !== '' && (
-        <LogContext key={view.line} {...settings} position={view.line} onClose={() => change({ line: '' })} />
+        // The controller hasn't checked that the pattern is fast on this line.
+        <LogContext
+          key={view.line}
+          {...settings}
+          sought={soughtBy({ search: view.search })}
+          position={view.line}
+          onClose={() => change({ line: '' })}
+        />
       )}
       {isDownloading && <DownloadLogs filter={filter} onClose={() => setDownloading(false)} />}
     </div>
