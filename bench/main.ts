@@ -91,7 +91,7 @@ const benchmarks: Readonly<Record<string, Benchmark>> = {
   },
   logs: {
     summary:
-      'storing and searching 0.1, 1 and 10 GB of logs, beside zstd with ripgrep (10 minutes; --sizes GB,GB,...)',
+      'storing and searching 0.1, 1 and 10 GB of logs, beside zstd with ripgrep (11 minutes; --sizes GB,GB,...)',
     options: ['sizes'],
     needs: (flags) => [
       program('zstd'),
