@@ -43,6 +43,7 @@ class Journey {
       'audit.list': records,
       'event.list': records,
       'log.search': { limit: '1000' },
+      'log.histogram': this.period,
       'stat.query': this.period,
       'traffic.query': this.period,
       'node.get': { name: 'node-2' },
@@ -236,7 +237,7 @@ async function thereAndBack(t: Test): Promise<void> {
   await c2.run('shoal controller step-down --to c3');
   const recent = await journey.baseline(c3);
   t.same(
-    differences(received, recent, [/^(?!log.search|stat.query|traffic.query)/]),
+    differences(received, recent, [/^(?!log\.|stat.query|traffic.query)/]),
     [],
     "c3 finds c2's history",
   );
