@@ -208,4 +208,9 @@ t.test('the controller was killed each time, mostly during a rollout, and no req
   const failures = results.flatMap((result) => result.failures);
   t.comment(`${requests} requests, ${failures.length} failed`);
   t.strictSame(failures, []);
+  for (const [index, node] of cluster.nodes.entries()) {
+    if (results[index]?.failures.length === 0) continue;
+    const { stdout } = await node.exec('journalctl -u nginx -o short-precise; cat /var/log/nginx/error.log');
+    t.comment(`nginx on ${node.name}:\n${stdout}`);
+  }
 });
