@@ -236,11 +236,7 @@ async function thereAndBack(t: Test): Promise<void> {
   // What c2 knows only from the node's connection ends with its term, as at any restart.
   await c2.run('shoal controller step-down --to c3');
   const recent = await journey.baseline(c3);
-  t.same(
-    differences(received, recent, [/^(?!log\.|stat.query|traffic.query)/]),
-    [],
-    "c3 finds c2's history",
-  );
+  t.same(differences(received, recent, [/^(?!log\.|stat.query|traffic.query)/]), [], "c3 finds c2's history");
   await journey.expect(t, 'with new history', recent, [c1, c2]);
   journey.period = then;
   const earlier = await journey.read(c3);
