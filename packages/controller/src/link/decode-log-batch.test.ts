@@ -1,13 +1,11 @@
 import { type LogBatch, services } from '@shoal/common';
+import { seededRandom } from '@shoal/gossip/sim';
 import t from 'tap';
 import { decodeLogBatch } from './decode-log-batch.js';
 
 const { requestSerialize, requestDeserialize } = services().Link.service.ShipLogs;
-let state = 21;
-const below = (count: number): number => {
-  state = (Math.imul(state, 1_103_515_245) + 12_345) >>> 0;
-  return (state >>> 8) % count;
-};
+const random = seededRandom(21);
+const below = (count: number): number => Math.floor(random() * count);
 const texts = ['', 'web', 'wet', 'é', '\xe9t', '🐟', 'a\nb', 'x'.repeat(200)];
 const text = (): string => texts[below(texts.length)] ?? '';
 

@@ -1,4 +1,5 @@
 import { accessText, compareLines, type LogLine, type LogRecord__Output, logPosition } from '@shoal/common';
+import { seededRandom } from '@shoal/gossip/sim';
 import t from 'tap';
 import { logRecords } from '../fixtures.test.support.js';
 import type { LogQuery } from '../storage.js';
@@ -105,11 +106,8 @@ t.test('a pattern that backtracks forever is stopped in another thread, which go
 
 /** Batches of three nodes, with times out of order and many equal ones. */
 function randomBatches(seed: number): { node: string; records: LogRecord__Output[] }[] {
-  let state = seed;
-  const below = (count: number): number => {
-    state = (Math.imul(state, 1_103_515_245) + 12_345) >>> 0;
-    return (state >>> 8) % count;
-  };
+  const random = seededRandom(seed);
+  const below = (count: number): number => Math.floor(random() * count);
   let sequence = 0;
   return Array.from({ length: 60 }, (_, batch) => ({
     node: `web${below(3)}`,
