@@ -61,12 +61,13 @@ export async function* arrivedLines(
     const { done, value: block } = await rest.next();
     if (!done) heads.add({ node, rest, block, received: Math.max(received, block.header.received) });
   };
-  const sources = journals.nodes.flatMap((node) => {
-    const journal = fitsNode(node, query) ? journals.get(node) : undefined;
-    return journal === undefined
-      ? []
-      : { node, received: since, rest: blocksSince(journal, since, endOf(journal), logger) };
-  });
+  const sources = journals.entries
+    .filter(([node]) => fitsNode(node, query))
+    .map(([node, journal]) => ({
+      node,
+      received: since,
+      rest: blocksSince(journal, since, endOf(journal), logger),
+    }));
   for (const source of sources) await advance(source);
   const turns = new Turns();
   for (let head = heads.takeLeast(); head !== undefined; head = heads.takeLeast()) {

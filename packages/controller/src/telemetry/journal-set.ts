@@ -72,6 +72,11 @@ export class JournalSet<T> {
     return [...this.#journals.keys()];
   }
 
+  /** Each node with its journal. */
+  get entries(): readonly (readonly [node: string, journal: Journal<T>])[] {
+    return [...this.#journals];
+  }
+
   get all(): readonly Journal<T>[] {
     return [...this.#journals.values()];
   }
@@ -147,10 +152,10 @@ export class JournalSet<T> {
 
   async #retain(): Promise<void> {
     const { ageMs, bytes } = this.#options.retention;
-    const oldest = this.#options.now() - ageMs;
+    const now = this.#options.now();
+    const oldest = now - ageMs;
     const journals = this.all;
     const { segmentMs = Math.min(dayMs, ageMs / 4) } = this.#options;
-    const now = this.#options.now();
     const isDue = (open: Readonly<Segment>): boolean =>
       open.firstReceived < now - segmentMs || this.#options.closesEarly?.(open, journals.length) === true;
     for (const journal of journals) await journal.maintain(isDue);

@@ -1,4 +1,4 @@
-import { mkdir, open, rm } from 'node:fs/promises';
+import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { diskError, diskFullBytes, requireSpace, ShoalError } from '@shoal/common';
 import type { BlockHeader } from './block.js';
@@ -8,6 +8,7 @@ import { Held } from './held.js';
 import type { Run } from './holdings.js';
 import { type Batch, type Encode, type JournalRecord, newBlocks } from './new-blocks.js';
 import type { SegmentPlace } from './packs/pieces.js';
+import { openIfExists, readPart } from './read-part.js';
 import { addBlock, emptySegment, packFile, type Segment, segmentFile, sizeOnDisk } from './segment.js';
 import { type DiskIo, SegmentWriter } from './segment-writer.js';
 
@@ -146,17 +147,10 @@ export class Journal<T> {
     return { dir: this.#options.dir, number, bytes };
   }
 
-  /** The durable content of an unpacked segment, or a part of it; empty if retention has just deleted it. */
-  async read(segment: Readonly<Segment>, start: number = 0, end: number = segment.bytes): Promise<Buffer> {
-    const data = Buffer.allocUnsafe(end - start);
-    try {
-      const file = await open(join(this.#options.dir, segmentFile(segment.number)), 'r');
-      const { bytesRead } = await file.read(data, 0, data.length, start).finally(() => file.close());
-      return data.subarray(0, bytesRead);
-    } catch (thrown) {
-      if ((thrown as NodeJS.ErrnoException).code === 'ENOENT') return Buffer.alloc(0);
-      throw thrown;
-    }
+  /** The durable content of an unpacked segment; empty if retention has just deleted it. */
+  async read({ number, bytes }: Readonly<Segment>): Promise<Buffer> {
+    const file = await openIfExists(join(this.#options.dir, segmentFile(number)));
+    return file === undefined ? Buffer.alloc(0) : readPart(file, 0, bytes).finally(() => file.close());
   }
 
   /**

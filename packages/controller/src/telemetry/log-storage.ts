@@ -140,13 +140,7 @@ class FileLogStorage implements OpenLogStorage {
   }
 
   ends(): ReadonlyMap<string, ReadPosition> {
-    const journals = this.#journals;
-    return new Map(
-      journals.nodes.flatMap((node) => {
-        const journal = journals.get(node);
-        return journal === undefined ? [] : [[node, endOf(journal)] as const];
-      }),
-    );
+    return new Map(this.#journals.entries.map(([node, journal]) => [node, endOf(journal)]));
   }
 
   async read(node: string, after: ReadPosition): ReturnType<OpenLogStorage['read']> {

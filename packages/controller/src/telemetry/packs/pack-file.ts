@@ -2,6 +2,7 @@ import { type FileHandle, open } from 'node:fs/promises';
 import { crc32 } from 'node:zlib';
 import { ShoalError } from '@shoal/common/log-threads';
 import type { BlockHeader } from '../block.js';
+import { readPart } from '../read-part.js';
 import type { Segment } from '../segment.js';
 import type { Chunk } from './chunk.js';
 
@@ -86,12 +87,6 @@ export function damaged(path: string, cause?: unknown): ShoalError {
 /** Whether this is an error from `damaged`. */
 export function isDamage(thrown: unknown): thrown is ShoalError {
   return ShoalError.is(thrown) && thrown.reason === 'log-file-damaged';
-}
-
-/** Reads a part of a file; less if the file ends before. */
-export async function readPart(file: FileHandle, position: number, length: number): Promise<Buffer> {
-  const { buffer, bytesRead } = await file.read(Buffer.allocUnsafe(length), 0, length, position);
-  return buffer.subarray(0, bytesRead);
 }
 
 /** Reads the index. @throws ShoalError `log-file-damaged` */

@@ -1,12 +1,12 @@
-import { type FileHandle, open } from 'node:fs/promises';
 import { join } from 'node:path';
 import { blockAt, blocksOf, type PlacedBlock, recordsOf } from '../block.js';
 import type { LineBlock, StoredLine } from '../log-line.js';
+import { openIfExists, readPart } from '../read-part.js';
 import { packFile, segmentFile } from '../segment.js';
 import { mayHave } from './bloom.js';
 import { decodeChunk, decodeText } from './chunk.js';
 import { decodeColumns } from './columns.js';
-import { damaged, type PackedChunk, readPack, readPart, type Span } from './pack-file.js';
+import { damaged, type PackedChunk, readPack, type Span } from './pack-file.js';
 import { type TextParts, textParts } from './text-parts.js';
 
 /** A segment of log lines, which can be packed or deleted at any moment. */
@@ -63,13 +63,6 @@ export async function withPieces<T>(
   } finally {
     await file?.close();
   }
-}
-
-function openIfExists(path: string): Promise<FileHandle | undefined> {
-  return open(path, 'r').catch((thrown: NodeJS.ErrnoException) => {
-    if (thrown.code !== 'ENOENT') throw thrown;
-    return undefined;
-  });
 }
 
 /** `from`: the offset of `data` in the segment. */

@@ -35,10 +35,9 @@ export function isSmall({ bytes }: SegmentPlace): boolean {
 
 /** The segments of the nodes that a query includes. */
 export function segmentsOf({ journals }: ScanComponents, query: LogQuery): NodeSegment[] {
-  return journals.nodes.flatMap((node) => {
-    const journal = fitsNode(node, query) ? journals.get(node) : undefined;
-    return journal?.segments.map((segment) => ({ node, journal, segment })) ?? [];
-  });
+  return journals.entries
+    .filter(([node]) => fitsNode(node, query))
+    .flatMap(([node, journal]) => journal.segments.map((segment) => ({ node, journal, segment })));
 }
 
 /** The question to a segment. It only has the part of `skip` that concerns its node. */
