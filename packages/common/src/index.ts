@@ -163,6 +163,7 @@ export * from './template/serving.js';
 export * from './template/template-names.js';
 export * from './template/used-variables.js';
 export * from './text/decode-text.js';
+export * from './text/escape-text.js';
 export * from './text/json-object.js';
 export * from './text/plain-text.js';
 export * from './text/read-text.js';

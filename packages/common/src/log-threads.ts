@@ -8,4 +8,5 @@ export { diskFullBytes, requireSpace } from './files/disk-space.js';
 export { writeFileAtomic } from './files/write-file-atomic.js';
 export { fieldsOfLine } from './log-lines/parse-line.js';
 export { type SearchTerm, searchTerms } from './log-search/search-text.js';
-export { escapeText, wordPattern } from './log-search/word-pattern.js';
+export { wordPattern } from './log-search/word-pattern.js';
+export { escapeText } from './text/escape-text.js';

@@ -1,5 +1,6 @@
 import { opendir, readdir } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
+import { escapeText } from '@shoal/common';
 
 /** Whether a path with `*` can match several files. */
 export function isPattern(path: string): boolean {
@@ -33,6 +34,6 @@ export async function* eachNameAt(pattern: string): AsyncGenerator<string> {
 }
 
 function nameTest(name: string): RegExp {
-  const parts = name.split('*').map((part) => part.replace(/[.*+?^${}()|[\]\\]/g, '\\$&'));
+  const parts = name.split('*').map(escapeText);
   return new RegExp(`^${name.startsWith('*') ? '(?!\\.)' : ''}${parts.join('.*')}$`, 's');
 }

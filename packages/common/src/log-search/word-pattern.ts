@@ -1,10 +1,7 @@
+import { escapeText } from '../text/escape-text.js';
+
 /** A word also begins after an escape in JSON, and after the color of a terminal. The index of packs has the same rule. */
 const wordStart = String.raw`(?:(?<![a-z0-9])|(?<=\\(?:[nrt]|u[0-9a-f]{4})|[[;]\d{0,3}m))`;
-
-/** A pattern that matches exactly this text. */
-export function escapeText(text: string): string {
-  return text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
-}
 
 /** Finds a text as whole words, in any case. `isPrefix`: the last one can go on. */
 export function wordPattern(text: string, isPrefix: boolean): RegExp {

@@ -1,4 +1,5 @@
 import type { PlanNode } from '../api/views.js';
+import { escapeText } from '../text/escape-text.js';
 
 /** Nodes on which a plan changes the same. */
 export interface AlikeNodes {
@@ -72,6 +73,5 @@ function generalized(node: PlanNode): PlanNode {
 
 /** Matches a name or address, but not as a part of a longer one: `node-1` isn't in `node-10`. */
 function wordOf(text: string): RegExp {
-  const escaped = text.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
-  return new RegExp(`(?<![\\w-])${escaped}(?![\\w-])`, 'g');
+  return new RegExp(`(?<![\\w-])${escapeText(text)}(?![\\w-])`, 'g');
 }
