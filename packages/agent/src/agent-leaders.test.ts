@@ -1,12 +1,12 @@
 import { randomBytes } from 'node:crypto';
 import { appendFile, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import type { BackoffLimits } from '@shoal/common';
 import { type ControllerMessage, exchangeClaims, signDocument, signStatement } from '@shoal/common';
 import { until } from '@shoal/common/testing/until';
 import t, { type Test } from 'tap';
 import { manifest, world } from './agent.test.support.js';
 import type { FakeController } from './fake-controller.test.support.js';
-import type { BackoffLimits } from './host/backoff.js';
 
 /** A test that passes with these waits between attempts has needed none. */
 const noRetries = { backoff: { first: 3_600_000, longest: 3_600_000 } };

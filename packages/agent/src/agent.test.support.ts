@@ -1,6 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { createLogger, type Manifest } from '@shoal/common';
+import { Backoff, type BackoffLimits, createLogger, type Manifest } from '@shoal/common';
 import { ownNetwork } from '@shoal/common/testing/own-network';
 import type { Test } from 'tap';
 import { Agent } from './agent.js';
@@ -9,7 +9,6 @@ import type { ConvergeListener, TemplateFacts } from './converge/converger.js';
 import type { AgentSeams } from './create-parts.js';
 import { FakeController } from './fake-controller.test.support.js';
 import { FakeConverger } from './fake-converger.test.support.js';
-import { Backoff, type BackoffLimits } from './host/backoff.js';
 
 const network = await ownNetwork('127.50');
 let nextHost = 1;

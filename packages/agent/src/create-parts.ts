@@ -1,4 +1,5 @@
 import type { Logger } from '@shoal/common';
+import { Backoff } from '@shoal/common';
 import type { GossipOptions } from '@shoal/gossip';
 import type { AgentParts } from './agent-parts.js';
 import { ClusterNode } from './cluster/cluster-node.js';
@@ -7,7 +8,6 @@ import type { Converger } from './converge/converger.js';
 import { createConverger } from './converge/create-converger.js';
 import type { IdentityKeeper } from './enrol/identity-keeper.js';
 import { gossipFacts, healthFacts, templateFacts } from './facts.js';
-import { Backoff } from './host/backoff.js';
 import { LeaseKeeper } from './lease/lease-keeper.js';
 import { linkPackages } from './link/link-packages.js';
 import { linkSigning } from './link/link-signing.js';

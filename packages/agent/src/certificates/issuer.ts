@@ -1,6 +1,5 @@
 import { X509Certificate } from 'node:crypto';
-import { contentHash, createKeyAndCsr, type Logger, messageOf } from '@shoal/common';
-import { Backoff } from '../host/backoff.js';
+import { Backoff, contentHash, createKeyAndCsr, type Logger, messageOf } from '@shoal/common';
 import type { Clock } from '../host/clock.js';
 import { PassingError } from '../host/step-error.js';
 import type { CertificateKeeper } from './certificate-keeper.js';

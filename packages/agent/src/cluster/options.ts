@@ -1,8 +1,7 @@
-import type { Logger } from '@shoal/common';
+import type { Backoff, Logger } from '@shoal/common';
 import type { AgentConfig, ClusterConfig } from '../config.js';
 import type { Converger } from '../converge/converger.js';
 import type { IdentityKeeper } from '../enrol/identity-keeper.js';
-import type { Backoff } from '../host/backoff.js';
 import type { LeaseKeeper } from '../lease/lease-keeper.js';
 import type { Membership } from '../membership/membership.js';
 import type { HostNames } from '../names/host-names.js';

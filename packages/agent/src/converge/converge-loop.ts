@@ -1,5 +1,4 @@
-import type { Logger } from '@shoal/common';
-import type { BackoffLimits } from '../host/backoff.js';
+import type { BackoffLimits, Logger } from '@shoal/common';
 import type { AfterAttempt } from './after-attempt.js';
 import type { Attempts, Outcome } from './attempt/attempts.js';
 import { cleanUpAfter } from './attempt/attempts.js';

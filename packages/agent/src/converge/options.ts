@@ -1,7 +1,6 @@
-import type { Logger } from '@shoal/common';
+import type { BackoffLimits, Logger } from '@shoal/common';
 import type { SignCertificate } from '../certificates/issuer.js';
 import type { SupervisorKind } from '../config.js';
-import type { BackoffLimits } from '../host/backoff.js';
 import type { Clock } from '../host/clock.js';
 import type { RunCommand } from '../host/command.js';
 import type { TrafficReader } from '../observe/traffic/window.js';

@@ -1,4 +1,4 @@
-import { Backoff, type BackoffLimits } from '../host/backoff.js';
+import { Backoff, type BackoffLimits } from '@shoal/common';
 import type { Clock } from '../host/clock.js';
 import type { PendingOffer } from './pending-offer.js';
 import type { Failure } from './state.js';

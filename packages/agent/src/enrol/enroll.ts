@@ -1,5 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import {
+  Backoff,
   type EnrollRequest,
   fetchCaByFingerprint,
   type KeyAndCsr,
@@ -10,8 +11,8 @@ import {
   version,
 } from '@shoal/common';
 import type { AgentConfig, ClusterConfig } from '../config.js';
-import { Backoff, retryFields } from '../host/backoff.js';
 import type { OpenProblem } from '../host/open-problem.js';
+import { retryFields } from '../host/retry-fields.js';
 import { defaultControllerPort, enrollmentClient, explainConnection, requestIdentity } from './channel.js';
 import { readToken } from './configured-token.js';
 import { identityOf, type NodeIdentity } from './stored-identity.js';

@@ -1,5 +1,4 @@
-import { createKeyAndCsr, type Logger, ShoalError } from '@shoal/common';
-import { Backoff } from '../host/backoff.js';
+import { Backoff, createKeyAndCsr, type Logger, ShoalError } from '@shoal/common';
 import { renewalClient, requestIdentity } from './channel.js';
 import { identityOf, type NodeIdentity, renewalDue } from './stored-identity.js';
 

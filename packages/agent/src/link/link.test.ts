@@ -1,10 +1,9 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server } from 'node:net';
 import { createServer as createTlsServer } from 'node:tls';
-import { CertificateAuthority, fromServiceError, ShoalError } from '@shoal/common';
+import { Backoff, CertificateAuthority, fromServiceError, ShoalError } from '@shoal/common';
 import t, { type Test } from 'tap';
 import { enrollmentClient, explainConnection } from '../enrol/channel.js';
-import { Backoff } from '../host/backoff.js';
 import { Outbox } from './outbox.js';
 
 const event = (text: string) => ({

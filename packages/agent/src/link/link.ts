@@ -1,6 +1,7 @@
 import {
   type AddressRequest__Output,
   type AddressResult,
+  Backoff,
   type ControllerMessage__Output,
   type ErrorCode,
   type Hello,
@@ -20,7 +21,7 @@ import type { Converger } from '../converge/converger.js';
 import { explainConnection, linkClient } from '../enrol/channel.js';
 import type { CheckpointFiles } from '../enrol/checkpoint-files.js';
 import type { NodeIdentity } from '../enrol/stored-identity.js';
-import { Backoff, retryFields } from '../host/backoff.js';
+import { retryFields } from '../host/retry-fields.js';
 import { answerCheck, answerProbe, answerPrograms, answerRepair } from './answers.js';
 import { ControlStream, type StreamEnd } from './control-stream.js';
 import type { ControllerAddresses } from './controller-addresses.js';

@@ -1,4 +1,4 @@
-import { Backoff } from '../../host/backoff.js';
+import { Backoff } from '@shoal/common';
 
 /** Something new from the controller that a service should use instead of what it has in force. */
 export interface Candidate {

@@ -1,5 +1,5 @@
 import type { ClockReading, Lease } from '@shoal/common';
-import { Backoff } from '../../host/backoff.js';
+import { Backoff } from '@shoal/common';
 import { type BookEntries, type LeaseBook, openBook } from '../lease-book.js';
 import { longestWait } from '../lease-contact.js';
 import { untilChange } from '../lease-machine.js';

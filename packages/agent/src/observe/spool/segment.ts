@@ -109,11 +109,6 @@ export class SegmentReader<T> {
     return new SegmentReader<T>(segment, await open(segment.path, 'r'), chunkBytes);
   }
 
-  /** Whether everything written so far was read. */
-  get exhausted(): boolean {
-    return this.#offset >= this.segment.bytes;
-  }
-
   /** The next records up to `upTo`, at most one chunk. Empty if there are none yet. Skips marks. */
   async next(upTo: number): Promise<SpoolRecord<T>[]> {
     let size = this.#chunk;
