@@ -29,6 +29,6 @@ async function makeProgram(directory) {
   writeFileSync(join(directory, 'LICENSES'), notices(inside));
   writeFileSync(join(directory, 'trusted-license-keys.json'), (await readLicenseKeys()).text);
   for (const [name, path] of Object.entries(sharedDirectories)) {
-    cpSync(join(root, path), join(directory, 'share', name), { recursive: true });
+    cpSync(join(root, path), join(directory, 'share', name), { recursive: true, dereference: true });
   }
 }

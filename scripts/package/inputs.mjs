@@ -8,6 +8,7 @@ const inputs = [
   'LICENSE',
   'packages',
   'blueprints',
+  'blueprint-kit',
   'deploy',
   'scripts/package',
 ];

@@ -6,7 +6,9 @@ const root = join(import.meta.dirname, '../../..');
 const hasNoLinter = process.env['CI'] !== 'true' && python(['-m', 'pyflakes', '--version']).status !== 0;
 
 t.test('all Python passes pyflakes', { skip: hasNoLinter && 'needs python3-pyflakes' }, async (t) => {
-  const folders = ['blueprints', 'test/lab', 'test/integration'].map((folder) => join(root, folder));
+  const folders = ['blueprints', 'blueprint-kit', 'test/lab', 'test/integration'].map((folder) =>
+    join(root, folder),
+  );
   const { status, stdout, stderr } = python(['-m', 'pyflakes', ...folders]);
   t.equal(status, 0, `${stdout}${stderr}`);
 });
