@@ -200,3 +200,10 @@ logs[].traffic.backendStatus:
 logs[].traffic.client:
   { description: Name of the parsed field with the client's IP address., default: client }
 logs[].when: Liquid condition; the source is left out where it doesn't hold.
+reports: Tables that nodes make on request, for shoal service report and the console.
+reports[].name: { description: Name of the report., examples: [replication] }
+reports[].description: What the report shows.
+reports[].command: Prints a JSON list of rows, and changes nothing; each word is a template.
+reports[].from:
+  { description: "each: every node reports on itself; one: any node reports on all.", default: each }
+reports[].timeout: { description: Time limit of the command., default: 30s }

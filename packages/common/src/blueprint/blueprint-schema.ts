@@ -143,6 +143,19 @@ const log: JsonSchema = {
   additionalProperties: false,
 };
 
+const report: JsonSchema = {
+  type: 'object',
+  properties: {
+    name: identifier,
+    description: text,
+    command,
+    from: { type: 'string', enum: ['each', 'one'] },
+    timeout: duration,
+  },
+  required: ['name', 'description', 'command'],
+  additionalProperties: false,
+};
+
 /** JSON Schema of `blueprint.yaml`. */
 export const blueprintSchema: JsonSchema = {
   type: 'object',
@@ -177,6 +190,7 @@ export const blueprintSchema: JsonSchema = {
     drain,
     metrics: { type: 'array', items: metric },
     logs: { type: 'array', items: log },
+    reports: { type: 'array', items: report, maxItems: 20 },
   },
   required: ['name', 'version', 'description', 'parameters', 'steps', 'process'],
   additionalProperties: false,

@@ -182,6 +182,18 @@ export interface LogSource {
   readonly when?: string;
 }
 
+/** A table that a node makes on request, such as the lag of each replica. */
+export interface ReportDefinition {
+  readonly name: string;
+  readonly description: string;
+  /** Templates. It prints a JSON list of rows, and must change nothing. */
+  readonly command: readonly string[];
+  /** `each` (default): every node reports on itself. `one`: any node reports on all. */
+  readonly from?: 'each' | 'one';
+  /** Default `30s`. */
+  readonly timeout?: Duration;
+}
+
 /**
  * The reusable definition of a service: `blueprint.yaml` and a `templates/` folder. It contains YAML and
  * templates, but no code.
@@ -220,4 +232,5 @@ export interface Blueprint {
   readonly drain?: DrainDefinition;
   readonly metrics?: readonly MetricSource[];
   readonly logs?: readonly LogSource[];
+  readonly reports?: readonly ReportDefinition[];
 }

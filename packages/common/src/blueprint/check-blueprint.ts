@@ -23,6 +23,7 @@ export const templated = [
   'metrics',
   'logs',
   'drain',
+  'reports',
 ] as const;
 
 /**
