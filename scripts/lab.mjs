@@ -57,6 +57,7 @@ async function prepare() {
   if (!process.argv.includes('--prepare')) return;
   await (await lab('rpm-layer.js')).ensureRpmLayer();
   await (await lab('postgresql-layer.js')).ensurePostgresqlLayers();
+  await (await lab('directory-lab.js')).ensureDirectoryLayers();
 }
 
 async function runLab() {
