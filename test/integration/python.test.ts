@@ -12,3 +12,8 @@ t.test('all Python passes pyflakes', { skip: hasNoLinter && 'needs python3-pyfla
   const { status, stdout, stderr } = python(['-m', 'pyflakes', ...folders]);
   t.equal(status, 0, `${stdout}${stderr}`);
 });
+
+t.test('what the programs of blueprints share works', async (t) => {
+  const { status, stderr } = python([join(root, 'test/integration/blueprint-kit.py')]);
+  t.equal(status, 0, stderr);
+});
