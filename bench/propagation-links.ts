@@ -102,6 +102,7 @@ export class Links {
         held: (hash) => (running?.hash === hash ? running.manifest : undefined),
         check: async () => [],
         findPrograms: async () => [],
+        serviceReport: async () => [],
         repair: async () => ({ repaired: [], failure: null }),
         drain: async () => undefined,
       },

@@ -1,4 +1,4 @@
-import { readFile, writeFile } from 'node:fs/promises';
+import { appendFile, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'tap';
 import { shoal, startDemo, temporaryDirectory } from '../demo.js';
@@ -21,11 +21,21 @@ test("an uploaded blueprint runs, and its versions can't change", async (t) => {
   await writeFile(join(cwd, 'gw.yaml'), base + gateway);
 
   await shoal(cwd, 'blueprint', 'new', 'gw');
+  const rows =
+    '[{"listenPort": {{ params.port }}, "problem": {% if node.name == "node-2" %}"slow"{% else %}null{% endif %}}]';
+  await appendFile(file, `reports: [{ name: ports, description: Its ports, command: [echo, '${rows}'] }]\n`);
   t.match(await shoal(cwd, 'blueprint', 'add', 'gw'), { code: 0, stdout: 'gw@0.1.0 added\n' });
   const applied = await shoal(cwd, 'apply', 'gw.yaml', '--yes');
   t.equal(applied.code, 0, applied.stdout + applied.stderr);
   // The demo's nodes share this host, so each server only listens on its node's address.
   for (const n of [1, 2, 3]) t.equal(await (await fetch(`http://127.83.0.${n}:18081/`)).text(), 'hello\n');
+
+  t.match(await shoal(cwd, 'service', 'report', 'gw', '--check'), {
+    code: 7,
+    stdout: /^Its ports\n\nNODE +LISTEN PORT +PROBLEM\nnode-1 +18081 +-\nnode-2 +18081 +slow\nnode-3/,
+  });
+  t.match(await shoal(cwd, 'service', 'report', 'gw', 'ports', '--node', 'node-3', '--check'), { code: 0 });
+  t.match((await shoal(cwd, 'service', 'show', 'gw')).stdout, /\nports +Its ports\n/);
 
   await change('Answer to every request', 'Answer to each request');
   t.match(await shoal(cwd, 'blueprint', 'add', 'gw'), {

@@ -49,6 +49,7 @@ class Journey {
       'node.get': { name: 'node-2' },
       'node.check-removal': { name: 'node-2' },
       'service.get': { name: 'web' },
+      'service.report': { name: 'web' },
       'blueprint.get': { name: 'note' },
       'revision.diff': { from: '1', to: '3' },
       'upgrade.plan': { version: '99.0.0' },

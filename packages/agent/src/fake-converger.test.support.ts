@@ -1,4 +1,4 @@
-import type { FoundProgram, Manifest, NodeReport, StepDifference } from '@shoal/common';
+import type { FoundProgram, Manifest, NodeReport, ReportValues, StepDifference } from '@shoal/common';
 import type { ConvergeListener, Converger, OfferOptions, RepairOutcome } from './converge/converger.js';
 import type { ObservedService } from './observe/observed-service.js';
 
@@ -43,6 +43,10 @@ export class FakeConverger implements Converger {
   }
 
   async findPrograms(): Promise<readonly FoundProgram[]> {
+    return [];
+  }
+
+  async serviceReport(): Promise<readonly ReportValues[]> {
     return [];
   }
 

@@ -27,6 +27,8 @@ export * from './blueprint/lint-blueprint.js';
 export * from './blueprint/load-blueprints.js';
 export * from './blueprint/parse-blueprint.js';
 export * from './blueprint/remembered-blueprints.js';
+export * from './blueprint/report-limits.js';
+export * from './blueprint/report-rows.js';
 export * from './blueprint/sample-params.js';
 export * from './blueprint/service-references.js';
 export * from './blueprint/step.js';

@@ -4,6 +4,7 @@ import type {
   Manifest,
   MemberView,
   NodeReport,
+  ReportValues,
   StepDifference,
   StepEvent,
 } from '@shoal/common';
@@ -101,6 +102,8 @@ export interface Converger {
   repair(service: string): Promise<RepairOutcome>;
   /** The running programs that can be adopted, with their configuration. Changes nothing. */
   findPrograms(): Promise<readonly FoundProgram[]>;
+  /** The rows of a service's report. Rejects with `step_failed`. */
+  serviceReport(service: string, report: string): Promise<readonly ReportValues[]>;
   /** The full report of the present state, `full: true`. */
   report(): NodeReport;
   /** What runs on this host. */

@@ -29,6 +29,7 @@ import type { ConvergerOptions } from './options.js';
 import { convergePaths } from './paths.js';
 import { Progress } from './progress.js';
 import { Reporter } from './reporter.js';
+import { ServiceReports } from './reports/service-reports.js';
 import { ServiceWatcher } from './service-watcher.js';
 import { StateFile } from './state.js';
 
@@ -84,6 +85,12 @@ export function createConverger(options: ConvergerOptions): Converger {
     follow,
     check: new ManifestCheck(parts),
     reporter: new Reporter({ ...parts, loop, follow }),
+    reports: new ServiceReports({
+      run: host.run,
+      services: () => host.state.current.services,
+      redactor: () => secrets.redactor,
+      stopping: base.stop.stopping,
+    }),
     stopGraceMs: options.stopGraceMs ?? 10_000,
   });
 }

@@ -1,6 +1,6 @@
 import { mkdir, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import type { FoundProgram, Logger, Manifest, NodeReport, StepDifference } from '@shoal/common';
+import type { FoundProgram, Logger, Manifest, NodeReport, ReportValues, StepDifference } from '@shoal/common';
 import { redactTexts } from '@shoal/common';
 import type { Supply } from '../certificates/supply.js';
 import type { ObservedService } from '../observe/observed-service.js';
@@ -19,6 +19,7 @@ import type { HostRendering } from './host-rendering.js';
 import type { ManifestCheck } from './manifest-check.js';
 import { observedServices } from './report.js';
 import type { Reporter } from './reporter.js';
+import type { ServiceReports } from './reports/service-reports.js';
 import type { ServiceWatcher } from './service-watcher.js';
 
 /** How long to wait for the services' health at the start, in milliseconds, before members are followed. */
@@ -38,6 +39,7 @@ export interface ConvergerParts {
   readonly follow: FollowWatch;
   readonly check: ManifestCheck;
   readonly reporter: Reporter;
+  readonly reports: ServiceReports;
   readonly stop: AgentStop;
   readonly stopGraceMs: number;
   readonly listener: ConvergeListener;
@@ -129,6 +131,10 @@ export class HostConverger implements Converger {
   async findPrograms(): Promise<readonly FoundProgram[]> {
     const { findPrograms } = await import('./adopt/find-programs.js');
     return findPrograms(this.#parts.host);
+  }
+
+  serviceReport(service: string, report: string): Promise<readonly ReportValues[]> {
+    return this.#parts.reports.make(service, report);
   }
 
   report(): NodeReport {

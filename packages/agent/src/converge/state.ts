@@ -6,7 +6,7 @@ import type { ProcessSpec } from '../supervise/supervisor.js';
 import type { SuppliedVersions } from './certificates/supplied.js';
 import { type Discretion, openly } from './discretion.js';
 import type { ProxyNode } from './proxy-nodes.js';
-import type { Follows, Published, RenderedDrain, RenderedHealth } from './render/rendered.js';
+import type { Follows, Published, RenderedDrain, RenderedHealth, RenderedReport } from './render/rendered.js';
 
 /** Digest of each file that requires a reload or restart when it changes, by path. */
 export type NotifyingFiles = Readonly<
@@ -50,6 +50,7 @@ export interface ServiceInForce {
   readonly drain?: RenderedDrain;
   readonly logs: readonly LogSource[];
   readonly metrics: readonly MetricSource[];
+  readonly reports?: readonly RenderedReport[];
 }
 
 export interface Failure {

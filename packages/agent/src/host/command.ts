@@ -16,6 +16,8 @@ export interface CommandOptions {
   readonly environment?: Readonly<Record<string, string>>;
   /** Called with each line of output and error output. */
   readonly onLine?: (line: string) => void;
+  /** Gets the standard output as it is. Lines are then only those of the error output. */
+  readonly onOutput?: (chunk: Buffer) => void;
   /** Called when the process has started; its id is also that of its process group. */
   readonly onSpawn?: (pid: number) => void;
   /** Terminates the command like the timeout does. */
@@ -59,7 +61,9 @@ export const runCommand: RunCommand = (command, options) =>
       stdio: ['ignore', 'pipe', 'pipe'],
       detached: true,
     });
-    const splitters = [child.stdout, child.stderr].map((stream) => {
+    if (options.onOutput !== undefined) child.stdout.on('data', options.onOutput);
+    const streams = options.onOutput === undefined ? [child.stdout, child.stderr] : [child.stderr];
+    const splitters = streams.map((stream) => {
       const splitter = new LineSplitter({ splitBetween: options.redactor ?? (() => noRedactor) });
       stream.on('data', (chunk: Buffer) => {
         for (const { text } of splitter.push(chunk)) onLine(text);

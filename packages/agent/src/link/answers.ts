@@ -6,6 +6,8 @@ import {
   probeHost,
   type RepairRequest__Output,
   type RepairResult,
+  type ServiceReportRequest__Output,
+  type ServiceReportResult,
   ShoalError,
 } from '@shoal/common';
 import { noSupply, openSupply } from '../certificates/supply.js';
@@ -58,6 +60,18 @@ export async function answerPrograms(
 ): Promise<ProgramsResult> {
   try {
     return { id, programsJson: JSON.stringify(await converger.findPrograms()) };
+  } catch (thrown) {
+    return { id, error: ShoalError.from(thrown).message };
+  }
+}
+
+/** The rows of a service's report. An error is part of the answer. */
+export async function answerServiceReport(
+  { id, service, report }: ServiceReportRequest__Output,
+  converger: Pick<Converger, 'serviceReport'>,
+): Promise<ServiceReportResult> {
+  try {
+    return { id, rowsJson: JSON.stringify(await converger.serviceReport(service, report)) };
   } catch (thrown) {
     return { id, error: ShoalError.from(thrown).message };
   }

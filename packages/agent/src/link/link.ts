@@ -22,11 +22,11 @@ import { explainConnection, linkClient } from '../enrol/channel.js';
 import type { CheckpointFiles } from '../enrol/checkpoint-files.js';
 import type { NodeIdentity } from '../enrol/stored-identity.js';
 import { retryFields } from '../host/retry-fields.js';
-import { answerCheck, answerProbe, answerPrograms, answerRepair } from './answers.js';
+import { answerCheck, answerProbe, answerPrograms, answerRepair, answerServiceReport } from './answers.js';
 import { ControlStream, type StreamEnd } from './control-stream.js';
 import type { ControllerAddresses } from './controller-addresses.js';
 import { Offers } from './offers.js';
-import { Outbox } from './outbox.js';
+import { type Answer, Outbox } from './outbox.js';
 
 /** The controller's error code for a second host with the same identity. */
 const isCopyCode: ErrorCode = 'conflict';
@@ -46,7 +46,7 @@ export interface LinkOptions {
   /** Applies, checks and repairs what the controller asks for. */
   readonly converger: Pick<
     Converger,
-    'offer' | 'supply' | 'held' | 'check' | 'repair' | 'drain' | 'findPrograms'
+    'offer' | 'supply' | 'held' | 'check' | 'repair' | 'drain' | 'findPrograms' | 'serviceReport'
   >;
   /** Default: checkpoints are ignored. */
   readonly checkpoint?: Pick<CheckpointFiles, 'keep' | 'copy'>;
@@ -244,6 +244,7 @@ export class ControllerLink {
         compressedManifests: true,
         probes: true,
         adopts: true,
+        makesReports: true,
         takesCertificates: true,
         takesSigningKeys: true,
         claim: controller.claim ?? '',
@@ -303,23 +304,16 @@ export class ControllerLink {
 
   #serveRequests(message: ControllerMessage__Output, identity: NodeIdentity): void {
     const { converger } = this.#options;
-    if (message.findPrograms)
-      void this.#answer(answerPrograms(message.findPrograms, converger), (result) =>
-        this.#outbox.programsResult(result),
-      );
-    if (message.check !== null)
-      void this.#answer(answerCheck(message.check, identity, converger), (result) =>
-        this.#outbox.checkResult(result),
-      );
-    if (message.probe)
-      void this.#answer(answerProbe(message.probe), (result) => this.#outbox.probeResult(result));
-    if (message.repair !== null)
-      void this.#answer(answerRepair(message.repair, converger), (result) =>
-        this.#outbox.repairResult(result),
-      );
+    const { findPrograms, serviceReport, check, probe, repair } = message;
+    if (findPrograms) void this.#answer('programsResult', answerPrograms(findPrograms, converger));
+    if (serviceReport)
+      void this.#answer('serviceReportResult', answerServiceReport(serviceReport, converger));
+    if (check) void this.#answer('checkResult', answerCheck(check, identity, converger));
+    if (probe) void this.#answer('probeResult', answerProbe(probe));
+    if (repair) void this.#answer('repairResult', answerRepair(repair, converger));
     if (message.members !== null) {
       const membersJson = JSON.stringify(this.#options.members());
-      this.#outbox.membersResult({ id: message.members.id, membersJson });
+      this.#outbox.answer({ membersResult: { id: message.members.id, membersJson } });
       this.#flush();
     }
   }
@@ -336,7 +330,7 @@ export class ControllerLink {
   #serveNames({ address, hostNames }: ControllerMessage__Output): void {
     if (hostNames) this.#options.hostNames?.(hostNames);
     const answer = address && this.#options.address?.(address);
-    if (answer) void this.#answer(answer, (result) => this.#outbox.addressResult(result));
+    if (answer) void this.#answer('addressResult', answer);
   }
 
   #serveCheckpoint({ checkpoint, stateCopy }: ControllerMessage__Output): void {
@@ -344,15 +338,18 @@ export class ControllerLink {
     if (files === undefined) return;
     if (checkpoint !== null) files.keep(checkpoint);
     if (stateCopy !== null)
-      void this.#answer(files.copy(), (copy) => this.#outbox.stateCopy({ id: stateCopy.id, copy }));
+      void this.#answer(
+        'stateCopy',
+        files.copy().then((copy) => ({ id: stateCopy.id, copy })),
+      );
   }
 
   /** Sends an answer when it is known, unless the connection that asked was closed meanwhile. */
-  async #answer<T>(answer: Promise<T>, send: (answer: T) => void): Promise<void> {
+  async #answer<Kind extends keyof Answer>(kind: Kind, answer: Promise<Answer[Kind]>): Promise<void> {
     const dialed = this.#dialed;
     const known = await answer;
     if (dialed === undefined || dialed !== this.#dialed) return;
-    send(known);
+    this.#outbox.answer({ [kind]: known });
     this.#flush();
   }
 

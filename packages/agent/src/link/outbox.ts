@@ -1,18 +1,7 @@
-import type {
-  AddressResult,
-  AgentMessage,
-  CheckResult,
-  FullOfferRequest,
-  Hello,
-  NodeReport,
-  ProgramsResult,
-  RepairResult,
-  StepEvent,
-} from '@shoal/common';
+import type { AgentMessage, FullOfferRequest, Hello, NodeReport, StepEvent } from '@shoal/common';
 
-type ProbeResult = NonNullable<AgentMessage['probeResult']>;
-type StateCopy = NonNullable<AgentMessage['stateCopy']>;
-type MembersResult = NonNullable<AgentMessage['membersResult']>;
+/** The answer to one request of the controller. */
+export type Answer = Omit<AgentMessage, 'sequence' | 'hello' | 'report' | 'stepEvents' | 'fullOffer'>;
 
 /** Most waiting step events; the oldest are dropped first and counted. */
 const defaultMaxEvents = 2000;
@@ -32,13 +21,7 @@ export class Outbox {
   #report: NodeReport | undefined;
   #events: StepEvent[] = [];
   #droppedEvents = 0;
-  #checks: CheckResult[] = [];
-  #probes: ProbeResult[] = [];
-  #copies: StateCopy[] = [];
-  #repairs: RepairResult[] = [];
-  #programs: ProgramsResult[] = [];
-  #members: MembersResult[] = [];
-  #addresses: AddressResult[] = [];
+  #answers: Answer[] = [];
   /** Only for the newest offer. */
   #fullOffer: FullOfferRequest | undefined;
 
@@ -55,13 +38,7 @@ export class Outbox {
     this.#hello = hello;
     this.#isWelcome = false;
     this.#report = report;
-    this.#checks = [];
-    this.#probes = [];
-    this.#copies = [];
-    this.#repairs = [];
-    this.#programs = [];
-    this.#members = [];
-    this.#addresses = [];
+    this.#answers = [];
     this.#fullOffer = undefined;
   }
 
@@ -82,36 +59,13 @@ export class Outbox {
     this.#droppedEvents += 1;
   }
 
-  checkResult(result: CheckResult): void {
-    this.#checks.push(result);
-  }
-
-  probeResult(result: ProbeResult): void {
-    this.#probes.push(result);
-  }
-
-  stateCopy(result: StateCopy): void {
-    this.#copies.push(result);
-  }
-
-  repairResult(result: RepairResult): void {
-    this.#repairs.push(result);
-  }
-
-  programsResult(result: ProgramsResult): void {
-    this.#programs.push(result);
+  /** Each message carries one answer. */
+  answer(answer: Answer): void {
+    this.#answers.push(answer);
   }
 
   fullOffer(request: FullOfferRequest): void {
     this.#fullOffer = request;
-  }
-
-  addressResult(result: AddressResult): void {
-    this.#addresses.push(result);
-  }
-
-  membersResult(result: MembersResult): void {
-    this.#members.push(result);
   }
 
   /** Whether nothing can be sent now. */
@@ -121,13 +75,7 @@ export class Outbox {
       this.#hello === undefined &&
       this.#report === undefined &&
       this.#events.length === 0 &&
-      this.#checks.length === 0 &&
-      this.#probes.length === 0 &&
-      this.#copies.length === 0 &&
-      this.#repairs.length === 0 &&
-      this.#programs.length === 0 &&
-      this.#members.length === 0 &&
-      this.#addresses.length === 0 &&
+      this.#answers.length === 0 &&
       this.#fullOffer === undefined
     );
   }
@@ -141,13 +89,7 @@ export class Outbox {
       hello: this.#hello ?? null,
       report: this.#report ?? null,
       stepEvents: this.#takeEvents(),
-      checkResult: this.#checks.shift() ?? null,
-      probeResult: this.#probes.shift() ?? null,
-      membersResult: this.#members.shift() ?? null,
-      addressResult: this.#addresses.shift() ?? null,
-      stateCopy: this.#copies.shift() ?? null,
-      repairResult: this.#repairs.shift() ?? null,
-      programsResult: this.#programs.shift() ?? null,
+      ...this.#answers.shift(),
       fullOffer: this.#fullOffer ?? null,
     };
     this.#fullOffer = undefined;

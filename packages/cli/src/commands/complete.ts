@@ -52,6 +52,7 @@ const argumentKinds: Readonly<Record<string, readonly (NameKind | 'contexts' | '
   'node undrain': ['nodes'],
   'host adopt': ['nodes', 'nothing'],
   'service show': ['services'],
+  'service report': ['services', 'nothing'],
   drift: ['nodes'],
   'drift repair': ['nodes', 'services'],
   'gossip-key ignore': ['nodes'],

@@ -1,15 +1,18 @@
+import { errorStatus, reportLimits } from '@shoal/common';
 import type { Command } from 'commander';
 import type { CommandContext } from '../context.js';
 import { action } from '../context.js';
+import { reportText } from '../output/report.js';
 import { serviceTable, serviceText } from '../output/traffic.js';
 
 const examples = `
 Examples:
   shoal service ls             Find the service with errors or missing nodes
   shoal service show gateway   See which of its nodes and backends cause them
+  shoal service report ldap    See how far each directory server is behind
 `;
 
-/** `shoal service ls|show`. */
+/** `shoal service ls|show|report`. */
 export function addServiceCommands(program: Command): void {
   const service = program
     .command('service')
@@ -33,4 +36,34 @@ export function addServiceCommands(program: Command): void {
         context.show(view, (found) => serviceText(found, context.paint));
       }),
     );
+  service
+    .command('report <name> [report]')
+    .description(
+      "Have the nodes make one of a service's reports (default: the first); service show lists them",
+    )
+    .option('--node <name>', 'Ask only this node')
+    .option('--check', 'Exit with 7 if a row has a problem, or if a node made no report')
+    .action(action(showReport));
+}
+
+async function showReport(
+  context: CommandContext,
+  name: string,
+  report: string | undefined,
+  { node, check = false }: { node?: string; check?: boolean },
+): Promise<void> {
+  const input = {
+    name,
+    ...(report === undefined ? {} : { report }),
+    ...(node === undefined ? {} : { node }),
+  };
+  const waiting = setTimeout(() => context.note("Waiting for the service's nodes ..."), 3000);
+  const view = await context
+    .withClient((client) => client.call('service.report', input), {
+      timeoutMs: reportLimits.timeoutMs + 60_000,
+    })
+    .finally(() => clearTimeout(waiting));
+  context.show(view, (found) => reportText(found, context.paint));
+  const needsAttention = view.failures.length > 0 || view.rows.some(({ values }) => values['problem']);
+  if (check && needsAttention) process.exitCode = errorStatus.step_failed.exit;
 }

@@ -89,7 +89,7 @@ export function serviceTable(services: readonly ServiceSummary[], paint: Palette
 
 /** The answer of `shoal service show`. */
 export function serviceText(service: ServiceView, paint: Palette): string {
-  const { name, blueprint, hasTraffic, nodes, backends } = service;
+  const { name, blueprint, hasTraffic, nodes, backends, reports = [] } = service;
   const about = hasTraffic ? '' : ', no requests in its logs';
   const members = formatTable(nodes, [
     { heading: 'NODE', cell: ({ node }) => node },
@@ -107,11 +107,16 @@ export function serviceText(service: ServiceView, paint: Palette): string {
     { heading: 'CONNECTIONS', cell: ({ connections }) => String(connections ?? '-'), right: true },
     ...figureColumns<ServiceView['backends'][number]>(({ traffic }) => traffic, paint),
   ]);
+  const offered = formatTable(reports, [
+    { heading: 'REPORT', cell: (report) => report.name },
+    { heading: 'SHOWS', cell: ({ description }) => printable(description) },
+  ]);
   return [
     `${paint.bold(name)} (${blueprint}${about}), traffic of the last minute\n`,
     periodLine(service),
     ...noticeLines(service, paint),
     `\n${members}`,
     ...(backends.length === 0 ? [] : [`\n${servers}`]),
+    ...(reports.length === 0 ? [] : [`\nReports: shoal service report ${name} REPORT\n${offered}`]),
   ].join('');
 }

@@ -28,6 +28,7 @@ export type * from './views/numbers.js';
 export type * from './views/operation-views.js';
 export type * from './views/package-views.js';
 export type * from './views/recovery-views.js';
+export type * from './views/report-views.js';
 export type * from './views/revision-views.js';
 export type * from './views/rollout-views.js';
 export type * from './views/second-factor-views.js';

@@ -44,6 +44,10 @@ export async function checkBlueprint(document: YamlDocument, blueprint: Blueprin
   checkSteps(blueprint.steps, report);
   await checkVariables(blueprint, report);
   for (const [index, source] of (blueprint.logs ?? []).entries()) checkLog(source, ['logs', index], report);
+  for (const [index, { name }] of (blueprint.reports ?? []).entries()) {
+    if (blueprint.reports?.findIndex((other) => other.name === name) !== index)
+      report(['reports', index, 'name'], `duplicate report "${name}"`);
+  }
   for (const member of templated) {
     for (const { path, text } of textsOf(blueprint[member], [member])) {
       for (const message of await checkText(path, text, blueprint)) report(path, message);

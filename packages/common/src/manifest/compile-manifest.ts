@@ -111,6 +111,7 @@ function compileService(
     ...(blueprint.drain === undefined ? {} : { drain: blueprint.drain }),
     metrics: blueprint.metrics ?? [],
     logs: blueprint.logs ?? [],
+    ...(blueprint.reports === undefined ? {} : { reports: blueprint.reports }),
     ...(service.drift === 'repair' ? { drift: 'repair' } : {}),
   };
 }

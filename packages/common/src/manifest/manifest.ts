@@ -7,6 +7,7 @@ import type {
   PortDefinition,
   ProcessDefinition,
   ReplacedDefinition,
+  ReportDefinition,
 } from '../blueprint/blueprint.js';
 import type { Step } from '../blueprint/step.js';
 import type { NodeSelector, Params } from '../spec/spec.js';
@@ -68,6 +69,8 @@ export interface ManifestService {
   readonly drain?: DrainDefinition;
   readonly metrics: readonly MetricSource[];
   readonly logs: readonly LogSource[];
+  /** Absent: none. */
+  readonly reports?: readonly ReportDefinition[];
   /** Absent: drift is only reported. Manifests from before this key keep their content hash. */
   readonly drift?: 'repair';
 }

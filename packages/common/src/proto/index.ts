@@ -43,6 +43,11 @@ export type { RenewRequest__Output } from './generated/shoal/v1/RenewRequest.js'
 export type { RepairRequest__Output } from './generated/shoal/v1/RepairRequest.js';
 export type { RepairResult, RepairResult__Output } from './generated/shoal/v1/RepairResult.js';
 export type { SealedSecret, SealedSecret__Output } from './generated/shoal/v1/SealedSecret.js';
+export type { ServiceReportRequest__Output } from './generated/shoal/v1/ServiceReportRequest.js';
+export type {
+  ServiceReportResult,
+  ServiceReportResult__Output,
+} from './generated/shoal/v1/ServiceReportResult.js';
 export type { ServiceStatus, ServiceStatus__Output } from './generated/shoal/v1/ServiceStatus.js';
 export type { SignedDocument, SignedDocument__Output } from './generated/shoal/v1/SignedDocument.js';
 export type { StatBatch, StatBatch__Output } from './generated/shoal/v1/StatBatch.js';

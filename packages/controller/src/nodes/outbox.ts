@@ -15,7 +15,15 @@ type State = Omit<ControllerMessage, 'sequence' | keyof Request>;
 /** Parts that must all arrive, one per message. */
 type Request = Pick<
   ControllerMessage,
-  'check' | 'probe' | 'stateCopy' | 'members' | 'repair' | 'findPrograms' | 'address' | 'hostNames'
+  | 'check'
+  | 'probe'
+  | 'stateCopy'
+  | 'members'
+  | 'repair'
+  | 'findPrograms'
+  | 'serviceReport'
+  | 'address'
+  | 'hostNames'
 >;
 
 /**

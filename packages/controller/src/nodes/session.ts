@@ -17,9 +17,12 @@ import {
   type Offer,
   type ProbeView,
   type ProgramsResult__Output,
+  parseRows,
   probeOutcome,
   probeTimeoutMs,
   type RepairResult__Output,
+  type ReportValues,
+  type ServiceReportResult__Output,
   ShoalError,
   type SignedDocument,
   type StepDifference__Output,
@@ -61,6 +64,7 @@ interface Answer {
   readonly copy?: Buffer;
   readonly programs?: ProgramsResult__Output;
   readonly repair?: RepairResult__Output;
+  readonly rows?: ServiceReportResult__Output;
 }
 
 interface Waiting {
@@ -85,6 +89,7 @@ export class Session {
   #compressed = false;
   #probes = false;
   #adopts = false;
+  #makesReports = false;
   #takesCertificates = false;
   #takesSigningKeys = false;
   #offeredAttempt = 0;
@@ -139,6 +144,8 @@ export class Session {
     if (message.addressResult) this.#answer(message.addressResult.id, { address: message.addressResult });
     if (message.stateCopy) this.#answer(message.stateCopy.id, { copy: message.stateCopy.copy });
     if (message.programsResult) this.#answer(message.programsResult.id, { programs: message.programsResult });
+    const rows = message.serviceReportResult;
+    if (rows) this.#answer(rows.id, { rows });
     if (message.fullOffer !== null) this.#offerWhole(message.fullOffer);
     if (message.repairResult !== null) {
       this.#answer(message.repairResult.id, { repair: message.repairResult });
@@ -157,6 +164,7 @@ export class Session {
     this.#compressed = hello.compressedManifests === true;
     this.#probes = hello.probes === true;
     this.#adopts = hello.adopts === true;
+    this.#makesReports = hello.makesReports === true;
     this.#takesCertificates = hello.takesCertificates === true;
     this.#takesSigningKeys = hello.takesSigningKeys === true;
   }
@@ -362,6 +370,22 @@ export class Session {
     );
     if (programs?.error === '') return JSON.parse(programs.programsJson) as FoundProgram[];
     throw new ShoalError('adoption-impossible', `Can't adopt programs on ${this.node}: ${programs?.error}`);
+  }
+
+  /**
+   * Returns the rows of a service's report.
+   * @throws ShoalError `deadline_exceeded`, `unavailable`, `step_failed`
+   */
+  async serviceReport(service: string, report: string, timeoutMs: number): Promise<readonly ReportValues[]> {
+    if (!this.#makesReports)
+      throw new ShoalError('report-failed', 'its agent is too old for reports; upgrade it: shoal upgrade');
+    const { rows } = await this.#ask('rows', timeoutMs, (id) =>
+      this.#outbox.request({ serviceReport: { id, service, report } }),
+    );
+    if (rows?.error !== '') throw new ShoalError('report-failed', rows?.error ?? "the agent didn't answer");
+    const parsed = parseRows(rows.rowsJson);
+    if ('fault' in parsed) throw new ShoalError('report-failed', `the agent sent no report: ${parsed.fault}`);
+    return parsed;
   }
 
   /**

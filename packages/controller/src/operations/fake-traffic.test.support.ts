@@ -60,6 +60,19 @@ export function fakeTraffic(
         note('services.get', name);
         return { ...service, name };
       },
+      report: async ({ name, report = '' }) => {
+        note('services.report', name);
+        const table = { columns: ['lag'], rows: [{ node: 'web1', values: { lag: 1 } }], failures: [] };
+        return {
+          service: name,
+          name: report,
+          description: '',
+          from: 'each',
+          ...table,
+          omittedRows: 0,
+          omittedNodes: 0,
+        };
+      },
     },
   };
 }

@@ -100,7 +100,7 @@ export interface OperationParts {
   readonly stats: Pick<StatStorage, 'query' | 'latest'>;
   readonly traffic: Pick<TrafficStorage, 'query'>;
   readonly liveTraffic: Pick<LiveTraffic, 'watch'>;
-  readonly services: Pick<Services, 'list' | 'get'>;
+  readonly services: Pick<Services, 'list' | 'get' | 'report'>;
   readonly events: Pick<EventBus, 'subscribe'>;
   readonly auditKeeper: Pick<AuditKeeper, 'follow' | 'status' | 'verify' | 'accept'>;
   readonly alerts: Pick<Alerts, 'test'>;

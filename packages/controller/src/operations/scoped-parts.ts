@@ -54,7 +54,11 @@ function scopedContext(context: OperationContext): OperationContext {
       stats: scopedStats(parts.stats, reach),
       traffic: scopedTraffic(parts.traffic, reach),
       timeline: scopedTimeline(parts.timeline, reach),
-      services: { list: () => parts.services.list(reach), get: (name) => parts.services.get(name, reach) },
+      services: {
+        list: () => parts.services.list(reach),
+        get: (name) => parts.services.get(name, reach),
+        report: (input) => parts.services.report(input, reach),
+      },
     },
   };
 }

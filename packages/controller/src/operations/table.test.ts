@@ -98,6 +98,7 @@ const inputs: Readonly<Record<string, Record<string, unknown>>> = {
   'log.watch': { backlog: 1 },
   'traffic.query': { by: 'route', service: 'web', since: 1, until: 2, points: 10, limit: 5 },
   'service.get': { name: 'web' },
+  'service.report': { name: 'web', report: 'lag' },
   'stat.query': { metrics: ['cpu.used', 'load.1m'], since: 1, until: 2, points: 10 },
 };
 

@@ -42,4 +42,13 @@ export const trafficOperations: Rows<TrafficOperations> = {
     http: { method: 'GET', path: '/services/:name' },
     run: ({ name }, { parts }) => parts.services.get(name),
   },
+  'service.report': {
+    name: 'service.report',
+    summary: "Have a service's nodes make one of its reports, such as the lag of its replicas",
+    role: 'viewer',
+    scope: 'filtered',
+    stream: false,
+    http: { method: 'GET', path: '/services/:name/report' },
+    run: (input, { parts }) => parts.services.report(input),
+  },
 };

@@ -38,6 +38,7 @@ export function serviceView(name: string, service: ServiceSpec, known: KnownServ
   const backends = known.backends.filter(
     ({ balancer, services }) => balancer === name || services.includes(name),
   );
+  const reports = (blueprint?.reports ?? []).map(({ name, description }) => ({ name, description }));
   const members: Record<string, number> = {};
   for (const { state } of nodes) members[state] = (members[state] ?? 0) + 1;
   return {
@@ -50,6 +51,7 @@ export function serviceView(name: string, service: ServiceSpec, known: KnownServ
     notices: noticesOf(name, nodes, backends, known.alerts),
     nodes,
     backends,
+    ...(reports.length === 0 ? {} : { reports }),
   };
 }
 

@@ -82,6 +82,8 @@ services:
 
 const figures = (requests: number, errors = 0) => ({ ...noRequests, requests, errors });
 
+const session = () => ({ serviceReport: async () => [] });
+
 function services(change: Partial<ServicesComponents> = {}): Services {
   const place = (name: string, site: string, address: string, service: string): NodeView => ({
     ...ok,
@@ -112,7 +114,7 @@ function services(change: Partial<ServicesComponents> = {}): Services {
     alerts: { notices: () => [] },
     manifests: { content: async () => ({ spec, blueprints, secrets: {} }) },
     rollouts: { head: { latest: 3, active: 2 } },
-    nodes: { views: () => nodes },
+    nodes: { views: () => nodes, session },
     traffic: {
       recent: () => recent,
       query: async () => ({ since: 0, until: 1, stepMs: 1, groups }) satisfies TrafficView,
@@ -171,7 +173,7 @@ t.test('a service without a serving node is a critical problem', async (t) => {
     ...ok,
     ...{ name: 'web-1', site: 'berlin', status: 'down', connected: false, member: 'dead' },
   };
-  const [, , found] = await services({ nodes: { views: () => [down] } }).list();
+  const [, , found] = await services({ nodes: { views: () => [down], session } }).list();
   t.match(found?.notices, [{ code: 'service-down', severity: 'critical', text: /web-1 \(offline\)/ }]);
 });
 

@@ -1,5 +1,7 @@
 import {
   nearest,
+  type OperationInput,
+  type ReportView,
   type ServiceSpec,
   type ServiceSummary,
   type ServiceView,
@@ -10,18 +12,20 @@ import {
 import type { Alerts } from '../alerts/alerts.js';
 import type { Manifests } from '../manifests/manifests.js';
 import type { Nodes } from '../nodes/nodes.js';
+import type { Session } from '../nodes/session.js';
 import type { Rollouts } from '../rollout/rollouts.js';
 import { outsideScope } from '../scopes/outside-scope.js';
 import type { Reach } from '../scopes/reach.js';
 import type { StatStorage, TrafficStorage } from '../telemetry/storage.js';
 import { scopedSources } from './scoped-sources.js';
 import { backendsOf } from './service-backends.js';
+import { collectReport } from './service-reports.js';
 import { type KnownServices, serviceView } from './service-view.js';
 
 export interface ServicesComponents {
   readonly manifests: Pick<Manifests, 'content'>;
   readonly rollouts: Pick<Rollouts, 'head'>;
-  readonly nodes: Pick<Nodes, 'views'>;
+  readonly nodes: Pick<Nodes, 'views'> & { session(name: string): Pick<Session, 'serviceReport'> };
   readonly traffic: Pick<TrafficStorage, 'query' | 'recent' | 'receivingSince'>;
   readonly stats: Pick<StatStorage, 'query' | 'latest'>;
   readonly alerts: Pick<Alerts, 'notices'>;
@@ -49,7 +53,7 @@ export class Services {
     return services
       .map(([name, service]) => serviceView(name, service, known))
       .filter((view) => isShown(view, reach))
-      .map(({ nodes: _nodes, backends: _backends, ...summary }) => summary);
+      .map(({ nodes: _nodes, backends: _backends, reports: _reports, ...summary }) => summary);
   }
 
   /** @throws ShoalError `not_found`, `permission_denied` outside `reach` */
@@ -67,6 +71,18 @@ export class Services {
     );
     const hint = near === undefined ? 'List them: shoal service ls' : `Did you mean "${near}"?`;
     throw new ShoalError('service-unknown', `There is no service "${name}"`, { hint });
+  }
+
+  /** @throws ShoalError `not_found`, `permission_denied` outside `reach` */
+  async report(input: OperationInput<'service.report'>, reach?: Reach): Promise<ReportView> {
+    const { manifests, rollouts, nodes } = this.#parts;
+    reach?.check({ node: input.node });
+    const service = await this.get(input.name, reach);
+    const { spec, blueprints } = await manifests.content(rollouts.head.latest);
+    const definitions = blueprints.get(spec.services[input.name]?.blueprint ?? '')?.reports ?? [];
+    return collectReport(input, definitions, service.nodes, async (node, report, timeoutMs) =>
+      nodes.session(node).serviceReport(input.name, report, timeoutMs),
+    );
   }
 
   async #totals(

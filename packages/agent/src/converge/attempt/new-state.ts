@@ -42,6 +42,7 @@ export function serviceInForce(service: RenderedService): ServiceInForce {
     ...(follows === undefined ? {} : { follows }),
     ...(service.supplied === undefined ? {} : { supplied: service.supplied }),
     ...(service.publishes === undefined ? {} : { publishes: service.publishes }),
+    ...(service.reports === undefined ? {} : { reports: service.reports }),
   };
   return { name, digest, supervised, process, files, units, health, ...own, logs, metrics };
 }

@@ -6,8 +6,15 @@ import type {
   ManifestService,
   MetricSource,
   ProcessDefinition,
+  ReportDefinition,
 } from '@shoal/common';
-import { canonicalJson, orderVariables, parseDuration, renderPortEntry } from '@shoal/common';
+import {
+  canonicalJson,
+  orderVariables,
+  parseDuration,
+  renderPortEntry,
+  reportTimeoutMs,
+} from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
 import type { ProcessSpec } from '../../supervise/supervisor.js';
 import type { Supplied } from '../certificates/supplied.js';
@@ -16,7 +23,7 @@ import { outerWaitOf, type TemplateContext } from './context.js';
 import { renderDrain } from './render-drain.js';
 import { renderPublishes } from './render-publishes.js';
 import { renderStep } from './render-step.js';
-import type { Follows, RenderedHealth, RenderedService, RenderedStep } from './rendered.js';
+import type { Follows, RenderedHealth, RenderedReport, RenderedService, RenderedStep } from './rendered.js';
 import { Renderer } from './renderer.js';
 
 /**
@@ -67,8 +74,10 @@ export async function renderService(
   const publishes = await attributed('publishes', () =>
     renderPublishes(service.publishes, renderer, supplied?.keySets),
   );
+  const reports = await attributed('reports', () => renderReports(service.reports ?? [], renderer));
   const parts = {
     ...rendered,
+    ...(reports.length === 0 ? {} : { reports }),
     ...(drain === undefined ? {} : { drain }),
     ...(publishes.length === 0 ? {} : { publishes }),
   };
@@ -209,6 +218,18 @@ async function renderMetrics(
   for (const { when, ...source } of metrics) {
     if (await renderer.holds(when))
       rendered.push({ ...source, url: await renderer.text(source.url, 'metrics.url') });
+  }
+  return rendered;
+}
+
+async function renderReports(
+  reports: readonly ReportDefinition[],
+  renderer: Renderer,
+): Promise<RenderedReport[]> {
+  const rendered: RenderedReport[] = [];
+  for (const report of reports) {
+    const command = await renderer.words(report.command, 'reports.command');
+    rendered.push({ name: report.name, command, timeoutMs: reportTimeoutMs(report) });
   }
   return rendered;
 }

@@ -249,6 +249,13 @@ export interface Published {
   readonly url: string;
 }
 
+/** A command that prints a table. */
+export interface RenderedReport {
+  readonly name: string;
+  readonly command: readonly string[];
+  readonly timeoutMs: number;
+}
+
 /** A service that is ready to be applied. */
 export interface RenderedService {
   readonly name: string;
@@ -273,6 +280,8 @@ export interface RenderedService {
   readonly drain?: RenderedDrain;
   readonly logs: readonly LogSource[];
   readonly metrics: readonly MetricSource[];
+  /** Absent: none. */
+  readonly reports?: readonly RenderedReport[];
   /** The service has secrets, so the fields above may contain them. */
   readonly confidential: boolean;
   /** SHA-256 of everything else: renderings with the same digest require the same on the host. */

@@ -1,4 +1,5 @@
 import type { Integer, Timestamp } from '../views/numbers.js';
+import type { ReportView } from '../views/report-views.js';
 import type { ServiceSummary, ServiceView, TrafficGrouping, TrafficView } from '../views/traffic-views.js';
 import type { Name, NoInput } from './inputs.js';
 
@@ -27,4 +28,15 @@ export interface TrafficOperations {
   };
   'service.list': { input: NoInput; output: { services: readonly ServiceSummary[] } };
   'service.get': { input: { name: Name }; output: ServiceView };
+  /** Runs the report's command on the nodes, and responds when they are done. */
+  'service.report': {
+    input: {
+      name: Name;
+      /** Default: the blueprint's first report. */
+      report?: Name;
+      /** Ask only this node. */
+      node?: Name;
+    };
+    output: ReportView;
+  };
 }

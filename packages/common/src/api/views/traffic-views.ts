@@ -1,5 +1,6 @@
 import type { Notice } from './notice.js';
 import type { Integer, Timestamp } from './numbers.js';
+import type { ReportSummary } from './report-views.js';
 
 /** Requests in a period, from access logs. */
 export interface TrafficFigures {
@@ -109,4 +110,6 @@ export interface ServiceView extends ServiceSummary {
   readonly nodes: readonly ServiceMember[];
   /** What load balancers see of this service, and what it sees of its own backends. */
   readonly backends: readonly BackendView[];
+  /** For `service.report`. Absent: its blueprint has none. */
+  readonly reports?: readonly ReportSummary[];
 }

@@ -15,6 +15,7 @@ export const agentReasons = {
   'controller-silent': 'deadline_exceeded',
   'converge-state-unreadable': 'failed_precondition',
   'drift-service-unknown': 'failed_precondition',
+  'report-failed': 'step_failed',
   'gossip-address-in-use': 'failed_precondition',
   'gossip-address-lost': 'failed_precondition',
   'gossip-address-unavailable': 'failed_precondition',

@@ -129,6 +129,7 @@ export const controllerReasons = {
   'node-record-busy': 'conflict',
   'node-service-unknown': 'not_found',
   'service-unknown': 'not_found',
+  'report-unknown': 'not_found',
   'node-drained-whole': 'failed_precondition',
   'site-name-invalid': 'invalid_input',
   'join-token-unknown': 'not_found',

@@ -57,6 +57,8 @@ import type { RepairedStep as _shoal_v1_RepairedStep, RepairedStep__Output as _s
 import type { Retry as _shoal_v1_Retry, Retry__Output as _shoal_v1_Retry__Output } from './shoal/v1/Retry.js';
 import type { SealedSecret as _shoal_v1_SealedSecret, SealedSecret__Output as _shoal_v1_SealedSecret__Output } from './shoal/v1/SealedSecret.js';
 import type { ServiceCertificate as _shoal_v1_ServiceCertificate, ServiceCertificate__Output as _shoal_v1_ServiceCertificate__Output } from './shoal/v1/ServiceCertificate.js';
+import type { ServiceReportRequest as _shoal_v1_ServiceReportRequest, ServiceReportRequest__Output as _shoal_v1_ServiceReportRequest__Output } from './shoal/v1/ServiceReportRequest.js';
+import type { ServiceReportResult as _shoal_v1_ServiceReportResult, ServiceReportResult__Output as _shoal_v1_ServiceReportResult__Output } from './shoal/v1/ServiceReportResult.js';
 import type { ServiceStatus as _shoal_v1_ServiceStatus, ServiceStatus__Output as _shoal_v1_ServiceStatus__Output } from './shoal/v1/ServiceStatus.js';
 import type { SignedCertificate as _shoal_v1_SignedCertificate, SignedCertificate__Output as _shoal_v1_SignedCertificate__Output } from './shoal/v1/SignedCertificate.js';
 import type { SignedDocument as _shoal_v1_SignedDocument, SignedDocument__Output as _shoal_v1_SignedDocument__Output } from './shoal/v1/SignedDocument.js';
@@ -153,6 +155,8 @@ export interface ProtoGrpcType {
       Retry: MessageTypeDefinition<_shoal_v1_Retry, _shoal_v1_Retry__Output>
       SealedSecret: MessageTypeDefinition<_shoal_v1_SealedSecret, _shoal_v1_SealedSecret__Output>
       ServiceCertificate: MessageTypeDefinition<_shoal_v1_ServiceCertificate, _shoal_v1_ServiceCertificate__Output>
+      ServiceReportRequest: MessageTypeDefinition<_shoal_v1_ServiceReportRequest, _shoal_v1_ServiceReportRequest__Output>
+      ServiceReportResult: MessageTypeDefinition<_shoal_v1_ServiceReportResult, _shoal_v1_ServiceReportResult__Output>
       ServiceStatus: MessageTypeDefinition<_shoal_v1_ServiceStatus, _shoal_v1_ServiceStatus__Output>
       SignedCertificate: MessageTypeDefinition<_shoal_v1_SignedCertificate, _shoal_v1_SignedCertificate__Output>
       SignedDocument: MessageTypeDefinition<_shoal_v1_SignedDocument, _shoal_v1_SignedDocument__Output>

@@ -3320,6 +3320,11 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         items: { $ref: '#/components/schemas/Backend' },
         description: 'What load balancers see of this service, and what it sees of its own backends.',
       },
+      reports: {
+        type: 'array',
+        items: { $ref: '#/components/schemas/ReportSummary' },
+        description: 'For `service.report`. Absent: its blueprint has none.',
+      },
     },
     required: ['name', 'blueprint', 'members', 'hasTraffic', 'traffic', 'notices', 'nodes', 'backends'],
     additionalProperties: false,
@@ -3373,6 +3378,74 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       traffic: { $ref: '#/components/schemas/TrafficFigures', description: 'The last minute.' },
     },
     required: ['balancer', 'balancerNode', 'address', 'node', 'state', 'connections', 'traffic'],
+    additionalProperties: false,
+  },
+  ReportSummary: {
+    description: "A report that a service's blueprint offers.",
+    type: 'object',
+    properties: { name: { type: 'string' }, description: { type: 'string' } },
+    required: ['name', 'description'],
+    additionalProperties: false,
+  },
+  Report: {
+    description: 'A report as the nodes have just made it.',
+    type: 'object',
+    properties: {
+      name: { type: 'string' },
+      description: { type: 'string' },
+      service: { type: 'string' },
+      from: {
+        type: 'string',
+        enum: ['each', 'one'],
+        description: '`each`: every node reported on itself. `one`: one node reported on all.',
+      },
+      columns: { type: 'array', items: { type: 'string' } },
+      rows: {
+        type: 'array',
+        items: {
+          type: 'object',
+          properties: {
+            node: { type: 'string' },
+            values: {
+              type: 'object',
+              additionalProperties: {
+                anyOf: [
+                  { oneOf: [{ type: 'string' }, { type: 'number' }, { type: 'boolean' }] },
+                  { type: 'null' },
+                ],
+                description: 'A cell of a report.',
+              },
+              description: 'The cells of a row by column. If `problem` has a value, the row needs attention.',
+            },
+          },
+          required: ['node', 'values'],
+          additionalProperties: false,
+        },
+      },
+      failures: {
+        type: 'array',
+        items: {
+          type: 'object',
+          properties: { node: { type: 'string' }, reason: { type: 'string' } },
+          required: ['node', 'reason'],
+          additionalProperties: false,
+        },
+        description: "Nodes that couldn't make the report. With `one`, it is empty if another node could.",
+      },
+      omittedRows: { type: 'integer', description: 'Rows beyond the limit of 1,000.' },
+      omittedNodes: { type: 'integer', description: "Nodes beyond the limit of 50, which weren't asked." },
+    },
+    required: [
+      'name',
+      'description',
+      'service',
+      'from',
+      'columns',
+      'rows',
+      'failures',
+      'omittedRows',
+      'omittedNodes',
+    ],
     additionalProperties: false,
   },
   Package: {
@@ -6215,6 +6288,25 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
       additionalProperties: false,
     },
     output: { $ref: '#/components/schemas/Service' },
+  },
+  'service.report': {
+    description: "Runs the report's command on the nodes, and responds when they are done.",
+    input: {
+      type: 'object',
+      properties: {
+        name: { type: 'string', minLength: 1, maxLength: 200 },
+        report: {
+          type: 'string',
+          minLength: 1,
+          maxLength: 200,
+          description: "Default: the blueprint's first report.",
+        },
+        node: { type: 'string', minLength: 1, maxLength: 200, description: 'Ask only this node.' },
+      },
+      required: ['name'],
+      additionalProperties: false,
+    },
+    output: { $ref: '#/components/schemas/Report' },
   },
   'package.list': {
     input: {

@@ -11,6 +11,7 @@ import type { StateCopyResult as _shoal_v1_StateCopyResult, StateCopyResult__Out
 import type { ProbeResult as _shoal_v1_ProbeResult, ProbeResult__Output as _shoal_v1_ProbeResult__Output } from '../../shoal/v1/ProbeResult.js';
 import type { ProgramsResult as _shoal_v1_ProgramsResult, ProgramsResult__Output as _shoal_v1_ProgramsResult__Output } from '../../shoal/v1/ProgramsResult.js';
 import type { AddressResult as _shoal_v1_AddressResult, AddressResult__Output as _shoal_v1_AddressResult__Output } from '../../shoal/v1/AddressResult.js';
+import type { ServiceReportResult as _shoal_v1_ServiceReportResult, ServiceReportResult__Output as _shoal_v1_ServiceReportResult__Output } from '../../shoal/v1/ServiceReportResult.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface AgentMessage {
@@ -57,8 +58,13 @@ export interface AgentMessage {
    * The answer to `ControllerMessage.address`.
    */
   'addressResult'?: (_shoal_v1_AddressResult | null);
+  /**
+   * The answer to `ControllerMessage.service_report`.
+   */
+  'serviceReportResult'?: (_shoal_v1_ServiceReportResult | null);
   '_probeResult'?: "probeResult";
   '_programsResult'?: "programsResult";
+  '_serviceReportResult'?: "serviceReportResult";
   '_addressResult'?: "addressResult";
 }
 
@@ -106,7 +112,12 @@ export interface AgentMessage__Output {
    * The answer to `ControllerMessage.address`.
    */
   'addressResult'?: (_shoal_v1_AddressResult__Output | null);
+  /**
+   * The answer to `ControllerMessage.service_report`.
+   */
+  'serviceReportResult'?: (_shoal_v1_ServiceReportResult__Output | null);
   '_probeResult'?: "probeResult";
   '_programsResult'?: "programsResult";
+  '_serviceReportResult'?: "serviceReportResult";
   '_addressResult'?: "addressResult";
 }

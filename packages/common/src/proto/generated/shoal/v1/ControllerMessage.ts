@@ -15,6 +15,7 @@ import type { ProbeRequest as _shoal_v1_ProbeRequest, ProbeRequest__Output as _s
 import type { AddressRequest as _shoal_v1_AddressRequest, AddressRequest__Output as _shoal_v1_AddressRequest__Output } from '../../shoal/v1/AddressRequest.js';
 import type { HostNames as _shoal_v1_HostNames, HostNames__Output as _shoal_v1_HostNames__Output } from '../../shoal/v1/HostNames.js';
 import type { CertificateSupply as _shoal_v1_CertificateSupply, CertificateSupply__Output as _shoal_v1_CertificateSupply__Output } from '../../shoal/v1/CertificateSupply.js';
+import type { ServiceReportRequest as _shoal_v1_ServiceReportRequest, ServiceReportRequest__Output as _shoal_v1_ServiceReportRequest__Output } from '../../shoal/v1/ServiceReportRequest.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface ControllerMessage {
@@ -99,8 +100,10 @@ export interface ControllerMessage {
    * Sent on each connection and when it changes, at the latest with the offer that needs it. The node keeps it on disk.
    */
   'supply'?: (_shoal_v1_CertificateSupply | null);
+  'serviceReport'?: (_shoal_v1_ServiceReportRequest | null);
   '_probe'?: "probe";
   '_findPrograms'?: "findPrograms";
+  '_serviceReport'?: "serviceReport";
   '_claim'?: "claim";
   '_address'?: "address";
   '_hostNames'?: "hostNames";
@@ -189,8 +192,10 @@ export interface ControllerMessage__Output {
    * Sent on each connection and when it changes, at the latest with the offer that needs it. The node keeps it on disk.
    */
   'supply'?: (_shoal_v1_CertificateSupply__Output | null);
+  'serviceReport'?: (_shoal_v1_ServiceReportRequest__Output | null);
   '_probe'?: "probe";
   '_findPrograms'?: "findPrograms";
+  '_serviceReport'?: "serviceReport";
   '_claim'?: "claim";
   '_address'?: "address";
   '_hostNames'?: "hostNames";

@@ -54,8 +54,13 @@ export interface Hello {
    * The agent understands `Offer.compressed`.
    */
   'compressedManifests'?: (boolean);
+  /**
+   * The agent understands `ControllerMessage.service_report`.
+   */
+  'makesReports'?: (boolean);
   '_probes'?: "probes";
   '_adopts'?: "adopts";
+  '_makesReports'?: "makesReports";
   '_takesCertificates'?: "takesCertificates";
   '_takesSigningKeys'?: "takesSigningKeys";
   '_compressedManifests'?: "compressedManifests";
@@ -113,8 +118,13 @@ export interface Hello__Output {
    * The agent understands `Offer.compressed`.
    */
   'compressedManifests'?: (boolean);
+  /**
+   * The agent understands `ControllerMessage.service_report`.
+   */
+  'makesReports'?: (boolean);
   '_probes'?: "probes";
   '_adopts'?: "adopts";
+  '_makesReports'?: "makesReports";
   '_takesCertificates'?: "takesCertificates";
   '_takesSigningKeys'?: "takesSigningKeys";
   '_compressedManifests'?: "compressedManifests";
