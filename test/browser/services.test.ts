@@ -1,5 +1,7 @@
+import type { ReportView, ServiceView } from '@shoal/common';
 import { test } from 'tap';
 import { skipReason } from './browser.js';
+import type { Answers } from './fake-controller.js';
 import { checkLooks } from './looks.js';
 import { madeUpCluster } from './made-up-cluster.js';
 import { madeUpMetrics } from './made-up-metrics.js';
@@ -40,6 +42,48 @@ test('a service has its nodes, backends, clients, routes and metrics', options, 
   await metrics.getByRole('searchbox').fill('Workers');
   await metrics.getByRole('figure', { name: /^auth_workers/ }).waitFor();
   t.equal(await metrics.getByRole('figure').count(), 1);
+  t.same(problems, []);
+});
+
+test("a service's reports are shown, with problems and missing nodes", options, async (t) => {
+  const cluster = madeUpCluster('backend');
+  const reports = [
+    { name: 'replication', description: 'Lag of each pair of servers' },
+    { name: 'differences', description: 'Entries that differ between servers' },
+  ];
+  const lag = (node: string, provider: string, lagSeconds: number, problem: string | null) => ({
+    node,
+    values: { provider, lagSeconds, isConnected: problem === null, problem },
+  });
+  const view: ReportView = {
+    service: 'auth',
+    name: 'replication',
+    description: 'Lag of each pair of servers',
+    from: 'each',
+    columns: ['provider', 'lagSeconds', 'isConnected', 'problem'],
+    rows: [
+      lag('auth-1', 'auth-2', 0.2, null),
+      lag('auth-2', 'auth-1', 94, 'receives no <b>changes</b> from auth-1'),
+    ],
+    failures: [{ node: 'auth-3', reason: 'Node "auth-3" is not connected' }],
+    omittedRows: 0,
+    omittedNodes: 0,
+  };
+  const answers: Answers = {
+    ...cluster,
+    'service.get': (input) => ({ ...(cluster['service.get']?.(input) as ServiceView), reports }),
+    'service.report': (input) =>
+      input.get('report') === view.name ? view : { ...view, rows: [], failures: [] },
+  };
+  const { page, problems } = await visit(t, answers, '/services/auth');
+  const panel = region(page, 'Reports');
+  await panel
+    .getByRole('row', { name: 'auth-2 auth-1 94 no receives no <b>changes</b> from auth-1' })
+    .waitFor();
+  await panel.getByText('No report from auth-3').waitFor();
+  await checkLooks(t, page, 'service-reports');
+  await panel.getByRole('button', { name: 'Differences' }).click();
+  await panel.getByText('Nothing to report.').waitFor();
   t.same(problems, []);
 });
 

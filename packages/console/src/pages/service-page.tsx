@@ -11,6 +11,7 @@ import { groupBackends } from '../services/group-backends.js';
 import { MemberTable } from '../services/member-table.js';
 import { MetricsPanel } from '../services/metrics-panel.js';
 import { NoAccessLog } from '../services/no-access-log.js';
+import { ReportsPanel } from '../services/reports-panel.js';
 import { ServiceFlow } from '../services/service-flow.js';
 import { servicesEveryMs } from '../services/use-services.js';
 import type { PageProps } from '../shell.js';
@@ -95,6 +96,7 @@ function ServiceContent({ service }: { service: ServiceView }): JSX.Element {
           <MemberTable service={service} />
         )}
       </section>
+      <ReportsPanel service={name} reports={service.reports ?? []} />
       <MetricsPanel service={service} />
       {behind.length > 0 && (
         <section aria-labelledby="behind">
