@@ -6,6 +6,7 @@ import { manifestHash } from '@shoal/common';
 import { until } from '@shoal/common/testing/until';
 import type { Test } from 'tap';
 import { t } from 'tap';
+import { systemClock } from '../../host/clock.js';
 import type { ProcessSpec } from '../../supervise/supervisor.js';
 import { change, goodMinute, type Scene, scene } from '../drain/scene.test.support.js';
 import { fetchText, manifestOf, notesOf } from '../harness.test.support.js';
@@ -162,4 +163,36 @@ t.test('a program that never gets ready is left, and started anew with the old f
   );
   const { action } = decideAction(true, saved[0], wantedOf(service.process, {}, 'systemd'));
   t.equal(action, 'restart');
+});
+
+/** A reload during which another manifest is requested. Returns what the process needs to get its old file back. */
+async function afterSupersededReload(finishes: boolean): Promise<string> {
+  const superseded = new AbortController();
+  const process = { unit: 'toy.service' } as ProcessSpec;
+  const old = wantedOf(process, { '/toy.conf': { digest: 'old', notify: 'reload' } }, 'systemd');
+  const saved: Applied[] = [];
+  const reload = (): Promise<void> =>
+    new Promise((resolve) => {
+      superseded.abort();
+      if (finishes) setImmediate(resolve);
+    });
+  const context = {
+    service: {
+      name: 'toy',
+      process,
+      steps: [{ type: 'file', path: '/toy.conf', content: 'new', notify: 'reload' }],
+    },
+    supervisor: { kind: 'systemd', status: async () => ({ state: 'running' }), reload },
+    clock: { sleep: (ms: number, signal?: AbortSignal) => systemClock.sleep(finishes ? ms : 0, signal) },
+    superseded: superseded.signal,
+    applied: old,
+    saveApplied: async (applied: Applied) => saved.push(applied),
+  };
+  await serviceHandler.apply({ type: 'service', id: 'run' } as never, context as never).catch(() => {});
+  return decideAction(true, saved[0], old).action;
+}
+
+t.test('a reload in progress is finished, so that its rollback needs no restart', async (t) => {
+  t.equal(await afterSupersededReload(true), 'reload');
+  t.equal(await afterSupersededReload(false), 'restart', 'unless it hangs');
 });

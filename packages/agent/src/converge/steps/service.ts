@@ -48,7 +48,7 @@ export const serviceHandler: StepHandler<RenderedServiceStep, ServiceUndo> = {
     const confirm =
       action === 'reload' && context.service.process.adopted ? await expectNewWorkers(context) : undefined;
     if (action !== 'none')
-      await unlessSuperseded(context.supervisor[action](context.service.process), context);
+      await unlessSuperseded(context.supervisor[action](context.service.process), action, context);
     await context.saveApplied(wanted(context));
     await confirm?.();
     return { none: 'nothing to do', start: 'started', reload: 'reloaded', restart: 'restarted' }[action];
@@ -64,14 +64,27 @@ export const serviceHandler: StepHandler<RenderedServiceStep, ServiceUndo> = {
  */
 const unknown: Applied = { definition: '', files: {} };
 
+/** How long a reload can continue after another manifest is requested, in milliseconds. */
+const reloadGraceMs = 15_000;
+
 /**
  * A program may take minutes to start, or never become ready. Don't wait for that once another manifest is
- * requested.
+ * requested. A reload gets time to finish, because an abandoned one ends in a restart, which refuses requests.
  */
-async function unlessSuperseded(change: Promise<void>, context: StepContext): Promise<void> {
+async function unlessSuperseded(
+  change: Promise<void>,
+  action: ServiceAction['action'],
+  context: StepContext,
+): Promise<void> {
   const { superseded } = context;
   if (superseded === undefined) return change;
-  const left = await Promise.race([change.then(() => false), aborted(superseded).then(() => true)]);
+  const ended = new AbortController();
+  const giveUp = async (): Promise<true> => {
+    await aborted(superseded);
+    if (action === 'reload') await context.clock.sleep(reloadGraceMs, ended.signal);
+    return true;
+  };
+  const left = await Promise.race([change.then(() => false), giveUp()]).finally(() => ended.abort());
   if (!left) return;
   change.catch(() => {});
   await context.saveApplied(unknown);
