@@ -57,14 +57,15 @@ function findNewest(run: LogRun, limit: number): Promise<LogPage> {
   });
 }
 
-function noteIncomplete(run: LogRun, found: LogPage, limit: number, what: string): void {
+function noteIncomplete(run: LogRun, found: LogPage, limit: number, [one, many]: [string, string]): void {
   noteMissing(run, found);
   if (!found.truncated) return;
   const advice =
     found.lines.length < limit
       ? 'to see others, narrow the search with --since, --node, --service or --grep'
       : 'to see more, use --lines N';
-  run.context.note(`Only the newest ${found.lines.length} ${what}; ${advice}.`);
+  const { length } = found.lines;
+  run.context.note(`Only the newest ${length === 1 ? one : `${length} ${many}`}; ${advice}.`);
 }
 
 /** Prints the newest matching lines. */
@@ -73,7 +74,7 @@ export async function printNewest(run: LogRun): Promise<boolean> {
   const found = await findNewest(run, limit);
   const sought = soughtBy(filter);
   for (const line of found.lines) context.showLine(line, () => logLineText(line, context.paint, raw, sought));
-  noteIncomplete(run, found, limit, 'lines are shown');
+  noteIncomplete(run, found, limit, ['line is shown', 'lines are shown']);
   return found.lines.length > 0;
 }
 
@@ -92,7 +93,7 @@ export async function printAround(run: LogRun, count: number): Promise<boolean> 
       );
     }
   }
-  noteIncomplete(run, found, limit, 'hits are shown');
+  noteIncomplete(run, found, limit, ['hit is shown', 'hits are shown']);
   return found.lines.length > 0;
 }
 
@@ -125,7 +126,7 @@ export async function printFields(run: LogRun): Promise<boolean> {
   const found = await findNewest(run, limit);
   const counted = { lines: found.lines.length, fields: frequentValues(found.lines, valuesPerField) };
   context.show(counted, ({ lines, fields }) => fieldsText(fields, lines));
-  noteIncomplete(run, found, limit, 'lines were counted');
+  noteIncomplete(run, found, limit, ['line was counted', 'lines were counted']);
   return found.lines.length > 0;
 }
 
