@@ -26,7 +26,7 @@ class Backups:
 
     def all(self) -> list[tuple[datetime, str, Path]]:
         """Time, node and file of the service's backups, the oldest first."""
-        pattern = re.compile(rf"{re.escape(self.service)}_(.+)_(\d{{8}}T\d{{6}}\.\d{{6}}Z){re.escape(self.suffix)}")
+        pattern = re.compile(re.escape(self.service) + r"_(.+)_(\d{8}T\d{6}\.\d{6}Z)" + re.escape(self.suffix))
         matches = ((pattern.fullmatch(path.name), path) for path in self.folder.glob("*"))
         return sorted((datetime.strptime(match[2], STAMP).replace(tzinfo=UTC), match[1], path) for match, path in matches if match)
 
