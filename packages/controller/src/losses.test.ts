@@ -1,3 +1,5 @@
+import { appendFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import t, { type Test } from 'tap';
 import type { ControllerSettings } from './config.js';
 import { admin, agents, ended, fixture, specOf, start } from './controller.test.support.js';
@@ -66,4 +68,19 @@ t.test("a parameter's other name reverts nothing, but its old value does", async
   await t.rejects(apply('ann', site('listenPort: 80')), { message: /site\.params\.listenPort\.$/ });
   await apply('bob', site('listenPort: 81'));
   t.match(await apply('ann', site('port: 81')), { changed: true });
+});
+
+t.test('replacing all nodes that share state warns that their data is left behind', async (t) => {
+  const directory = fixture(t, ['web', 'lb']);
+  await appendFile(join(directory, 'blueprints/lb/blueprint.yaml'), 'peers: {}\n');
+  const controller = await start(t, directory);
+  await agents(t, controller, ['a', 'b', 'c']);
+  const apply = (nodes: string) =>
+    controller.parts.specChanges.apply(
+      { spec: withLb('one', nodes), file: 'cluster.yaml', reason: '' },
+      admin,
+    );
+  await ended(controller, (await apply('[a, b]')).revision);
+  await t.rejects(apply('[c]'), { message: /lb from a, b\. None of its nodes stays/ });
+  await t.rejects(apply('[b, c]'), { message: /lb from a\.$/ });
 });

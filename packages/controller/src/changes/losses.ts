@@ -1,5 +1,14 @@
 import { setImmediate } from 'node:timers/promises';
-import { type Loss, listed, revertedPaths, runsOn, ShoalError, type Spec, withNamesOf } from '@shoal/common';
+import {
+  type Loss,
+  listed,
+  type NodePlace,
+  revertedPaths,
+  runsOn,
+  ShoalError,
+  type Spec,
+  withNamesOf,
+} from '@shoal/common';
 import type { Manifests } from '../manifests/manifests.js';
 import type { RevisionRecord, Revisions } from '../manifests/revisions.js';
 import type { Nodes } from '../nodes/nodes.js';
@@ -7,6 +16,8 @@ import type { SpecWithBlueprints } from './blueprint-changes.js';
 
 /** How many revisions back the changes of others are looked for. */
 const mostRevisions = 200;
+const noneStays =
+  ' None of its nodes stays, so the new ones start without their data. To keep it, add them first, then remove the old ones.';
 
 export interface LossesComponents {
   readonly revisions: Pick<Revisions, 'head' | 'record' | 'view'>;
@@ -26,7 +37,7 @@ export class Losses {
 
   /** Everything that is lost if this author applies the spec. */
   async of(wanted: SpecWithBlueprints, author: string): Promise<Loss[]> {
-    return [...(await this.#removals(wanted.spec)), ...(await this.#reverts(wanted, author))];
+    return [...(await this.#removals(wanted)), ...(await this.#reverts(wanted, author))];
   }
 
   /**
@@ -36,7 +47,7 @@ export class Losses {
    * @throws ShoalError `apply-unconfirmed`
    */
   async check(wanted: SpecWithBlueprints, author: string, basedOn: number | undefined): Promise<string[]> {
-    const losses = basedOn === undefined ? await this.of(wanted, author) : await this.#removals(wanted.spec);
+    const losses = basedOn === undefined ? await this.of(wanted, author) : await this.#removals(wanted);
     const texts = losses.map(({ text }) => text);
     if (texts.length === 0 || this.#parts.unconfirmed === 'warn') return texts;
     throw new ShoalError('apply-unconfirmed', `This change needs confirmation. ${listed(texts, 10, ' ')}`, {
@@ -48,7 +59,7 @@ export class Losses {
     return revision ? (await this.#parts.manifests.content(revision)).spec : undefined;
   }
 
-  async #removals(next: Spec): Promise<Loss[]> {
+  async #removals({ spec: next, blueprints }: SpecWithBlueprints): Promise<Loss[]> {
     const { revisions, nodes } = this.#parts;
     const head = (await revisions.head()).value;
     const active = await this.#specOf(head.active);
@@ -71,7 +82,15 @@ export class Losses {
         })
         .map((place) => place.name);
       if (leaving.length === 0) return [];
-      return [{ kind: 'removal', text: `It removes the service ${name} from ${listed(leaving, 5)}.` }];
+      const service = Object.hasOwn(next.services, name) ? next.services[name] : undefined;
+      const sharesState = service !== undefined && blueprints.get(service.blueprint)?.peers !== undefined;
+      const stays = (place: NodePlace): boolean =>
+        [active?.services[name], service].every((one) => one !== undefined && runsOn(one, place));
+      const advice =
+        sharesState && active?.services[name] !== undefined && !places.some(stays) ? noneStays : '';
+      return [
+        { kind: 'removal', text: `It removes the service ${name} from ${listed(leaving, 5)}.${advice}` },
+      ];
     });
   }
 
