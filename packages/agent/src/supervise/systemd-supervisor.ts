@@ -42,7 +42,9 @@ export class SystemdSupervisor implements Supervisor {
   }
 
   async status(spec: ProcessSpec): Promise<ProcessStatus> {
-    const unit = unitOf(spec);
+    const { unit } = spec;
+    // A service can consist of files alone.
+    if (unit === undefined) return { state: 'stopped', detail: '', startedAt: null, pid: null, restarts: 0 };
     const state = await showActivity(this.#run, unit);
     const before = this.#restartsBefore.get(unit) ?? state.restarts;
     this.#restartsBefore.set(unit, before);
@@ -69,7 +71,8 @@ export class SystemdSupervisor implements Supervisor {
   }
 
   async owns(spec: ProcessSpec, pid: number): Promise<boolean> {
-    const unit = unitOf(spec);
+    const { unit } = spec;
+    if (unit === undefined) return false;
     const group = await controlGroupOf(pid);
     if (isOfUnit(group, unit)) return true;
     // The unit may have been given by an alias.
@@ -78,7 +81,7 @@ export class SystemdSupervisor implements Supervisor {
   }
 
   async lastOutput(spec: ProcessSpec): Promise<readonly string[]> {
-    return journalOf(this.#run, unitOf(spec));
+    return spec.unit === undefined ? [] : journalOf(this.#run, spec.unit);
   }
 
   async close(): Promise<void> {}

@@ -308,6 +308,8 @@ t.test('the systemd supervisor starts, reloads, stops and describes units', asyn
   t.same(await supervisor.lastOutput(spec), ['nginx: bind() failed']);
   const { unit: _, ...without } = spec;
   await t.rejects(supervisor.start(without), { message: /no unit for the systemd supervisor/ });
+  t.match(await supervisor.status(without), { state: 'stopped' }, 'a service of files alone has a status');
+  t.equal(await supervisor.owns(without, 1), false);
   const bare = new SystemdSupervisor(async () => ({ ...answer(null), missing: true }), {
     processChanged: () => {},
     processOutput: () => {},
