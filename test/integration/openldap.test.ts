@@ -1,0 +1,34 @@
+import { join } from 'node:path';
+import { checkSpec, loadBlueprints, parseSpec, parseYaml, runBlueprintChecks } from '@shoal/common';
+import t from 'tap';
+import { python } from './python.js';
+
+// What needs no hosts. The lab runs the real programs: test/lab/directory-openldap.test.ts.
+
+const root = join(import.meta.dirname, '../../..');
+const blueprints = await loadBlueprints([join(root, 'blueprints')]);
+const nodes = [{ name: 'a', site: 'here' }];
+const known = [{ name: 'ldap', source: 'cluster', hosts: ['openldap.internal'], notAfter: null }] as const;
+
+async function check(blueprint: string, params: string): Promise<void> {
+  const service = `{ blueprint: ${blueprint}, nodes: [a], params: { certificate: { certificate: ldap }, ${params} } }`;
+  const text = `cluster: c\nservices:\n  ldap: ${service}\n`;
+  const [spec, source] = [parseSpec(text, 'c.yaml'), parseYaml(text, 'c.yaml')];
+  checkSpec(spec, blueprints, { nodes, certificates: { known, now: 0, running: [] } }, source);
+  await runBlueprintChecks(spec, blueprints, nodes, source);
+}
+
+t.test('mistakes in the spec are refused', async (t) => {
+  const server = (params: string) => check('openldap', `adminPassword: x, ${params}`);
+  await server('suffix: o=gluu, cleaner: { attribute: exp, filter: (del=TRUE) }');
+  await t.rejects(server('suffix: example.org'), /a name such as dc=example,dc=org/);
+  await t.rejects(server('suffix: o=gluu, cleaner: { every: 1h }'), /needs attribute/);
+  await t.rejects(server('suffix: o=gluu, indexes: { entryCSN: eq }'), /sets this index itself/);
+  await t.rejects(server('suffix: o=gluu, access: [by users read]'), /a rule such as/);
+  await t.rejects(check('openldap-client', 'service: ldpa'), /did you mean "ldap"/);
+});
+
+t.test("the blueprint's program decides and parses correctly", async (t) => {
+  const { status, stderr } = python([join(root, 'test/integration/openldap-decisions.py')], 'openldap');
+  t.equal(status, 0, stderr);
+});
