@@ -65,7 +65,7 @@ class Import:
                 self._types[name] = self._schema.get_obj(AttributeType, name)
             kind = self._types[name]
             if kind and (kind.usage == 0 or kind.names[0] in KEPT):
-                entry.setdefault(f"{kind.names[0]}{separator}{options}", []).append(value)
+                entry.setdefault(f"{kind.names[0]}{separator}{options}", []).append(value.strip() if kind.names[0] == "objectClass" else value)
             elif not kind and name.lower() not in ("entrycsn", "contextcsn"):
                 return self._mistakes.add(f"line {line}: unknown attribute {name}. Add it to the parameter schemas, or remove it")
         # Like slapd when it adds an entry.

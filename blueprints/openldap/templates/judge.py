@@ -124,7 +124,7 @@ def standstill(view: View) -> str | None:
     """If nobody gets a server's changes, that server is at fault, not all the others."""
     own, partners, limit = view.own, view.partners, view.max_lag
     for source in partners:
-        if own.lags.get(source.name, 0) <= limit:
+        if source.phase != "open" or own.lags.get(source.name, 0) <= limit:
             continue
         witnesses = [other for other in partners if other is not source and own.lags.get(other.name, 0) <= limit]
         if not any(other.lags.get(source.name, 0) > limit / 2 for other in witnesses):

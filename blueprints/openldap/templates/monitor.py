@@ -161,6 +161,12 @@ class Monitor:
         is_starting = own.phase == "starting"
         # A mark would hide that the data is older than this server's last writes, or would record a wrong clock.
         may_mark = own.phase == "open" or (is_starting and has_asked_all and not damage and (view.partners or not outdated))
+        if own.id not in view.own.vector:
+            # A server that connects without knowing this ID is sent all entries, so let the others connect first.
+            self._marked_at = max(self._marked_at, self._started_at)
+            if not view.partners or any(node.NAME not in other.providers for other in view.partners):
+                self._marked_at = min(time.monotonic(), self._started_at + GONE_AFTER)
+            outdated = outdated or "it is joining the other servers"
         if may_mark and time.monotonic() - self._marked_at > MARK_EVERY:
             write_mark(local, own.id)
             self._marked_at = time.monotonic()

@@ -1,5 +1,6 @@
 """OpenLDAP's programs that work on files."""
 
+import json
 import os
 import re
 import shutil
@@ -77,15 +78,34 @@ def slapadd(conf: Path, entries: Iterable[tuple[str, Entry]], *options: str) -> 
     return process.returncode, log
 
 
+def parse_problem(line: str) -> str:
+    match = re.search(r"\(smr_normalize (\S+)", line)
+    return f"{match[1]} has an invalid value" if match else f"invalid name or value ({line.strip()})"
+
+
 def violations(conf: Path, entries: Iterable[tuple[str, Entry]]) -> Iterator[tuple[str, str]]:
     """Name and reason of each entry that slapd would refuse."""
-    code, log = slapadd(conf, entries, "-u", "-c", "-o", "value-check=yes")
-    is_explained = False
-    with open(log, errors="replace") as lines:
-        for line in lines:
-            if match := re.match(r'slapadd: dn="(.*)" \(line=\d+\): (?:\(\d+\) )?(.*)', line):
-                is_explained = True
-                yield match[1], match[2]
+    with open(conf.with_name("starts"), "w+") as starts:
+
+        def noted() -> Iterator[tuple[str, Entry]]:
+            """slapadd only reports a line, in the text that it gets: one for the name, each value, and the end."""
+            line = 1
+            for dn, entry in entries:
+                print(json.dumps([line, dn]), file=starts)
+                line += sum(map(len, entry.values())) + 2
+                yield dn, entry
+
+        code, log = slapadd(conf, noted(), "-u", "-c", "-o", "value-check=yes")
+        starts.seek(0)
+        is_explained, before = False, ""
+        with open(log, errors="replace") as lines:
+            for line in lines:
+                if match := re.match(r"slapadd: .*?\(line=(\d+)\)(?:: (?:\(\d+\) )?(.*))?", line):
+                    dn = next((dn for start, dn in map(json.loads, starts) if start >= int(match[1])), None)
+                    if dn is not None:
+                        is_explained = True
+                        yield dn, match[2] or parse_problem(before)
+                before = line
     if code and not is_explained:
         raise Refused(f"slapadd failed: {' '.join(log.read_text(errors='replace')[:500].split())}")
 
