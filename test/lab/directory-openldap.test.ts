@@ -53,7 +53,7 @@ async function whoami(...options: string[]): Promise<string> {
 /** Restarts n3 with a clock that is ahead by this much, such as +5m. */
 async function shiftClock(offset: string): Promise<void> {
   const library = '/usr/$LIB/faketime/libfaketimeMT.so.1';
-  const text = `[Service]\nEnvironment=LD_PRELOAD=${library} FAKETIME=${offset} FAKETIME_DONT_FAKE_MONOTONIC=1\n`;
+  const text = `[Service]\nEnvironment=LD_PRELOAD=${library} FAKETIME=${offset} FAKETIME_DONT_FAKE_MONOTONIC=0\n`;
   await n3.write('/run/systemd/system/openldap-.service.d/clock.conf', offset === '' ? '' : text);
   await n3.exec('systemctl daemon-reload; systemctl restart openldap-ldap');
 }
@@ -156,13 +156,11 @@ t.test('a server that was away for a month stays closed until it has caught up',
 });
 
 t.test('entries that differ are found and repaired', async (t) => {
-  const offline = 'runuser -u openldap -- slapmodify -f /var/lib/shoal-openldap/ldap/slapd.conf';
+  // It writes to the database behind slapd's back.
+  const slapmodify = 'runuser -u openldap -- slapmodify -f /var/lib/shoal-openldap/ldap/slapd.conf';
   const stray = person('stray').replace('\n', '\nchangetype: add\ncn: stray\n');
   await n3.write('/root/damage.ldif', deleted('eve') + stray);
-  await n3.exec(
-    `systemctl stop openldap-ldap && ${offline} < /root/damage.ldif && systemctl start openldap-ldap`,
-  );
-  await status('n1', /^n3 .* open .* -$/m);
+  await n3.exec(`${slapmodify} < /root/damage.ldif`);
   t.match(await output('n1', 'compare'), /cn=eve,\S+ +n1, n2 +missing on n3/);
   t.notMatch(await output('n1', 'compare', '--ids', '--json'), /eve/);
   t.match(await output('n1', 'repair', '--yes'), /Entries repaired/);
