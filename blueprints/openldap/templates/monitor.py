@@ -205,6 +205,9 @@ class Monitor:
 
     def _follow(self, local: Directory, view: View) -> None:
         """A silent server loses its agreement: slapd catches up with one provider at a time, so it could block the others."""
+        if view.own.phase == "starting" and judge.damage(view, time.time()):
+            # Replication could hide the damage.
+            return
         contacts = {node.replication_url(contact.address): contact for contact in self._contacts.all.values()}
         present = agreements.present(local)
         partners = {state.name: state for state in view.partners if state.id != view.own.id and view.own.phase != "stopping"}
