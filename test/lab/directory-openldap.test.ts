@@ -181,7 +181,7 @@ t.test('a server with a wrong clock stays closed, and a rebuild touches no other
 t.test('a server with replication off is closed to clients, and catches up later', async (t) => {
   const all = [...params(), 'indexes: { sn: eq, exp: eq }'];
   await directories.apply([ldap.spec(nodes, all, 'perNode: { n3: { replication: false } }')]);
-  await directories.notice(/n3: replication is off/);
+  await directories.notice(/n3: replication is off|replication is off on n3/);
   t.match(await whoami('-H', `ldaps://${n3.address}`), /Can't contact/);
   t.match(await lab.fetch(`http://${n3.address}:8389/ready`), { status: 503 });
   await ldap.change('n1', renamed('ann', 'latest'));

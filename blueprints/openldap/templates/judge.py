@@ -144,6 +144,7 @@ def is_current(view: View, was_current_lately: bool) -> bool:
 def warnings(view: View) -> list[str]:
     own = view.own
     return [
+        *(f"replication is off on {other.name}" for other in view.others if other.phase == "off"),
         *(f"no replication with {name}: its server doesn't answer, or has another directory" for name in sorted(view.absent)),
         *(f"changes from {name} are late" for name, lag in sorted(own.lags.items()) if lag > view.max_lag),
         *(
