@@ -1,0 +1,169 @@
+"""Tests of the command files-SERVICE on one node, without Syncthing. files.test.ts runs them."""
+
+import getpass
+import hashlib
+import io
+import json
+import os
+import shutil
+import subprocess
+import sys
+import tarfile
+import tempfile
+import time
+import unittest
+import zipfile
+from pathlib import Path
+
+from judge import tagged
+
+
+def tar(*entries: tuple[str, bytes, str]) -> bytes:
+    """Each entry has a name, a type, and a text or a link's target."""
+    made = io.BytesIO()
+    with tarfile.open(fileobj=made, mode="w:gz") as archive:
+        for name, kind, text in entries:
+            member = tarfile.TarInfo(name)
+            member.type = kind
+            member.size, member.linkname = (len(text), "") if kind == tarfile.REGTYPE else (0, text)
+            archive.addfile(member, io.BytesIO(text.encode()))
+    return made.getvalue()
+
+
+class OnNode(unittest.TestCase):
+    def setUp(self) -> None:
+        self.root = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.path = self.root / "folder"
+        shutil.copytree(os.environ["PYTHONPATH"], self.root / "program")
+        (self.root / "engine").mkdir()
+        names = {"service": "s", "node": "a", "address": "127.0.0.1", "hostname": "h", "user": getpass.getuser()}
+        places = {"home": str(self.root), "backupDirectory": str(self.root / "backups"), "listenPort": 0, "peerPort": 0}
+        (self.root / "settings.json").write_text(json.dumps(names | places))
+        (self.root / "peers.json").write_text(json.dumps({"all": ["a"], "online": {}}))
+
+    def python(self, *args: str, fails: bool = False) -> str:
+        done = subprocess.run([sys.executable, "-BE", *args], cwd=self.root / "program", capture_output=True, text=True)
+        self.assertEqual(done.returncode, int(fails), done.stderr)
+        self.assertNotIn("Traceback", done.stderr)
+        return done.stdout + done.stderr
+
+    def command(self, *args: str, fails: bool = False) -> str:
+        return self.python("main.py", *args, fails=fails)
+
+    def apply(self, fails: bool = False, **spec: object) -> str:
+        folders = {"f": {"path": str(self.path), "owner": getpass.getuser()} | spec}
+        (self.root / "current.json").write_text(json.dumps({"folders": folders, "backupsKept": 2}))
+        return self.command("prepare", fails=fails)
+
+    def archive(self, content: bytes) -> dict[str, object]:
+        (self.root / "archive").write_bytes(content)
+        return {"url": (self.root / "archive").as_uri(), "sha256": hashlib.sha256(content).hexdigest()}
+
+    def texts(self) -> dict[str, str]:
+        files = (path for path in self.path.rglob("*") if path.is_file() and ".stversions" not in path.parts)
+        return {str(path.relative_to(self.path)): path.read_text() for path in files}
+
+    def bad_archives(self) -> dict[str, bytes]:
+        good = tar(("f/a", tarfile.REGTYPE, "text"))
+        return {
+            "'f/../../outside' leads outside": tar(("f/../../outside", tarfile.REGTYPE, "x")),
+            "/outside' leads outside": tar((f"{self.root}/outside", tarfile.REGTYPE, "x")),
+            "leads through a link": tar(("f/up", tarfile.SYMTYPE, str(self.root)), ("f/up/outside", tarfile.REGTYPE, "x")),
+            "hard link": tar(("f/a", tarfile.LNKTYPE, "../settings.json")),
+            "a pipe": tar(("f/a", tarfile.FIFOTYPE, "")),
+            "CRC": good[:-8] + bytes(4) + good[-4:],
+            "is damaged": good[:-12],
+            "or isn't a": b"<html>Not found</html>",
+        }
+
+
+class Versioned(OnNode):
+    def test_texts_replace_files_of_the_archive(self) -> None:
+        archive = self.archive(tar(("top/a", tarfile.REGTYPE, "old"), ("top/d/b", tarfile.REGTYPE, "kept")))
+        self.apply(archive=archive | {"strip": 1}, files={"a": "new"})
+        self.assertEqual(self.texts(), {"a": "new", "d/b": "kept"})
+
+    def test_a_zip_archive_is_unpacked(self) -> None:
+        made = io.BytesIO()
+        with zipfile.ZipFile(made, "w") as archive:
+            archive.writestr("d/ü", "text")
+        self.apply(archive=self.archive(made.getvalue()))
+        self.assertEqual(self.texts(), {"d/ü": "text"})
+
+    def test_a_rollback_restores_what_was_there(self) -> None:
+        self.apply(files={"a": "1"})
+        self.command("undo")
+        self.assertFalse(os.path.lexists(self.path))
+        self.apply(files={"a": "1"})
+        self.apply(files={"b": "2"})
+        self.command("undo")
+        self.assertEqual(self.texts(), {"a": "1"})
+
+    def test_an_old_version_needs_no_download(self) -> None:
+        archive = self.archive(tar(("a", tarfile.REGTYPE, "1")))
+        self.apply(archive=archive)
+        self.apply(files={"b": "2"})
+        (self.root / "archive").unlink()
+        self.apply(archive=archive)
+        (self.path / "a").write_text("edited")
+        self.assertRegex(self.command("problems", fails=True), "a +changed by hand")
+        self.command("repair", "f")
+        self.assertEqual(self.texts(), {"a": "1"})
+
+    def test_files_of_others_are_not_replaced(self) -> None:
+        self.path.mkdir()
+        (self.path / "theirs").write_text("1")
+        self.assertIn("wasn't created by this service", self.apply(files={"a": "1"}, fails=True))
+        self.command("undo")
+        self.assertEqual(self.texts(), {"theirs": "1"})
+
+    def test_bad_archives_change_nothing(self) -> None:
+        self.apply(files={"a": "1"})
+        for reason, content in (self.bad_archives() | {"the link 'up' leads outside": tar(("up", tarfile.SYMTYPE, ".."))}).items():
+            self.assertIn(reason, self.apply(archive=self.archive(content), fails=True))
+        self.assertIn("has the SHA-256", self.apply(archive=self.archive(b"x") | {"sha256": "0" * 64}, fails=True))
+        self.command("undo")
+        self.assertEqual(self.texts(), {"a": "1"})
+
+
+class Shared(OnNode):
+    def setUp(self) -> None:
+        super().setUp()
+        self.apply(shared=True)
+        (self.path / "a").write_text("1")
+
+    def test_a_restore_undoes_changes_of_type_and_follows_no_link(self) -> None:
+        (self.path / "d").mkdir()
+        (self.path / "d/b").write_text("2")
+        backup = self.command("backup").strip()
+        shutil.rmtree(self.path / "d")
+        (self.path / "d").symlink_to(self.root)
+        (self.path / "a").unlink()
+        (self.path / "a/deep").mkdir(parents=True)
+        self.assertIn("Nothing was changed", self.command("restore", backup, fails=True))
+        self.command("restore", backup, "--yes")
+        self.assertEqual(self.texts(), {"a": "1", "d/b": "2"})
+        self.assertFalse((self.root / "b").exists())
+
+    def test_bad_backups_change_nothing(self) -> None:
+        for reason, content in self.bad_archives().items():
+            self.archive(content)
+            self.assertIn(reason, self.command("restore", str(self.root / "archive"), "--yes", fails=True))
+        self.assertEqual(self.texts(), {"a": "1"})
+        self.assertFalse((self.root / "outside").exists())
+
+    def test_an_emptied_folder_is_neither_backed_up_nor_marked_again(self) -> None:
+        shutil.rmtree(self.path)
+        self.apply(shared=True)
+        self.assertIn("was emptied, replaced or unmounted", self.command("backup", fails=True))
+
+    def test_versions_expire_by_the_time_of_their_deletion(self) -> None:
+        recent, old = (self.path / ".stversions" / tagged("a", time.time() - age) for age in (0, 7200))
+        old.touch()
+        recent.touch()
+        os.utime(recent, (0, 0))
+        self.python("-c", "import settings, shared; shared.expire(settings.folder_named('f'), 3600)")
+        self.assertEqual(list((self.path / ".stversions").iterdir()), [recent])
+
+
+unittest.main()
