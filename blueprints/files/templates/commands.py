@@ -57,7 +57,7 @@ def problems() -> Rows:
 
 def relative(folder: Folder, path: str) -> str:
     """Operators can also give the full path."""
-    return "/".join(parts_of(f"{path}/".removeprefix(f"{folder.path}/") if path else ""))
+    return "/".join(parts_of("" if path == str(folder.path) else path.removeprefix(f"{folder.path}/")))
 
 
 def gather(folder: Folder, path: str, limit: int | None, timeout: float) -> tuple[list[Version], list[str]]:
