@@ -21,6 +21,8 @@ from syncthing import MARKS, Device
 
 # Syncthing would wait five minutes for a dead node. Until then, a folder that asked it for data would stand still.
 RECONNECT_AFTER = 10
+# A second with this much traffic counts as a mark, because marks wait behind the data of a large transfer.
+BUSY_BYTES = 64 << 10
 GUEST_SECONDS = 30
 BACKUP_RETRY_SECONDS = 300
 BACKUP_WAIT_SECONDS = 900
@@ -49,6 +51,8 @@ class Monitor:
         self._hellos: dict[str, dict[str, Any] | None] | None = None
         self._guests: dict[str, tuple[Device, float]] = {}
         self._devices: list[Device] = []
+        self._bytes: dict[str, int] = {}
+        self._busy_at: dict[str, float] = {}
         self._configured: str | None = None
         self._links: list[Link] | None = None
         self._rows: Rows = []
@@ -106,7 +110,11 @@ class Monitor:
         devices += [guest for guest, until in self._guests.values() if until > now and guest not in devices]
         for device in devices:
             connection = connections.get(device.id, {})
-            traffic = (connection.get("connected"), connection.get("inBytesTotal"))
+            total = connection.get("inBytesTotal", 0) + connection.get("outBytesTotal", 0)
+            if total - self._bytes.get(device.name, total) > BUSY_BYTES:
+                self._busy_at[device.name] = now
+            self._bytes[device.name] = total
+            traffic = (connection.get("connected"), connection.get("inBytesTotal"), self._busy_at.get(device.name))
             if self._unchanged.seconds(("bytes", device.id), traffic, now) > RECONNECT_AFTER and connection.get("connected"):
                 # This closes the connection, and the next call resumes the device.
                 syncthing.ask("system/pause", "POST", timeout=30, device=device.id)
@@ -122,9 +130,9 @@ class Monitor:
         return None if self._id in hello["peers"] else "doesn't have this node as a peer"
 
     def _link(self, peer: str, hello: dict[str, Any] | None) -> Link:
-        excuse, mark = self._excuse(peer), mark_of(peer)
+        excuse, mark = self._excuse(peer), (mark_of(peer), self._busy_at.get(peer))
         silence = self._unchanged.seconds(("mark", peer), (mark, bool(excuse)), time.monotonic())
-        return Link(peer, excuse, silence, mark != self._first_marks.get(peer), hello and hello["offset"])
+        return Link(peer, excuse, silence, mark != (self._first_marks.get(peer), None), hello and hello["offset"])
 
     def _shared(self, folder: Folder, has_all_sources: bool, max_lag: float) -> dict[str, object]:
         row: dict[str, object] = {"folder": folder.name, "kind": "shared", "path": str(folder.path)}
