@@ -53,5 +53,4 @@ steps:
     content: |
       { "urls": {{ urls | split: " " | json }}, "caFile": "{{ config }}/ca.pem", "suffix": {{ params.suffix | json }} }
 
-# Nothing runs, and the unit doesn't exist. Agents under systemd need a name to look up.
-process: { unit: "openldap-client-{{ service.name }}.service" }
+process: {}
