@@ -67,9 +67,18 @@ class Election(unittest.TestCase):
         with self.assertRaises(Refused):
             self.winner(node("b"), node("c", misses_primary=True), is_overdue=True)
 
-    def test_a_node_that_loads_is_waited_for(self) -> None:
-        with self.assertRaisesRegex(Refused, "a is loading"):
-            self.winner(restarted("a", [5, 100], role="loading"), node("b"), node("c"))
+    def test_a_node_that_loads_is_waited_for_if_it_may_have_newer_data(self) -> None:
+        for position, other in [([5, 101], node("b")), ([6, 0], node("b")), ([5, 90], restarted("b", [5, 100]))]:
+            with self.assertRaisesRegex(Refused, "a is loading"):
+                self.winner(restarted("a", position, role="loading"), other, restarted("c", [5, 100]))
+
+    def test_a_replica_that_ran_on_does_not_wait_for_older_data(self) -> None:
+        for position in ([5, 90], [5, 100], None):
+            self.assertEqual(self.winner(restarted("a", position, role="loading"), node("b"), node("c", position=[5, 99])), "b")
+
+    def test_a_replica_that_was_cut_off_loses_to_one_that_restarted(self) -> None:
+        states = [restarted("b", [5, 9000], misses_primary=True), node("c", is_linked=False, misses_primary=True, lag=3600)]
+        self.assertEqual(self.winner(*states, is_overdue=True), "b")
 
     def test_no_node_with_data(self) -> None:
         with self.assertRaisesRegex(Refused, "no node that answers has data"):
@@ -111,6 +120,26 @@ class Agreement(unittest.TestCase):
 
     def test_clocks(self) -> None:
         self.assertRegex("|".join(judge.clock_warnings([node("b", ahead=2), node("c", ahead=-180)])), "^the clock of c [^|]*$")
+
+
+class Promotion(unittest.TestCase):
+    def test_sentinel_only_gets_a_replica_with_recent_data(self) -> None:
+        self.assertEqual([judge.is_promotable(HEALTHY, lag, 25) for lag in (0, 25, 26, None)], [True, True, False, False])
+
+    def test_it_gets_none_during_a_restore(self) -> None:
+        self.assertFalse(judge.is_promotable([node("b"), node("a", is_restoring=True)], 0, 25))
+
+
+class Backups(unittest.TestCase):
+    def test_an_empty_redis_pushes_out_no_backup(self) -> None:
+        self.assertFalse(judge.is_worth_saving(keys=0, backups=1))
+        self.assertTrue(judge.is_worth_saving(keys=0, backups=0))
+        self.assertTrue(judge.is_worth_saving(keys=1, backups=7))
+
+    def test_a_staged_restore_expires(self) -> None:
+        self.assertTrue(judge.is_recent(["boot", 100], ["boot", 130], 60))
+        for stamp in (["boot", 10], ["former boot", 100], None):
+            self.assertFalse(judge.is_recent(stamp, ["boot", 130], 60))
 
 
 class Marks(unittest.TestCase):

@@ -98,10 +98,31 @@ t.test(
   },
 );
 
+t.test('the last node takes writes after a forced failover, and the others return as replicas', async (t) => {
+  const primary = await redis.primary(nodes);
+  const last = nodes.find((node) => node !== primary) ?? '';
+  const lost = nodes.filter((node) => node !== last);
+  await Promise.all(lost.map((node) => lab.host(node).powerCut()));
+  await until('its data to be too old for Sentinel', async () =>
+    (await cli(last, 'config', 'get', 'replica-priority')).endsWith('\n0'),
+  );
+  await until('the failover', async () => (await redis.command(last, 'failover', last, '--yes')).code === 0);
+  t.equal(await cli(last, 'set', 'forced', 'yes'), 'OK');
+  t.equal(await answer(last, '/primary'), 'ok\n');
+
+  await Promise.all(lost.map((node) => lab.host(node).boot()));
+  await redis.settled(nodes);
+  t.equal(await redis.primary(nodes), last);
+  t.same(await onAll('get', 'forced'), ['yes', 'yes', 'yes']);
+  t.equal(await cli(last, 'config', 'get', 'min-replicas-to-write'), 'min-replicas-to-write\n1');
+});
+
 t.test('a backup is restored on all nodes, and other files are refused', async (t) => {
   const primary = await redis.primary(nodes);
   const replica = nodes.find((node) => node !== primary) ?? '';
+  await cli(primary, 'eval', "for i = 1, 5000 do redis.call('set', 'filler:' .. i, i) end", '0');
   const keys = await cli(primary, 'dbsize');
+  await until('the keys', async () => (await cli(replica, 'dbsize')) === keys);
   const file = (await redis.command(replica, 'backup')).stdout.trim();
   t.match((await redis.command(primary, 'backups')).stdout, file);
   await redis.call('FLUSHALL');
@@ -117,7 +138,22 @@ t.test('a backup is restored on all nodes, and other files are refused', async (
     stderr: "other.rdb isn't an RDB file",
   });
   t.match(await restore(file), { code: 1, stdout: `The ${keys} keys of ${file} will replace the 1 keys` });
+
+  // Redis refuses to stop if it can't save a snapshot.
+  const host = lab.host(primary);
+  await host.exec(`rm -f ${home}/data/dump.rdb; mkdir ${home}/data/dump.rdb`);
+  await cli(primary, 'config', 'set', 'save', '3600 1');
+  t.match(await restore(file, '--yes'), { code: 1, stderr: /SHUTDOWN.*Nothing was changed/ });
+  t.notMatch((await host.exec(['ls', home])).stdout, /^restore/m);
+  await cli(primary, 'config', 'set', 'save', '');
+  await host.exec(['rmdir', `${home}/data/dump.rdb`]);
+
+  // It loads for 35 s, which is longer than Sentinel waits.
+  const slow = `key-load-delay ${Math.round(35e6 / Number(keys))}\\nloading-process-events-interval-bytes 1024`;
+  await host.exec(`printf '\\n${slow}\\n' >> /etc/shoal-redis/cache/settings.conf`);
+  const start = Date.now();
   t.match(await restore(file, '--yes'), { code: 0, stdout: 'Restored' });
+  t.ok(Date.now() - start > 35_000, 'it loaded slowly');
   await until('the restored keys', async () => (await onAll('dbsize')).every((count) => count === keys));
   t.same(await onAll('exists', 'newer'), ['0', '0', '0']);
 });

@@ -6,12 +6,14 @@ import shutil
 import subprocess
 from pathlib import Path
 
+from redis import ResponseError
+
 import judge
 from group import state_at
 from kit_backups import Backups
 from kit_host import Refused, publish, read, run, sync, wait_for, write
-from local import ADDRESS, COMMAND, HOME, NODE, REDIS, SERVICE, USER, secret
-from start import MANIFEST, RESTORE
+from local import ADDRESS, COMMAND, HOME, MEMORY, NODE, REDIS, SERVICE, USER, secret
+from start import LOAD_SECONDS, MANIFEST, RESTORE, STAGED_SECONDS, stamp
 
 BASE = "appendonly.aof.1.base.rdb"
 
@@ -38,10 +40,19 @@ def keys_in(file: Path, name: object) -> int:
     return int(keys[1])
 
 
-def make() -> Path:
+def present_keys() -> int:
+    return sum(facts["keys"] for name, facts in REDIS("INFO").items() if re.fullmatch(r"db\d+", name))
+
+
+def is_worth_saving(keys: int) -> bool:
+    return judge.is_worth_saving(keys, sum(node == NODE for _, node, _ in store().all()))
+
+
+def make(is_scheduled: bool = False) -> Path:
     def fill(file: Path) -> None:
         run("redis-cli", "-s", REDIS.socket, "--user", USER, "--rdb", file, env=os.environ | {"REDISCLI_AUTH": secret()})
-        keys_in(file, "the new backup")
+        if not is_worth_saving(keys_in(file, "the new backup")) and is_scheduled:
+            raise Refused("the new backup has no keys, so the older ones are kept")
 
     own = state_at(ADDRESS)
     if own.problem:
@@ -59,9 +70,23 @@ def stage(file: Path) -> None:
         keys_in(partial / BASE, file)
         sync(partial / BASE)
         write(partial / MANIFEST, f"file {BASE} seq 1 type b\n")
+        shutil.rmtree(RESTORE, ignore_errors=True)
+        MEMORY.remember(staged=stamp())
         publish(partial, RESTORE)
     finally:
         shutil.rmtree(partial, ignore_errors=True)
+
+
+def restart() -> None:
+    """systemd starts Redis again."""
+    before = REDIS("INFO")["run_id"]
+    try:
+        REDIS("SHUTDOWN")
+    except Refused as refusal:
+        # If it agrees, it closes the connection instead of answering.
+        if isinstance(refusal.__cause__, ResponseError):
+            raise Refused(f"{str(refusal).rstrip('.')}. Nothing was changed") from refusal
+    wait_for(lambda: REDIS("INFO")["run_id"] != before, STAGED_SECONDS, f"Redis to restart (see: journalctl -u {COMMAND}-server)")
 
 
 def restore(file: Path, is_confirmed: bool, states: list[judge.State]) -> None:
@@ -70,26 +95,22 @@ def restore(file: Path, is_confirmed: bool, states: list[judge.State]) -> None:
         raise Refused(f"There is no primary. See: {COMMAND} status")
     if primary.name != NODE:
         raise Refused(f"Run this on the primary {primary.name}, or first: {COMMAND} switchover {NODE}")
-    before = REDIS("INFO")
-    present = sum(facts["keys"] for name, facts in before.items() if re.fullmatch(r"db\d+", name))
-    print(f"The {keys} keys of {file} will replace the {present} keys on all nodes.")
+    print(f"The {keys} keys of {file} will replace the {present_keys()} keys on all nodes.")
     if not is_confirmed:
         raise Refused("Nothing was changed; to continue, add --yes")
     stage(file)
     try:
-        REDIS("SHUTDOWN")
-    except Refused:
-        # It closes the connection instead of answering.
-        pass
+        restart()
+    finally:
+        shutil.rmtree(RESTORE, ignore_errors=True)
+    if not MEMORY.all().get("staged"):
+        raise Refused("Redis restarted too late, and kept its data. Try again")
 
     def outcome() -> judge.State | None:
         own = state_at(ADDRESS)
-        return own if own.epoch > primary.epoch and not RESTORE.exists() else None
+        return own if own.epoch > primary.epoch else None
 
-    try:
-        elected = wait_for(outcome, 3600, "Redis to load the backup")
-    finally:
-        shutil.rmtree(RESTORE, ignore_errors=True)
+    elected = wait_for(outcome, LOAD_SECONDS, "Redis to load the backup")
     if elected.primary != ADDRESS:
         raise Refused("Another node became the primary meanwhile, and kept the former data. Try again there")
     print(f"Restored. The replicas are copying it. The former data is in {HOME / 'before-restore'}")

@@ -3,6 +3,7 @@
 from collections import deque
 from collections.abc import Collection
 from dataclasses import dataclass, field
+from typing import Any
 
 from kit_host import Refused
 
@@ -46,6 +47,8 @@ class State:
     must_forget: bool = False
     members: list[str] = field(default_factory=list)
     is_leaving: bool = False
+    # It is about to load a backup, or has loaded it and isn't elected yet.
+    is_restoring: bool = False
     lag: float | None = None
     problem: str | None = None
     # By its own clock, and by how many seconds that is ahead of the clock of the node that asked.
@@ -97,6 +100,11 @@ def with_data(states: Collection[State]) -> list[State]:
     return sorted(found, key=lambda state: (state.position, state.role == "primary", state.name), reverse=True)
 
 
+def is_promotable(states: Collection[State], lag: float | None, max_lag: float) -> bool:
+    """Whether Sentinel may promote a replica with this lag. It doesn't know of restarted nodes' data, or of restores."""
+    return lag is not None and lag <= max_lag and not any(state.is_restoring for state in states)
+
+
 def successor(states: Collection[State], members: Collection[str], is_overdue: bool) -> State:
     """
     Chooses a primary where Sentinel can't: after the primary or all nodes restarted. Raises Refused if that isn't safe.
@@ -106,8 +114,9 @@ def successor(states: Collection[State], members: Collection[str], is_overdue: b
     former, candidates = chosen(states), with_data(states)
     if any(state.is_switching for state in states):
         raise Refused("a failover is in progress")
+    exact = [state.position for state in candidates if state.is_exact]
     for state in states:
-        if state.role == "loading":
+        if state.role == "loading" and (not exact or (state.position or []) > max(exact)):
             raise Refused(f"{state.name} is loading its data")
     if not candidates:
         raise Refused("no node that answers has data")
@@ -170,6 +179,16 @@ def clock_warnings(states: Collection[State]) -> list[str]:
         for state in states
         if abs(state.ahead) > MAX_CLOCK_DIFFERENCE
     ]
+
+
+def is_worth_saving(keys: int, backups: int) -> bool:
+    """For scheduled backups. After a loss of all data, empty ones would push out those that are needed."""
+    return keys > 0 or backups == 0
+
+
+def is_recent(stamp: list[Any] | None, now: list[Any], seconds: float) -> bool:
+    """Both are [boot ID, time of the monotonic clock]."""
+    return stamp is not None and stamp[0] == now[0] and now[1] - stamp[1] < seconds
 
 
 class Lag:

@@ -61,7 +61,7 @@ def fail_over(given: Namespace) -> None:
     state = next((state for state in survey() if state.name == given.node), None)
     if not state:
         raise Refused(f"{given.node} isn't a node that answers. See: {COMMAND} status")
-    print(CALLS.ask(state.address, "force", given.yes, timeout=30))
+    print(CALLS.ask(state.address, "force", given.yes, timeout=60))
 
 
 def hand_over() -> None:

@@ -73,7 +73,8 @@ class Monitor:
     def _back_up(self) -> None:
         try:
             if not self._node.problem and backups.store().is_due(seconds_of(read("current.json")["backupEvery"])):
-                print(f"made the backup {backups.make()}")
+                if backups.is_worth_saving(backups.present_keys()):
+                    print(f"made the backup {backups.make(is_scheduled=True)}")
             self._backup_problem = None
         except (Refused, OSError) as error:
             self._backup_problem = f"backups fail: {error}"
@@ -129,6 +130,7 @@ class Monitor:
                 "survey": lambda _: node.steer() or [asdict(state) for state in [node.state(), *node.states[1:]]],
                 "steer": lambda _: node.steer(),
                 "take-over": lambda _: node.take_over(),
+                "give-up": node.give_up,
                 "switch": lambda wanted: switchover.switch(node, wanted),
                 "hand-over": lambda is_removal: switchover.hand_over(node, is_removal),
                 "force": lambda is_confirmed: switchover.force(node, is_confirmed),

@@ -7,6 +7,7 @@ from typing import Any
 
 import judge
 import sentinel
+import start
 from group import Group
 from judge import Lag, State
 from kit_host import Refused, read, seconds_of
@@ -19,6 +20,10 @@ def role_in(info: dict[str, Any]) -> str | None:
     if not info:
         return None
     return "loading" if info["loading"] else "primary" if info["role"] == "master" else "replica"
+
+
+def max_lag() -> int:
+    return seconds_of(read("current.json")["maxLag"])
 
 
 class Node:
@@ -62,6 +67,7 @@ class Node:
             must_forget=self.group.must_forget,
             members=self.group.members,
             is_leaving=now < self.leaving_until,
+            is_restoring=start.is_restoring(),
             lag=self._lag.seconds(now) if is_exact else None,
             problem=self.problem,
             time=time.time(),
@@ -94,6 +100,9 @@ class Node:
         port = PORT if time.monotonic() >= self.closed_until else 0
         REDIS("CONFIG SET", "min-replicas-to-write", judge.needed_replicas(members), "tls-port", port)
         if not primary:
+            # No marks arrive during an ordinary failover either, so that time is added.
+            if not judge.is_promotable(states, own.lag, max_lag() + 2 * FAILOVER_AFTER):
+                REDIS("CONFIG SET", "replica-priority", 0)
             return self._elect(states)
         problem = self._lead(latest.epoch) if primary is own else self._follow(own, primary, latest.epoch)
         return problem or (None if own.has_sentinel else "Sentinel doesn't answer")
@@ -132,9 +141,8 @@ class Node:
             if self._lag.seconds(now) is not None:
                 self._note_current(info, epoch)
         lag = self._lag.seconds(now) if self._current and self._current[0] == info["run_id"] else None
-        is_fit = lag is not None and lag <= seconds_of(read("current.json")["maxLag"])
-        REDIS("CONFIG SET", "replica-priority", 100 if is_fit and not own.is_leaving else 0)
-        if is_fit:
+        REDIS("CONFIG SET", "replica-priority", 100 if judge.is_promotable(self.states, lag, max_lag()) and not own.is_leaving else 0)
+        if lag is not None and lag <= max_lag():
             return None
         if info.get("master_sync_in_progress"):
             return f"the replica is copying the data of {primary.name}"
@@ -162,10 +170,16 @@ class Node:
         # A replica stays healthy during a normal failover, so that load balancers keep it.
         return self.problem if states[0].is_exact and waited < 3 * FAILOVER_AFTER else f"there is no primary: {reason}"
 
-    def take_over(self) -> None:
+    def give_up(self, names: list[str]) -> None:
+        """These nodes count as left until they answer again."""
+        with self.lock:
+            MEMORY.remember(left=sorted({*MEMORY.all().get("left", []), *names}))
+            self.steer()
+
+    def take_over(self, skipped_epochs: int = 0) -> None:
         """Makes this node the primary, in a new epoch."""
         with self.lock:
-            epoch = judge.next_epoch(NODE, self.group.survey(self.state()))
+            epoch = judge.next_epoch(NODE, self.group.survey(self.state())) + skipped_epochs
             print(f"becoming the primary in epoch {epoch}")
             REDIS("REPLICAOF", "NO", "ONE")
             self._note_current(REDIS("INFO"), epoch)

@@ -3,10 +3,11 @@
 import os
 import secrets
 import shutil
+import time
 from pathlib import Path
 
 import sentinel
-from judge import quorum
+from judge import is_recent, quorum
 from kit_host import CONFIG, Refused, publish, sync, wait_for, write
 from kit_peers import AUTHORITY, CERTIFICATE, peers
 from local import ADDRESS, CALLS, DATA, HOME, MEMORY, NODE, PORT, REDIS, SENTINEL, SERVICE, SETTINGS, USER, password_rules, secret, sha256
@@ -17,6 +18,9 @@ AOF = DATA / "appendonlydir"
 MANIFEST = "appendonly.aof.manifest"
 # A checked backup that replaces the data at the next start.
 RESTORE = HOME / "restore"
+# How long it waits for that start, and how long Redis may take to load it.
+STAGED_SECONDS = 60
+LOAD_SECONDS = 3600
 
 REDIS_RIGHTS = "~* &* +@all -@admin +role +slowlog +client|list"
 SENTINEL_RIGHTS = (
@@ -78,6 +82,22 @@ def run_server(file: Path, port: int, socket: Path, rights: str, lines: list[str
     os.execv("/usr/bin/redis-server", ["/usr/bin/redis-server", str(file), *options])
 
 
+def stamp() -> list[object]:
+    return [Path("/proc/sys/kernel/random/boot_id").read_text().strip(), time.monotonic()]
+
+
+def is_staged() -> bool:
+    """A command that was killed can leave an old one behind."""
+    return RESTORE.exists() and is_recent(MEMORY.all().get("staged"), stamp(), STAGED_SECONDS)
+
+
+def is_restoring() -> bool:
+    if is_staged():
+        return True
+    memory = MEMORY.all()
+    return is_recent(memory.get("staged"), stamp(), LOAD_SECONDS) and (memory.get("position") or [0])[0] > sentinel.choice()["epoch"]
+
+
 def use_restored() -> None:
     """Its position is in an epoch of its own, so this node is elected and the others copy from it."""
     if AOF.exists():
@@ -92,8 +112,12 @@ def run_redis() -> None:
     """It always starts as a replica of nothing (port 0): it takes no writes, and no replica can copy from it."""
     join(may_create=False)
     DATA.mkdir(exist_ok=True)
-    if RESTORE.exists():
+    if is_staged():
         use_restored()
+    elif RESTORE.exists():
+        print("discarding the backup of an interrupted restore")
+        MEMORY.remember(staged=None)
+        shutil.rmtree(RESTORE)
     if not (AOF / MANIFEST).exists() and MEMORY.all().get("position") != NEW:
         MEMORY.remember(position=None)
     limit = SETTINGS["maxMemory"]

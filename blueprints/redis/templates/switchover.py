@@ -12,6 +12,8 @@ from node import Node
 
 # Until load balancers have noticed, clients would reach a replica.
 CLOSED_SECONDS = 4
+# Lost nodes may have reached epochs that this one never saw. They must still follow it when they return.
+FORCED_EPOCHS = 10_000
 
 
 def swap_roles(node: Node, heir: State) -> None:
@@ -98,5 +100,11 @@ def force(node: Node, is_confirmed: bool) -> str:
                 raise Refused(f"{state.name} has newer data than {NODE}. Choose that node")
         if not is_confirmed:
             raise Refused(f"Writes that {NODE} doesn't have will be lost on all nodes. Nothing was changed; to continue, add --yes")
-        node.take_over()
-        return f"{NODE} is the primary"
+        others = node.states[1:]
+        silent = sorted({*node.group.possible_members} - {state.name for state in node.states})
+        node.take_over(FORCED_EPOCHS)
+        node.give_up(silent)
+    for state in others:
+        CALLS.ask(state.address, "give-up", silent, timeout=15)
+    wait_for(lambda: time.monotonic() < node.primary_until, 10, f"the other nodes to accept {NODE} as the primary")
+    return f"{NODE} is the primary" + (f". Until they answer again, it runs without: {', '.join(silent)}" if silent else "")
