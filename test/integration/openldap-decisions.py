@@ -63,6 +63,15 @@ class Start(unittest.TestCase):
         self.assertTrue(judge.is_current(view(others=[b]), True))
         self.assertTrue(judge.is_current(view(others=[b, c]), False))
 
+    def test_a_server_does_not_open_before_another_has_seen_its_data(self):
+        self.assertFalse(judge.may_open(view(others=[]), True, False))
+        self.assertFalse(judge.may_open(view(others=[], members="b"), True, False))
+        self.assertTrue(judge.may_open(view(others=[]), False, True))
+
+    def test_a_single_server_opens_and_so_do_servers_after_a_power_cut(self):
+        self.assertTrue(judge.may_open(view(others=[], members=""), False, False))
+        self.assertTrue(judge.may_open(view(others=[replace(B, phase="starting")]), True, False))
+
     def test_damage(self):
         starting = replace(A, phase="starting", marks={"001": csn(1)})
         self.assertIsNone(judge.damage(view(starting), NOW))
@@ -93,6 +102,16 @@ class Clocks(unittest.TestCase):
     def test_one_node_cleans(self):
         self.assertEqual([judge.leads(view()), judge.leads(view(B, [A, C], members="ac"))], [True, False])
         self.assertTrue(judge.leads(view(B, [replace(A, problem="late"), C], members="ac")))
+
+
+class Removal(unittest.TestCase):
+    def test_needs_a_server_that_has_the_last_change(self):
+        self.assertTrue(judge.is_handed_over(csn(2), [{"001": csn(1)}, {"001": csn(2)}], {"b", "c"}))
+        self.assertFalse(judge.is_handed_over(csn(2), [{"001": csn(1)}], {"b"}))
+        self.assertFalse(judge.is_handed_over(csn(2), [], {"b"}))
+
+    def test_the_last_server_can_go(self):
+        self.assertTrue(judge.is_handed_over(csn(2), [], set()))
 
 
 class Conflicts(unittest.TestCase):

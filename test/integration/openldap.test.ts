@@ -23,6 +23,9 @@ t.test('mistakes in the spec are refused', async (t) => {
   await server('suffix: o=gluu, cleaner: { attribute: exp, filter: (del=TRUE) }');
   await t.rejects(server('suffix: example.org'), /a name such as dc=example,dc=org/);
   await t.rejects(server('suffix: o=gluu, cleaner: { every: 1h }'), /needs attribute/);
+  for (const name of ['modifyTimestamp', 'createtimestamp']) {
+    await t.rejects(server(`suffix: o=gluu, cleaner: { attribute: ${name} }`), /would delete all entries/);
+  }
   await t.rejects(server('suffix: o=gluu, indexes: { entryCSN: eq }'), /sets this index itself/);
   await t.rejects(server('suffix: o=gluu, access: [by users read]'), /a rule such as/);
   await t.rejects(check('openldap-client', 'service: ldpa'), /did you mean "ldap"/);

@@ -20,7 +20,9 @@ const syntax = '1.3.6.1.4.1.1466.115.121.1';
 const schema = `attributetype ( 1.3.6.1.4.1.32473.1 NAME 'exp' EQUALITY generalizedTimeMatch
   ORDERING generalizedTimeOrderingMatch SYNTAX ${syntax}.24 )
 attributetype ( 1.3.6.1.4.1.32473.2 NAME 'del' EQUALITY booleanMatch SYNTAX ${syntax}.7 )
-objectclass ( 1.3.6.1.4.1.32473.3 NAME 'token' MUST cn MAY ( exp $ del ) )`;
+objectclass ( 1.3.6.1.4.1.32473.3 NAME 'token' MUST cn MAY ( exp $ del ) )
+attributetype ( 1.3.6.1.4.1.32473.4 NAME 'code' EQUALITY caseExactMatch SYNTAX ${syntax}.15 )
+objectclass ( 1.3.6.1.4.1.32473.5 NAME 'coded' MUST code )`;
 const params = (text = schema): string[] => [
   `schemas: { tokens: ${JSON.stringify(text)} }`,
   'cleaner: { attribute: exp, filter: (del=TRUE), every: 2s }',
@@ -140,6 +142,30 @@ t.test('a restore returns all servers to the backup', async (t) => {
   t.same([await surnames('n3', 'ann'), await uuids('n3')], [['newer'], before]);
 });
 
+t.test('a restore takes placeholders, and names that differ only in case', async (t) => {
+  const [unit, codes] = [`ou=gone,${suffix}`, () => ldap.values('n1', '(objectClass=coded)', 'code')];
+  const coded = (code: string): string => `dn: code=${code},${unit}\nobjectClass: coded\n\n`;
+  const [before, file] = [(await output('n1', 'backup')).trim(), '/root/placeholder.ldif'];
+  const placeholder = `dn: ${unit}\nobjectClass: top\nobjectClass: glue\nou: gone\n\n`;
+  await n1.write(file, (await output('n1', 'export')) + placeholder + coded('a') + coded('A'));
+  t.match(await output('n1', 'restore', file, '--yes'), /3 to add.*Done/s);
+  t.same((await codes()).sort(), ['A', 'a']);
+  t.match(
+    await output('n1', 'restore', (await output('n1', 'backup')).trim()),
+    /0 to add, 0 to replace, 0 to/,
+  );
+  t.match(await imported(`dn: ${unit}\nobjectClass: organizationalUnit\n`, '--replace'), /Done/);
+  t.match(await output('n1', 'restore', file, '--yes'), /0 to add, 1 to replace.*Done/s);
+  t.match(await output('n1', 'restore', before, '--yes'), /3 to delete.*Done/s);
+  await ldap.settled(nodes);
+});
+
+t.test('servers that all crash at once open again', async () => {
+  await Promise.all([n1, n2, n3].map((host) => host.exec('systemctl kill -s KILL openldap-ldap')));
+  await status('n1', /starting|down/);
+  await ldap.settled(nodes);
+});
+
 t.test('a server that was away for a month stays closed until it has caught up', async (t) => {
   await n3.exec('systemctl stop openldap-ldap');
   await n3.exec(
@@ -186,6 +212,29 @@ t.test('a server with replication off is closed to clients, and catches up later
   t.match(await lab.fetch(`http://${n3.address}:8389/ready`), { status: 503 });
   await ldap.change('n1', renamed('ann', 'latest'));
   t.same(await surnames('n3', 'ann'), ['newer']);
+  t.match(await output('n3', 'repair', '--yes'), /isn't healthy/);
+
+  await t.test('an empty directory replaces neither data nor backups', async (t) => {
+    const file = (await output('n2', 'backup')).trim();
+    await n1.write('/root/empty.ldif', `dn: ${suffix}\nobjectClass: domain\n`);
+    t.match(await output('n1', 'restore', '/root/empty.ldif', '--yes'), /Done/);
+    await until('n2 to be empty', async () => (await output('n2', 'export')).match(/^dn:/gm)?.length === 1);
+    t.match(await output('n3', 'rebuild', '--yes'), /is empty, but this node has entries/);
+    await n1.exec('rm -f /mnt/backups/ldap_n1_*; openldap-ldap backup-if-due');
+    t.notMatch(await output('n1', 'backups'), /ldap_n1_/);
+    t.match(await output('n1', 'restore', file, '--yes'), /Done/);
+    await ldap.change('n1', renamed('ann', 'latest'));
+    await n1.exec('openldap-ldap backup-if-due');
+    t.match(await output('n1', 'backups'), /ldap_n1_/);
+  });
+
   await directories.apply([ldap.spec(nodes, all)]);
   t.same(await surnames('n3', 'ann'), ['latest']);
+});
+
+t.test('the whole service can be removed', async (t) => {
+  await directories.apply([{ ...ldap.spec(nodes), services: '{}' }]);
+  for (const host of [n1, n2, n3]) {
+    t.not((await host.exec('systemctl is-active openldap-ldap', { check: false })).stdout, 'active\n');
+  }
 });

@@ -24,6 +24,8 @@ def clean(attribute: str, condition: str, now: float) -> int:
             for name, wanted in (("syntax", GENERALIZED_TIME), ("ordering", "generalizedTimeOrderingMatch"))
         ):
             raise Refused(f"{attribute} must be in the schema, as a Generalized Time with ORDERING generalizedTimeOrderingMatch")
+        if schema.get_obj(AttributeType, attribute).usage != 0:
+            raise Refused(f"the server sets {attribute} itself. Use an attribute that holds the time of expiry")
         while names := [dn for dn, _ in local.entries(["1.1"], expired, BATCH)]:
             before = deleted
             for dn in names:

@@ -10,7 +10,7 @@ from typing import IO
 import importing
 import node
 import tools
-from judge import State
+from directory import connect
 from kit_backups import Backups
 from kit_command import Rows
 from kit_host import Refused, publish, read, run, seconds_of, sync, wait_for
@@ -112,26 +112,24 @@ def back_up() -> None:
         node.memory.remember(backupProblem=problem)
 
 
-def own_state() -> State:
-    return node.state_from(node.calls.ask(node.ADDRESS, "state"))
-
-
 def back_up_if_due() -> None:
-    """Backups of outdated data would push out good ones."""
-    if backups().is_due(seconds_of(read("jobs.json")["backupEvery"])) and own_state().serves:
-        back_up()
+    """Backups of outdated data, or of a new directory, would push out good ones."""
+    if backups().is_due(seconds_of(read("jobs.json")["backupEvery"])) and node.own_state().serves:
+        with connect() as local:
+            is_empty = local.is_empty()
+        if not is_empty:
+            back_up()
 
 
 def rebuild() -> None:
     print(run(f"/usr/local/sbin/{node.COMMAND}", "copy"), end="")
     run("systemctl", "restart", f"{node.COMMAND}.service")
-    wait_for(lambda: not node.FRESH.exists() and not own_state().problem, 600, "the server to be healthy", 1)
+    wait_for(lambda: not node.FRESH.exists() and not node.own_state().problem, 600, "the server to be healthy", 1)
     print(f"Done. The former data is in {node.HOME}/data.before-rebuild.")
 
 
 def serve_alone() -> None:
-    members = {name for name, replicates in node.memory.all().get("members", {}).items() if replicates}
-    absent = sorted(members - set(node.partners()))
+    absent = sorted(node.members() - set(node.partners()))
     if not absent:
         raise Refused("All other servers answer, so this isn't needed.")
     node.memory.remember(mayServeWithout=absent)

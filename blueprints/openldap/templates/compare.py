@@ -10,7 +10,7 @@ import ldap
 
 import node
 import tools
-from directory import Directory, Entry, connect, depth_of, key_of, text_of
+from directory import Directory, Entry, connect, depth_of, is_placeholder, text_of
 from judge import State, covers
 from kit_command import Rows
 from kit_host import Refused, wait_for
@@ -27,23 +27,21 @@ def digest(entry: Entry | None) -> bytes:
     return hashlib.blake2b(repr(content).encode(), digest_size=12).digest()
 
 
-def is_placeholder(entry: Entry | None) -> bool:
-    """slapd makes one when an entry is deleted on one server while another gives it a child."""
-    return b"glue" in (entry or {}).get("objectClass", [])
-
-
-def wait_for_replication(servers: dict[str, Directory], ids: set[str]) -> None:
-    """So that changes on their way don't count. A server that stands still is compared as it is."""
+def wait_for_replication(servers: dict[str, Directory], ids: set[str], is_required: bool) -> None:
+    """So that changes on their way don't count. Unless `is_required`, a server that stands still is compared as it is."""
     newest = [csn for server in servers.values() for server_id, csn in server.vector().items() if server_id in ids]
 
     def have_arrived() -> bool:
         return all(covers(vector, csn) for vector in map(Directory.vector, servers.values()) for csn in newest)
 
-    with suppress(Refused):
+    try:
         wait_for(have_arrived, 15, "replication")
+    except Refused as refusal:
+        if is_required:
+            raise Refused(f"{refusal}. A repair now could undo changes that are on their way. See: {node.COMMAND} lag") from None
 
 
-def differences(others: dict[str, tuple[str, State]]) -> Iterator[tuple[str, Versions]]:
+def differences(others: dict[str, tuple[str, State]], needs_replication: bool = False) -> Iterator[tuple[str, Versions]]:
     """Parents come first. Digests are kept on disk, so memory doesn't grow with the directory."""
     ids = {node.identity()["id"], *(state.id for _, state in others.values())}
     with ExitStack() as stack:
@@ -61,7 +59,7 @@ def differences(others: dict[str, tuple[str, State]]) -> Iterator[tuple[str, Ver
 
         while batch := suspects.fetchmany(MOST_ROWS):
             first = {dn: [digest(entry) for entry in look(dn).values()] for (dn,) in batch}
-            wait_for_replication(servers, ids)
+            wait_for_replication(servers, ids, needs_replication)
             for dn, digests in first.items():
                 versions = look(dn)
                 if digests == [digest(entry) for entry in versions.values()] and what_differs(versions):
@@ -99,15 +97,18 @@ def delete(dn: str) -> None:
 
 def repair(only: list[str], is_confirmed: bool) -> int:
     """Writes this node's version again, so that it is the newest and replication sends it to all."""
+    if not node.own_state().serves:
+        raise Refused(f"This server isn't healthy and open to clients, so its entries may be outdated. See: {node.COMMAND} status")
     others = node.partners()
-    try:
-        keys = set(map(key_of, only))
-    except ldap.DECODING_ERROR:
-        raise Refused("expected names of entries, such as uid=ann,dc=example,dc=org") from None
     extra: list[tuple[str, str]] = []
     count = 0
     with connect() as local:
-        for dn, versions in differences(others):
+        key_of = local.keys()
+        try:
+            keys = set(map(key_of, only))
+        except ldap.DECODING_ERROR:
+            raise Refused("expected names of entries, such as uid=ann,dc=example,dc=org") from None
+        for dn, versions in differences(others, needs_replication=True):
             if keys and key_of(dn) not in keys:
                 continue
             own = versions[node.NAME]

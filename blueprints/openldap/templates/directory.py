@@ -1,6 +1,6 @@
 """LDAP connections to this server and to the others."""
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import ExitStack, contextmanager, suppress
 from urllib.parse import quote
 
@@ -21,6 +21,7 @@ Entry = dict[str, list[bytes]]
 SOCKET = f"ldapi://{quote(str(node.RUNTIME / 'ldapi'), safe='')}"
 # Everything that is stored in an entry.
 STORED = "* entryUUID entryCSN structuralObjectClass creatorsName createTimestamp modifiersName modifyTimestamp".split()
+EXACT_RULES = ("caseexactmatch", "caseexactia5match", "octetstringmatch")
 
 
 def reason(error: ldap.LDAPError) -> str:
@@ -28,10 +29,13 @@ def reason(error: ldap.LDAPError) -> str:
     return ": ".join(str(facts[key]) for key in ("desc", "info") if facts.get(key)) or "no answer in time"
 
 
-def key_of(dn: str) -> str:
-    """Equal for different spellings of a name."""
-    names = ldap.dn.str2dn(dn)
-    return ldap.dn.dn2str([sorted((kind.lower(), " ".join(text.lower().split()), 1) for kind, text, _ in name) for name in names])
+def key_of(dn: str, exact: frozenset[str] = frozenset()) -> str:
+    """Equal for different spellings of a name. `exact`: the attributes in whose values case matters."""
+
+    def part(kind: str, text: str) -> tuple[str, str, int]:
+        return kind, " ".join((text if kind in exact else text.lower()).split()), 1
+
+    return ldap.dn.dn2str([sorted(part(kind.lower(), text) for kind, text, _ in name) for name in ldap.dn.str2dn(dn)])
 
 
 def parent_of(dn: str) -> str:
@@ -51,6 +55,18 @@ def is_below(key: str, base: str) -> bool:
 
 def text_of(entry: Entry, name: str) -> str:
     return entry.get(name, [b""])[0].decode()
+
+
+def is_placeholder(entry: Entry | None) -> bool:
+    """slapd makes one when an entry is deleted on one server while another gives it a child."""
+    return b"glue" in (entry or {}).get("objectClass", [])
+
+
+def storable(entry: Entry) -> Entry:
+    """A placeholder can still have the deleted entry's attributes, which slapd accepts from nobody else."""
+    if not is_placeholder(entry):
+        return entry
+    return {name: values for name, values in entry.items() if name in ("objectClass", "contextCSN", *STORED)}
 
 
 class Directory:
@@ -75,12 +91,23 @@ class Directory:
         """The users' entries, without the marks."""
         return (found for found in self.search(attributes, where, limit=limit) if not is_below(found[0].lower(), OWN_KEY))
 
+    def is_empty(self) -> bool:
+        """Whether the suffix is the users' only entry."""
+        return len(list(self.search(["1.1"], node.USERS_ENTRIES, limit=2))) < 2
+
     def vector(self) -> Vector:
         entry = self.get(node.SUFFIX, ["contextCSN"]) or {}
         return {id_of(csn): csn for csn in map(bytes.decode, entry.get("contextCSN", []))}
 
     def schema(self) -> ldap.schema.SubSchema:
         return ldap.schema.SubSchema(self.get("cn=Subschema", ["attributeTypes", "objectClasses"]), check_uniqueness=0)
+
+    def keys(self) -> Callable[[str], str]:
+        """`key_of` by this server's schema."""
+        schema, kind = self.schema(), ldap.schema.AttributeType
+        oids = [oid for oid in schema.listall(kind) if (schema.get_inheritedattr(kind, oid, "equality") or "").lower() in EXACT_RULES]
+        exact = frozenset(name.lower() for oid in oids for name in (oid, *schema.get_obj(kind, oid).names))
+        return lambda dn: key_of(dn, exact)
 
 
 @contextmanager

@@ -11,7 +11,7 @@ import ldap.dn
 
 import node
 import tools
-from directory import STORED, SUFFIX_KEY, Directory, Entry, connect, key_of
+from directory import STORED, SUFFIX_KEY, Directory, Entry, connect, key_of, storable
 from judge import State, free_ids
 from kit_host import Refused, publish, read, sync, wait_for, write
 from kit_peers import peers
@@ -22,6 +22,14 @@ SUFFIX_CLASSES = {"dc": b"domain", "o": b"organization", "ou": b"organizationalU
 
 def has_data() -> bool:
     return (node.DATA / "identity.json").exists()
+
+
+def has_entries() -> bool:
+    """Besides the suffix. slapd may run or not."""
+    if not (has_data() and node.CONF.exists() and (node.DATA / "data.mdb").exists()):
+        return False
+    with tools.dump() as text:
+        return sum(line.startswith(b"dn:") for line in text) > 1
 
 
 def build(entries: Iterable[tuple[str, Entry]], server_id: str, password: str, *options: str) -> None:
@@ -59,7 +67,7 @@ def snapshot(source: Directory) -> Iterator[tuple[str, Entry]]:
     for dn, entry in source.search(STORED):
         if vector and key_of(dn) == SUFFIX_KEY:
             entry["contextCSN"], vector = [csn.encode() for csn in vector.values()], {}
-        yield dn, entry
+        yield dn, storable(entry)
 
 
 def copy() -> None:
@@ -71,6 +79,11 @@ def copy() -> None:
     with connect(address) as source:
         if source.get(node.SUFFIX, ["1.1"]) is None:
             raise Refused(f"{state.name} has no directory with the suffix {node.SUFFIX}")
+        if source.is_empty() and has_entries():
+            raise Refused(
+                f"the directory on {state.name} is empty, but this node has entries. To keep them, run {node.COMMAND} export FILE here,"
+                f" and {node.COMMAND} restore FILE --yes on {state.name}. Then rebuild again. To discard them, first delete {node.DATA}/data.mdb"
+            )
         build(snapshot(source), server_id, node.calls.ask(address, "password"))
 
 
@@ -107,6 +120,6 @@ def check_definition() -> None:
             return
         mistakes = tools.Mistakes()
         with tools.dump() as text:
-            for dn, why in tools.violations(conf, ((record.dn, record.entry()) for record in records(lines_of(text)))):
+            for dn, why in tools.violations(conf, ((record.dn, storable(record.entry())) for record in records(lines_of(text)))):
                 mistakes.add(f"{dn}: {why}")
         mistakes.refuse("the schema contradicts these entries. Change them first, or correct the schema", "; ")

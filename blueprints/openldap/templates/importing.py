@@ -18,7 +18,7 @@ from ldap.schema import AttributeType
 import node
 import server
 import tools
-from directory import OWN_KEY, SUFFIX_KEY, Directory, Entry, connect, depth_of, is_below, key_of, parent_of, reason, text_of
+from directory import OWN_KEY, SUFFIX_KEY, Directory, Entry, connect, depth_of, is_below, parent_of, reason, storable, text_of
 from kit_host import Refused, read
 from ldif_text import Record
 
@@ -37,7 +37,7 @@ class Import:
 
     def __init__(self, local: Directory, store: sqlite3.Connection) -> None:
         self._local, self._store = local, store
-        self._schema = local.schema()
+        self._schema, self._key_of = local.schema(), local.keys()
         self._types: dict[str, AttributeType | None] = {}
         self._mistakes = tools.Mistakes()
         self._reported_at = time.monotonic()
@@ -72,13 +72,13 @@ class Import:
         for name, text, _ in ldap.dn.str2dn(record.dn)[0]:
             if kind := self._schema.get_obj(AttributeType, name):
                 entry.setdefault(kind.names[0], [text.encode()])
-        return entry
+        return storable(entry)
 
     def _stored(self, records: Iterable[Record]) -> Iterator[tuple[str, Entry]]:
         for record in records:
             self._report(f"Checking line {record.line}")
             try:
-                key = key_of(record.dn)
+                key = self._key_of(record.dn)
             except (ldap.DECODING_ERROR, UnicodeError, ValueError):
                 self._mistakes.add(f"line {record.line}: the dn isn't valid")
                 continue
@@ -92,7 +92,7 @@ class Import:
 
     def check(self, records: Iterable[Record], conf: Path) -> None:
         for dn, why in tools.violations(conf, self._stored(records)):
-            self._mistakes.add(f"line {self._line_of(key_of(dn))}: {dn}: {why}")
+            self._mistakes.add(f"line {self._line_of(self._key_of(dn))}: {dn}: {why}")
         self._mistakes.refuse(UNCHANGED)
         if not self._store.execute("select 1 from entries").fetchone():
             raise Refused(f"The file has no entries. {UNCHANGED}")
@@ -109,7 +109,7 @@ class Import:
             if not self._line_of(SUFFIX_KEY):
                 raise Refused(f"The file isn't a whole directory: {node.SUFFIX} is missing. {UNCHANGED}")
             for dn, _ in self._local.entries(["1.1"]):
-                if not self._line_of(key_of(dn)):
+                if not self._line_of(self._key_of(dn)):
                     note("delete", -depth_of(dn), dn)
         for key, dn, line, depth, stored in self._store.execute("select * from entries"):
             self._report(f"Comparing line {line}")
@@ -119,7 +119,7 @@ class Import:
                     self._mistakes.add(f"line {line}: the parent of {dn} doesn't exist")
                 note("add", depth, dn, line, stored)
             # The blueprint has created the suffix's entry, so it rarely equals the file's.
-            elif content(present) == content(pickle.loads(stored)) or (key == SUFFIX_KEY and not may_replace):
+            elif content(storable(present)) == content(pickle.loads(stored)) or (key == SUFFIX_KEY and not may_replace):
                 counts["keep"] += 1
             elif may_replace:
                 note("replace", depth, dn, line, stored)

@@ -141,6 +141,13 @@ def is_current(view: View, was_current_lately: bool) -> bool:
     return all(other.name in view.proved for other in view.partners) and (not view.absent or was_current_lately)
 
 
+def may_open(view: View, was_current_lately: bool, is_alone_allowed: bool) -> bool:
+    """Only another server can tell that this one's disk is a restored snapshot."""
+    if view.absent and not view.partners:
+        return is_alone_allowed
+    return is_current(view, was_current_lately or is_alone_allowed)
+
+
 def warnings(view: View) -> list[str]:
     own = view.own
     return [
@@ -165,6 +172,11 @@ def expiry_time(view: View, now: float) -> float | None:
     """The time by the slowest clock. None if no other clock can confirm this one."""
     offsets = list(view.own.clocks.values())
     return None if view.members and not offsets else now + min([0, *offsets])
+
+
+def is_handed_over(csn: str, answers: list[Vector], staying: set[str]) -> bool:
+    """Whether a server whose last change is `csn` can be removed. `staying`: the other servers that should remain."""
+    return any(covers(vector, csn) for vector in answers) or not (answers or staying)
 
 
 def will_lose(own_csn: str, other_csn: str, own: Vector, other: Vector) -> bool:

@@ -14,6 +14,7 @@ import compare
 import conflicts
 import judge
 import node
+import server
 from contacts import GONE_AFTER, Contacts
 from directory import Directory, LastingConnection, text_of
 from judge import Arrivals, State, Vector, View
@@ -24,7 +25,7 @@ from kit_peers import CERTIFICATE
 MARK_EVERY = 3
 # Seconds in which the others must have noticed that this server is back, to find their conflicts with it.
 BEFORE_KEPT = 15
-# After a shorter absence, a server opens even if it can't ask all others what it has missed.
+# After a shorter absence, a server opens even if it can only ask some of the others what it has missed.
 SHORT_ABSENCE = 3600
 IS_OFF = "replication is off, so this server is closed to clients"
 
@@ -143,7 +144,7 @@ class Monitor:
         waiting = f"it can't reach {', '.join(sorted(view.absent))} and may be outdated. To use it anyway: {node.COMMAND} serve-alone --yes"
         if view.own.phase == "starting":
             was_current = 0 <= time.time() - remembered.get("healthyAt", 0) < SHORT_ABSENCE and now - self._started_at > GONE_AFTER
-            if has_asked_all and judge.is_current(view, was_current or is_alone_allowed):
+            if has_asked_all and judge.may_open(view, was_current, is_alone_allowed):
                 return None
         elif now - self._majority_at > view.max_lag:
             self._was_cut_off = True
@@ -257,7 +258,8 @@ class Monitor:
 def run() -> None:
     monitor = Monitor()
     watch = Watch(monitor.measure)
-    node.calls.serve(node.ADDRESS, {"state": monitor.state, "password": lambda _: node.identity()["password"], "delete": compare.delete})
+    answers = {"state": monitor.state, "password": lambda _: node.identity()["password"], "delete": compare.delete, "leaving": server.note_leaving}
+    node.calls.serve(node.ADDRESS, answers)
     for job in (monitor.configure, monitor.clean, monitor.compare):
         repeat(job, 1)
     checks = {"provided": monitor.provided, "ready": lambda _: watch.latest().problem if node.SETTINGS["replication"] else IS_OFF}

@@ -25,6 +25,7 @@ RUNTIME = Path("/run") / COMMAND
 SUFFIX = SETTINGS["suffix"]
 # Holds the servers' marks.
 OWN_BRANCH = f"cn=shoal,{SUFFIX}"
+USERS_ENTRIES = f"(!(entryDN:dnSubtreeMatch:={OWN_BRANCH}))"
 USER = pwd.getpwnam("openldap")
 
 memory = Memory(HOME / "memory.json")
@@ -65,6 +66,15 @@ def addresses() -> dict[str, str]:
 def state_from(answer: dict[str, Any]) -> State:
     """Ignores the fields of later versions."""
     return State(**{one.name: answer[one.name] for one in fields(State) if one.name in answer})
+
+
+def members() -> set[str]:
+    """The other nodes that have replicated before, and should now."""
+    return {name for name, replicates in memory.all().get("members", {}).items() if replicates}
+
+
+def own_state() -> State:
+    return state_from(calls.ask(ADDRESS, "state"))
 
 
 def states() -> dict[str, tuple[str, State]]:

@@ -10,15 +10,19 @@ import secrets
 import subprocess
 import time
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 
 import first_data
 import node
 import tools
 from directory import SOCKET, connect
-from judge import covers
+from judge import covers, is_handed_over
 from kit_host import CONFIG, Refused, bracketed, read, run, wait_for, write
+from kit_peers import peers
 from slapd_conf import server_text
+
+# Seconds for which a node counts as removed after it has said so. The removal may be cancelled.
+LEAVING_FOR = 900
 
 
 def slapd(*urls: str) -> list[str]:
@@ -104,6 +108,16 @@ def after_stop() -> None:
         enter("down")
 
 
+def note_leaving(name: str) -> None:
+    node.memory.remember(leaving=node.memory.all().get("leaving", {}) | {name: time.time()})
+
+
+def staying() -> set[str]:
+    """A node that is removed doesn't get the new spec, so it goes by what the others and their agents have told it."""
+    leaving = {name for name, at in node.memory.all().get("leaving", {}).items() if time.time() - at < LEAVING_FOR}
+    return node.members() - leaving - {peer.name for peer in peers(node.memory) if peer.is_online and not peer.runs}
+
+
 def hand_over() -> None:
     """A restart may be the cure for broken replication, so only a removal is refused."""
     if os.environ.get("SHOAL_CHANGE") != "removal":
@@ -111,13 +125,15 @@ def hand_over() -> None:
     try:
         csn = own_newest()
     except Refused:
-        return
+        csn = None
 
     def is_safe() -> bool:
-        vectors = [state.vector for _, state in node.partners().values()]
-        return not csn or not vectors or any(covers(vector, csn) for vector in vectors)
+        return not csn or is_handed_over(csn, [state.vector for _, state in node.partners().values()], staying())
 
     try:
         wait_for(is_safe, 60, "another server to receive this one's changes", 0.5)
     except Refused as refusal:
         raise Refused(f"{refusal}. To remove it without them, first run there: systemctl stop {node.COMMAND}") from None
+    for address, _ in first_data.other_states():
+        with suppress(Refused, OSError):
+            node.calls.ask(address, "leaving", node.NAME, timeout=3)

@@ -54,7 +54,7 @@ def dump() -> Iterator[IO[bytes]]:
     """The users' entries at one moment, as LDIF. slapd may run or not."""
     node.identity()
     user = {"user": node.USER.pw_uid, "group": node.USER.pw_gid, "extra_groups": []} if os.getuid() == 0 else {}
-    command = ["slapcat", "-f", node.CONF, "-b", node.SUFFIX, "-o", "ldif_wrap=no", "-a", f"(!(entryDN:dnSubtreeMatch:={node.OWN_BRANCH}))"]
+    command = ["slapcat", "-f", node.CONF, "-b", node.SUFFIX, "-o", "ldif_wrap=no", "-a", node.USERS_ENTRIES]
     with tempfile.TemporaryFile() as errors:
         with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=errors, **user) as process:
             yield process.stdout
