@@ -1,6 +1,5 @@
 """Backups as files in a folder: their names, when the next is due, and which are deleted."""
 
-import fcntl
 import re
 import time
 from collections.abc import Callable
@@ -8,7 +7,7 @@ from dataclasses import dataclass
 from datetime import UTC, datetime
 from pathlib import Path
 
-from kit_host import Refused, publish, sync
+from kit_host import Refused, locked, publish, sync
 
 STAMP = "%Y%m%dT%H%M%S.%fZ"
 
@@ -41,15 +40,18 @@ class Backups:
         return not any(node == self.node and 0 <= time.time() - at.timestamp() < every for at, node, _ in self.all())
 
     def make(self, fill: Callable[[Path], None]) -> Path:
-        """`fill` writes the file that it is given. Older backups of this node are only deleted after that succeeded."""
+        """
+        `fill` writes the file that it is given. Older backups of this node are only deleted after that succeeded.
+
+        If it runs as root in a folder of another user, it must open the file with `no_link`.
+        """
         partial = self.folder / f".{self.service}_{self.node}.partial"
         try:
-            with open(partial.with_suffix(".lock"), "w") as lock:
-                fcntl.flock(lock, fcntl.LOCK_EX)
+            with locked(partial.with_suffix(".lock")):
                 path = self.folder / f"{self.service}_{self.node}_{datetime.now(UTC):{STAMP}}{self.suffix}"
                 try:
                     partial.unlink(missing_ok=True)
-                    partial.touch(0o600)
+                    partial.touch(0o600, exist_ok=False)
                     fill(partial)
                     sync(partial)
                     publish(partial, path)

@@ -5,7 +5,8 @@ import json
 import os
 import subprocess
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 from pathlib import Path
 from typing import Any, TypeVar
 
@@ -24,11 +25,24 @@ def read(name: str) -> Any:
     return json.loads((CONFIG / name).read_text())
 
 
+def no_link(path: str, flags: int) -> int:
+    """An opener for directories in which another user can put links."""
+    return os.open(path, flags | os.O_NOFOLLOW, 0o600)
+
+
+@contextmanager
+def locked(path: Path) -> Iterator[None]:
+    with open(path, "a", opener=lambda name, flags: os.open(name, flags | os.O_NOFOLLOW, 0o666)) as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        yield
+
+
 def write(path: Path, text: str, mode: int = 0o600) -> None:
     """Replaces a file in one step that survives a power cut."""
     partial = path.with_name(f".{path.name}.{os.getpid()}.partial")
     try:
-        with open(partial, "w", opener=lambda name, flags: os.open(name, flags, mode)) as file:
+        partial.unlink(missing_ok=True)
+        with open(partial, "x", opener=no_link) as file:
             os.fchmod(file.fileno(), mode)
             file.write(text)
             file.flush()
@@ -60,13 +74,13 @@ class Memory:
 
     def all(self) -> dict[str, Any]:
         try:
-            return json.loads(self._path.read_text())
+            with open(self._path, opener=no_link) as file:
+                return json.load(file)
         except FileNotFoundError:
             return {}
 
     def remember(self, **changes: Any) -> None:
-        with open(self._path.with_suffix(".lock"), "w") as lock:
-            fcntl.flock(lock, fcntl.LOCK_EX)
+        with locked(self._path.with_suffix(".lock")):
             before = self.all()
             if before | changes != before:
                 write(self._path, json.dumps(before | changes))
