@@ -5,6 +5,7 @@ import hashlib
 import io
 import json
 import os
+import pwd
 import shutil
 import subprocess
 import sys
@@ -50,9 +51,12 @@ class OnNode(unittest.TestCase):
     def command(self, *args: str, fails: bool = False) -> str:
         return self.python("main.py", *args, fails=fails)
 
-    def apply(self, fails: bool = False, **spec: object) -> str:
-        folders = {"f": {"path": str(self.path), "owner": getpass.getuser()} | spec}
+    def specify(self, name: str = "f", **spec: object) -> None:
+        folders = {name: {"path": str(self.path), "owner": getpass.getuser()} | spec}
         (self.root / "current.json").write_text(json.dumps({"folders": folders, "backupsKept": 2}))
+
+    def apply(self, fails: bool = False, **spec: object) -> str:
+        self.specify(**spec)
         return self.command("prepare", fails=fails)
 
     def archive(self, content: bytes) -> dict[str, object]:
@@ -157,6 +161,46 @@ class Shared(OnNode):
         self.apply(shared=True)
         self.assertIn("was emptied, replaced or unmounted", self.command("backup", fails=True))
 
+    def test_a_restore_continues_after_paths_that_fail(self) -> None:
+        backup = self.command("backup").strip()
+        (self.path / "a").unlink()
+        (self.path / "d").mkdir()
+        (self.path / "d/.syncthing.x.tmp").touch()
+        (self.path / ("x" * 250)).touch()
+        output = self.command("restore", backup, "--yes", fails=True)
+        self.assertEqual(self.texts().get("a"), "1")
+        self.assertIn("'f/d': Directory not empty", output)
+        self.assertIn("xx': File name too long", output)
+
+    def test_links_in_place_of_locks_and_partial_files_are_not_followed(self) -> None:
+        other = self.root / "other"
+        other.write_text("kept")
+        for lock in (self.root / "backups/.s_a.lock", self.root / "engine/memory.lock"):
+            lock.unlink(missing_ok=True)
+            lock.symlink_to(other)
+            self.assertIn("symbolic links", self.command("backup", fails=True))
+            lock.unlink()
+        link = "import os, pathlib, kit_host; os.symlink('../other', f'../engine/.x.{os.getpid()}.partial')"
+        self.python("-c", f"{link}; kit_host.write(pathlib.Path('../engine/x'), 'new')")
+        self.assertEqual(other.read_text(), "kept")
+
+    @unittest.skipIf(os.getuid(), "needs root")
+    def test_root_writes_backups_as_the_user_of_the_service(self) -> None:
+        settings, user = self.root / "settings.json", pwd.getpwnam("nobody")
+        settings.write_text(json.dumps(json.loads(settings.read_text()) | {"user": user.pw_name}))
+        self.root.chmod(0o755)
+        (self.path / "a").chmod(0o600)
+        os.chown(self.root / "backups", user.pw_uid, -1)
+        backup = self.command("backup").strip()
+        self.assertEqual(os.stat(backup).st_uid, user.pw_uid)
+        self.assertIn("1 unchanged", self.command("restore", backup, fails=True))
+
+    def test_ignore_patterns_are_a_problem_and_prevent_a_removal(self) -> None:
+        (self.path / ".stignore").write_text("*")
+        self.assertIn(".stignore", self.command("problems", fails=True))
+        code = "import settings; settings.MEMORY.remember(devices=dict(b='B')); import main"
+        self.assertIn(".stignore", self.python("-c", f"import os; os.environ['SHOAL_CHANGE'] = 'removal'; {code}", "hand-over", fails=True))
+
     def test_versions_expire_by_the_time_of_their_deletion(self) -> None:
         recent, old = (self.path / ".stversions" / tagged("a", time.time() - age) for age in (0, 7200))
         old.touch()
@@ -164,6 +208,70 @@ class Shared(OnNode):
         os.utime(recent, (0, 0))
         self.python("-c", "import settings, shared; shared.expire(settings.folder_named('f'), 3600)")
         self.assertEqual(list((self.path / ".stversions").iterdir()), [recent])
+
+
+class Joining(OnNode):
+    """Syncthing drops a folder's index when the folder gets another marker."""
+
+    def setUp(self) -> None:
+        super().setUp()
+        self.apply(shared=True)
+        (self.path / "a").write_text("1")
+        self.first = self.marker()
+        folder = f'<folder id="f"><markerName>.stfolder/{self.first}</markerName></folder>'
+        (self.root / "engine/config.xml").write_text(f"<configuration>{folder}</configuration>")
+
+    def marker(self) -> str:
+        [marker] = os.listdir(self.path / ".stfolder")
+        return marker
+
+    def drop_from_spec(self) -> None:
+        self.specify("g", path=str(self.root / "g"), shared=True)
+        self.command("prepare")
+
+    def test_a_node_that_stays_keeps_its_index(self) -> None:
+        self.command("is-prepared")
+        self.apply(shared=True)
+        self.assertEqual(self.marker(), self.first)
+
+    def test_a_node_that_was_removed_joins_anew(self) -> None:
+        self.python("-c", "import os; os.environ['SHOAL_CHANGE'] = 'removal'; import main", "hand-over")
+        self.command("is-prepared", fails=True)
+        self.apply(shared=True)
+        self.assertNotEqual(self.marker(), self.first)
+        self.command("is-prepared")
+
+    def test_a_folder_that_left_the_spec_joins_anew(self) -> None:
+        self.drop_from_spec()
+        self.apply(shared=True)
+        self.assertNotEqual(self.marker(), self.first)
+
+    def test_a_rollback_undoes_leaving(self) -> None:
+        self.drop_from_spec()
+        self.command("undo")
+        self.apply(shared=True)
+        self.assertEqual(self.marker(), self.first)
+
+    def test_a_folder_that_was_emptied_while_the_node_was_away_joins_anew(self) -> None:
+        (self.path / "a").unlink()
+        self.apply(shared=True)
+        self.assertNotEqual(self.marker(), self.first)
+        self.command("is-prepared")
+
+    def test_the_disk_of_an_earlier_join_is_not_current(self) -> None:
+        self.path.rename(self.root / "disk")
+        self.python("-c", "import settings, shared; shared.join(settings.folder_named('f'))")
+        shutil.rmtree(self.path)
+        (self.root / "disk").rename(self.path)
+        self.assertRegex(self.command("backup", fails=True), "replaced or unmounted.*systemctl stop files-s")
+
+    def test_a_wrong_path_can_be_corrected(self) -> None:
+        for name, is_undone in (("g", True), ("h", False)):
+            self.apply(name=name, path=str(self.root / f"wrong-{name}"), shared=True)
+            if is_undone:
+                self.command("undo")
+            self.apply(name=name, path=str(self.root / name), shared=True)
+            self.command("backup")
 
 
 unittest.main()

@@ -150,6 +150,14 @@ t.test('an unmounted folder deletes nothing, and can be filled again', async (t)
   t.equal(await on('n2', 'ls -R'), before);
 });
 
+t.test('ignore patterns make a node unhealthy until they are deleted', async () => {
+  await on('n1', 'echo ignored > .stignore && systemctl restart files-folders && touch ignored');
+  await health('n1', /^503 .*stignore/);
+  await on('n1', 'rm .stignore');
+  await settled();
+  await health('n1', /^200/);
+});
+
 t.test('a backup is restored on all nodes', async (t) => {
   const before = await on('n1', 'ls -R; cat case');
   const backup = await on('n1', 'files-folders backup');
@@ -218,4 +226,13 @@ t.test('a node delivers its writes before it is removed', async (t) => {
   t.equal(await on('n2', 'ls last'), 'last');
   await health('n2', /^200/);
   t.same(await files.table('n2', 'peers'), []);
+});
+
+t.test('a removed node that was emptied deletes nothing when it returns', async (t) => {
+  const before = await on('n2', 'ls -R');
+  t.match(await apply({}, false), 'has files, and the folder already exists on n2');
+  await on('n1', 'rm -r ./* .hidden');
+  await apply({});
+  await settled();
+  t.equal(await on('n1', 'ls -R'), before);
 });

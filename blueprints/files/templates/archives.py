@@ -86,13 +86,14 @@ def checked(entries: Iterator[Entry]) -> Iterator[Entry]:
 
 
 @contextmanager
-def opened(file: Path, only_gzip: bool = False) -> Iterator[Iterator[Entry]]:
+def opened(file: Path, only_gzip: bool = False, opener: Callable[[str, int], int] | None = None) -> Iterator[Iterator[Entry]]:
     """Damage may only show after the last entry."""
-    with open(file, "rb") as source:
-        is_zip = source.read(2) == b"PK" and not only_gzip and zipfile.is_zipfile(file)
     try:
-        with zipfile.ZipFile(file) if is_zip else tarfile.open(file, "r:gz" if only_gzip else "r:*") as archive:
-            yield checked(of_zip(archive) if is_zip else of_tar(archive))
+        with open(file, "rb", opener=opener) as source:
+            is_zip = source.read(2) == b"PK" and not only_gzip and zipfile.is_zipfile(source)
+            source.seek(0)
+            with zipfile.ZipFile(source) if is_zip else tarfile.open(fileobj=source, mode="r:gz" if only_gzip else "r:*") as archive:
+                yield checked(of_zip(archive) if is_zip else of_tar(archive))
     except (*DAMAGE, NotImplementedError) as error:
         expected = ".tar.gz" if only_gzip else "tar or zip"
         raise Refused(f"the archive is damaged, or isn't a {expected} file ({str(error).splitlines()[0].rstrip(':')})") from error

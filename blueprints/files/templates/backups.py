@@ -1,10 +1,11 @@
 """Backups of the shared folders: one .tar.gz with a directory for each."""
 
 import os
+import pwd
 import stat
 import tarfile
 from collections.abc import Iterator
-from contextlib import suppress
+from contextlib import contextmanager, suppress
 from functools import partial
 from pathlib import Path
 
@@ -13,8 +14,9 @@ import shared
 import tree
 from judge import is_internal
 from kit_backups import Backups
-from kit_host import Refused
-from settings import FIXED, MEMORY, NODE, SERVICE, Folder, current, folders
+from kit_command import Rows
+from kit_host import Refused, no_link
+from settings import FIXED, MEMORY, NODE, SERVICE, USER, Folder, current, folders
 
 # By path: mode and content.
 Listing = dict[str, tuple[int, str]]
@@ -22,6 +24,45 @@ Listing = dict[str, tuple[int, str]]
 
 def store() -> Backups:
     return Backups(Path(FIXED["backupDirectory"]), SERVICE, NODE, ".tar.gz", current()["backupsKept"])
+
+
+@contextmanager
+def acting_as(user: str) -> Iterator[None]:
+    """Only changes anything in root's command. The monitor already runs as the service's user."""
+    if os.getuid():
+        yield
+        return
+    before, entry = (os.geteuid(), os.getegid()), pwd.getpwnam(user)
+
+    def become(uid: int, gid: int) -> None:
+        os.seteuid(0)
+        os.setegid(gid)
+        os.seteuid(uid)
+
+    become(entry.pw_uid, entry.pw_gid)
+    try:
+        yield
+    finally:
+        become(*before)
+
+
+def writer() -> str:
+    """The service's user if that can write backups, because NFS may give root no rights."""
+    with acting_as(USER):
+        return USER if os.access(FIXED["backupDirectory"], os.W_OK, effective_ids=True) else "root"
+
+
+def open_backup(path: str, flags: int) -> int:
+    with suppress(PermissionError):
+        return os.open(path, flags)
+    with acting_as(USER):
+        return os.open(path, flags)
+
+
+def rows() -> Rows:
+    backups = store()
+    with acting_as(writer()):
+        return backups.rows()
 
 
 def add(archive: tarfile.TarFile, folder: Folder, path: str, facts: os.stat_result) -> None:
@@ -41,7 +82,7 @@ def add(archive: tarfile.TarFile, folder: Folder, path: str, facts: os.stat_resu
 
 
 def fill(file: Path) -> None:
-    with tarfile.open(file, "w:gz", compresslevel=1) as archive:
+    with open(file, "wb", opener=no_link) as target, acting_as("root"), tarfile.open(fileobj=target, mode="w:gz", compresslevel=1) as archive:
         for folder in folders(shared=True):
             shared.need_present(folder)
             add(archive, folder, "", folder.path.lstat())
@@ -54,8 +95,10 @@ def fill(file: Path) -> None:
 def make() -> Path:
     if not folders(shared=True):
         raise Refused("the service has no shared folders; versioned folders come from the spec")
+    backups = store()
     try:
-        file = store().make(fill)
+        with acting_as(writer()):
+            file = backups.make(fill)
     except Refused as refusal:
         MEMORY.remember(backupError=str(refusal))
         raise
@@ -76,7 +119,7 @@ def placed(entries: Iterator[archives.Entry]) -> Iterator[tuple[str, str, archiv
 def contents(file: Path) -> dict[str, Listing]:
     """By folder. It reads all of the archive, so damage shows before anything changes."""
     found: dict[str, Listing] = {}
-    with archives.opened(file, only_gzip=True) as entries:
+    with archives.opened(file, only_gzip=True, opener=open_backup) as entries:
         for name, path, entry in placed(entries):
             listing = found.setdefault(name, {})
             if path:
@@ -97,6 +140,14 @@ def changes(folder: Folder, wanted: Listing) -> tuple[set[str], list[str]]:
     return to_write, to_remove[::-1]
 
 
+@contextmanager
+def noting(failures: list[str], path: str) -> Iterator[None]:
+    try:
+        yield
+    except OSError as error:
+        failures.append(f"{path!r}: {error.strerror or error}")
+
+
 def restore(file: Path, only: str | None, is_confirmed: bool) -> None:
     found = contents(file)
     chosen = {folder.name: folder for folder in folders(shared=True) if folder.name in found and only in (None, folder.name)}
@@ -109,12 +160,17 @@ def restore(file: Path, only: str | None, is_confirmed: bool) -> None:
         print(f"{name}: {len(to_write)} to write, {len(to_remove)} to delete, {len(found[name]) - len(to_write)} unchanged")
     if not is_confirmed:
         raise Refused("Nothing was changed. To restore these folders on all nodes, add --yes.")
-    for name, (_, to_remove) in plans.items():
-        for path in to_remove:
-            shared.retire(chosen[name], path)
-    with archives.opened(file, only_gzip=True) as entries:
+    failures: list[str] = []
+    with archives.opened(file, only_gzip=True, opener=open_backup) as entries:
+        for name, (_, to_remove) in plans.items():
+            for path in to_remove:
+                with noting(failures, f"{name}/{path}"):
+                    shared.retire(chosen[name], path)
         for name, path, entry in placed(entries):
             if name in plans and path in plans[name][0]:
-                entry.create(chosen[name].path, path, partial(shared.retire, chosen[name], path))
+                with noting(failures, entry.path):
+                    entry.create(chosen[name].path, path, partial(shared.retire, chosen[name], path))
     os.sync()
+    if failures:
+        raise Refused("\n".join(["Restored, except for these paths. Move them away or fix the cause, and restore again:", *failures]))
     print("Restored. The other nodes will receive the changes.")

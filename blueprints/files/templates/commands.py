@@ -50,6 +50,9 @@ def problems() -> Rows:
         if absence := shared.absence(folder):
             rows.append({"folder": folder.name, "file": ".", "problem": absence})
             continue
+        if ignoring := shared.ignoring(folder):
+            rows.append({"folder": folder.name, "file": ".stignore", "problem": ignoring})
+            continue
         failed = syncthing.ask("folder/errors", folder=folder.name, perpage=MAX_ROWS)["errors"] or []
         rows += [{"folder": folder.name, "file": one["path"], "problem": one["error"]} for one in failed]
     return rows[:MAX_ROWS]

@@ -53,8 +53,16 @@ def deliver(folder: Folder, end: float) -> None:
 def hand_over(seconds: float) -> None:
     end = time.monotonic() + seconds
     for folder in folders(shared=True):
-        if MEMORY.all().get("devices") and not shared.absence(folder):
+        if MEMORY.all().get("devices") and not shared.absence(folder) and syncthing.has_index(folder.name):
             try:
                 deliver(folder, end)
             except OSError as error:
                 raise Refused(f"can't check that other nodes have the folder {folder.name}: Syncthing is busy or down ({error})") from error
+
+
+def leave() -> None:
+    for folder in folders(shared=True):
+        if MEMORY.all().get("devices") and (problem := shared.ignoring(folder)):
+            raise Refused(f"folder {folder.name}: {problem}")
+    hand_over(80)
+    MEMORY.remember(hasLeft=True)

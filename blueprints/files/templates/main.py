@@ -10,7 +10,7 @@ import commands
 import prepare
 import shared
 import syncthing
-from hand_over import hand_over
+from hand_over import hand_over, leave
 from kit_command import Command
 from kit_host import seconds_of
 from monitor import Monitor
@@ -65,7 +65,7 @@ parser = command.add("repair", "Undo changes to a versioned folder", lambda give
 parser.add_argument("folder")
 
 command.add("backup", "Make a backup now", lambda _: print(backups.make()))
-command.add_table("backups", "List the backups", lambda _: backups.store().rows(), "No backups.")
+command.add_table("backups", "List the backups", lambda _: backups.rows(), "No backups.")
 parser = command.add("restore", "Restore a backup on all nodes", lambda given: backups.restore(given.file, given.folder, given.yes))
 parser.add_argument("file", type=Path)
 parser.add_argument("--folder", help="restore only this folder")
@@ -77,7 +77,7 @@ command.main(
         "is-prepared": lambda: int(not prepare.is_prepared()),
         "prepare": prepare.prepare,
         "undo": prepare.undo,
-        "hand-over": lambda: hand_over(80) if os.environ.get("SHOAL_CHANGE") == "removal" else None,
+        "hand-over": lambda: leave() if os.environ.get("SHOAL_CHANGE") == "removal" else None,
         "flush": lambda: hand_over(10),
         "run-syncthing": syncthing.start,
         "run-monitor": lambda: Monitor().run(),

@@ -16,7 +16,7 @@ from kit_command import Rows
 from kit_host import Refused, disk_problem, seconds_of
 from kit_monitor import Measurement, Watch, repeat, serve
 from kit_peers import Peer
-from settings import ADDRESS, CALLS, COMMAND, ENGINE, FIXED, MEMORY, NODE, Folder, current, folder_named, folders, others
+from settings import ADDRESS, CALLS, COMMAND, ENGINE, FIXED, MEMORY, NODE, Folder, current, folder_named, folders, joined, others
 from syncthing import MARKS, Device
 
 # Syncthing would wait five minutes for a dead node. Until then, a folder that asked it for data would stand still.
@@ -60,6 +60,7 @@ class Monitor:
         self._conflicts: dict[str, tuple[int | None, int]] = {}
         self._inspectors: dict[str, sets.Inspector] = {}
         self._drift: dict[str, int] = {}
+        self._ignoring: set[str] = set()
 
     def hello(self, _: object = None) -> dict[str, Any]:
         return {
@@ -68,7 +69,7 @@ class Monitor:
             "time": time.time(),
             "works": self._works and time.monotonic() - self._marked_at < 5,
             "peers": [device.id for device in self._devices],
-            "joined": list(MEMORY.all().get("joined", {})),
+            "joined": list(joined()),
             "receives": [row["folder"] for row in self._rows if row["kind"] == "shared" and not row["problem"]],
         }
 
@@ -138,6 +139,9 @@ class Monitor:
         row: dict[str, object] = {"folder": folder.name, "kind": "shared", "path": str(folder.path)}
         if absence := shared.absence(folder):
             return row | {"state": "stopped", "problem": absence}
+        if ignoring := shared.ignoring(folder):
+            self._ignoring.add(folder.name)
+            return row | {"state": "incomplete", "problem": ignoring}
         try:
             status = syncthing.ask("db/status", folder=folder.name)
             failed = syncthing.ask("folder/errors", folder=folder.name, perpage=100)["errors"] if status["errors"] else []
@@ -148,7 +152,8 @@ class Monitor:
         starting_for = self._unchanged.seconds(("starting", folder.name), not status["state"], now)
         if not status["state"]:
             return row | {"state": "starting", "problem": "Syncthing doesn't start it" if starting_for > max_lag else None}
-        if status["state"] == "error":
+        if status["state"] == "error" or folder.name in self._ignoring:
+            self._ignoring.discard(folder.name)
             # It would only look again at its next scan.
             with suppress(Refused, TimeoutError):
                 syncthing.ask("db/scan", "POST", timeout=1, folder=folder.name)

@@ -8,8 +8,9 @@ from pathlib import Path
 
 import sets
 import shared
-from kit_host import Memory, Refused
-from settings import FIXED, HOME, USER, Folder, folders
+import syncthing
+from kit_host import Memory, Refused, run
+from settings import COMMAND, FIXED, HOME, MEMORY, USER, Folder, folders, joined
 
 # What the last attempt replaced. A rollback runs before the old spec is back, so it can't use that.
 BEFORE = Memory(HOME / "before.json")
@@ -28,21 +29,30 @@ def has_wrong_permissions(folder: Folder) -> bool:
     return not shared.absence(folder) and shared.permissions(folder) != [*folder.ids(), folder.mode]
 
 
+def staying() -> dict[str, dict[str, str]]:
+    """What `joined` should be: without the folders that left the spec, and with the paths of those that were moved."""
+    return {
+        folder.name: joined()[folder.name] | ({} if shared.absence(folder) else {"path": str(folder.path)})
+        for folder in filter(shared.has_joined, folders(shared=True))
+    }
+
+
 def is_prepared() -> bool:
     return (
         all(map(sets.is_current, folders(shared=False)))
-        and all(shared.has_joined(folder) and not has_wrong_permissions(folder) for folder in folders(shared=True))
+        and not any(shared.must_join(folder) or has_wrong_permissions(folder) for folder in folders(shared=True))
+        and joined() == staying()
         and BACKUPS.exists()
     )
 
 
 def prepare() -> None:
     """Checks and builds everything before the first folder changes."""
-    BEFORE.remember(links={}, permissions={})
+    BEFORE.remember(links={}, permissions={}, joined=None)
     os.umask(0o022)
     for folder in folders(shared=False) + folders(shared=True):
         folder.ids()
-    joining = [folder for folder in folders(shared=True) if not shared.has_joined(folder)]
+    joining = list(filter(shared.must_join, folders(shared=True)))
     for folder in joining:
         with naming(folder):
             shared.need_joinable(folder)
@@ -57,10 +67,16 @@ def prepare() -> None:
         with naming(folder):
             folder.path.parent.mkdir(parents=True, exist_ok=True)
             sets.link(folder.path, version)
+    if MEMORY.all().get("hasLeft") and syncthing.connections() is None:
+        MEMORY.remember(joined={}, hasLeft=False)
+    BEFORE.remember(joined=joined())
+    MEMORY.remember(joined=staying())
     for folder in joining:
         with naming(folder):
             folder.path.parent.mkdir(parents=True, exist_ok=True)
             shared.join(folder)
+    if syncthing.connections() is not None and syncthing.outdated(syncthing.stored_config()):
+        run("systemctl", "try-restart", f"{COMMAND}.service")
     wrong = list(filter(has_wrong_permissions, folders(shared=True)))
     BEFORE.remember(permissions={folder.name: shared.permissions(folder) for folder in wrong})
     for folder in wrong:
@@ -99,7 +115,11 @@ def undo() -> None:
     for folder in folders(shared=True):
         if permissions := before.get("permissions", {}).get(folder.name):
             shared.permit(folder, *permissions)
-    BEFORE.remember(links={}, permissions={})
+    if (joins := before.get("joined")) is not None:
+        # A folder that joined again has lost its old marker and index, so that can't be undone.
+        again = {name: join for name, join in joined().items() if name in joins and join["marker"] != joins[name]["marker"]}
+        MEMORY.remember(joined=joins | again)
+    BEFORE.remember(links={}, permissions={}, joined=None)
 
 
 def repair(folder: Folder) -> None:

@@ -62,5 +62,10 @@ def folder_named(name: str, shared: bool = True) -> Folder:
     return known[name]
 
 
+def joined() -> dict[str, dict[str, str]]:
+    """The shared folders that this node takes part in. By name: `path` and `marker`."""
+    return MEMORY.all().get("joined", {})
+
+
 def others() -> list[Peer]:
     return [peer for peer in peers(MEMORY) if peer.name != NODE]

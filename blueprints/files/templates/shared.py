@@ -2,6 +2,7 @@
 
 import os
 import pwd
+import secrets
 import stat
 import time
 from collections.abc import Iterator
@@ -12,22 +13,50 @@ import tree
 from judge import Version, is_internal, join_problem, original_of, tagged, untagged
 from kit_host import Refused, run
 from kit_peers import Peer
-from settings import CALLS, COMMAND, MEMORY, NODE, USER, Folder, others
+from settings import CALLS, COMMAND, MEMORY, NODE, SERVICE, USER, Folder, joined, others
 
 VERSIONS = ".stversions"
+MARKERS = ".stfolder"
 
 
 def has_joined(folder: Folder) -> bool:
-    return folder.name in MEMORY.all().get("joined", {})
+    return folder.name in joined()
 
 
 def absence(folder: Folder) -> str | None:
     """Why the folder can't be used on this node."""
     if not has_joined(folder):
         return f"this node has lost its index. Run: {COMMAND} rejoin {folder.name}"
-    if not tree.facts_of(folder.path, syncthing.marker_of(folder.name)):
-        return f"{folder.path} was emptied, replaced or unmounted. Put it back, or run: {COMMAND} rejoin {folder.name}"
+    if not tree.facts_of(folder.path, joined()[folder.name]["marker"]):
+        return (
+            f"{folder.path} was emptied, replaced or unmounted. Mount it again, or run: {COMMAND} rejoin {folder.name}. "
+            f"Before you move or copy files back, run: systemctl stop {COMMAND}"
+        )
     return None
+
+
+def ignoring(folder: Folder) -> str | None:
+    """Syncthing obeys this file, and still calls the folder up to date."""
+    return f"{folder.path}/.stignore keeps files from being replicated. Delete it" if tree.facts_of(folder.path, ".stignore") else None
+
+
+def has_files(folder: Folder) -> bool:
+    return any(tree.walk(folder.path, lambda name: is_internal(name) or name == "lost+found"))
+
+
+def must_join(folder: Folder) -> bool:
+    """Whether the folder has no index, or one that could delete files on the other nodes."""
+    if not has_joined(folder):
+        return True
+    connections = syncthing.connections()
+    if connections is None and MEMORY.all().get("hasLeft"):
+        return True
+    if absence(folder):
+        # At the same path, its disk may only be unmounted.
+        return connections is None and joined()[folder.name]["path"] != str(folder.path)
+    # A host that was removed while it was dead doesn't know that it left.
+    is_cut_off = connections is None or (not connections and bool(others()))
+    return is_cut_off and syncthing.has_index(folder.name) and not has_files(folder)
 
 
 def need_present(folder: Folder) -> None:
@@ -47,22 +76,28 @@ def need_joinable(folder: Folder) -> None:
     path = folder.path
     if path.is_symlink() or (path.exists() and not path.is_dir()):
         raise Refused(f"{path} is a link or a file, expected a directory")
-    has_files = any(tree.walk(path, lambda name: is_internal(name) or name == "lost+found"))
-    if has_files and not folder.spec.get("merge"):
+    if has_files(folder) and not folder.spec.get("merge"):
         if problem := join_problem({peer.name: peer_has(peer, folder) for peer in others()}):
             raise Refused(f"{path} has files, and {problem}. Move them away, or set merge: true to copy them to all nodes")
 
 
 def join(folder: Folder) -> None:
+    """Each join has its own marker, so neither the index nor the disk of an earlier one passes as current."""
     folder.path.mkdir(exist_ok=True)
     user = pwd.getpwnam(USER)
     # A web server must not serve deleted files.
     with tree.directory(folder.path, [VERSIONS], create=True) as versions:
         os.fchown(versions, user.pw_uid, user.pw_gid)
         os.fchmod(versions, 0o700)
-    with tree.directory(folder.path, syncthing.marker_of(folder.name).split("/"), create=True):
+    prefix = f"{SERVICE}.{folder.name}."
+    with tree.directory(folder.path, [MARKERS], create=True) as markers:
+        for old in os.listdir(markers):
+            if old.startswith(prefix):
+                os.rmdir(old, dir_fd=markers)
+    marker = f"{MARKERS}/{prefix}{secrets.token_hex(8)}"
+    with tree.directory(folder.path, marker.split("/"), create=True):
         os.sync()
-    MEMORY.remember(joined=MEMORY.all().get("joined", {}) | {folder.name: str(folder.path)})
+    MEMORY.remember(joined=joined() | {folder.name: {"path": str(folder.path), "marker": marker}})
 
 
 def permissions(folder: Folder) -> list[int]:
@@ -80,12 +115,9 @@ def rejoin(folder: Folder) -> None:
     if not absence(folder):
         raise Refused(f"folder {folder.name} is intact on this node; nothing was changed")
     need_joinable(folder)
-    if has_joined(folder):
-        # This drops the index. With it, each missing file would be deleted on all nodes.
-        syncthing.ask(f"config/folders/{folder.name}", "DELETE", timeout=600)
     join(folder)
     permit(folder, *folder.ids(), folder.mode)
-    # The units can only write to directories that existed when they started.
+    # This drops the old index. Also, the units can only write to directories that existed when they started.
     run("systemctl", "restart", f"{COMMAND}.service")
     print(f"{folder.path} will be filled from the other nodes. To follow the progress: {COMMAND} status")
 

@@ -13,7 +13,7 @@ from xml.etree import ElementTree
 
 from judge import covers
 from kit_host import Refused, bracketed, write
-from settings import ADDRESS, ENGINE, FIXED, MEMORY, NODE, SERVICE, folders
+from settings import ADDRESS, ENGINE, FIXED, MEMORY, NODE, folders, joined
 
 CONFIG = ENGINE / "config.xml"
 SOCKET = ENGINE / "api.sock"
@@ -33,9 +33,19 @@ def url_of(address: str) -> str:
     return f"tcp://{bracketed(address)}:{FIXED['listenPort']}"
 
 
-def marker_of(folder: str) -> str:
-    """Syncthing stops if this is missing. Unlike its default marker, it never creates this one."""
-    return f".stfolder/{SERVICE}.{folder}"
+def stored_config() -> ElementTree.Element:
+    return ElementTree.parse(CONFIG).getroot() if CONFIG.exists() else ElementTree.Element("configuration", version="36")
+
+
+def outdated(config: ElementTree.Element) -> list[ElementTree.Element]:
+    """The folders whose index is from an earlier join."""
+    markers = {name: join["marker"] for name, join in joined().items()}
+    return [one for one in config.findall("folder") if markers.get(one.get("id")) not in (None, one.findtext("markerName"))]
+
+
+def has_index(name: str) -> bool:
+    """Of the folder's current join."""
+    return any(one.findtext("markerName") == joined()[name]["marker"] for one in stored_config().findall("folder"))
 
 
 OPTIONS = {
@@ -69,7 +79,12 @@ def start() -> NoReturn:
         MEMORY.remember(joined={}, hasIndex=False)
     if not KEY.exists():
         write(KEY, secrets.token_hex(32))
-    config = ElementTree.parse(CONFIG).getroot() if CONFIG.exists() else ElementTree.Element("configuration", version="36")
+    # If a removal was rolled back.
+    MEMORY.remember(hasLeft=False)
+    config = stored_config()
+    for folder in outdated(config):
+        # Syncthing then drops the index. With it, each missing file would be deleted on all nodes.
+        config.remove(folder)
     gui = {"address": str(SOCKET), "unixSocketPermissions": "0600", "apikey": KEY.read_text()}
     for section, values in (("options", OPTIONS), ("gui", gui)):
         for old in config.findall(section):
@@ -106,14 +121,25 @@ def ask(path: str, method: str = "GET", body: Any = None, timeout: float = 5, **
     return json.loads(text or "null")
 
 
-def folder_config(name: str, path: Path | str, ids: list[str]) -> dict[str, Any]:
+def connections() -> int | None:
+    """With other nodes. None if Syncthing isn't running."""
+    try:
+        return sum(one["connected"] for one in ask("system/connections")["connections"].values())
+    except (FileNotFoundError, ConnectionRefusedError):
+        return None
+    except (OSError, Refused):
+        return 0
+
+
+def folder_config(name: str, path: Path, marker: str, ids: list[str]) -> dict[str, Any]:
     return {
         "id": name,
         "path": str(path),
         "type": "sendreceive",
         "paused": False,
         "devices": [{"deviceID": one} for one in ids],
-        "markerName": marker_of(name),
+        # Syncthing stops if this is missing. It only creates its default marker.
+        "markerName": marker,
         "fsWatcherEnabled": True,
         "fsWatcherDelayS": 1,
         "rescanIntervalS": 600,
@@ -132,22 +158,21 @@ def configure(own_id: str, devices: list[Device]) -> None:
     """Gives Syncthing these devices and the folders that have joined, without a restart."""
     by_id = {device.id: device for device in devices if device.id != own_id}
     ids = [own_id, *by_id]
-    paths = {folder.name: folder.path for folder in folders(shared=True)}
-    marks = {"markerName": ".stfolder", "maxConflicts": 0, "versioning": {"type": ""}, "disableFsync": True, "rescanIntervalS": 5}
+    found, joins = ask("config"), joined()
+    known = {one["id"]: one for one in found["folders"] if one["id"] != MARKS}
+    # Those that left keep their index for a rollback. The index of an earlier join must never get the new marker.
+    shared = {name: one | {"paused": True} for name, one in known.items()}
+    for folder in folders(shared=True):
+        marker = joins.get(folder.name, {}).get("marker")
+        if marker and known.get(folder.name, {}).get("markerName", marker) == marker:
+            shared[folder.name] = folder_config(folder.name, folder.path, marker, ids)
+    marks = {"maxConflicts": 0, "versioning": {"type": ""}, "disableFsync": True, "rescanIntervalS": 5}
     wanted = {
         "devices": [
             {"deviceID": own_id, "name": NODE},
             *({"deviceID": one.id, "name": one.name, "addresses": [url_of(one.address)], "paused": False} for one in by_id.values()),
         ],
-        "folders": [
-            folder_config(MARKS, ENGINE / MARKS, ids) | marks,
-            # A folder that left the spec keeps its index, in case it returns.
-            *(
-                folder_config(name, paths.get(name, path), ids) | {"paused": name not in paths}
-                for name, path in MEMORY.all().get("joined", {}).items()
-            ),
-        ],
+        "folders": [folder_config(MARKS, ENGINE / MARKS, ".stfolder", ids) | marks, *shared.values()],
     }
-    found = ask("config")
     if not covers(found, wanted):
         ask("config", "PUT", found | wanted, timeout=60)
