@@ -13,7 +13,7 @@ import tools
 from directory import connect
 from kit_backups import Backups
 from kit_command import Rows
-from kit_host import Refused, publish, read, run, seconds_of, sync, wait_for
+from kit_host import Refused, no_link, publish, read, run, seconds_of, sync, wait_for
 from ldif_text import lines_of, records
 
 
@@ -98,7 +98,7 @@ def backups() -> Backups:
 
 def back_up() -> None:
     def fill(path: Path) -> None:
-        with gzip.open(path, "wb", compresslevel=3) as file:
+        with open(path, "wb", opener=no_link) as raw, gzip.open(raw, "wb", compresslevel=3) as file:
             dump_to(file)
 
     problem = None
