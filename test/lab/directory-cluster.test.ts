@@ -1,6 +1,6 @@
 import type { ReportView } from '@shoal/common';
 import t from 'tap';
-import { filesSubject } from './directory-files-subject.js';
+import { filesSubject, uploads } from './directory-files-subject.js';
 import { DirectoryLab, described, type Operations } from './directory-lab.js';
 import { openldapSubject } from './directory-openldap-subject.js';
 import { redisSubject } from './directory-redis-subject.js';
@@ -92,11 +92,12 @@ t.test('a fourth host is added and the first one removed, and no operation fails
   await settled(last);
 });
 
-t.test('a dead host is removed, and the others forget it', async (t) => {
+t.test('a dead host is replaced by the one that left, and the others forget it', async (t) => {
   await lab.host('n4').powerCut();
   await lab.waitFor(async () => (await cluster.members())['n4'] !== 'alive', { what: 'n4 to be missed' });
-  await apply(['n2', 'n3']);
-  await settled(['n2', 'n3']);
+  await lab.host('n1').exec(`rm -r ${uploads}`);
+  await apply(first);
+  await settled(first);
   for (const { name } of subjects) {
     const isForgotten = async (): Promise<boolean> => {
       const { rows } = await cluster.ask<ReportView>('service', 'report', name);
