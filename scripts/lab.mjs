@@ -58,6 +58,7 @@ async function prepare() {
   await (await lab('rpm-layer.js')).ensureRpmLayer();
   await (await lab('postgresql-layer.js')).ensurePostgresqlLayers();
   await (await lab('directory-lab.js')).ensureDirectoryLayers();
+  await (await lab('protection-layer.js')).ensureProtectionLayers();
 }
 
 async function runLab() {

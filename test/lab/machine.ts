@@ -82,6 +82,8 @@ function nspawnArguments(options: MachineOptions): string[] {
     `--machine=${options.machine}`,
     `--hostname=${options.hostname}`,
     `--network-namespace-path=/run/netns/${options.namespace}`,
+    // For keepalived and nftables, in the host's own network namespace.
+    '--capability=CAP_NET_ADMIN',
     '--resolv-conf=off',
     '--timezone=off',
     '--link-journal=no',
