@@ -15,7 +15,7 @@ const layers = {
     ['additions'],
     ['moving'],
     ['names'],
-    ['adoption'],
+    ['adoption', 'bans'],
     ['enrol', 'host-check', 'changes', 'recovery', 'status'],
     ['sso', 'second-factor', 'cli-login', 'api-tokens'],
     ['access'],

@@ -98,6 +98,9 @@ export const cases: Readonly<Record<string, Case>> = {
 
   ...each('node.drain node.undrain', { aim: ({ node, service }) => ({ name: node, service }) }),
   'drift.repair': byBoth,
+  'ban.list': plain,
+  'ban.add': { input: { networks: ['192.0.2.7'] } },
+  'ban.remove': failing(/^ban-unknown$/, { networks: ['192.0.2.8'] }),
   'certificate.order': failing(/^acme-order-invalid$/, {
     ...nobody,
     hosts: ['a.example'],

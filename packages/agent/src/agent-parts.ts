@@ -1,3 +1,4 @@
+import type { BanStore } from '@shoal/common';
 import type { ClusterNode } from './cluster/cluster-node.js';
 import type { Converger } from './converge/converger.js';
 import type { IdentityKeeper } from './enrol/identity-keeper.js';
@@ -13,6 +14,7 @@ import type { Standalone } from './standalone/standalone.js';
  * - configuration: source → converger → services
  * - members and limits: membership and lease → converger, which renders templates again
  * - state of the services: converger → membership → other nodes, and converger → source → controller
+ * - bans: local API ↔ bans ↔ membership
  * - logs and metrics: services → telemetry → source → controller
  */
 export interface AgentParts {
@@ -23,7 +25,9 @@ export interface AgentParts {
   readonly lease: LeaseKeeper;
   /** The other nodes. */
   readonly membership: Membership;
-  /** Their names in /etc/hosts. */
+  /** The clients that the cluster blocks. */
+  readonly bans: BanStore;
+  /** The nodes' names in /etc/hosts. */
   readonly hostNames: HostNames;
   readonly telemetry: Telemetry;
   /** Applies the configuration to the host. */

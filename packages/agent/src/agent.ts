@@ -1,11 +1,19 @@
 import { chmod, mkdir } from 'node:fs/promises';
-import { createLogger, type Logger, lockDirectory, Parts, version } from '@shoal/common';
+import {
+  type BanSurroundings,
+  createLogger,
+  type Logger,
+  lockDirectory,
+  Parts,
+  version,
+} from '@shoal/common';
 import type { AgentParts } from './agent-parts.js';
 import { agentStatus } from './agent-status.js';
 import type { AgentConfig } from './config.js';
 import { type AgentSeams, createParts } from './create-parts.js';
 import { IdentityKeeper } from './enrol/identity-keeper.js';
 import { hostFacts } from './host/host-facts.js';
+import { banRoutes } from './local-api/ban-routes.js';
 import { HealthAnswers } from './local-api/health-answers.js';
 import { HttpPorts } from './local-api/http-ports.js';
 import { LocalApi } from './local-api/local-api.js';
@@ -31,11 +39,18 @@ export class Agent {
     this.#logger = logger;
     this.#parts = parts;
     this.#running = running;
+    const surroundings = (): BanSurroundings => ({
+      members: [...parts.membership.members(), ...parts.membership.nodes()],
+      services: parts.converger.inForce().manifest?.services ?? [],
+    });
     this.#localApi = new LocalApi({
       dataDir: config.dataDir,
       logger,
-      status: () => this.status(),
-      members: () => parts.membership.members(),
+      routes: {
+        'GET /status': () => this.status(),
+        'GET /members': () => ({ members: parts.membership.members() }),
+        ...banRoutes(parts.bans, surroundings, () => parts.node.name),
+      },
     });
     this.#health = new HealthAnswers(parts.converger);
     this.#ports = new HttpPorts(config, this.#health, () =>
@@ -112,6 +127,7 @@ export class Agent {
     }
     running.add('host names', () => hostNames.stop());
     await hostNames.start(identity.current !== undefined);
+    await running.start('bans', this.#parts.bans);
     await running.start('local API', this.#localApi);
     await running.start('metrics', this.#ports.metrics);
     await running.start('health', this.#ports.health);

@@ -1,5 +1,5 @@
 import type { Logger } from '@shoal/common';
-import { Backoff } from '@shoal/common';
+import { Backoff, BanGossip, BanStore } from '@shoal/common';
 import type { GossipOptions } from '@shoal/gossip';
 import type { AgentParts } from './agent-parts.js';
 import { ClusterNode } from './cluster/cluster-node.js';
@@ -66,7 +66,9 @@ export function createParts(basis: AgentBasis, seams: AgentSeams): AgentParts {
       converger.factsChanged();
     },
   });
+  const bans = new BanStore(dataDir, logger);
   const membership: Membership = new Membership({
+    bans: new BanGossip(bans),
     node: node.name,
     formerNode: identity.current?.formerNode,
     dataDir,
@@ -113,7 +115,7 @@ export function createParts(basis: AgentBasis, seams: AgentSeams): AgentParts {
     members: () => membership.members(),
     problemChanged: () => source.connection?.link.reportChanged(),
   });
-  const workers = { node, hostNames, identity, lease, membership, telemetry, converger };
+  const workers = { node, bans, hostNames, identity, lease, membership, telemetry, converger };
   const source: ClusterNode | Standalone = createSource(basis, workers, seams.backoff);
   const parts: AgentParts = { ...workers, source };
   return parts;

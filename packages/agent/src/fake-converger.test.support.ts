@@ -64,7 +64,7 @@ export class FakeConverger implements Converger {
   }
 
   inForce(): ReturnType<Converger['inForce']> {
-    return { services: [] };
+    return { manifest: null, services: [] };
   }
 
   async pinnedPackages(): Promise<readonly string[]> {

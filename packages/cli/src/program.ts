@@ -4,6 +4,7 @@ import { addAlertCommands } from './commands/alert.js';
 import { addApiTokenCommands } from './commands/api-token.js';
 import { addAuditCommands } from './commands/audit.js';
 import { addBackupCommands } from './commands/backup.js';
+import { addBanCommands } from './commands/ban.js';
 import { addBlueprintCommands } from './commands/blueprint.js';
 import { addCertificateCommands } from './commands/certificate.js';
 import { addCompleteCommand } from './commands/complete.js';
@@ -93,6 +94,7 @@ export function createProgram(): Command {
   addLicenseCommands(program);
   addSpecCommands(program);
   addSecretCommands(program);
+  addBanCommands(program);
   addCertificateCommands(program);
   addSigningKeyCommands(program);
   addBlueprintCommands(program);

@@ -1,4 +1,4 @@
-import { type Parts, version } from '@shoal/common';
+import { BanGossip, BanStore, type Parts, version } from '@shoal/common';
 import { type ChainedStore, openChainedStore } from './audit/chained-store.js';
 import { GossipMembership } from './cluster/gossip-membership.js';
 import type { Foundation } from './foundation.js';
@@ -10,6 +10,7 @@ import { openSealingKey } from './vault/sealing-key.js';
 export interface LeaderBase extends ChainedStore {
   readonly membership: GossipMembership;
   readonly keyStore: KeyStore;
+  readonly bans: BanStore;
 }
 
 /** Continues the audit chain and joins the gossip. */
@@ -21,7 +22,10 @@ export async function openLeaderBase(
   const { store, chain } = await openChainedStore(plain, await openSealingKey(config.dataDir, plain));
   stops.add('audit chain', () => store.close());
   const keyStore = await KeyStore.open(store, now());
+  const bans = new BanStore(config.dataDir, logger, now);
+  await stops.start('bans', bans);
   const membership = await GossipMembership.start({
+    bans: new BanGossip(bans),
     listen: config.gossip.listen,
     advertise: config.gossip.advertise,
     keys: config.gossip.encrypt ? keyStore.keys() : [],
@@ -31,5 +35,5 @@ export async function openLeaderBase(
     logger: logger.child({ part: 'gossip' }),
   });
   stops.add('gossip', () => membership.stop());
-  return { store, chain, membership, keyStore };
+  return { store, chain, membership, keyStore, bans };
 }

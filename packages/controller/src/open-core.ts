@@ -23,6 +23,7 @@ import { addHostMetrics } from './api/host-metrics.js';
 import { createMetrics, type Metrics } from './api/metrics.js';
 import { AuditKeeper } from './audit/audit-keeper.js';
 import { Backups } from './backup/backups.js';
+import { clusterBans } from './bans/cluster-bans.js';
 import type { BlueprintLibrary } from './blueprints/blueprint-library.js';
 import { NodeNeeds } from './certificate-delivery/node-needs.js';
 import { configFileOf } from './config.js';
@@ -90,7 +91,7 @@ function clockOf({ options, now }: Foundation): () => ClockReading {
 /** Opens the state and the operations on it, from what is in the store. */
 export async function openCore(foundation: Foundation, leadership: Leadership, stops: Parts): Promise<Core> {
   const { config, options, cluster, roster, logger, now } = foundation;
-  const { store, chain, membership, keyStore } = await openLeaderBase(foundation, leadership, stops);
+  const { store, chain, membership, keyStore, bans } = await openLeaderBase(foundation, leadership, stops);
   const { dataDir, retention } = config;
   const startedAt = now();
   const blueprintDirs = { builtin: builtinBlueprintsDir(), directories: config.blueprints };
@@ -274,6 +275,7 @@ export async function openCore(foundation: Foundation, leadership: Leadership, s
       now,
     }),
     nodeNames: openNames({ ...state, membership, timeline, logger }, stops),
+    bans: clusterBans({ ...state, membership, bans }),
     canary: new CanaryComparison({ ...state, traffic, now }),
     services: new Services({ ...state, stats, traffic, alerts, now }),
     membership,

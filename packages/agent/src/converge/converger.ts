@@ -107,7 +107,7 @@ export interface Converger {
   /** The full report of the present state, `full: true`. */
   report(): NodeReport;
   /** What runs on this host. */
-  inForce(): Pick<ConvergeState, 'services'>;
+  inForce(): Pick<ConvergeState, 'manifest' | 'services'>;
   /** The packages whose versions the manifest in force sets. Rejects if it can't be rendered. */
   pinnedPackages(): Promise<readonly string[]>;
   observed(): readonly ObservedService[];

@@ -1,23 +1,31 @@
 import { chmod, rm } from 'node:fs/promises';
-import { createServer, type Server, type ServerResponse } from 'node:http';
+import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { join } from 'node:path';
-import type { Logger, MemberView } from '@shoal/common';
+import { errorStatus, type Logger, ShoalError } from '@shoal/common';
 import { closeServer } from './close-server.js';
-import type { AgentStatus } from './status.js';
 
-/** The data of the local API. */
+/** A request to the local API. `closed` aborts when the caller is gone. */
+export interface LocalRequest {
+  readonly query: URLSearchParams;
+  readonly body: unknown;
+  readonly closed: AbortSignal;
+}
+
+/** Answers by method and path, such as `GET /status`. They can throw ShoalError. */
+export type LocalRoutes = Readonly<Record<string, (request: LocalRequest) => unknown>>;
+
 export interface LocalApiOptions {
   readonly dataDir: string;
   readonly logger: Logger;
-  status(): AgentStatus;
-  members(): readonly MemberView[];
+  readonly routes: LocalRoutes;
 }
 
 /** Longest path of a Unix socket, bytes: sun_path in unix(7) without the final zero. */
 const longestPath = 107;
+const largestBody = 1024 * 1024;
 
 /**
- * The agent's read-only HTTP API for administrators of the host, on `<dataDir>/agent.sock`. Only the agent's
+ * The agent's HTTP API for administrators of the host, on `<dataDir>/agent.sock`. Only the agent's
  * user can open it.
  */
 export class LocalApi {
@@ -45,7 +53,7 @@ export class LocalApi {
     }
     // The data directory is locked, so an existing socket is from a dead process.
     await rm(this.path, { force: true });
-    const server = createServer((request, response) => this.#answer(request.method, request.url, response));
+    const server = createServer((request, response) => void this.#answer(request, response));
     await new Promise<void>((resolve, reject) => {
       server.once('error', reject);
       server.listen(this.path, resolve);
@@ -60,11 +68,34 @@ export class LocalApi {
     if (server !== undefined) await closeServer(server);
   }
 
-  #answer(method: string | undefined, url: string | undefined, response: ServerResponse): void {
-    if (method !== 'GET') send(response, 405, { error: 'only GET is supported' });
-    else if (url === '/members') send(response, 200, { members: this.#options.members() });
-    else if (url === '/status') send(response, 200, this.#options.status());
-    else send(response, 404, { error: 'not found; available are /members and /status' });
+  async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const { routes } = this.#options;
+    const [path, query] = (request.url ?? '').split('?', 2);
+    const route = routes[`${request.method} ${path}`];
+    if (route === undefined) {
+      const known = Object.keys(routes);
+      const status = known.some((one) => one.endsWith(` ${path}`)) ? 405 : 404;
+      return send(response, status, { error: `no such route; available are ${known.join(', ')}` });
+    }
+    const closed = new AbortController();
+    response.on('close', () => closed.abort());
+    try {
+      const body = await bodyOf(request);
+      send(response, 200, await route({ query: new URLSearchParams(query), body, closed: closed.signal }));
+    } catch (thrown) {
+      const { code, message, reason, hint } = ShoalError.from(thrown);
+      send(response, errorStatus[code].http, { error: message, reason, hint });
+    }
+  }
+}
+
+async function bodyOf(request: IncomingMessage): Promise<unknown> {
+  let text = '';
+  for await (const chunk of request.setEncoding('utf8')) if (text.length <= largestBody) text += chunk;
+  try {
+    return text === '' ? undefined : JSON.parse(text);
+  } catch {
+    throw new ShoalError('argument-invalid', 'Expected at most 1 MiB of JSON');
   }
 }
 

@@ -38,7 +38,7 @@ function agent(dataDir: string, work: TaskHandler['work']) {
   const checks = new ServiceChecks({
     clock: { now: () => now, elapsed: () => now, sleep },
     converger: {
-      inForce: () => ({ services: [{ name: 'web', health: {} } as ServiceInForce] }),
+      inForce: () => ({ manifest: null, services: [{ name: 'web', health: {} } as ServiceInForce] }),
       report: () => ({ services: [{ service: 'web', health: web.health }] }),
     },
     traffic: {

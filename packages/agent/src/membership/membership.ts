@@ -1,4 +1,5 @@
 import {
+  type BanGossip,
   type ErrorReason,
   exchangeGossipKeys,
   formatAddress,
@@ -32,6 +33,8 @@ export interface MembershipOptions {
   changed(): void;
   /** A controller joined the gossip or returned. */
   controllerSeen(): void;
+  /** Shares the gossip. Default: nothing does. */
+  readonly bans?: BanGossip;
   /** Tuning of the gossip; for tests. */
   readonly gossip?: Pick<GossipOptions, 'profile' | 'overrides'>;
   /** Wait between two attempts to find the cluster while this node is alone, milliseconds. Default 5000. */
@@ -102,6 +105,7 @@ export class Membership {
     this.#seeds = seeds;
     this.#farewell = undefined;
     const tags = nodeTags(this.#options.facts());
+    const { bans } = this.#options;
     this.claims.portIsFree(false);
     try {
       this.#gossip = await Gossip.start({
@@ -113,11 +117,13 @@ export class Membership {
         incarnation: this.#known.incarnation,
         logger: this.#options.logger,
         otherProtocol: (socket, first) => this.claims.serve(socket, first),
+        ...(bans && { localState: bans.localState }),
         ...this.#options.gossip,
       });
     } catch (thrown) {
       throw startError(thrown);
     }
+    bans?.use(this.#gossip);
     this.#isMoving = false;
     this.#tags = JSON.stringify(tags);
     this.#gossip.on('change', ({ type, member }) => this.#memberChanged(type, member));
@@ -139,6 +145,7 @@ export class Membership {
     }
     await this.#saveNow();
     this.#offline.watch([]);
+    this.#options.bans?.use(undefined);
     this.#gossip = undefined;
     this.#hasMet = false;
     if (options.silently !== true) {
@@ -154,6 +161,7 @@ export class Membership {
   async stop(): Promise<void> {
     clearTimeout(this.#rejoin);
     if (this.#save !== undefined) await this.#saveNow();
+    this.#options.bans?.use(undefined);
     await this.#gossip?.stop();
     this.#gossip = undefined;
     await this.#offline.stop();

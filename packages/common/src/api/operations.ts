@@ -5,6 +5,7 @@ import type { AlertOperations } from './operations/alert-operations.js';
 import type { ApiTokenOperations } from './operations/api-token-operations.js';
 import type { AuditOperations } from './operations/audit-operations.js';
 import type { BackupOperations } from './operations/backup-operations.js';
+import type { BanOperations } from './operations/ban-operations.js';
 import type { BlueprintOperations } from './operations/blueprint-operations.js';
 import type { CertificateOperations } from './operations/certificate-operations.js';
 import type { ChangeOperations } from './operations/change-operations.js';
@@ -44,6 +45,7 @@ export type {
   ApiTokenOperations,
   AuditOperations,
   BackupOperations,
+  BanOperations,
   BlueprintOperations,
   CertificateOperations,
   ChangeOperations,
@@ -93,6 +95,7 @@ export interface OperationTypes
     ControllerChangeOperations,
     CliLoginOperations,
     ChangeOperations,
+    BanOperations,
     SecretOperations,
     CertificateOperations,
     SigningKeyOperations,

@@ -11,6 +11,7 @@ export type * from './views/alert-views.js';
 export type * from './views/api-token-views.js';
 export type * from './views/audit-views.js';
 export type * from './views/backup-views.js';
+export type * from './views/ban-views.js';
 export type * from './views/blueprint-views.js';
 export type * from './views/certificate-views.js';
 export type * from './views/cli-login-views.js';

@@ -1,4 +1,5 @@
 import {
+  type BanGossip,
   type ClaimAnswer,
   type ErrorReason,
   exchangeGossipKeys,
@@ -38,6 +39,8 @@ export interface GossipMembershipOptions {
   readonly tags: Readonly<Record<string, string>>;
   /** Whether it takes the member's name over from an earlier leader. */
   readonly isElected?: boolean;
+  /** Shares the gossip. Default: nothing does. */
+  readonly bans?: BanGossip;
   readonly store: Store;
   readonly logger: Logger;
 }
@@ -67,6 +70,7 @@ async function startGossip(
       keys: options.keys,
       incarnation,
       otherProtocol: (socket, first) => serveClaims(socket, first, claims.answer),
+      ...(options.bans && { localState: options.bans.localState }),
       logger: options.logger,
     });
   } catch (error) {
@@ -176,7 +180,8 @@ export class GossipMembership implements Membership {
   }
 
   #join(peers: readonly string[]): void {
-    const { logger } = this.#options;
+    const { logger, bans } = this.#options;
+    bans?.use(this.#gossip);
     this.#gossip.on('change', ({ member }) => {
       for (const listener of this.#listeners) listener(memberView(member));
     });
@@ -194,6 +199,7 @@ export class GossipMembership implements Membership {
   async #close(): Promise<void> {
     if (!this.#isRunning) return;
     this.#isRunning = false;
+    this.#options.bans?.use(undefined);
     // Others would take a goodbye for that of the controller that has this name now.
     if (!this.#isSuspended) await this.#gossip.leave({ timeoutMs: leaveTimeoutMs });
     await this.#gossip.stop();

@@ -395,6 +395,11 @@ export function createFakeParts(): FakeParts {
     ...fakeGossipKeys(note),
     ...fakeChanges(note),
     ...fakeSecrets(note),
+    bans: {
+      list: async () => ({ bans: [], total: 0, enforcedBy: [] }),
+      add: async () => ({ bans: [], enforcedBy: [] }),
+      remove: async ({ networks }) => ({ removed: networks, remaining: [] }),
+    },
     certificates: fakeCertificates,
     signingKeys: fakeSigningKeys,
     certificateDelivery: {

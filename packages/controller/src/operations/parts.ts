@@ -1,4 +1,4 @@
-import type { ControllersView } from '@shoal/common';
+import type { BanKeeper, ControllersView } from '@shoal/common';
 import type { Account } from '../access/account.js';
 import type { People } from '../access/people.js';
 import type { Acme } from '../acme/acme.js';
@@ -75,6 +75,7 @@ export interface OperationParts {
   readonly specChanges: Pick<SpecChanges, 'apply' | 'restore'>;
   readonly scopes: Pick<Scopes, keyof Scopes>;
   readonly controllerChanges: Pick<ControllerChanges, 'createToken' | 'admit' | 'remove'>;
+  readonly bans: Pick<BanKeeper, 'list' | 'add' | 'remove'>;
   readonly secrets: Pick<Secrets, 'set' | 'list' | 'remove'>;
   readonly certificateDelivery: Pick<CertificateDelivery, 'authorityPem' | 'answerChallenges'>;
   readonly signingKeys: Pick<SigningKeys, 'list' | 'get' | 'rotate' | 'remove'>;

@@ -6,6 +6,7 @@ import { alertOperations } from './alert-operations.js';
 import { apiTokenOperations } from './api-token-operations.js';
 import { auditOperations } from './audit-operations.js';
 import { backupOperations } from './backup-operations.js';
+import { banOperations } from './ban-operations.js';
 import { blueprintOperations } from './blueprint-operations.js';
 import { certificateOperations } from './certificate-operations.js';
 import { changeOperations } from './change-operations.js';
@@ -56,6 +57,7 @@ export const operationTable: OperationTable = {
   ...cliLoginOperations,
   ...changeOperations,
   ...secretOperations,
+  ...banOperations,
   ...certificateOperations,
   ...acmeOperations,
   ...signingKeyOperations,

@@ -2134,6 +2134,20 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     required: ['name', 'services', 'before', 'after'],
     additionalProperties: false,
   },
+  Ban: {
+    description: 'A network whose clients are blocked.',
+    type: 'object',
+    properties: {
+      network: { type: 'string', description: 'Such as `192.0.2.7/32`.' },
+      decidedAt: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+      until: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+      by: { type: 'string', description: 'A user, a token, or a program with its node.' },
+      reason: { type: 'string' },
+      isAutomatic: { type: 'boolean', description: 'A program decided it, not a person.' },
+    },
+    required: ['network', 'decidedAt', 'until', 'by', 'reason', 'isAutomatic'],
+    additionalProperties: false,
+  },
   Secret: {
     description: 'A secret without its value, which no response contains.',
     type: 'object',
@@ -5030,6 +5044,112 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
       additionalProperties: false,
     },
     output: { $ref: '#/components/schemas/RevisionDiff' },
+  },
+  'ban.list': {
+    input: {
+      type: 'object',
+      properties: {
+        network: {
+          type: 'string',
+          description: 'Only bans that overlap this address or network.',
+          minLength: 1,
+          maxLength: 100,
+        },
+        limit: {
+          type: 'integer',
+          description: 'Maximum number of bans.',
+          minimum: 1,
+          maximum: 10000,
+          default: 10000,
+        },
+      },
+      additionalProperties: false,
+    },
+    output: {
+      type: 'object',
+      properties: {
+        bans: {
+          type: 'array',
+          items: { $ref: '#/components/schemas/Ban' },
+          description: 'The newest first.',
+        },
+        total: { type: 'integer', description: 'How many match.' },
+        enforcedBy: {
+          type: 'array',
+          items: { type: 'string' },
+          description: 'The services that block clients. Without one, bans have no effect.',
+        },
+      },
+      required: ['bans', 'total', 'enforcedBy'],
+      additionalProperties: false,
+    },
+  },
+  'ban.add': {
+    description: "Adds all or none. An operator's earlier ban of the same network is replaced.",
+    input: {
+      type: 'object',
+      properties: {
+        networks: {
+          type: 'array',
+          items: {
+            type: 'string',
+            description: 'An IP address, or a network such as `192.0.2.0/24`.',
+            minLength: 1,
+            maxLength: 100,
+          },
+          minItems: 1,
+          maxItems: 1000,
+        },
+        duration: { type: 'string', description: 'At most 90d.', maxLength: 30, default: '4h' },
+        reason: { type: 'string', maxLength: 200, default: '' },
+        force: { type: 'boolean', description: 'Ban it even if the request comes from it.', default: false },
+      },
+      required: ['networks'],
+      additionalProperties: false,
+    },
+    output: {
+      type: 'object',
+      properties: {
+        bans: { type: 'array', items: { $ref: '#/components/schemas/Ban' } },
+        enforcedBy: { type: 'array', items: { type: 'string' } },
+      },
+      required: ['bans', 'enforcedBy'],
+      additionalProperties: false,
+    },
+  },
+  'ban.remove': {
+    description: 'Removes all or none.',
+    input: {
+      type: 'object',
+      properties: {
+        networks: {
+          type: 'array',
+          items: {
+            type: 'string',
+            description: 'An IP address, or a network such as `192.0.2.0/24`.',
+            minLength: 1,
+            maxLength: 100,
+          },
+          minItems: 1,
+          maxItems: 1000,
+        },
+      },
+      required: ['networks'],
+      additionalProperties: false,
+    },
+    output: {
+      type: 'object',
+      properties: {
+        removed: { type: 'array', items: { type: 'string' } },
+        remaining: {
+          type: 'array',
+          items: { $ref: '#/components/schemas/Ban' },
+          description: 'Other bans that overlap the removed ones.',
+        },
+      },
+      required: ['removed', 'remaining'],
+      additionalProperties: false,
+    },
   },
   'secret.set': {
     description: 'Nodes that use the secret receive the value with the next revision.',

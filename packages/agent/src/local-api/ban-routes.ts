@@ -1,0 +1,81 @@
+import { createHash } from 'node:crypto';
+import { once } from 'node:events';
+import {
+  type AutomaticBan,
+  BanKeeper,
+  type BanStore,
+  type BanSurroundings,
+  isMapping,
+  protectedNetworks,
+  ShoalError,
+} from '@shoal/common';
+import type { LocalRoutes } from './local-api.js';
+
+/** How long a request waits for a change, and how often it looks at the protected networks, milliseconds. */
+const longestWaitMs = 25_000;
+const lookEveryMs = 2000;
+const mostBans = 1000;
+
+const invalid = (expected: string): ShoalError => new ShoalError('ban-invalid', `Expected ${expected}`);
+const isText = (value: unknown): value is string => typeof value === 'string';
+
+function listOf<T>(body: unknown, key: string, isItem: (item: unknown) => item is T): readonly T[] {
+  const list = isMapping(body) ? body[key] : undefined;
+  if (Array.isArray(list) && list.length <= mostBans && list.every(isItem)) return list;
+  throw invalid(`"${key}" to be a list of at most ${mostBans} valid entries`);
+}
+
+function textOf(body: unknown, key: string, fallback: string): string {
+  const value = (isMapping(body) ? body[key] : undefined) ?? fallback;
+  if (isText(value)) return value;
+  throw invalid(`"${key}" to be text`);
+}
+
+function isAutomaticBan(item: unknown): item is AutomaticBan {
+  if (!isMapping(item)) return false;
+  const { network, durationMs, reason = '', decidedAt = 0 } = item;
+  return isText(network) && isText(reason) && Number.isFinite(durationMs) && Number.isFinite(decidedAt);
+}
+
+/** Bans for programs and administrators on this host. docs/bans.md describes the routes. */
+export function banRoutes(
+  store: BanStore,
+  surroundings: () => BanSurroundings,
+  node: () => string,
+): LocalRoutes {
+  const keeper = new BanKeeper(store, async () => surroundings());
+  const author = (body: unknown): string => `${textOf(body, 'by', 'root')} on ${node()}`;
+  const state = () => {
+    const never = protectedNetworks(surroundings()).map(({ network, why }) => ({
+      network: network.text,
+      why,
+    }));
+    const version = createHash('sha256').update(store.digest()).update(JSON.stringify(never)).digest('hex');
+    return { version: version.slice(0, 16), protected: never };
+  };
+  return {
+    async 'GET /bans'({ query, closed }) {
+      const end = performance.now() + longestWaitMs;
+      while (state().version === query.get('after') && performance.now() < end && !closed.aborted) {
+        await once(store, 'news', { signal: AbortSignal.timeout(lookEveryMs) }).catch(() => undefined);
+      }
+      // Before the list, so that a change in between is noticed by the next request.
+      const current = state();
+      const network = query.get('network');
+      const { bans, ...rest } = await keeper.list(network === null ? {} : { network });
+      const now = store.now();
+      return {
+        ...current,
+        ...rest,
+        bans: bans.map((ban) => ({ ...ban, leftMs: Math.max(0, ban.until - now) })),
+      };
+    },
+    'POST /bans': ({ body }) => keeper.addAutomatic(listOf(body, 'bans', isAutomaticBan), author(body)),
+    'POST /bans/add'({ body }) {
+      const words = { duration: textOf(body, 'duration', '4h'), reason: textOf(body, 'reason', '') };
+      return keeper.add({ networks: listOf(body, 'networks', isText), ...words }, { name: author(body) });
+    },
+    'POST /bans/remove': ({ body }) =>
+      keeper.remove({ networks: listOf(body, 'networks', isText) }, { name: author(body) }),
+  };
+}
