@@ -42,6 +42,7 @@ export const settings: NavigationSection = {
     { to: '/blueprints', label: 'Blueprints', role: 'viewer' },
     { to: '/secrets', label: 'Secrets', role: 'viewer' },
     { to: '/certificates', label: 'Certificates', role: 'viewer' },
+    { to: '/protection', label: 'Protection', role: 'viewer' },
     { to: '/tokens', label: 'Join tokens', role: 'admin' },
     { to: '/api-tokens', label: 'API tokens', role: 'admin' },
     { to: '/license', label: 'License', role: 'viewer' },

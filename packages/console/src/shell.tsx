@@ -22,6 +22,7 @@ import { MaintenancePage } from './pages/maintenance-page.js';
 import { NodePage } from './pages/node-page.js';
 import { NodesPage } from './pages/nodes-page.js';
 import { NotFoundPage } from './pages/not-found-page.js';
+import { ProtectionPage } from './pages/protection-page.js';
 import { RecoveryPage } from './pages/recovery-page.js';
 import { RevisionPage } from './pages/revision-page.js';
 import { RevisionsPage } from './pages/revisions-page.js';
@@ -67,6 +68,7 @@ const routes: readonly (readonly [string, ComponentType<PageProps>])[] = [
   ['/blueprints/:name', BlueprintPage],
   ['/maintenance', MaintenancePage],
   ['/secrets', SecretsPage],
+  ['/protection', ProtectionPage],
   ['/certificates', CertificatesPage],
   ['/certificates/:name', CertificatePage],
   ['/users', UsersPage],

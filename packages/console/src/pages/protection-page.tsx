@@ -1,0 +1,14 @@
+import type { JSX } from 'preact';
+import { BansPanel } from '../protection/bans-panel.js';
+import type { PageProps } from '../shell.js';
+import { may } from '../state/roles.js';
+import { Page } from '../ui/page.js';
+
+/** What keeps floods away from the services. */
+export function ProtectionPage({ user }: PageProps): JSX.Element {
+  return (
+    <Page title="Protection">
+      <BansPanel mayChange={may(user.role, 'operator') && user.scope === undefined} />
+    </Page>
+  );
+}
