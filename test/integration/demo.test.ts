@@ -180,7 +180,7 @@ test('a demo with the service on this machine: start, stop and start again', asy
     const { body } = await api.request('GET', `${base}/blueprints`);
     const [blueprint] = (body as BlueprintList).blueprints;
     const lists =
-      'status operations whoami account/cli-login tokens nodes members license gossip-keys drifts audit secrets';
+      'status operations whoami account/cli-login tokens nodes members license gossip-keys drifts audit secrets bans';
     const changes = 'revisions revision revision/diff rollout rollouts timeline';
     const measured = 'logs logs/histogram stats stats/latest traffic services services/web';
     for (const path of ['users', 'sessions', 'account', 'additions'])
@@ -211,6 +211,7 @@ test('a demo with the service on this machine: start, stop and start again', asy
       backups: 412,
       'certificates/inner/order/watch': 404,
       'signing-keys/inner': 404,
+      'services/web/report': 404,
       'upgrade/plan': 404,
       'packages/agent?format=deb&architecture=s390x': 404,
       [`packages/download?sha256=${'0'.repeat(64)}`]: 404,
