@@ -2,7 +2,7 @@
 // packages and, the first time, the network. Where one is missing the tests are skipped, saying why; with CI=true that
 // is a failure. Three files run at a time, each with hosts of its own, because they wait most of the time; those in
 // `alone/` run alone, and with SHOAL_LAB_JOBS=1 each does. `--prepare` only makes what they start from: packages
-// and the hosts' file system. SHOAL_LAB_PART=1, 2 or 3 runs only about a third, and names the other files.
+// and the hosts' file system. SHOAL_LAB_PART=1 to 4 runs only about a quarter, and names the other files.
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
@@ -92,13 +92,17 @@ function chosen(words) {
   return words.length > 0 ? [...new Set(files)] : all;
 }
 
-/** The identity cluster takes a third of the time. The rest is sorted by name, so parts 1 and 2 have some of each subject. */
+/**
+ * Part 3 is the identity cluster, and part 4 has directories and protection. The rest is sorted by name, so parts 1 and 2
+ * have some of each subject.
+ */
 function partOf(files, part) {
   if (part === undefined || part === '') return files;
-  if (!['1', '2', '3'].includes(part)) fail(`SHOAL_LAB_PART: expected 1, 2 or 3, found "${part}"`);
-  const identity = files.filter((file) => basename(file).startsWith('identity-cluster.'));
-  const rest = files.filter((file) => !identity.includes(file));
-  const own = part === '3' ? identity : rest.filter((_, index) => (index % 2) + 1 === Number(part));
+  if (!['1', '2', '3', '4'].includes(part)) fail(`SHOAL_LAB_PART: expected 1 to 4, found "${part}"`);
+  const named = (pattern) => files.filter((file) => pattern.test(basename(file)));
+  const subjects = { 3: named(/^identity-cluster\./), 4: named(/^(directory|protection)-/) };
+  const rest = files.filter((file) => !Object.values(subjects).flat().includes(file));
+  const own = subjects[part] ?? rest.filter((_, index) => (index % 2) + 1 === Number(part));
   const others = files.filter((file) => !own.includes(file)).map((file) => basename(file, '.test.js'));
   console.log(
     `Part ${part} of the lab: ${own.length} of ${files.length} files. Not run: ${others.join(', ')}`,
