@@ -56,7 +56,7 @@ export class ServiceReports {
     const result = await run(command, { timeoutMs, signal, onOutput, redactor });
     const program = basename(command[0] ?? '');
     const failed = (text: string): ShoalError =>
-      new ShoalError('report-failed', redactTexts(text, redactor()));
+      new ShoalError('report-failed', redactTexts(text, redactor()).slice(0, 500));
     if (tooLarge.signal.aborted)
       throw failed(`${program} printed more than ${reportLimits.bytes / 2 ** 20} MiB`);
     const rows = parseRows(Buffer.concat(chunks).toString());
@@ -65,6 +65,6 @@ export class ServiceReports {
     const failure = failureOf(program, result, timeoutMs);
     if (failure === undefined)
       throw failed(`${program} made no report: ${'fault' in rows ? rows.fault : ''}`);
-    throw failed((result.code === null ? undefined : result.lines.at(-1)?.slice(0, 500)) ?? failure);
+    throw failed((result.code === null ? undefined : result.lines.at(-1)) ?? failure);
   }
 }
