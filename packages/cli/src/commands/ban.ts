@@ -2,6 +2,7 @@ import { userInfo } from 'node:os';
 import { type Ban, checkOwnAddress, type OperationInput, type OperationOutput } from '@shoal/common';
 import { type Command, Option } from 'commander';
 import { askAgent } from '../client/agent-socket.js';
+import { sshClientAddress } from '../client/ssh-client.js';
 import { action, type CommandContext } from '../context.js';
 import { formatTable } from '../output/table.js';
 import { ago, left, localTime, printable, warningText } from '../output/text.js';
@@ -58,7 +59,7 @@ async function list(context: CommandContext, network: string | undefined, flags:
 async function add(context: CommandContext, networks: string[], flags: Flags): Promise<void> {
   const { for: duration = '4h', reason = '', force = false } = flags;
   // The controller only sees the host that the operator is logged in to.
-  if (!force) checkOwnAddress(networks, process.env['SSH_CONNECTION']?.split(' ')[0]);
+  if (!force) checkOwnAddress(networks, await sshClientAddress());
   const input: OperationInput<'ban.add'> = { networks, duration, reason, force };
   const { bans, enforcedBy } = await (flags.local === undefined
     ? context.withClient((client) => client.call('ban.add', input))
