@@ -39,10 +39,12 @@ export class Agent {
     this.#logger = logger;
     this.#parts = parts;
     this.#running = running;
-    const surroundings = (): BanSurroundings => ({
-      members: [...parts.membership.members(), ...parts.membership.nodes()],
-      services: parts.converger.inForce().manifest?.services ?? [],
-    });
+    const surroundings = (): BanSurroundings => {
+      const members = parts.membership.members();
+      const services = parts.converger.inForce().manifest?.services ?? [];
+      // Alone or outside the gossip, the last known nodes count.
+      return { members: members.length > 1 ? members : parts.membership.nodes(), services };
+    };
     this.#localApi = new LocalApi({
       dataDir: config.dataDir,
       logger,

@@ -20,6 +20,7 @@ export * from './bans/ban-gossip.js';
 export * from './bans/ban-keeper.js';
 export * from './bans/ban-rules.js';
 export * from './bans/ban-store.js';
+export * from './bans/protected-networks.js';
 export type * from './blueprint/blueprint.js';
 export * from './blueprint/blueprint-archive.js';
 export * from './blueprint/blueprint-directory.js';

@@ -1,12 +1,13 @@
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
+import { setTimeout as pause } from 'node:timers/promises';
 import {
   type AutomaticBan,
   BanKeeper,
   type BanStore,
   type BanSurroundings,
   isMapping,
-  protectedNetworks,
+  ProtectedNetworks,
   ShoalError,
 } from '@shoal/common';
 import type { LocalRoutes } from './local-api.js';
@@ -14,6 +15,8 @@ import type { LocalRoutes } from './local-api.js';
 /** How long a request waits for a change, and how often it looks at the protected networks, milliseconds. */
 const longestWaitMs = 25_000;
 const lookEveryMs = 2000;
+/** In a flood, news within this time leads to one answer, milliseconds. */
+const collectMs = 250;
 const mostBans = 1000;
 
 const invalid = (expected: string): ShoalError => new ShoalError('ban-invalid', `Expected ${expected}`);
@@ -37,6 +40,30 @@ function isAutomaticBan(item: unknown): item is AutomaticBan {
   return isText(network) && isText(reason) && Number.isFinite(durationMs) && Number.isFinite(decidedAt);
 }
 
+interface Protection {
+  readonly digest: string;
+  readonly networks: readonly { readonly network: string; readonly why: string }[];
+}
+
+/** Reading the addresses of thousands of members takes too long to repeat it every few seconds. */
+function rememberedProtection(surroundings: () => BanSurroundings): () => Protection {
+  let last: Protection = { digest: '', networks: [] };
+  return () => {
+    const given = surroundings();
+    const inputs = [
+      given.members.map(({ name, address }) => `${name} ${address}`).sort(),
+      given.services.map(({ params }) => params),
+    ];
+    const digest = createHash('sha256').update(JSON.stringify(inputs)).digest('hex').slice(0, 16);
+    if (digest === last.digest) return last;
+    last = {
+      digest,
+      networks: new ProtectedNetworks(given).all.map(({ network, why }) => ({ network: network.text, why })),
+    };
+    return last;
+  };
+}
+
 /** Bans for programs and administrators on this host. docs/bans.md describes the routes. */
 export function banRoutes(
   store: BanStore,
@@ -45,19 +72,17 @@ export function banRoutes(
 ): LocalRoutes {
   const keeper = new BanKeeper(store, async () => surroundings());
   const author = (body: unknown): string => `${textOf(body, 'by', 'root')} on ${node()}`;
+  const protectedNow = rememberedProtection(surroundings);
   const state = () => {
-    const never = protectedNetworks(surroundings()).map(({ network, why }) => ({
-      network: network.text,
-      why,
-    }));
-    const version = createHash('sha256').update(store.digest()).update(JSON.stringify(never)).digest('hex');
-    return { version: version.slice(0, 16), protected: never };
+    const { digest, networks } = protectedNow();
+    return { version: `${store.digest()}-${digest}`, protected: networks };
   };
   return {
     async 'GET /bans'({ query, closed }) {
       const end = performance.now() + longestWaitMs;
       while (state().version === query.get('after') && performance.now() < end && !closed.aborted) {
         await once(store, 'news', { signal: AbortSignal.timeout(lookEveryMs) }).catch(() => undefined);
+        await pause(collectMs);
       }
       // Before the list, so that a change in between is noticed by the next request.
       const current = state();

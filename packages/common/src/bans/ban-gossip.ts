@@ -3,10 +3,12 @@ import type { BanRecord } from './ban-list.js';
 import type { BanStore } from './ban-store.js';
 import { decodeBanMessage, encodeBanMessage } from './ban-wire.js';
 
-/** News within this time is sent together, milliseconds. */
+/** Time to collect news before it is sent, milliseconds. */
 const collectMs = 100;
-/** Broadcasts share their datagrams with the membership, which carry about one a second. */
-const broadcastEveryMs = 1000;
+/** Time between two messages with news, milliseconds. The gossip's datagrams carry about one broadcast a second. */
+const pauseMs = 1000;
+/** More news in one message means that this member has caught up with the others, who don't need it. */
+const mostNews = 5000;
 /** How many members get what isn't broadcast. Each passes it on, so about 3 in 10,000 have to wait for an exchange. */
 const fanOut = 8;
 
@@ -15,12 +17,15 @@ export class BanGossip {
   readonly #store: BanStore;
   #gossip: Gossip | undefined;
   #waiting: BanRecord[] = [];
-  #broadcastAt = Number.NEGATIVE_INFINITY;
+  #isReceiving = false;
+  #spreadAt = Number.NEGATIVE_INFINITY;
 
   constructor(store: BanStore) {
     this.#store = store;
     store.on('news', (records) => {
-      if (this.#waiting.length === 0) setTimeout(() => this.#spread(), collectMs).unref();
+      if (this.#isReceiving && records.length > mostNews) return;
+      const waitMs = Math.max(collectMs, this.#spreadAt + pauseMs - performance.now());
+      if (this.#waiting.length === 0) setTimeout(() => this.#spread(), waitMs).unref();
       this.#waiting = this.#waiting.concat(records);
     });
   }
@@ -40,10 +45,13 @@ export class BanGossip {
 
   #receive(bytes: Uint8Array): void {
     const store = this.#store;
-    const message = decodeBanMessage(bytes, store.now());
+    const message = decodeBanMessage(bytes, store.now(), (network) => store.list.knows(network));
     if (message === undefined) return;
-    if ('records' in message) store.merge(message.records);
-    else if (message.digest !== store.digest()) {
+    if ('records' in message) {
+      this.#isReceiving = true;
+      store.merge(message.records);
+      this.#isReceiving = false;
+    } else if (message.digest !== store.digest()) {
       const records = store.list.records(store.now());
       if (records.length > 0) this.#send(message.from, encodeBanMessage({ records }));
     }
@@ -53,9 +61,9 @@ export class BanGossip {
     const body = encodeBanMessage({ records: this.#waiting });
     const gossip = this.#gossip;
     this.#waiting = [];
+    this.#spreadAt = performance.now();
     if (gossip === undefined) return;
-    if (body.length <= gossip.maxMessageBytes && performance.now() - this.#broadcastAt >= broadcastEveryMs) {
-      this.#broadcastAt = performance.now();
+    if (body.length <= gossip.maxMessageBytes) {
       gossip.broadcast(body);
       return;
     }

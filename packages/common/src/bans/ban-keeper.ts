@@ -3,17 +3,10 @@ import type { Ban } from '../api/views/ban-views.js';
 import { parseDuration } from '../config/duration.js';
 import { ShoalError } from '../errors/shoal-error.js';
 import type { BanRecord } from './ban-list.js';
-import {
-  type BanSurroundings,
-  banLimits,
-  checkBan,
-  checkOwnAddress,
-  enforcesBans,
-  needNetwork,
-  protectedNetworks,
-} from './ban-rules.js';
+import { banLimits, checkBan, checkOwnAddress, needNetwork } from './ban-rules.js';
 import type { BanStore } from './ban-store.js';
 import { type Network, overlaps } from './network.js';
+import { type BanSurroundings, enforcesBans, ProtectedNetworks } from './protected-networks.js';
 
 /** Who adds or removes a ban, and from which IP address. */
 export interface Banner {
@@ -64,7 +57,7 @@ export class BanKeeper {
     const { duration = '4h', reason = '', force = false } = input;
     const store = this.#store;
     const surroundings = await this.#surroundings();
-    const never = protectedNetworks(surroundings);
+    const never = new ProtectedNetworks(surroundings);
     const durationMs = parseDuration(duration);
     const networks = new Map(input.networks.map(needNetwork).map((network) => [network.text, network]));
     for (const network of networks.values()) checkBan(network, durationMs, never);
@@ -95,7 +88,7 @@ export class BanKeeper {
     bans: readonly AutomaticBan[],
     by: string,
   ): Promise<{ readonly added: readonly Ban[]; readonly refused: readonly RefusedBan[] }> {
-    const never = protectedNetworks(await this.#surroundings());
+    const never = new ProtectedNetworks(await this.#surroundings());
     const now = this.#store.now();
     const refused: RefusedBan[] = [];
     const records = bans.flatMap(({ network: text, durationMs, reason = '', decidedAt: at = now }) => {

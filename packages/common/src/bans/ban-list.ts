@@ -81,8 +81,19 @@ export class BanList {
 
   /** The records that end the bans of exactly this network; none if it isn't banned. */
   lift(network: string, by: string, now: number): BanRecord[] {
-    return [false, true]
-      .filter((isAutomatic) => (this.#records.get(keyOf({ network, isAutomatic }))?.until ?? 0) > now)
-      .map((isAutomatic) => this.decide({ network, isAutomatic, by, reason: '', until: 0 }, now));
+    const kinds = [false, true];
+    const known = kinds.flatMap((isAutomatic) => this.#records.get(keyOf({ network, isAutomatic })) ?? []);
+    if (!known.some(({ until }) => until > now)) return [];
+    const keepUntil = Math.max(...known.map((record) => record.keepUntil));
+    // Both kinds, because an earlier decision of the other one may still be on its way.
+    return kinds.map((isAutomatic) => ({
+      ...this.decide({ network, isAutomatic, by, reason: '', until: 0 }, now),
+      keepUntil,
+    }));
+  }
+
+  /** Whether it has a record of this network. */
+  knows(network: string): boolean {
+    return [true, false].some((isAutomatic) => this.#records.has(keyOf({ network, isAutomatic })));
   }
 }

@@ -1,10 +1,7 @@
-import type { MemberView } from '../api/views.js';
 import { formatDuration } from '../config/duration.js';
-import { isMapping } from '../config/is-mapping.js';
 import { ShoalError } from '../errors/shoal-error.js';
-import { parseAddress } from '../rpc/address.js';
-import type { Params } from '../spec/spec.js';
 import { type Network, overlaps, readNetwork } from './network.js';
+import type { ProtectedNetworks } from './protected-networks.js';
 
 /** Limits of bans. `all` includes removed ones until they would have expired. */
 export const banLimits: Readonly<Record<'all' | 'ofOperators' | 'longestMs' | 'textLength', number>> = {
@@ -16,61 +13,6 @@ export const banLimits: Readonly<Record<'all' | 'ofOperators' | 'longestMs' | 't
 
 /** The shortest prefix that can be banned. */
 const widest = { 4: 8, 6: 19 } as const;
-
-/** A network that is never banned. `why` continues the sentence "It covers ...". */
-export interface ProtectedNetwork {
-  readonly network: Network;
-  readonly why: string;
-}
-
-/** What protection from bans depends on. A service can be listed once for each set of its parameters. */
-export interface BanSurroundings {
-  readonly members: readonly Pick<MemberView, 'name' | 'address'>[];
-  readonly services: readonly {
-    readonly name: string;
-    readonly blueprint: string;
-    readonly params: Params;
-  }[];
-}
-
-/** Whether services of this blueprint (`name` or `name@version`) block banned clients. */
-export function enforcesBans(blueprint: string): boolean {
-  return blueprint.split('@')[0] === 'blocklist';
-}
-
-/** The cluster's own addresses, its proxies and its allow lists. */
-export function protectedNetworks({ members, services }: BanSurroundings): ProtectedNetwork[] {
-  const listed = (texts: unknown, why: string): ProtectedNetwork[] =>
-    (Array.isArray(texts) ? texts : []).flatMap((text) => {
-      const network = typeof text === 'string' ? readNetwork(text) : undefined;
-      return network === undefined ? [] : [{ network, why }];
-    });
-  const ofService = ({
-    name,
-    blueprint,
-    params,
-  }: BanSurroundings['services'][number]): ProtectedNetwork[] => {
-    const { trustedProxies, protection, allow, addresses } = params;
-    // The prefix of a floating address is that of its interface, and protects no neighbors.
-    const floating = blueprint.split('@')[0] === 'keepalived' && Array.isArray(addresses) ? addresses : [];
-    return [
-      ...listed(trustedProxies, `a trusted proxy of ${name}`),
-      ...listed(isMapping(protection) && protection['allow'], `the allow list of ${name}`),
-      ...listed(enforcesBans(blueprint) && allow, `the allow list of ${name}`),
-      ...listed(
-        floating.map((text) => String(text).split('/')[0]),
-        `a floating address of ${name}`,
-      ),
-    ];
-  };
-  return [
-    ...members.flatMap(({ name, address }) =>
-      listed([parseAddress(address, 0).host], `the address of ${name}`),
-    ),
-    ...services.flatMap(ofService),
-    ...listed(['127.0.0.0/8', '::1'], "the hosts' own loopback addresses"),
-  ];
-}
 
 /** @throws ShoalError `invalid_input` if the text is no address or network */
 export function needNetwork(text: string): Network {
@@ -89,7 +31,7 @@ export function isBannable({ family, prefix }: Network): boolean {
 }
 
 /** @throws ShoalError `invalid_input` if a network can't be banned, or not for that long */
-export function checkBan(network: Network, durationMs: number, never: readonly ProtectedNetwork[]): void {
+export function checkBan(network: Network, durationMs: number, never: ProtectedNetworks): void {
   if (!isBannable(network)) {
     const what = network.prefix === 0 ? 'every client' : 'too many clients';
     throw new ShoalError('ban-invalid', `Can't ban ${network.text}: that would block ${what}`, {
@@ -103,7 +45,7 @@ export function checkBan(network: Network, durationMs: number, never: readonly P
       `Every ban expires: expected ${range}, found ${formatDuration(durationMs)}`,
     );
   }
-  const covered = never.find((one) => overlaps(one.network, network));
+  const covered = never.overlapping(network);
   if (covered === undefined) return;
   throw new ShoalError(
     'ban-protected',

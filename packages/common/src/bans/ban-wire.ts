@@ -25,24 +25,27 @@ const rowOf = ({ network, decidedAt, until, keepUntil, isAutomatic, by, reason }
   reason,
 ];
 
+function isNormal(network: string): boolean {
+  const read = readNetwork(network);
+  return read?.text === network && isBannable(read);
+}
+
 /** Records in the form for the gossip and the disk. */
 export function rowsOf(records: readonly BanRecord[]): readonly Row[] {
   return records.map(rowOf);
 }
 
-/** Leaves out what no correct node would have decided. */
-export function recordsOf(rows: unknown, now: number): BanRecord[] {
+/** Leaves out what no correct node would have decided. `isKnown` saves the time to check a network again. */
+export function recordsOf(rows: unknown, now: number, isKnown?: (network: string) => boolean): BanRecord[] {
   const isText = (value: unknown): boolean =>
     typeof value === 'string' && value.length <= banLimits.textLength;
   const latest = now + clockToleranceMs + banLimits.longestMs;
   return (Array.isArray(rows) ? rows : []).flatMap((row: unknown) => {
     if (!Array.isArray(row)) return [];
     const [network, decidedAt, until, keepUntil, isAutomatic, by, reason] = row as unknown as Row;
-    const read = isText(network) ? readNetwork(network) : undefined;
     const isValid =
-      read?.text === network &&
-      read !== undefined &&
-      isBannable(read) &&
+      isText(network) &&
+      (isKnown?.(network) || isNormal(network)) &&
       [decidedAt, until, keepUntil].every((time) => Number.isSafeInteger(time) && time <= latest) &&
       until <= keepUntil &&
       typeof isAutomatic === 'boolean' &&
@@ -64,14 +67,18 @@ export function encodeBanMessage(message: BanMessage): Uint8Array {
 }
 
 /** Undefined for messages of other programs, and for damaged ones. */
-export function decodeBanMessage(bytes: Uint8Array, now: number): BanMessage | undefined {
+export function decodeBanMessage(
+  bytes: Uint8Array,
+  now: number,
+  isKnown?: (network: string) => boolean,
+): BanMessage | undefined {
   const text = new TextDecoder().decode(bytes);
   if (!text.startsWith(prefix)) return undefined;
   try {
     const { records, from, digest } = JSON.parse(text.slice(prefix.length)) as Record<string, unknown>;
     return typeof from === 'string' && typeof digest === 'string'
       ? { from, digest }
-      : { records: recordsOf(records, now) };
+      : { records: recordsOf(records, now, isKnown) };
   } catch {
     return undefined;
   }

@@ -6,10 +6,10 @@ import { until } from '../testing/until.js';
 import { BanGossip } from './ban-gossip.js';
 import { BanKeeper } from './ban-keeper.js';
 import { BanList, type BanRecord } from './ban-list.js';
-import type { BanSurroundings } from './ban-rules.js';
 import { BanStore } from './ban-store.js';
 import { decodeBanMessage, digestOfBans, encodeBanMessage } from './ban-wire.js';
 import { readNetwork } from './network.js';
+import type { BanSurroundings } from './protected-networks.js';
 
 const logger = createLogger({ name: 'test', level: 'silent' });
 const hour = 3_600_000;
@@ -80,6 +80,11 @@ t.test("a program neither shortens an operator's ban nor repeats a removed one",
   await keeper.addAutomatic([{ ...decision, decidedAt: clock.now }], 'crowdsec');
   t.equal(banned().length, 2, 'a new decision counts');
   await t.rejects(keeper.remove({ networks: ['192.0.2.0/24'] }, ann), /no ban of 192.0.2.0\/24/);
+  await keeper.remove({ networks: ['192.0.2.7'] }, ann);
+  await keeper.add({ networks: ['192.0.2.9'] }, ann);
+  await keeper.remove({ networks: ['192.0.2.9'] }, ann);
+  const late = await keeper.addAutomatic([{ ...decision, network: '192.0.2.9' }], 'crowdsec');
+  t.same(late.added, [], 'an earlier decision that arrives after the removal');
   clock.now += 23 * hour;
   t.same(banned(), []);
 });

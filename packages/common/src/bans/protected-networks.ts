@@ -1,0 +1,80 @@
+import type { MemberView } from '../api/views.js';
+import { isMapping } from '../config/is-mapping.js';
+import { parseAddress } from '../rpc/address.js';
+import type { Params } from '../spec/spec.js';
+import { type Network, overlaps, readNetwork } from './network.js';
+
+/** A network that is never banned. `why` continues the sentence "It covers ...". */
+export interface ProtectedNetwork {
+  readonly network: Network;
+  readonly why: string;
+}
+
+/** What protection from bans depends on. A service can be listed once for each set of its parameters. */
+export interface BanSurroundings {
+  readonly members: readonly Pick<MemberView, 'name' | 'address'>[];
+  readonly services: readonly {
+    readonly name: string;
+    readonly blueprint: string;
+    readonly params: Params;
+  }[];
+}
+
+/** Whether services of this blueprint (`name` or `name@version`) block banned clients. */
+export function enforcesBans(blueprint: string): boolean {
+  return blueprint.split('@')[0] === 'blocklist';
+}
+
+function listOf({ members, services }: BanSurroundings): ProtectedNetwork[] {
+  const listed = (texts: unknown, why: string): ProtectedNetwork[] =>
+    (Array.isArray(texts) ? texts : []).flatMap((text) => {
+      const network = typeof text === 'string' ? readNetwork(text) : undefined;
+      return network === undefined ? [] : [{ network, why }];
+    });
+  const ofService = ({
+    name,
+    blueprint,
+    params,
+  }: BanSurroundings['services'][number]): ProtectedNetwork[] => {
+    const { trustedProxies, protection, allow, addresses } = params;
+    // The prefix of a floating address is that of its interface, and protects no neighbors.
+    const floating = blueprint.split('@')[0] === 'keepalived' && Array.isArray(addresses) ? addresses : [];
+    return [
+      ...listed(trustedProxies, `a trusted proxy of ${name}`),
+      ...listed(isMapping(protection) && protection['allow'], `the allow list of ${name}`),
+      ...listed(enforcesBans(blueprint) && allow, `the allow list of ${name}`),
+      ...listed(
+        floating.map((text) => String(text).split('/')[0]),
+        `a floating address of ${name}`,
+      ),
+    ];
+  };
+  return [
+    ...members.flatMap(({ name, address }) =>
+      listed([parseAddress(address, 0).host], `the address of ${name}`),
+    ),
+    ...services.flatMap(ofService),
+    ...listed(['127.0.0.0/8', '::1'], "the hosts' own loopback addresses"),
+  ];
+}
+
+/** The cluster's own addresses, its proxies and its allow lists. */
+export class ProtectedNetworks {
+  readonly all: readonly ProtectedNetwork[];
+  readonly #addresses = new Map<string, ProtectedNetwork>();
+  readonly #ranges: ProtectedNetwork[] = [];
+
+  constructor(surroundings: BanSurroundings) {
+    this.all = listOf(surroundings);
+    for (const one of this.all) {
+      if (one.network.first === one.network.last) this.#addresses.set(one.network.text, one);
+      else this.#ranges.push(one);
+    }
+  }
+
+  /** Quick for single addresses, of which programs ban thousands. */
+  overlapping(network: Network): ProtectedNetwork | undefined {
+    const candidates = network.first === network.last ? this.#ranges : this.all;
+    return this.#addresses.get(network.text) ?? candidates.find((one) => overlaps(one.network, network));
+  }
+}
