@@ -164,6 +164,23 @@ alerts.receivers[].smtp:
 alerts.receivers[].from: "Sender of e-mails. Default: the address in email."
 alerts.receivers[].user: Login at the mail server.
 alerts.receivers[].passwordFile: File with the password for the mail server. It is only sent encrypted.
+underAttack: Protection services that are asked for help in a flood.
+underAttack.threshold: "What counts as a flood. Default: the mode is only started by hand."
+underAttack.threshold.services:
+  { description: Services whose requests on all nodes are added up., examples: [[lb]] }
+underAttack.threshold.requestsPerSecond:
+  { description: "The rate of a flood, including refused requests.", examples: [5000] }
+underAttack.threshold.for: "The mode starts when the rate has lasted this long. Default: 30s."
+underAttack.threshold.calm: "The mode ends when the rate has been lower for this long. Default: 5m."
+underAttack.threshold.minimum: "The mode lasts at least this long, and longer if the flood returns. Default: 15m."
+underAttack.check: "How often each provider is checked. Default: 1m."
+underAttack.providers: Zones at Cloudflare, and webhooks.
+underAttack.providers[].name: Identifies the provider in notices and metrics.
+underAttack.providers[].cloudflareZone: ID of a zone at Cloudflare.
+underAttack.providers[].api: "Address of Cloudflare's API. Default: https://api.cloudflare.com/client/v4."
+underAttack.providers[].webhook: Address that start and stop are posted to as JSON.
+underAttack.providers[].webhookFile: File with the address, if it is secret.
+underAttack.providers[].tokenFile: File with Cloudflare's API token, or a bearer token for the webhook.
 export: Other systems that get logs or metrics.
 export[].name: Identifies the destination in notices and metrics. A new name starts with new data.
 export[].otlp:

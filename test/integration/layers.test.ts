@@ -20,7 +20,7 @@ const layers = {
     ['sso', 'second-factor', 'cli-login', 'api-tokens'],
     ['access'],
     ['scopes'],
-    ['upgrade', 'packages', 'acme'],
+    ['upgrade', 'packages', 'acme', 'under-attack'],
     ['backup', 'export'],
     ['alerts', 'timeline'],
     ['system-update'],

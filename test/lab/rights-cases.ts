@@ -192,6 +192,8 @@ export const cases: Readonly<Record<string, Case>> = {
   'controller.token': failing(/store-not-etcd/),
   'controller.remove': failing(/store-not-etcd/, nobody),
   'alert.test': failing(/^alert/),
+  ...each('under-attack.get under-attack.stop', plain),
+  'under-attack.start': failing(/^providers-none$/),
   ...each('backup.create backup.list', failing(/^backup-/)),
   'backup.confirm': failing(/^backup-/, { sha256: '0'.repeat(64) }),
   'package.download': failing(/^package-missing$/, { sha256: '0'.repeat(64) }),

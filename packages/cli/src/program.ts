@@ -39,6 +39,7 @@ import { addStatusCommand } from './commands/status.js';
 import { addSystemUpdateCommand } from './commands/system-update.js';
 import { addTokenCommands } from './commands/token.js';
 import { addTrafficCommand } from './commands/traffic.js';
+import { addUnderAttackCommands } from './commands/under-attack.js';
 import { addUpgradeCommands } from './commands/upgrade.js';
 import { addUserCommands } from './commands/user.js';
 import { addVersionCommand } from './commands/version.js';
@@ -111,6 +112,7 @@ export function createProgram(): Command {
   addStatsCommand(program);
   addBackupCommands(program);
   addAlertCommands(program);
+  addUnderAttackCommands(program);
   addPackageCommands(program);
   addUpgradeCommands(program);
   addControllerCommand(program);

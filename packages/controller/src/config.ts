@@ -37,6 +37,12 @@ import { parseSize, sizeSchema } from './config/size.js';
 import { readSsoSettings, type SsoFile, type SsoSettings, ssoSchema } from './config/sso-settings.js';
 import { checkEtcdSettings, type StoreSettings, storeSchema } from './config/store-settings.js';
 import { syslogTarget } from './config/syslog-settings.js';
+import {
+  readUnderAttackSettings,
+  type UnderAttackFile,
+  type UnderAttackSettings,
+  underAttackSchema,
+} from './config/under-attack-settings.js';
 
 /** How much is kept. Older data is deleted, and the oldest if the total is too large. */
 export interface RetentionConfig {
@@ -94,6 +100,7 @@ export interface ControllerConfig {
   readonly alerts: AlertSettings;
   readonly backup: BackupSettings;
   readonly export?: readonly ExportSettings[];
+  readonly underAttack?: UnderAttackSettings;
 }
 
 interface RetentionFile {
@@ -104,7 +111,15 @@ interface RetentionFile {
 interface ConfigFile
   extends Omit<
     ControllerConfig,
-    'retention' | 'leaseTtlMs' | 'certificateTtlMs' | 'sso' | 'acme' | 'alerts' | 'backup' | 'export'
+    | 'retention'
+    | 'leaseTtlMs'
+    | 'certificateTtlMs'
+    | 'sso'
+    | 'acme'
+    | 'alerts'
+    | 'backup'
+    | 'export'
+    | 'underAttack'
   > {
   readonly retention: {
     readonly logs: RetentionFile;
@@ -120,6 +135,7 @@ interface ConfigFile
   readonly alerts: AlertsFile;
   readonly backup: BackupFile;
   readonly export?: readonly ExportFile[];
+  readonly underAttack?: UnderAttackFile;
 }
 
 /** The keys of `controller.yaml`, for callers that start a controller in their own process. */
@@ -191,6 +207,7 @@ export const controllerConfigSchema: JsonSchema = {
     alerts: alertsSchema,
     backup: backupSchema,
     export: exportSchema,
+    underAttack: underAttackSchema,
   },
 };
 
@@ -301,7 +318,17 @@ export async function readControllerConfig(sources: ControllerConfigSources): Pr
   const read = await readLayers(sources);
   if (read.audit?.syslog !== undefined) syslogTarget(read.audit.syslog, 'audit.syslog');
   if (read.store?.etcd !== undefined) checkEtcdSettings(read.store.etcd);
-  const { leaseTtl, certificateTtl, retention: kept, alerts, sso, acme, export: exported, ...rest } = read;
+  const {
+    leaseTtl,
+    certificateTtl,
+    retention: kept,
+    alerts,
+    sso,
+    acme,
+    export: exported,
+    underAttack,
+    ...rest
+  } = read;
   return {
     ...rest,
     http: readHttpSettings(read.http),
@@ -319,5 +346,6 @@ export async function readControllerConfig(sources: ControllerConfigSources): Pr
     alerts: readAlertSettings(alerts),
     backup: readBackupSettings(read.backup),
     ...(exported && { export: readExportSettings(exported) }),
+    ...(underAttack && { underAttack: readUnderAttackSettings(underAttack) }),
   };
 }

@@ -21,6 +21,7 @@ import { addControllersMetrics } from './api/controllers-metrics.js';
 import { addExportMetrics } from './api/export-metrics.js';
 import { addHostMetrics } from './api/host-metrics.js';
 import { createMetrics, type Metrics } from './api/metrics.js';
+import { addUnderAttackMetrics } from './api/under-attack-metrics.js';
 import { AuditKeeper } from './audit/audit-keeper.js';
 import { Backups } from './backup/backups.js';
 import { clusterBans } from './bans/cluster-bans.js';
@@ -52,6 +53,7 @@ import { hostConditions } from './status/host-conditions.js';
 import { Services } from './status/services.js';
 import { SystemUpdates } from './system-update/system-updates.js';
 import { Timeline } from './timeline/timeline.js';
+import { UnderAttack } from './under-attack/under-attack.js';
 import { controllerHost } from './upgrade/controller-host.js';
 import { Upgrades } from './upgrade/upgrades.js';
 import { openSealingKey } from './vault/sealing-key.js';
@@ -197,10 +199,24 @@ export async function openCore(foundation: Foundation, leadership: Leadership, s
     now,
   });
   await stops.start('signing keys', signingKeys);
+  const underAttack = await UnderAttack.open({
+    settings: config.underAttack,
+    nodes: state.nodes,
+    isPaused: () => isPaused() || !leadership.isHeld(),
+    cluster,
+    traffic,
+    stats,
+    timeline,
+    store,
+    logger: logger.child({ part: 'under-attack' }),
+    now,
+  });
+  stops.add('under-attack mode', () => underAttack.stop());
   const alerts = new Alerts({
     ...state,
     signingKeys,
     certificates,
+    underAttack,
     isMuted: () => takeover.role !== 'active' || !leadership.isHeld(),
     settings: config.alerts,
     receivers: createReceivers(config.alerts.receivers, now),
@@ -286,6 +302,7 @@ export async function openCore(foundation: Foundation, leadership: Leadership, s
     auditKeeper,
     acme,
     additions,
+    underAttack,
     liveTraffic: new LiveTraffic(state.nodes, now),
     timeline,
     alerts,
@@ -306,6 +323,7 @@ export async function openCore(foundation: Foundation, leadership: Leadership, s
   addHostMetrics(metrics.registry, hosts);
   addAccessMetrics(metrics.registry, access.accessNotices);
   addExportMetrics(metrics.registry, foundation.exports);
+  addUnderAttackMetrics(metrics.registry, underAttack);
   const exported = async () => [...(await metrics.registry.getMetricsAsJSON()), ...metrics.nodes.all()];
   stops.add('export of metrics', foundation.exports.useMetrics(exported));
   const dispatcher = createDispatcher({

@@ -36,6 +36,7 @@ export function settingDigests(config: ControllerConfig): Record<string, string>
     'retention.events': retention.events,
     secondFactor,
     sso,
+    underAttack: config.underAttack,
   };
   const digest = (value: unknown) =>
     createHash('sha256')

@@ -33,6 +33,7 @@ export const eventKinds: readonly EventKind[] = Object.keys({
   'service-restarted': true,
   'service-unhealthy': true,
   'signing-key': true,
+  'under-attack': true,
 } satisfies Record<EventKind, true>) as EventKind[];
 
 const kindWidth = Math.max(...eventKinds.map((kind) => kind.length));

@@ -34,6 +34,7 @@ import type { SystemUpdateOperations } from './operations/system-update-operatio
 import type { TakeoverOperations } from './operations/takeover-operations.js';
 import type { TelemetryOperations } from './operations/telemetry-operations.js';
 import type { TrafficOperations } from './operations/traffic-operations.js';
+import type { UnderAttackOperations } from './operations/under-attack-operations.js';
 import type { UpgradeOperations } from './operations/upgrade-operations.js';
 import type { UserOperations } from './operations/user-operations.js';
 
@@ -72,6 +73,7 @@ export type {
   TakeoverOperations,
   TelemetryOperations,
   TrafficOperations,
+  UnderAttackOperations,
   UpgradeOperations,
   UserOperations,
 };
@@ -106,6 +108,7 @@ export interface OperationTypes
     RecoveryOperations,
     MaintenanceOperations,
     SystemUpdateOperations,
+    UnderAttackOperations,
     BlueprintOperations,
     TelemetryOperations,
     TrafficOperations,

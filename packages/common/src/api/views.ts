@@ -35,5 +35,6 @@ export type * from './views/rollout-views.js';
 export type * from './views/second-factor-views.js';
 export type * from './views/signing-key-views.js';
 export type * from './views/traffic-views.js';
+export type * from './views/under-attack-views.js';
 export type * from './views/upgrade-views.js';
 export type * from './views/user-views.js';

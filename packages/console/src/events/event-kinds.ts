@@ -5,7 +5,7 @@ import { visibleText } from '../lib/names.js';
 /** Kinds of events that people look for together. */
 export const eventTopics = {
   all: { name: 'All', kinds: [] },
-  alerts: { name: 'Alerts', kinds: ['alert', 'alert-resolved'] },
+  alerts: { name: 'Alerts', kinds: ['alert', 'alert-resolved', 'under-attack'] },
   changes: {
     name: 'Changes',
     kinds: [

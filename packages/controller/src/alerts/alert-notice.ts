@@ -15,7 +15,7 @@ export function alertNotice(alert: Alert): Notice {
   if (expiry !== undefined) return expiryNotice(alert, expiry);
   const more =
     revision === null
-      ? ''
+      ? (alert.details ?? '')
       : `Revision ${revision.revision} was rolled out there ${lengthOfTime(since - revision.at)} before`;
   return createNotice({
     code,
@@ -50,6 +50,7 @@ function actionsOf({ subject, nodes, revision }: Alert): readonly NoticeAction[]
   const { kind, name } = subject;
   if (kind === 'certificate') return [seeAction(`shoal certificate show ${name}`, `/certificates/${name}`)];
   if (kind === 'signing-key') return [seeAction(`shoal key show ${name}`, `/nodes/${nodes[0]}`)];
+  if (kind === 'protection') return [seeAction('shoal under-attack', '/protection')];
   const [node] = nodes;
   const on = nodes.length === 1 && node !== undefined ? ` --node ${node}` : '';
   const see =

@@ -17,7 +17,7 @@ import { withoutFailureDrains } from '../system-update/failure-drains.js';
 import type { StatStorage, TrafficStorage } from '../telemetry/storage.js';
 import { alertNotice } from './alert-notice.js';
 import { AlertStore } from './alert-store.js';
-import type { Facts } from './condition.js';
+import type { Condition, Facts } from './condition.js';
 import { allConditions } from './conditions/all-conditions.js';
 import { Courier } from './delivery/courier.js';
 import type { Message } from './delivery/next-message.js';
@@ -51,6 +51,8 @@ export interface AlertsComponents {
   readonly certificates?: Pick<Certificates, 'list'>;
   /** Default: none. */
   readonly signingKeys?: Pick<SigningKeys, 'list'>;
+  /** Default: none. */
+  readonly underAttack?: { conditions(): readonly Condition[] };
   readonly rollouts: Pick<Rollouts, 'list'>;
   readonly store: Store;
   /** While true, nothing is checked or sent. Default: never. */
@@ -121,7 +123,7 @@ export class Alerts {
       // Measurements fluctuate, but a renewed certificate or a confirmed key is solved at once.
       .filter(
         ({ subject, seenAt }) =>
-          !['certificate', 'signing-key'].includes(subject.kind) || seenAt >= this.#checkedAt,
+          !['certificate', 'signing-key', 'protection'].includes(subject.kind) || seenAt >= this.#checkedAt,
       )
       .map(alertNotice);
     const isCritical = ({ severity }: Notice) => severity === 'critical';
@@ -168,7 +170,10 @@ export class Alerts {
     try {
       const certificates = (await this.#parts.certificates?.list()) ?? [];
       const facts = { ...this.#measure(), certificates, keySets: this.#parts.signingKeys?.list() ?? [] };
-      const conditions = allConditions(facts, settings, this.#alerts.filter(isActive));
+      const conditions = [
+        ...(this.#parts.underAttack?.conditions() ?? []),
+        ...allConditions(facts, settings, this.#alerts.filter(isActive)),
+      ];
       const before = this.#alerts;
       const after = trackAlerts(before, conditions, { now: facts.now, afterMs: settings.afterMs });
       this.#alerts = await this.#withRevisions(before, after);

@@ -15,12 +15,17 @@ export type AlertCode =
   | 'certificate-renewal-failing'
   | 'disk-nearly-full'
   | 'errors-high'
+  | 'flood-threshold-unused'
   | 'latency-high'
   | 'memory-nearly-full'
   | 'node-down'
   | 'node-unhealthy'
+  | 'provider-failing'
+  | 'provider-not-switched'
   | 'service-warning'
-  | 'signing-key-unconfirmed';
+  | 'signing-key-unconfirmed'
+  | 'under-attack'
+  | 'under-attack-paused';
 
 /** `critical`: requests fail, or fewer servers than expected answer them. */
 export const alertSeverities: Readonly<Record<AlertCode, Notice['severity']>> = {
@@ -30,20 +35,29 @@ export const alertSeverities: Readonly<Record<AlertCode, Notice['severity']>> = 
   'certificate-renewal-failing': 'warning',
   'disk-nearly-full': 'warning',
   'errors-high': 'critical',
+  'flood-threshold-unused': 'warning',
   'latency-high': 'warning',
   'memory-nearly-full': 'warning',
   'node-down': 'critical',
   'node-unhealthy': 'critical',
+  'provider-failing': 'warning',
+  'provider-not-switched': 'critical',
   'service-warning': 'warning',
   'signing-key-unconfirmed': 'warning',
+  'under-attack': 'warning',
+  'under-attack-paused': 'warning',
 };
 
 /** Something that is wrong according to the latest measurements. */
 export interface Condition {
   readonly code: AlertCode;
-  readonly subject: NoticeSubject & { readonly kind: 'node' | 'service' | 'certificate' | 'signing-key' };
+  readonly subject: NoticeSubject & {
+    readonly kind: 'node' | 'service' | 'certificate' | 'signing-key' | 'protection';
+  };
   /** What is wrong, without a full stop. Text from nodes is plain. */
   readonly text: string;
+  /** Further sentences, the last one without a full stop. */
+  readonly details?: string;
   /** The nodes that measured it. */
   readonly nodes: readonly string[];
   /** Nodes of the servers behind this service that cause it. Absent: none, or not all are in the cluster. */

@@ -29,8 +29,8 @@ function eventOf(alert: Alert): AlertEvent {
   };
 }
 
-/** The timeline has events of its own about nodes. */
-const recordedElsewhere: readonly AlertCode[] = ['node-down', 'node-unhealthy'];
+/** The timeline has events of its own about nodes and under-attack mode. */
+const recordedElsewhere: readonly AlertCode[] = ['node-down', 'node-unhealthy', 'under-attack'];
 
 /** What happened between two states. Alerts that another one explains are left out. */
 export function alertEvents(before: readonly Alert[], after: readonly Alert[]): readonly AlertEvent[] {

@@ -17,6 +17,7 @@ import { fakePackages } from './fake-packages.test.support.js';
 import { fakeScopes } from './fake-scopes.test.support.js';
 import { fakeSigningKeys } from './fake-signing-keys.test.support.js';
 import { fakeTraffic } from './fake-traffic.test.support.js';
+import { fakeUnderAttack } from './fake-under-attack.test.support.js';
 import { fakeUpgrades } from './fake-upgrades.test.support.js';
 import { fakeUsers } from './fake-users.test.support.js';
 import {
@@ -411,6 +412,7 @@ export function createFakeParts(): FakeParts {
     ...fakeTelemetry(note, followers),
     ...fakeTraffic(note),
     ...fakeMaintenance,
+    ...fakeUnderAttack,
     ...fakeCliLogin,
     listControllers: () => soleController(controllerView, 'ctl', 0),
     roster: { self: { name: 'c1' }, stepDown: () => 'c2' },

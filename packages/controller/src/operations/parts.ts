@@ -44,6 +44,7 @@ import type { SystemUpdates } from '../system-update/system-updates.js';
 import type { Takeover } from '../takeover/takeover.js';
 import type { LogStorage, StatStorage, TrafficStorage } from '../telemetry/storage.js';
 import type { Timeline } from '../timeline/timeline.js';
+import type { UnderAttack } from '../under-attack/under-attack.js';
 import type { Upgrades } from '../upgrade/upgrades.js';
 import type { Secrets } from '../vault/secrets.js';
 
@@ -105,5 +106,6 @@ export interface OperationParts {
   readonly events: Pick<EventBus, 'subscribe'>;
   readonly auditKeeper: Pick<AuditKeeper, 'follow' | 'status' | 'verify' | 'accept'>;
   readonly alerts: Pick<Alerts, 'test'>;
+  readonly underAttack: Pick<UnderAttack, 'view' | 'switchOn' | 'switchOff'>;
   readonly timeline: Pick<Timeline, 'list' | 'follow'>;
 }

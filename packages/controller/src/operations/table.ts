@@ -34,6 +34,7 @@ import { systemUpdateOperations } from './system-update-operations.js';
 import { takeoverOperations } from './takeover-operations.js';
 import { telemetryOperations } from './telemetry-operations.js';
 import { trafficOperations } from './traffic-operations.js';
+import { underAttackOperations } from './under-attack-operations.js';
 import { upgradeOperations } from './upgrade-operations.js';
 import { userOperations } from './user-operations.js';
 
@@ -78,6 +79,7 @@ export const operationTable: OperationTable = {
   ...additionOperations,
   ...eventOperations,
   ...alertOperations,
+  ...underAttackOperations,
 };
 
 /** All rows, in the order in which they are listed. */

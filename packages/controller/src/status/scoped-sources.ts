@@ -28,6 +28,7 @@ export function scopedSources({ nodes, stats, alerts }: Sources, reach: Reach): 
           }
           if (kind === 'signing-key')
             return usedBy.every((use) => use.nodes.every((node) => reach.has(node, use.service)));
+          if (kind === 'protection') return code === 'under-attack';
           if (kind === 'node') return code === 'node-unhealthy' ? reach.has(name) : reach.touches(name);
           return measuredBy.length === 0
             ? inScope(reach.scope, { service: name })

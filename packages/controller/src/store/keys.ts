@@ -19,6 +19,7 @@ export const keys = {
   adminGeneration: 'cluster/admin-generation',
   cliLogins: 'cli-logins/',
   alerts: 'cluster/alerts',
+  underAttack: 'cluster/under-attack',
   auditChain: 'audit-chain',
   auditSyslog: 'audit-syslog',
   checkpoints: 'recovery/checkpoints',

@@ -32,7 +32,8 @@ export type EventKind =
   | 'service-healthy'
   | 'service-restarted'
   | 'service-unhealthy'
-  | 'signing-key';
+  | 'signing-key'
+  | 'under-attack';
 
 /** An entry of the timeline. Programs should use the other fields, never `text`: its wording may change. */
 export interface EventView {

@@ -8,6 +8,7 @@ export interface NoticeSubject {
     | 'gossip-key'
     | 'license'
     | 'node'
+    | 'protection'
     | 'rollout'
     | 'secret'
     | 'service'

@@ -241,6 +241,8 @@ export const controllerReasons = {
   'refused-too-often': 'resource_exhausted',
   'alert-not-sent': 'unavailable',
   'alert-receivers-none': 'failed_precondition',
+  'providers-none': 'failed_precondition',
+  'provider-not-switched': 'unavailable',
   'pattern-too-long': 'invalid_input',
   'pattern-invalid': 'invalid_input',
   'pattern-unsupported': 'invalid_input',

@@ -41,7 +41,7 @@ export async function postJson(
 }
 
 /** `fetch` hides the reason in the cause. */
-function failureOf(thrown: unknown): string {
+export function failureOf(thrown: unknown): string {
   const { cause } = thrown as { readonly cause?: unknown };
   return messageOf(cause ?? thrown);
 }

@@ -30,7 +30,8 @@ export function webhookBody(message: AlertMessage): object {
   };
 }
 
-async function addressOf(settings: WebhookSettings): Promise<string> {
+/** The address, from its file if it is secret. */
+export async function addressOf(settings: WebhookSettings): Promise<string> {
   if ('url' in settings) return settings.url;
   const url = await readSecretFile(settings.urlFile);
   if (/^https?:\/\//.test(url) && URL.canParse(url)) return url;
