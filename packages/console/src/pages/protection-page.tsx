@@ -1,5 +1,6 @@
 import type { JSX } from 'preact';
 import { BansPanel } from '../protection/bans-panel.js';
+import { UnderAttackPanel } from '../protection/under-attack-panel.js';
 import type { PageProps } from '../shell.js';
 import { may } from '../state/roles.js';
 import { Page } from '../ui/page.js';
@@ -8,6 +9,7 @@ import { Page } from '../ui/page.js';
 export function ProtectionPage({ user }: PageProps): JSX.Element {
   return (
     <Page title="Protection">
+      <UnderAttackPanel user={user} />
       <BansPanel mayChange={may(user.role, 'operator') && user.scope === undefined} />
     </Page>
   );
