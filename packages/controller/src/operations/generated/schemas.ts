@@ -366,6 +366,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
           'gossip-key',
           'license',
           'node',
+          'protection',
           'rollout',
           'secret',
           'service',
@@ -2955,6 +2956,92 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     required: ['node', 'status', 'agentVersion', 'message', 'output', 'startedAt', 'endedAt'],
     additionalProperties: false,
   },
+  UnderAttack: {
+    description: 'The state of under-attack mode.',
+    type: 'object',
+    properties: {
+      attack: {
+        anyOf: [{ $ref: '#/components/schemas/Attack' }, { type: 'null' }],
+        description: 'Null: the mode is off.',
+      },
+      threshold: {
+        anyOf: [{ $ref: '#/components/schemas/FloodThreshold' }, { type: 'null' }],
+        description: 'Null: the mode is only started by hand.',
+      },
+      providers: { type: 'array', items: { $ref: '#/components/schemas/ProtectionProvider' } },
+    },
+    required: ['attack', 'threshold', 'providers'],
+    additionalProperties: false,
+  },
+  Attack: {
+    description: 'A period in which the providers should protect the cluster.',
+    type: 'object',
+    properties: {
+      since: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+      by: {
+        anyOf: [{ type: 'string' }, { type: 'null' }],
+        description: 'Who started it; null: the threshold.',
+      },
+      until: {
+        type: 'integer',
+        description: 'Started by hand, it ends then. Started by the threshold, it lasts at least until then.',
+        minimum: 0,
+      },
+    },
+    required: ['since', 'by', 'until'],
+    additionalProperties: false,
+  },
+  FloodThreshold: {
+    description: 'When a flood starts under-attack mode.',
+    type: 'object',
+    properties: {
+      services: { type: 'array', items: { type: 'string' } },
+      requestsPerSecond: { type: 'number' },
+      measured: {
+        anyOf: [{ type: 'number' }, { type: 'null' }],
+        description: 'Requests per second now; null: too few nodes report them.',
+      },
+      pausedUntil: {
+        anyOf: [
+          { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+          { type: 'null' },
+        ],
+        description: 'After a stop by hand, the threshold is ignored until then; null: it applies.',
+      },
+    },
+    required: ['services', 'requestsPerSecond', 'measured', 'pausedUntil'],
+    additionalProperties: false,
+  },
+  ProtectionProvider: {
+    description: 'A zone at Cloudflare, or a webhook.',
+    type: 'object',
+    properties: {
+      name: { type: 'string' },
+      kind: { type: 'string', enum: ['cloudflare', 'webhook'] },
+      state: {
+        type: 'string',
+        enum: ['off', 'switching-on', 'on', 'switching-off', 'left-alone'],
+        description: "`left-alone`: someone else has set or changed the level, so Shoal doesn't touch it.",
+      },
+      previousLevel: {
+        anyOf: [{ type: 'string' }, { type: 'null' }],
+        description: 'The security level that will be restored; null if there is none.',
+      },
+      answeredAt: {
+        anyOf: [
+          { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+          { type: 'null' },
+        ],
+        description: 'The last successful request to it; null: none since the controller started.',
+      },
+      problem: {
+        anyOf: [{ type: 'string' }, { type: 'null' }],
+        description: "Why the last attempt failed, and what to do; null: it didn't fail.",
+      },
+    },
+    required: ['name', 'kind', 'state', 'previousLevel', 'answeredAt', 'problem'],
+    additionalProperties: false,
+  },
   BlueprintList: {
     description: 'All blueprints that specs can use, and the errors in others.',
     type: 'object',
@@ -3943,6 +4030,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
           'service-restarted',
           'service-unhealthy',
           'signing-key',
+          'under-attack',
         ],
         description: 'Something that happened in the cluster.',
       },
@@ -6026,6 +6114,50 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
     },
     output: { $ref: '#/components/schemas/MaintenanceRun' },
   },
+  'under-attack.get': {
+    input: {
+      type: 'object',
+      properties: {},
+      additionalProperties: false,
+      description: 'The input of an operation that needs none.',
+    },
+    output: { $ref: '#/components/schemas/UnderAttack' },
+  },
+  'under-attack.start': {
+    description:
+      'Waits up to ten seconds for the providers. Those that fail have a `problem`, and are retried.',
+    input: {
+      type: 'object',
+      properties: {
+        forMs: {
+          type: 'integer',
+          description: 'The mode ends after this time.',
+          minimum: 1000,
+          maximum: 604800000,
+          default: 3600000,
+        },
+      },
+      additionalProperties: false,
+    },
+    output: { $ref: '#/components/schemas/UnderAttack' },
+  },
+  'under-attack.stop': {
+    description: 'Waits like `under-attack.start`.',
+    input: {
+      type: 'object',
+      properties: {
+        pauseMs: {
+          type: 'integer',
+          description: 'The threshold is ignored for this time.',
+          minimum: 0,
+          maximum: 604800000,
+          default: 900000,
+        },
+      },
+      additionalProperties: false,
+    },
+    output: { $ref: '#/components/schemas/UnderAttack' },
+  },
   'blueprint.list': {
     input: {
       type: 'object',
@@ -7087,6 +7219,7 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
               'service-restarted',
               'service-unhealthy',
               'signing-key',
+              'under-attack',
             ],
             description: 'Something that happened in the cluster.',
           },
@@ -7161,6 +7294,7 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
               'service-restarted',
               'service-unhealthy',
               'signing-key',
+              'under-attack',
             ],
             description: 'Something that happened in the cluster.',
           },
