@@ -223,7 +223,11 @@ test('a demo with the service on this machine: start, stop and start again', asy
         .sort(),
       Object.keys(refused)
         .map(
-          (path) => `GET ${base}/${path.split('?')[0]?.replace('/1', '/{id}').replace('/inner', '/{name}')}`,
+          (path) =>
+            `GET ${base}/${path
+              .split('?')[0]
+              ?.replace('/1', '/{id}')
+              .replace(/\/(inner|web)/, '/{name}')}`,
         )
         .sort(),
       'all other GET routes were tested',
