@@ -21,6 +21,7 @@ from sites import probe
 
 SECRET = base64.b64encode(os.urandom(32)).decode()
 ONE, TWO = Records(frozenset(["192.0.2.1"]), 30), Records(frozenset(["192.0.2.1", "192.0.2.2"]), 30)
+DOUBT = Records(frozenset(["192.0.2.1,unreachable,0a1b2c3d"]), 30)
 WWW = "www.shop.test."
 
 
@@ -44,6 +45,7 @@ class Bind(unittest.TestCase):
         cls.server = f"127.0.0.1:{port}"
         (home / "zone").write_text(
             "$TTL 30\n@ SOA ns admin 1 60 60 600 5\n@ NS ns\nns A 127.0.0.1\nalias CNAME ns\n*.wild A 192.0.2.1\nsub NS ns\n"
+            "*.both A 192.0.2.1\n*.both AAAA 2001:db8::1\n*.aliases CNAME ns\n"
         )
         (home / "named.conf").write_text(f"""
             options {{ directory "{home}"; pid-file none; session-keyfile none; listen-on port {port} {{ 127.0.0.1; }};
@@ -51,7 +53,7 @@ class Bind(unittest.TestCase):
             controls {{ }};
             key failover {{ algorithm hmac-sha256; secret "{SECRET}"; }};
             key reader {{ algorithm hmac-sha256; secret "{SECRET}"; }};
-            zone shop.test {{ type primary; file "zone"; allow-update {{ key failover; }}; }};
+            zone shop.test {{ type primary; file "zone"; update-policy {{ grant failover zonesub A AAAA TXT; }}; }};
         """)
         named = subprocess.Popen(["/usr/sbin/named", "-g", "-n", "1", "-c", home / "named.conf"], stderr=subprocess.DEVNULL)
         cls.addClassCleanup(named.wait)
@@ -82,6 +84,20 @@ class Bind(unittest.TestCase):
         provider, name = self.provider(), "a.wild.shop.test."
         provider.set(name, "A", provider.get(name, "A"), TWO)
         self.assertEqual((provider.get(name, "A"), provider.get("*.wild.shop.test.", "A")), (TWO, ONE))
+
+    def test_a_name_below_a_wildcard_loses_no_address_by_a_doubt_or_a_change(self):
+        provider, six = self.provider(), Records(frozenset(["2001:db8::1"]), 30)
+        provider.set("_doubts.a.both.shop.test.", "TXT", Records(), DOUBT)
+        self.assertEqual([provider.get("a.both.shop.test.", kind) for kind in ("A", "AAAA")], [ONE, six])
+        provider.set("b.both.shop.test.", "A", ONE, TWO)
+        self.assertEqual([provider.get("b.both.shop.test.", kind) for kind in ("A", "AAAA")], [TWO, six])
+
+    def test_doubts_can_be_below_a_wildcard_that_is_a_cname(self):
+        provider, name = self.provider(), "_doubts.aliases.shop.test."
+        provider.verify([(name, "TXT")])
+        provider.set(name, "TXT", provider.get(name, "TXT"), DOUBT)
+        self.assertEqual(provider.get(name, "TXT"), DOUBT)
+        self.assertRaisesRegex(Refused, "is a CNAME", provider.verify, [("alias.shop.test.", "TXT")])
 
     def test_the_next_server_is_used_if_one_is_down(self):
         provider = self.provider(before=[f"127.0.0.1:{closed_port()}"])
@@ -126,6 +142,10 @@ class Commands(unittest.TestCase):
     def test_a_rollout_finds_out_that_the_hook_can_only_read(self):
         hook = self.hook("""test "$1" = get && echo '{"values": []}'""")
         self.assertRaisesRegex(Refused, "set exited with 1", hook.verify, [(WWW, "A"), (WWW, "TXT")])
+
+    def test_a_secret_that_ends_with_a_line_break_is_hidden(self):
+        self.hook('echo bad key $SHOAL_DNS_SECRET, sorry | tr -d " " >&2; exit 1')
+        self.assertRaisesRegex(Refused, r"badkey\[secret\],sorry$", CommandHook(str(self.path), f"{SECRET}\n").get, WWW, "A")
 
     def test_failures(self):
         for script, error, message in [

@@ -74,7 +74,8 @@ class CommandHook(Hook):
         if process.returncode == 0:
             return output
         text = errors.decode(errors="replace")
-        lines = (text.replace(self._secret, "[secret]") if self._secret else text).strip().splitlines()
+        secret = self._secret.strip()
+        lines = (text.replace(secret, "[secret]") if secret else text).strip().splitlines()
         error = Unavailable if process.returncode == os.EX_TEMPFAIL else Refused
         raise error(f"{self._command} {action} exited with {process.returncode}: {lines[-1][:200] if lines else 'no message'}")
 

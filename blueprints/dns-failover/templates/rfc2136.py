@@ -2,6 +2,7 @@
 
 import base64
 from collections.abc import Callable
+from contextlib import suppress
 from typing import TypeVar
 
 import dns.exception
@@ -54,6 +55,9 @@ class Rfc2136:
             self._ask(server, update, f"an update of {name} {kind}")
 
         def change(server: str) -> None:
+            # The TXT record is right below one of the names. If the copy is refused, the change must still be tried.
+            with suppress(Conflict, Refused):
+                self._copy_wildcard(server, name.partition(".")[2] if kind == "TXT" else name)
             try:
                 attempt(server, False)
             except Conflict:
@@ -69,12 +73,27 @@ class Rfc2136:
                 for name, kind in records:
                     self._get(server, name, kind)
                     update = dns.update.UpdateMessage(self._zone)
+                    update.absent(name, "CNAME")
                     update.delete(name, kind, UNUSED[kind])
                     self._ask(server, update, f"an update of {name} {kind}")
+            except Conflict:
+                raise Refused(f"{name} is a CNAME. Delete that record.") from None
             except Unavailable as failure:
                 failures.append(str(failure))
         if failures:
             raise Unavailable(" ".join(failures))
+
+    def _copy_wildcard(self, server: str, name: str) -> None:
+        """A wildcard stops answering for a name with the first record at or below it. Raises Conflict if the name has records."""
+        update = dns.update.UpdateMessage(self._zone)
+        update.absent(name)
+        self._ask(server, update, f"an update of {name}")
+        for kind in ("A", "AAAA"):
+            inherited = self._get(server, name, kind)
+            for value in inherited.values:
+                update.add(name, inherited.ttl, kind, value)
+        if update.update:
+            self._ask(server, update, f"an update of {name}")
 
     def _on_any(self, work: Callable[[str], T]) -> T:
         """Starts with the server that worked last."""
@@ -95,7 +114,8 @@ class Rfc2136:
         if not answer.flags & dns.flags.AA:
             raise Refused(f"DNS server {server} isn't authoritative for {name} Check the parameters servers and zone.")
         own = {rrset.rdtype: rrset for rrset in answer.answer if rrset.name == dns.name.from_text(name)}
-        if dns.rdatatype.CNAME in own:
+        # For the TXT record, a CNAME comes from a wildcard: `verify` has ruled out one of its own.
+        if dns.rdatatype.CNAME in own and kind != "TXT":
             raise Refused(f"{name} is a CNAME for {own[dns.rdatatype.CNAME][0]} Delete that record, or list its target in names.")
         found = own.get(dns.rdatatype.from_text(kind))
         if found is None:
