@@ -3,8 +3,10 @@
 import random
 import unittest
 from dataclasses import dataclass, field
+from unittest import mock
 
 import judge
+import sites
 from judge import DRAINED, HEALTHY, PROBING, RECOVERING, UNCONFIRMED, UNHEALTHY, UNREACHABLE, Balancer, Finding, History, Target
 from kit_host import Refused
 from provider import Conflict, Records, Unavailable
@@ -139,6 +141,35 @@ class Publishing(unittest.TestCase):
         world = World(A, B, names=[NAME, "alias.shop.test"])
         self.assertEqual(world.run(10, {A: UNREACHABLE, B: HEALTHY}), [{B}])
         self.assertEqual(world.log.count("alias is a CNAME"), 1)
+
+    def test_services_for_a_name_and_for_its_wildcard_do_not_block_each_other(self):
+        world = World(A, B)
+        world.nodes[1] = Publisher(world.zone, [f"*.{NAME}"], 30, 2, lambda: world.now, world.log.append)
+        world.run(60, {A: UNREACHABLE, B: HEALTHY}, {C: HEALTHY})
+        self.assertEqual(world.zone.get(f"{NAME}.", "A").values, {B})
+
+
+class Measuring(unittest.TestCase):
+    def setUp(self):
+        self.read = self.enterContext(mock.patch("sites.read"))
+        self.enterContext(mock.patch("sites.probe", return_value=None))
+        settings = {"addresses": {}, "standby": [], "recoverAfter": "1m", "interval": "2s"}
+        self.sites = sites.Sites(settings, mock.Mock(all=dict))
+
+    def measure(self, name, site, state):
+        self.read.return_value = {name: {"site": site, "address": A, "state": state}}
+        self.sites.measure(True)
+
+    def test_a_failed_measurement_leaves_no_old_findings(self):
+        self.measure("a1", "a", HEALTHY)
+        self.read.side_effect = OSError
+        self.assertRaises(OSError, self.sites.measure, True)
+        self.assertIsNone(self.sites.findings)
+
+    def test_a_balancer_with_a_new_name_and_site_replaces_the_old_one(self):
+        self.measure("z1", "z", HEALTHY)
+        self.measure("a1", "a", DRAINED)
+        self.assertEqual(self.sites.findings, {A: Finding("a", DRAINED)})
 
 
 class Sites(unittest.TestCase):

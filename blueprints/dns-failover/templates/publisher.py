@@ -17,7 +17,9 @@ TTL_PAUSE = 300
 
 
 def doubts_name(names: list[str]) -> str:
-    return f"_shoal-failover.{names[0].removeprefix('*.')}."
+    """Services that shared this name would delete each other's doubts."""
+    first = names[0]
+    return f"_shoal-failover-wildcard{first[1:]}." if first.startswith("*") else f"_shoal-failover.{first}."
 
 
 def describe(address: str, findings: Findings) -> str:

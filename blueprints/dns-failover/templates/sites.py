@@ -55,10 +55,20 @@ class Sites:
         self._known: dict[str, list[str]] = memory.all().get("balancers", {})
         self._histories: dict[str, History] = {}
         self._pool = ThreadPoolExecutor(64)
-        # By address; None before the first measurement.
+        # By address; None before the first measurement, and after one that failed.
         self.findings: dict[str, Finding] | None = None
 
     def measure(self, has_gossip: bool) -> None:
+        try:
+            self.findings = self._find(has_gossip)
+        except Exception:
+            # With old findings, this node would keep a failed site published.
+            self.findings = None
+            raise
+        # Last, because a full disk must not stop the measurement.
+        self._memory.remember(balancers=self._known)
+
+    def _find(self, has_gossip: bool) -> dict[str, Finding]:
         settings = self._settings
         targets = judge.targets(self._addresses, settings["standby"], self._balancers(has_gossip))
         errors = list(self._pool.map(lambda address: probe(address, settings), targets))
@@ -67,19 +77,19 @@ class Sites:
             address: self._histories.get(address, History()).after(error, target.gossip, now)
             for (address, target), error in zip(targets.items(), errors)
         }
-        self.findings = {one: judge.finding(target, self._histories[one], now, recover_after) for one, target in targets.items()}
-        # Last, because a full disk must not stop the measurement.
-        self._memory.remember(balancers=self._known)
+        return {one: judge.finding(target, self._histories[one], now, recover_after) for one, target in targets.items()}
 
     def _balancers(self, has_gossip: bool) -> list[Balancer]:
         """Includes those that left the gossip: a balancer can serve without its agent."""
         members = read("members.json")
         most_failures = FORGET_AFTER / seconds_of(self._settings["interval"])
+        live = {name: [member["site"], str(ip_address(member["address"]))] for name, member in members.items() if member}
+        taken = {address for _, address in live.values()}
         self._known = {
             name: [site, address]
             for name, (site, address) in self._known.items()
-            if name not in members and self._histories.get(address, History()).failures < most_failures
-        } | {name: [member["site"], str(ip_address(member["address"]))] for name, member in members.items() if member}
+            if name not in members and address not in taken and self._histories.get(address, History()).failures < most_failures
+        } | live
         return [
             Balancer(name, site, address, members[name]["state"] if has_gossip and name in members else None)
             for name, (site, address) in self._known.items()
