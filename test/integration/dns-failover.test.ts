@@ -39,6 +39,10 @@ t.test('mistakes in the spec are refused', async (t) => {
     [{ addresses: { east: ['192.0.2.1'], west: ['192.0.2.1'] } }, /192.0.2.1 is listed twice/],
     [{ addresses, standby: ['wset'] }, /"wset" isn't in addresses/],
     [{ addresses, standby: ['east', 'west'] }, /must not be a standby/],
+    [
+      { addresses: { east: ['2001:db8::1'], west: ['192.0.2.1'] }, standby: ['east'] },
+      /only standby sites have IPv6/,
+    ],
   ];
   for (const [params, message] of mistakes) await t.rejects(check(params), message);
 });
