@@ -1,5 +1,5 @@
 name: haproxy
-version: 1.3.0
+version: 1.4.0
 description: HAProxy as load balancer for sites and TCP services; nodes and certificates change without a reload
 
 parameters:
@@ -459,6 +459,64 @@ parameters:
     maximum: 65535
     default: 0
     description: Another TCP port that serves only healthPath and readyPath, without TLS and PROXY protocol; 0 for none
+  protection:
+    type: object
+    properties:
+      mode:
+        type: string
+        enum: ["off", dry-run, enforce]
+        description: "dry-run refuses nothing, and marks requests over a limit in the access log. Default: dry-run"
+      client:
+        type: object
+        properties:
+          requestsPerSecond: { type: integer, minimum: 1, maximum: 100000, description: "Default: 50" }
+          burst:
+            type: integer
+            minimum: 1
+            maximum: 100000
+            description: "Requests that may come at once. Default: 4 times requestsPerSecond"
+          connections: { type: integer, minimum: 1, maximum: 65535, description: "Default: 200" }
+        additionalProperties: false
+        description: Limits for each IPv4 address or IPv6 /64
+      network:
+        type: object
+        properties:
+          requestsPerSecond: { type: integer, minimum: 1, maximum: 100000, description: "Default: 250" }
+          burst:
+            type: integer
+            minimum: 1
+            maximum: 100000
+            description: "Requests that may come at once. Default: 4 times requestsPerSecond"
+          connections: { type: integer, minimum: 1, maximum: 65535, description: "Default: 1000" }
+        additionalProperties: false
+        description: Limits for each IPv4 /24 or IPv6 /48
+      headerTimeout:
+        type: string
+        pattern: "^[1-9][0-9]{0,3}(ms|s|m)$"
+        expected: a time such as 10s
+        description: "How long a client may take to send a request's headers. Default: 10s"
+      bodyTimeout:
+        type: string
+        pattern: "^[1-9][0-9]{0,3}(ms|s|m)$"
+        expected: a time such as 10s
+        description: "How long a client may take to send a body, or its first 30 KiB. Default: 30s"
+      maxHeaderSize:
+        type: string
+        pattern: "^([1-9]|[12][0-9]|30)k$"
+        expected: a size from 1k to 30k
+        description: "Largest size of a request's URL and headers together. Default: 24k"
+      allow:
+        type: array
+        items:
+          type: string
+          pattern: "^(?:(?:(?:25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])(?:\\.(?=[0-9])|(?![0-9.]))){4}(?:/(?:3[0-2]|[12]?[0-9]))?|(?=[0-9A-Fa-f:]*::|(?:[0-9A-Fa-f]+:){7}[0-9A-Fa-f])(?!.*::.*::|.*:::)(?:[0-9A-Fa-f]{0,4}:){2,7}[0-9A-Fa-f]{0,4}(?:/(?:12[0-8]|1[01][0-9]|[1-9]?[0-9]))?)$"
+          expected: an address or a network such as 10.0.0.0/8
+        uniqueItems: true
+        maxItems: 1000
+        description: Addresses and networks without limits on requests and connections
+    additionalProperties: false
+    default: {}
+    description: Limits against floods and slow clients. Each node counts for itself
 
 checks: checks.liquid
 
@@ -549,6 +607,20 @@ variables:
     {%- endfor %}
   # Places for members in each pool of `targets`. More of them need a reload, so they are counted in steps.
   places: "{{ members.size | divided_by: 16 | floor | plus: 1 | times: 16 }}"
+  # Limits in extraConfig can't work together with these.
+  protectionMode: >-
+    {%- if params.extraConfig contains 'track-sc0' or params.extraConfig contains 'track-sc1' %}off
+    {%- else %}{{ params.protection.mode | default: "dry-run" }}{% endif %}
+  unlimited: "{{ params.protection.allow | default: nil | concat: params.trustedProxies | concat: proxies | uniq | join: ' ' }}"
+  clientRate: "{{ params.protection.client.requestsPerSecond | default: 50 }}"
+  clientBurst: "{% assign usual = clientRate | times: 4 %}{{ params.protection.client.burst | default: usual }}"
+  clientConnections: "{{ params.protection.client.connections | default: 200 }}"
+  networkRate: "{{ params.protection.network.requestsPerSecond | default: 250 }}"
+  networkBurst: "{% assign usual = networkRate | times: 4 %}{{ params.protection.network.burst | default: usual }}"
+  networkConnections: "{{ params.protection.network.connections | default: 1000 }}"
+  headerTimeout: "{{ params.protection.headerTimeout | default: '10s' }}"
+  bodyTimeout: "{{ params.protection.bodyTimeout | default: '30s' }}"
+  maxHeaderSize: "{{ params.protection.maxHeaderSize | default: '24k' }}"
 
 steps:
   # Before the package, which starts the service at once: with Debian's own configuration it would fail.
@@ -701,6 +773,10 @@ steps:
     path: "{{ directory }}/shoal-members.cfg"
     template: members.cfg.liquid
     validate: *judge
+  - id: report-script
+    type: file
+    path: "{{ service.directory }}/exceeded-limits.mjs"
+    template: exceeded-limits.mjs
   - id: unit
     type: unit
     unit: haproxy.service
@@ -795,3 +871,12 @@ logs:
     parser: json
     traffic: { status: status, seconds: duration, refused: refused }
     when: supervisor == 'process'
+
+reports:
+  - name: limits
+    description: Clients that recently exceeded a limit of the parameter protection
+    command:
+      - "{{ nodeBinary }}"
+      - "{{ service.directory }}/exceeded-limits.mjs"
+      - "{% if supervisor == 'systemd' %}/var/log/haproxy/access.log{% else %}{{ service.directory }}/../../run/{{ service.name }}.out{% endif %}"
+      - "{{ protectionMode }}"

@@ -1,5 +1,5 @@
 name: krakend
-version: 1.3.0
+version: 1.4.0
 description: KrakenD API gateway (Community Edition)
 
 parameters:
@@ -325,6 +325,23 @@ parameters:
     expected: "{ signingKey: NAME, public: true }"
     default: ""
     description: Public keys to keep in jwks.json next to krakend.json, for `jwk_local_path`; a change restarts the gateway
+  protection:
+    type: object
+    properties:
+      mode: { type: string, enum: ["off", enforce], description: "KrakenD has no dry run. Default: off" }
+      headerTimeout:
+        type: string
+        pattern: "^[1-9][0-9]{0,3}(ms|s|m)$"
+        expected: a time such as 10s
+        description: "How long a client may take to send a request's headers. Default: 10s"
+      maxHeaderSize:
+        type: string
+        pattern: "^([1-9]|[12][0-9]|30)k$"
+        expected: a size from 1k to 30k
+        description: "Largest size of a request's URL and headers together. Default: 24k"
+    additionalProperties: false
+    default: {}
+    description: Limits against slow clients and oversized headers. For requests per client, see rateLimit
 
 checks: checks.liquid
 

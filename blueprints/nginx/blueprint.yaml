@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../docs/schemas/blueprint.schema.json
 name: nginx
-version: 1.3.0
+version: 1.4.0
 description: nginx as web server or reverse proxy
 
 parameters:
@@ -98,6 +98,66 @@ parameters:
     type: string
     default: ""
     description: Directives for the server block, passed on as they are; nginx itself judges them before anything is touched
+  protection:
+    type: object
+    properties:
+      mode:
+        type: string
+        enum: ["off", dry-run, enforce]
+        description: "dry-run refuses nothing, and marks requests over a limit in the access log. Default: dry-run"
+      client:
+        type: object
+        properties:
+          requestsPerSecond: { type: integer, minimum: 1, maximum: 100000, description: "Default: 50" }
+          burst:
+            type: integer
+            minimum: 1
+            maximum: 100000
+            description: "Requests that may come at once. Default: 4 times requestsPerSecond"
+          connections: { type: integer, minimum: 1, maximum: 65535, description: "Default: 200" }
+        additionalProperties: false
+        description: Limits for each IPv4 address or IPv6 /64
+      network:
+        type: object
+        properties:
+          requestsPerSecond: { type: integer, minimum: 1, maximum: 100000, description: "Default: 250" }
+          burst:
+            type: integer
+            minimum: 1
+            maximum: 100000
+            description: "Requests that may come at once. Default: 4 times requestsPerSecond"
+          connections: { type: integer, minimum: 1, maximum: 65535, description: "Default: 1000" }
+        additionalProperties: false
+        description: Limits for each IPv4 /24 or IPv6 /48
+      headerTimeout:
+        type: string
+        pattern: "^[1-9][0-9]{0,3}(ms|s|m)$"
+        expected: a time such as 10s
+        description: "How long a client may take to send a request's headers. Default: 10s"
+      bodyTimeout:
+        type: string
+        pattern: "^[1-9][0-9]{0,3}(ms|s|m)$"
+        expected: a time such as 10s
+        description: "How long a client may be silent while it sends a body. Default: 30s"
+      maxHeaderSize:
+        type: string
+        pattern: "^([1-9]|[12][0-9]|30)k$"
+        expected: a size from 1k to 30k
+        description: "Largest size of a request's URL and headers together. Default: 24k"
+      allow:
+        type: array
+        items:
+          type: string
+          pattern: "^(?:(?:(?:25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])(?:\\.(?=[0-9])|(?![0-9.]))){4}(?:/(?:3[0-2]|[12]?[0-9]))?|(?=[0-9A-Fa-f:]*::|(?:[0-9A-Fa-f]+:){7}[0-9A-Fa-f])(?!.*::.*::|.*:::)(?:[0-9A-Fa-f]{0,4}:){2,7}[0-9A-Fa-f]{0,4}(?:/(?:12[0-8]|1[01][0-9]|[1-9]?[0-9]))?)$"
+          expected: an address or a network such as 10.0.0.0/8
+        uniqueItems: true
+        maxItems: 1000
+        description: Addresses and networks without limits on requests and connections
+    additionalProperties: false
+    default: {}
+    description: Limits against floods and slow clients. Each node counts for itself
+
+checks: checks.liquid
 
 variables:
   # Proxies whose word about the client counts.
@@ -117,6 +177,24 @@ variables:
   accessLog: "{{ logDirectory }}/{% if keepsSites != '' %}shoal-{{ service.name }}.access.log{% else %}access.log{% endif %}"
   # Under systemd the workers' own user has to read it: the agent's directory is closed to that user.
   webRoot: "{% if supervisor == 'systemd' %}/var/www/shoal-{{ service.name }}{% else %}{{ service.directory }}/www{% endif %}"
+  # Limits in extraConfig can't work together with these.
+  protectionMode: >-
+    {%- if params.extraConfig contains 'limit_req' or params.extraConfig contains 'limit_conn' %}off
+    {%- else %}{{ params.protection.mode | default: "dry-run" }}{% endif %}
+  unlimited: "{{ params.protection.allow | default: nil | concat: params.trustedProxies | concat: proxies | uniq | join: ' ' }}"
+  clientRate: "{{ params.protection.client.requestsPerSecond | default: 50 }}"
+  clientBurst: "{% assign usual = clientRate | times: 4 %}{{ params.protection.client.burst | default: usual }}"
+  clientConnections: "{{ params.protection.client.connections | default: 200 }}"
+  networkRate: "{{ params.protection.network.requestsPerSecond | default: 250 }}"
+  networkBurst: "{% assign usual = networkRate | times: 4 %}{{ params.protection.network.burst | default: usual }}"
+  networkConnections: "{{ params.protection.network.connections | default: 1000 }}"
+  headerTimeout: "{{ params.protection.headerTimeout | default: '10s' }}"
+  bodyTimeout: "{{ params.protection.bodyTimeout | default: '30s' }}"
+  maxHeaderSize: "{{ params.protection.maxHeaderSize | default: '24k' }}"
+  # nginx has one switch for the dry run of all its rate limits, and the license's limit must stay in force.
+  countsRates: >-
+    {%- if protectionMode == "enforce" %}yes
+    {%- elsif protectionMode == "dry-run" %}{% unless lease.limits.requestsPerSecond %}yes{% endunless %}{% endif %}
 
 steps:
   # Debian's unit leaves nginx stopped after a crash, and after a boot at which a name couldn't be resolved.
@@ -235,6 +313,10 @@ steps:
     template: nginx.conf.liquid
     validate: [nginx, -t, -q, -p, "{{ prefix }}", -c, "{{ staged }}"]
     notify: reload
+  - id: report-script
+    type: file
+    path: "{{ service.directory }}/exceeded-limits.mjs"
+    template: exceeded-limits.mjs
   - id: unit
     type: unit
     unit: nginx.service
@@ -289,3 +371,12 @@ logs:
   - source: error
     file: "{{ logDirectory }}/error.log"
     parser: nginx-error
+
+reports:
+  - name: limits
+    description: Clients that recently exceeded a limit of the parameter protection
+    command:
+      - "{{ nodeBinary }}"
+      - "{{ service.directory }}/exceeded-limits.mjs"
+      - "{{ accessLog }}"
+      - "{% if protectionMode == 'dry-run' and countsRates == '' %}no-rates{% else %}{{ protectionMode }}{% endif %}"

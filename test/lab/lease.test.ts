@@ -170,7 +170,7 @@ async function isBack(cluster: Cluster): Promise<boolean> {
     if (Object.values(members).filter((state) => state === 'alive').length !== 5) return false;
   }
   for (const gateway of cluster.nodes.slice(1, 3)) {
-    const { stdout } = await gateway.exec('grep -c limit_req /etc/nginx/nginx.conf', { check: false });
+    const { stdout } = await gateway.exec('grep -c shoal_lease /etc/nginx/nginx.conf', { check: false });
     if (stdout.trim() !== '0') return false;
   }
   return true;

@@ -63,7 +63,7 @@ t.test(
     };
     const before = await running('nginx@1.2.0', { port: 8081 });
     for (const params of [{ port: 8081 }, { listenPort: 8081 }])
-      t.equal(await running('nginx', params), before);
+      t.equal(await running('nginx@1.3.0', params), before);
   },
 );
 

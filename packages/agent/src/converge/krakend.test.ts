@@ -38,6 +38,13 @@ async function rendered(
   return { service, config: JSON.parse(file.content) as Record<string, unknown> };
 }
 
+t.test('protection limits the time and the size of headers, unless the configuration does', async (t) => {
+  const protection = { mode: 'enforce', maxHeaderSize: '8k' };
+  t.match((await rendered({ protection })).config, { read_header_timeout: '10s', max_header_bytes: 8192 });
+  const configuration = { read_header_timeout: '1s' };
+  t.match((await rendered({ protection, configuration })).config, configuration);
+});
+
 t.test('a lease limits each endpoint: the smaller of its own rate and the lease’s', async (t) => {
   const router = 'qos/ratelimit/router';
   const raw = { endpoint: '/raw', method: 'GET', backend: [] };

@@ -29,7 +29,7 @@ async function problemsOfSpec(text: string): Promise<string[]> {
   }
 }
 
-async function problems(blueprint: Balancer, params: Params): Promise<string[]> {
+async function problems(blueprint: string, params: Params): Promise<string[]> {
   const services = { web: { blueprint: 'nginx', nodes: [] }, lb: { blueprint, nodes: 'all', params } };
   const found = await problemsOfSpec(JSON.stringify({ cluster: 'test', services }));
   return found.map((problem) => problem.replace(/^\S+ services\.lb\.params\./, ''));
@@ -163,6 +163,21 @@ t.test('what only one of them can do is refused by the other', async (t) => {
   t.match(await problems('nginx-lb', { ...site({ backend: 'web' }), serverName: 'a.example' }), [
     'already used by serverName',
   ]);
+});
+
+t.test('wrong protection is refused', async (t) => {
+  for (const blueprint of [...balancers, 'nginx']) {
+    const found = (protection: Params, extraConfig = '') =>
+      problems(blueprint, { ...(blueprint === 'nginx' ? {} : web), protection, extraConfig });
+    t.match(await found({ allow: ['office'] }), ['an address or a network such as 10.0.0.0/8']);
+    t.match(await found({ maxHeaderSize: '1m' }), ['a size from 1k to 30k']);
+    t.match(await found({ client: { requestsPerSecond: 0 } }), ['protection.client.requestsPerSecond']);
+    const own = blueprint === 'haproxy' ? 'http-request track-sc0 src' : 'limit_req zone=own;';
+    t.match(await found({ mode: 'enforce' }, own), [
+      /can't work together with .* in extraConfig; remove those/,
+    ]);
+    t.same([await found({}, own), await found({ mode: 'off' }, own)], [[], []]);
+  }
 });
 
 t.test('both have the same words and the same checks', async (t) => {
