@@ -1,0 +1,31 @@
+import { join } from 'node:path';
+import { checkSpec, loadBlueprints, parseSpec, parseYaml, runBlueprintChecks } from '@shoal/common';
+import t from 'tap';
+import { python } from './python.js';
+
+// What needs no hosts. The lab runs nftables and CrowdSec: test/lab/protection-blocklist.test.ts.
+
+const root = join(import.meta.dirname, '../../..');
+const blueprints = await loadBlueprints([join(root, 'blueprints')]);
+const nodes = [{ name: 'a', site: 'here' }];
+
+async function check(params: string): Promise<void> {
+  const text = `cluster: c\nservices:\n  guard: { blueprint: blocklist, nodes: [a], params: { ${params} } }\n`;
+  const [spec, source] = [parseSpec(text, 'c.yaml'), parseYaml(text, 'c.yaml')];
+  checkSpec(spec, blueprints, { nodes }, source);
+  await runBlueprintChecks(spec, blueprints, nodes, source);
+}
+
+t.test('mistakes in the spec are refused', async (t) => {
+  await t.resolves(check('allow: [192.0.2.0/24, "2001:db8::/32"], banDuration: 4h'));
+  await t.rejects(check('ports: [80, 22]'), /22 is the port of SSH/);
+  await t.rejects(check('ports: [9896]'), /9896 is a port of Shoal/);
+  await t.rejects(check('allow: [192.0.2.300]'), /an IP address or a network/);
+  await t.rejects(check('banDuration: 0s'), /a duration from 10s to 7d/);
+  await t.rejects(check('scenarios: [../../etc/passwd]'), /a name such as crowdsecurity/);
+});
+
+t.test("the blueprint's program decides correctly", async (t) => {
+  const { status, stderr } = python([join(root, 'test/integration/blocklist-decisions.py')], 'blocklist');
+  t.equal(status, 0, stderr);
+});
