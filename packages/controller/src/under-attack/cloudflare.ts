@@ -33,8 +33,8 @@ async function raise(zone: CloudflareSettings, level: string, attempt: Attempt):
     await remember({ phase: 'requested', previous });
     checkActive();
     await securityLevel(zone, signal, underAttack).catch(async (thrown: unknown) => {
-      // Otherwise a level that a person sets instead would count as Shoal's.
-      if (thrown instanceof Refusal) await remember(undefined);
+      // Otherwise a level that a person sets instead would count as Shoal's. An earlier request may still arrive.
+      if (thrown instanceof Refusal && change === undefined) await remember(undefined);
       throw thrown;
     });
     await verify(zone, underAttack, signal);

@@ -152,6 +152,43 @@ t.test('it is switched on again after a stop whose answer was lost', async (t) =
   t.equal(level(), 'under_attack');
 });
 
+t.test('a start by hand raises a level that was changed since the last check', async (t) => {
+  const { cloudflare, open, level } = await scene(t);
+  const mode = await open();
+  await mode.switchOn('ann', hour);
+  t.match(await mode.switchOn('ann', hour), { providers: [{ state: 'on', previousLevel: 'low' }] });
+  cloudflare.zones.set(zone, 'high');
+  t.match(await mode.switchOn('ann', hour), { providers: [{ state: 'on', previousLevel: 'high' }] });
+  t.equal(level(), 'under_attack');
+});
+
+t.test("a returning flood switches on providers whose stop couldn't be stored", async (t) => {
+  const { world, shop, open, pass, level } = await scene(t);
+  const server = await startWebServer(t);
+  const providers = [shop, { name: 'noc', webhook: `http://${server.address}/` }];
+  await (await open({ providers, threshold: { ...threshold, for: '0s' } })).switchOn('ann', minute);
+  world.isFull = true;
+  await pass(minute);
+  t.equal(level(), 'low');
+  Object.assign(world, { isFull: false, perSecond: 5000 });
+  await pass(minute);
+  t.equal(level(), 'under_attack');
+  t.match(server.requests.at(-1), { body: { action: 'start' } });
+});
+
+t.test('a write that takes effect late is undone, even if its repetition was refused', async (t) => {
+  const { cloudflare, open, pass, level } = await scene(t);
+  cloudflare.fault = 'ignored';
+  await (await open()).switchOn('ann', hour);
+  cloudflare.fault = undefined;
+  cloudflare.quota = 1;
+  await pass(minute);
+  cloudflare.zones.set(zone, 'under_attack');
+  await pass(10 * minute);
+  await pass(hour);
+  t.equal(level(), 'low');
+});
+
 t.test('a change is verified, and repeated', async (t) => {
   const { cloudflare, open, pass, level } = await scene(t);
   cloudflare.fault = 'ignored';

@@ -134,7 +134,7 @@ export class UnderAttack {
     }
     await this.#state.update(({ mode, changes }) => ({
       mode: startedByHand(mode, by, forMs, this.#parts.now()),
-      changes: withoutLeftAlone(changes),
+      changes: unconfirmed(changes),
     }));
     this.#report(`${by} switched under-attack mode on for ${lengthOfTime(forMs)}`, by, 'warning');
     return this.#answer();
@@ -187,7 +187,7 @@ export class UnderAttack {
         this.#reportDecision(state.mode, mode);
         return {
           mode,
-          changes: state.mode.attack === null ? withoutLeftAlone(state.changes) : state.changes,
+          changes: state.mode.attack === null ? unconfirmed(state.changes) : state.changes,
         };
       };
       await this.#state.force(decided).finally(() => void (hasChanged && this.#hurry()));
@@ -230,6 +230,13 @@ export class UnderAttack {
         return { name, kind, state: 'switching-off', previousLevel: previous, answeredAt: null, problem };
       });
   }
+}
+
+/** The changes at a start. Each provider is asked again, because it may have been switched off meanwhile. */
+function unconfirmed(changes: State['changes']): State['changes'] {
+  return Object.fromEntries(
+    Object.entries(withoutLeftAlone(changes)).map(([id, change]) => [id, { ...change, phase: 'requested' }]),
+  );
 }
 
 function withoutLeftAlone(changes: State['changes']): State['changes'] {
