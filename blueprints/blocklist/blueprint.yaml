@@ -238,8 +238,6 @@ steps:
     path: /etc/systemd/system/{{ unit }}.service
     notify: restart
     content: |
-      # systemd is only reloaded when this file changes, so it has the digests of the other units:
-      # {{ files["crowdsec-unit"].digest }} {{ files["table-unit"].digest }}
       [Unit]
       Description=Block list {{ service.name }} (Shoal)
       Wants={{ unit }}-table.service

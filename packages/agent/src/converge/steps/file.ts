@@ -2,6 +2,7 @@ import { rename } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { syncDirectory } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
+import { reloadUnits } from '../../supervise/systemd-supervisor.js';
 import type { RenderedFile } from '../render/rendered.js';
 import { statOf } from './disk.js';
 import { contentDifference } from './file-difference.js';
@@ -12,8 +13,17 @@ import type { Replacement } from './replace.js';
 import { forgetReplacement, needDirectory, prepareReplacement, undoReplacement } from './replace.js';
 import { filesOf, stage, unstage, validateFile } from './staging.js';
 
+/** What undoing a file step needs. `isLoaded`: see the function of that name. */
+export type FileUndo = Replacement & { readonly isLoaded?: true };
+
+/** Whether systemd may have the file's present content in memory. It reads new files by itself. */
+async function isLoaded({ path }: RenderedFile, { supervisor }: StepContext): Promise<boolean> {
+  const isUnit = path.startsWith('/etc/systemd/system/') && supervisor.kind === 'systemd';
+  return isUnit && (await statOf(path)) !== undefined;
+}
+
 /** A file has this text. */
-export const fileHandler: StepHandler<RenderedFile, Replacement> = {
+export const fileHandler: StepHandler<RenderedFile, FileUndo> = {
   async check(step, context) {
     const stat = await statOf(step.path);
     const content = await contentDifference(step, stat, context.service.confidential);
@@ -24,10 +34,14 @@ export const fileHandler: StepHandler<RenderedFile, Replacement> = {
     return { holds: false, difference: [permissions, content].filter(Boolean).join('\n') };
   },
 
-  prepareUndo: (step, context) => prepareReplacement(step.path, context.directory),
+  async prepareUndo(step, context) {
+    const replacement = await prepareReplacement(step.path, context.directory);
+    return (await isLoaded(step, context)) ? { ...replacement, isLoaded: true } : replacement;
+  },
 
   async apply(step, context) {
     await needDirectory(step.path);
+    const wasLoaded = await isLoaded(step, context);
     const staged = await stage(step, 'staged', context.directory, () => lookUp(step, context.ask));
     try {
       const validated = context.isJudged === true || (await validateWithLater(step, staged, context));
@@ -37,10 +51,16 @@ export const fileHandler: StepHandler<RenderedFile, Replacement> = {
       await unstage([staged]);
     }
     await syncDirectory(dirname(step.path));
+    if (wasLoaded) await reloadUnits(context.run);
     return `${step.path} written`;
   },
 
-  undo: undoReplacement,
+  async undo(undo, context) {
+    const text = await undoReplacement(undo);
+    if (undo.isLoaded) await reloadUnits(context.run);
+    return text;
+  },
+
   forget: forgetReplacement,
 };
 
