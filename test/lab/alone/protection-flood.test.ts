@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import type { Params } from '@shoal/common';
+import type { Ban, Params } from '@shoal/common';
 import t, { type Test } from 'tap';
 import { createCluster } from '../cluster.js';
 import { type BalancerFigures, clientAddresses, type FloodReport, startFlood } from '../flood.js';
@@ -106,4 +106,31 @@ await t.test('with limits, both balancers refuse the flood and serve the others'
     async () => (await cluster.shoal(['logs', '-n', '1', 'exceeded=client-rate'])).stdout.includes('429'),
     { what: 'a refused request in the logs', timeoutMs: 120_000 },
   );
+});
+
+await t.test('with bans too, both balancers stop answering the flood', async (t) => {
+  const guard = { blueprint: 'blocklist', nodes, params: { floodRate: 20, floodBurst: 100 } };
+  await protect({ ...limits, mode: 'enforce' }, { guard });
+  const inKernels = async (): Promise<boolean> => {
+    const tables = await Promise.all(
+      cluster.nodes.map((node) => node.exec('nft list table inet shoal-blocklist-guard')),
+    );
+    return tables.every(({ stdout }) =>
+      flooders.every((address) => new RegExp(`${address}\\b`).test(stdout)),
+    );
+  };
+  const { honest, hostile } = await flood(t, async () => {
+    await lab.waitFor(inKernels, {
+      what: 'both kernels to have the bans',
+      timeoutMs: 120_000,
+      intervalMs: 1000,
+    });
+    await pause(phaseMs);
+  });
+  const seconds = secondsUntil(hostile, 'lastAnsweredAt');
+  t.comment(`both balancers dropped all 20 clients after ${seconds.toFixed(2)} s`);
+  t.ok(Date.now() - hostile.startedAt - seconds * 1000 > phaseMs / 2, 'the flood gets no more answers');
+  t.ok(honest.failed <= honest.sent / 100, 'honest clients are served', { outcomes: honest.outcomes });
+  const bans = await cluster.ask<Ban[]>('ban', 'ls');
+  t.same(bans.map(({ network }) => network).sort(), flooders.map((address) => `${address}/32`).sort());
 });
