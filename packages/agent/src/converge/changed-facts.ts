@@ -1,9 +1,10 @@
 import type { Logger, Manifest } from '@shoal/common';
 import { disturbs } from './attempt/disturbs.js';
 import type { ConvergeListener, TemplateFacts } from './converger.js';
+import { inPlace } from './drain/guards.js';
 import type { HostAccess } from './host-access.js';
 import type { HostRendering } from './host-rendering.js';
-import type { RenderedDrain, RenderedService } from './render/rendered.js';
+import type { RenderedService } from './render/rendered.js';
 import { RestartTurns } from './restart-turns.js';
 import { notifyingFiles } from './service-action.js';
 
@@ -69,6 +70,3 @@ export class ChangedFacts {
     return { isDue: changed.length > later.length, later };
   }
 }
-
-/** For services that don't drain: only restarts interrupt them. */
-const inPlace: RenderedDrain = { on: 'restart', quietMs: 0, settleMs: 0, timeoutMs: 0 };

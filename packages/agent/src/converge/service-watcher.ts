@@ -4,6 +4,7 @@ import type { Clock } from '../host/clock.js';
 import { untilNextRound } from '../host/next-round.js';
 import type { ProcessStatus, Supervisor } from '../supervise/supervisor.js';
 import type { ConvergeListener } from './converger.js';
+import { outerDrainMs } from './drain/guards.js';
 import type { HealthResult, Probe } from './health.js';
 import type { ServiceInForce } from './state.js';
 
@@ -110,6 +111,11 @@ export class ServiceWatcher {
   }
 
   statuses(): ServiceStatus[] {
+    const services = [...this.#watched.values()].map(({ service }) => service);
+    const outer = (service: ServiceInForce): { outerDrainMs?: number } => {
+      const ms = outerDrainMs(service, services);
+      return ms === undefined ? {} : { outerDrainMs: ms };
+    };
     return [...this.#watched.values()].map(({ service, status, health }) => ({
       service: service.name,
       process: status.state,
@@ -119,7 +125,7 @@ export class ServiceWatcher {
       startedAtMs: status.startedAt ?? 0,
       restarts: status.restarts,
       ...(status.exit === undefined ? {} : { exit: status.exit }),
-      ...(service.drain?.outerMs === undefined ? {} : { outerDrainMs: service.drain.outerMs }),
+      ...outer(service),
     }));
   }
 

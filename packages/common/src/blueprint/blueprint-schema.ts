@@ -92,6 +92,7 @@ const drain: JsonSchema = {
     settle: duration,
     timeout: duration,
     handOver: command,
+    guards: { type: 'string', minLength: 1 },
   },
   additionalProperties: false,
 };

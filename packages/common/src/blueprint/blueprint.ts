@@ -87,6 +87,11 @@ export interface DrainDefinition {
    * variable SHOAL_CHANGE is `restart` or `removal`.
    */
   readonly handOver?: readonly string[];
+  /**
+   * Template. Another service of the node, to which this one brings clients. `handOver` also runs before that
+   * one is restarted or removed.
+   */
+  readonly guards?: string;
 }
 
 /**

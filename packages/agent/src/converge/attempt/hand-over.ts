@@ -1,6 +1,8 @@
 import { failureOf } from '../../host/command.js';
 import { StepError } from '../../host/step-error.js';
-import type { RenderedDrain } from '../render/rendered.js';
+import { guardsOf, inPlace } from '../drain/guards.js';
+import type { RenderedDrain, RenderedStep } from '../render/rendered.js';
+import { disturbs, type FutureService } from './disturbs.js';
 import { type StepParts, undoContext } from './step-context.js';
 
 /** Name of the step in events. */
@@ -28,4 +30,25 @@ export async function handOver(
     throw new StepError(`the ${change} was refused: ${reason}`, result.lines);
   }
   progress.event(service, step, 'done', `ready for the ${change}`);
+}
+
+/**
+ * Lets the running guards of a service hand over, if the step (undefined: the whole change) interrupts it.
+ * Returns whether it does and there are guards.
+ */
+export async function handOverGuards(
+  service: Omit<FutureService, 'drain'>,
+  next: RenderedStep | undefined,
+  change: 'restart' | 'removal',
+  attempt: StepParts,
+): Promise<boolean> {
+  const { host } = attempt;
+  const guards = guardsOf(service.name, host.state.current.services);
+  const drain: RenderedDrain = change === 'removal' ? { ...inPlace, on: 'change' } : inPlace;
+  if (guards.length === 0 || !(await disturbs({ ...service, drain }, next, host))) return false;
+  for (const guard of guards) {
+    if ((await host.supervisor.status(guard.process)).state !== 'running') continue;
+    await handOver(guard.name, guard.drain ?? {}, change, attempt);
+  }
+  return true;
 }

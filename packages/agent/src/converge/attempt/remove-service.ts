@@ -3,7 +3,7 @@ import type { ServiceInForce } from '../state.js';
 import type { AttemptContext } from './attempt-context.js';
 import { disturbs } from './disturbs.js';
 import { drainService, type Meanwhile } from './drain.js';
-import { handOver } from './hand-over.js';
+import { handOver, handOverGuards } from './hand-over.js';
 import { Interrupted, Superseded, throwIfStopped } from './signals.js';
 import { type StepParts, undoContext } from './step-context.js';
 import { StepFailed } from './step-failed.js';
@@ -59,6 +59,7 @@ async function drainFor(
   attempt: AttemptContext,
   meanwhile: Meanwhile,
 ): Promise<void> {
+  await handOverGuards(service, undefined, 'removal', attempt);
   const { drain } = service;
   if (drain === undefined) return;
   const future = { ...service, drain: { ...drain, on: 'change' as const } };

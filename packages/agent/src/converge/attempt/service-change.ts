@@ -7,7 +7,7 @@ import { disturbs } from './disturbs.js';
 import { drainService, type Meanwhile, meanwhileEveryMs, undrainService, waitForReturn } from './drain.js';
 import { Evidence } from './evidence.js';
 import type { BetweenChecks } from './gate.js';
-import { handOver } from './hand-over.js';
+import { handOver, handOverGuards } from './hand-over.js';
 import type { AttemptBegin } from './journal.js';
 import { observe, refuseWorse, trafficBefore } from './observe.js';
 
@@ -23,6 +23,7 @@ export class ServiceChange implements BetweenChecks {
   readonly #meanwhile: Meanwhile | undefined;
   readonly #evidence: Evidence;
   #isDrainDecided = false;
+  #isGuarded = false;
   #followedAt = Number.NEGATIVE_INFINITY;
   /**
    * The old process: when it started (milliseconds since the epoch), and when it was last certainly available
@@ -50,9 +51,10 @@ export class ServiceChange implements BetweenChecks {
     await this.#noteProcess(step);
     await this.#noteTraffic();
     if (this.#trustsTraffic) this.#evidence.expect();
+    const future = { name, process, files: notifyingFiles(this.service) };
+    this.#isGuarded ||= await handOverGuards(future, step, 'restart', this.attempt);
     if (drain === undefined || this.#isDrainDecided) return;
-    const future = { name, drain, process, files: notifyingFiles(this.service) };
-    if (!(await disturbs(future, step, this.attempt.host))) return;
+    if (!(await disturbs({ ...future, drain }, step, this.attempt.host))) return;
     this.#isDrainDecided = true;
     await handOver(name, drain, 'restart', this.attempt);
     await drainService(name, drain, this.attempt, this.#meanwhile);
@@ -138,7 +140,7 @@ export class ServiceChange implements BetweenChecks {
     const { name } = this.service;
     const { drains, progress } = this.attempt;
     const before = this.#process;
-    if (before === undefined || healthySince === undefined || drains.has(name)) return;
+    if (before === undefined || healthySince === undefined || drains.has(name) || this.#isGuarded) return;
     const gap = formatDuration(Math.max(0, healthySince - before.touchedAt));
     const text = `restarted without draining; unavailable for at most ${gap}`;
     progress.event(name, 'health', 'output', text);

@@ -9,7 +9,7 @@ import type { AttemptContext } from './attempt-context.js';
 import { disturbs } from './disturbs.js';
 import { drainService, undrainService } from './drain.js';
 import { passGate } from './gate.js';
-import { handOver } from './hand-over.js';
+import { handOver, handOverGuards } from './hand-over.js';
 import type { BegunStep, Journal } from './journal.js';
 import { Interrupted } from './signals.js';
 import { undoContext } from './step-context.js';
@@ -39,6 +39,7 @@ export async function undoAttempt(failure: Failure, attempt: AttemptContext): Pr
     await tried(failure.service, failure.step, () => journal.append({ kind: 'undoing', failure }));
   }
   for (const service of touchedInForce(journal, host)) {
+    await tried(service.name, 'hand-over', () => handOverGuards(service, undefined, 'restart', attempt));
     await tried(service.name, 'drain', () => drainAgain(service, attempt));
   }
   for (const begun of serviceSteps(journal)) {

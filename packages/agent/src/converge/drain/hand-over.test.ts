@@ -40,3 +40,26 @@ t.test('a new service hands over before a rollback removes it', async (t) => {
   t.match(failure, { step: 'health', undone: true });
   t.equal(readFileSync(`${s.directory}/calls`, 'utf8'), 'removal\n');
 });
+
+t.test('a guard hands over before the guarded service is restarted or removed', async (t) => {
+  const s = await scene(t, 18434);
+  const handOver = ['sh', '-c', 'echo "$SHOAL_CHANGE" >> "$0/calls"', s.directory];
+  const guard = s.service(
+    'guard',
+    { name: 'guard', port: 18435 },
+    { settle: '7ms', handOver, guards: 'toy' },
+  );
+  const guarded = (body: string) => {
+    const { drain: _, ...service } = s.service(body);
+    return service;
+  };
+  const { services } = await change(s, 1, [guarded('one'), guard]);
+  t.match(services, [{ service: 'toy', outerDrainMs: 7 }]);
+  await change(s, 2, [guarded('two'), guard]);
+  t.same(
+    s.host.kinds().filter((kind) => /^(hand-over|config):started/.test(kind)),
+    ['hand-over:started', 'config:started'],
+  );
+  await change(s, 3, [guard]);
+  t.equal(readFileSync(`${s.directory}/calls`, 'utf8'), 'restart\nremoval\n');
+});

@@ -12,7 +12,7 @@ export async function renderDrain(
   renderer: Renderer,
 ): Promise<RenderedDrain | undefined> {
   if (definition === undefined && outerMs === undefined) return undefined;
-  const { on = 'restart', quiet = '1s', settle = '3s', timeout = '30s', handOver } = definition ?? {};
+  const { on = 'restart', quiet = '1s', settle = '3s', timeout = '30s', handOver, guards } = definition ?? {};
   return {
     on,
     quietMs: parseDuration(quiet),
@@ -20,5 +20,6 @@ export async function renderDrain(
     timeoutMs: parseDuration(timeout) + (outerMs ?? 0),
     ...(outerMs === undefined ? {} : { outerMs }),
     ...(handOver === undefined ? {} : { handOver: await renderer.words(handOver, 'drain.handOver') }),
+    ...(guards === undefined ? {} : { guards: await renderer.text(guards, 'drain.guards') }),
   };
 }

@@ -232,6 +232,8 @@ export interface RenderedDrain {
   readonly outerMs?: number;
   /** The command that passes this node's work to others. Absent: none. */
   readonly handOver?: readonly string[];
+  /** Another service of the node, before whose restart or removal `handOver` runs too. */
+  readonly guards?: string;
 }
 
 /** What others change, and the program only reads when it starts or reloads. */
