@@ -1,0 +1,30 @@
+import { join } from 'node:path';
+import { checkSpec, loadBlueprints, parseSpec, parseYaml, runBlueprintChecks } from '@shoal/common';
+import t from 'tap';
+import { python } from './python.js';
+
+// What needs no hosts. The lab runs the real programs: test/lab/alone/protection-address.test.ts.
+
+const root = join(import.meta.dirname, '../../..');
+const blueprints = await loadBlueprints([join(root, 'blueprints')]);
+const nodes = ['a', 'b'].map((name) => ({ name, site: 'here' }));
+
+async function check(params: string): Promise<void> {
+  const text = `cluster: c\nservices:\n  edge: { blueprint: keepalived, nodes: [a, b], params: { ${params} } }\n`;
+  const [spec, source] = [parseSpec(text, 'c.yaml'), parseYaml(text, 'c.yaml')];
+  checkSpec(spec, blueprints, { nodes }, source);
+  await runBlueprintChecks(spec, blueprints, nodes, source);
+}
+
+t.test('mistakes in the spec are refused', async (t) => {
+  await t.resolves(check('service: edge, addresses: [192.0.2.10, "2001:db8::10"]'));
+  await t.rejects(check('service: edge, addresses: [192.0.2.10/24]'), /without a prefix length/);
+  await t.rejects(check('service: edge, addresses: [192.0.2.256]'), /an IP address/);
+  await t.rejects(check('service: edge, addresses: [192.0.2.10], interface: "a b"'), /an interface's name/);
+  await t.rejects(check('service: egde, addresses: [192.0.2.10]'), /did you mean "edge"/);
+});
+
+t.test("the blueprint's program decides correctly", async (t) => {
+  const { status, stderr } = python([join(root, 'test/integration/keepalived-judge.py')], 'keepalived');
+  t.equal(status, 0, stderr);
+});
