@@ -102,49 +102,60 @@ def connections(places: list[Place], *options: str) -> int:
     return len(run("ss", "-Htn", *options, *states, f"( {sources} )", timeout=10).splitlines())
 
 
-def set_table(family: str, name: str, hook: str = "", rules: dict[str, list[str]] | None = None, seconds: int = 0) -> None:
-    """Replaces a table; removes it without `rules`. They are by address, and the set @moving has these for `seconds`."""
-    table = f"{family} {name}"
-    lines = [f"add table {table}", f"delete table {table}"]
-    if rules:
-        kind = "ipv6_addr" if family == "ip6" else "ipv4_addr"
-        lines += [
-            f"add table {table}",
-            "add set %s moving { type %s; timeout %ds; }" % (table, kind, seconds),
-            "add element %s moving { %s }" % (table, ", ".join(rules)),
-            "add chain %s move { type filter hook %s; }" % (table, hook),
-            *(f"add rule {table} move {rule}" for some in rules.values() for rule in some),
-        ]
-    run("nft", "-f", "-", input="\n".join(lines) + "\n", timeout=10)
+def set_table(family: str, name: str, lines: list[str]) -> None:
+    """Replaces a table in one step. Without `lines`, removes it."""
+    table = f"table {family} {name}"
+    content = [table + " {", *lines, "}"] if lines else []
+    run("nft", "-f", "-", input="\n".join([f"add {table}", f"delete {table}", *content, ""]), timeout=10)
+
+
+def moving(kind: str, places: list[Place], seconds: int) -> str:
+    """A set that has the addresses for this long."""
+    addresses = ", ".join(place.address for place in places)
+    return "set moving { type %s; timeout %ds; elements = { %s }; }" % (kind, seconds, addresses)
 
 
 def forward(name: str, places: list[Place], via: dict[str, str], seconds: int) -> None:
     """Sends packets of TCP connections that this host doesn't have to the former holder. Empty `via` ends it."""
     for family, version in (("ip", 4), ("ip6", 6)):
-        rules = {
-            # For an unknown connection, the kernel finds only the listening socket.
-            place.address: [
-                f'iifname "{place.device}" {family} daddr {place.address} {family} daddr @moving tcp flags & syn == 0 '
-                f'socket wildcard 1 dup to {ip_address(ip_address(via[place.address]).packed)} device "{place.device}" drop'
-            ]
-            for place in places
-            if place.address in via and ip_address(place.address).version == version
-        }
-        # Before connection tracking, for which these packets are invalid.
-        set_table(family, name, "prerouting priority -290", rules, seconds)
+        some = [place for place in places if place.address in via and ip_address(place.address).version == version]
+        kind, key = f"ipv{version}_addr", f"{family} saddr . tcp sport . tcp dport"
+        lines = [
+            moving(kind, some, seconds),
+            # nftables can't tell the socket of a handshake from one in TIME_WAIT, and with SYN cookies there is none.
+            "set opening { type %s . inet_service . inet_service; flags dynamic; timeout 5s; size 262144; }" % kind,
+            # Before connection tracking, for which these packets are invalid.
+            "chain move { type filter hook prerouting priority -290;",
+            f"{family} daddr != @moving accept",
+            "meta l4proto != tcp accept",
+            "tcp flags & syn != 0 update @opening { %s }" % key,
+            "tcp flags & syn != 0 accept",
+            # A socket with an address of its own is a connection, not the listener.
+            "socket wildcard 0 accept",
+            f"{key} @opening accept",
+            *(
+                # Packing drops a zone, which could be any text.
+                f'iifname "{place.device}" {family} daddr {place.address} '
+                f'dup to {ip_address(ip_address(via[place.address]).packed)} device "{place.device}" drop'
+                for place in some
+            ),
+            "}",
+        ]
+        set_table(family, name, lines if some else [])
 
 
 def linger(name: str, places: list[Place], seconds: int) -> None:
     """Keeps the addresses on the loopback device, for open connections. ARP must not mention them any more."""
-    rules = {
-        place.address: [
-            "arp saddr ip @moving arp operation reply drop",
-            f"arp saddr ip @moving arp saddr ip {place.address} arp saddr ip set {place.via or '0.0.0.0'}",
-        ]
-        for place in places
-        if ip_address(place.address).version == 4
-    }
-    set_table("arp", name, "output priority 0", rules, seconds + 5)
+    some = [place for place in places if ip_address(place.address).version == 4]
+    lines = [
+        moving("ipv4_addr", some, seconds + 5),
+        "chain move { type filter hook output priority 0;",
+        "arp saddr ip != @moving accept",
+        "arp operation reply drop",
+        *(f"arp saddr ip {place.address} arp saddr ip set {place.via or '0.0.0.0'}" for place in some),
+        "}",
+    ]
+    set_table("arp", name, lines if some else [])
     for place in places:
         run("ip", "address", "replace", alone(place.address), "dev", "lo", "valid_lft", str(seconds), "preferred_lft", "0")
 
@@ -152,4 +163,4 @@ def linger(name: str, places: list[Place], seconds: int) -> None:
 def stop_lingering(name: str, places: list[Place]) -> None:
     for place in places:
         remove(place.address, "lo")
-    set_table("arp", name)
+    set_table("arp", name, [])

@@ -19,7 +19,8 @@ let balancers: Host[];
 const spec = (edge = '', floating = `addresses: [${address}]`): string => `
 cluster: shoal
 rollout:
-  gate: { observe: 0s }
+  # Latency on a busy machine says nothing about a change.
+  gate: { observe: 2s, maxLatencyIncrease: 100 }
 services:
   web:
     blueprint: nginx
@@ -136,6 +137,18 @@ t.test('a drain moves the address without a failed request, even a slow one', as
   });
   t.equal(strictFailures, 0);
   t.same((await report()).map(({ role }) => role).sort(), ['holder', 'standby']);
+});
+
+// The address returns to a node that still has sockets in TIME_WAIT from the same client.
+t.test('a system update reboots the holder without a failed request', async (t) => {
+  const holder = await settled();
+  const { strictFailures } = await underLoad(t, () =>
+    Promise.all([
+      cluster.shoal(['system-update', holder.name, '--reboot', 'always', '--yes'], { timeoutMs: 180_000 }),
+      holder.shutsDownToReboot().then(() => holder.boot()),
+    ]),
+  );
+  t.equal(strictFailures, 0);
 });
 
 t.test('a rollout that reloads both balancers loses nothing', async (t) => {
