@@ -582,10 +582,12 @@ variables:
     {% for pair in params.backends %}{% if pair[1].servers %}{% for server in pair[1].servers %}{{ server.address | split: ":" | first }}
     {% endfor %}{% endif %}{% endfor %}
   systemCa: "{% if facts.osFamily == 'redhat' %}/etc/pki/tls/certs/ca-bundle.crt{% else %}/etc/ssl/certs/ca-certificates.crt{% endif %}"
-  # Limits in extraConfig can't work together with these.
+  # Limits in extraConfig can't work together with these. Even a dry run overwrites the numbered captures of serverName.
   protectionMode: >-
     {%- if params.extraConfig contains 'limit_req' or params.extraConfig contains 'limit_conn' %}off
-    {%- else %}{{ params.protection.mode | default: "dry-run" }}{% endif %}
+    {%- elsif params.protection.mode %}{{ params.protection.mode }}
+    {%- elsif params.serverName contains '(' and params.extraConfig contains '$1' %}off
+    {%- else %}dry-run{% endif %}
   unlimited: "{{ params.protection.allow | default: nil | concat: params.trustedProxies | concat: proxies | uniq | join: ' ' }}"
   clientRate: "{{ params.protection.client.requestsPerSecond | default: 50 }}"
   clientBurst: "{% assign usual = clientRate | times: 4 %}{{ params.protection.client.burst | default: usual }}"

@@ -177,10 +177,14 @@ variables:
   accessLog: "{{ logDirectory }}/{% if keepsSites != '' %}shoal-{{ service.name }}.access.log{% else %}access.log{% endif %}"
   # Under systemd the workers' own user has to read it: the agent's directory is closed to that user.
   webRoot: "{% if supervisor == 'systemd' %}/var/www/shoal-{{ service.name }}{% else %}{{ service.directory }}/www{% endif %}"
-  # Limits in extraConfig can't work together with these.
+  # Limits in extraConfig can't work together with these. Even a dry run overwrites the numbered captures of serverName,
+  # and replaces the limits in the host's own files.
   protectionMode: >-
     {%- if params.extraConfig contains 'limit_req' or params.extraConfig contains 'limit_conn' %}off
-    {%- else %}{{ params.protection.mode | default: "dry-run" }}{% endif %}
+    {%- elsif params.protection.mode %}{{ params.protection.mode }}
+    {%- elsif keepsSites != '' %}off
+    {%- elsif params.serverName contains '(' and params.extraConfig contains '$1' %}off
+    {%- else %}dry-run{% endif %}
   unlimited: "{{ params.protection.allow | default: nil | concat: params.trustedProxies | concat: proxies | uniq | join: ' ' }}"
   clientRate: "{{ params.protection.client.requestsPerSecond | default: 50 }}"
   clientBurst: "{% assign usual = clientRate | times: 4 %}{{ params.protection.client.burst | default: usual }}"

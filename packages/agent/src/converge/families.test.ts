@@ -87,3 +87,24 @@ t.test("on Red Hat's family, nginx runs as nginx unless another user is set", as
   t.match(await steps('nginx-lb', balancer), 'user nginx;');
   t.match(await steps('nginx', { user: 'shop' }), 'user shop;');
 });
+
+async function nginxConfig(blueprint: string, params: Params): Promise<string> {
+  const config = (await render(blueprint, params, {})).steps.find(({ id }) => id === 'config');
+  if (config?.type !== 'file') throw new Error('no configuration');
+  return config.content;
+}
+
+t.test("nginx leaves the limits and map sizes in the host's own files alone", async (t) => {
+  const params = { keepExistingSites: true };
+  t.equal(await nginxConfig('nginx', params), await nginxConfig('nginx@1.3.0', params));
+  const config = await nginxConfig('nginx', { ...params, protection: { mode: 'dry-run' } });
+  t.ok(config.indexOf('map $shoal_limited') > config.indexOf('include /etc/nginx/sites-enabled'));
+});
+
+t.test('the plain keys of maps fit the 32-byte buckets that nginx uses on some processors', async (t) => {
+  for (const config of [await nginxConfig('nginx', {}), await nginxConfig('nginx-lb', balancer)]) {
+    const maps = config.match(/^ +map [^}]*(\S\}[^}]*)*\}/gm) ?? [];
+    t.ok(maps.length > 0);
+    t.notMatch(maps.join('\n'), /^ +[^\s~"#]{15}/m);
+  }
+});

@@ -188,6 +188,12 @@ for (const [index, blueprint] of protecting.entries()) {
         t.same(await edge.answers(many(() => '127.47.6.1', 5)), [served, '403 ']);
       });
     } else {
+      await t.test('by default, serverName keeps its captures', async (t) => {
+        const extraConfig = 'location = /name { return 200 $1; }';
+        await edge.apply({}, { serverName: '~^(.+)[.]test$', extraConfig });
+        t.match(await edge.ask('10.12.0.1', '/name', { host: 'shop.test' }), { body: 'shop' });
+      });
+
       await t.test('locations in extraConfig keep their captures, and nginx warns of nothing', async (t) => {
         const extraConfig = `location ~ ^/own/(.*)$ { proxy_pass http://127.47.0.${index + 1}:8080/$1; }`;
         await edge.apply({}, { extraConfig });
