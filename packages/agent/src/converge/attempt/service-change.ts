@@ -52,7 +52,12 @@ export class ServiceChange implements BetweenChecks {
     await this.#noteTraffic();
     if (this.#trustsTraffic) this.#evidence.expect();
     const future = { name, process, files: notifyingFiles(this.service) };
-    this.#isGuarded ||= await handOverGuards(future, step, 'restart', this.attempt);
+    // A guard takes its clients back if the restart doesn't follow soon, so it hands over again just before.
+    const isLast = step.type === 'service';
+    if ((isLast || !this.#isGuarded) && (await handOverGuards(future, step, 'restart', this.attempt)))
+      this.#isGuarded = true;
+    if (isLast && this.#isDrainDecided && drain?.guards !== undefined)
+      await handOver(name, drain, 'restart', this.attempt);
     if (drain === undefined || this.#isDrainDecided) return;
     if (!(await disturbs({ ...future, drain }, step, this.attempt.host))) return;
     this.#isDrainDecided = true;

@@ -58,8 +58,8 @@ t.test('a guard hands over before the guarded service is restarted or removed', 
   await change(s, 2, [guarded('two'), guard]);
   t.same(
     s.host.kinds().filter((kind) => /^(hand-over|config):started/.test(kind)),
-    ['hand-over:started', 'config:started'],
+    ['hand-over:started', 'config:started', 'hand-over:started'],
   );
   await change(s, 3, [guard]);
-  t.equal(readFileSync(`${s.directory}/calls`, 'utf8'), 'restart\nremoval\n');
+  t.equal(readFileSync(`${s.directory}/calls`, 'utf8'), 'restart\nrestart\nremoval\n');
 });
