@@ -11,7 +11,7 @@ import monitor
 import network
 import vrrp
 from kit_command import Command, Rows
-from kit_host import Refused, read, write
+from kit_host import CONFIG, Refused, read, write
 
 RANKS = ["down", "restarting", "drained", "ready"]
 
@@ -41,6 +41,16 @@ def check() -> None:
     links = network.links()
     network.device_of(settings["address"], links)
     monitor.places_of(settings, links)
+    present = {entry for _, entry in network.entries(links)}
+    own = {place["address"] for place in json.loads(vrrp.PLACES.read_text())} if vrrp.PLACES.exists() else set()
+    for text in settings["addresses"]:
+        if text not in own and network.alone(text) in present:
+            raise Refused(f"this host already has {text}. Stop the program that sets it, or choose an unused address")
+    for other in CONFIG.parent.glob("*/settings.json"):
+        name = other.parent.name
+        is_running = name != CONFIG.name and vrrp.RUN.with_name(f"keepalived-{name}").exists()
+        if is_running and json.loads(other.read_text())["routerId"] == settings["routerId"]:
+            raise Refused(f"the service {name} uses routerId {settings['routerId']} too. Choose another")
 
 
 def hand_over() -> None:

@@ -39,6 +39,7 @@ def is_restarting(now: float) -> bool:
 class Monitor:
     def __init__(self, settings: dict[str, Any], senses: Senses) -> None:
         self.me = State(settings["node"])
+        self.measured_at = time.monotonic()
         self._settings = settings
         self._senses = senses
         self._keepalived = vrrp.Keepalived()
@@ -73,10 +74,10 @@ class Monitor:
         unheard = judge.unheard(me, seen, settings["advertMs"] / 1000)
         is_releasing = move is not None and move.released_at is not None and move.taken_at is None
         is_barred = not self._keepalived.is_up or is_releasing or bool(unheard) or judge.yields(me, rivals)
-        vrrp.steer(is_barred, judge.priority(me.rank, now - self._held_at if me.holds else 0))
         if self._lasts("stuck", is_barred and me.holds, 3):
             print("keepalived doesn't release the addresses; restarting it")
             self._keepalived.kill()
+        vrrp.steer(is_barred, judge.priority(me.rank, now - self._held_at if me.holds else 0))
         self._announce_after(any(peer.holds for peer in peers), links)
 
         warnings = self._warnings(peers, [*rivals, *unheard], unplugged)
@@ -100,6 +101,7 @@ class Monitor:
         since = (self.me.since or time.time()) if holds else None
         via = {place.address: place.via for place in self._places if place.via}
         self.me = replace(self.me, rank=rank, since=since, via=via, peers=list(self._senses.peers))
+        self.measured_at = now
 
     def _forward(self, peers: list[State]) -> None:
         leaver = None if self.me.is_leaving else next((peer for peer in peers if peer.is_leaving), None)
@@ -112,7 +114,8 @@ class Monitor:
     def _advance(self, peers: list[State], now: float) -> None:
         before, places = self._move, self._places
         if before is None:
-            move = judge.begin_move(self.me, peers, now) if now >= self._next_move_at else None
+            may_move = now >= self._next_move_at or self.me.rank == judge.BROKEN
+            move = judge.begin_move(self.me, peers, now) if may_move else None
             self._has_reloaded = False
             if move:
                 print(f"handing over, because {'this node is drained or will restart' if move.is_graceful else 'the balancer is down'}")
@@ -204,6 +207,9 @@ def main() -> None:
     class PeerListener(Listener):
         def verify_request(self, _: object, client: tuple[str, int]) -> bool:
             """A new node is still a stranger here. Strangers must not use up the threads."""
+            # An outdated claim to the addresses would keep the others from taking them.
+            if time.monotonic() - monitor.measured_at > 10:
+                return False
             return threading.active_count() < 64 or any(peer.address == client[0] for peer in senses.peers.values())
 
     threading.Thread(target=PeerListener(settings["address"], settings["peerPort"], Handler).serve_forever, daemon=True).start()

@@ -204,7 +204,10 @@ t.test('two balancers that both believe they hold the address', async (t) => {
 });
 
 t.test('wrong addresses are refused', async (t) => {
+  const taken = cluster.lab.host('web1').address.replace(/\d+$/, '231');
+  for (const host of balancers) await host.exec(`ip address add ${taken}/32 dev host0`);
   for (const [wrong, message] of [
+    [taken, /this host already has [\d.]+ Stop the program that sets it/],
     ['192.0.2.10', /192.0.2.10 is in none of this host's networks: .*set the parameter interface/],
     [cluster.lab.host('web1').address, /is the address of the node web1. Choose an unused address/],
   ] as const) {
