@@ -211,7 +211,7 @@ test('a demo with the service on this machine: start, stop and start again', asy
       backups: 412,
       'certificates/inner/order/watch': 404,
       'signing-keys/inner': 404,
-      'services/web/report': 404,
+      'services/web/report?report=none': 404,
       'upgrade/plan': 404,
       'packages/agent?format=deb&architecture=s390x': 404,
       [`packages/download?sha256=${'0'.repeat(64)}`]: 404,

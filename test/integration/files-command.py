@@ -35,7 +35,7 @@ class OnNode(unittest.TestCase):
     def setUp(self) -> None:
         self.root = Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.path = self.root / "folder"
-        shutil.copytree(os.environ["PYTHONPATH"], self.root / "program")
+        shutil.copytree(os.environ["PYTHONPATH"].split(":")[0], self.root / "program")
         (self.root / "engine").mkdir()
         names = {"service": "s", "node": "a", "address": "127.0.0.1", "hostname": "h", "user": getpass.getuser()}
         places = {"home": str(self.root), "backupDirectory": str(self.root / "backups"), "listenPort": 0, "peerPort": 0}
