@@ -24,6 +24,9 @@ class Clients(unittest.TestCase):
         self.assertEqual(protected.network_to_ban("2001:db8:0:1::7"), "2001:db8:0:1::/64")
         self.assertEqual(protected.network_to_ban("2001:db8::7"), "2001:db8::7/128")
 
+    def test_ipv4_clients_behind_a_translator_are_banned_one_by_one(self) -> None:
+        self.assertEqual(Protected([]).network_to_ban("64:ff9b::192.0.2.7"), "64:ff9b::c000:207/128")
+
 
 class Flooding(unittest.TestCase):
     def test_the_allowed_rate_never_overflows_even_if_it_is_read_at_once(self) -> None:

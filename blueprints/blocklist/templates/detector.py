@@ -39,12 +39,12 @@ class Detector:
         self._waiting: dict[str, dict[str, Any]] = {}
 
     def read_logs(self) -> None:
-        while lines := [line for tail in self.tails for line in tail.lines()]:
-            if sampled := "".join(map(self._judge, lines)):
+        while lines := [(log, line) for log, tail in enumerate(self.tails) for line in tail.lines()]:
+            if sampled := "".join(self._judge(log, line) for log, line in lines):
                 self._feed(sampled)
             self.is_log_unreadable = self._unreadable_in_a_row >= 100
 
-    def _judge(self, line: bytes) -> str:
+    def _judge(self, log: int, line: bytes) -> str:
         """Returns the line for CrowdSec, if it gets one."""
         request = request_of(line)
         if request is None:
@@ -58,7 +58,8 @@ class Detector:
         now = time.time()
         if network is None or now - request.at > MAX_LINE_AGE:
             return ""
-        if SETTINGS["floodRate"] and self._floods.overflows(network, request.at):
+        # For each log, because one request can pass two services of this node.
+        if SETTINGS["floodRate"] and self._floods.overflows(f"{log} {network}", request.at):
             self._found(network, f"flood: more than {SETTINGS['floodRate']} requests a second", min(now, request.at), "blocklist")
         if not SETTINGS["crowdsec"] or not self._sample.takes(network, request.status, int(now)):
             return ""

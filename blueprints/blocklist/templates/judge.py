@@ -73,7 +73,9 @@ class Protected:
         if self._overlaps(address.version, number, number):
             return None
         first = number >> 64 << 64
-        if address.version == 6 and not self._overlaps(6, first, first + (1 << 64) - 1):
+        # NAT64 puts all IPv4 clients into one /64.
+        is_translated = number >> 96 == 0x64FF9B
+        if address.version == 6 and not is_translated and not self._overlaps(6, first, first + (1 << 64) - 1):
             return str(IPv6Network((first, 64)))
         return f"{address}/{address.max_prefixlen}"
 
@@ -92,7 +94,7 @@ class Floods:
         level = max(0, level - max(0, at - before) * self._rate) + 1
         if level > self._capacity:
             return True
-        # Two logs can be a little apart. A larger step back means that the clock was set.
+        # Lines can be a little out of order. A larger step back means that the clock was set.
         self.buckets[network] = (level, before if 0 < before - at < 5 else at)
         if len(self.buckets) > MAX_CLIENTS:
             self.buckets.popitem(last=False)
