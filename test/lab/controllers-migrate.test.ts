@@ -179,6 +179,7 @@ async function thereAndBack(t: Test): Promise<void> {
       'certificate.ca',
       'key.get',
       'backup.list',
+      'service.report',
       'package.get',
       'upgrade.plan',
       'addition.get',
