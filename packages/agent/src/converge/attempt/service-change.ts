@@ -1,4 +1,5 @@
 import { formatDuration } from '@shoal/common';
+import { guardsOf } from '../drain/guards.js';
 import { gateRules } from '../gate/judge.js';
 import type { RenderedService, RenderedStep } from '../render/rendered.js';
 import { notifyingFiles } from '../service-action.js';
@@ -51,6 +52,8 @@ export class ServiceChange implements BetweenChecks {
     await this.#noteProcess(step);
     await this.#noteTraffic();
     if (this.#trustsTraffic) this.#evidence.expect();
+    // Hashing the files is only worth it if something may have to hand over.
+    if (drain === undefined && guardsOf(name, this.attempt.host.state.current.services).length === 0) return;
     const future = { name, process, files: notifyingFiles(this.service) };
     // A guard takes its clients back if the restart doesn't follow soon, so it hands over again just before.
     const isLast = step.type === 'service';
