@@ -1,11 +1,12 @@
 import { userInfo } from 'node:os';
 import { type Ban, checkOwnAddress, type OperationInput, type OperationOutput } from '@shoal/common';
-import { type Command, Option } from 'commander';
+import type { Command } from 'commander';
 import { askAgent } from '../client/agent-socket.js';
 import { sshClientAddress } from '../client/ssh-client.js';
 import { action, type CommandContext } from '../context.js';
 import { formatTable } from '../output/table.js';
 import { ago, left, localTime, printable, warningText } from '../output/text.js';
+import { localOption } from './local-option.js';
 
 interface Flags {
   readonly local?: string | true;
@@ -20,12 +21,6 @@ Examples:
   shoal ban ls 192.0.2.7                              See whether a client is blocked, and why
   shoal ban rm 192.0.2.7 --local                      Let it in again, without the controller
 `;
-
-const localOption = (): Option =>
-  new Option(
-    '--local [dir]',
-    "Ask this host's agent, by its data directory or socket; works without the controller",
-  );
 
 function banTable(bans: readonly Ban[]): string {
   return formatTable(bans, [

@@ -6,6 +6,7 @@ import { action } from '../context.js';
 import { formatTable } from '../output/table.js';
 import type { Palette } from '../output/text.js';
 import { ago, printable } from '../output/text.js';
+import { localOption } from './local-option.js';
 import { paintStatus } from './node.js';
 
 function memberTable(members: readonly MemberView[], paint: Palette): string {
@@ -35,10 +36,7 @@ export function addMembersCommand(program: Command): void {
       "List gossip members as seen by the controller, a node (--node), or this host's agent (--local)",
     )
     .option('--node <name>', 'Ask this node, through the controller')
-    .option(
-      '--local [dir]',
-      "Ask this host's agent, by its data directory or socket; works without the controller",
-    )
+    .addOption(localOption())
     .action(
       action(async (context: CommandContext, flags: { node?: string; local?: string | true }) => {
         const answer =

@@ -10,6 +10,7 @@ import { localStatusText } from '../output/local-status.js';
 import { noticeLine } from '../output/notice-line.js';
 import type { Palette } from '../output/text.js';
 import { lasting, printable } from '../output/text.js';
+import { localOption } from './local-option.js';
 import { paintStatus } from './node.js';
 
 /** Maximum number of drained nodes that are listed. */
@@ -66,10 +67,7 @@ export function addStatusCommand(program: Command): void {
   program
     .command('status')
     .description("Show the state of the cluster and its warnings, or of this host's agent (--local)")
-    .option(
-      '--local [dir]',
-      "Ask this host's agent, by its data directory or socket; works without the controller",
-    )
+    .addOption(localOption())
     .action(
       action(async (context: CommandContext, flags: { local?: string | true }) => {
         if (flags.local !== undefined) {

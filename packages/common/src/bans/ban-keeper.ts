@@ -2,7 +2,7 @@ import type { OperationInput, OperationOutput } from '../api/operations.js';
 import type { Ban } from '../api/views/ban-views.js';
 import { parseDuration } from '../config/duration.js';
 import { ShoalError } from '../errors/shoal-error.js';
-import type { BanRecord } from './ban-list.js';
+import { banOf } from './ban-list.js';
 import { banLimits, checkBan, checkOwnAddress, needNetwork } from './ban-rules.js';
 import type { BanStore } from './ban-store.js';
 import { type Network, overlaps } from './network.js';
@@ -30,7 +30,6 @@ export interface RefusedBan {
 }
 
 const cut = (text: string): string => text.slice(0, banLimits.textLength);
-const banOf = ({ keepUntil: _, ...ban }: BanRecord): Ban => ban;
 
 /** Lists, adds and removes bans, on the controller or on a node. */
 export class BanKeeper {

@@ -6,6 +6,9 @@ export interface BanRecord extends Ban {
   readonly keepUntil: number;
 }
 
+/** A record as people and programs see it. */
+export const banOf = ({ keepUntil: _, ...ban }: BanRecord): Ban => ban;
+
 /** People and programs have separate records, so that a program never shortens an operator's ban. */
 const keyOf = ({ network, isAutomatic }: Pick<Ban, 'network' | 'isAutomatic'>): string =>
   `${isAutomatic ? 'program' : 'operator'} ${network}`;
@@ -20,11 +23,6 @@ function compare(a: BanRecord, b: BanRecord): number {
 /** The bans that a node knows. Nodes that have merged the same records, in any order, have the same list. */
 export class BanList {
   readonly #records = new Map<string, BanRecord>();
-  readonly #limit: number;
-
-  constructor(limit: number = banLimits.all) {
-    this.#limit = limit;
-  }
 
   /** Returns the records that changed the list. */
   merge(records: readonly BanRecord[], now: number): BanRecord[] {
@@ -41,7 +39,7 @@ export class BanList {
       this.#records.set(key, merged);
       news.set(key, merged);
     }
-    if (this.#records.size > this.#limit) this.#trim(now);
+    if (this.#records.size > banLimits.all) this.#trim(now);
     return [...news].filter(([key]) => this.#records.has(key)).map(([, record]) => record);
   }
 
@@ -53,7 +51,7 @@ export class BanList {
         a.keepUntil - b.keepUntil ||
         byText(a.network, b.network),
     );
-    for (const record of ranked.slice(0, Math.max(0, ranked.length - this.#limit)))
+    for (const record of ranked.slice(0, Math.max(0, ranked.length - banLimits.all)))
       this.#records.delete(keyOf(record));
   }
 
@@ -66,7 +64,7 @@ export class BanList {
   /** The bans in force, the newest first. Of two for one network, the longer one. */
   active(now: number): Ban[] {
     const longest = new Map<string, Ban>();
-    for (const { keepUntil: _, ...ban } of this.records(now)) {
+    for (const ban of this.records(now).map(banOf)) {
       if (ban.until > (longest.get(ban.network)?.until ?? now)) longest.set(ban.network, ban);
     }
     return [...longest.values()].sort((a, b) => b.decidedAt - a.decidedAt || byText(a.network, b.network));

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { jsonObject } from '../text/json-object.js';
 import type { BanRecord } from './ban-list.js';
 import { banLimits, isBannable } from './ban-rules.js';
 import { readNetwork } from './network.js';
@@ -74,12 +75,10 @@ export function decodeBanMessage(
 ): BanMessage | undefined {
   const text = new TextDecoder().decode(bytes);
   if (!text.startsWith(prefix)) return undefined;
-  try {
-    const { records, from, digest } = JSON.parse(text.slice(prefix.length)) as Record<string, unknown>;
-    return typeof from === 'string' && typeof digest === 'string'
-      ? { from, digest }
-      : { records: recordsOf(records, now, isKnown) };
-  } catch {
-    return undefined;
-  }
+  const message = jsonObject(text.slice(prefix.length));
+  if (message === undefined) return undefined;
+  const { records, from, digest } = message;
+  return typeof from === 'string' && typeof digest === 'string'
+    ? { from, digest }
+    : { records: recordsOf(records, now, isKnown) };
 }

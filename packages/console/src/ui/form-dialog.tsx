@@ -7,6 +7,8 @@ interface FormDialogProps {
   readonly title: string;
   /** Label of the button that submits it. */
   readonly action: string;
+  /** Its label during the request. Default: `action`. */
+  readonly busyAction?: string;
   readonly disabled?: boolean;
   readonly submit: () => Promise<void>;
   readonly onClose: () => void;
@@ -17,6 +19,7 @@ interface FormDialogProps {
 export function FormDialog({
   title,
   action,
+  busyAction = action,
   disabled = false,
   submit,
   onClose,
@@ -37,7 +40,7 @@ export function FormDialog({
             Cancel
           </button>
           <button type="submit" class="button primary" disabled={busy || disabled}>
-            {action}
+            {busy ? busyAction : action}
           </button>
         </div>
       </form>
