@@ -60,6 +60,10 @@ class Watch:
         return found if time.monotonic() - at < self._stale_after else Measurement("the monitor's measurement hangs")
 
 
+def series(name: str, label: str, value: str) -> str:
+    return name + "{" + f'{label}="{value}"' + "}"
+
+
 def prometheus(prefix: str, figures: dict[str, float]) -> str:
     families: dict[str, list[str]] = {}
     for series, value in figures.items():

@@ -14,7 +14,7 @@ import syncthing
 from judge import Link, Progress, Unchanged, folder_problem, replication_problem
 from kit_command import Rows
 from kit_host import Refused, disk_problem, seconds_of
-from kit_monitor import Measurement, Watch, repeat, serve
+from kit_monitor import Measurement, Watch, repeat, series, serve
 from kit_peers import Peer
 from settings import ADDRESS, CALLS, COMMAND, ENGINE, FIXED, MEMORY, NODE, Folder, current, folder_named, folders, joined, others
 from syncthing import MARKS, Device
@@ -26,10 +26,6 @@ BUSY_BYTES = 64 << 10
 GUEST_SECONDS = 30
 BACKUP_RETRY_SECONDS = 300
 BACKUP_WAIT_SECONDS = 900
-
-
-def series(name: str, label: str, value: str) -> str:
-    return name + "{" + f'{label}="{value}"' + "}"
 
 
 def mark_of(node: str) -> str | None:

@@ -25,9 +25,9 @@ def has_joined(folder: Folder) -> bool:
 
 def absence(folder: Folder) -> str | None:
     """Why the folder can't be used on this node."""
-    if not has_joined(folder):
+    if (entry := joined().get(folder.name)) is None:
         return f"this node has lost its index. Run: {COMMAND} rejoin {folder.name}"
-    if not tree.facts_of(folder.path, joined()[folder.name]["marker"]):
+    if not tree.facts_of(folder.path, entry["marker"]):
         return (
             f"{folder.path} was emptied, replaced or unmounted. Mount it again, or run: {COMMAND} rejoin {folder.name}. "
             f"Before you move or copy files back, run: systemctl stop {COMMAND}"

@@ -19,7 +19,7 @@ from contacts import GONE_AFTER, Contacts
 from directory import Directory, LastingConnection, text_of
 from judge import Arrivals, State, Vector, View
 from kit_host import Refused, disk_problem, read, seconds_of
-from kit_monitor import Measurement, Watch, repeat, serve
+from kit_monitor import Measurement, Watch, repeat, series, serve
 from kit_peers import CERTIFICATE
 
 MARK_EVERY = 3
@@ -43,10 +43,6 @@ def write_mark(local: Directory, server_id: str) -> None:
 
 def marks_of(local: Directory) -> Vector:
     return {text_of(entry, "cn"): text_of(entry, "entryCSN") for _, entry in local.search(["cn", "entryCSN"], base=node.OWN_BRANCH)}
-
-
-def series(name: str, label: str, value: str) -> str:
-    return name + "{" + f'{label}="{value}"' + "}"
 
 
 def figures_of(local: Directory) -> dict[str, float]:

@@ -141,8 +141,9 @@ class Node:
             if self._lag.seconds(now) is not None:
                 self._note_current(info, epoch)
         lag = self._lag.seconds(now) if self._current and self._current[0] == info["run_id"] else None
-        REDIS("CONFIG SET", "replica-priority", 100 if judge.is_promotable(self.states, lag, max_lag()) and not own.is_leaving else 0)
-        if lag is not None and lag <= max_lag():
+        limit = max_lag()
+        REDIS("CONFIG SET", "replica-priority", 100 if judge.is_promotable(self.states, lag, limit) and not own.is_leaving else 0)
+        if lag is not None and lag <= limit:
             return None
         if info.get("master_sync_in_progress"):
             return f"the replica is copying the data of {primary.name}"
