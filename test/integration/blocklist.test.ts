@@ -1,6 +1,7 @@
 import { join } from 'node:path';
-import { checkSpec, loadBlueprints, parseSpec, parseYaml, runBlueprintChecks } from '@shoal/common';
+import { loadBlueprints } from '@shoal/common';
 import t from 'tap';
+import { checkedSpec } from './checked-spec.js';
 import { python } from './python.js';
 
 // What needs no hosts. The lab runs nftables and CrowdSec: test/lab/protection-blocklist.test.ts.
@@ -11,9 +12,7 @@ const nodes = [{ name: 'a', site: 'here' }];
 
 async function check(params: string): Promise<void> {
   const text = `cluster: c\nservices:\n  guard: { blueprint: blocklist, nodes: [a], params: { ${params} } }\n`;
-  const [spec, source] = [parseSpec(text, 'c.yaml'), parseYaml(text, 'c.yaml')];
-  checkSpec(spec, blueprints, { nodes }, source);
-  await runBlueprintChecks(spec, blueprints, nodes, source);
+  await checkedSpec(text, blueprints, { nodes });
 }
 
 t.test('mistakes in the spec are refused', async (t) => {

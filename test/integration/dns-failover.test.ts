@@ -1,7 +1,8 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { checkSpec, loadBlueprints, parseSpec, parseYaml, runBlueprintChecks } from '@shoal/common';
+import { loadBlueprints } from '@shoal/common';
 import t from 'tap';
+import { checkedSpec } from './checked-spec.js';
 import { python } from './python.js';
 
 // What needs no hosts. The lab has whole sites: test/lab/protection-sites.test.ts.
@@ -16,9 +17,7 @@ const hasBind = existsSync('/usr/sbin/named') && python(['-c', 'import dns']).st
 async function check(params: object): Promise<void> {
   const dns = { blueprint: 'dns-failover', nodes: ['a'], params: { ...hook, ...params } };
   const text = JSON.stringify({ cluster: 'c', services: { dns } });
-  const [spec, source] = [parseSpec(text, 'c.yaml'), parseYaml(text, 'c.yaml')];
-  checkSpec(spec, blueprints, { nodes }, source);
-  await runBlueprintChecks(spec, blueprints, nodes, source);
+  await checkedSpec(text, blueprints, { nodes });
 }
 
 t.test('mistakes in the spec are refused', async (t) => {

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
-import { checkSpec, loadBlueprints, parseSpec, parseYaml, runBlueprintChecks } from '@shoal/common';
+import { loadBlueprints } from '@shoal/common';
 import t from 'tap';
+import { checkedSpec } from './checked-spec.js';
 import { python } from './python.js';
 
 // What needs no hosts. The lab runs the real programs: test/lab/alone/protection-address.test.ts.
@@ -11,9 +12,7 @@ const nodes = ['a', 'b'].map((name) => ({ name, site: 'here' }));
 
 async function check(params: string): Promise<void> {
   const text = `cluster: c\nservices:\n  edge: { blueprint: keepalived, nodes: [a, b], params: { ${params} } }\n`;
-  const [spec, source] = [parseSpec(text, 'c.yaml'), parseYaml(text, 'c.yaml')];
-  checkSpec(spec, blueprints, { nodes }, source);
-  await runBlueprintChecks(spec, blueprints, nodes, source);
+  await checkedSpec(text, blueprints, { nodes });
 }
 
 t.test('mistakes in the spec are refused', async (t) => {

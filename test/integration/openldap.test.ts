@@ -1,6 +1,7 @@
 import { join } from 'node:path';
-import { checkSpec, loadBlueprints, parseSpec, parseYaml, runBlueprintChecks } from '@shoal/common';
+import { loadBlueprints } from '@shoal/common';
 import t from 'tap';
+import { checkedSpec } from './checked-spec.js';
 import { python } from './python.js';
 
 // What needs no hosts. The lab runs the real programs: test/lab/directory-openldap.test.ts.
@@ -13,9 +14,7 @@ const known = [{ name: 'ldap', source: 'cluster', hosts: ['openldap.internal'], 
 async function check(blueprint: string, params: string): Promise<void> {
   const service = `{ blueprint: ${blueprint}, nodes: [a], params: { certificate: { certificate: ldap }, ${params} } }`;
   const text = `cluster: c\nservices:\n  ldap: ${service}\n`;
-  const [spec, source] = [parseSpec(text, 'c.yaml'), parseYaml(text, 'c.yaml')];
-  checkSpec(spec, blueprints, { nodes, certificates: { known, now: 0, running: [] } }, source);
-  await runBlueprintChecks(spec, blueprints, nodes, source);
+  await checkedSpec(text, blueprints, { nodes, certificates: { known, now: 0, running: [] } });
 }
 
 t.test('mistakes in the spec are refused', async (t) => {

@@ -1,13 +1,7 @@
 import { join } from 'node:path';
-import {
-  checkSpec,
-  compileManifest,
-  loadBlueprints,
-  parseSpec,
-  parseYaml,
-  runBlueprintChecks,
-} from '@shoal/common';
+import { compileManifest, loadBlueprints } from '@shoal/common';
 import t from 'tap';
+import { checkedSpec } from './checked-spec.js';
 import { python } from './python.js';
 
 // What needs no hosts. The lab runs the real programs: test/lab/identity-database.test.ts.
@@ -20,10 +14,7 @@ const known = [{ name: 'db', source: 'cluster', hosts: ['postgresql.internal'], 
 async function checked(where: string, params = '', certificate = '{ certificate: db }') {
   const service = `{ blueprint: postgresql, nodes: ${where}, params: { certificate: ${certificate}, ${params} } }`;
   const text = `cluster: c\nservices:\n  db: ${service}\n`;
-  const [spec, source] = [parseSpec(text, 'c.yaml'), parseYaml(text, 'c.yaml')];
-  checkSpec(spec, blueprints, { nodes, certificates: { known, now: 0, running: [] } }, source);
-  await runBlueprintChecks(spec, blueprints, nodes, source);
-  return spec;
+  return await checkedSpec(text, blueprints, { nodes, certificates: { known, now: 0, running: [] } });
 }
 
 t.test('each node is told its peers', async (t) => {

@@ -1,11 +1,10 @@
-import { chmodSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Cluster, createCluster } from './cluster.js';
 import type { Host } from './host.js';
-import { onExit } from './on-exit.js';
 import { ensurePostgresqlLayers } from './postgresql-layer.js';
 import { ensureDatabaseLayer } from './repository-layer.js';
+import { sharedBackups } from './shared-backups.js';
 
 const password = `it's "geheim" \\ äöü $x`;
 const writer = join(import.meta.dirname, '../../lab/database-writer.py');
@@ -39,9 +38,7 @@ export class DatabaseCluster {
 
   /** All hosts share /mnt/backups. Only db1 lacks the database's packages. */
   static async start(): Promise<DatabaseCluster> {
-    const backups = mkdtempSync(join(tmpdir(), 'shoal-backups-'));
-    onExit(() => rmSync(backups, { recursive: true, force: true, maxRetries: 5 }));
-    chmodSync(backups, 0o777);
+    const backups = sharedBackups();
     const nodes = ['db1', 'db2', 'db3', 'db4', 'lb'];
     const installed = await ensurePostgresqlLayers();
     const layers = {

@@ -1,11 +1,8 @@
-import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import type { StatusView } from '@shoal/common';
 import { type Cluster, createCluster } from './cluster.js';
 import type { Host } from './host.js';
-import { onExit } from './on-exit.js';
 import { ensurePreinstalledLayers, ensureRepositoryLayer } from './repository-layer.js';
+import { sharedBackups } from './shared-backups.js';
 
 const packages = [
   'slapd',
@@ -69,9 +66,7 @@ export class DirectoryLab {
 
   /** `bare`: the nodes on which the blueprints have to install their packages. */
   static async start(nodes: readonly string[], bare: readonly string[] = []): Promise<DirectoryLab> {
-    const backups = mkdtempSync(join(tmpdir(), 'shoal-backups-'));
-    onExit(() => rmSync(backups, { recursive: true, force: true, maxRetries: 5 }));
-    chmodSync(backups, 0o777);
+    const backups = sharedBackups();
     const made = await ensureDirectoryLayers();
     const all = [...nodes, 'app'];
     const layers = Object.fromEntries(
