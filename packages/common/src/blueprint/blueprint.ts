@@ -26,8 +26,17 @@ export interface ParameterSchema {
   readonly [keyword: string]: unknown;
 }
 
-/** How a service's process runs: `unit` with systemd, `command` with the process supervisor. */
+/** A container that podman runs as a systemd unit. */
+export interface ContainerDefinition {
+  /** Template for the image's name. It can only use `params`, because the controller renders it too. */
+  readonly image: string;
+  /** Template for `RegistryAccess` as JSON. It can only use `params`. */
+  readonly registry?: string;
+}
+
+/** How a service's process runs: `unit` or `container` with systemd, `command` with the process supervisor. */
 export interface ProcessDefinition {
+  readonly container?: ContainerDefinition;
   readonly unit?: string;
   /** Each word is a template. The process must stay in the foreground. */
   readonly command?: readonly string[];

@@ -3,6 +3,7 @@ import { parameterMistakes } from '../blueprint/parameters.js';
 import { certificateReferences } from '../certificates/certificate-references.js';
 import { problemsError } from '../config/problems.js';
 import type { Problem } from '../errors/shoal-error.js';
+import type { PinnedImages } from '../images/image.js';
 import { secretReferences } from '../secrets/references.js';
 import { signingKeyReferences } from '../signing-keys/key-references.js';
 import { orderServices } from '../spec/service-order.js';
@@ -21,6 +22,8 @@ export interface ManifestSources {
   readonly revision: number;
   /** The version of each secret that the spec uses, by name. Default: none. */
   readonly secrets?: Readonly<Record<string, string>>;
+  /** By service. Default: none. */
+  readonly images?: Readonly<Record<string, PinnedImages>>;
 }
 
 /**
@@ -44,7 +47,11 @@ export function compileManifest(sources: ManifestSources): Manifest {
     problems.push(...paramProblems(name, blueprint, params));
     const placed = placeSecrets(params, secrets, `services.${name}.params`, problems);
     const proxies = usesProxies(blueprint) ? proxiesOf(name, spec, blueprints) : undefined;
-    services.push(compileService(name, service, blueprint, { params, secrets: placed, proxies }));
+    const images = Object.hasOwn(sources.images ?? {}, name) ? sources.images?.[name] : undefined;
+    services.push({
+      ...compileService(name, service, blueprint, { params, secrets: placed, proxies }),
+      ...(images === undefined ? {} : { images }),
+    });
   }
   if (problems.length > 0) throw problemsError(problems, 'spec-invalid');
   return { format: 1, clusterId, node: node.name, revision, services };

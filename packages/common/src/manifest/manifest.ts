@@ -10,6 +10,7 @@ import type {
   ReportDefinition,
 } from '../blueprint/blueprint.js';
 import type { Step } from '../blueprint/step.js';
+import type { PinnedImages } from '../images/image.js';
 import type { NodeSelector, Params } from '../spec/spec.js';
 
 /** A secret in a service's parameters: its path in `params`, its name and version. */
@@ -48,6 +49,8 @@ export interface ManifestService {
   readonly certificates?: readonly ManifestCertificate[];
   /** The signing keys in `params` (`{ signingKey: NAME }`); absent if there are none. */
   readonly signingKeys?: readonly ManifestSigningKey[];
+  /** The images of its container on any node. Absent without a container, and on a standalone host. */
+  readonly images?: PinnedImages;
   /** See `Blueprint.publishes`. */
   readonly publishes?: string;
   /** Nodes that run load balancers for this service; absent if its templates don't use `proxies`. */

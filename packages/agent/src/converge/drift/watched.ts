@@ -37,6 +37,8 @@ export async function watchingOf(
     case 'link':
     case 'dropin':
       return [{ path: step.path }];
+    case 'image':
+      return [{ path: '/var/lib/containers/storage/overlay-images/images.json' }];
     case 'hosts':
       return [{ path: '/etc/hosts' }];
     case 'user':

@@ -1,4 +1,12 @@
-import type { AdoptableProgram, ListeningPort, LogSource, MetricSource } from '@shoal/common';
+import type {
+  AdoptableProgram,
+  ImageReference,
+  ListeningPort,
+  LogSource,
+  MetricSource,
+  PinnedImage,
+  RegistryAccess,
+} from '@shoal/common';
 import type { ProcessSpec } from '../../supervise/supervisor.js';
 import type { SuppliedVersions } from '../certificates/supplied.js';
 import type { NotifyingFiles } from '../state.js';
@@ -106,6 +114,17 @@ export interface RenderedArchive extends RenderedBase, Owner {
   readonly notify: Notify;
 }
 
+/** Blueprints have no such step. A container gets one. */
+export interface RenderedImage extends RenderedBase {
+  readonly type: 'image';
+  readonly reference: ImageReference;
+  /** Absent on a standalone host. */
+  readonly pin?: PinnedImage;
+  readonly registry: RegistryAccess;
+  /** The name by which podman knows the image after this step. */
+  readonly localName: string;
+}
+
 export interface RenderedHosts extends RenderedBase {
   readonly type: 'hosts';
   readonly address: string;
@@ -185,6 +204,7 @@ export type RenderedStep =
   | RenderedFile
   | RenderedGroup
   | RenderedHosts
+  | RenderedImage
   | RenderedLink
   | RenderedPackage
   | RenderedSelinux

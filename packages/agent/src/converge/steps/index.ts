@@ -16,6 +16,7 @@ import { groupHandler } from './group.js';
 import type { StepHandler } from './handler.js';
 import type { HostsUndo } from './hosts.js';
 import { hostsHandler } from './hosts.js';
+import { imageHandler } from './image.js';
 import { linkHandler } from './link.js';
 import type { PackageUndo } from './package.js';
 import { anyPackageHandler } from './package-managers.js';
@@ -58,6 +59,7 @@ const handlers = {
   file: fileHandler,
   group: groupHandler,
   hosts: hostsHandler,
+  image: imageHandler,
   link: linkHandler,
   package: anyPackageHandler,
   selinux: selinuxHandler,

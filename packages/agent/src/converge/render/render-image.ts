@@ -1,0 +1,21 @@
+import {
+  formatImageReference,
+  type ImageReference,
+  type PinnedImages,
+  type RegistryAccess,
+} from '@shoal/common';
+import { sha256 } from './file-digest.js';
+import type { RenderedImage } from './rendered.js';
+
+/** The step that brings a container's image to the host. */
+export function imageStep(
+  reference: ImageReference,
+  registry: RegistryAccess,
+  pins: PinnedImages = {},
+): RenderedImage {
+  const name = formatImageReference(reference);
+  const pin = pins[name];
+  const hex = (pin?.digest ?? reference.digest)?.slice('sha256:'.length) ?? sha256(name);
+  const localName = `localhost/shoal/${reference.repository}:${hex.slice(0, 24)}`;
+  return { type: 'image', id: 'container.image', reference, ...(pin && { pin }), registry, localName };
+}
