@@ -84,6 +84,7 @@ export * from './identity/server-name.js';
 export * from './identity/signing.js';
 export * from './identity/x509.js';
 export type * from './images/image.js';
+export * from './images/image-repository.js';
 export * from './images/reference.js';
 export * from './installation.js';
 export * from './lease/lease.js';

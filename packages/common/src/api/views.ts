@@ -21,6 +21,7 @@ export type * from './views/error-view.js';
 export type * from './views/event-views.js';
 export type * from './views/gossip-key-views.js';
 export type * from './views/host-check-views.js';
+export type * from './views/image-views.js';
 export type * from './views/license-views.js';
 export type * from './views/maintenance-views.js';
 export type * from './views/node-views.js';

@@ -2,7 +2,7 @@
 export interface PinnedImage {
   /**
    * `sha256:` and 64 hex digits. From a registry: of the manifest, or of the index of several architectures. From
-   * an archive: the image's id.
+   * archives: the image's id, or a digest of the ids of several architectures.
    */
   readonly digest: string;
   /** The controller's archives of the image, one for each architecture. Absent: nodes pull it from its registry. */
@@ -18,6 +18,8 @@ export interface ImageArchive {
   /** Of the file, in hex. */
   readonly sha256: string;
   readonly bytes: number;
+  /** The size of its layers without compression. Default: `bytes`. */
+  readonly unpackedBytes?: number;
 }
 
 /** Pinned images by their full names; see `formatImageReference`. */

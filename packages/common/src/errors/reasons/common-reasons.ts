@@ -24,6 +24,8 @@ export const commonReasons = {
   'package-command-impossible': 'failed_precondition',
   'package-fetch-failed': 'failed_precondition',
   'package-invalid': 'invalid_input',
+  'image-archive-invalid': 'invalid_input',
+  'image-archive-missing': 'not_found',
   'upgrade-package-missing': 'not_found',
   'upgrade-impossible': 'failed_precondition',
   'upgrade-in-progress': 'conflict',
