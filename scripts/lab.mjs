@@ -59,6 +59,7 @@ async function prepare() {
   await (await lab('postgresql-layer.js')).ensurePostgresqlLayers();
   await (await lab('directory-lab.js')).ensureDirectoryLayers();
   await (await lab('protection-layer.js')).ensureProtectionLayers();
+  await (await lab('containers-images.js')).buildImage({ version: '1' });
 }
 
 async function runLab() {
@@ -93,14 +94,14 @@ function chosen(words) {
 }
 
 /**
- * Part 3 is the identity cluster, and part 4 has directories and protection. The rest is sorted by name, so parts 1 and 2
- * have some of each subject.
+ * Part 3 has the identity cluster and containers, and part 4 has directories and protection. The rest is sorted by name,
+ * so parts 1 and 2 have some of each subject.
  */
 function partOf(files, part) {
   if (part === undefined || part === '') return files;
   if (!['1', '2', '3', '4'].includes(part)) fail(`SHOAL_LAB_PART: expected 1 to 4, found "${part}"`);
   const named = (pattern) => files.filter((file) => pattern.test(basename(file)));
-  const subjects = { 3: named(/^identity-cluster\./), 4: named(/^(directory|protection)-/) };
+  const subjects = { 3: named(/^(identity-cluster\.|containers-)/), 4: named(/^(directory|protection)-/) };
   const rest = files.filter((file) => !Object.values(subjects).flat().includes(file));
   const own = subjects[part] ?? rest.filter((_, index) => (index % 2) + 1 === Number(part));
   const others = files.filter((file) => !own.includes(file)).map((file) => basename(file, '.test.js'));

@@ -1,5 +1,6 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { delegateControllers } from './cgroup-controllers.js';
 import { pauseSync } from './pause.js';
 
 /**
@@ -14,28 +15,40 @@ function hierarchies(): string[] {
 /**
  * Creates a cgroup with this name in each hierarchy. Without its own cgroup, the systemd of each host would
  * use the machine's root cgroup, and two hosts would conflict.
+ * @param controllers for a host with containers: its cgroups in the other hierarchies
  * @returns the `cgroup.procs` files to which a process writes its pid to join
  */
-export function createCgroup(name: string): string[] {
-  return hierarchies().map((root) => {
-    mkdirSync(join(root, name), { recursive: true });
-    return join(root, name, 'cgroup.procs');
-  });
+export function createCgroup(name: string, controllers?: readonly string[]): string[] {
+  const directories = [...hierarchies().map((root) => join(root, name)), ...(controllers ?? [])];
+  for (const directory of directories) mkdirSync(directory, { recursive: true });
+  if (controllers !== undefined) delegateControllers(directories);
+  return directories.map((directory) => join(directory, 'cgroup.procs'));
 }
 
 /**
  * Kills all processes in the cgroups with this name and below, waits until they end, and removes the cgroups.
- * Never throws.
+ * Never throws. `controllers`: as in `createCgroup`.
  */
-export function killCgroup(name: string): void {
-  const roots = hierarchies().map((root) => join(root, name));
+export function killCgroup(name: string, controllers: readonly string[] = []): void {
+  const roots = [...hierarchies().map((root) => join(root, name)), ...controllers];
   for (let round = 0; round < 200; round++) {
     const pids = roots.flatMap(pidsBelow);
     if (pids.length === 0) break;
     for (const pid of pids) kill(pid);
+    for (const root of controllers) thaw(root);
     pauseSync(20);
   }
   for (const root of roots) removeTree(root);
+}
+
+/** runc freezes containers for a moment, and in v1 a frozen process can't end. */
+function thaw(directory: string): void {
+  try {
+    writeFileSync(join(directory, 'freezer.state'), 'THAWED', { flag: 'r+' });
+    for (const child of children(directory)) thaw(child);
+  } catch {
+    // Another hierarchy.
+  }
 }
 
 function pidsBelow(directory: string): number[] {

@@ -19,6 +19,8 @@ export interface ClusterOptions {
   shared?: Readonly<Record<string, string>>;
   /** As in `createLab`. On nodes, Shoal is installed above them. */
   layers?: Readonly<Record<string, string>>;
+  /** As in `createLab`. */
+  containers?: boolean;
   /** The cluster's license; `null`: none, the free tier. Default: enterprise, without limits. */
   license?: TestLicense | null;
 }
@@ -57,6 +59,7 @@ export async function createCluster(options: ClusterOptions = {}): Promise<Clust
     hosts: ['controller', ...names, ...(options.spares ?? [])],
     binds,
     shared: options.shared ?? {},
+    containers: options.containers ?? false,
     layers: await layersOf(names, options.layers ?? {}),
   });
   const cluster = clusterOf(lab, names);

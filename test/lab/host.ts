@@ -18,6 +18,9 @@ export interface HostOptions {
   shared: Readonly<Record<string, string>>;
 }
 
+/** podman's own default is above the hard limits of some machines, which a host can't raise. */
+const containersConf = '[containers]\ndefault_ulimits = ["nofile=4096:4096", "nproc=4096:4096"]\n';
+
 /** A Debian host with its own systemd, address and disk. The disk survives a power cut. */
 export class Host {
   readonly name: string;
@@ -56,6 +59,11 @@ export class Host {
     writeFileSync(join(root, 'etc/hosts'), etcHosts);
     writeFileSync(join(root, 'etc/hostname'), `${this.name}\n`);
     writeFileSync(join(root, 'etc/machine-id'), `${randomBytes(16).toString('hex')}\n`);
+    if (this.#record.controllers !== undefined) {
+      for (const directory of [join(disk, 'containers'), join(root, 'etc/containers')])
+        mkdirSync(directory, { recursive: true });
+      writeFileSync(join(root, 'etc/containers/containers.conf'), containersConf);
+    }
     await this.#fabric.attach(ownName(this.#record, this.name), this.#options.index);
   }
 
@@ -68,15 +76,21 @@ export class Host {
     await this.#fabric.setPort(this.#options.index, !this.#isolated);
     const machine = ownName(this.#record, this.name);
     const console = join(this.#record.workDir, this.name, 'console');
+    const controllers = this.#record.controllers?.map((run) => join(run, this.name));
+    // podman's storage is an overlay, which can't write to the overlay that is the host's disk.
+    const storage = controllers && {
+      '/var/lib/containers': join(this.#record.workDir, this.name, 'containers'),
+    };
     this.#machine = await bootMachine({
       machine,
       hostname: this.name,
       root: diskMount(this.#record, this.name),
       namespace: machine,
       cgroup: `${runCgroup(this.#record)}/${this.name}`,
+      controllers,
       console,
       binds: this.#options.binds,
-      shared: this.#options.shared,
+      shared: { ...storage, ...this.#options.shared },
     });
     await waitFor(async () => /^(running|degraded)$/.test(await this.state()), {
       what: `${this.name} to finish booting`,

@@ -21,6 +21,8 @@ export interface LabOptions {
   shared?: Readonly<Record<string, string>>;
   /** Files above the base for some hosts: host name → overlay directory. */
   layers?: Readonly<Record<string, string>>;
+  /** Prepares all hosts for podman; `ensureContainersLayers` has its packages. Default: false. */
+  containers?: boolean;
 }
 
 /** Real hosts in their own network on this machine, with methods to cause faults. */
@@ -57,7 +59,7 @@ export async function createLab(options: LabOptions): Promise<Lab> {
   sweepDeadRuns();
   const base = await ensureBase();
   const names = hostNames(options.hosts);
-  const record = registerRun(cacheDirectory(), names);
+  const record = registerRun(cacheDirectory(), names, options.containers ?? false);
   const remove = onExit(() => removeRun(record));
   try {
     const fabric = new Fabric(record);

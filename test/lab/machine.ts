@@ -15,6 +15,8 @@ export interface MachineOptions {
   namespace: string;
   /** The cgroup for all its processes. */
   cgroup: string;
+  /** Only for a host with containers: see `createCgroup`. */
+  controllers: readonly string[] | undefined;
   /** The file that its console is written to. */
   console: string;
   /** Read-only mounts: path on the host → directory here. */
@@ -37,12 +39,18 @@ export interface Machine {
 const enterThenExec =
   'IFS=:; for procs in $1; do echo $$ > "$procs" || exit 125; done; unset IFS; shift; exec "$@"';
 
+// nspawn mounts the v1 controllers read-only. In the host's cgroup namespace, they only show its own subtree.
+const remountThenBoot = `for path in $(findmnt -nlt cgroup -o target); do mount -o remount,bind,rw "$path"; done
+exec /lib/systemd/systemd`;
+/** runc needs these system calls for a container's keyring and devices. */
+const bootWithContainers = ['--system-call-filter=@keyring bpf', 'sh', '-c', remountThenBoot];
+
 /**
  * Starts systemd on `root`, and returns as soon as it is process 1 of its container.
  * @throws Error if that doesn't happen within 30 s. The message ends with the console's last lines.
  */
 export async function bootMachine(options: MachineOptions): Promise<Machine> {
-  const procs = createCgroup(options.cgroup);
+  const procs = createCgroup(options.cgroup, options.controllers);
   const console = openSync(options.console, 'a');
   const argv = ['-c', enterThenExec, 'sh', procs.join(':'), 'systemd-nspawn', ...nspawnArguments(options)];
   // A host can set the kernel parameters of its own network.
@@ -53,7 +61,7 @@ export async function bootMachine(options: MachineOptions): Promise<Machine> {
     what: `${options.machine} to start`,
     intervalMs: 50,
   }).catch((error: Error) => {
-    killCgroup(options.cgroup);
+    killCgroup(options.cgroup, options.controllers);
     throw new Error(`${error.message}\n${consoleEnd(options.console)}`);
   });
   return {
@@ -61,7 +69,7 @@ export async function bootMachine(options: MachineOptions): Promise<Machine> {
     // With --keep-unit, nspawn leaves the next boot to its caller.
     wantsReboot: new Promise((resolve) => child.once('exit', (code) => resolve(code === 133))),
     async kill() {
-      killCgroup(options.cgroup);
+      killCgroup(options.cgroup, options.controllers);
       if (child.exitCode === null && child.signalCode === null) await once(child, 'exit');
     },
   };
@@ -91,7 +99,7 @@ function nspawnArguments(options: MachineOptions): string[] {
     ...binds,
     ...Object.entries(options.shared).map(([there, here]) => `--bind=${here}:${there}`),
     `--directory=${options.root}`,
-    '--boot',
+    ...(options.controllers === undefined ? ['--boot'] : bootWithContainers),
   ];
 }
 

@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { killCgroup } from './cgroup.js';
+import { controllerCgroups } from './cgroup-controllers.js';
 import { runSync } from './command.js';
 
 const registry = '/run/shoal-lab';
@@ -20,13 +21,16 @@ export interface RunRecord {
   workDir: string;
   /** Names of the hosts. */
   hosts: string[];
+  /** Only in a lab with containers: see `controllerCgroups`. */
+  controllers?: string[];
 }
 
 /** Registers a new run of this process and makes its work directory under `parent`. */
-export function registerRun(parent: string, hosts: string[]): RunRecord {
+export function registerRun(parent: string, hosts: string[], containers: boolean): RunRecord {
   const id = randomBytes(4).toString('hex');
   const workDir = join(parent, `run-${id}`);
   const record: RunRecord = { id, pid: process.pid, startTime: startTime(process.pid) ?? '', workDir, hosts };
+  if (containers) record.controllers = controllerCgroups(runCgroup(record));
   mkdirSync(registry, { recursive: true });
   writeFileSync(join(registry, `${id}.json`), JSON.stringify(record), { mode: 0o600 });
   mkdirSync(workDir, { recursive: true });
@@ -53,7 +57,7 @@ export function diskMount(record: RunRecord, host: string): string {
  * throws.
  */
 export function removeRun(record: RunRecord): void {
-  killCgroup(runCgroup(record));
+  killCgroup(runCgroup(record), record.controllers);
   for (const host of record.hosts) {
     runSync('umount', '--lazy', diskMount(record, host));
     runSync('ip', 'netns', 'delete', ownName(record, host));

@@ -1,0 +1,3 @@
+module shoal.test/containers-service
+
+go 1.19
