@@ -1,9 +1,9 @@
 import type { IncomingMessage } from 'node:http';
 import { get as getHttp } from 'node:http';
 import { get as getHttps } from 'node:https';
+import { wayOut } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
 import { type Ending, isPassing } from './passing.js';
-import { wayOut } from './way-out.js';
 
 /** The request failed, but a retry may succeed. */
 export class Unanswered extends Error {

@@ -1,11 +1,13 @@
 import type { Agent } from 'node:http';
-import { hostAuthorities } from '@shoal/common';
+import { checkServerIdentity } from 'node:tls';
 import { getProxyForUrl } from 'proxy-from-env';
+import { hostAuthorities } from '../identity/host-authorities.js';
 
 /** Options for requests to servers that may be on the internet. */
 export interface WayOut {
   readonly agent: Agent | false;
   readonly ca?: string[];
+  readonly checkServerIdentity?: typeof checkServerIdentity;
 }
 
 /**
@@ -20,7 +22,13 @@ export async function wayOut(url: URL): Promise<WayOut> {
   // Loaded on demand, because most hosts have no proxy.
   if (isSecure) {
     const { HttpsProxyAgent } = await import('https-proxy-agent');
-    return { agent: new HttpsProxyAgent(proxy, authorities), ...authorities };
+    return {
+      agent: new HttpsProxyAgent(proxy, authorities),
+      ...authorities,
+      // For an IP address, the library would compare the certificate with `localhost`.
+      checkServerIdentity: (_name, certificate) =>
+        checkServerIdentity(url.hostname.replace(/^\[|\]$/g, ''), certificate),
+    };
   }
   const { HttpProxyAgent } = await import('http-proxy-agent');
   return { agent: new HttpProxyAgent(proxy, authorities), ...authorities };
