@@ -20,6 +20,7 @@ const layers = {
     ['sso', 'second-factor', 'cli-login', 'api-tokens'],
     ['access'],
     ['scopes'],
+    ['images'],
     ['upgrade', 'packages', 'acme', 'under-attack'],
     ['backup', 'export'],
     ['alerts', 'timeline'],

@@ -144,6 +144,8 @@ export const controllerReasons = {
   'revision-race': 'conflict',
   'spec-too-large': 'invalid_input',
   'spec-other-cluster': 'invalid_input',
+  'spec-image-unusable': 'invalid_input',
+  'registry-unavailable': 'failed_precondition',
   'apply-unconfirmed': 'conflict',
   'adoption-agent-too-old': 'failed_precondition',
   'adoption-nothing-found': 'not_found',

@@ -1,0 +1,15 @@
+/**
+ * Why a name couldn't be resolved. `silent`: the time ran out. `unavailable`: no usable answer for another reason.
+ * `unusable`: the registry answered, but with something that can't run.
+ */
+export type RegistryFailure = 'silent' | 'unavailable' | 'missing' | 'refused' | 'unusable';
+
+/** Its message is made of full sentences without secrets, and can follow the name of the image. */
+export class RegistryError extends Error {
+  readonly failure: RegistryFailure;
+
+  constructor(failure: RegistryFailure, message: string) {
+    super(message);
+    this.failure = failure;
+  }
+}
