@@ -8,7 +8,21 @@ create.certificates.*.hosts:
   examples: [[postgresql.internal]]
 services: Services by names of your own.
 services.*.blueprint: "The blueprint that defines the service; with @version just that one, else the newest."
-services.*.nodes: { description: Which nodes run it., examples: [all, [web-1, web-2], { site: berlin }] }
+services.*.count: { description: On how many nodes it runs. The controller chooses them., examples: [3] }
+services.*.placement: What the controller considers when it chooses nodes.
+services.*.placement.memory:
+  description: What each instance reserves of its node's memory. It isn't a limit.
+  examples: [512MiB]
+services.*.placement.spread:
+  description: With site, all sites get equally many instances, as far as they have free nodes.
+  default: node
+services.*.placement.moveAfter:
+  description: How long a node must be down before its instance is replaced.
+  default: 2m
+  examples: [30s, never]
+services.*.nodes:
+  description: Which nodes run it. With count, the nodes to choose from; by default all.
+  examples: [all, [web-1, web-2], { site: berlin }]
 services.*.nodes.site: { description: The nodes of this site., examples: [berlin] }
 services.*.needs:
   description: Services that come before it, on its nodes and in a rollout.

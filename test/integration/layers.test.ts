@@ -24,7 +24,7 @@ const layers = {
     ['upgrade', 'packages', 'acme', 'under-attack'],
     ['backup', 'export'],
     ['alerts', 'timeline'],
-    ['system-update'],
+    ['system-update', 'placement'],
     ['maintenance', 'key-rotation'],
     ['certificate-delivery'],
     ['rollout', 'license', 'gossip-keys', 'takeover'],

@@ -116,6 +116,7 @@ export const cases: Readonly<Record<string, Case>> = {
       return { revision: 1 };
     },
   },
+  'service.scale': { aim: ({ service }) => ({ name: service, count: 1 }), fails: /^service-not-scalable$/ },
   'rollout.pause': { aim: (...at) => inProgress(...at, 'running') },
   'rollout.resume': { aim: (...at) => inProgress(...at, 'paused') },
   'rollout.abort': { aim: (...at) => rollout(...at, 'hold') },

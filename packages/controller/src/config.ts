@@ -7,8 +7,10 @@ import {
   durationExpected,
   durationPattern,
   parseDuration,
+  parseSize,
   readConfig,
   ShoalError,
+  sizeSchema,
 } from '@shoal/common';
 import { type AcmeFile, type AcmeSettings, acmeSchema, readAcmeSettings } from './config/acme-settings.js';
 import {
@@ -33,7 +35,6 @@ import {
   readExportSettings,
 } from './config/export-settings.js';
 import { type HttpSettings, publicHttpProperties, readHttpSettings } from './config/http-settings.js';
-import { parseSize, sizeSchema } from './config/size.js';
 import { readSsoSettings, type SsoFile, type SsoSettings, ssoSchema } from './config/sso-settings.js';
 import { checkEtcdSettings, type StoreSettings, storeSchema } from './config/store-settings.js';
 import { syslogTarget } from './config/syslog-settings.js';

@@ -27,6 +27,7 @@ import { Backups } from './backup/backups.js';
 import { clusterBans } from './bans/cluster-bans.js';
 import type { BlueprintLibrary } from './blueprints/blueprint-library.js';
 import { NodeNeeds } from './certificate-delivery/node-needs.js';
+import { InstanceMover } from './changes/instance-mover.js';
 import { configFileOf } from './config.js';
 import { createTakeover } from './create-takeover.js';
 import type { Foundation } from './foundation.js';
@@ -111,6 +112,7 @@ export async function openCore(foundation: Foundation, leadership: Leadership, s
     {
       config,
       blueprintDirs,
+      repository: options.packageDirectories?.repository,
       store,
       cluster,
       membership,
@@ -156,6 +158,13 @@ export async function openCore(foundation: Foundation, leadership: Leadership, s
   stops.add('addresses of followers', () => unsubscribe?.());
   stops.add('pauses', pauseOnLapse(leadership, { ...state, membership, takeover }));
   const isPaused = () => takeover.role !== 'active' || state.holds.isHeld;
+  const mover = new InstanceMover({
+    ...state,
+    isPaused: () => isPaused() || !leadership.isHeld(),
+    logger,
+    monotonic: () => performance.now(),
+  });
+  await stops.start('moves of instances', mover);
   const configFile = configFileOf(options);
   const backups = new Backups({ config, configFile, isPaused, store, cluster, timeline, logger, now });
   await stops.start('backups', backups);
@@ -248,6 +257,7 @@ export async function openCore(foundation: Foundation, leadership: Leadership, s
     ...state,
     listControllers: list,
     accessNotices: access.accessNotices,
+    mover,
     backups,
     hosts,
     auditKeeper,

@@ -17,6 +17,7 @@ import { NodeChanges } from './changes/node-changes.js';
 import { SpecChanges } from './changes/spec-changes.js';
 import { SpecChecker } from './changes/spec-checker.js';
 import { SpecPlanner } from './changes/spec-planner.js';
+import { SpecResolver } from './changes/spec-resolver.js';
 import type { ClusterIdentity } from './cluster/cluster-identity.js';
 import type { Membership } from './cluster/membership.js';
 import type { ControllerConfig } from './config.js';
@@ -25,6 +26,8 @@ import { NodeMoves } from './enrol/node-moves.js';
 import { Tokens } from './enrol/tokens.js';
 import { GossipKeys } from './gossip-keys/gossip-keys.js';
 import type { KeyStore } from './gossip-keys/key-store.js';
+import { ImageArchives } from './images/archives.js';
+import { ImagePins } from './images/image-pins.js';
 import { openClusterLicense } from './license/cluster-license.js';
 import type { GrowthGate } from './license/growth-gate.js';
 import type { Leases } from './license/leases.js';
@@ -38,6 +41,8 @@ import { EventBus } from './nodes/event-bus.js';
 import type { Holds } from './nodes/holds.js';
 import { Nodes } from './nodes/nodes.js';
 import { Targets } from './nodes/targets.js';
+import { Absences } from './placement/absences.js';
+import { Placer } from './placement/placer.js';
 import { readClocks } from './rollout/clock.js';
 import { RolloutDriver } from './rollout/driver.js';
 import { Rollouts } from './rollout/rollouts.js';
@@ -65,6 +70,8 @@ export interface StateComponents {
   /** See `GossipKeys`. */
   readonly gossipKeySettleMs?: number;
   readonly blueprintDirs: Pick<LibraryComponents, 'builtin' | 'directories'>;
+  /** Where root adds packages and images. Default: the installation's. */
+  readonly repository?: string | undefined;
   readonly store: Store;
   readonly cluster: ClusterIdentity;
   readonly membership: Membership;
@@ -96,6 +103,7 @@ export interface ControllerState {
   readonly rollouts: Rollouts;
   readonly driver: RolloutDriver;
   readonly maintenance: Maintenance;
+  readonly placer: Placer;
   readonly planner: SpecPlanner;
   readonly specChanges: SpecChanges;
   readonly adoptions: Adoptions;
@@ -247,7 +255,12 @@ export async function openState(parts: StateComponents, stops: Parts): Promise<C
   const unconfirmed = config.apply.unconfirmed ?? cluster.unconfirmed ?? 'warn';
   const losses = new Losses({ revisions, manifests, nodes, unconfirmed });
   const creations = new Creations({ vault, certificateStore, logger });
+  const absences = new Absences({ nodes, membership, monotonic: () => performance.now() });
+  const placer = new Placer({ nodes, drains, absences, rollouts, manifests });
+  const imagePins = new ImagePins({ archives: new ImageArchives(parts.repository) });
+  const resolver = new SpecResolver({ placer, imagePins, nodes, rollouts, manifests, vault });
   const planner = new SpecPlanner({
+    resolver,
     certificateDelivery,
     losses,
     checker,
@@ -261,6 +274,7 @@ export async function openState(parts: StateComponents, stops: Parts): Promise<C
   });
   const scopes = new Scopes({ manifests, nodes, targets, rollouts, vault, certificateStore });
   const specChanges = new SpecChanges({
+    resolver,
     keySetStore,
     creations,
     losses,
@@ -318,6 +332,7 @@ export async function openState(parts: StateComponents, stops: Parts): Promise<C
     rollouts,
     driver,
     maintenance,
+    placer,
     planner,
     specChanges,
     adoptions: new Adoptions({

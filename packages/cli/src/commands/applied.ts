@@ -1,6 +1,7 @@
 import type { ApplyResult } from '@shoal/common';
 import type { ControllerClient } from '../client/client.js';
 import type { CommandContext } from '../context.js';
+import { placementText } from '../output/planned-placement.js';
 import { warningText } from '../output/text.js';
 import { followRollout } from './follow-rollout.js';
 
@@ -18,6 +19,8 @@ export async function followApplied(
   for (const warning of context.json ? [] : (applied.warnings ?? [])) {
     context.note(warningText(warning, context.paint));
   }
+  const { placement } = applied;
+  if (placement !== undefined) context.progress((paint) => placementText(placement, paint));
   if (!applied.changed || detach) {
     context.show(applied, (a) =>
       a.changed

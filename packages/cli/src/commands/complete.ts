@@ -55,6 +55,7 @@ const argumentKinds: Readonly<Record<string, readonly (NameKind | 'contexts' | '
   'ban add': ['nothing'],
   'ban rm': ['nothing'],
   'service show': ['services'],
+  'service scale': ['services', 'nothing'],
   'service report': ['services', 'nothing'],
   drift: ['nodes'],
   'drift repair': ['nodes', 'services'],

@@ -1,22 +1,26 @@
-import { errorStatus, reportLimits } from '@shoal/common';
+import { errorStatus, type RolloutStrategy, reportLimits } from '@shoal/common';
 import type { Command } from 'commander';
 import type { CommandContext } from '../context.js';
 import { action } from '../context.js';
+import { nonNegativeInteger } from '../output/arguments.js';
 import { reportText } from '../output/report.js';
+import { strategyOption } from '../output/strategy.js';
 import { serviceTable, serviceText } from '../output/traffic.js';
+import { followApplied } from './applied.js';
 
 const examples = `
 Examples:
   shoal service ls             Find the service with errors or missing nodes
   shoal service show gateway   See which of its nodes and backends cause them
+  shoal service scale api 5    Run it on five nodes
   shoal service report ldap    See how far each directory server is behind
 `;
 
-/** `shoal service ls|show|report`. */
+/** `shoal service ls|show|scale|report`. */
 export function addServiceCommands(program: Command): void {
   const service = program
     .command('service')
-    .description('Show services with their nodes and traffic')
+    .description('Show services with their nodes and traffic, and scale them')
     .addHelpText('after', examples);
   service
     .command('ls')
@@ -37,6 +41,16 @@ export function addServiceCommands(program: Command): void {
       }),
     );
   service
+    .command('scale')
+    .argument('<name>')
+    .argument('<count>', 'On how many nodes it should run; 0 stops it', nonNegativeInteger)
+    .summary('Change the count of a service')
+    .description('Change only the count of a service, as a new revision, and wait until the rollout ends')
+    .option('--reason <text>', 'The reason, stored with the revision')
+    .addOption(strategyOption())
+    .option('--detach', "Don't wait for the rollout to end")
+    .action(action(scale));
+  service
     .command('report <name> [report]')
     .description(
       "Have the nodes make one of a service's reports (default: the first); service show lists them",
@@ -44,6 +58,18 @@ export function addServiceCommands(program: Command): void {
     .option('--node <name>', 'Ask only this node')
     .option('--check', 'Exit with 7 if a row has a problem, or if a node made no report')
     .action(action(showReport));
+}
+
+async function scale(
+  context: CommandContext,
+  name: string,
+  count: number,
+  { detach, ...options }: { reason?: string; strategy?: RolloutStrategy; detach?: boolean },
+): Promise<void> {
+  await context.withClient(async (client) => {
+    const applied = await client.call('service.scale', { name, count, ...options });
+    await followApplied(context, client, applied, { detach });
+  });
 }
 
 async function showReport(

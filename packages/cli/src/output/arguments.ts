@@ -14,6 +14,12 @@ export function positiveIntegerOf(flag: string): (text: string) => number {
   return (text) => wholeNumber(text, `${flag}: `);
 }
 
+/** Parses an argument as a whole number, which can be 0. An empty text isn't one. */
+export function nonNegativeInteger(text: string): number {
+  if (/^\d{1,9}$/.test(text)) return Number(text);
+  throw new ShoalError('argument-invalid', `"${text}" is not a whole number of at least 0`);
+}
+
 function wholeNumber(text: string, whose: string): number {
   const value = Number(text);
   if (!Number.isSafeInteger(value) || value < 1) {

@@ -2,6 +2,7 @@ import { isLongText, listed, type Plan } from '@shoal/common';
 import { blueprintLines, changeLines, diffText } from './changes.js';
 import { creationLines } from './planned-creations.js';
 import { plannedNodesText } from './planned-nodes.js';
+import { placementText } from './planned-placement.js';
 import { plannedRolloutText } from './planned-rollout.js';
 import { type Palette, printable, warningText } from './text.js';
 
@@ -63,6 +64,7 @@ export function planText(
     blueprintLines(plan.blueprints, paint),
     ...plan.secrets.map((s) => secretLine(s, paint)),
     warnings,
+    plan.placement === undefined ? '' : `\n${placementText(plan.placement, paint)}`,
     plannedRolloutText(plan.rollout),
     `\nNodes: ${touched.length} of ${plan.nodes.length} would change\n`,
     plannedNodesText(plan.nodes, paint, onNodes),

@@ -90,7 +90,8 @@ export function serviceTable(services: readonly ServiceSummary[], paint: Palette
 /** The answer of `shoal service show`. */
 export function serviceText(service: ServiceView, paint: Palette): string {
   const { name, blueprint, hasTraffic, nodes, backends, reports = [] } = service;
-  const about = hasTraffic ? '' : ', no requests in its logs';
+  const count = service.count === undefined ? '' : `, count ${service.count}`;
+  const about = `${count}${hasTraffic ? '' : ', no requests in its logs'}`;
   const members = formatTable(nodes, [
     { heading: 'NODE', cell: ({ node }) => node },
     { heading: 'SITE', cell: ({ site }) => printable(site) },

@@ -8,7 +8,8 @@ type Services = Spec['services'];
 /**
  * The order in which a change reaches the nodes, by node name: the order of `nodeRanks` for the new spec,
  * followed by the nodes that lose a service which others needed, the most needed ones last. So services never
- * lack what they need, neither when services are added nor when they are removed.
+ * lack what they need, neither when services are added nor when they are removed. Likewise, an instance that moves
+ * starts before the old one stops.
  */
 export function changeRanks(
   before: Services,
@@ -16,7 +17,10 @@ export function changeRanks(
   nodes: readonly NodePlace[],
 ): ReadonlyMap<string, number> {
   const ranks = nodeRanks({ services: after }, nodes);
-  const needed = new Set(Object.values(before).flatMap(({ needs = [] }) => needs));
+  const counted = Object.keys(before).filter(
+    (name) => (before[name]?.count ?? after[name]?.count) !== undefined,
+  );
+  const needed = new Set([...counted, ...Object.values(before).flatMap(({ needs = [] }) => needs)]);
   const goes = (name: string, node: NodePlace): boolean => {
     const [old, next] = [before[name], after[name]];
     return old !== undefined && runsOn(old, node) && !(next !== undefined && runsOn(next, node));

@@ -67,6 +67,7 @@ export function checkSpec(
       list.push({ message, path: pointer(path), position: source.positionOf(path, part) });
     };
   const report = reportTo(problems);
+  const hasController = surroundings.certificates !== undefined;
   for (const { path, message, part, isWarning } of createFindings(spec, present))
     reportTo(isWarning ? warnings : problems)(path, message, part);
   for (const [name, service] of Object.entries(spec.services)) {
@@ -77,7 +78,8 @@ export function checkSpec(
       report(['services', name, 'blueprint'], unknownBlueprint(service.blueprint, blueprints));
       continue;
     }
-    checkPeers(service, blueprint, ['services', name, 'nodes'], report);
+    checkCount(service, blueprint, ['services', name], hasController, report);
+    if (service.count === undefined) checkPeers(service, blueprint, ['services', name, 'nodes'], report);
     checkParams(service, blueprint, ['services', name], report);
     checkSecrets(service, ['services', name], surroundings, report);
     checkMissing(service, blueprint, ['services', name], surroundings.nodes, report);
@@ -85,7 +87,6 @@ export function checkSpec(
     for (const { path, message, isWarning } of certificateFindings(placed, surroundings.certificates))
       reportTo(isWarning ? warnings : problems)(['services', name, ...path], message);
   }
-  const hasController = surroundings.certificates !== undefined;
   for (const { path, message } of signingKeyFindings(spec, blueprints, hasController)) report(path, message);
   checkCycle(spec, report);
   checkRollout(spec, surroundings, report);
@@ -97,6 +98,24 @@ function checkNeeds(service: ServiceSpec, path: DocumentPath, { services }: Spec
   for (const [index, name] of (service.needs ?? []).entries()) {
     if (Object.hasOwn(services, name)) continue;
     report([...path, index], `unknown service "${name}"${meantOrKnown(name, Object.keys(services))}`);
+  }
+}
+
+function checkCount(
+  { count, placement = {} }: ServiceSpec,
+  { name, peers }: Blueprint,
+  path: DocumentPath,
+  hasController: boolean,
+  report: Report,
+): void {
+  if (count === undefined) {
+    for (const key of ['spread', 'moveAfter'].filter((one) => Object.hasOwn(placement, one)))
+      report([...path, 'placement', key], `"${key}" only applies to a service with a count`, 'key');
+  } else if (peers !== undefined) {
+    const why = 'its nodes share state, which would stay behind in a move';
+    report([...path, 'count'], `blueprint "${name}" needs a list of nodes instead of a count: ${why}`, 'key');
+  } else if (!hasController && count !== 1) {
+    report([...path, 'count'], `a standalone host runs exactly one instance, found ${count}`);
   }
 }
 

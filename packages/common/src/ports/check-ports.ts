@@ -26,7 +26,7 @@ const supervisors = ['systemd', 'process'] as const;
  * Rejects a spec in which two services on a node need the same port, according to the `ports` of their
  * blueprints. Only certain conflicts are reported: they must exist with both supervisors, and addresses that
  * only the host knows are ignored. Throws `invalid_input` with each conflict and its position in `source`,
- * the spec's document.
+ * the spec's document. Services with a count are left out, because they get nodes on which their ports are free.
  */
 export async function checkPorts(
   spec: Spec,
@@ -58,7 +58,7 @@ async function clashesOf(
 ): Promise<readonly Clash[]> {
   const services = Object.entries(spec.services).flatMap(([name, service]) => {
     const blueprint = blueprints.get(service.blueprint);
-    if (blueprint?.ports === undefined) return [];
+    if (blueprint?.ports === undefined || service.count !== undefined) return [];
     return [{ name, service, ports: new SpecPorts(name, service, blueprint) }];
   });
   const found = new Map<string, Clash>();

@@ -10,5 +10,14 @@ export const specValidator: Validator<Spec> = compileSchema<Spec>(specSchema);
 
 /** Parses a spec. Throws `invalid_input` with every problem and its position. */
 export function parseSpec(text: string, file: string): Spec {
-  return validate(parseYaml(text, file), specValidator, 'spec-invalid');
+  return withDefaultNodes(validate(parseYaml(text, file), specValidator, 'spec-invalid'));
+}
+
+/** Fills in `nodes`, which a valid service with a count can leave out. */
+export function withDefaultNodes(spec: Spec): Spec {
+  const services = Object.entries(spec.services).map(([name, service]) => [
+    name,
+    { ...service, nodes: service.nodes ?? 'all' },
+  ]);
+  return { ...spec, services: Object.fromEntries(services) };
 }

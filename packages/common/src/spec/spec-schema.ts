@@ -1,3 +1,4 @@
+import { durationExpected, durationPattern } from '../config/duration.js';
 import type { JsonSchema } from '../config/validator.js';
 import { nodeNameExpected, nodeNamePattern } from '../identity/node-name.js';
 import { signingKeysSchema } from '../signing-keys/key-settings.js';
@@ -41,6 +42,20 @@ const serviceName: JsonSchema = {
   expected: "a service's name: 1 to 63 of a-z, 0-9 and '-', starting with a letter",
 };
 
+const placement: JsonSchema = {
+  type: 'object',
+  properties: {
+    memory: { type: 'string', pattern: '^[0-9]{1,9} ?[MG]iB$', expected: 'a size such as 512MiB or 2GiB' },
+    spread: { type: 'string', enum: ['node', 'site'] },
+    moveAfter: {
+      type: 'string',
+      pattern: `${durationPattern}|^never$`,
+      expected: `${durationExpected}, or never`,
+    },
+  },
+  additionalProperties: false,
+};
+
 const service: JsonSchema = {
   type: 'object',
   properties: {
@@ -50,13 +65,17 @@ const service: JsonSchema = {
       expected: "a blueprint's name, optionally with its version: nginx or nginx@1.0.0",
     },
     nodes,
+    count: { type: 'integer', minimum: 0, maximum: 10_000 },
+    placement,
     needs: { type: 'array', items: serviceName, uniqueItems: true },
     drift: { type: 'string', enum: ['report', 'repair'] },
     params,
     perSite: { type: 'object', additionalProperties: params },
     perNode: { type: 'object', propertyNames: nodeName, additionalProperties: params },
   },
-  required: ['blueprint', 'nodes'],
+  required: ['blueprint'],
+  if: { required: ['count'] },
+  else: { required: ['nodes'] },
   additionalProperties: false,
 };
 

@@ -16,11 +16,25 @@ export type NodeSelector = 'all' | readonly string[] | { readonly site: string }
 /** How agents react to configuration drift: report it, or repair it. */
 export type DriftPolicy = 'report' | 'repair';
 
+/** What the controller considers when it chooses nodes. */
+export interface PlacementPolicy {
+  /** What each instance reserves of its node's memory: `512MiB`. It isn't a limit. Default: nothing. */
+  readonly memory?: string;
+  /** `site`: all sites get equally many instances, as far as they have free nodes. Default: `node`. */
+  readonly spread?: 'node' | 'site';
+  /** How long a node must be down before its instance is replaced, or `never`. Default: `2m`. */
+  readonly moveAfter?: Duration;
+}
+
 /** One service of the spec. */
 export interface ServiceSpec {
   /** Name of the blueprint, optionally `name@version`. */
   readonly blueprint: string;
+  /** With `count`: the nodes to choose from, by default all. */
   readonly nodes: NodeSelector;
+  /** On how many nodes it runs. Default: on all of `nodes`. */
+  readonly count?: number;
+  readonly placement?: PlacementPolicy;
   /**
    * Services that it depends on. They are applied before it on its nodes, and nodes that run them are changed
    * first.

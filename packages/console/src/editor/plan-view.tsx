@@ -7,6 +7,7 @@ import { Changes, Diff, Difference } from '../ui/diff.js';
 import { Section } from '../ui/page.js';
 import { shownNames } from './node-check.js';
 import { PlannedCreations } from './planned-creations.js';
+import { PlannedPlacement } from './planned-placement.js';
 import { PlannedRollout, PlanWarnings, RenewedSecrets } from './planned-rollout.js';
 
 const actionLabels: Readonly<Record<string, string>> = {
@@ -59,6 +60,7 @@ export function PlanView({ plan, stale, onApply }: PlanViewProps): JSX.Element {
           {plan.text !== '' && <Diff text={plan.text} label="Changes to the spec" />}
           {plan.create && <PlannedCreations create={plan.create} />}
           <RenewedSecrets secrets={plan.secrets} />
+          {plan.placement && <PlannedPlacement placement={plan.placement} />}
           <h3>Rollout</h3>
           <PlannedRollout rollout={plan.rollout} />
           <h3>Nodes</h3>

@@ -12,6 +12,7 @@ import { MemberTable } from '../services/member-table.js';
 import { MetricsPanel } from '../services/metrics-panel.js';
 import { NoAccessLog } from '../services/no-access-log.js';
 import { ReportsPanel } from '../services/reports-panel.js';
+import { ScaleButton } from '../services/scale-button.js';
 import { ServiceFlow } from '../services/service-flow.js';
 import { servicesEveryMs } from '../services/use-services.js';
 import type { PageProps } from '../shell.js';
@@ -65,6 +66,7 @@ function ServiceContent({ service }: { service: ServiceView }): JSX.Element {
       }
       actions={
         <>
+          {service.count !== undefined && <ScaleButton service={name} count={service.count} />}
           <Link to={logsPath(name)} class="button">
             Logs
           </Link>
@@ -91,7 +93,11 @@ function ServiceContent({ service }: { service: ServiceView }): JSX.Element {
           Nodes
         </h2>
         {service.nodes.length === 0 ? (
-          <p class="empty">The spec places this service on no node that has joined.</p>
+          <p class="empty">
+            {service.count === 0
+              ? 'Its count is 0.'
+              : 'The spec places this service on no node that has joined.'}
+          </p>
         ) : (
           <MemberTable service={service} />
         )}

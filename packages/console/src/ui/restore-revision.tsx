@@ -52,8 +52,8 @@ export function RestoreRevision({ revision, newest, onClose }: RestoreRevisionPr
     <Dialog title={`Restore revision ${revision}?`} onClose={onClose} closable={!busy}>
       <form class="form" onSubmit={submit}>
         <p>
-          Its spec is committed as a new revision and rolled out, with the same blueprints and secret values
-          as before. Changes from revision {basedOn}:
+          Its spec is committed as a new revision and rolled out, with the same blueprints, images and secret
+          values as before. Changes from revision {basedOn}:
         </p>
         <RevisionDifference from={basedOn} to={revision} />
         <DrainedNodes />

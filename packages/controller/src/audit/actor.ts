@@ -9,3 +9,6 @@ export interface Actor extends Rights {
   /** What proved the identity. The id is no secret. */
   readonly credential?: { readonly kind: CredentialKind; readonly id: string };
 }
+
+/** The actor of what the controller does by itself. */
+export const byController = { name: 'controller', door: 'controller' } as const;

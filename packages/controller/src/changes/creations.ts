@@ -1,6 +1,5 @@
 import type { Logger, PlanCreate, Spec } from '@shoal/common';
-import type { Actor } from '../audit/actor.js';
-import { auditWrite } from '../audit/audit.js';
+import { type AuditRecord, auditWrite } from '../audit/audit.js';
 import type { CertificateStore } from '../certificates/certificate-store.js';
 import { clusterCertificate } from '../certificates/cluster-certificate.js';
 import type { ClusterCertificate } from '../certificates/stored-certificate.js';
@@ -16,7 +15,7 @@ export interface CreationsComponents {
 
 /** Who commits which revision, and when. */
 interface Commit {
-  readonly actor: Actor;
+  readonly actor: AuditRecord['actor'];
   readonly revision: number;
   readonly at: number;
 }

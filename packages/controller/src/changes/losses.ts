@@ -9,7 +9,7 @@ import {
   type Spec,
   withNamesOf,
 } from '@shoal/common';
-import type { Manifests } from '../manifests/manifests.js';
+import { asWritten, type Manifests, type RevisionContent } from '../manifests/manifests.js';
 import type { RevisionRecord, Revisions } from '../manifests/revisions.js';
 import type { Nodes } from '../nodes/nodes.js';
 import type { SpecWithBlueprints } from './blueprint-changes.js';
@@ -36,8 +36,8 @@ export class Losses {
   }
 
   /** Everything that is lost if this author applies the spec. */
-  async of(wanted: SpecWithBlueprints, author: string): Promise<Loss[]> {
-    return [...(await this.#removals(wanted)), ...(await this.#reverts(wanted, author))];
+  async of(wanted: RevisionContent, author: string): Promise<Loss[]> {
+    return [...(await this.#removals(wanted)), ...(await this.#reverts(asWritten(wanted), author))];
   }
 
   /**
@@ -46,7 +46,7 @@ export class Losses {
    *
    * @throws ShoalError `apply-unconfirmed`
    */
-  async check(wanted: SpecWithBlueprints, author: string, basedOn: number | undefined): Promise<string[]> {
+  async check(wanted: RevisionContent, author: string, basedOn: number | undefined): Promise<string[]> {
     const losses = basedOn === undefined ? await this.of(wanted, author) : await this.#removals(wanted);
     const texts = losses.map(({ text }) => text);
     if (texts.length === 0 || this.#parts.unconfirmed === 'warn') return texts;
@@ -83,6 +83,11 @@ export class Losses {
         .map((place) => place.name);
       if (leaving.length === 0) return [];
       const service = Object.hasOwn(next.services, name) ? next.services[name] : undefined;
+      // Instances that only move aren't lost.
+      const had = active?.services[name];
+      const isMove =
+        (service?.count ?? -1) >= (had?.count ?? places.filter((place) => had && runsOn(had, place)).length);
+      if (isMove) return [];
       const sharesState = service !== undefined && blueprints.get(service.blueprint)?.peers !== undefined;
       const stays = (place: NodePlace): boolean =>
         [active?.services[name], service].every((one) => one !== undefined && runsOn(one, place));
@@ -111,8 +116,8 @@ export class Losses {
   async #reverts({ spec, blueprints }: SpecWithBlueprints, author: string): Promise<Loss[]> {
     // Using the other name of a parameter reverts nothing.
     const comparable = async (revision: number | undefined): Promise<Spec | undefined> => {
-      const stored = await this.#specOf(revision);
-      return stored && withNamesOf(stored, spec, blueprints);
+      if (!revision) return undefined;
+      return withNamesOf(asWritten(await this.#parts.manifests.content(revision)).spec, spec, blueprints);
     };
     const history = await this.#history(author);
     const current = await comparable(history[0]?.number);

@@ -19,6 +19,7 @@ import {
   type SpecSurroundings,
   specValidator,
   validate,
+  withDefaultNodes,
   type YamlDocument,
 } from '@shoal/common';
 import type { CertificateStore } from '../certificates/certificate-store.js';
@@ -75,7 +76,7 @@ export class SpecChecker {
       throw new ShoalError('spec-too-large', `${file}: a spec can have at most ${longestSpec} bytes`);
     }
     const document = parseYaml(text, file);
-    const spec = validate(document, specValidator);
+    const spec = withDefaultNodes(validate(document, specValidator));
     if (spec.cluster !== clusterName) {
       const message = `cluster: this is cluster "${clusterName}", but the spec is for "${spec.cluster}"`;
       const problem = { message, path: '/cluster', position: document.positionOf(['cluster']) };

@@ -8,14 +8,23 @@ import {
   type PlanCreate,
   type PlanNode,
   parseSpec,
+  type Scope,
   ShoalError,
   type Spec,
   unknownServiceWarnings,
 } from '@shoal/common';
 import type { CertificateDelivery } from '../certificate-delivery/certificate-delivery.js';
 import type { CompiledManifest, SpecCompiler } from '../manifests/compiler.js';
+import { diffImages } from '../manifests/diff-decisions.js';
 import { diffSpecs } from '../manifests/diff-specs.js';
-import type { Manifests, NodePlace, RevisionContent, SecretVersions } from '../manifests/manifests.js';
+import {
+  asWritten,
+  type Manifests,
+  type NodePlace,
+  type RevisionContent,
+  type SecretVersions,
+  withDecisions,
+} from '../manifests/manifests.js';
 import type { RevisionRecord, Revisions } from '../manifests/revisions.js';
 import { unifiedDiff } from '../manifests/unified-diff.js';
 import { agentTooOld } from '../nodes/agent-too-old.js';
@@ -34,12 +43,14 @@ import { knownRefusal, planNode } from './plan-node.js';
 import { planSecrets } from './plan-secrets.js';
 import { removalWarnings } from './removal-warnings.js';
 import type { SpecChecker, SpecText } from './spec-checker.js';
+import type { SpecResolver } from './spec-resolver.js';
 
 /** Time limit for a dry run on a node, ms. */
 const checkTimeoutMs = 60_000;
 
 export interface SpecPlannerComponents {
   readonly checker: Pick<SpecChecker, 'check'>;
+  readonly resolver: SpecResolver;
   readonly losses: Pick<Losses, 'of'>;
   readonly revisions: Pick<Revisions, 'head' | 'record'>;
   readonly manifests: Manifests;
@@ -55,6 +66,7 @@ interface PlanRequest extends SpecText {
   readonly onNodes: boolean;
   readonly nodes?: readonly string[];
   readonly author?: string;
+  readonly scope?: Scope | undefined;
   /** For callers with a scope: see `Scopes.hiddenNames`. */
   readonly hidden?: HiddenNames | undefined;
   /** For callers with a scope: see `Scopes.admit`. */
@@ -86,12 +98,18 @@ export class SpecPlanner {
     const creation = creations.prepare(spec, input.author ?? '');
     const wanted = { spec, blueprints, secrets: newestSecrets(spec, creation) };
     const secrets = (await input.admit?.(wanted, creation.missing)) ?? wanted.secrets;
-    const compiler = manifests.compiler({ ...wanted, secrets });
+    const open = { content: { ...wanted, secrets }, text: input, scope: input.scope };
+    const pins = await this.#parts.resolver.pin(open);
+    const places = await this.#parts.resolver.place(open);
+    const content = withDecisions(open.content, { ...pins, ...places });
+    const compiler = manifests.compiler(content);
     const next = nodes.places().map((place) => compiled(place, compiler));
     const planned = await Promise.all(
-      next.map(([place, manifest]) => this.#planNode(place, manifest, isAsked(place.name), creation, spec)),
+      next.map(([place, manifest]) =>
+        this.#planNode(place, manifest, isAsked(place.name), creation, content.spec),
+      ),
     );
-    const losses = await this.#parts.losses.of(wanted, input.author ?? '');
+    const losses = await this.#parts.losses.of(content, input.author ?? '');
     const forSecrets = planSecrets(
       spec,
       blueprints,
@@ -105,7 +123,7 @@ export class SpecPlanner {
           ? 'no revision yet'
           : revisionSummary(rollouts.newest, rollouts.head.active),
       blueprints: await this.#blueprintChanges(before, spec, blueprints),
-      changes: diffSpecs(old, spec),
+      changes: [...diffSpecs(old, spec), ...diffImages(before?.images, pins.images)],
       text: unifiedDiff(
         before?.spec ?? '',
         input.spec,
@@ -113,8 +131,9 @@ export class SpecPlanner {
         input.file,
       ),
       nodes: this.#addressed(planned),
+      ...(places.placement && { placement: places.views }),
       rollout: planRollout(
-        spec,
+        content.spec,
         next.map(([place, { hash, manifest }], index) => {
           const measured = nodes.measured(place.name);
           const changed = planned[index]?.services ?? [];
@@ -129,13 +148,15 @@ export class SpecPlanner {
             services,
           };
         }),
-        { before: old?.services, blueprints },
+        { before: manifests.spec(latest)?.services, blueprints },
       ),
       ...(creation.missing && { create: creation.missing }),
       secrets: forSecrets.secrets,
       ...(losses.length === 0 ? {} : { losses }),
       warnings: [
         ...warnings,
+        ...pins.warnings,
+        ...places.warnings,
         ...forSecrets.warnings,
         ...unknownServiceWarnings(spec, blueprints),
         ...this.#drainWarnings(planned),
@@ -151,7 +172,9 @@ export class SpecPlanner {
     const { nodes, manifests, rollouts } = this.#parts;
     const node = { name, site: nodes.view(name).site };
     const { latest } = rollouts.head;
-    return latest === 0 ? [] : removalWarnings((await manifests.content(latest)).spec, node, nodes.places());
+    return latest === 0
+      ? []
+      : removalWarnings(asWritten(await manifests.content(latest)).spec, node, nodes.places());
   }
 
   #addressed(planned: readonly PlanNode[]): PlanNode[] {

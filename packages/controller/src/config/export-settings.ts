@@ -1,6 +1,13 @@
-import { durationExpected, durationPattern, type JsonSchema, parseDuration, ShoalError } from '@shoal/common';
+import {
+  durationExpected,
+  durationPattern,
+  type JsonSchema,
+  parseDuration,
+  parseSize,
+  ShoalError,
+  sizeSchema,
+} from '@shoal/common';
 import { checkUrl, httpUrlSchema } from './alert-settings.js';
-import { parseSize, sizeSchema } from './size.js';
 import { facilities, syslogTarget, syslogUrlSchema } from './syslog-settings.js';
 import type { TlsFiles } from './tls-files.js';
 

@@ -103,6 +103,7 @@ export class FakeAgent {
   /** False: it is too old for references to certificates. */
   takesCertificates = false;
   takesSigningKeys = false;
+  facts: Readonly<Record<string, string>> = { kernel: 'test' };
   /** Identifies the process. */
   instanceId = 'x';
   readonly offers: Manifest[] = [];
@@ -134,7 +135,7 @@ export class FakeAgent {
     const hello = {
       agentVersion: version,
       instanceId: this.instanceId,
-      facts: { kernel: 'test' },
+      facts: this.facts,
       site,
       gossipAddress: '127.20.9.9:9896',
       adopts: this.programs !== undefined,

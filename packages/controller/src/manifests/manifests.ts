@@ -1,4 +1,12 @@
-import type { BlueprintSet, LoadedBlueprint, NamedNode, SignedDocument, Spec } from '@shoal/common';
+import type {
+  BlueprintSet,
+  LoadedBlueprint,
+  NamedNode,
+  PinnedImages,
+  Placement,
+  SignedDocument,
+  Spec,
+} from '@shoal/common';
 import {
   blueprintHash,
   manifestHead,
@@ -7,6 +15,7 @@ import {
   ShoalError,
   signDocument,
   signPayload,
+  withPlacement,
 } from '@shoal/common';
 import { getJson, putJson } from '../store/json.js';
 import { keys } from '../store/keys.js';
@@ -22,11 +31,37 @@ export interface NodePlace extends NamedNode {
 /** Versions of secrets, by name. */
 export type SecretVersions = Readonly<Record<string, string>>;
 
+/** The pinned images of each service with a container. */
+export type RevisionImages = Readonly<Record<string, PinnedImages>>;
+
 /** A revision's spec and blueprints as committed. */
 export interface RevisionContent {
+  /** With `placement`, its services list the chosen nodes. */
   readonly spec: Spec;
+  /** With `placement`: the spec as it was written. */
+  readonly written?: Spec;
+  readonly placement?: Placement;
+  readonly images?: RevisionImages;
   readonly blueprints: BlueprintSet;
   readonly secrets: SecretVersions;
+}
+
+/** Adds what the controller has decided to the content of a spec as it was written. */
+export function withDecisions(
+  content: RevisionContent,
+  { placement, images }: Pick<RevisionContent, 'placement' | 'images'>,
+): RevisionContent {
+  const { spec } = content;
+  return {
+    ...content,
+    ...(placement && { spec: withPlacement(spec, placement), written: spec, placement }),
+    ...(images && { images }),
+  };
+}
+
+/** The content with all nodes that its services may run on, now or after a move. */
+export function asWritten({ spec, written = spec, blueprints, secrets }: RevisionContent): RevisionContent {
+  return { spec: written, blueprints, secrets };
 }
 
 /**
@@ -95,7 +130,7 @@ export class Manifests {
     }
     const spec = parseSpec(record.spec, record.file);
     const { secrets = {} } = record;
-    this.#contents.set(revision, { spec, blueprints: setOf(byName), secrets });
+    this.#contents.set(revision, withDecisions({ spec, blueprints: setOf(byName), secrets }, record));
   }
 
   async #blueprint(hash: string): Promise<LoadedBlueprint | undefined> {

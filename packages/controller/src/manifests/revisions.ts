@@ -1,4 +1,6 @@
 import type {
+  PinnedImages,
+  Placement,
   RevisionDetail,
   RevisionDiff,
   RevisionStatus,
@@ -10,6 +12,7 @@ import { decodeJson, getJson, type Stored } from '../store/json.js';
 import { keys } from '../store/keys.js';
 import type { Store } from '../store/store.js';
 import { changedSecrets } from './changed-secrets.js';
+import { diffImages, diffPlacements } from './diff-decisions.js';
 import { diffSpecs } from './diff-specs.js';
 import { unifiedDiff } from './unified-diff.js';
 
@@ -33,6 +36,10 @@ export interface RevisionRecord {
   readonly blueprints: Readonly<Record<string, string>>;
   /** Versions of the secrets by name, the newest ones when it was committed. Absent: none. */
   readonly secrets?: Readonly<Record<string, string>>;
+  /** Absent: no service has a count. */
+  readonly placement?: Placement;
+  /** By service. Absent: none has a container. */
+  readonly images?: Readonly<Record<string, PinnedImages>>;
 }
 
 /** The current revisions, key `spec/head`. */
@@ -120,7 +127,11 @@ export class Revisions {
     return {
       from: first,
       to: last,
-      changes: diffSpecs(beforeSpec, afterSpec),
+      changes: [
+        ...diffSpecs(beforeSpec, afterSpec),
+        ...diffImages(before?.images, after.images),
+        ...diffPlacements(before?.placement, after.placement),
+      ],
       secrets: changedSecrets(afterSpec, before?.secrets, after.secrets),
       text: unifiedDiff(before?.spec ?? '', after.spec, `revision ${first}`, `revision ${last}`),
     };

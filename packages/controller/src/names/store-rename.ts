@@ -46,11 +46,15 @@ export async function storeRename(
       hint: `The rename would roll it out again. First apply a spec that works${restore}`,
     });
   }
-  const { spec: text, file } = await revisions.record(latest);
+  const { spec: text, file, placement: chosen } = await revisions.record(latest);
   const spec = renameNodes(text, new Map([[from, to]]));
+  const renamed = (nodes: readonly string[]): string[] =>
+    nodes.map((node) => (node === from ? to : node)).sort();
+  const placement =
+    chosen && Object.fromEntries(Object.entries(chosen).map(([service, nodes]) => [service, renamed(nodes)]));
   const reason = `renames node ${from} to ${to}`;
   return {
-    revision: await specChanges.amend({ spec, file, reason, basedOn: latest, together }, actor),
+    revision: await specChanges.amend({ spec, file, reason, basedOn: latest, placement, together }, actor),
     warnings,
   };
 }

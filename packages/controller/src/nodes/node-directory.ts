@@ -91,6 +91,11 @@ export abstract class NodeDirectory {
     return this.entries.get(name)?.facts?.address;
   }
 
+  /** What the node last reported about its host; empty if it never connected. */
+  facts(name: string): Readonly<Record<string, string>> {
+    return this.entries.get(name)?.facts?.facts ?? {};
+  }
+
   /** Name and site of a node; undefined if there is none with this name. */
   place(name: string): NodePlace | undefined {
     return this.placed.get(name);

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { type ManifestService, ShoalError } from '@shoal/common';
 import type { CompiledManifest } from '../manifests/compiler.js';
 import type { ObservedNode, Presence } from './observed-node.js';
@@ -69,6 +70,12 @@ function runsTouched({ next, measured }: KnownForRollout, touched: ReadonlySet<s
   return names.filter((name) => touched.has(name));
 }
 
+function onlyLoses({ next, back }: KnownForRollout): boolean {
+  const [kept, had] = [servicesOf(next), servicesOf(back)];
+  if (ShoalError.is(next) || kept.length >= had.length) return false;
+  return kept.every((service) => had.some((old) => isDeepStrictEqual(old, service)));
+}
+
 /** Converts what is known about a node to what a rollout needs. */
 export function observeNode(known: KnownForRollout): ObservedNode {
   const { measured, next, back, target, touched, drainAsked } = known;
@@ -89,6 +96,7 @@ export function observeNode(known: KnownForRollout): ObservedNode {
     attempt: target?.attempt ?? 0,
   };
   if (measured?.retry !== undefined) observed.retry = measured.retry;
+  if (known.presence === 'offline' && onlyLoses(known)) observed.onlyLoses = true;
   if (servicesOf(next).some(hasPeers) || servicesOf(back).some(hasPeers)) {
     observed.peerServices = [...servicesOf(next), ...servicesOf(back)]
       .filter(hasPeers)

@@ -43,6 +43,8 @@ export interface ObservedNode {
   readonly drained: boolean;
   /** Its services with `peers`, before or after the change. Absent: none. */
   readonly peerServices?: readonly string[];
+  /** It is offline, and the change only takes services from it. Absent: false. */
+  readonly onlyLoses?: true;
   /** Last revision that it was known to run; 0: none. */
   readonly good: number;
   /** Number of the last attempt; 0: none. */

@@ -51,6 +51,16 @@ export const changeOperations: Rows<ChangeOperations> = {
     audit: { input: (input) => input, writtenByPart: ({ changed }) => changed },
     run: (input, { parts, actor }) => parts.specChanges.restore(input, actor),
   },
+  'service.scale': {
+    name: 'service.scale',
+    summary: 'Change the count of a service and roll it out',
+    role: 'operator',
+    scope: 'checked',
+    stream: false,
+    http: { method: 'POST', path: '/services/:name/scale' },
+    audit: { input: (input) => input, writtenByPart: ({ changed }) => changed },
+    run: (input, { parts, actor }) => parts.specChanges.scale(input, actor),
+  },
   'revision.list': {
     name: 'revision.list',
     summary: 'List revisions, newest first',

@@ -229,6 +229,10 @@ function fakeChanges(
         note('specChanges.apply', { input, actor });
         return { revision: 3, changed: input.reason !== 'same' };
       },
+      scale: async (input, actor) => {
+        note('specChanges.scale', { input, actor });
+        return { revision: 3, changed: true };
+      },
       restore: async (input, actor) => {
         note('specChanges.restore', { input, actor });
         return { revision: 3, changed: true };

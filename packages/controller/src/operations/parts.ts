@@ -73,7 +73,7 @@ export interface OperationParts {
   readonly cliLogins: Pick<CliLogins, 'fingerprint' | 'get' | 'decide' | 'issue' | 'logOut'>;
   readonly adminCredentials: Pick<AdminCredentialsKeeper, 'rotate'>;
   readonly adoptions: Pick<Adoptions, 'plan' | 'apply'>;
-  readonly specChanges: Pick<SpecChanges, 'apply' | 'restore'>;
+  readonly specChanges: Pick<SpecChanges, 'apply' | 'restore' | 'scale'>;
   readonly scopes: Pick<Scopes, keyof Scopes>;
   readonly controllerChanges: Pick<ControllerChanges, 'createToken' | 'admit' | 'remove'>;
   readonly bans: Pick<BanKeeper, 'list' | 'add' | 'remove'>;

@@ -114,7 +114,10 @@ function specParts(
         const admit = (content: RevisionContent, created: PlanCreate | undefined) =>
           scopes.admit(content, caller, { created });
         const hidden = await scopes.hiddenNames(caller);
-        return scopedPlan(await planner.plan({ ...input, nodes: asked, admit, hidden }), reach);
+        return scopedPlan(
+          await planner.plan({ ...input, nodes: asked, admit, hidden, scope: reach.scope }),
+          reach,
+        );
       },
       removalWarnings: (node) => planner.removalWarnings(node),
     },

@@ -78,6 +78,7 @@ const inputs: Readonly<Record<string, Record<string, unknown>>> = {
   'certificate.renew': { name: 'shop', previous: true },
   'certificate.remove': { name: 'shop', force: true },
   'spec.restore': { revision: 1, reason: 'why', basedOn: 2, strategy: 'one-by-one' },
+  'service.scale': { name: 'web', count: 3 },
   'rollout.abort': { revision: 2, keep: true },
   'host.requirements': { hosts: [{ name: 'web9' }] },
   'host.probe': { probes: [] },
@@ -109,6 +110,7 @@ const inputs: Readonly<Record<string, Record<string, unknown>>> = {
 const auditedByPart: readonly string[] = [
   'spec.apply',
   'spec.restore',
+  'service.scale',
   'license.install',
   'license.remove',
   'rollout.pause',

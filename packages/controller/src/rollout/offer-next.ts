@@ -172,12 +172,12 @@ function offer(state: RolloutState, chosen: readonly Candidate[], { at }: Observ
 
 /**
  * Ends the rollout once all nodes except offline ones are done. Offline nodes get the revision when they
- * reconnect, but only if it has worked on another node.
+ * reconnect, but only if it has worked on another node, or if it only takes services from them.
  */
 function finish(state: RolloutState, { at, nodes: observed }: Observation): Advance {
   const skipped = state.nodes.filter(({ status }) => status === 'offline');
   const proven = state.nodes.some(({ status, startedAt }) => status === 'succeeded' && startedAt !== null);
-  if (skipped.length > 0 && !proven) {
+  if (!proven && skipped.some(({ node }) => !observed.get(node)?.onlyLoses)) {
     return {
       state: waiting(state, `All nodes to change are offline: ${nodeNames(skipped)}`),
       targets: [],

@@ -10,7 +10,13 @@ import {
   type SecretView,
 } from '@shoal/common';
 import type { CertificateStore } from '../certificates/certificate-store.js';
-import type { Manifests, NodePlace, RevisionContent, SecretVersions } from '../manifests/manifests.js';
+import {
+  asWritten,
+  type Manifests,
+  type NodePlace,
+  type RevisionContent,
+  type SecretVersions,
+} from '../manifests/manifests.js';
 import type { Nodes } from '../nodes/nodes.js';
 import type { Targets } from '../nodes/targets.js';
 import type { Rollouts } from '../rollout/rollouts.js';
@@ -289,8 +295,9 @@ export class Scopes {
       : certificateStore.get(name)?.updatedBy;
   }
 
+  /** A service with a count belongs to every node that it may move to. */
   async #content(revision: number): Promise<RevisionContent> {
-    return revision === 0 ? noContent : this.#parts.manifests.content(revision);
+    return revision === 0 ? noContent : asWritten(await this.#parts.manifests.content(revision));
   }
 }
 

@@ -3,14 +3,12 @@ import { checkRights, rightsOf, sameRights, withRights } from '../access/rights.
 import { hashOf } from '../access/secrets.js';
 import { checkUserName } from '../access/user-name.js';
 import type { User } from '../access/users.js';
+import { byController } from '../audit/actor.js';
 import { auditWrite } from '../audit/audit.js';
 import type { SsoSettings } from '../config/sso-settings.js';
 import { rightsFromClaim } from './claims.js';
 import type { SsoComponents } from './components.js';
 import type { ProviderLogin } from './provider.js';
-
-/** The actor of changes that come from the provider. */
-export const byController = { name: 'controller', door: 'controller' } as const;
 
 /** Local names have no colon, so nobody can pose as a local user by choosing a name at the provider. */
 function userNameOf(claim: unknown): string | undefined {

@@ -1,10 +1,11 @@
 import { type Rights, ShoalError } from '@shoal/common';
 import type { Session } from '../access/sessions.js';
 import type { User } from '../access/users.js';
+import { byController } from '../audit/actor.js';
 import { ignoreUnwritable } from '../store/ignore-unwritable.js';
 import type { SsoComponents } from './components.js';
 import type { Grant, Provider } from './provider.js';
-import { byController, requireRights, updateRights } from './provider-users.js';
+import { requireRights, updateRights } from './provider-users.js';
 import { type Sealed, sealedWith } from './sealed.js';
 
 /** How many users are checked at the same time. */

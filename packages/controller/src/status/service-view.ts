@@ -44,6 +44,7 @@ export function serviceView(name: string, service: ServiceSpec, known: KnownServ
   return {
     name,
     blueprint: blueprint === undefined ? service.blueprint : `${blueprint.name}@${blueprint.version}`,
+    ...(service.count === undefined ? {} : { count: service.count }),
     members,
     hasTraffic: blueprint?.logs?.some(({ traffic }) => traffic !== undefined) ?? false,
     traffic: known.totals.get(name) ?? noRequests,
@@ -74,8 +75,11 @@ function membersOf(name: string, service: ServiceSpec, { nodes, traffic }: Known
       .filter((recent) => recent.service === name && recent.backend === null)
       .map((recent) => [recent.node, recent.figures]),
   );
+  // The last report of a lost node lists the instances that have been replaced.
+  const stillRuns = ({ services, status }: NodeView): boolean =>
+    services.some((one) => one.service === name) && (service.count === undefined || status !== 'down');
   return nodes
-    .filter((node) => runsOn(service, node) || node.services.some((status) => status.service === name))
+    .filter((node) => runsOn(service, node) || stillRuns(node))
     .map((node) => ({
       node: node.name,
       site: node.site,

@@ -12,7 +12,7 @@ export interface ChangeRequest {
   readonly error?: ShoalError;
 }
 
-const changes: ReadonlySet<string> = new Set(['spec.apply', 'spec.restore']);
+const changes: ReadonlySet<string> = new Set(['spec.apply', 'spec.restore', 'service.scale']);
 /** With other codes the request may have been correct. */
 const refusals: ReadonlySet<string> = new Set([
   'invalid_input',

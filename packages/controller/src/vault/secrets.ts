@@ -1,5 +1,5 @@
 import type { BlueprintSet, Logger, SecretView, Spec } from '@shoal/common';
-import { parseSpec, resolveParams, runsOn, ShoalError, secretReferences } from '@shoal/common';
+import { parseSpec, resolveParams, runsOn, ShoalError, secretReferences, withPlacement } from '@shoal/common';
 import type { Actor } from '../audit/actor.js';
 import type { NodePlace } from '../manifests/manifests.js';
 import type { Revisions } from '../manifests/revisions.js';
@@ -167,7 +167,7 @@ export class Secrets {
   async #usersOf(name: string, revision: number): Promise<SecretView['usedBy']> {
     const record = await this.#parts.revisions.record(revision);
     const blueprints = await this.#parts.blueprintsOf(revision);
-    const { services } = parseSpec(record.spec, record.file);
+    const { services } = withPlacement(parseSpec(record.spec, record.file), record.placement);
     return Object.entries(services).flatMap(([service, definition]) => {
       const blueprint = blueprints.get(definition.blueprint);
       if (blueprint === undefined) return [];

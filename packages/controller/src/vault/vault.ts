@@ -102,10 +102,13 @@ export class Vault {
     return stored && this.#open(stored) === value;
   }
 
-  /** The newest value, for the controller's own use. @throws ShoalError `not_found`, `failed_precondition` */
-  reveal(name: string): string {
+  /**
+   * A value for the controller's own use, by default the newest.
+   * @throws ShoalError `not_found`, `failed_precondition`
+   */
+  reveal(name: string, version: string | undefined = this.newest(name)): string {
     this.check(name);
-    const stored = this.#values.get(idOf(name, this.newest(name) ?? ''));
+    const stored = this.#values.get(idOf(name, version ?? ''));
     return stored === undefined ? '' : this.#open(stored);
   }
 

@@ -35,9 +35,22 @@ export interface ChangeOperations {
     output: ApplyResult;
   };
   /**
-   * The blueprints of that revision are restored too. Default of `reason`: that the revision was restored.
+   * The blueprints and images of that revision are restored too. Default of `reason`: that the revision was restored.
    */
   'spec.restore': { input: CommitOptions & { revision: RevisionNumber }; output: ApplyResult };
+  /**
+   * Changes only the count, in the revision that runs or is being rolled out. Its blueprints, secrets and images
+   * stay.
+   */
+  'service.scale': {
+    input: CommitOptions & {
+      /** @maxLength 63 */
+      name: string;
+      /** @minimum 0 @maximum 10000 */
+      count: Integer;
+    };
+    output: ApplyResult;
+  };
 
   'revision.list': { input: ListLimit; output: { revisions: readonly RevisionView[] } };
   'revision.get': {

@@ -24,7 +24,10 @@ export interface RevisionDetail extends RevisionView {
 /** A value that differs between two specs. */
 export interface SpecChange {
   readonly kind: 'added' | 'removed' | 'changed';
-  /** Where it is in the spec: `services.web.params.port`. */
+  /**
+   * Where it is in the spec: `services.web.params.port`. For what the controller has decided: `instances of web`,
+   * `image NAME of web`.
+   */
   readonly path: string;
   readonly before?: unknown;
   readonly after?: unknown;
@@ -61,6 +64,8 @@ export interface ApplyResult {
    * then.
    */
   readonly changed: boolean;
+  /** The services with a count whose instances start or stop. Absent if there are none. */
+  readonly placement?: readonly PlanPlacement[];
   /** Valid parts of the spec that are probably mistakes, and unconfirmed losses. Absent if there are none. */
   readonly warnings?: readonly string[];
 }
@@ -88,6 +93,20 @@ export interface PlanNode {
   readonly note: string;
   /** The error of the last attempt if exactly this change failed there before; otherwise empty. */
   readonly refused: string;
+}
+
+/** Where a service with a count would run, and why. */
+export interface PlanPlacement {
+  readonly service: string;
+  readonly count: Integer;
+  /** Sorted. Fewer than `count` if there aren't enough free nodes. */
+  readonly nodes: readonly string[];
+  readonly changes: readonly {
+    readonly node: string;
+    readonly action: 'start' | 'stop';
+    /** For people: why this node. */
+    readonly reason: string;
+  }[];
 }
 
 /** A secret with a newer value than the one the newest revision uses. */
@@ -191,6 +210,8 @@ export interface Plan {
   readonly text: string;
   readonly nodes: readonly PlanNode[];
   readonly rollout: PlanRollout;
+  /** Absent if no service has a count. */
+  readonly placement?: readonly PlanPlacement[];
   /** What would be created. Absent if nothing is missing. */
   readonly create?: PlanCreate;
   /** Secrets whose newest value would be rolled out. */

@@ -93,6 +93,8 @@ export interface ServiceSummary {
   readonly name: string;
   /** `name@version` */
   readonly blueprint: string;
+  /** On how many nodes it should run. Absent: the spec selects its nodes. */
+  readonly count?: Integer;
   /** Number of members by `state`. */
   readonly members: Readonly<Record<string, Integer>>;
   /** Its access log reports requests, so there are figures, and rollouts can judge them. */

@@ -128,6 +128,7 @@ export const controllerReasons = {
   'node-repair-failed': 'step_failed',
   'node-record-busy': 'conflict',
   'node-service-unknown': 'not_found',
+  'service-not-scalable': 'failed_precondition',
   'service-unknown': 'not_found',
   'report-unknown': 'not_found',
   'node-drained-whole': 'failed_precondition',

@@ -1665,6 +1665,11 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         description:
           'False if the spec and every manifest are the same as in the running revision. No new revision was created then.',
       },
+      placement: {
+        type: 'array',
+        items: { $ref: '#/components/schemas/PlanPlacement' },
+        description: 'The services with a count whose instances start or stop. Absent if there are none.',
+      },
       warnings: {
         type: 'array',
         items: { type: 'string' },
@@ -1673,6 +1678,34 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       },
     },
     required: ['revision', 'changed'],
+    additionalProperties: false,
+  },
+  PlanPlacement: {
+    description: 'Where a service with a count would run, and why.',
+    type: 'object',
+    properties: {
+      service: { type: 'string' },
+      count: { type: 'integer' },
+      nodes: {
+        type: 'array',
+        items: { type: 'string' },
+        description: "Sorted. Fewer than `count` if there aren't enough free nodes.",
+      },
+      changes: {
+        type: 'array',
+        items: {
+          type: 'object',
+          properties: {
+            node: { type: 'string' },
+            action: { type: 'string', enum: ['start', 'stop'] },
+            reason: { type: 'string', description: 'For people: why this node.' },
+          },
+          required: ['node', 'action', 'reason'],
+          additionalProperties: false,
+        },
+      },
+    },
+    required: ['service', 'count', 'nodes', 'changes'],
     additionalProperties: false,
   },
   ChangedGossipKeys: {
@@ -1848,6 +1881,11 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       text: { type: 'string', description: 'Unified diff of the specs.' },
       nodes: { type: 'array', items: { $ref: '#/components/schemas/PlanNode' } },
       rollout: { $ref: '#/components/schemas/PlanRollout' },
+      placement: {
+        type: 'array',
+        items: { $ref: '#/components/schemas/PlanPlacement' },
+        description: 'Absent if no service has a count.',
+      },
       create: {
         $ref: '#/components/schemas/PlanCreate',
         description: 'What would be created. Absent if nothing is missing.',
@@ -1882,7 +1920,11 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     type: 'object',
     properties: {
       kind: { type: 'string', enum: ['added', 'removed', 'changed'] },
-      path: { type: 'string', description: 'Where it is in the spec: `services.web.params.port`.' },
+      path: {
+        type: 'string',
+        description:
+          'Where it is in the spec: `services.web.params.port`. For what the controller has decided: `instances of web`, `image NAME of web`.',
+      },
       before: {},
       after: {},
     },
@@ -3363,6 +3405,10 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     properties: {
       name: { type: 'string' },
       blueprint: { type: 'string', description: '`name@version`' },
+      count: {
+        type: 'integer',
+        description: 'On how many nodes it should run. Absent: the spec selects its nodes.',
+      },
       members: {
         type: 'object',
         additionalProperties: { type: 'integer' },
@@ -3394,6 +3440,10 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     properties: {
       name: { type: 'string' },
       blueprint: { type: 'string', description: '`name@version`' },
+      count: {
+        type: 'integer',
+        description: 'On how many nodes it should run. Absent: the spec selects its nodes.',
+      },
       members: {
         type: 'object',
         additionalProperties: { type: 'integer' },
@@ -5065,7 +5115,7 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
   },
   'spec.restore': {
     description:
-      'The blueprints of that revision are restored too. Default of `reason`: that the revision was restored.',
+      'The blueprints and images of that revision are restored too. Default of `reason`: that the revision was restored.',
     input: {
       type: 'object',
       properties: {
@@ -5089,6 +5139,37 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
         revision: { type: 'integer', minimum: 1 },
       },
       required: ['revision'],
+      additionalProperties: false,
+    },
+    output: { $ref: '#/components/schemas/ApplyResult' },
+  },
+  'service.scale': {
+    description:
+      'Changes only the count, in the revision that runs or is being rolled out. Its blueprints, secrets and images stay.',
+    input: {
+      type: 'object',
+      properties: {
+        reason: {
+          type: 'string',
+          description: 'Why the change is made, for later readers.',
+          maxLength: 1000,
+          default: '',
+        },
+        basedOn: {
+          type: 'integer',
+          description:
+            'The revision that the change is based on. If it is no longer the newest, the request is refused. Default: the newest.',
+          minimum: 0,
+        },
+        strategy: {
+          type: 'string',
+          enum: ['one-by-one', 'batches', 'canary', 'all-at-once'],
+          description: 'Use this strategy instead of the one in the spec. The spec stays as it is.',
+        },
+        name: { type: 'string', maxLength: 63 },
+        count: { type: 'integer', minimum: 0, maximum: 10000 },
+      },
+      required: ['name', 'count'],
       additionalProperties: false,
     },
     output: { $ref: '#/components/schemas/ApplyResult' },

@@ -1,4 +1,4 @@
-import type { JsonSchema } from '@shoal/common';
+import type { JsonSchema } from './validator.js';
 
 /** JSON Schema of a size. */
 export const sizeSchema: JsonSchema = {
@@ -15,4 +15,16 @@ export function parseSize(value: string | number): number {
   if (typeof value === 'number') return value;
   const [, digits = '0', unit = ''] = /^([0-9]+) ?([KMG]iB)?$/.exec(value) ?? [];
   return Number(digits) * (units[unit] ?? 1);
+}
+
+/** Bytes in binary units: `512 B`, `1.4 GiB`. */
+export function formatBytes(count: number): string {
+  const names = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];
+  let value = count;
+  let unit = 0;
+  while (value >= 1024 && unit < names.length - 1) {
+    value /= 1024;
+    unit += 1;
+  }
+  return `${unit === 0 ? value : value.toFixed(1)} ${names[unit]}`;
 }

@@ -1,0 +1,21 @@
+import type { PlanPlacement } from '../api/views/revision-views.js';
+import { listed } from './listed.js';
+
+/** Instances that start or stop for the same reason. */
+export interface PlacementRow {
+  readonly action: 'start' | 'stop';
+  /** The first names. */
+  readonly nodes: string;
+  readonly reason: string;
+}
+
+/** The changes of a placement, in a few rows however many nodes it has. */
+export function placementRows({ changes }: PlanPlacement): PlacementRow[] {
+  const groups = new Map<string, Omit<PlacementRow, 'nodes'> & { readonly names: string[] }>();
+  for (const { node, action, reason } of changes) {
+    const group = groups.get(`${action} ${reason}`) ?? { action, reason, names: [] };
+    group.names.push(node);
+    groups.set(`${action} ${reason}`, group);
+  }
+  return [...groups.values()].map(({ names, ...row }) => ({ ...row, nodes: listed(names, 10) }));
+}

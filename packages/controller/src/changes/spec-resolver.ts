@@ -1,0 +1,164 @@
+import {
+  type BlueprintSet,
+  checkPorts,
+  hasCounts,
+  inScope,
+  type Placement,
+  type PlanPlacement,
+  parseYaml,
+  problemsError,
+  runsOn,
+  type Scope,
+  type Spec,
+  withPlacement,
+} from '@shoal/common';
+import type { ImagePins } from '../images/image-pins.js';
+import type { Manifests, RevisionContent, RevisionImages } from '../manifests/manifests.js';
+import type { Nodes } from '../nodes/nodes.js';
+import type { Placer } from '../placement/placer.js';
+import type { Rollouts } from '../rollout/rollouts.js';
+import { wantedRevision } from '../rollout/wanted-revision.js';
+import { withFuturePlaces } from '../scopes/spec-effect.js';
+import type { Vault } from '../vault/vault.js';
+import type { SpecText } from './spec-checker.js';
+
+export interface SpecResolverComponents {
+  readonly placer: Pick<Placer, 'place'>;
+  readonly imagePins: Pick<ImagePins, 'pin'>;
+  readonly nodes: Pick<Nodes, 'places' | 'addressedPlaces' | 'facts'>;
+  readonly rollouts: Pick<Rollouts, 'head' | 'newest'>;
+  readonly manifests: Pick<Manifests, 'content'>;
+  readonly vault: Pick<Vault, 'newest' | 'reveal'>;
+}
+
+/** A checked spec as it was written, and the scope of its author. */
+export interface Unresolved {
+  readonly content: RevisionContent;
+  readonly text: SpecText;
+  readonly scope: Scope | undefined;
+}
+
+/** Where the services with a count run. */
+export interface Places {
+  /** Absent: the spec has none. */
+  readonly placement?: Placement;
+  readonly views: readonly PlanPlacement[];
+  readonly warnings: readonly string[];
+}
+
+/** What the names of images stand for. */
+export interface Pins {
+  /** Absent: the spec has no containers. */
+  readonly images?: RevisionImages;
+  readonly warnings: readonly string[];
+}
+
+/**
+ * Decides what a spec leaves open: the nodes for a count, and the image for a tag. An author with a scope changes
+ * neither for services that reach beyond it.
+ */
+export class SpecResolver {
+  readonly #parts: SpecResolverComponents;
+
+  constructor(parts: SpecResolverComponents) {
+    this.#parts = parts;
+  }
+
+  /** @throws ShoalError `spec-no-place` if the spec takes instances away, or adds some, that have no node */
+  async place(wanted: Unresolved): Promise<Places> {
+    const { spec, blueprints } = wanted.content;
+    if (!hasCounts(spec)) return { views: [], warnings: [] };
+    const frozen = this.foreign(wanted.content, wanted.scope);
+    const { placement, views, shortages } = await this.#parts.placer.place(spec, blueprints, { frozen });
+    await this.#checkPorts(wanted, placement, frozen);
+    const refused = shortages.filter(({ isNew }) => isNew);
+    if (refused.length === 0)
+      return {
+        placement,
+        views,
+        warnings: shortages.map(({ service, text }) => `services.${service}: ${text}`),
+      };
+    const document = parseYaml(wanted.text.spec, wanted.text.file);
+    const problems = refused.map(({ service, text }) => ({
+      message: `services.${service}.count: ${text}`,
+      path: `/services/${service}/count`,
+      position: document.positionOf(['services', service, 'count']),
+    }));
+    throw problemsError(problems, 'spec-no-place', {
+      hint: 'Lower the count, add hosts, or allow more nodes.',
+    });
+  }
+
+  /**
+   * Asks registries, and sends them passwords: the author must be allowed to use the spec's secrets.
+   * @throws ShoalError `invalid_input` for images that can't be used
+   */
+  async pin(wanted: Unresolved): Promise<Pins> {
+    const { imagePins, nodes, vault } = this.#parts;
+    const { spec, blueprints, secrets } = wanted.content;
+    if (!hasContainers(spec, blueprints)) return { warnings: [] };
+    const previous = await this.#currentImages();
+    const { images, warnings } = await imagePins.pin(
+      {
+        spec,
+        blueprints,
+        nodes: nodes.places().map((place) => ({ ...place, architecture: nodes.facts(place.name)['arch'] })),
+        secret: (name) => (vault.newest(name) === undefined ? undefined : vault.reveal(name, secrets[name])),
+        previous,
+      },
+      parseYaml(wanted.text.spec, wanted.text.file),
+    );
+    const foreign = this.foreign(wanted.content, wanted.scope);
+    const kept = Object.entries(images).map(([service, pins]) => {
+      const old = foreign.has(service) && Object.hasOwn(previous, service) ? previous[service] : undefined;
+      return [
+        service,
+        Object.fromEntries(Object.entries(pins).map(([name, pin]) => [name, old?.[name] ?? pin])),
+      ];
+    });
+    return { images: Object.fromEntries(kept), warnings };
+  }
+
+  /** Instances that must stay can't give way to a service that takes their port. */
+  async #checkPorts(
+    { content, text }: Unresolved,
+    placement: Placement,
+    frozen: ReadonlySet<string>,
+  ): Promise<void> {
+    if (frozen.size === 0) return;
+    const placed = withPlacement(content.spec, placement);
+    const services = Object.entries(placed.services).map(([name, { count: _, ...fixed }]) => [name, fixed]);
+    const spec = { ...placed, services: Object.fromEntries(services) };
+    await checkPorts(
+      spec,
+      content.blueprints,
+      this.#parts.nodes.addressedPlaces(),
+      parseYaml(text.spec, text.file),
+    );
+  }
+
+  /** Those of the running revision, or of the one that is being rolled out. */
+  async #currentImages(): Promise<RevisionImages> {
+    const { rollouts, manifests } = this.#parts;
+    const revision = wantedRevision(rollouts);
+    return (revision === 0 ? undefined : (await manifests.content(revision)).images) ?? {};
+  }
+
+  /** Services that may run somewhere outside the scope. */
+  foreign(content: RevisionContent, scope: Scope | undefined): Set<string> {
+    if (scope === undefined) return new Set();
+    const places = withFuturePlaces(this.#parts.nodes.places(), [content]);
+    const isForeign = ([service, definition]: [string, Spec['services'][string]]): boolean =>
+      places.some((place) => runsOn(definition, place) && !inScope(scope, { site: place.site, service }));
+    return new Set(
+      Object.entries(content.spec.services)
+        .filter(isForeign)
+        .map(([name]) => name),
+    );
+  }
+}
+
+/** Whether a spec has images to pin. */
+export function hasContainers(spec: Spec, blueprints: BlueprintSet): boolean {
+  return Object.values(spec.services).some(({ blueprint }) => blueprints.get(blueprint)?.process.container);
+}
