@@ -1,7 +1,9 @@
+import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { request as httpRequest, type IncomingHttpHeaders, type IncomingMessage } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import { setTimeout as delay } from 'node:timers/promises';
+import { createSecureContext, type SecureContext } from 'node:tls';
 import { messageOf, plainText, type RegistryAccess, version, wayOut } from '@shoal/common';
 import { isTemporary, retryAfterMs } from '../export/destinations/refusal.js';
 import { avoidLocal, isLocal } from './local-addresses.js';
@@ -38,6 +40,8 @@ const largestAnswer = 4 * 1024 * 1024;
 const mostRedirects = 5;
 /** If `Retry-After` asks for more, there is no retry. */
 const longestPauseMs = 5000;
+const mostContexts = 4;
+const contexts = new Map<string, SecureContext>();
 
 /**
  * Sends a request, follows redirects, and retries after 429, 5xx and broken connections.
@@ -108,7 +112,9 @@ async function sendOnce(
       ...way,
       method,
       signal,
-      ca: access.insecure ? [] : [...ca, ...(access.ca === undefined ? [] : [access.ca])],
+      ...(!access.insecure && {
+        secureContext: contextFor(access.ca === undefined ? ca : [...ca, access.ca]),
+      }),
       rejectUnauthorized: access.insecure !== true,
       headers: { 'user-agent': `shoal/${version}`, accept, ...(authorization && { authorization }) },
     });
@@ -122,6 +128,15 @@ async function sendOnce(
     signal.throwIfAborted();
     throw thrown instanceof RegistryError ? thrown : new ConnectionError(url, thrown);
   }
+}
+
+/** Parsing a host's authorities blocks the controller for tens of milliseconds, so the result is kept. */
+function contextFor(ca: string[]): SecureContext {
+  const key = createHash('sha256').update(ca.join('\0')).digest('hex');
+  const context = contexts.get(key) ?? createSecureContext({ ca });
+  if (!contexts.has(key) && contexts.size >= mostContexts) contexts.clear();
+  contexts.set(key, context);
+  return context;
 }
 
 async function readBody(response: IncomingMessage, { host }: URL): Promise<Buffer> {
