@@ -125,6 +125,39 @@ steps[].adopted.overwrite: Whether the takeover may change files; a template for
 steps[].service.type: "The process runs with the files on disk: always the last step."
 steps[].service.validate: Command that must exit with 0 before each start, reload and restart.
 process: How the process is run.
+process.container: Runs an image with podman. Each value can be a template; in place of anything but a text, it must render to JSON.
+process.container.image:
+  { description: "The image's name; it can only use params.", examples: ["quay.io/keycloak/keycloak:26.0"] }
+process.container.registry: "Template for username, password, ca and insecure, as JSON; it can only use params."
+process.container.entrypoint: "Program and its first arguments. Default: the image's."
+process.container.command: "Arguments of the entrypoint. Default: the image's."
+process.container.environment: Environment variables. They can't contain secrets.
+process.container.secrets: Contents of the files in /run/secrets, by name.
+process.container.files: Contents of read-only files, by their path in the container.
+process.container.volumes: Storage, each with one of name, hostPath and tmpfs.
+process.container.volumes[].path: Absolute path in the container.
+process.container.volumes[].name: A volume on the host that outlives the container and the service.
+process.container.volumes[].hostPath: An existing file or directory of the host.
+process.container.volumes[].tmpfs: { description: Size of a file system in memory., examples: [64MiB] }
+process.container.volumes[].readOnly: { description: The container can't write to it., default: false }
+process.container.network: { description: "host, or bridge for a network of its own.", default: host }
+process.container.ports: Published ports; they need the network bridge.
+process.container.ports[].port: Port on the host.
+process.container.ports[].containerPort: "Port in the container. Default: the same."
+process.container.ports[].address: "IP address of the host. Default: all IPv4 addresses."
+process.container.ports[].protocol: { description: tcp or udp., default: tcp }
+process.container.user: "USER or USER:GROUP in the container. Default: the image's."
+process.container.workingDirectory: "In the container. Default: the image's."
+process.container.memory: { description: "Memory limit. Default: none.", examples: [512MiB] }
+process.container.cpus: "Limit of processor time, in cores. Default: none."
+process.container.pids: { description: Limit of processes and threads., default: 4096 }
+process.container.readOnly:
+  { description: "Only volumes, /run, /tmp and /var/tmp are writable.", default: false }
+process.container.healthCommand: Command in the container that exits with 0 if it is healthy. It replaces health.
+process.container.startTimeout: Replaces health.deadline.
+process.container.reloadSignal: SIGHUP, SIGUSR1 or SIGUSR2. Without it, changed files and secrets restart the container.
+process.container.stopSignal: "Signal for a graceful stop. Default: the image's."
+process.container.stopTimeout: { description: Then SIGKILL; at most 90s., default: 30s }
 process.unit: { description: Supervisor systemd; a template., examples: [nginx.service] }
 process.command: "Supervisor process: program and arguments, each a template; stays in the foreground."
 process.environment: "Supervisor process: environment variables, each a template."
@@ -185,6 +218,7 @@ logs[].source: { description: Name of the source in shoal logs., examples: [acce
 logs[].file: "Path of a file to follow; a template. Exactly one of file, unit and stdout."
 logs[].unit: systemd unit whose journal is read; a template.
 logs[].stdout: The process's own output (supervisor process).
+logs[].container: An output of process.container.
 logs[].parser: { description: How a line is taken apart., default: plain }
 logs[].traffic: "The service's requests are counted from these lines."
 logs[].traffic.status: Name of the parsed field with the HTTP status.

@@ -60,6 +60,8 @@ export * from './config/size.js';
 export * from './config/validate.js';
 export * from './config/validator.js';
 export * from './config/yaml-document.js';
+export * from './containers/container.js';
+export { containerMistakes, containerSettingsSchema } from './containers/container-schema.js';
 export * from './errors/message-of.js';
 export * from './errors/reasons.js';
 export * from './errors/shoal-error.js';

@@ -11,6 +11,7 @@ import { AgentStop } from './agent-stop.js';
 import { Attempts } from './attempt/attempts.js';
 import { NodeSupply } from './certificates/node-supply.js';
 import { ChangedFacts } from './changed-facts.js';
+import { probeCommand } from './container/container-health.js';
 import { ConvergeLoop } from './converge-loop.js';
 import type { Converger } from './converger.js';
 import { Drains } from './drain/drains.js';
@@ -20,7 +21,7 @@ import { DriftWatch } from './drift/drift-watch.js';
 import { RenderedInForce } from './drift/rendered-in-force.js';
 import { FollowWatch } from './follow/follow-watch.js';
 import { HostAddresses, type Lookup } from './follow/host-addresses.js';
-import { probeHealth } from './health.js';
+import { type Probe, probeHealth } from './health.js';
 import type { HostAccess } from './host-access.js';
 import { HostConverger } from './host-converger.js';
 import { HostRendering } from './host-rendering.js';
@@ -100,10 +101,12 @@ function watchedHost(
   options: ConvergerOptions,
   secrets: SecretStore,
 ): { readonly host: HostAccess; readonly watcher: ServiceWatcher } {
-  const { listener, clock = systemClock, run: given = runCommand, probe = probeHealth } = options;
+  const { listener, clock = systemClock, run: given = runCommand, probe: probeUrl = probeHealth } = options;
   const paths = convergePaths(options.dataDir, options.supervisor);
   const redactor = (): Redactor => secrets.redactor;
   const run = wrapping(given, (command, more) => given(command, { ...more, redactor }));
+  const probe: Probe = (health) =>
+    health.command === undefined ? probeUrl(health) : probeCommand(run, health.command, health.timeoutMs);
   const supervisor: Supervisor = createSupervisor({ ...options, redactor }, run, clock, paths.run, {
     processChanged: (service) => watcher.processChanged(service),
     processOutput: (service, line) => listener.processOutput(service, secrets.redactor.text(line)),

@@ -14,7 +14,7 @@ export interface HealthResult {
 }
 
 /** Runs a health check. */
-export type Probe = (health: Pick<RenderedHealth, 'url' | 'timeoutMs'>) => Promise<HealthResult>;
+export type Probe = (health: Pick<RenderedHealth, 'url' | 'command' | 'timeoutMs'>) => Promise<HealthResult>;
 
 const longestText = 500;
 const encrypted = { agent: false, rejectUnauthorized: false } as const;

@@ -50,6 +50,7 @@ export async function trialRender(blueprint: LoadedBlueprint): Promise<TrialFail
   if (missing.length > 0) return [];
   const failures: TrialFailure[] = [];
   for (const supervisor of ['systemd', 'process'] as const) {
+    if (supervisor === 'process' && blueprint.process.container !== undefined) continue;
     const failure = await tryOn(supervisor, sampleService(blueprint, params));
     if (failure !== undefined) failures.push(failure);
   }

@@ -1,10 +1,10 @@
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { arch, cpus, hostname, release, totalmem } from 'node:os';
 import { hasSelinux } from './selinux.js';
 
 /**
  * Facts about the host for people and templates: `os`, `osVersion`, `osName`, `kernel`, `arch`, `cores`,
- * `memoryBytes`, `hostname`, `osFamily`, `selinux`.
+ * `memoryBytes`, `hostname`, `osFamily`, `selinux`, `cgroups`.
  */
 export async function hostFacts(): Promise<Readonly<Record<string, string>>> {
   const os = osRelease();
@@ -14,6 +14,7 @@ export async function hostFacts(): Promise<Readonly<Record<string, string>>> {
     osName: os.get('PRETTY_NAME') ?? 'Linux',
     osFamily: familyOf(os),
     selinux: hasSelinux() ? 'enabled' : 'disabled',
+    cgroups: existsSync('/sys/fs/cgroup/cgroup.controllers') ? 'v2' : 'v1',
     kernel: release(),
     arch: arch(),
     cores: String(cpus().length),

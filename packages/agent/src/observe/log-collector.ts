@@ -5,6 +5,7 @@ import { isPattern } from '../host/name-pattern.js';
 import type { ObservedService } from './observed-service.js';
 import { shownFields, shownLine } from './shown-line.js';
 import type { Spool } from './spool/spool.js';
+import { containerSelection } from './tail/container-lines.js';
 import { FileTail } from './tail/file-tail.js';
 import { JoiningSink } from './tail/joining-sink.js';
 import { JournalTail } from './tail/journal-tail.js';
@@ -117,7 +118,8 @@ export class LogCollector {
     const key = keyOf(service, source);
     const logger = this.#logger;
     if (source.file === undefined) {
-      return new JournalTail({ unit: source.unit ?? '', key, sink, logger });
+      const container = source.container && containerSelection(service, source.container);
+      return new JournalTail({ unit: source.unit ?? service, container, key, sink, logger });
     }
     const isAwaited = () => source.traffic !== undefined && this.#traffic?.isAwaited(service) === true;
     const options = { path: source.file, keyPrefix: key, sink, logger, isAwaited };

@@ -7,6 +7,8 @@ export interface ProcessSpec {
   readonly directory: string;
   /** For the systemd supervisor. */
   readonly unit?: string;
+  /** podman's name for the container that the unit runs. Absent: it runs none. */
+  readonly container?: string;
   /** For the process supervisor. */
   readonly command?: readonly string[];
   readonly environment: Readonly<Record<string, string>>;

@@ -138,9 +138,23 @@ export function parseSocketUnits(lines: readonly string[]): readonly SocketUnit[
   });
 }
 
-/** The last lines of a unit's journal; none if it can't be read. */
-export async function journalOf(run: RunCommand, unit: string): Promise<readonly string[]> {
-  const command = ['journalctl', '--unit', unit, '--lines', '15', '--output', 'cat', '--no-pager', '--quiet'];
+/** The last lines in the journal of a unit, or with a syslog identifier; none if it can't be read. */
+export async function journalOf(
+  run: RunCommand,
+  name: string,
+  by: 'unit' | 'identifier' = 'unit',
+): Promise<readonly string[]> {
+  const command = [
+    'journalctl',
+    `--${by}`,
+    name,
+    '--lines',
+    '15',
+    '--output',
+    'cat',
+    '--no-pager',
+    '--quiet',
+  ];
   const result = await run(command, { timeoutMs: askTimeoutMs });
   return result.code === 0 ? result.lines : [];
 }

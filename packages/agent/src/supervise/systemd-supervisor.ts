@@ -1,3 +1,4 @@
+import { containerIdentifier } from '@shoal/common';
 import type { RunCommand } from '../host/command.js';
 import { StepError } from '../host/step-error.js';
 import { controlGroupOf, isOfUnit } from './control-group.js';
@@ -25,7 +26,9 @@ export class SystemdSupervisor implements Supervisor {
   async resume(): Promise<void> {}
 
   async start(spec: ProcessSpec): Promise<void> {
-    await this.#change('start', spec);
+    // `start` would join an automatic restart, which may be waiting or still use the former unit.
+    const isDown = spec.container !== undefined && (await this.status(spec)).state !== 'running';
+    await this.#change(isDown ? 'restart' : 'start', spec);
   }
 
   async reload(spec: ProcessSpec): Promise<void> {
@@ -81,7 +84,18 @@ export class SystemdSupervisor implements Supervisor {
   }
 
   async lastOutput(spec: ProcessSpec): Promise<readonly string[]> {
-    return spec.unit === undefined ? [] : journalOf(this.#run, spec.unit);
+    if (spec.unit === undefined) return [];
+    if (spec.container === undefined) return journalOf(this.#run, spec.unit);
+    const lines = await journalOf(this.#run, containerIdentifier(spec.service), 'identifier');
+    return [...lines.filter((line) => line !== ''), ...(await this.#killed(spec.unit))];
+  }
+
+  /** A container that is killed can't report why it ended. */
+  async #killed(unit: string): Promise<string[]> {
+    const { active, restarts } = await showActivity(this.#run, unit);
+    const exit = active === 'active' && restarts === 0 ? undefined : await lastExit(this.#run, unit);
+    if (exit !== 'exit code 137' && exit !== 'out of memory') return [];
+    return [`error: the container was killed (${exit}); check its memory limit`];
   }
 
   async close(): Promise<void> {}

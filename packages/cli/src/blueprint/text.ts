@@ -22,10 +22,12 @@ export function blueprintTable(blueprints: readonly BlueprintView[]): string {
 export function blueprintText(detail: BlueprintDetail): string {
   const { name, version, description, source, place, hash, usedBy, note, blueprint } = detail;
   const where = place === '' ? source : `${source}, ${place}`;
+  const { container } = blueprint.process;
   const head = [
     `${name}@${version} (${where}): ${printable(description)}`,
     `content ${shortHash(hash)}, used by ${usedBy.join(', ') || 'no service'}`,
     ...(blueprint.feature === undefined ? [] : [`needs the licensed feature "${blueprint.feature}"`]),
+    ...(container === undefined ? [] : [`runs in a container, from the image ${printable(container.image)}`]),
     ...(note === '' ? [] : [printable(note)]),
   ];
   const parameters = formatTable(parameterRows(blueprint.parameters), [

@@ -1,4 +1,5 @@
 import type { JsonSchema } from '../config/validator.js';
+import { containerSchema } from '../containers/container-schema.js';
 import { command, duration, environment, identifier, stepSchema } from './step-schema.js';
 
 const text: JsonSchema = { type: 'string', minLength: 1 };
@@ -27,6 +28,7 @@ const parameter: JsonSchema = {
 const process: JsonSchema = {
   type: 'object',
   properties: {
+    container: containerSchema,
     unit: text,
     command,
     environment,
@@ -136,6 +138,7 @@ const log: JsonSchema = {
     file: text,
     unit: text,
     stdout: { type: 'boolean' },
+    container: { type: 'string', enum: ['stdout', 'stderr'] },
     parser: { type: 'string', enum: ['plain', 'json', 'combined', 'nginx-error', 'krakend'] },
     traffic,
     when: text,

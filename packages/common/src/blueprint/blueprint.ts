@@ -26,12 +26,36 @@ export interface ParameterSchema {
   readonly [keyword: string]: unknown;
 }
 
-/** A container that podman runs as a systemd unit. */
+type Scalar = string | number | boolean;
+
+/**
+ * A container that podman runs as a systemd unit: `ContainerSettings` before rendering. A template in place of
+ * anything but a text renders to JSON.
+ */
 export interface ContainerDefinition {
   /** Template for the image's name. It can only use `params`, because the controller renders it too. */
   readonly image: string;
   /** Template for `RegistryAccess` as JSON. It can only use `params`. */
   readonly registry?: string;
+  readonly entrypoint?: string | readonly string[];
+  readonly command?: string | readonly string[];
+  readonly environment?: string | Readonly<Record<string, Scalar>>;
+  readonly secrets?: string | Readonly<Record<string, string>>;
+  readonly files?: string | Readonly<Record<string, string>>;
+  readonly volumes?: string | readonly (string | Readonly<Record<string, Scalar>>)[];
+  readonly network?: string;
+  readonly ports?: string | readonly (string | Readonly<Record<string, Scalar>>)[];
+  readonly user?: string;
+  readonly workingDirectory?: string;
+  readonly memory?: string;
+  readonly cpus?: string | number;
+  readonly pids?: string | number;
+  readonly readOnly?: string | boolean;
+  readonly healthCommand?: string | readonly string[];
+  readonly startTimeout?: string;
+  readonly reloadSignal?: string;
+  readonly stopSignal?: string;
+  readonly stopTimeout?: string;
 }
 
 /** How a service's process runs: `unit` or `container` with systemd, `command` with the process supervisor. */
@@ -179,7 +203,7 @@ export interface MetricSource {
   readonly when?: string;
 }
 
-/** A source of log lines. Exactly one of `file`, `unit` and `stdout` is set. */
+/** A source of log lines. Exactly one of `file`, `unit`, `stdout` and `container` is set. */
 export interface LogSource {
   /** The name in `shoal logs`: `access`, `error`, ... */
   readonly source: string;
@@ -189,6 +213,8 @@ export interface LogSource {
   readonly unit?: string;
   /** The output of the process (process supervisor only). */
   readonly stdout?: boolean;
+  /** An output of `process.container`. The values of `traffic` are then templates. */
+  readonly container?: 'stdout' | 'stderr';
   /** How lines are parsed. Default: `plain`. */
   readonly parser?: 'plain' | 'json' | 'combined' | 'nginx-error' | 'krakend';
   /** Each line is a request that the service answered. */

@@ -6,6 +6,7 @@ import { checkCondition } from '../template/condition.js';
 import { variableCycle } from '../template/order-variables.js';
 import { checkTemplate } from '../template/render-template.js';
 import type { Blueprint, LogSource } from './blueprint.js';
+import { checkContainer } from './check-container.js';
 import { keywordMistakes } from './keyword-mistakes.js';
 import { schemaMistakes } from './parameters.js';
 import type { DropinStep, FileStep, Step } from './step.js';
@@ -42,6 +43,7 @@ export async function checkBlueprint(document: YamlDocument, blueprint: Blueprin
   }
   for (const { path, message } of keywordMistakes(blueprint)) report(path, message);
   checkSteps(blueprint.steps, report);
+  for (const { path, message } of await checkContainer(blueprint)) report(path, message);
   await checkVariables(blueprint, report);
   for (const [index, source] of (blueprint.logs ?? []).entries()) checkLog(source, ['logs', index], report);
   for (const [index, { name }] of (blueprint.reports ?? []).entries()) {
@@ -118,7 +120,7 @@ function checkLog(source: LogSource, path: DocumentPath, report: Report): void {
       `log source "${source.source}": "traffic" needs parsed fields, so set a "parser" other than "plain"`,
     );
   }
-  for (const { message } of exactlyOne(source, ['file', 'unit', 'stdout'])) {
+  for (const { message } of exactlyOne(source, ['file', 'unit', 'stdout', 'container'])) {
     report(path, `log source "${source.source}": ${message}`);
   }
 }

@@ -141,9 +141,12 @@ function StepList({ blueprint }: { blueprint: Blueprint }): JSX.Element {
 
 function Running({ blueprint }: { blueprint: Blueprint }): JSX.Element {
   const { process, health, drain, logs = [], metrics = [] } = blueprint;
+  const { container } = process;
   const facts: readonly Fact[] = [
-    ['unit', process.unit === undefined ? '–' : <code>{process.unit}</code>],
-    ['reload', process.reloadSignal ?? 'none; changes restart it'],
+    container === undefined
+      ? ['unit', process.unit === undefined ? '–' : <code>{process.unit}</code>]
+      : ['image', <code>{container.image}</code>],
+    ['reload', (container ?? process).reloadSignal ?? 'none; changes restart it'],
     ['health check', health === undefined ? 'none' : <code>{health.url}</code>],
     [
       'drains',

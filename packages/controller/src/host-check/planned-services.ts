@@ -1,4 +1,10 @@
-import { type NodeWithAddress, type PlannedHostView, runsOn, SpecPorts } from '@shoal/common';
+import {
+  containerIdentifier,
+  type NodeWithAddress,
+  type PlannedHostView,
+  runsOn,
+  SpecPorts,
+} from '@shoal/common';
 import type { RevisionContent } from '../manifests/manifests.js';
 
 /** Returns a function that finds the services of a revision that a host would run. Undefined: no revision yet. */
@@ -8,7 +14,8 @@ export function plannedServices(
   const services = Object.entries(content?.spec.services ?? {}).flatMap(([name, service]) => {
     const blueprint = content?.blueprints.get(service.blueprint);
     if (blueprint === undefined) return [];
-    const { unit } = blueprint.process;
+    const unit =
+      blueprint.process.container === undefined ? blueprint.process.unit : containerIdentifier(name);
     const units = unit === undefined ? [] : [unit.replace(/\.service$/, '')];
     return [{ name, service, units, ports: new SpecPorts(name, service, blueprint) }];
   });

@@ -1,5 +1,6 @@
 import { StepError } from '../../host/step-error.js';
 import { withoutSupplied } from '../certificates/supplied.js';
+import { isPreparation } from '../container/preparation.js';
 import { keepCopies, replacedFiles, replacedWords, replacesStep } from '../existing/replaced-files.js';
 import { portsStep, refuseTakenPorts } from '../ports/taken-ports.js';
 import type { RenderedService, RenderedStep } from '../render/rendered.js';
@@ -45,6 +46,14 @@ export async function runAttempt(held: HeldRendering, attempt: AttemptContext): 
   }
   if (begin.purpose === 'manifest' && journal.begun().length === 0) {
     for (const service of services) await reportReplaced(service, attempt);
+  }
+  // A container that replaces a unit gets its image while the unit still serves.
+  for (const service of services.filter(({ name }) => removed.some((old) => old.name === name))) {
+    const change = new ServiceChange(service, attempt, begin.purpose, meanwhile);
+    for (const step of service.steps.filter((one) => isPreparation(one, service))) {
+      throwIfStopped(attempt.signals);
+      await runStep(step, change, judgments);
+    }
   }
   for (const service of removed) await removeService(service, attempt, meanwhile);
   for (const service of services) {

@@ -13,6 +13,9 @@ const mostIntervalMs = 500;
 /** Shortest time between two checks of a service that isn't healthy yet. Most reloads take a few of these. */
 const leastIntervalMs = 20;
 
+/** How long a container without a health check must stay up, in milliseconds. */
+const containerUpMs = 3000;
+
 /** What a gate needs to know of a service. */
 export interface GatedService {
   readonly name: string;
@@ -50,6 +53,11 @@ export async function passGate(
   await requireSameProcess(service, host, first);
   const { health } = service;
   if (health === null) {
+    if (service.process.container !== undefined) {
+      await clock.sleep(containerUpMs, signals.wakes);
+      throwIfStopped(signals);
+      await requireSameProcess(service, host, first);
+    }
     await refuseForeignAnswers(service, host);
     return undefined;
   }

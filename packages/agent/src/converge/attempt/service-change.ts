@@ -1,4 +1,5 @@
 import { formatDuration } from '@shoal/common';
+import { isPreparation } from '../container/preparation.js';
 import { guardsOf } from '../drain/guards.js';
 import { gateRules } from '../gate/judge.js';
 import type { RenderedService, RenderedStep } from '../render/rendered.js';
@@ -49,6 +50,7 @@ export class ServiceChange implements BetweenChecks {
   async before(step: RenderedStep): Promise<void> {
     const { name, drain, process } = this.service;
     await this.letOthersFollow();
+    if (isPreparation(step, this.service)) return;
     await this.#noteProcess(step);
     await this.#noteTraffic();
     if (this.#trustsTraffic) this.#evidence.expect();

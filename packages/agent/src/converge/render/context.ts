@@ -14,6 +14,8 @@ export const outerWaitOf: unique symbol = Symbol('outerWaitOf');
 /** What a service's templates see besides its own variables; docs/blueprints.md describes each name. */
 export interface TemplateContext extends Readonly<Record<string, unknown>> {
   readonly params: ManifestService['params'];
+  readonly facts: TemplateFacts['facts'];
+  readonly supervisor: SupervisorKind;
   readonly service: {
     readonly name: string;
     readonly directory: string;

@@ -1,5 +1,6 @@
 import { isIP } from 'node:net';
 import type {
+  ContainerSettings,
   HealthCheck,
   ListeningPort,
   LogSource,
@@ -10,14 +11,20 @@ import type {
 } from '@shoal/common';
 import {
   canonicalJson,
+  containerName,
   orderVariables,
   parseDuration,
   renderPortEntry,
   reportTimeoutMs,
+  ShoalError,
 } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
 import type { ProcessSpec } from '../../supervise/supervisor.js';
 import type { Supplied } from '../certificates/supplied.js';
+import { containerHealth } from '../container/container-health.js';
+import { renderSettings } from '../container/container-settings.js';
+import { renderContainer } from '../container/render-container.js';
+import { withoutSecrets } from '../container/without-secrets.js';
 import { isConfidential } from '../discretion.js';
 import { outerWaitOf, type TemplateContext } from './context.js';
 import { renderDrain } from './render-drain.js';
@@ -46,26 +53,28 @@ export async function renderService(
   supplied?: Omit<Supplied, 'service'>,
 ): Promise<RenderedService> {
   const renderer = new Renderer({ ...context, ...supplied?.variables });
-  await attributed('variables', async () => {
-    for (const name of await orderVariables(service.variables)) {
-      renderer.define(name, await renderer.text(service.variables[name] ?? '', `variables.${name}`));
-    }
-  });
+  await attributed('variables', () => defineVariables(service, renderer));
   const managed = supplied?.steps ?? [];
-  const steps: RenderedStep[] = [...managed];
+  const own: RenderedStep[] = [...managed];
   for (const step of service.steps) {
     await attributed(step.id, async () => {
-      if (await renderer.holds(step.when)) steps.push(await renderStep(step, renderer, service.name));
+      if (await renderer.holds(step.when)) own.push(await renderStep(step, renderer, service.name));
     });
   }
+  const settings = await attributed('process', () => containerSettings(service, renderer, context, supplied));
+  const container =
+    settings &&
+    (await attributed('process', async () => renderContainer(settings, own, service, context, managed)));
+  const steps = container?.steps ?? own;
+  const health = await attributed('health', () => renderHealth(service.health, renderer));
   const rendered = {
     name: service.name,
     steps,
-    process: {
+    process: container?.process ?? {
       ...(await attributed('process', () => renderProcess(service.process, renderer, context))),
       ...(steps.some(({ type }) => type === 'adopted') ? { adopted: true } : {}),
     },
-    health: await attributed('health', () => renderHealth(service.health, renderer)),
+    health: settings === undefined ? health : containerHealth(settings, containerName(service.name), health),
     logs: await attributed('logs', () => renderLogs(service.logs, renderer)),
     metrics: await attributed('metrics', () => renderMetrics(service.metrics, renderer)),
     ...(supplied === undefined ? {} : { supplied: supplied.versions }),
@@ -83,7 +92,7 @@ export async function renderService(
   };
   const follows = await attributed('follows', () => renderFollows(service.follows, renderer, steps, managed));
   const digest = renderer.digestOf(canonicalJson(JSON.parse(JSON.stringify(parts))));
-  const ports = await attributed('ports', () => renderPorts(service.ports, renderer));
+  const ports = await attributed('ports', () => renderPorts(service.ports, renderer, container?.published));
   const replaces = await attributed('replaces', () => renderReplaced(service.replaces, renderer));
   return {
     ...parts,
@@ -101,6 +110,33 @@ async function attributed<T>(step: string, render: () => Promise<T>): Promise<T>
   } catch (thrown) {
     throw thrown instanceof RenderError ? thrown : new RenderError(step, thrown);
   }
+}
+
+async function defineVariables({ variables }: ManifestService, renderer: Renderer): Promise<void> {
+  for (const name of await orderVariables(variables)) {
+    renderer.define(name, await renderer.text(variables[name] ?? '', `variables.${name}`));
+  }
+}
+
+/** Undefined if the service has no container. */
+async function containerSettings(
+  service: ManifestService,
+  renderer: Renderer,
+  context: TemplateContext,
+  supplied: Pick<Supplied, 'variables'> | undefined,
+): Promise<ContainerSettings | undefined> {
+  const { container } = service.process;
+  if (container === undefined) return undefined;
+  if (context.supervisor !== 'systemd') {
+    throw new ShoalError(
+      'rendered-container-without-systemd',
+      'containers need systemd, but this agent has "supervisor: process". Set "supervisor: systemd" in its configuration, or choose another node',
+    );
+  }
+  if (!isConfidential(service)) return renderSettings(container, renderer, undefined);
+  const blind = renderer.with(withoutSecrets(service, context, supplied?.variables));
+  await defineVariables(service, blind);
+  return renderSettings(container, renderer, blind);
 }
 
 async function renderProcess(
@@ -121,14 +157,16 @@ async function renderProcess(
   };
 }
 
+/** `published`: by a container. They are always checked, because podman would divert another program's traffic. */
 async function renderPorts(
   definitions: ManifestService['ports'],
   renderer: Renderer,
+  published: readonly ListeningPort[] = [],
 ): Promise<readonly ListeningPort[] | undefined> {
-  if (definitions === undefined) return undefined;
+  if (definitions === undefined && published.length === 0) return undefined;
   const ports: ListeningPort[] = [];
-  for (const definition of definitions) ports.push(...(await renderPortEntry(definition, renderer)));
-  return ports;
+  for (const definition of definitions ?? []) ports.push(...(await renderPortEntry(definition, renderer)));
+  return [...ports, ...published];
 }
 
 async function renderReplaced(
@@ -194,6 +232,11 @@ async function renderLogs(logs: readonly LogSource[], renderer: Renderer): Promi
   for (const { when, ...source } of logs) {
     if (!(await renderer.holds(when))) continue;
     const name = `logs.${source.source}`;
+    if (source.container !== undefined && source.traffic !== undefined) {
+      const traffic = await renderer.record({ ...source.traffic }, `${name}.traffic`);
+      rendered.push({ ...source, traffic: { status: '', ...traffic } });
+      continue;
+    }
     const unit = source.unit === undefined ? {} : { unit: await renderer.text(source.unit, name) };
     if (source.file === undefined) {
       rendered.push({ ...source, ...unit });

@@ -18,6 +18,8 @@ const params = {
 function renderer(): Renderer {
   return new Renderer({
     params,
+    facts: {},
+    supervisor: 'systemd',
     service: {
       name: 'web',
       directory: '/var/lib/shoal/services/web',

@@ -44,6 +44,8 @@ export interface RenderedFile extends RenderedBase, Owner {
   readonly mode: number;
   /** The file's validation, rendered once the staged copy has a path. */
   readonly validate?: ValidateCommand;
+  /** For a container's unit: the host's files and directories that it mounts. They must be safe too. */
+  readonly mounts?: readonly string[];
   readonly notify: Notify;
 }
 
@@ -227,6 +229,8 @@ export interface ValidateCommand {
 
 export interface RenderedHealth {
   readonly url: string;
+  /** Runs on the host instead of a request to `url`. Only containers have it. */
+  readonly command?: readonly string[];
   /** Only used by gates. */
   readonly probes?: readonly string[];
   /** All four in milliseconds. */

@@ -31,6 +31,13 @@ export class Renderer {
     this.#context = context;
   }
 
+  /** A renderer that has these values in its context, the same files, and no variables yet. */
+  with(values: Readonly<Record<string, unknown>>): Renderer {
+    const other = new Renderer({ ...this.#context, ...values });
+    Object.assign(other.#files, this.#files);
+    return other;
+  }
+
   /** Makes digests of the service's rendered texts. */
   get digestOf(): DigestOf {
     return this.#context[digestOf];

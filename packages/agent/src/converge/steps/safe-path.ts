@@ -25,6 +25,15 @@ const mostLinks = 40;
  */
 export async function refuseUnsafePaths(step: RenderedStep, guard: PathGuard): Promise<void> {
   for (const path of pathsOf(step)) await refuseUnsafe(path, guard);
+  if (step.type === 'file') for (const path of step.mounts ?? []) await refuseUnsafeMount(path, guard);
+}
+
+/** A mount also follows a link at the end of its path, and shows everything below. */
+async function refuseUnsafeMount(path: string, guard: PathGuard): Promise<void> {
+  const real = await resolveDirectory(path, path);
+  for (const found of [path, real]) await refuseUnsafe(found, guard);
+  if (isWithin(await resolveDirectory(guard.dataDir, path), real))
+    throw new StepError(`unsafe path: ${path} contains the agent's own data directory ${guard.dataDir}`);
 }
 
 /** The paths that a step writes or reads as the agent's user. */

@@ -4,12 +4,15 @@ import { jsonObject } from '@shoal/common';
 import type { Logger } from 'pino';
 import { LineSplitter } from '../../host/line-splitter.js';
 import type { Position } from '../spool/entry.js';
+import { containerLines } from './container-lines.js';
 import type { LineSink, SourceLine } from './line-sink.js';
 
 /** Options of a journal tail. */
 export interface JournalTailOptions {
   /** The systemd unit whose messages are read. */
   readonly unit: string;
+  /** Reads a container's output instead: see `containerSelection`. */
+  readonly container?: readonly string[] | undefined;
   /** Key of this tail's position. */
   readonly key: string;
   readonly sink: LineSink;
@@ -35,7 +38,7 @@ export class JournalTail {
   #running: Promise<void> | undefined;
 
   constructor(options: JournalTailOptions) {
-    this.#options = { command: 'journalctl', restartMs: 2000, ...options };
+    this.#options = { command: 'journalctl', container: undefined, restartMs: 2000, ...options };
   }
 
   start(): void {
@@ -69,8 +72,9 @@ export class JournalTail {
 
   /** Reads until journalctl exits, and returns the reason. */
   async #follow(): Promise<string> {
-    const { command, unit, key, sink } = this.#options;
-    const args = journalArguments(unit, sink.positions(key).get(key), sink.since);
+    const { command, unit, container, key, sink } = this.#options;
+    const args = journalArguments(unit, sink.positions(key).get(key), sink.since, container);
+    const lineOf = container === undefined ? (entry: string) => journalLine(entry, key) : containerLines(key);
     const child = spawn(command, args, { stdio: ['ignore', 'pipe', 'pipe'] });
     const stop = () => child.kill('SIGTERM');
     this.#abort.signal.addEventListener('abort', stop);
@@ -87,7 +91,7 @@ export class JournalTail {
       for await (const chunk of child.stdout) {
         const lines = splitter
           .push(chunk as Buffer)
-          .flatMap(({ text, isCut }) => (isCut ? cutJournalLine(text, key) : journalLine(text, key)) ?? []);
+          .flatMap(({ text, isCut }) => (isCut ? cutJournalLine(text, key) : lineOf(text)) ?? []);
         if (lines.length > 0) await sink.append(lines, this.#abort.signal);
         if ((chunk as Buffer).length < fullBytes) await this.#wait(gatherMs);
       }
@@ -103,12 +107,19 @@ export class JournalTail {
  * Arguments for journalctl: from the known cursor, or everything since `since` (milliseconds since the
  * epoch).
  */
-export function journalArguments(unit: string, position: Position | undefined, since: number): string[] {
+export function journalArguments(
+  unit: string,
+  position: Position | undefined,
+  since: number,
+  selection: readonly string[] = [
+    '--output-fields=MESSAGE,PRIORITY,SYSLOG_IDENTIFIER,_PID',
+    `--unit=${unit}`,
+  ],
+): string[] {
   const cursor = position?.['c'];
   const from =
     typeof cursor === 'string' ? `--after-cursor=${cursor}` : `--since=@${Math.floor(since / 1000)}`;
-  const fields = '--output-fields=MESSAGE,PRIORITY,SYSLOG_IDENTIFIER,_PID';
-  return ['--follow', '--no-tail', '--all', '--quiet', '--output=json', fields, `--unit=${unit}`, from];
+  return ['--follow', '--no-tail', '--all', '--quiet', '--output=json', ...selection, from];
 }
 
 const levels = ['emergency', 'alert', 'critical', 'error', 'warning', 'notice', 'info', 'debug'];

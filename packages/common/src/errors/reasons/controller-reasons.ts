@@ -213,6 +213,7 @@ export const controllerReasons = {
   'certificate-not-for-servers': 'invalid_input',
   'certificate-too-large': 'invalid_input',
   'certificate-too-weak': 'invalid_input',
+  'container-agent-too-old': 'failed_precondition',
   'signing-key-agent-too-old': 'failed_precondition',
   'signing-key-unknown': 'not_found',
   'signing-key-changed': 'conflict',

@@ -1,0 +1,168 @@
+import { isIPv6 } from 'node:net';
+import { basename } from 'node:path';
+import {
+  type ContainerSettings,
+  type ContainerVolume,
+  containerIdentifier,
+  containerName,
+  type PublishedPort,
+} from '@shoal/common';
+import { execLine } from './exec-line.js';
+
+/** A file of the service's directory that the container reads. */
+export interface MountedFile {
+  /** On the host. The files of a container have different base names. */
+  readonly source: string;
+  /** In the container. */
+  readonly path: string;
+}
+
+/** What a container's unit is made from. None of it is secret. */
+export interface ContainerPlan {
+  readonly service: string;
+  readonly settings: Omit<ContainerSettings, 'registry' | 'secrets' | 'files'>;
+  /** podman's name for the image. */
+  readonly image: string;
+  readonly files: readonly MountedFile[];
+  readonly stopTimeoutMs: number;
+  /** The host has cgroups v1 or both versions. crun refuses the latter. */
+  readonly needsRunc: boolean;
+}
+
+/** podman would write its events to the journal, between the container's lines. */
+export const podman: readonly string[] = ['podman', '--events-backend=none'];
+
+const defaultPids = 4096;
+
+/**
+ * Waits 1, 3, 7, 15 and then 30 s before an automatic restart, if the last start was less than a minute ago.
+ * RestartSteps= needs systemd 254, and doesn't start over after a long run. $1: a file with the last delay; $2: the unit.
+ */
+const backoff = [
+  'd=0',
+  `if [ -n "$(find "$1" -mmin -1 2>/dev/null)" ] && [ "$(systemctl show -P NRestarts "$2")" != 0 ]`,
+  'then read -r d <"$1"; d=$((d < 15 ? d * 2 + 1 : 30)); sleep $d; fi',
+  'echo $d >"$1"',
+].join('; ');
+
+/**
+ * The systemd unit that runs a container. A change of this text restarts the containers of all users when they
+ * upgrade their agents.
+ *
+ * The container gets copies of its files. A bind mount keeps showing a file that was replaced by renaming, so a
+ * reload overwrites the copies in place. Anyone can read them, but only root can enter their directory on the host.
+ */
+export function containerUnit(plan: ContainerPlan): string {
+  const { service, settings, files, stopTimeoutMs } = plan;
+  const [name, identifier] = [containerName(service), containerIdentifier(service)];
+  const copies = `/run/${identifier}`;
+  const copy = (...command: string[]) =>
+    files.length === 0 ? [] : [execLine([...command, '-t', copies, ...files.map(({ source }) => source)])];
+  const { reloadSignal } = settings;
+  const reload =
+    reloadSignal === undefined
+      ? []
+      : [...copy('cp'), execLine([...podman, 'kill', `--signal=${reloadSignal}`, name])];
+  const stopSeconds = Math.ceil(stopTimeoutMs / 1000);
+  return [
+    '# Written by Shoal. Changes are overwritten.',
+    '[Unit]',
+    `Description=Container of the Shoal service ${service}`,
+    'Wants=network-online.target',
+    'After=network-online.target remote-fs.target',
+    'StartLimitIntervalSec=0',
+    '',
+    '[Service]',
+    'Type=notify',
+    'NotifyAccess=all',
+    'Delegate=yes',
+    'KillMode=mixed',
+    'OOMPolicy=stop',
+    // The limits apply to the container alone, so that podman can still stop one that has reached them.
+    'TasksMax=infinity',
+    'LimitNOFILE=524288',
+    'Restart=always',
+    'RestartSec=1',
+    'SuccessExitStatus=143',
+    'TimeoutStartSec=100',
+    `TimeoutStopSec=${stopSeconds + 20}`,
+    `RuntimeDirectory=${identifier}`,
+    'RuntimeDirectoryMode=0700',
+    'RuntimeDirectoryPreserve=restart',
+    // After an out-of-memory kill, conmon leaves a file there.
+    `WorkingDirectory=${copies}`,
+    'StandardOutput=null',
+    'StandardError=journal',
+    `SyslogIdentifier=${identifier}`,
+    'SyslogLevel=err',
+    // By default, journald drops what exceeds 333 lines a second.
+    'LogRateLimitIntervalSec=30s',
+    'LogRateLimitBurst=300000',
+    `ExecStartPre=-${execLine(['sh', '-c', backoff, 'sh', `${copies}/delay`, `${identifier}.service`])}`,
+    ...copy('install', '-m', '0444').map((line) => `ExecStartPre=${line}`),
+    `ExecStart=${execLine(runCommand(plan, copies, stopSeconds), ' \\\n  ')}`,
+    ...reload.map((line) => `ExecReload=${line}`),
+    `ExecStop=-${execLine([...podman, 'stop', '--ignore', name])}`,
+    // `--volumes` only removes those without a name.
+    `ExecStopPost=-${execLine([...podman, 'rm', '--force', '--ignore', '--time=0', '--volumes', name])}`,
+    '',
+    '[Install]',
+    'WantedBy=multi-user.target',
+    '',
+  ].join('\n');
+}
+
+function runCommand(plan: ContainerPlan, copies: string, stopSeconds: number): string[] {
+  const { service, settings, image, files, needsRunc } = plan;
+  const { entrypoint = [], command = [], environment = {}, volumes = [], ports = [], memory } = settings;
+  const option = (name: string, value: string | number | boolean | undefined) =>
+    value ? [`--${name}=${value}`] : [];
+  return [
+    ...podman,
+    ...(needsRunc ? ['--runtime=runc'] : []),
+    'run',
+    `--name=${containerName(service)}`,
+    // A power cut leaves the last container behind.
+    '--replace',
+    '--rm',
+    '--detach',
+    '--pull=never',
+    '--cgroups=split',
+    '--sdnotify=conmon',
+    '--no-healthcheck',
+    '--log-driver=journald',
+    `--log-opt=tag=${containerIdentifier(service)}`,
+    // podman's own defaults fail on hosts that don't allow raising limits.
+    '--ulimit=host',
+    `--pids-limit=${settings.pids ?? defaultPids}`,
+    ...option('memory', memory),
+    ...option('memory-swap', memory),
+    ...option('cpus', settings.cpus),
+    `--stop-timeout=${stopSeconds}`,
+    ...option('stop-signal', settings.stopSignal),
+    ...option('user', settings.user),
+    ...option('workdir', settings.workingDirectory),
+    ...option('read-only', settings.readOnly),
+    `--network=${settings.network ?? 'host'}`,
+    ...ports.map(publishOption),
+    ...volumes.map((volume) => volumeOption(service, volume)),
+    ...files.map(({ source, path }) => `--volume=${copies}/${basename(source)}:${path}:ro,Z`),
+    ...Object.entries(environment)
+      .map(([name, value]) => `--env=${name}=${value}`)
+      .sort(),
+    ...(entrypoint.length === 0 ? [] : [`--entrypoint=${JSON.stringify(entrypoint)}`]),
+    image,
+    ...command,
+  ];
+}
+
+function publishOption({ port, containerPort = port, address, protocol = 'tcp' }: PublishedPort): string {
+  const host = address === undefined ? '' : `${isIPv6(address) ? `[${address}]` : address}:`;
+  return `--publish=${host}${port}:${containerPort}/${protocol}`;
+}
+
+function volumeOption(service: string, { path, name, hostPath, tmpfs, readOnly }: ContainerVolume): string {
+  const access = readOnly === true ? 'ro' : 'rw';
+  if (tmpfs !== undefined) return `--tmpfs=${path}:${access},size=${tmpfs.replace('iB', '')},mode=1777`;
+  return `--volume=${hostPath ?? `${containerName(service)}_${name}`}:${path}:${access}`;
+}

@@ -1,0 +1,122 @@
+import { basename, join } from 'node:path';
+import {
+  type ContainerSettings,
+  containerIdentifier,
+  containerName,
+  imageReferenceExpected,
+  type ListeningPort,
+  type ManifestService,
+  parseDuration,
+  parseImageReference,
+  plainAddress,
+} from '@shoal/common';
+import type { ProcessSpec } from '../../supervise/supervisor.js';
+import type { TemplateContext } from '../render/context.js';
+import { sha256 } from '../render/file-digest.js';
+import { imageStep } from '../render/render-image.js';
+import type { RenderedFile, RenderedStep } from '../render/rendered.js';
+import { invalid, secretsDirectory } from './container-settings.js';
+import { containerUnit, type MountedFile } from './container-unit.js';
+
+/** A service with a container, in the terms of any other service. */
+export interface RenderedContainer {
+  /** The service's own steps and those of the container. */
+  readonly steps: readonly RenderedStep[];
+  readonly process: ProcessSpec;
+  readonly published: readonly ListeningPort[];
+}
+
+/** Expands a container into steps, and puts them among the service's `own`. The last of those starts it. */
+export function renderContainer(
+  settings: ContainerSettings,
+  own: readonly RenderedStep[],
+  { images }: Pick<ManifestService, 'images'>,
+  { service, facts }: Pick<TemplateContext, 'service' | 'facts'>,
+  supplied: readonly RenderedFile[],
+): RenderedContainer {
+  const reference = parseImageReference(settings.image);
+  if (reference === undefined)
+    throw invalid(
+      `container.image: expected ${imageReferenceExpected}, found ${JSON.stringify(settings.image)}`,
+    );
+  const image = imageStep(reference, settings.registry ?? {}, images);
+  const unit = `${containerIdentifier(service.name)}.service`;
+  const files = filesOf(settings, service.directory, supplied);
+  const stopTimeoutMs = parseDuration(settings.stopTimeout ?? '30s');
+  const content = containerUnit({
+    service: service.name,
+    settings,
+    image: image.localName,
+    files: files.map(({ mount }) => mount),
+    stopTimeoutMs,
+    needsRunc: facts['cgroups'] === 'v1',
+  });
+  const mounts = (settings.volumes ?? []).flatMap(({ hostPath }) => hostPath ?? []);
+  const afterPackages = own.findLastIndex(({ type }) => type === 'package') + 1;
+  const path = `/etc/systemd/system/${unit}`;
+  const { reloadSignal } = settings;
+  return {
+    steps: [
+      ...own.slice(0, afterPackages),
+      image,
+      ...own.slice(afterPackages, -1),
+      // A rollback restores the unit last, so systemd can't restart the old one with the new files.
+      { type: 'file', id: 'container.unit', path, content, mode: 0o644, mounts, notify: 'restart' },
+      ...files.map(({ step }) => step),
+      { type: 'unit', id: 'container.enable', unit, enabled: true },
+      ...own.slice(-1),
+    ],
+    process: {
+      service: service.name,
+      directory: service.directory,
+      unit,
+      container: containerName(service.name),
+      environment: {},
+      ...(reloadSignal === undefined ? {} : { reloadSignal }),
+      stopSignal: 'SIGTERM',
+      stopTimeoutMs,
+    },
+    published: (settings.ports ?? []).map(({ port, protocol = 'tcp', address = '' }) => ({
+      name: 'published',
+      protocol,
+      port,
+      address: plainAddress(address),
+    })),
+  };
+}
+
+/** Diffs never show mode 0600, and show 0640 only if the service has no secrets. */
+function filesOf(
+  { secrets = {}, files = {}, reloadSignal }: ContainerSettings,
+  directory: string,
+  supplied: readonly RenderedFile[],
+): { readonly mount: MountedFile; readonly step: RenderedFile }[] {
+  const all = [
+    ...Object.entries(secrets).map(([name, text]) => ({
+      name: `secret.${name}`,
+      path: `${secretsDirectory}/${name}`,
+      text,
+      mode: 0o600,
+    })),
+    ...Object.entries(files).map(([path, text]) => ({
+      name: `file.${basename(path)
+        .replace(/[^\w.-]/g, '_')
+        .slice(0, 40)}.${sha256(path).slice(0, 8)}`,
+      path,
+      text,
+      mode: 0o640,
+    })),
+  ];
+  const notify = reloadSignal === undefined ? 'restart' : 'reload';
+  return all
+    .sort((a, b) => (a.path < b.path ? -1 : 1))
+    .map(({ name, path, text, mode }) => {
+      const source = join(directory, name);
+      // References to certificates and signing keys render to paths on the host.
+      const content = supplied.find((file) => file.path === text)?.content ?? text;
+      return {
+        mount: { source, path },
+        step: { type: 'file', id: `container.${name}`, path: source, content, mode, notify },
+      };
+    });
+}
