@@ -247,6 +247,7 @@ export class ControllerLink {
         makesReports: true,
         takesCertificates: true,
         takesSigningKeys: true,
+        runsContainers: true,
         claim: controller.claim ?? '',
       },
       report: () => this.#report(),

@@ -104,6 +104,7 @@ export class FakeAgent {
   takesCertificates = false;
   takesSigningKeys = false;
   facts: Readonly<Record<string, string>> = { kernel: 'test' };
+  runsContainers = true;
   /** Identifies the process. */
   instanceId = 'x';
   readonly offers: Manifest[] = [];
@@ -141,6 +142,7 @@ export class FakeAgent {
       adopts: this.programs !== undefined,
       takesCertificates: this.takesCertificates,
       takesSigningKeys: this.takesSigningKeys,
+      runsContainers: this.runsContainers,
       manifestDeltas: this.deltas !== 'none',
       checkpoint:
         this.checkpoint === undefined

@@ -92,6 +92,7 @@ export class Session {
   #makesReports = false;
   #takesCertificates = false;
   #takesSigningKeys = false;
+  #runsContainers = false;
   #offeredAttempt = 0;
   #closed = false;
 
@@ -167,6 +168,7 @@ export class Session {
     this.#makesReports = hello.makesReports === true;
     this.#takesCertificates = hello.takesCertificates === true;
     this.#takesSigningKeys = hello.takesSigningKeys === true;
+    this.#runsContainers = hello.runsContainers === true;
   }
 
   /**
@@ -198,6 +200,11 @@ export class Session {
   /** Whether the agent understands references to signing keys. */
   get takesSigningKeys(): boolean {
     return this.#takesSigningKeys;
+  }
+
+  /** Whether the agent understands `process.container`. */
+  get runsContainers(): boolean {
+    return this.#runsContainers;
   }
 
   #checkSequence(sequence: number): void {

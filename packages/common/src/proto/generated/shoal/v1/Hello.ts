@@ -58,11 +58,16 @@ export interface Hello {
    * The agent understands `ControllerMessage.service_report`.
    */
   'makesReports'?: (boolean);
+  /**
+   * The agent understands `process.container` in manifests.
+   */
+  'runsContainers'?: (boolean);
   '_probes'?: "probes";
   '_adopts'?: "adopts";
   '_makesReports'?: "makesReports";
   '_takesCertificates'?: "takesCertificates";
   '_takesSigningKeys'?: "takesSigningKeys";
+  '_runsContainers'?: "runsContainers";
   '_compressedManifests'?: "compressedManifests";
   '_claim'?: "claim";
 }
@@ -122,11 +127,16 @@ export interface Hello__Output {
    * The agent understands `ControllerMessage.service_report`.
    */
   'makesReports'?: (boolean);
+  /**
+   * The agent understands `process.container` in manifests.
+   */
+  'runsContainers'?: (boolean);
   '_probes'?: "probes";
   '_adopts'?: "adopts";
   '_makesReports'?: "makesReports";
   '_takesCertificates'?: "takesCertificates";
   '_takesSigningKeys'?: "takesSigningKeys";
+  '_runsContainers'?: "runsContainers";
   '_compressedManifests'?: "compressedManifests";
   '_claim'?: "claim";
 }
