@@ -46,6 +46,8 @@ export interface ClusterOptions {
 
 /** Starts a controller. Everything stops at the end of the test. */
 export async function startCluster(t: Test, options: ClusterOptions = {}): Promise<SmallCluster> {
+  // Unless a teardown is registered first, tap deletes the directory while agents still write to it.
+  t.teardown(() => undefined);
   const dir = t.testdir({ controller: {} });
   const agents: RunningAgent[] = [];
   let http = `${network}.4:0`;

@@ -17,5 +17,5 @@ export function placementRows({ changes }: PlanPlacement): PlacementRow[] {
     group.names.push(node);
     groups.set(`${action} ${reason}`, group);
   }
-  return [...groups.values()].map(({ names, ...row }) => ({ ...row, nodes: listed(names, 10) }));
+  return [...groups.values()].map(({ names, ...row }) => ({ ...row, nodes: listed(names.sort(), 10) }));
 }

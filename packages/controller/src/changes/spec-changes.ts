@@ -68,6 +68,8 @@ interface Change extends SpecText {
   readonly secrets?: Readonly<Record<string, string>>;
   /** Absent: it has no containers. */
   readonly images?: RevisionImages | undefined;
+  /** See `Unresolved`. */
+  readonly isGenerated?: boolean;
   /** Default: chosen now. */
   readonly placement?: Placement | undefined;
   readonly reason: string;
@@ -192,6 +194,7 @@ export class SpecChanges {
         images,
         confirmed: true,
         createsNothing: true,
+        isGenerated: true,
         audited: { operation: 'service.scale', input: { name, count } },
       };
       const applied = await this.#commit(change, parseSpec(text, file), content.blueprints, actor);
@@ -249,7 +252,12 @@ export class SpecChanges {
     });
     const places =
       input.placement === undefined
-        ? await this.#parts.resolver.place({ content, text: input, scope: actor.scope })
+        ? await this.#parts.resolver.place({
+            content,
+            text: input,
+            scope: actor.scope,
+            isGenerated: input.isGenerated,
+          })
         : { placement: input.placement, views: [], warnings: [] };
     const { placement } = places;
     const { images } = input;

@@ -9,6 +9,7 @@ import {
   problemsError,
   runsOn,
   type Scope,
+  ShoalError,
   type Spec,
   withPlacement,
 } from '@shoal/common';
@@ -36,6 +37,8 @@ export interface Unresolved {
   readonly content: RevisionContent;
   readonly text: SpecText;
   readonly scope: Scope | undefined;
+  /** The author hasn't seen the text, so messages don't point into it. Default: false. */
+  readonly isGenerated?: boolean | undefined;
 }
 
 /** Where the services with a count run. */
@@ -78,15 +81,18 @@ export class SpecResolver {
         views,
         warnings: shortages.map(({ service, text }) => `services.${service}: ${text}`),
       };
+    const hint = 'Lower the count, add hosts, or allow more nodes.';
+    if (wanted.isGenerated) {
+      const message = refused.map(({ service, text }) => `Service ${service}: ${text}`).join('. ');
+      throw new ShoalError('spec-no-place', message, { hint });
+    }
     const document = parseYaml(wanted.text.spec, wanted.text.file);
     const problems = refused.map(({ service, text }) => ({
       message: `services.${service}.count: ${text}`,
       path: `/services/${service}/count`,
       position: document.positionOf(['services', service, 'count']),
     }));
-    throw problemsError(problems, 'spec-no-place', {
-      hint: 'Lower the count, add hosts, or allow more nodes.',
-    });
+    throw problemsError(problems, 'spec-no-place', { hint });
   }
 
   /**
