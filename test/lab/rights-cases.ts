@@ -81,6 +81,7 @@ export const cases: Readonly<Record<string, Case>> = {
   ...each('status.get operations.list whoami.get member.list service.list license.get controller.get', plain),
   ...each('gossip-key.list gossip-key.watch revision.list revision.get secret.list rollout.list', plain),
   'package.list': plain,
+  'image.list': plain,
   'package.get': failing(/^package-missing$/, { format: 'deb', architecture: 's390x' }),
   ...each('maintenance.get blueprint.list upgrade.get recovery.get', plain),
   ...each('node.list event.watch rollout.get rollout.watch', reporting),

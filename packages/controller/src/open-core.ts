@@ -32,6 +32,8 @@ import { configFileOf } from './config.js';
 import { createTakeover } from './create-takeover.js';
 import type { Foundation } from './foundation.js';
 import { HostChecks } from './host-check/host-checks.js';
+import { ImageArchives } from './images/archives.js';
+import { listArchives } from './images/list-archives.js';
 import { SigningKeys } from './key-rotation/signing-keys.js';
 import { openLeaderBase } from './leader-base.js';
 import { ControllerChanges } from './moving/controller-changes.js';
@@ -170,6 +172,7 @@ export async function openCore(foundation: Foundation, leadership: Leadership, s
   await stops.start('backups', backups);
   const sealingKey = await openSealingKey(dataDir, store);
   const packages = new Packages(options.packageDirectories);
+  const archives = new ImageArchives(options.packageDirectories?.repository);
   const upgrades = new Upgrades({
     ...state,
     roster,
@@ -280,6 +283,7 @@ export async function openCore(foundation: Foundation, leadership: Leadership, s
     signingKeys,
     upgrades,
     packages,
+    listImages: () => listArchives({ ...state, archives }),
     recovery,
     backups,
     controllerChanges: new ControllerChanges({
@@ -350,6 +354,7 @@ export async function openCore(foundation: Foundation, leadership: Leadership, s
     state,
     access,
     packages,
+    archives,
     recovery,
     store,
     membership,

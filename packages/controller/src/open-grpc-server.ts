@@ -9,6 +9,7 @@ import {
 import type { ClusterIdentity } from './cluster/cluster-identity.js';
 import type { Membership } from './cluster/membership.js';
 import type { ControllerConfig } from './config.js';
+import type { ImageArchives } from './images/archives.js';
 import { Admission } from './link/admission.js';
 import { Callers } from './link/callers.js';
 import { type GrpcService, type RunningGrpcServer, unary } from './link/grpc-server.js';
@@ -37,6 +38,7 @@ export interface GrpcServerComponents {
   readonly access: Access;
   readonly parts: Pick<OperationParts, 'controllerChanges'>;
   readonly packages: Packages;
+  readonly archives: ImageArchives;
   readonly recovery: Recovery;
   readonly store: Store;
   readonly membership: Membership;
@@ -121,6 +123,7 @@ export async function openGrpcServer(parts: GrpcServerComponents): Promise<Runni
     stepEvents,
     events,
     packages: parts.packages,
+    archives: parts.archives,
     certificates: state.certificateDelivery,
     recovery: parts.recovery,
     logs: parts.logs,

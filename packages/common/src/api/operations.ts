@@ -16,6 +16,7 @@ import type { DriftOperations } from './operations/drift-operations.js';
 import type { EventOperations } from './operations/event-operations.js';
 import type { GossipKeyOperations } from './operations/gossip-key-operations.js';
 import type { HostCheckOperations } from './operations/host-check-operations.js';
+import type { ImageOperations } from './operations/image-operations.js';
 import type { LicenseOperations } from './operations/license-operations.js';
 import type { MaintenanceOperations } from './operations/maintenance-operations.js';
 import type { NameOperations } from './operations/name-operations.js';
@@ -59,6 +60,7 @@ export type {
   GossipKeyOperations,
   HostCheckOperations,
   IdentityProof,
+  ImageOperations,
   LicenseOperations,
   MaintenanceOperations,
   NameOperations,
@@ -113,6 +115,7 @@ export interface OperationTypes
     TelemetryOperations,
     TrafficOperations,
     PackageOperations,
+    ImageOperations,
     UpgradeOperations,
     UserOperations,
     AdditionOperations,

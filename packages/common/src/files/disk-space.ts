@@ -34,7 +34,18 @@ export function diskSpace(path: string): DiskSpace | undefined {
 /** Judges a disk. `low`: less than a tenth and less than 1 GiB are free. */
 export function diskLevel({ totalBytes, freeBytes }: DiskSpace): 'ok' | 'low' | 'full' {
   if (freeBytes < diskFullBytes) return 'full';
-  return freeBytes < Math.min(totalBytes / 10, plentyBytes) ? 'low' : 'ok';
+  return freeBytes < lowBytes(totalBytes) ? 'low' : 'ok';
+}
+
+function lowBytes(totalBytes: number): number {
+  return Math.min(totalBytes / 10, plentyBytes);
+}
+
+/** How many bytes can be written below `path` before its disk is `low` or `full`; infinite if that is unknown. */
+export function spareBytes(path: string): number {
+  const space = diskSpace(path);
+  if (space === undefined) return Number.POSITIVE_INFINITY;
+  return Math.max(0, space.freeBytes - Math.ceil(Math.max(diskFullBytes, lowBytes(space.totalBytes))));
 }
 
 /** Throws ENOSPC, like a write, if this process can't write that many more bytes below `path`. */

@@ -16,6 +16,7 @@ import {
   version,
 } from '@shoal/common';
 import type { CertificateDelivery } from '../certificate-delivery/certificate-delivery.js';
+import type { ImageArchives } from '../images/archives.js';
 import type { Leases } from '../license/leases.js';
 import type { LinkedAgent } from '../nodes/copies.js';
 import type { DrainRequests } from '../nodes/drain-requests.js';
@@ -52,6 +53,7 @@ export interface LinkComponents {
   readonly drains: DrainRequests;
   readonly recovery: Pick<Recovery, 'compare'>;
   readonly packages: Pick<Packages, 'forStep' | 'part'>;
+  readonly archives: Pick<ImageArchives, 'part'>;
   readonly certificates: Pick<CertificateDelivery, 'sign'>;
   readonly leases: Leases;
   readonly stepEvents: StepEvents;
@@ -86,7 +88,10 @@ export function createLinkHandlers(parts: LinkComponents): LinkHandlers {
     FetchPackage: unary(async (call) => {
       callers.node(call);
       const { sha256, offset, forStep } = call.request;
-      if (forStep) return { data: await parts.packages.part(sha256, offset) };
+      if (forStep)
+        return {
+          data: (await parts.archives.part(sha256, offset)) ?? (await parts.packages.part(sha256, offset)),
+        };
       return { data: await readPackagePart(stagedDirectory, sha256, offset) };
     }),
     FindPackages: unary(async (call) => {

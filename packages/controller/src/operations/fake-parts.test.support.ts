@@ -422,6 +422,7 @@ export function createFakeParts(): FakeParts {
     roster: { self: { name: 'c1' }, stepDown: () => 'c2' },
     takeover: { view: () => controllerView, takeOver: async () => controllerView },
     packages: fakePackages,
+    listImages: async () => ({ hostname: 'controller', images: [] }),
     hostChecks: fakeHostChecks,
     upgrades: fakeUpgrades,
     ...fakeTimeline(note),

@@ -1,4 +1,4 @@
-import type { BanKeeper, ControllersView } from '@shoal/common';
+import type { BanKeeper, ControllersView, OperationOutput } from '@shoal/common';
 import type { Account } from '../access/account.js';
 import type { People } from '../access/people.js';
 import type { Acme } from '../acme/acme.js';
@@ -97,6 +97,7 @@ export interface OperationParts {
   /** Absent: traffic isn't stored. */
   readonly canary?: Pick<CanaryComparison, 'of'>;
   readonly packages: Pick<Packages, 'list' | 'forHost' | 'read'>;
+  readonly listImages: () => Promise<OperationOutput<'image.list'>>;
   readonly upgrades: Pick<Upgrades, 'versions' | 'plan' | 'start'>;
   readonly logs: Pick<LogStorage, 'search' | 'histogram' | 'follow'>;
   readonly stats: Pick<StatStorage, 'query' | 'latest'>;

@@ -20,6 +20,7 @@ import { eventOperations } from './event-operations.js';
 import { operationSchemas } from './generated/schemas.js';
 import { gossipKeyOperations } from './gossip-key-operations.js';
 import { hostCheckOperations } from './host-check-operations.js';
+import { imageOperations } from './image-operations.js';
 import { licenseOperations } from './license-operations.js';
 import { maintenanceOperations } from './maintenance-operations.js';
 import { nameOperations } from './name-operations.js';
@@ -73,6 +74,7 @@ export const operationTable: OperationTable = {
   ...telemetryOperations,
   ...trafficOperations,
   ...packageOperations,
+  ...imageOperations,
   ...upgradeOperations,
   ...auditOperations,
   ...userOperations,

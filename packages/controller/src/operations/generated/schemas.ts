@@ -3647,6 +3647,51 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     required: ['version', 'packages', 'dependencies'],
     additionalProperties: false,
   },
+  Image: {
+    description: 'An archive that the controller serves, and who needs it.',
+    type: 'object',
+    properties: {
+      name: { type: 'string', description: 'The full name: `docker.io/library/nginx:1.27`.' },
+      architecture: { type: 'string', description: 'As in images: `amd64`, `arm64`.' },
+      id: {
+        type: 'string',
+        description: "The digest of the image's configuration, by which podman knows it.",
+      },
+      sha256: { type: 'string', description: 'Of the stored archive, in hex.' },
+      bytes: { type: 'number', description: 'The size of the stored archive.' },
+      unpackedBytes: { type: 'number', description: 'The size of its layers without compression.' },
+      addedAt: { type: 'number', description: 'Milliseconds since the epoch.' },
+      current: {
+        type: 'boolean',
+        description:
+          'False: a newer archive has the same name and architecture, and new revisions use that one.',
+      },
+      usedBy: {
+        type: 'array',
+        items: { type: 'string' },
+        description: 'The services of the newest revision that use it.',
+      },
+      revisions: {
+        type: 'array',
+        items: { type: 'number' },
+        description:
+          'The revisions that use it, among the newest, the active one, and those that nodes should run.',
+      },
+    },
+    required: [
+      'name',
+      'architecture',
+      'id',
+      'sha256',
+      'bytes',
+      'unpackedBytes',
+      'addedAt',
+      'current',
+      'usedBy',
+      'revisions',
+    ],
+    additionalProperties: false,
+  },
   Versions: {
     description: 'The versions in the cluster.',
     type: 'object',
@@ -6700,6 +6745,23 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
       type: 'object',
       properties: { data: { type: 'string', description: 'The next part of the file, as base64.' } },
       required: ['data'],
+      additionalProperties: false,
+    },
+  },
+  'image.list': {
+    input: {
+      type: 'object',
+      properties: {},
+      additionalProperties: false,
+      description: 'The input of an operation that needs none.',
+    },
+    output: {
+      type: 'object',
+      properties: {
+        hostname: { type: 'string' },
+        images: { type: 'array', items: { $ref: '#/components/schemas/Image' } },
+      },
+      required: ['hostname', 'images'],
       additionalProperties: false,
     },
   },
