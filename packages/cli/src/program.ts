@@ -17,6 +17,7 @@ import { addDriftCommand } from './commands/drift.js';
 import { addEventsCommand } from './commands/events.js';
 import { addGossipKeyCommands } from './commands/gossip-key.js';
 import { addHostCommands } from './commands/host.js';
+import { addImageCommands } from './commands/image.js';
 import { addLicenseCommands } from './commands/license.js';
 import { addLoginCommands } from './commands/login.js';
 import { addLogsCommand } from './commands/logs.js';
@@ -114,6 +115,7 @@ export function createProgram(): Command {
   addAlertCommands(program);
   addUnderAttackCommands(program);
   addPackageCommands(program);
+  addImageCommands(program);
   addUpgradeCommands(program);
   addControllerCommand(program);
   addAgentCommand(program);

@@ -50,6 +50,7 @@ export type NameKind =
   | 'secrets'
   | 'certificates'
   | 'signing-keys'
+  | 'images'
   | 'revisions'
   | 'blueprints';
 
@@ -79,6 +80,8 @@ export async function namesOf(client: ControllerClient, kind: NameKind, service?
       return (await client.call('certificate.list', {})).certificates.map(({ name }) => name);
     case 'signing-keys':
       return (await client.call('key.list', {})).sets.map(({ name }) => name);
+    case 'images':
+      return sorted((await client.call('image.list', {})).images.map(({ name }) => name));
     case 'revisions': {
       const { revisions } = await client.call('revision.list', { limit: newestRevisions });
       return revisions.map(({ number }) => String(number));

@@ -86,6 +86,7 @@ const argumentKinds: Readonly<Record<string, readonly (NameKind | 'contexts' | '
   'session end': ['nothing'],
   'blueprint show': ['blueprints'],
   'blueprint rm': ['blueprints'],
+  'image rm': ['images'],
   'revision show': ['revisions'],
   'revision diff': ['revisions', 'revisions'],
   'revision restore': ['revisions'],

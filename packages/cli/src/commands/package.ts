@@ -1,5 +1,3 @@
-import { existsSync } from 'node:fs';
-import { hostname } from 'node:os';
 import {
   debianArchitecture,
   ownPlatform,
@@ -17,6 +15,7 @@ import { formatTable } from '../output/table.js';
 import { bytes } from '../output/text.js';
 import { readSources, withDownloaded } from '../packages/apt-download.js';
 import { addPackages, removePackages } from '../packages/change-repository.js';
+import { interruptible, noteOtherControllers, ownsRepository } from '../packages/locked-change.js';
 import { type WantedFlags, wantedPackages } from '../packages/wanted.js';
 
 interface PlaceFlags extends Partial<Platform> {
@@ -66,15 +65,7 @@ function fits(
 
 async function directoryToChange(context: CommandContext, { dir }: PlaceFlags): Promise<string> {
   if (dir !== undefined) return dir;
-  const leadsHere = () =>
-    context
-      .withClient((client) => client.call('package.list', {}))
-      .then(
-        (list) => list.hostname === hostname(),
-        () => false,
-      );
-  if (process.getuid?.() === 0 && (existsSync('/var/lib/shoal/controller') || (await leadsHere())))
-    return repositoryDirectory;
+  if (await ownsRepository(context)) return repositoryDirectory;
   throw new ShoalError(
     'package-command-impossible',
     "Only root on the controller's host can change its packages",
@@ -96,14 +87,6 @@ function summary(packages: readonly PackageView[]): string {
   return `${packages.length} ${packages.length === 1 ? 'package' : 'packages'} (${size}) for ${[...platforms].join(', ')}`;
 }
 
-async function noteOtherControllers(context: CommandContext): Promise<void> {
-  const view = await context
-    .withClient((client) => client.call('controller.list', {}), { timeoutMs: 3000 })
-    .catch(() => undefined);
-  if ((view?.controllers.length ?? 0) > 1)
-    context.note('Each controller has its own packages. Repeat this on the others.');
-}
-
 async function add(context: CommandContext, paths: readonly string[], flags: PlaceFlags): Promise<void> {
   const added = await addPackages(paths, await directoryToChange(context, flags), {
     platform: await platformOf(flags),
@@ -111,7 +94,7 @@ async function add(context: CommandContext, paths: readonly string[], flags: Pla
     onChecked: ({ file }, count, total) => context.progress(() => `Checked ${count}/${total} ${file}\n`),
   });
   context.show(added.map(viewOf), (packages) => `Added ${summary(packages)}.\n`);
-  if (flags.dir === undefined) return await noteOtherControllers(context);
+  if (flags.dir === undefined) return await noteOtherControllers(context, 'packages');
   context.progress(
     () => `Copy ${flags.dir} to the controller's host, and run there: sudo shoal package add FOLDER\n`,
   );
@@ -138,17 +121,6 @@ async function fetchPackages(context: CommandContext, names: string[], flags: Fe
   onProgress(`Fetching for ${system} on ${architecture}, with all dependencies: ${wanted.join(' ')}`);
   const download = { wanted, architecture, sources, onProgress, signal: context.interrupted };
   await withDownloaded(download, (files) => add(context, files, flags));
-}
-
-/** Reports Ctrl-C as such, whichever program it ended. */
-function interruptible<A extends unknown[]>(run: (context: CommandContext, ...args: A) => Promise<void>) {
-  return action((context, ...args: A) =>
-    run(context, ...args).catch((error: unknown) => {
-      throw context.interrupted.aborted
-        ? new ShoalError('cancelled', 'Interrupted. Nothing was added')
-        : error;
-    }),
-  );
 }
 
 async function list(context: CommandContext, flags: PlaceFlags): Promise<void> {
@@ -195,7 +167,7 @@ async function remove(
     (await removePackages(directory, choose)).map(viewOf),
     (packages) => `Removed ${summary(packages)}.\n`,
   );
-  if (flags.dir === undefined) await noteOtherControllers(context);
+  if (flags.dir === undefined) await noteOtherControllers(context, 'packages');
 }
 
 /** `shoal package`. */

@@ -2,9 +2,7 @@ import { createReadStream } from 'node:fs';
 import { mkdir, rename, rm, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import {
-  diskError,
   diskFullBytes,
-  lockDirectory,
   type Platform,
   readRepository,
   repositoryIndex,
@@ -16,6 +14,7 @@ import {
   writeFileAtomic,
 } from '@shoal/common';
 import { identify, invalidPackage } from './identify.js';
+import { lockedChange } from './locked-change.js';
 
 const mostBytes = 2 * 1024 ** 3;
 /** An agent receives the list for its platform in one message. */
@@ -94,38 +93,12 @@ export function removePackages(
   });
 }
 
-async function changing<T>(
+function changing<T>(
   directory: string,
   change: (before: readonly StoredPackage[], incoming: string) => Promise<T>,
 ): Promise<T> {
-  // The controller's user must be able to read all of it.
-  const mask = process.umask(0o022);
-  try {
-    await mkdir(directory, { recursive: true });
-    const lock = await lockDirectory(directory);
-    const incoming = join(directory, '.shoal-incoming');
-    try {
-      return await change(await readRepository(directory), incoming);
-    } finally {
-      await rm(incoming, { recursive: true, force: true });
-      await lock.release();
-    }
-  } catch (error) {
-    throw fileError(diskError(error, repositoryIndex(directory)), directory);
-  } finally {
-    process.umask(mask);
-  }
-}
-
-function fileError(error: unknown, directory: string): unknown {
-  if (!(error instanceof Error && 'syscall' in error)) return error;
-  return new ShoalError(
-    'package-command-impossible',
-    `The packages in ${directory} can't be changed: ${error.message}`,
-    {
-      hint: 'Expected readable files, and a writable folder on a Linux file system.',
-      cause: error,
-    },
+  return lockedChange('packages', repositoryIndex(directory), async (incoming) =>
+    change(await readRepository(directory), incoming),
   );
 }
 

@@ -26,6 +26,7 @@ export const commonReasons = {
   'package-invalid': 'invalid_input',
   'image-archive-invalid': 'invalid_input',
   'image-archive-missing': 'not_found',
+  'image-command-impossible': 'failed_precondition',
   'upgrade-package-missing': 'not_found',
   'upgrade-impossible': 'failed_precondition',
   'upgrade-in-progress': 'conflict',
