@@ -5,6 +5,7 @@ import type { NodeSupply } from './certificates/node-supply.js';
 import type { ConvergeListener } from './converger.js';
 import type { Drains } from './drain/drains.js';
 import type { HostAccess } from './host-access.js';
+import type { ImageCleanup } from './images/image-cleanup.js';
 import type { Postponed } from './postponement.js';
 import type { Progress } from './progress.js';
 import { observedServices } from './report.js';
@@ -15,6 +16,7 @@ export interface AfterAttemptOptions {
   readonly secrets: SecretStore;
   readonly supply: NodeSupply;
   readonly drains: Drains;
+  readonly images: ImageCleanup;
   readonly watcher: ServiceWatcher;
   readonly progress: Progress;
   readonly listener: ConvergeListener;
@@ -55,6 +57,7 @@ export class AfterAttempt {
       await watcher.watch(services);
       listener.observedChanged(observedServices(services));
     }
+    await this.#options.images.update(postponed !== undefined);
     listener.reportChanged();
   }
 

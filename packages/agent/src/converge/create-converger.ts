@@ -25,6 +25,7 @@ import { type Probe, probeHealth } from './health.js';
 import type { HostAccess } from './host-access.js';
 import { HostConverger } from './host-converger.js';
 import { HostRendering } from './host-rendering.js';
+import { ImageCleanup } from './images/image-cleanup.js';
 import { ManifestCheck } from './manifest-check.js';
 import type { ConvergerOptions } from './options.js';
 import { convergePaths } from './paths.js';
@@ -64,12 +65,13 @@ export function createConverger(options: ConvergerOptions): Converger {
   const progress = new Progress({ ...base, clock: host.clock });
   const parts = { ...base, rendering, inForce, drift, drains, watcher, traffic, progress };
   const attempts = new Attempts(parts);
+  const images = new ImageCleanup({ ...base, stopping: stop.stopping, enqueue: (job) => loop.enqueue(job) });
 
   const loop: ConvergeLoop = new ConvergeLoop({
     ...base,
     attempts,
     changedFacts: new ChangedFacts(parts),
-    afterAttempt: new AfterAttempt(parts),
+    afterAttempt: new AfterAttempt({ ...parts, images }),
     factsDelayMs: options.factsDelayMs ?? 500,
     retry: options.retry,
   });

@@ -11,6 +11,8 @@ export interface ConvergePaths {
   readonly unfinished: string;
   /** Staged copies of dry runs, for files whose directory doesn't exist yet. */
   readonly dryRun: string;
+  /** Downloads of images, and podman's temporary files. */
+  readonly images: string;
   /** Process ids and output of child processes. */
   readonly run: string;
   /** Detected drift, and since when. */
@@ -32,6 +34,7 @@ export function convergePaths(dataDir: string, supervisor: SupervisorKind = 'pro
     attempt: join(own, 'attempt'),
     unfinished: join(own, 'unfinished'),
     dryRun: join(own, 'dry-run'),
+    images: join(own, 'images'),
     run: join(dataDir, 'run'),
     drift: join(own, 'drift.json'),
     certificates,

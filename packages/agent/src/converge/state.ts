@@ -5,6 +5,7 @@ import type { BackendPorts } from '../membership/offline-backends.js';
 import type { ProcessSpec } from '../supervise/supervisor.js';
 import type { SuppliedVersions } from './certificates/supplied.js';
 import { type Discretion, openly } from './discretion.js';
+import type { KeptImage } from './images/kept-images.js';
 import type { ProxyNode } from './proxy-nodes.js';
 import type { Follows, Published, RenderedDrain, RenderedHealth, RenderedReport } from './render/rendered.js';
 
@@ -41,6 +42,8 @@ export interface ServiceInForce {
   readonly files: NotifyingFiles;
   /** systemd units that its unit steps enabled or started. */
   readonly units: readonly string[];
+  /** The local name of its container's image. */
+  readonly image?: string;
   /** Paths that it replaced; absent: unknown. */
   readonly replaces?: readonly string[];
   readonly follows?: Follows;
@@ -93,6 +96,8 @@ export interface ConvergeState {
   readonly proxies: readonly ProxyNode[];
   /** Services that operators drained (`*`: all), as the controller last reported. */
   readonly drained: readonly string[];
+  /** The images that Shoal fetched, and hasn't removed yet. Absent: none. */
+  readonly images?: readonly KeptImage[];
   /** Id of the last finished attempt. If its files still exist, they only have to be deleted. */
   readonly endedAttempt: string;
 }

@@ -1,5 +1,5 @@
 import { status } from '@grpc/grpc-js';
-import { fromServiceError, type LinkClient, ownPlatform } from '@shoal/common';
+import { fromServiceError, type LinkClient, ownPlatform, ShoalError } from '@shoal/common';
 import type { ControllerPackages } from '../converge/steps/controller-packages.js';
 import { PassingError, StepError } from '../host/step-error.js';
 import { downloadFile, type FetchPart, overLink } from '../upgrade/download.js';
@@ -33,6 +33,20 @@ export function linkPackages(client: () => LinkClient | undefined): ControllerPa
       throw new StepError(
         `the controller's copy of package "${one.name}" doesn't match its checksum. Replace it with "shoal package fetch" or "shoal package add"`,
       );
+    },
+    async downloadImage(name, archive, path, signal) {
+      const remedy = "Add it again on the controller's host: shoal image add FILE";
+      const fetchPart = withPatience(overLink(client, true));
+      const matches = await downloadFile(archive, path, fetchPart, signal, { resume: true }).catch(
+        (error: unknown) => {
+          if (!(error instanceof ShoalError && error.code === 'not_found')) throw error;
+          throw new StepError(
+            `the controller's archive of image ${name} is missing or unreadable. ${remedy}`,
+          );
+        },
+      );
+      if (!matches)
+        throw new StepError(`the controller's archive of image ${name} is cut short or damaged. ${remedy}`);
     },
   };
 }

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import t from 'tap';
-import { downloadPackages } from './download.js';
+import { downloadFile, downloadPackages } from './download.js';
 
 const content = Buffer.from('0123456789');
 const sha256 = createHash('sha256').update(content).digest('hex');
@@ -27,3 +27,16 @@ for (const [what, served] of Object.entries({ 'cut short': '01234', altered: '01
     t.notOk(existsSync(directory));
   });
 }
+
+t.test('a file from an earlier attempt is continued, or replaced if it is damaged', async (t) => {
+  for (const [had, expected] of Object.entries({ '0123': [4], '01x3': [4, 0] })) {
+    const path = join(t.testdir({ file: had }), 'file');
+    const offsets: number[] = [];
+    const fetchPart = async (_: string, at: number) => {
+      offsets.push(at);
+      return content.subarray(at);
+    };
+    t.ok(await downloadFile({ sha256, bytes: 10 }, path, fetchPart, task.signal, { resume: true }));
+    t.same([offsets, readFileSync(path)], [expected, content]);
+  }
+});

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { createReadStream } from 'node:fs';
 import { mkdir, open, rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -64,17 +65,24 @@ export async function downloadPackages(
   }
 }
 
-/** Downloads one package. Resolves with whether it matches its checksum. */
+/** Downloads one file. Resolves with whether it matches its checksum. `resume`: keeps what the file already has. */
 export async function downloadFile(
   { sha256, bytes }: Pick<StagedPackage, 'sha256' | 'bytes'>,
   path: string,
   fetchPart: FetchPart,
   signal: AbortSignal,
+  { resume = false }: { readonly resume?: boolean } = {},
 ): Promise<boolean> {
   const hash = createHash('sha256');
-  const file = await open(path, 'w', 0o644);
+  const file = await open(path, resume ? 'a' : 'w', 0o644);
+  let offset = 0;
   try {
-    for (let offset = 0; offset < bytes; ) {
+    for await (const part of createReadStream(path, { signal })) {
+      hash.update(part);
+      offset += part.length;
+    }
+    const had = offset;
+    while (offset < bytes) {
       signal.throwIfAborted();
       const part = await fetchPart(sha256, offset);
       if (part === undefined) {
@@ -87,8 +95,11 @@ export async function downloadFile(
       offset += part.length;
     }
     await file.sync();
+    if (hash.digest('hex') === sha256) return true;
+    if (had === 0) return false;
   } finally {
     await file.close();
   }
-  return hash.digest('hex') === sha256;
+  // A power failure may have damaged the part from before.
+  return downloadFile({ sha256, bytes }, path, fetchPart, signal);
 }

@@ -6,11 +6,12 @@ import { portsStep, refuseTakenPorts } from '../ports/taken-ports.js';
 import type { RenderedService, RenderedStep } from '../render/rendered.js';
 import { notifyingFiles } from '../service-action.js';
 import type { ConvergeState } from '../state.js';
-import { applyStep, checkStep, prepareStep, readyStep } from '../steps/run-step.js';
+import { applyStep, checkStep, prepareStep } from '../steps/run-step.js';
 import type { AttemptContext } from './attempt-context.js';
 import { disturbs } from './disturbs.js';
 import { forgetIfDrifted } from './forget-if-drifted.js';
 import { passGate } from './gate.js';
+import { getReady } from './get-ready.js';
 import type { HeldRendering } from './held-rendering.js';
 import { Judgments } from './judgments.js';
 import { serviceInForce } from './new-state.js';
@@ -169,7 +170,7 @@ async function runStep(step: RenderedStep, change: ServiceChange, judgments: Jud
       return;
     }
     await forgetIfDrifted(step, service.name, host.state);
-    if (!journal.hasBegun(service.name, step.id)) await readyStep(step, context);
+    if (!journal.hasBegun(service.name, step.id)) await getReady(step, change, context);
     await change.before(step);
     progress.event(service.name, step.id, 'started', before.difference);
     if (!journal.hasBegun(service.name, step.id)) {
@@ -197,7 +198,7 @@ async function runStep(step: RenderedStep, change: ServiceChange, judgments: Jud
  * their end.
  */
 function canEndHalfway({ type }: RenderedStep): boolean {
-  return type === 'download' || type === 'archive' || type === 'unit';
+  return type === 'download' || type === 'archive' || type === 'image' || type === 'unit';
 }
 
 /**

@@ -35,7 +35,9 @@ export function serviceInForce(service: RenderedService): ServiceInForce {
   );
   const supervised = service.steps.some((step) => step.type === 'service');
   const files = notifyingFiles(service);
+  const image = service.steps.find((step) => step.type === 'image')?.localName;
   const own = {
+    ...(image === undefined ? {} : { image }),
     ...(confidential ? { confidential } : {}),
     ...(drain === undefined ? {} : { drain }),
     ...(replaces === undefined ? {} : { replaces: replaces.map(({ path }) => path) }),

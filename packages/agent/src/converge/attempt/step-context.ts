@@ -1,5 +1,6 @@
 import type { CommandOptions, RunCommand } from '../../host/command.js';
 import { identifyProcess } from '../../host/proc-stat.js';
+import { withFetched } from '../images/kept-images.js';
 import type { RenderedService } from '../render/rendered.js';
 import type { StepContext, UndoContext } from '../steps/handler.js';
 import type { AttemptContext } from './attempt-context.js';
@@ -9,13 +10,18 @@ export type StepParts = Pick<AttemptContext, 'journal' | 'host' | 'signals' | 'p
 
 /** Creates what one step of an attempt works with. */
 export function stepContext(service: RenderedService, step: string, attempt: StepParts): StepContext {
-  const { state, supervisor, probe, paths } = attempt.host;
+  const { state, supervisor, probe, paths, clock } = attempt.host;
   return {
     ...undoContext(service.name, step, attempt),
     service,
     supervisor,
     probe,
     packages: attempt.host.packages,
+    images: {
+      directory: paths.images,
+      keep: (name) =>
+        state.update({ images: withFetched(state.current.images ?? [], service.name, name, clock.now()) }),
+    },
     guard: paths.guard(service.name),
     directory: attempt.journal.directory,
     applied: state.current.applied[service.name],

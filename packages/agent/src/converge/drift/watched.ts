@@ -17,6 +17,7 @@ export type Watching = readonly Watched[] | 'each-look' | 'never';
 
 /** The host's user and group files. */
 const names: readonly Watched[] = [{ path: '/etc/passwd' }, { path: '/etc/group' }];
+const podmanImages = '/var/lib/containers/storage/overlay-images/images.json';
 const systemdUnits = '/etc/systemd/system';
 
 /** What the check of a step depends on. `kind`: the supervisor of this host. */
@@ -38,7 +39,8 @@ export async function watchingOf(
     case 'dropin':
       return [{ path: step.path }];
     case 'image':
-      return [{ path: '/var/lib/containers/storage/overlay-images/images.json' }];
+      // The host may have another place or driver for podman's storage.
+      return (await statOf(podmanImages)) === undefined ? 'each-look' : [{ path: podmanImages }];
     case 'hosts':
       return [{ path: '/etc/hosts' }];
     case 'user':

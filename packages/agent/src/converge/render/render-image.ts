@@ -4,6 +4,7 @@ import {
   type PinnedImages,
   type RegistryAccess,
 } from '@shoal/common';
+import { ownArchitecture } from '../images/podman.js';
 import { sha256 } from './file-digest.js';
 import type { RenderedImage } from './rendered.js';
 
@@ -15,7 +16,9 @@ export function imageStep(
 ): RenderedImage {
   const name = formatImageReference(reference);
   const pin = pins[name];
-  const hex = (pin?.digest ?? reference.digest)?.slice('sha256:'.length) ?? sha256(name);
+  // An archive for another architecture must not restart this host's container.
+  const archive = pin?.archives?.find(({ architecture }) => architecture === ownArchitecture);
+  const hex = (archive?.id ?? pin?.digest ?? reference.digest)?.slice('sha256:'.length) ?? sha256(name);
   const localName = `localhost/shoal/${reference.repository}:${hex.slice(0, 24)}`;
   return { type: 'image', id: 'container.image', reference, ...(pin && { pin }), registry, localName };
 }

@@ -1,12 +1,14 @@
-import type { StoredPackage } from '@shoal/common';
+import type { ImageArchive, StoredPackage } from '@shoal/common';
 
 /** A package that the controller has for this host. */
 export type Offered = Pick<StoredPackage, 'name' | 'version' | 'bytes' | 'sha256' | 'control'>;
 
-/** The controller's repository. Both functions reject with a PassingError if the controller is unreachable. */
+/** The controller's repository. All functions reject with a PassingError if the controller is unreachable. */
 export interface ControllerPackages {
   /** All packages for this host's platform, if one of them has this name; otherwise none. */
   find(name: string): Promise<readonly Offered[]>;
   /** Saves a package, and verifies its checksum. */
   download(one: Offered, path: string, signal: AbortSignal): Promise<void>;
+  /** Saves the archive of an image, and verifies its checksum. Continues a file that already exists. */
+  downloadImage(name: string, archive: ImageArchive, path: string, signal: AbortSignal): Promise<void>;
 }

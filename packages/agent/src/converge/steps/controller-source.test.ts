@@ -68,6 +68,7 @@ async function host(t: Test, packages: Partial<ControllerPackages> = {}, own: Ow
     packages: {
       find: async () => offered,
       download: async ({ name, version }) => void downloads.push(`${name}=${version}`),
+      downloadImage: async () => {},
       ...packages,
     },
   });

@@ -38,6 +38,13 @@ export interface StepContext {
   readonly superseded?: AbortSignal;
   /** The controller's repository. Absent without a cluster. */
   readonly packages?: ControllerPackages | undefined;
+  /** Absent outside of attempts. */
+  readonly images?: {
+    /** For downloads. It outlasts the attempt if that will be retried. */
+    readonly directory: string;
+    /** Records that Shoal brings this image to the host, so that it is removed later. */
+    keep(localName: string): Promise<void>;
+  };
   readonly guard: PathGuard;
   /** Receives a progress line. */
   readonly output: (line: string) => void;

@@ -1,29 +1,38 @@
-import { formatImageReference } from '@shoal/common';
+import { formatBytes, formatImageReference } from '@shoal/common';
+import { archiveOf, fetchImage } from '../images/fetch-image.js';
+import { hasImage } from '../images/podman.js';
 import type { RenderedImage } from '../render/rendered.js';
-import { holds, mustRun, type StepHandler } from './handler.js';
+import { holds, type StepHandler } from './handler.js';
 
-const askMs = 60_000;
-const pullMs = 60 * 60_000;
-
-/** podman has a container's image. */
+/**
+ * podman has a container's image. It is fetched in `ready`, so that a failure leaves the service untouched. An
+ * undo keeps it for the next try; `ImageCleanup` removes it later.
+ */
 export const imageHandler: StepHandler<RenderedImage, Record<string, never>> = {
-  async check({ reference, localName }, { ask }) {
-    const found = await ask(['podman', 'image', 'exists', localName], { timeoutMs: askMs });
-    return found.code === 0 ? holds : { holds: false, difference: `pull ${formatImageReference(reference)}` };
+  async check(step, { ask }) {
+    const archive = archiveOf(step);
+    if (await hasImage(step.localName, ask)) return holds;
+    const name = formatImageReference(step.reference);
+    const difference =
+      archive === undefined
+        ? `pull ${name}`
+        : `load ${name} from the controller (${formatBytes(archive.bytes)})`;
+    return { holds: false, difference };
   },
+
+  ready: fetchImage,
 
   async prepareUndo() {
     return {};
   },
 
-  async apply({ reference, pin, registry, localName }, { run }) {
-    const name = formatImageReference(pin === undefined ? reference : { ...reference, digest: pin.digest });
-    await mustRun(run, ['podman', 'pull', `--tls-verify=${!registry.insecure}`, name], { timeoutMs: pullMs });
-    await mustRun(run, ['podman', 'tag', name, localName], { timeoutMs: askMs });
-    return 'pulled';
+  async apply(step, context) {
+    // A resumed attempt skips `ready`.
+    if (!(await hasImage(step.localName, context.ask))) await fetchImage(step, context);
+    return `stored as ${step.localName}`;
   },
 
   async undo() {
-    return 'kept';
+    return 'the image is kept';
   },
 };

@@ -1,0 +1,32 @@
+import type { RenderedStep } from '../render/rendered.js';
+import type { StepContext } from '../steps/handler.js';
+import { readyStep } from '../steps/run-step.js';
+import { meanwhileEveryMs } from './drain.js';
+import type { ServiceChange } from './service-change.js';
+
+/**
+ * Waits until a step can start. An image can take many minutes, so the node's load balancers keep following the
+ * members meanwhile.
+ */
+export async function getReady(
+  step: RenderedStep,
+  change: ServiceChange,
+  context: StepContext,
+): Promise<void> {
+  if (step.type !== 'image') return await readyStep(step, context);
+  const end = new AbortController();
+  const follow = async () => {
+    await context.clock.sleep(meanwhileEveryMs, end.signal);
+    while (!end.signal.aborted) {
+      await change.letOthersFollow();
+      await context.clock.sleep(meanwhileEveryMs, end.signal);
+    }
+  };
+  const signal = AbortSignal.any([context.signal, end.signal]);
+  const both = [follow(), readyStep(step, { ...context, signal })].map((one) =>
+    one.finally(() => end.abort()),
+  );
+  for (const result of await Promise.allSettled(both)) {
+    if (result.status === 'rejected') throw result.reason;
+  }
+}
