@@ -8,11 +8,19 @@ export interface NodePlace {
   readonly site: string;
 }
 
+/** Longer lists of nodes are looked up in a set, because callers ask for every node of the cluster. */
+const longestSearched = 16;
+const nameSets = new WeakMap<readonly string[], ReadonlySet<string>>();
+
 /** Whether a service runs on a node. */
 export function runsOn(service: Pick<ServiceSpec, 'nodes'>, node: NodePlace): boolean {
   const { nodes } = service;
   if (nodes === 'all') return true;
-  return 'site' in nodes ? nodes.site === node.site : nodes.includes(node.name);
+  if ('site' in nodes) return nodes.site === node.site;
+  if (nodes.length <= longestSearched) return nodes.includes(node.name);
+  const names = nameSets.get(nodes) ?? new Set(nodes);
+  nameSets.set(nodes, names);
+  return names.has(node.name);
 }
 
 /** One place in a service that sets parameters. */
