@@ -2,6 +2,7 @@ import { until } from '@shoal/common/testing/until';
 import t from 'tap';
 import { admin, apply } from './controller.test.support.js';
 import { countedCluster, specWith } from './counts.test.support.js';
+import { storeRename } from './names/store-rename.js';
 
 const four = { a: 'default', b: 'default', c: 'default', d: 'default' };
 const file = 'cluster.yaml';
@@ -12,7 +13,7 @@ t.test('a plan says where and why, and the rollout follows it', async (t) => {
   const spec = specWith({ lb: 'nodes: [a]', cron: 'nodes: [b], params: { port: 1 }', api: 'count: 2' });
   const plan = await planner.plan({ spec, file, onNodes: false });
   const changes = [
-    { node: 'c', action: 'start', reason: 'the first of equally good nodes' },
+    { node: 'c', action: 'start', reason: 'it runs the fewest services' },
     { node: 'd', action: 'start', reason: 'it runs the fewest services' },
   ];
   t.strictSame(plan.placement, [{ service: 'api', count: 2, nodes: ['c', 'd'], changes }]);
@@ -200,4 +201,32 @@ t.test('a count belongs to every site that it may move to', async (t) => {
   await write('count: 1, nodes: { site: berlin }');
   await settled(2);
   t.same([running('api'), running('own')], [['a'], ['b']]);
+});
+
+t.test("a shortage doesn't excuse a change that stops more instances", async (t) => {
+  const { controller, settled } = await countedCluster(t, { a: 'default', b: 'default', c: 'default' });
+  await apply(controller, specWith({ api: 'count: 3' }));
+  await settled(1);
+  await controller.parts.nodeChanges.remove('c', admin, { keepGossipKey: true });
+  await t.rejects(apply(controller, specWith({ api: 'count: 2, nodes: [a]' })), { message: /only 1 of 2/ });
+});
+
+t.test('a service that takes the port of another one moves itself', async (t) => {
+  const { controller, settled } = await countedCluster(t, { a: 'default', b: 'default' });
+  const both = (port: number) =>
+    specWith({ one: `count: 1, params: { port: ${port} }`, two: 'count: 1, nodes: [a]' });
+  await apply(controller, specWith({ one: 'count: 1, params: { port: 1 }' }));
+  await settled(1);
+  await apply(controller, both(1));
+  await settled(2);
+  t.match(await apply(controller, both(8080)), { placement: [{ service: 'one', nodes: ['b'] }] });
+});
+
+t.test('a rename reaches the nodes to choose from, also those without an instance', async (t) => {
+  const { controller, settled } = await countedCluster(t, { a: 'default', b: 'default' });
+  const { revisions } = controller.parts;
+  await apply(controller, specWith({ api: 'count: 1, nodes: [a, b]' }));
+  await settled(1);
+  await storeRename(controller.parts as never, { from: 'b', to: 'z' }, admin);
+  t.match(await revisions.get(2), { spec: /nodes: \[a, z\]/ });
 });

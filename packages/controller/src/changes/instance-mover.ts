@@ -1,21 +1,27 @@
 import {
-  Backoff,
   createNotice,
   hasCounts,
   isRolloutEnded,
   type Logger,
   messageOf,
   type Notice,
+  namedNodes,
   type PlanPlacement,
+  renamedSince,
+  runsOn,
   ShoalError,
   seeAction,
 } from '@shoal/common';
 import type { Manifests, RevisionContent } from '../manifests/manifests.js';
 import type { Nodes } from '../nodes/nodes.js';
 import type { Targets } from '../nodes/targets.js';
-import { moveAfterMs, type Placer, type SpecPlacement } from '../placement/placer.js';
+import { MoveRetries } from '../placement/move-retries.js';
+import { type NextMove, nextMove, nodesThat } from '../placement/next-move.js';
+import { moveAfterMs, type Placer } from '../placement/placer.js';
+import { replaceAfterMs } from '../placement/question.js';
 import { movesText } from '../placement/reasons.js';
 import type { Rollouts } from '../rollout/rollouts.js';
+import type { RolloutState } from '../rollout/state.js';
 import type { SerialQueue } from '../store/serial-queue.js';
 import type { SpecChanges } from './spec-changes.js';
 
@@ -26,7 +32,7 @@ export interface InstanceMoverComponents {
   readonly specChanges: Pick<SpecChanges, 'move'>;
   readonly rollouts: Pick<Rollouts, 'head' | 'newest'>;
   readonly manifests: Pick<Manifests, 'content' | 'at'>;
-  readonly nodes: Pick<Nodes, 'places' | 'connection'>;
+  readonly nodes: Pick<Nodes, 'places' | 'reportedAddress'>;
   readonly targets: Pick<Targets, 'get'>;
   readonly queue: SerialQueue;
   /** Nothing may be changed now. */
@@ -34,33 +40,30 @@ export interface InstanceMoverComponents {
   readonly logger: Logger;
   /** A clock in ms that is never set. */
   readonly monotonic: () => number;
-  /** The wait after the first failed move, ms. Default: 10 s. */
-  readonly retryMs?: number;
 }
 
 /** Keeps the counts of the running revision: when nodes are lost, return or join, it commits a revision that moves instances. */
 export class InstanceMover {
   readonly #parts: InstanceMoverComponents;
-  readonly #backoff: Backoff;
-  /** Nodes that aren't tried again while there are others. */
-  readonly #failed = new Set<string>();
+  readonly #retries: MoveRetries;
   /** The last answer, and all that it depends on. */
-  #known: { readonly key: string; readonly found: SpecPlacement } | undefined;
+  #known: { readonly key: string; readonly next: NextMove } | undefined;
   /** Its own revision, until the rollout has ended. */
-  #awaited: number | undefined;
-  #retryAt = 0;
+  #awaited: { readonly revision: number; readonly moves: readonly PlanPlacement[] } | undefined;
+  /** The running revision at the last check. */
+  #active = 0;
   #notices: readonly Notice[] = [];
   #timer: NodeJS.Timeout | undefined;
   #work: Promise<void> = Promise.resolve();
 
   constructor(parts: InstanceMoverComponents) {
     this.#parts = parts;
-    this.#backoff = new Backoff({ first: parts.retryMs ?? 10_000, longest: 3_600_000 });
+    this.#retries = new MoveRetries(parts.monotonic);
   }
 
   start(): void {
     this.#timer = setTimeout(() => {
-      this.#work = this.#check()
+      this.#work = this.check()
         .catch((error) => this.#parts.logger.error({ err: error }, 'instances not checked'))
         .then(() => void this.#timer?.refresh());
     }, intervalMs).unref();
@@ -77,122 +80,136 @@ export class InstanceMover {
     return this.#notices;
   }
 
-  async #check(): Promise<void> {
+  /** Moves what has to move now. After `start`, it runs every second. */
+  async check(): Promise<void> {
     const { rollouts, manifests, queue, isPaused } = this.#parts;
     const { active } = rollouts.head;
     if (active === 0 || isPaused() || !hasCounts((await manifests.content(active)).spec)) this.#notices = [];
-    else this.#notices = await queue.run(() => this.#keepCounts());
+    else this.#notices = await queue.run(async () => (isPaused() ? [] : this.#keepCounts()));
   }
 
   async #keepCounts(): Promise<Notice[]> {
-    const { rollouts, manifests } = this.#parts;
-    const { head, newest } = rollouts;
-    if (newest !== undefined && !isRolloutEnded(newest.status)) {
-      // Plans and rollouts show the rest.
-      const isStuck = ['paused', 'awaiting-promotion'].includes(newest.status) || newest.waits !== '';
-      return isStuck ? this.#stranded(await manifests.content(head.active), newest.revision) : [];
-    }
-    this.#judgeMove();
-    const found = await this.#place(await manifests.content(head.active));
-    const lacking = found.shortages.map(({ service, text }) => notice('instances-missing', service, text));
-    const moving = found.views.filter(({ changes }) => changes.length > 0);
-    if (moving.length === 0) {
-      // Every free node has failed, or none is needed any more.
-      if (this.#isDue) this.#failed.clear();
-      return lacking;
-    }
-    const waits = await this.#move(found, moving);
-    if (waits === undefined) return lacking;
+    const { head, newest } = this.#parts.rollouts;
+    if (newest !== undefined && !isRolloutEnded(newest.status)) return this.#during(newest);
+    this.#judge(newest);
+    const next = await this.#next(head.active);
+    if (next.moves.length === 0) this.#retries.forgiveNodes();
+    const blocked = next.moves.length === 0 ? undefined : await this.#move(head.active, next);
+    const waiting = this.#retries.waiting();
     return [
-      ...lacking,
-      ...moving.map(({ service }) => notice('instances-waiting', service, `instances can't move. ${waits}`)),
+      ...next.shortages.map(({ service, text }) => notice('instances-missing', service, text)),
+      ...next.wanted.flatMap((service) => {
+        const why = blocked ?? waiting.get(service);
+        return why === undefined
+          ? []
+          : [notice('instances-waiting', service, `instances can't move. ${why}`)];
+      }),
     ];
   }
 
-  /** Services with instances on lost nodes, while a rollout needs an operator. */
-  #stranded({ spec }: RevisionContent, revision: number): Notice[] {
-    const missing = this.#parts.placer.hosts().filter(({ state }) => state === 'missing');
+  /** Moves wait for a rollout, unless all that it still needs is a node that is lost. */
+  async #during({ revision, status, waits, nodes }: RolloutState): Promise<Notice[]> {
+    if (waits === '' && status !== 'paused' && status !== 'awaiting-promotion') return [];
+    const { placer, manifests, rollouts } = this.#parts;
+    const hasTurns = nodes.some((node) => node.status === 'pending' || node.status === 'offered');
+    if (status === 'running' && !hasTurns) {
+      const next = await this.#next(revision);
+      const isReplacing = nodesThat('start', next.moves).length > 0;
+      if (isReplacing && (await this.#move(revision, next)) === undefined) return [];
+    }
+    const { spec } = await manifests.content(rollouts.head.active);
+    const missing = placer.hosts().filter(({ state }) => state === 'missing');
     return Object.entries(spec.services).flatMap(([name, service]) => {
-      const { count, nodes } = service;
-      const isLost = missing.some(
-        (host) => Array.isArray(nodes) && nodes.includes(host.name) && host.forMs >= moveAfterMs(service),
-      );
+      const isLost = missing.some((host) => runsOn(service, host) && host.forMs >= moveAfterMs(service));
       const text = `instances can't move until the rollout of revision ${revision} ends`;
-      return count !== undefined && isLost ? [notice('instances-waiting', name, text)] : [];
+      return service.count !== undefined && isLost ? [notice('instances-waiting', name, text)] : [];
     });
   }
 
-  /** Commits the move. Returns why it has to wait. */
-  async #move({ placement }: SpecPlacement, moving: readonly PlanPlacement[]): Promise<string | undefined> {
-    const { specChanges, rollouts, nodes, monotonic, logger } = this.#parts;
-    const { active, latest } = rollouts.head;
-    if (this.#isMixed()) return `Some nodes still run the unsuccessful revision ${latest}. Retry or undo it`;
-    if (!this.#isDue) return 'The last attempt failed, and will be repeated';
-    const isGentle = moving.some(({ changes }) =>
-      changes.some(({ node, action }) => action === 'stop' && nodes.connection(node) !== null),
-    );
-    const strategy = isGentle ? 'one-by-one' : 'all-at-once';
+  /** Commits a revision again, with the move. Returns why that isn't possible. */
+  async #move(revision: number, { placement, moves }: NextMove): Promise<string | undefined> {
+    const { specChanges, rollouts, manifests, logger } = this.#parts;
+    const { latest } = rollouts.head;
+    if (this.#isMixed(revision) || this.#hasOldNames(await manifests.content(revision), revision))
+      return `Revision ${latest} didn't succeed, and a move would undo part of it. Retry it, or restore revision ${revision}`;
+    const strategy = nodesThat('stop', moves).some(this.#serves()) ? 'one-by-one' : 'all-at-once';
     try {
-      this.#awaited = await specChanges.move({
-        revision: active,
-        placement,
-        reason: movesText(moving),
-        strategy,
-      });
+      const moved = await specChanges.move({ revision, placement, reason: movesText(moves), strategy });
+      this.#awaited = { revision: moved, moves };
       return undefined;
     } catch (error) {
-      if (ShoalError.from(error).reason === 'maintenance-in-progress') return messageOf(error);
-      logger.warn({ err: error }, 'instances not moved');
-      this.#retryAt = monotonic() + this.#backoff.next(0, 60_000);
+      if (ShoalError.from(error).reason !== 'maintenance-in-progress') {
+        logger.warn({ err: error }, 'instances not moved');
+        this.#retries.refused(moves, messageOf(error));
+      }
       return messageOf(error);
     }
   }
 
-  get #isDue(): boolean {
-    return this.#parts.monotonic() >= this.#retryAt;
-  }
-
-  /** Learns from the rollout of its last revision. */
-  #judgeMove(): void {
-    const { rollouts, monotonic } = this.#parts;
-    const { newest } = rollouts;
-    if (this.#awaited === undefined || newest === undefined) return;
-    if (newest.revision !== this.#awaited || newest.status === 'succeeded') {
-      this.#backoff.reset();
-    } else {
-      for (const { node, failure } of newest.nodes) if (failure !== null) this.#failed.add(node);
-      this.#retryAt = monotonic() + this.#backoff.next();
-    }
+  /** Learns from the rollout that has ended. */
+  #judge(ended: RolloutState | undefined): void {
+    const { active } = this.#parts.rollouts.head;
+    const own = this.#awaited;
+    if (own === undefined || own.revision !== ended?.revision) {
+      // An operator may have fixed the cause.
+      if (active !== this.#active) this.#retries.reset();
+    } else if (ended.status === 'succeeded') this.#retries.reset(own.moves.map(({ service }) => service));
+    else this.#retries.failed(own.moves, own.revision, ended.nodes);
     this.#awaited = undefined;
+    this.#active = active;
   }
 
-  /** Whether a move would undo what an operator has left on some nodes, such as after `onFailure: stop`. */
-  #isMixed(): boolean {
-    const { rollouts, manifests, nodes, targets } = this.#parts;
-    const { active } = rollouts.head;
+  /** Whether some nodes run something newer than a revision, such as after `onFailure: stop`. */
+  #isMixed(base: number): boolean {
+    const { manifests, nodes, targets } = this.#parts;
     const hashAt = (...where: Parameters<Manifests['at']>): unknown => {
       const compiled = manifests.at(...where);
       return ShoalError.is(compiled) ? undefined : compiled?.hash;
     };
     return nodes.places().some((place) => {
       const revision = targets.get(place.name)?.revision ?? 0;
-      return revision > active && hashAt(place, revision) !== hashAt(place, active);
+      return revision > base && hashAt(place, revision) !== hashAt(place, base);
     });
   }
 
-  async #place({ spec, written = spec, blueprints }: RevisionContent): Promise<SpecPlacement> {
-    const { placer, rollouts } = this.#parts;
-    const failed = this.#failed;
-    const delays = [...new Set(Object.values(written.services).map(moveAfterMs))];
-    const hosts = placer.hosts(failed).map(({ forMs, ...host }) => [host, delays.map((ms) => forMs >= ms)]);
-    const key = JSON.stringify([rollouts.head, rollouts.newest?.status, hosts]);
-    if (this.#known?.key === key) return this.#known.found;
-    const wanted = await placer.place(written, blueprints, { failed });
-    // Only an operator's change may stop an instance that has no replacement.
-    const frozen = new Set(wanted.shortages.filter(({ isNew }) => isNew).map(({ service }) => service));
-    const safe = frozen.size === 0 ? wanted : await placer.place(written, blueprints, { failed, frozen });
-    this.#known = { key, found: { ...safe, shortages: wanted.shortages } };
-    return this.#known.found;
+  /** After a rename whose rollout failed, committing the old text would take the node's services away. */
+  #hasOldNames({ spec, written = spec }: RevisionContent, revision: number): boolean {
+    const renamed = renamedSince(this.#parts.nodes.places(), revision);
+    return [...namedNodes(written), ...namedNodes(spec)].some((name) => renamed.has(name));
+  }
+
+  /** A node that only lacks its connection still serves. */
+  #serves(): (node: string) => boolean {
+    const missing = this.#parts.placer.hosts().filter(({ state }) => state === 'missing');
+    const names = new Set(missing.map(({ name }) => name));
+    return (node) => !names.has(node);
+  }
+
+  async #next(revision: number): Promise<NextMove> {
+    const { placer, rollouts, manifests, nodes, targets } = this.#parts;
+    const { spec, written = spec, blueprints } = await manifests.content(revision);
+    const [failed, waiting] = [this.#retries.failedNodes(), this.#retries.waiting()];
+    const delays = Object.values(written.services).map(moveAfterMs);
+    const limits = [...new Set([...delays, ...delays.map(replaceAfterMs)])];
+    const hosts = placer.hosts().map(({ name, site, state, memoryBytes, forMs }) => {
+      const passed = limits.filter((ms) => forMs >= ms).length;
+      return [
+        name,
+        site,
+        state,
+        memoryBytes,
+        passed,
+        nodes.reportedAddress(name),
+        targets.get(name)?.revision,
+      ];
+    });
+    const retries = [...failed].map(([service, names]) => [service, waiting.has(service), ...names]);
+    const key = JSON.stringify([rollouts.head, rollouts.newest?.status, retries, hosts]);
+    if (this.#known?.key !== key) {
+      const place = (frozen: ReadonlySet<string>) => placer.place(written, blueprints, { failed, frozen });
+      this.#known = { key, next: await nextMove(place, waiting, this.#serves()) };
+    }
+    return this.#known.next;
   }
 }
 

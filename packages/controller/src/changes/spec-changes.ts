@@ -176,7 +176,7 @@ export class SpecChanges {
    * @throws ShoalError like `withCount`, `invalid_input` if there aren't enough nodes, `conflict` like `apply`
    */
   scale({ name, count, ...options }: OperationInput<'service.scale'>, actor: Actor): Promise<ApplyResult> {
-    const { revisions, manifests, rollouts, resolver, queue } = this.#parts;
+    const { checker, revisions, manifests, rollouts, resolver, queue } = this.#parts;
     return queue.run(async () => {
       const { latest } = rollouts.head;
       if (latest === 0) throw new ShoalError('service-unknown', `There is no service "${name}"`);
@@ -184,7 +184,7 @@ export class SpecChanges {
       const { spec: before, file, images } = await revisions.record(base);
       const content = asWritten(await manifests.content(base));
       if (resolver.foreign(content, actor.scope).has(name)) throw outsideScope(actor, `service ${name}`);
-      const text = withCount({ spec: before, file }, name, count);
+      const text = withCount({ spec: checker.withPresentNames(before, base), file }, name, count);
       const change: Change = {
         ...options,
         spec: text,

@@ -26,7 +26,8 @@ export async function storeRename(
   const { store, rollouts, revisions, manifests, specChanges } = parts;
   const { latest, active } = rollouts.head;
   const inUse = await Promise.all([latest, active].filter(Boolean).map((one) => manifests.content(one)));
-  const isNamed = (name: string) => inUse.some(({ spec }) => namedNodes(spec).has(name));
+  const isNamed = (name: string) =>
+    inUse.some(({ spec, written = spec }) => namedNodes(spec).has(name) || namedNodes(written).has(name));
   if (isNamed(to)) {
     throw new ShoalError('node-rename-blocked', `The spec still names a removed node "${to}"`, {
       hint: `Remove it from the spec first, or ${from} would get its services.`,

@@ -1,6 +1,6 @@
-import { byPreference, NodeQueue } from './node-queue.js';
+import { byPreference, criteriaOf, inTurns, type Turn } from './node-order.js';
 import type { Occupancy } from './occupancy.js';
-import type { Criterion, Demand, Placed, Stop } from './question.js';
+import { type Criterion, type Demand, type Placed, replaceAfterMs, type Stop } from './question.js';
 
 /** The instances of one service while they are being placed. */
 export class Instances {
@@ -33,33 +33,30 @@ export class Instances {
     this.#dropGone();
   }
 
+  /** How many more free nodes it has than it needs. */
+  slack(): number {
+    const needed = this.#count - this.#live.size;
+    return needed === 0 ? Number.MAX_SAFE_INTEGER : this.#free(0).length - needed;
+  }
+
   /** Starts instances until there are enough. */
   fill(): void {
-    if (this.#live.size >= this.#count) return;
-    const free = this.#free(0);
-    while (this.#live.size < this.#count) {
-      const best = free.peek(this.#atSite);
-      if (best === undefined) break;
-      free.take(best.node);
-      this.#start(best.node, best.by);
-    }
+    this.#fillTo(this.#count - this.#gone.length, 0);
+    this.#fillTo(this.#count, replaceAfterMs(this.#demand.settleMs));
     this.#dropGone();
   }
 
   /** Moves instances to sites that have at least two fewer. Returns whether it moved any. */
   spread(): boolean {
     if (!this.#demand.spreadsOverSites) return false;
-    const free = this.#free(this.#demand.settleMs);
+    const free = this.#arriving(this.#demand.settleMs);
     const leaving = this.#leaving([...this.#live]);
-    for (let hasMoved = false; ; hasMoved = true) {
-      const to = free.peek(this.#atSite);
-      const from = leaving.peek((node) => -this.#atSite(node))?.node;
-      if (to === undefined || from === undefined) return hasMoved;
-      if (this.#atSite(from) - this.#atSite(to.node) < 2) return hasMoved;
-      free.take(to.node);
-      leaving.take(from);
+    for (let moved = 0; ; moved += 1) {
+      const [from, to] = [leaving[moved]?.node, free[moved]?.node];
+      if (to === undefined || from === undefined) return moved > 0;
+      if (this.#atSite(from) - this.#atSite(to) < 2) return moved > 0;
       this.#stop(from, 'spread');
-      this.#start(to.node, 'site');
+      this.#start(to, 'site');
     }
   }
 
@@ -74,24 +71,28 @@ export class Instances {
       stranded: names(this.#gone),
       starts: [...this.#starts].map(([node, by]) => ({ node, by })),
       stops: [...this.#stops].map(([node, why]) => ({ node, why })),
-      refusals: others.flatMap((node) => {
-        const why = node.obstacle(demand);
-        return why === undefined ? [] : [{ node: node.host.name, why }];
-      }),
+      refusals: others.map((node) => ({
+        node: node.host.name,
+        why: node.obstacle(demand) ?? { kind: 'returned' },
+      })),
     };
+  }
+
+  #fillTo(count: number, settleMs: number): void {
+    if (this.#live.size >= count) return;
+    const turns = this.#arriving(settleMs);
+    const criteria = criteriaOf(turns, this.#isRecent);
+    for (const [index, { node }] of turns.slice(0, count - this.#live.size).entries())
+      this.#start(node, criteria[index] ?? 'name');
   }
 
   /** Instances that serve nobody stop first, whatever that does to the spread. */
   #stopSurplus(): void {
-    const live = [...this.#live];
-    const groups = [0, 1, 2].map((worth) => live.filter((node) => this.#worth(node) === worth));
-    for (const leaving of groups.map((group) => this.#leaving(group))) {
-      while (this.#live.size > this.#count) {
-        const node = leaving.peek((one) => -this.#atSite(one))?.node;
-        if (node === undefined) break;
-        leaving.take(node);
-        this.#stop(node, 'surplus');
-      }
+    for (const worth of [0, 1, 2]) {
+      const surplus = this.#live.size - this.#count;
+      if (surplus <= 0) return;
+      const leaving = this.#leaving([...this.#live].filter((node) => this.#worth(node) === worth));
+      for (const { node } of leaving.slice(0, surplus)) this.#stop(node, 'surplus');
     }
   }
 
@@ -107,22 +108,31 @@ export class Instances {
     return state === 'drained' || this.#demand.spare.has(name) ? 1 : 2;
   }
 
-  #free(settleMs: number): NodeQueue {
+  #free(settleMs: number): Occupancy[] {
     const demand = this.#demand;
-    const free = this.#nodes.filter(
+    return this.#nodes.filter(
       (node) => !node.has(demand) && node.host.forMs >= settleMs && node.obstacle(demand) === undefined,
     );
-    return new NodeQueue(free, this.#group, byPreference);
+  }
+
+  #arriving(settleMs: number): Turn[] {
+    const order = (a: Occupancy, b: Occupancy): number =>
+      Number(this.#isRecent(a)) - Number(this.#isRecent(b)) || byPreference(a, b);
+    return inTurns(this.#free(settleMs), this.#group, this.#atSite, order);
   }
 
   /** Not starting an instance costs less than stopping one. */
-  #leaving(nodes: readonly Occupancy[]): NodeQueue {
+  #leaving(nodes: readonly Occupancy[]): Turn[] {
     const cost = (node: Occupancy): number => (this.#starts.has(node.host.name) ? -1 : this.#worth(node));
     const costs = new Map(nodes.map((node) => [node, cost(node)]));
     const order = (a: Occupancy, b: Occupancy): number =>
       (costs.get(a) ?? 0) - (costs.get(b) ?? 0) || byPreference(b, a);
-    return new NodeQueue(nodes, this.#group, order);
+    return inTurns(nodes, this.#group, (node) => -this.#atSite(node), order);
   }
+
+  /** Such nodes come last: one of the others, if it stayed free, could cause a move for an even spread right away. */
+  readonly #isRecent = ({ host }: Occupancy): boolean =>
+    this.#demand.spreadsOverSites && host.forMs < this.#demand.settleMs;
 
   readonly #group = ({ host }: Occupancy): string => (this.#demand.spreadsOverSites ? host.site : '');
 

@@ -46,7 +46,8 @@ export class Occupancy {
 
   /** Why no instance can start here. */
   obstacle(demand: Demand): Obstacle | undefined {
-    const { state } = this.host;
-    return state === 'ready' || !runsOn(demand, this.host) ? this.conflict(demand) : { kind: state };
+    const { name, state } = this.host;
+    if (state !== 'ready' && runsOn(demand, this.host)) return { kind: state };
+    return this.conflict(demand) ?? (demand.failed.has(name) ? { kind: 'failed' } : undefined);
   }
 }

@@ -14,13 +14,12 @@ export function place(hosts: readonly Host[], demands: readonly Demand[]): Place
     for (const node of nodes) if (runsOn(demand, node.host)) node.add(demand);
   const services = demands.flatMap((demand) => {
     if (demand.count === undefined) return [];
-    const slack = nodes.filter(({ host }) => runsOn(demand, host)).length - demand.count;
-    return [{ demand, slack, instances: new Instances(demand, demand.count, nodes) }];
+    return [{ demand, instances: new Instances(demand, demand.count, nodes) }];
   });
   // Those with the fewest alternatives choose first, and large ones before small ones.
-  const inTurn = services.toSorted(
-    (a, b) => a.slack - b.slack || b.demand.memoryBytes - a.demand.memoryBytes,
-  );
+  const inTurn = services
+    .map((service) => ({ ...service, slack: service.instances.slack() }))
+    .sort((a, b) => a.slack - b.slack || b.demand.memoryBytes - a.demand.memoryBytes);
   // A move frees a place that another service may be waiting for.
   do for (const { instances } of inTurn) instances.fill();
   while (inTurn.some(({ instances }) => instances.spread()));

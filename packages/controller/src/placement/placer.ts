@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import {
   type BlueprintSet,
   canonicalJson,
@@ -53,8 +54,8 @@ export interface SpecPlacement {
 export interface PlacerOptions {
   /** Services whose instances must not change. Default: none. */
   readonly frozen?: ReadonlySet<string>;
-  /** Nodes on which an instance has just failed to start. Default: none. */
-  readonly failed?: ReadonlySet<string>;
+  /** By service, the nodes on which it has just failed to start. Default: none. */
+  readonly failed?: ReadonlyMap<string, ReadonlySet<string>>;
 }
 
 /** How long a node must be missing before the service's instance is replaced, in ms. */
@@ -71,15 +72,14 @@ export class Placer {
   }
 
   /** All nodes, sorted by name. */
-  hosts(failed?: ReadonlySet<string>): Host[] {
+  hosts(): Host[] {
     const { nodes, drains, absences } = this.#parts;
     return nodes.places().map(({ name, site }) => {
       const { isMissing, forMs } = absences.of(name);
       const stateOf = (): Host['state'] => {
         if (isMissing) return 'missing';
         if (nodes.connection(name) === null || nodes.measured(name) === null) return 'offline';
-        if (drains.get(name).includes('*')) return 'drained';
-        return failed?.has(name) ? 'failed' : 'ready';
+        return drains.get(name).includes('*') ? 'drained' : 'ready';
       };
       return {
         name,
@@ -93,18 +93,23 @@ export class Placer {
 
   /** `spec`: as it was written. */
   async place(spec: Spec, blueprints: BlueprintSet, options: PlacerOptions = {}): Promise<SpecPlacement> {
-    const { before, coming } = await this.#newest();
+    const { before, coming, versionOf } = await this.#newest();
     const nodes = this.#parts.nodes.addressedPlaces();
     const desired = this.#desired();
     const placement: Record<string, readonly string[]> = {};
-    const all: { readonly demand: Demand; readonly isEdited: boolean; readonly lacks: number }[] = [];
+    const all: { readonly demand: Demand; readonly isChanged: boolean; readonly lacks: number }[] = [];
     for (const [name, service] of Object.entries(spec.services)) {
       const old = before.get(name);
       const isEdited = old === undefined || settingsOf(old) !== settingsOf(service);
+      const isChanged =
+        old === undefined ||
+        versionOf(old) !== blueprints.get(service.blueprint)?.version ||
+        !isDeepStrictEqual({ ...old, count: 0 }, { ...service, count: 0 });
       const ports = await portsOn(nodes, name, service, blueprints);
       const wanted = {
         ...demandOf(name, service, isEdited),
         ...this.#instances(name, desired.get(name) ?? [], coming.get(name)),
+        failed: options.failed?.get(name) ?? new Set<string>(),
         ports: (node: string) => ports.get(node) ?? [],
       };
       const { count, ...fixed } = wanted;
@@ -112,12 +117,12 @@ export class Placer {
       const kept = coming.get(name) ?? [...wanted.current].sort();
       if (isFrozen) placement[name] = kept;
       const lacks = Math.max(0, (old?.count ?? 0) - wanted.current.size);
-      all.push({ demand: isFrozen ? { ...fixed, nodes: kept } : wanted, isEdited, lacks });
+      all.push({ demand: isFrozen ? { ...fixed, nodes: kept } : wanted, isChanged, lacks });
     }
-    // If two services no longer fit on a node, the one that was edited moves.
-    all.sort((a, b) => Number(a.isEdited) - Number(b.isEdited));
+    // If two services no longer fit on a node, the one that has changed moves.
+    all.sort((a, b) => Number(a.isChanged) - Number(b.isChanged));
     const results = place(
-      this.hosts(options.failed),
+      this.hosts(),
       all.map(({ demand }) => demand),
     );
     const views: PlanPlacement[] = [];
@@ -129,22 +134,31 @@ export class Placer {
       placement[service] = chosen;
       views.push(placementView(placed, demand));
       const text = shortageText(placed, demand);
-      if (text !== undefined) shortages.push({ service, text, isNew: count - chosen.length > lacks });
+      const isNew = count - chosen.length > lacks || chosen.length < Math.min(count, demand.current.size);
+      if (text !== undefined) shortages.push({ service, text, isNew });
     }
     return { placement, views, shortages };
   }
 
   /** The services as written in the revision that runs or is being rolled out, and the nodes that a rollout adds. */
-  async #newest(): Promise<{ before: Map<string, ServiceSpec>; coming: Map<string, readonly string[]> }> {
+  async #newest(): Promise<{
+    before: Map<string, ServiceSpec>;
+    coming: Map<string, readonly string[]>;
+    versionOf: (service: ServiceSpec) => string | undefined;
+  }> {
     const { rollouts, manifests, nodes } = this.#parts;
     const revision = wantedRevision(rollouts);
-    if (revision === 0) return { before: new Map(), coming: new Map() };
-    const { spec, written = spec, placement = {} } = await manifests.content(revision);
+    if (revision === 0) return { before: new Map(), coming: new Map(), versionOf: () => undefined };
+    const { spec, written = spec, placement = {}, blueprints } = await manifests.content(revision);
     const renamed = renamedSince(nodes.places(), revision);
     const coming = Object.entries(revision === rollouts.head.active ? {} : placement).map(
       ([service, chosen]) => [service, chosen.map((node) => renamed.get(node) ?? node)] as const,
     );
-    return { before: new Map(Object.entries(written.services)), coming: new Map(coming) };
+    return {
+      before: new Map(Object.entries(written.services)),
+      coming: new Map(coming),
+      versionOf: ({ blueprint }) => blueprints.get(blueprint)?.version,
+    };
   }
 
   /** The nodes that should run each service now. After a failed rollout, that can differ from every revision. */
@@ -185,7 +199,7 @@ function demandOf(
   name: string,
   service: ServiceSpec,
   isEdited: boolean,
-): Omit<Demand, 'current' | 'spare' | 'ports'> {
+): Omit<Demand, 'current' | 'spare' | 'failed' | 'ports'> {
   const { nodes, count, placement = {} } = service;
   return {
     service: name,

@@ -1,4 +1,5 @@
 import type { ListeningPort, NodeSelector } from '@shoal/common';
+import { awayMs } from '../nodes/presence.js';
 
 /** A node that instances may run on. */
 export interface Host {
@@ -8,9 +9,9 @@ export interface Host {
   readonly memoryBytes: number;
   /**
    * Only a `ready` node gets new instances. `offline`: it has no connection. `missing`: the gossip doesn't see it
-   * either. `failed`: an instance has just failed to start there.
+   * either.
    */
-  readonly state: 'ready' | 'drained' | 'failed' | 'offline' | 'missing';
+  readonly state: 'ready' | 'drained' | 'offline' | 'missing';
   /** How long it has been missing, or else how long it hasn't, in ms. */
   readonly forMs: number;
 }
@@ -27,24 +28,34 @@ export interface Demand {
   readonly spreadsOverSites: boolean;
   /** An instance is replaced once its node has been missing this long. Infinity: never. */
   readonly moveAfterMs: number;
-  /** For an even spread, instances only move to nodes that have been back this long. */
+  /** For an even spread, instances only move to nodes that have been back this long. See also `replaceAfterMs`. */
   readonly settleMs: number;
   /** The nodes that have an instance now. */
   readonly current: ReadonlySet<string>;
   /** Those of them that should be stopped before others. */
   readonly spare: ReadonlySet<string>;
+  /** Nodes on which it has just failed to start. */
+  readonly failed: ReadonlySet<string>;
   /** Its ports on a node. */
   readonly ports: (node: string) => readonly ListeningPort[];
 }
 
-/** Why a node can't have an instance. */
+/**
+ * How long a node must have been back before it replaces a lost one, in ms. After an outage, the first nodes to return
+ * must not take over from those that are just behind them.
+ */
+export function replaceAfterMs(settleMs: number): number {
+  return Math.min(settleMs, awayMs);
+}
+
+/** Why a node can't have an instance. `returned`: see `replaceAfterMs`. */
 export type Obstacle =
-  | { readonly kind: 'not-allowed' | Exclude<Host['state'], 'ready'> }
+  | { readonly kind: 'not-allowed' | 'failed' | 'returned' | Exclude<Host['state'], 'ready'> }
   | { readonly kind: 'port'; readonly port: number; readonly service: string }
   | { readonly kind: 'memory' };
 
-/** What decided between a node and the next best one. */
-export type Criterion = 'only' | 'site' | 'services' | 'memory' | 'name';
+/** In what a node is better than other free ones. */
+export type Criterion = 'only' | 'site' | 'uptime' | 'services' | 'memory' | 'name';
 
 /** A new instance. */
 export interface Start {

@@ -7,6 +7,7 @@ const named = 3;
 const chosenBy: Readonly<Record<Criterion, string>> = {
   only: 'the last free node',
   site: 'its site has the fewest instances',
+  uptime: 'other free nodes have only just come online',
   services: 'it runs the fewest services',
   memory: 'it has the most unreserved memory',
   name: 'the first of equally good nodes',
@@ -28,6 +29,8 @@ function whyNot(why: Stop['why'], { memoryBytes, moveAfterMs }: Demand): string 
       return `less than ${formatBytes(memoryBytes)} of unreserved memory`;
     case 'failed':
       return 'an instance failed to start';
+    case 'returned':
+      return 'online for too short a time';
     case 'drained':
       return 'drained';
     case 'offline':
