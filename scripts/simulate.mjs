@@ -1,4 +1,4 @@
-// `npm run simulate -- COMMAND`: compiles, then runs the simulator of the gossip, or with `lease` that of leases; `--help` lists what each can do.
+// `npm run simulate -- COMMAND`: compiles, then runs the simulator of the gossip, or that of `lease` or `placement`; `--help` lists what each can do.
 import { spawnSync } from 'node:child_process';
 import process from 'node:process';
 
@@ -10,10 +10,14 @@ const forScale = {
   flags: ['--min-semi-space-size=128', '--max-semi-space-size=128'],
   env: { ...process.env, GLIBC_TUNABLES: 'glibc.malloc.hugetlb=1' },
 };
-const lease = ['packages/agent/dist/lease/sim/main.js'];
+const others = new Map([
+  ['lease', 'packages/agent/dist/lease/sim/main.js'],
+  ['placement', 'packages/controller/dist/placement/sim/main.js'],
+]);
 const asked = process.argv.slice(2);
 const { flags = [], env = process.env } = asked[0] === 'scale' ? forScale : {};
-const simulator = asked[0] === 'lease' ? [...lease, ...asked.slice(1)] : [...flags, ...gossip, ...asked];
+const other = others.get(asked[0]);
+const simulator = other ? [other, ...asked.slice(1)] : [...flags, ...gossip, ...asked];
 for (const args of [['scripts/setup.mjs'], simulator]) {
   const { status } = spawnSync(process.execPath, args, { cwd: root, env, stdio: 'inherit' });
   if (status !== 0) process.exit(status ?? 1);
