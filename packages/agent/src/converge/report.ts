@@ -45,7 +45,12 @@ export function buildReport(
 
 /** Where logs and metrics of the services in force are. */
 export function observedServices(services: readonly ServiceInForce[]): readonly ObservedService[] {
-  return services.map(({ name, logs, metrics }) => ({ service: name, logs, metrics }));
+  return services.map(({ name, logs, metrics, process: { unit } }) => ({
+    service: name,
+    logs,
+    metrics,
+    ...(unit === `shoal-container-${name}.service` && { containerUnit: unit }),
+  }));
 }
 
 function retryOf({ failure, attempt, nextAt }: Postponed): NonNullable<NodeReport['retry']> {

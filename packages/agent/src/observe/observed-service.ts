@@ -5,4 +5,6 @@ export interface ObservedService {
   readonly service: string;
   readonly logs: readonly LogSource[];
   readonly metrics: readonly MetricSource[];
+  /** The systemd unit that runs its container. Absent: it has none. */
+  readonly containerUnit?: string;
 }

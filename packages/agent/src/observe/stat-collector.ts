@@ -2,6 +2,7 @@ import { serviceMetric } from '@shoal/common';
 import type { Logger } from 'pino';
 import { type Clock, systemClock } from '../host/clock.js';
 import { untilNextRound } from '../host/next-round.js';
+import { ContainerSampler } from './containers/container-sampler.js';
 import { HostSampler, type MetricValues } from './host/host-sampler.js';
 import { readServiceMetrics, type SourceMemory } from './host/service-metrics.js';
 import type { ObservedService } from './observed-service.js';
@@ -41,13 +42,14 @@ const checkMs = 2000;
 const lastWriteMs = 1000;
 
 /**
- * Samples the host and the services' own metrics at regular intervals, and adds the requests that were
+ * Samples the host, containers and the services' own metrics at regular intervals, and adds the requests that were
  * counted. While requests fail or somebody is looking, there are more samples, with the same metrics of host
  * and services. Samples are dropped while the spool is full; requests wait for the next one.
  */
 export class StatCollector {
   readonly #options: StatCollectorOptions;
   readonly #sampler: HostSampler;
+  readonly #containers = new ContainerSampler();
   readonly #clock: Pick<Clock, 'now' | 'elapsed'>;
   readonly #counted: CountedPlaces;
   readonly #abort = new AbortController();
@@ -156,8 +158,9 @@ export class StatCollector {
   }
 
   async #services(): Promise<MetricValues> {
-    const values: MetricValues = {};
-    for (const { service, metrics } of this.#options.observed()) {
+    const observed = this.#options.observed();
+    const values = await this.#containers.sample(observed);
+    for (const { service, metrics } of observed) {
       for (const source of metrics) {
         const memory = this.#memories.get(source.url) ?? new Map();
         this.#memories.set(source.url, memory);

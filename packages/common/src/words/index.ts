@@ -5,6 +5,7 @@
 
 export * from './alike-nodes.js';
 export * from './capitalized.js';
+export * from './container-metrics.js';
 export * from './drained-words.js';
 export * from './escape-invisible.js';
 export * from './history-words.js';
