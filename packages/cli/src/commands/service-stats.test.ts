@@ -11,6 +11,12 @@ const values = {
   'service.id.requests_per_s': 3,
   'service.id.server.10.0.0.1:80.up': 1,
   'service.id-2.sessions': 9,
+  'service.box.container.cpu_cores': 0.123,
+  'service.box.container.memory_bytes': 20 * 2 ** 20,
+  'service.box.container.memory_limit_bytes': 2 ** 30,
+  'service.box.container.processes': 7,
+  'service.box.container.oom_kills_total': 2,
+  'service.box.sessions': 4,
 };
 // An old burst, 2 per second, a restart, and 3 per second.
 const logins = [
@@ -41,4 +47,11 @@ test("a service's own metrics are shown, counters with the rate of the last minu
     /^METRIC.*\nlogins_total +a +30 +2\.5\/s .*\nnew_total +a +1 +- .*\nsessions +a +7 {6}.*\n$/,
   );
   t.match(serviceStatsText(await readServiceStats(client, 'web', {})), 'no metrics');
+});
+
+test('containers have a table of their own, with units and limits', async (t) => {
+  t.match(
+    serviceStatsText(await readServiceStats(client, 'box', {})),
+    /^NODE +CPU CORES.*\na +0\.12 +- +20\.0 MiB of 1\.0 GiB +7 +2 .*\n\nMETRIC.*\nsessions +a +4 .*\n$/,
+  );
 });

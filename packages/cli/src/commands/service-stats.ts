@@ -1,4 +1,5 @@
 import {
+  containerPrefix,
   isCounter,
   type LatestSample,
   ownMetrics,
@@ -9,8 +10,9 @@ import {
 import type { ControllerClient } from '../client/client.js';
 import { formatTable } from '../output/table.js';
 import { ago } from '../output/text.js';
+import { containerStatsText } from './container-stats.js';
 
-/** A service's own metric on one node. */
+/** A metric of a service or its container on one node. */
 export interface ServiceStat {
   readonly metric: string;
   readonly node: string;
@@ -26,7 +28,7 @@ const minuteMs = 60_000;
 const readMs = 10 * minuteMs;
 
 /**
- * The newest values of a service's own metrics, by metric and node.
+ * The newest values of a service's own metrics and those of its containers, by metric and node.
  * @throws ShoalError `not_found` for an unknown service or node
  */
 export async function readServiceStats(
@@ -47,7 +49,10 @@ async function statsOf(
   sample: LatestSample,
 ): Promise<ServiceStat[]> {
   const { node, at, values } = sample;
-  const names = ownMetrics([sample], service);
+  const ofContainer = Object.keys(values)
+    .filter((id) => id.startsWith(serviceMetric(service, containerPrefix)))
+    .map((id) => id.slice(serviceMetric(service, '').length));
+  const names = [...ownMetrics([sample], service), ...ofContainer];
   const { series } = names.some(isCounter)
     ? await client.call('stat.query', { node, since: at - readMs, until: at, points: 60 })
     : { series: [] };
@@ -70,10 +75,19 @@ function lastRate(points: StatSeries['points']): number | null {
   return recent.length === 0 ? null : recent.reduce((sum, [, rate]) => sum + rate, 0) / recent.length;
 }
 
-/** The metrics as a table. */
+/** A table of the containers, and one of the service's own metrics. */
 export function serviceStatsText(stats: readonly ServiceStat[]): string {
   if (stats.length === 0)
     return 'This service has reported no metrics. They come from `metrics` in its blueprint.\n';
+  const ofContainers = stats.filter(({ metric }) => metric.startsWith(containerPrefix));
+  const own = stats.filter(({ metric }) => !metric.startsWith(containerPrefix));
+  return [
+    ...(ofContainers.length === 0 ? [] : [containerStatsText(ofContainers)]),
+    ...(own.length === 0 ? [] : [ownStatsText(own)]),
+  ].join('\n');
+}
+
+function ownStatsText(stats: readonly ServiceStat[]): string {
   const rate = ({ perSecond }: ServiceStat): string =>
     perSecond === undefined ? '' : perSecond === null ? '-' : `${Number(perSecond.toFixed(2))}/s`;
   return formatTable(stats, [

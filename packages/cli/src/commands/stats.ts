@@ -47,7 +47,10 @@ export function addStatsCommand(program: Command): void {
     .command('stats')
     .description('Show the newest metrics of each node: CPU, memory, disk, network')
     .option('--node <name>', 'Show all metrics of this node')
-    .option('--service <name>', "Show this service's own metrics, and the rates of its counters")
+    .option(
+      '--service <name>',
+      "Show this service's containers, its own metrics, and the rates of its counters",
+    )
     .action(
       action(async (context: CommandContext, flags: { node?: string; service?: string }) => {
         const input = flags.node === undefined ? {} : { node: flags.node };
