@@ -136,6 +136,27 @@ test('charts: a service with traffic metrics has three charts, and none for its 
   );
 });
 
+test('charts: containers show their current limits, and problems only if there were any', async (t) => {
+  const titles = (values: Record<string, readonly number[]>): string[] =>
+    logic
+      .chartGroups(
+        Object.entries(values).map(([name, list]) => ({
+          node: 'a',
+          metric: `service.web.container.${name}`,
+          points: list.map((value, at) => [at, value] as const),
+        })),
+      )
+      .map(({ title }) => title);
+  const memory = { memory_bytes: [1, 1, 1], memory_limit_bytes: [1e6, 1e6, 2e6] };
+  t.same(titles({ ...memory, cpu_throttled: [0, 0, 0], oom_kills_total: [4, 4, 0] }), [
+    'Memory, web (limit 2.0 MB)',
+  ]);
+  t.same(titles({ ...memory, memory_limit_bytes: [1e6], oom_kills_total: [4, 0, 1] }), [
+    'Memory, web',
+    'Out-of-memory kills, web',
+  ]);
+});
+
 test('events update the state', async (t) => {
   const start = { nodes: new Map(), rollouts: new Map(), steps: [], newest: null, revisionEvents: 0 };
   const node = { name: 'a', status: 'ok' };

@@ -12,11 +12,25 @@ const means: Readonly<Record<string, number>> = {
   workers: 8,
 };
 
-/** Answers in which a service reports metrics of its own on every node. */
+const containerMeans: Readonly<Record<string, number>> = {
+  cpu_cores: 0.35,
+  cpu_limit_cores: 0.5,
+  cpu_throttled: 0.08,
+  memory_bytes: 3e8,
+  memory_limit_bytes: 512e6,
+  oom_kills_total: 0.0025,
+  processes: 24,
+  processes_limit: 2048,
+};
+
+/** Answers in which a service runs in a container and reports metrics of its own on every node. */
 export function madeUpMetrics(service: string): Answers {
-  const metrics = Object.entries(means).map(
-    ([name, mean]) => [`service.${service}.${service}_${name}`, mean] as const,
-  );
+  const metrics = [
+    ...Object.entries(means).map(([name, mean]) => [`service.${service}.${service}_${name}`, mean] as const),
+    ...Object.entries(containerMeans).map(
+      ([name, mean]) => [`service.${service}.container.${name}`, mean] as const,
+    ),
+  ];
   return {
     'stat.latest': (input) => ({
       nodes: [{ node: input.get('node') ?? '', at: Date.now(), values: Object.fromEntries(metrics) }],
@@ -27,9 +41,12 @@ export function madeUpMetrics(service: string): Answers {
       const series = metrics.map(([metric, mean]) => {
         let total = 0;
         const points = Array.from({ length: 90 }, (_, step) => {
-          const value = mean * (1 + Math.sin(step / 7 + phase) / 4);
+          const value = metric.includes('_limit') ? mean : mean * (1 + Math.sin(step / 7 + phase) / 4);
           total += (value * stepMs) / 1000;
-          return [Date.now() - (89 - step) * stepMs, metric.endsWith('_total') ? total : value] as const;
+          return [
+            Date.now() - (89 - step) * stepMs,
+            metric.endsWith('_total') ? Math.floor(total) : value,
+          ] as const;
         });
         return { node, metric, points };
       });

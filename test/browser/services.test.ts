@@ -28,6 +28,7 @@ test('a service has its nodes, backends, clients, routes and metrics', options, 
   await table(page, 'Traffic by client').getByText('192.0.2.0/24').waitFor();
   await table(page, 'Traffic by route').getByText('/orders/{id}').waitFor();
   t.equal(await region(page, 'Metrics').count(), 0, 'it reports none');
+  t.equal(await region(page, 'Containers').count(), 0);
   await checkLooks(t, page, 'service');
   await page.getByRole('list', { name: 'Way of the requests' }).getByRole('link', { name: 'edge' }).click();
   await table(page, 'Backends of edge').waitFor();
@@ -38,6 +39,9 @@ test('a service has its nodes, backends, clients, routes and metrics', options, 
   const metrics = region(page, 'Metrics');
   await metrics.getByRole('figure', { name: /^auth_logins_total.* [\d.]+\/s/ }).waitFor();
   await metrics.getByText('Showing 6 of 7 metrics').waitFor();
+  const containers = region(page, 'Containers');
+  await containers.getByRole('figure', { name: /^Memory \(limit 512 MB\).* \d+ MB/ }).waitFor();
+  await containers.getByRole('figure', { name: /^Out-of-memory kills.* 2/ }).waitFor();
   await checkLooks(t, page, 'service-without-log');
   await metrics.getByRole('searchbox').fill('Workers');
   await metrics.getByRole('figure', { name: /^auth_workers/ }).waitFor();

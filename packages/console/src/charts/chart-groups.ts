@@ -1,6 +1,7 @@
 import type { StatSeries } from '@shoal/common';
-import { rates, serviceMetric } from '@shoal/common/words';
+import { containerMetric, containerServices, rates, serviceMetric } from '@shoal/common/words';
 import { formatBytes, formatLatency, formatNumber, formatPercent, formatRate } from '../lib/format.js';
+import { containerCharts } from './container-charts.js';
 
 /** One line of a chart. */
 export interface ChartSeries {
@@ -59,7 +60,8 @@ const trafficRate = /^service\.(.+)\.requests_per_s$/;
 const recentMs = 2 * 60_000;
 
 /**
- * The charts of a node: the traffic of each service, then those of the host with samples, then removed services.
+ * The charts of a node: the traffic of each service, then those of the host with samples, then containers, then removed
+ * services.
  */
 export function chartGroups(series: readonly StatSeries[]): readonly ChartGroup[] {
   const byMetric = new Map(series.map((one) => [one.metric, one.points]));
@@ -84,6 +86,12 @@ export function chartGroups(series: readonly StatSeries[]): readonly ChartGroup[
     ...traffic(services.filter(isRunning)),
     ...requestGroups(series, new Set(services)),
     ...groups,
+    ...containerServices(byMetric.keys()).flatMap((service) =>
+      containerCharts(
+        [{ label: service, points: (name) => byMetric.get(containerMetric(service, name)) ?? [] }],
+        `, ${service}`,
+      ),
+    ),
     ...traffic(services.filter((service) => !isRunning(service))),
   ];
 }

@@ -1,6 +1,7 @@
 import type { StatSeries } from '@shoal/common';
-import { isCounter, rates, serviceMetric } from '@shoal/common/words';
+import { containerMetric, isCounter, rates, serviceMetric } from '@shoal/common/words';
 import type { ChartGroup } from '../charts/chart-groups.js';
+import { containerCharts } from '../charts/container-charts.js';
 import { formatBytes, formatLatency, formatNumber, formatRate } from '../lib/format.js';
 
 /** The chart of a service's own metric, with a line for each node. A counter is shown as its rate. */
@@ -11,12 +12,29 @@ export function metricChart(
   series: readonly StatSeries[],
 ): ChartGroup {
   const lines = nodes.map((node) => {
-    const { points = [] } =
-      series.find((one) => one.node === node && one.metric === serviceMetric(service, name)) ?? {};
+    const points = pointsOf(series, node, serviceMetric(service, name));
     return { label: node, points: isCounter(name) ? rates(points) : points };
   });
   // Nodes take their samples at different times, so each line has gaps at the times of the others.
   return { title: name, series: lines, format: formatOf(name), minScale: 1, spanGaps: true };
+}
+
+/** The charts of a service's containers, with a line for each node. */
+export function serviceContainerCharts(
+  service: string,
+  nodes: readonly string[],
+  series: readonly StatSeries[],
+): ChartGroup[] {
+  return containerCharts(
+    nodes.map((node) => ({
+      label: node,
+      points: (name) => pointsOf(series, node, containerMetric(service, name)),
+    })),
+  );
+}
+
+function pointsOf(series: readonly StatSeries[], node: string, metric: string): StatSeries['points'] {
+  return series.find((one) => one.node === node && one.metric === metric)?.points ?? [];
 }
 
 /** Names of Prometheus metrics end with their unit. */

@@ -1,40 +1,45 @@
 import type { ServiceView } from '@shoal/common';
-import { ownMetrics, serviceMetric } from '@shoal/common/words';
-import type { JSX } from 'preact';
+import { containerServices, ownMetrics, serviceMetric } from '@shoal/common/words';
+import { Fragment, type JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { call } from '../api/operations.js';
 import { Chart } from '../charts/chart.js';
-import type { ChartGroup } from '../charts/chart-groups.js';
 import { usePointerTime } from '../charts/pointer.js';
 import { ranges, readEveryMs } from '../charts/time-ranges.js';
 import { count } from '../lib/format.js';
-import { type Poll, usePoll } from '../lib/use-poll.js';
+import { usePoll } from '../lib/use-poll.js';
 import { lineLimit } from '../traffic/line-colors.js';
 import { MissingHistory } from '../ui/missing-history.js';
 import { ErrorNotice } from '../ui/notice.js';
 import { Section } from '../ui/page.js';
 import { Segments } from '../ui/segments.js';
+import { ContainersPanel } from './containers-panel.js';
 import { metricChart } from './metric-charts.js';
+import { useNodeCharts } from './use-node-charts.js';
 
 /** A service can have hundreds of metrics. */
 const mostCharts = 6;
 
-/** Charts of the metrics that a service reports itself. Nothing if it has none. */
-export function MetricsPanel({ service }: { service: ServiceView }): JSX.Element | null {
+/** Charts of a service's containers, and of the metrics that it reports itself. Nothing if it has neither. */
+export function MetricsPanel({ service }: { service: ServiceView }): JSX.Element {
   const nodes = service.nodes.slice(0, lineLimit).map(({ node }) => node);
-  const { data: names = [] } = usePoll(
+  const { data: samples = [] } = usePoll(
     async (signal) => {
       const answers = await Promise.all(nodes.map((node) => call('stat.latest', { node }, signal)));
-      return ownMetrics(
-        answers.flatMap((answer) => answer.nodes),
-        service.name,
-      );
+      return answers.flatMap((answer) => answer.nodes);
     },
     readEveryMs,
     [service.name, nodes.join()],
   );
-  return names.length === 0 ? null : (
-    <Metrics key={service.name} service={service} nodes={nodes} names={names} />
+  const names = ownMetrics(samples, service.name);
+  const hasContainers = samples.some(({ values }) =>
+    containerServices(Object.keys(values)).includes(service.name),
+  );
+  return (
+    <Fragment key={service.name}>
+      {hasContainers && <ContainersPanel service={service} nodes={nodes} />}
+      {names.length > 0 && <Metrics service={service} nodes={nodes} names={names} />}
+    </Fragment>
   );
 }
 
@@ -52,7 +57,10 @@ function Metrics({ service, nodes, names }: MetricsProps): JSX.Element {
   const shown = names
     .filter((name) => name.toLowerCase().includes(search.trim().toLowerCase()))
     .slice(0, mostCharts);
-  const { data, error } = useCharts({ service, nodes, names: shown }, range);
+  const { data, error } = useNodeCharts(
+    { nodes, metrics: shown.map((name) => serviceMetric(service.name, name)), range },
+    (series) => shown.map((name) => metricChart(service.name, name, nodes, series)),
+  );
   return (
     <Section
       title="Metrics"
@@ -89,34 +97,5 @@ function Metrics({ service, nodes, names }: MetricsProps): JSX.Element {
         </p>
       )}
     </Section>
-  );
-}
-
-interface Charts {
-  readonly groups: readonly ChartGroup[];
-  readonly missing: readonly string[] | undefined;
-  readonly from: number;
-  readonly to: number;
-}
-
-function useCharts({ service: { name: service }, nodes, names }: MetricsProps, range: number): Poll<Charts> {
-  return usePoll(
-    async (signal) => {
-      const to = Date.now();
-      const from = to - range;
-      const metrics = names.map((name) => serviceMetric(service, name));
-      // Without names, the answer would have all metrics.
-      const asked = names.length === 0 ? [] : nodes;
-      const answers = await Promise.all(
-        asked.map((node) =>
-          call('stat.query', { node, metrics, since: from, until: to, points: 240 }, signal),
-        ),
-      );
-      const series = answers.flatMap((answer) => answer.series);
-      const groups = names.map((name) => metricChart(service, name, nodes, series));
-      return { groups, missing: answers.find(({ missing }) => missing !== undefined)?.missing, from, to };
-    },
-    readEveryMs,
-    [service, nodes.join(), names.join(), range],
   );
 }
