@@ -84,7 +84,10 @@ function createHost(t: Test) {
   return {
     sampler,
     commands,
-    logKilled: () => journal.push(JSON.stringify({ UNIT: unit, __REALTIME_TIMESTAMP: `${now + 1}000` })),
+    logKilled: (invocation: string) =>
+      journal.push(
+        JSON.stringify({ UNIT: unit, INVOCATION_ID: invocation, __REALTIME_TIMESTAMP: `${now + 1}000` }),
+      ),
     async sample(files: Record<string, string>, hostKills = 0): Promise<MetricValues> {
       now += 10_000;
       rmSync(cgroups, { recursive: true, force: true });
@@ -151,13 +154,14 @@ t.test('limits that are not set and controllers that are off give no metrics', a
   });
 });
 
-t.test('a kill that ends the container counts once, also if its exit is logged late', async (t) => {
+t.test('a kill that ends the container counts once, also if it is logged late or twice', async (t) => {
   const host = createHost(t);
   await host.sample(v2({}));
   t.has(await host.sample({}, 1), { oom_kills_total: 0 });
-  host.logKilled();
+  host.logKilled('a');
   t.has(await host.sample(v2({ id: 'b' }), 1), { oom_kills_total: 1 });
-  host.logKilled();
+  host.logKilled('b');
+  host.logKilled('b');
   t.has(await host.sample(v2({ id: 'c' }), 3), { oom_kills_total: 2 });
   t.has(await host.sample(v2({ id: 'c' }), 3), { oom_kills_total: 2 });
 });
@@ -165,7 +169,7 @@ t.test('a kill that ends the container counts once, also if its exit is logged l
 t.test("kill -9 and the kills of other programs don't count", async (t) => {
   const host = createHost(t);
   await host.sample(v2({}));
-  host.logKilled();
+  host.logKilled('a');
   t.has(await host.sample(v2({ id: 'b' })), { oom_kills_total: 0 });
   for (let round = 0; round < 8; round++)
     t.has(await host.sample(v2({ id: 'b' }), 1), { oom_kills_total: 0 });
