@@ -17,7 +17,7 @@ interface Sources {
 /** Collects what a rollout needs to know about each node. */
 export function observeEntries(
   entries: ReadonlyMap<string, Entry>,
-  { revision, back, ranks, touched }: RolloutQuery,
+  { revision, back, ranks, instances, touched }: RolloutQuery,
   { manifests, targets, drains, presence }: Sources,
 ): Map<string, ObservedNode> {
   const observed = new Map<string, ObservedNode>();
@@ -34,6 +34,7 @@ export function observeEntries(
       next: agentTooOld(entry.session, next) ?? next,
       back: manifests.at(record, back(name)),
       rank: ranks.get(name) ?? 0,
+      instances: instances?.get(name),
       touched,
       isOutstanding: isOutstanding(entry),
     };

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { type ManifestService, ShoalError } from '@shoal/common';
 import type { CompiledManifest } from '../manifests/compiler.js';
-import type { ObservedNode, Presence } from './observed-node.js';
+import type { InstanceChange, ObservedNode, Presence } from './observed-node.js';
 import { isHealthy, isSettled, type MeasuredState } from './report.js';
 import type { Target } from './targets.js';
 import type { Writable } from './writable.js';
@@ -15,6 +15,8 @@ export interface RolloutQuery {
   readonly back: (name: string) => number;
   /** See `changeRanks`. */
   readonly ranks: ReadonlyMap<string, number>;
+  /** By node. Default: none. */
+  readonly instances?: ReadonlyMap<string, InstanceChange>;
   /** Services that the rollout changes; undefined: not needed. */
   readonly touched: ReadonlySet<string> | undefined;
 }
@@ -35,6 +37,7 @@ export interface KnownForRollout {
   readonly back: Compiled;
   /** Nodes with a lower rank come first. */
   readonly rank: number;
+  readonly instances?: InstanceChange | undefined;
   /** Services that the rollout changes; undefined: not needed. */
   readonly touched: ReadonlySet<string> | undefined;
 }
@@ -96,6 +99,7 @@ export function observeNode(known: KnownForRollout): ObservedNode {
     attempt: target?.attempt ?? 0,
   };
   if (measured?.retry !== undefined) observed.retry = measured.retry;
+  if (known.instances !== undefined) observed.instances = known.instances;
   if (known.presence === 'offline' && onlyLoses(known)) observed.onlyLoses = true;
   if (servicesOf(next).some(hasPeers) || servicesOf(back).some(hasPeers)) {
     observed.peerServices = [...servicesOf(next), ...servicesOf(back)]

@@ -9,6 +9,12 @@ import type { FailureView, RetryView } from '@shoal/common';
  */
 export type Presence = 'connected' | 'away' | 'offline';
 
+/** The services with a count that a change starts and stops on a node. */
+export interface InstanceChange {
+  readonly starts: readonly string[];
+  readonly stops: readonly string[];
+}
+
 /** The state of a node in relation to a rollout. */
 export interface ObservedNode {
   readonly presence: Presence;
@@ -43,6 +49,8 @@ export interface ObservedNode {
   readonly drained: boolean;
   /** Its services with `peers`, before or after the change. Absent: none. */
   readonly peerServices?: readonly string[];
+  /** Absent: none. */
+  readonly instances?: InstanceChange;
   /** It is offline, and the change only takes services from it. Absent: false. */
   readonly onlyLoses?: true;
   /** Last revision that it was known to run; 0: none. */

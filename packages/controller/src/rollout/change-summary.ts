@@ -1,6 +1,8 @@
 import { canonicalJson, changeRanks, ShoalError, type Spec } from '@shoal/common';
 import type { CompiledManifest } from '../manifests/compiler.js';
 import type { Manifests, NodePlace } from '../manifests/manifests.js';
+import type { InstanceChange } from '../nodes/observed-node.js';
+import { instanceChanges } from './replacements.js';
 
 type Compiled = CompiledManifest | ShoalError | undefined;
 
@@ -31,6 +33,8 @@ export interface ChangeSummary {
   readonly key: string;
   /** See `changeRanks`. */
   readonly ranks: ReadonlyMap<string, number>;
+  /** By node. */
+  readonly instances: ReadonlyMap<string, InstanceChange>;
   /** Services that it changes; computed on first use. */
   readonly touched: () => ReadonlySet<string>;
 }
@@ -49,6 +53,7 @@ export function summarizeChange(options: {
   return {
     key,
     ranks: changeRanks(servicesAt(from), servicesAt(revision), places),
+    instances: instanceChanges(servicesAt(from), servicesAt(revision), places),
     touched: () => {
       touched ??= touchedServices(
         places.map((place) => [manifests.at(place, from), manifests.at(place, revision)] as const),

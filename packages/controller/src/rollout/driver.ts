@@ -248,10 +248,10 @@ export class RolloutDriver {
     for (const needed of new Set([revision, state.from, ...previous.values()])) {
       await manifests.prepare(needed);
     }
-    const { ranks, touched } = this.#changeOf(state);
+    const { ranks, instances, touched } = this.#changeOf(state);
     const back = (name: string): number => previous.get(name) ?? 0;
     const isCounted = policy.maxUnavailable !== null;
-    const query = { revision, back, ranks, touched: isCounted ? touched() : undefined };
+    const query = { revision, back, ranks, instances, touched: isCounted ? touched() : undefined };
     const observed = this.#looking(() => nodes.observe(query));
     const clock = clocks();
     return { state: keepTime(state, clock), observation: { at: clock.at, nodes: observed } };

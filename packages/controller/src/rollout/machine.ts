@@ -3,6 +3,7 @@ import type { ObservedNode } from '../nodes/observed-node.js';
 import type { TargetChange } from '../nodes/targets.js';
 import { updateNodes } from './batches.js';
 import { offerNext } from './offer-next.js';
+import { lostReplacement } from './replacements.js';
 import { keepRetrying } from './retrying.js';
 import type { Advance, Observation, RolloutNode, RolloutState } from './state.js';
 import { deadlineFailure, failureAt, isWaiting, runs, withoutTurn } from './state.js';
@@ -103,7 +104,7 @@ function meet(before: RolloutState, { nodes }: Observation): RolloutState {
 
 function decide(state: RolloutState, observation: Observation): Advance {
   if (state.status === 'undoing') return advanceUndo(state, observation);
-  const cause = causeOf(state, observation.at);
+  const cause = causeOf(state, observation.at) ?? lostReplacement(state, observation);
   if (cause === undefined) return offerNext(state, observation);
   if (state.policy.onFailure === 'undo') return beginUndo(state, 'failed', cause, observation);
   return stop(state, cause, observation);

@@ -2,6 +2,7 @@ import type { ObservedNode } from '../nodes/observed-node.js';
 import type { TargetChange } from '../nodes/targets.js';
 import { nodeNames } from './node-names.js';
 import { PeerTurns } from './peer-turns.js';
+import { replacementAmong } from './replacements.js';
 import type { Advance, Observation, RolloutNode, RolloutState } from './state.js';
 
 /** The target that gives a node the rollout's revision. */
@@ -128,9 +129,10 @@ function choose(
   offered: readonly RolloutNode[],
   { nodes }: Observation,
 ): { readonly chosen: readonly Candidate[]; readonly waits: string } {
+  const replacementOf = replacementAmong([...inBatch, ...offered], nodes);
   const reachable = inBatch.flatMap((node): Candidate[] => {
     const seen = nodes.get(node.node);
-    return seen?.presence === 'connected' ? [{ node, seen }] : [];
+    return seen?.presence === 'connected' && replacementOf(node.node) === undefined ? [{ node, seen }] : [];
   });
   // Nodes still busy with a superseded revision come first, because the change may fix them.
   const candidates = [
