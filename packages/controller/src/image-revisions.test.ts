@@ -67,4 +67,14 @@ t.test("an author with a scope neither updates others' images nor sends their se
     .offers.at(-1)
     ?.services.map(({ name, images }) => [name, images?.[image]?.digest]);
   t.same(Object.fromEntries(digests ?? []), { theirs: first, own: second });
+
+  await apply(controller, (await controller.parts.revisions.get()).spec);
+  await settled(3);
+  await specChanges.restore({ revision: 1 }, bea);
+  await settled(4);
+  t.match(
+    agent('a').offers.at(-1)?.services,
+    [{ images: { [image]: { digest: second } } }],
+    'nor restores them',
+  );
 });

@@ -11,6 +11,7 @@ import { BlueprintLibrary } from './blueprints/blueprint-library.js';
 import { CertificateDelivery } from './certificate-delivery/certificate-delivery.js';
 import { CertificateStore } from './certificates/certificate-store.js';
 import { usedBlueprints } from './changes/blueprint-changes.js';
+import { Commits } from './changes/commits.js';
 import { Creations } from './changes/creations.js';
 import { Losses } from './changes/losses.js';
 import { NodeChanges } from './changes/node-changes.js';
@@ -273,20 +274,28 @@ export async function openState(parts: StateComponents, stops: Parts): Promise<C
     drains,
   });
   const scopes = new Scopes({ manifests, nodes, targets, rollouts, vault, certificateStore });
-  const specChanges = new SpecChanges({
+  const commits = new Commits({
     resolver,
-    keySetStore,
     creations,
     losses,
     scopes,
+    revisions,
+    rollouts,
+    keySetStore,
+    logger,
+    now,
+  });
+  const specChanges = new SpecChanges({
     checker,
+    resolver,
+    commits,
+    creations,
+    scopes,
     revisions,
     manifests,
     rollouts,
     vault,
     queue,
-    logger,
-    now,
   });
   const nodeChanges = new NodeChanges({
     nodes,

@@ -114,6 +114,16 @@ export class SpecResolver {
       },
       parseYaml(wanted.text.spec, wanted.text.file),
     );
+    return { images: await this.keepForeign(images, wanted), warnings };
+  }
+
+  /** `images`, but with the current pins for services that reach beyond the author's scope. */
+  async keepForeign(
+    images: RevisionImages,
+    wanted: Pick<Unresolved, 'content' | 'scope'>,
+  ): Promise<RevisionImages> {
+    if (wanted.scope === undefined) return images;
+    const previous = await this.#currentImages();
     const foreign = this.foreign(wanted.content, wanted.scope);
     const kept = Object.entries(images).map(([service, pins]) => {
       const old = foreign.has(service) && Object.hasOwn(previous, service) ? previous[service] : undefined;
@@ -122,7 +132,7 @@ export class SpecResolver {
         Object.fromEntries(Object.entries(pins).map(([name, pin]) => [name, old?.[name] ?? pin])),
       ];
     });
-    return { images: Object.fromEntries(kept), warnings };
+    return Object.fromEntries(kept);
   }
 
   /** Instances that must stay can't give way to a service that takes their port. */

@@ -1,0 +1,212 @@
+import { isDeepStrictEqual } from 'node:util';
+import {
+  type ApplyResult,
+  type BlueprintSet,
+  contentHash,
+  type Logger,
+  type Placement,
+  type RolloutPolicy,
+  type RolloutStrategy,
+  ShoalError,
+  type Spec,
+} from '@shoal/common';
+import type { Actor } from '../audit/actor.js';
+import { type AuditRecord, auditWrite } from '../audit/audit.js';
+import {
+  type RevisionContent,
+  type RevisionImages,
+  snapshotBlueprints,
+  withDecisions,
+} from '../manifests/manifests.js';
+import type { RevisionRecord, Revisions } from '../manifests/revisions.js';
+import { policyOf } from '../rollout/policy.js';
+import type { Rollouts } from '../rollout/rollouts.js';
+import { beginRollout } from '../rollout/state.js';
+import { wantedRevision } from '../rollout/wanted-revision.js';
+import type { Scopes } from '../scopes/scopes.js';
+import type { KeySetStore } from '../signing-keys/key-set-store.js';
+import { putJson } from '../store/json.js';
+import { keys } from '../store/keys.js';
+import { allStaged } from '../store/staged.js';
+import type { Transaction } from '../store/store.js';
+import { newestSecrets, useWrites } from '../vault/secrets.js';
+import type { Creations } from './creations.js';
+import type { Losses } from './losses.js';
+import type { SpecText } from './spec-checker.js';
+import type { Places, SpecResolver } from './spec-resolver.js';
+
+export interface CommitsComponents {
+  readonly resolver: Pick<SpecResolver, 'place' | 'keepForeign'>;
+  readonly creations: Creations;
+  readonly losses: Pick<Losses, 'check'>;
+  readonly scopes: Pick<Scopes, 'admit'>;
+  readonly revisions: Pick<Revisions, 'head' | 'record' | 'list'>;
+  readonly rollouts: Pick<Rollouts, 'head' | 'newest' | 'commit'>;
+  readonly keySetStore: Pick<KeySetStore, 'stage'>;
+  readonly logger: Logger;
+  readonly now: () => number;
+}
+
+/** A person or a program, or the controller itself. */
+type Author = Omit<Actor, 'door' | 'role'> & { readonly door: AuditRecord['actor']['door'] };
+
+/** A change to commit. */
+export interface Change extends SpecText {
+  /** Versions of its secrets. Default: the newest. */
+  readonly secrets?: Readonly<Record<string, string>>;
+  /** Absent: it has no containers. */
+  readonly images?: RevisionImages | undefined;
+  /** See `Unresolved`. */
+  readonly isGenerated?: boolean;
+  /** Default: chosen now. */
+  readonly placement?: Placement | undefined;
+  readonly reason: string;
+  readonly basedOn?: number;
+  /** The author accepts its losses. */
+  readonly confirmed?: boolean;
+  /** Strategy for this rollout only. Default: from the spec. */
+  readonly strategy?: RolloutStrategy;
+  /** Settings for this rollout only. Default: from the spec. */
+  readonly policy?: RolloutPolicy;
+  /** The audit record. Default: `spec.apply`. */
+  readonly audited?: { readonly operation: string; readonly input: Readonly<Record<string, unknown>> };
+  /** Don't create what is missing from the spec's `create`. */
+  readonly createsNothing?: boolean;
+  /** More for the same transaction. */
+  readonly together?: Transaction;
+}
+
+/** Stores a change as the next revision together with its audit record, and starts its rollout. */
+export class Commits {
+  readonly #parts: CommitsComponents;
+
+  constructor(parts: CommitsComponents) {
+    this.#parts = parts;
+  }
+
+  /**
+   * Must be called within the queue. `spec`: as it was written. A running rollout is superseded.
+   * @throws ShoalError `conflict`, `permission_denied` outside the author's scope, `invalid_input` for a count
+   */
+  async commit(input: Change, spec: Spec, blueprints: BlueprintSet, actor: Author): Promise<ApplyResult> {
+    const { revisions, rollouts, creations, logger, now } = this.#parts;
+    const head = await revisions.head();
+    const { latest, active } = head.value;
+    await this.#checkBase(input.basedOn, latest);
+    const snapshot = snapshotBlueprints(spec, blueprints);
+    const creation = creations.prepare(input.createsNothing ? {} : spec, actor.name);
+    const content = { spec, blueprints, secrets: input.secrets ?? newestSecrets(spec, creation) };
+    const versions = await this.#parts.scopes.admit(content, actor, {
+      isRestore: input.secrets !== undefined,
+      created: creation.missing,
+    });
+    const { decisions, places } = await this.#decide(input, content, actor);
+    const record: RevisionRecord = {
+      number: latest + 1,
+      createdAt: now(),
+      author: actor.name,
+      reason: input.reason,
+      file: input.file,
+      spec: input.spec,
+      specHash: contentHash(input.spec),
+      basedOn: latest,
+      blueprints: snapshot.hashes,
+      secrets: versions,
+      ...decisions,
+    };
+    const keySets = await this.#parts.keySetStore.stage(spec, actor.name);
+    const isComplete = creation.missing === undefined && keySets.writes.length === 0;
+    if (isComplete && (await this.#isSame(record, latest))) return { revision: latest, changed: false };
+    const { reason, file, strategy } = input;
+    const losses = input.confirmed
+      ? []
+      : await this.#parts.losses.check(withDecisions(content, decisions), actor.name, input.basedOn);
+    const warnings = [...places.warnings, ...losses];
+    const { number: revision, specHash, createdAt: at } = record;
+    const created = allStaged([creation.staged({ actor, revision, at }), keySets]);
+    const audit = auditWrite({
+      at,
+      actor,
+      operation: input.audited?.operation ?? 'spec.apply',
+      input: { revision, specHash, file, reason, basedOn: latest, strategy, ...input.audited?.input },
+      outcome: 'ok',
+    });
+    const policy = policyOf(input.policy ?? { ...spec.rollout, ...(strategy && { strategy }) });
+    const rollout = beginRollout({ revision, from: active, at, policy });
+    const writes = [
+      ...created.writes,
+      putJson(keys.revision(revision), record),
+      ...snapshot.writes,
+      ...useWrites(versions, revision),
+      audit,
+      ...(input.together?.writes ?? []),
+    ];
+    const compare = [...created.compare, ...(input.together?.compare ?? [])];
+    await rollouts.commit(rollout, head, writes, compare, created.committed);
+    logger.info({ revision, author: actor.name, reason }, 'revision committed');
+    const moved = places.views.filter(({ changes }) => changes.length > 0);
+    return {
+      revision,
+      changed: true,
+      ...(moved.length === 0 ? {} : { placement: moved }),
+      ...(warnings.length === 0 ? {} : { warnings }),
+    };
+  }
+
+  async #decide(
+    input: Change,
+    content: RevisionContent,
+    { scope }: Author,
+  ): Promise<{ decisions: Pick<RevisionRecord, 'placement' | 'images'>; places: Places }> {
+    const { resolver } = this.#parts;
+    const open = { content, text: input, scope, isGenerated: input.isGenerated };
+    const places = input.placement
+      ? { placement: input.placement, views: [], warnings: [] }
+      : await resolver.place(open);
+    const { placement } = places;
+    const images = input.images && (await resolver.keepForeign(input.images, open));
+    return { decisions: { ...(placement && { placement }), ...(images && { images }) }, places };
+  }
+
+  /** @throws ShoalError `conflict` that names the authors of newer revisions */
+  async #checkBase(basedOn: number | undefined, latest: number): Promise<void> {
+    if (basedOn === undefined || basedOn === latest) return;
+    if (basedOn > latest) {
+      throw new ShoalError(
+        'base-revision-unknown',
+        `Based on revision ${basedOn}, but the newest revision is ${latest}`,
+      );
+    }
+    const since = await this.#parts.revisions.list(Math.min(latest - basedOn, 3));
+    const who = since.map(
+      ({ number, author, createdAt }) => `${number} by ${author} at ${new Date(createdAt).toISOString()}`,
+    );
+    const more = latest - basedOn > 3 ? ', and more' : '';
+    throw new ShoalError(
+      'spec-outdated',
+      `Based on revision ${basedOn}, but there are newer ones: ${who.join(', ')}${more}`,
+      {
+        hint: `Check what they changed (shoal revision diff ${basedOn} ${latest}), add your change to it, and apply again.`,
+      },
+    );
+  }
+
+  /**
+   * Whether the change is identical to the newest revision, and that one is running or being rolled out. A
+   * failed revision can be applied again.
+   */
+  async #isSame(record: RevisionRecord, latest: number): Promise<boolean> {
+    if (latest === 0 || wantedRevision(this.#parts.rollouts) !== latest) return false;
+    const newest = await this.#parts.revisions.record(latest);
+    const same = Object.entries(record.blueprints).every(([name, hash]) => newest.blueprints[name] === hash);
+    const { secrets = {} } = newest;
+    const isRenewed = Object.entries(record.secrets ?? {}).some(
+      ([name, version]) => secrets[name] !== version,
+    );
+    const isDecidedAlike = isDeepStrictEqual(
+      [newest.placement, newest.images],
+      [record.placement, record.images],
+    );
+    return same && !isRenewed && isDecidedAlike && newest.spec === record.spec;
+  }
+}
