@@ -89,6 +89,7 @@ export { certificateFingerprint } from './identity/principal.js';
 export * from './identity/server-name.js';
 export * from './identity/signing.js';
 export * from './identity/x509.js';
+export * from './images/architecture.js';
 export * from './images/docker-archive.js';
 export type * from './images/image.js';
 export * from './images/image-repository.js';

@@ -1,5 +1,4 @@
-import { isMapping, jsonObject, plainText } from '@shoal/common';
-import { imageArchitecture } from './architectures.js';
+import { imageArchitecture, isMapping, jsonObject, plainText } from '@shoal/common';
 import { RegistryError } from './registry-error.js';
 
 /** For `Accept`. A registry hides or converts manifests of other types, which gives another digest. */

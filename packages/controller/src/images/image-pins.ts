@@ -3,6 +3,7 @@ import {
   formatPath,
   formatProblem,
   type ImageReference,
+  imageArchitecture,
   listed,
   type PinnedImage,
   type PinnedImages,
@@ -11,7 +12,6 @@ import {
   problemsError,
   type YamlDocument,
 } from '@shoal/common';
-import { imageArchitecture } from './architectures.js';
 import type { Architectures } from './image-manifest.js';
 import { type Patience, Registries } from './registries.js';
 import { RegistryError } from './registry-error.js';

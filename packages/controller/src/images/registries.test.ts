@@ -3,8 +3,8 @@ import { createServer, type IncomingMessage, type RequestListener, type ServerRe
 import { type AddressInfo, connect } from 'node:net';
 import { pipeline } from 'node:stream';
 import { promisify } from 'node:util';
+import { imageArchitecture } from '@shoal/common';
 import t from 'tap';
-import { imageArchitecture } from './architectures.js';
 import { parseChallenge } from './challenge.js';
 import {
   createPins,

@@ -1,13 +1,13 @@
+import { imageArchitecture } from '@shoal/common';
 import { type CommandOptions, type CommandResult, failureOf, type RunCommand } from '../../host/command.js';
 import { StepError } from '../../host/step-error.js';
 
 /** podman waits for its locks while another image is unpacked or deleted. */
 const timeoutMs = 5 * 60_000;
 const oldest = { major: 4, minor: 3 };
-const architectures: Readonly<Record<string, string>> = { x64: 'amd64', ia32: '386', ppc64: 'ppc64le' };
 
 /** This host's architecture, as images name it. */
-export const ownArchitecture: string = architectures[process.arch] ?? process.arch;
+export const ownArchitecture: string = imageArchitecture(process.arch);
 
 /** Where podman keeps images. */
 export interface ImageStore {

@@ -1,4 +1,4 @@
-import { debianArchitecture } from '@shoal/common';
+import { debianArchitecture } from '../packages/platform.js';
 
 /** The names of Debian and Node.js that differ from those in images. */
 const imageNames = new Map([
