@@ -138,23 +138,17 @@ export function parseSocketUnits(lines: readonly string[]): readonly SocketUnit[
   });
 }
 
-/** The last lines in the journal of a unit, or with a syslog identifier; none if it can't be read. */
-export async function journalOf(
+/** The last lines of a unit's journal; none if it can't be read. */
+export function journalOf(run: RunCommand, unit: string): Promise<readonly string[]> {
+  return lastJournalLines(run, ['--unit', unit]);
+}
+
+/** The last lines that these arguments of journalctl select; none if the journal can't be read. */
+export async function lastJournalLines(
   run: RunCommand,
-  name: string,
-  by: 'unit' | 'identifier' = 'unit',
+  selection: readonly string[],
 ): Promise<readonly string[]> {
-  const command = [
-    'journalctl',
-    `--${by}`,
-    name,
-    '--lines',
-    '15',
-    '--output',
-    'cat',
-    '--no-pager',
-    '--quiet',
-  ];
+  const command = ['journalctl', ...selection, '--lines', '15', '--output', 'cat', '--no-pager', '--quiet'];
   const result = await run(command, { timeoutMs: askTimeoutMs });
   return result.code === 0 ? result.lines : [];
 }

@@ -1,6 +1,6 @@
-import { containerIdentifier } from '@shoal/common';
 import type { RunCommand } from '../host/command.js';
 import { StepError } from '../host/step-error.js';
+import { containerOutput } from './container-output.js';
 import { controlGroupOf, isOfUnit } from './control-group.js';
 import { lastExit } from './last-exit.js';
 import type { ProcessSpec, ProcessStatus, Supervisor, SupervisorListener } from './supervisor.js';
@@ -84,18 +84,8 @@ export class SystemdSupervisor implements Supervisor {
   }
 
   async lastOutput(spec: ProcessSpec): Promise<readonly string[]> {
-    if (spec.unit === undefined) return [];
-    if (spec.container === undefined) return journalOf(this.#run, spec.unit);
-    const lines = await journalOf(this.#run, containerIdentifier(spec.service), 'identifier');
-    return [...lines.filter((line) => line !== ''), ...(await this.#killed(spec.unit))];
-  }
-
-  /** A container that is killed can't report why it ended. */
-  async #killed(unit: string): Promise<string[]> {
-    const { active, restarts } = await showActivity(this.#run, unit);
-    const exit = active === 'active' && restarts === 0 ? undefined : await lastExit(this.#run, unit);
-    if (exit !== 'exit code 137' && exit !== 'out of memory') return [];
-    return [`error: the container was killed (${exit}); check its memory limit`];
+    if (spec.container !== undefined) return containerOutput(this.#run, spec.service);
+    return spec.unit === undefined ? [] : journalOf(this.#run, spec.unit);
   }
 
   async close(): Promise<void> {}
