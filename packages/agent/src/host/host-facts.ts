@@ -4,7 +4,7 @@ import { hasSelinux } from './selinux.js';
 
 /**
  * Facts about the host for people and templates: `os`, `osVersion`, `osName`, `kernel`, `arch`, `cores`,
- * `memoryBytes`, `hostname`, `osFamily`, `selinux`, `cgroups`.
+ * `memoryBytes`, `hostname`, `osFamily`, `selinux`, `cgroups`, and those of `fixedLimits`.
  */
 export async function hostFacts(): Promise<Readonly<Record<string, string>>> {
   const os = osRelease();
@@ -20,7 +20,23 @@ export async function hostFacts(): Promise<Readonly<Record<string, string>>> {
     cores: String(cpus().length),
     memoryBytes: String(totalmem()),
     hostname: hostname(),
+    ...fixedLimits(textOf('/proc/1/status'), textOf('/proc/1/limits')),
   };
+}
+
+/** CAP_SYS_RESOURCE in capabilities(7). */
+const mayRaiseLimits = 1n << 24n;
+
+/**
+ * `maxOpenFiles` and `maxProcesses`, on hosts where not even root can raise them. The arguments are files of
+ * process 1 in /proc.
+ */
+export function fixedLimits(status: string, limits: string): Readonly<Record<string, string>> {
+  const capabilities = /^CapBnd:\s*([0-9a-f]+)$/m.exec(status)?.[1];
+  if (capabilities === undefined || (BigInt(`0x${capabilities}`) & mayRaiseLimits) !== 0n) return {};
+  const hard = (name: string) => new RegExp(`^Max ${name} +\\S+ +(\\d+)`, 'm').exec(limits)?.[1];
+  const [maxOpenFiles, maxProcesses] = [hard('open files'), hard('processes')];
+  return { ...(maxOpenFiles && { maxOpenFiles }), ...(maxProcesses && { maxProcesses }) };
 }
 
 /** Whether this host is of Red Hat's family. Installed programs don't show that: Debian has dnf too. */
@@ -36,10 +52,14 @@ export function familyOf(os: ReadonlyMap<string, string>): 'debian' | 'redhat' |
 }
 
 function osRelease(): ReadonlyMap<string, string> {
+  return parseOsRelease(textOf('/etc/os-release'));
+}
+
+function textOf(path: string): string {
   try {
-    return parseOsRelease(readFileSync('/etc/os-release', 'utf8'));
+    return readFileSync(path, 'utf8');
   } catch {
-    return new Map();
+    return '';
   }
 }
 

@@ -25,8 +25,8 @@ export interface ContainerPlan {
   readonly image: string;
   readonly files: readonly MountedFile[];
   readonly stopTimeoutMs: number;
-  /** The host has cgroups v1 or both versions. crun refuses the latter. */
-  readonly needsRunc: boolean;
+  /** See `hostFacts`. */
+  readonly facts: Readonly<Record<string, string>>;
 }
 
 /** podman would write its events to the journal, between the container's lines. */
@@ -80,7 +80,7 @@ export function containerUnit(plan: ContainerPlan): string {
     'OOMPolicy=stop',
     // The limits apply to the container alone, so that podman can still stop one that has reached them.
     'TasksMax=infinity',
-    'LimitNOFILE=524288',
+    ...(plan.facts['maxOpenFiles'] === undefined ? [] : [`LimitNOFILE=${plan.facts['maxOpenFiles']}`]),
     'Restart=always',
     'RestartSec=1',
     'SuccessExitStatus=143',
@@ -113,13 +113,14 @@ export function containerUnit(plan: ContainerPlan): string {
 }
 
 function runCommand(plan: ContainerPlan, copies: string, stopSeconds: number): string[] {
-  const { service, settings, image, files, needsRunc } = plan;
+  const { service, settings, image, files, facts } = plan;
   const { entrypoint = [], command = [], environment = {}, volumes = [], ports = [], memory } = settings;
   const option = (name: string, value: string | number | boolean | undefined) =>
     value ? [`--${name}=${value}`] : [];
   return [
     ...podman,
-    ...(needsRunc ? ['--runtime=runc'] : []),
+    // crun refuses hosts with both versions of cgroups.
+    ...(facts['cgroups'] === 'v1' ? ['--runtime=runc'] : []),
     'run',
     `--name=${containerName(service)}`,
     // A power cut leaves the last container behind.
@@ -133,7 +134,8 @@ function runCommand(plan: ContainerPlan, copies: string, stopSeconds: number): s
     '--log-driver=journald',
     `--log-opt=tag=${containerIdentifier(service)}`,
     // podman's own defaults fail on hosts that don't allow raising limits.
-    '--ulimit=host',
+    ...ulimit('nofile', facts['maxOpenFiles']),
+    ...ulimit('nproc', facts['maxProcesses']),
     `--pids-limit=${settings.pids ?? defaultPids}`,
     ...option('memory', memory),
     ...option('memory-swap', memory),
@@ -154,6 +156,10 @@ function runCommand(plan: ContainerPlan, copies: string, stopSeconds: number): s
     image,
     ...command,
   ];
+}
+
+function ulimit(name: string, most: string | undefined): string[] {
+  return most === undefined ? [] : [`--ulimit=${name}=${most}:${most}`];
 }
 
 function publishOption({ port, containerPort = port, address, protocol = 'tcp' }: PublishedPort): string {

@@ -49,7 +49,7 @@ export function renderContainer(
     image: image.localName,
     files: files.map(({ mount }) => mount),
     stopTimeoutMs,
-    needsRunc: facts['cgroups'] === 'v1',
+    facts,
   });
   const mounts = (settings.volumes ?? []).flatMap(({ hostPath }) => hostPath ?? []);
   const afterPackages = own.findLastIndex(({ type }) => type === 'package') + 1;
