@@ -125,7 +125,7 @@ function warningsOf(
   const warn = (message: string, path: DocumentPath, part: 'key' | 'value' = 'key') => {
     warnings.push({ severity: 'warning', message, position: document.positionOf(path, part) });
   };
-  if (blueprint.health === undefined)
+  if (blueprint.health === undefined && blueprint.process.container?.healthCommand === undefined)
     warn('no "health": a change that breaks the service can\'t be detected', []);
   for (const [index, step] of blueprint.steps.entries()) {
     if (step.type === 'file' && step.notify !== undefined && !isJudged(step, blueprint.steps))

@@ -104,6 +104,10 @@ function* conflicts(settings: ContainerSettings): Generator<string> {
   ];
   for (const path of paths.filter((one, index) => paths.indexOf(one) !== index))
     yield `container: ${path} is mounted twice`;
+  for (const [name, value] of Object.entries(settings.environment ?? {})) {
+    if (String(value).includes('\r\n'))
+      yield `container.environment.${name}: podman would change its line breaks from CR LF to LF; use LF, or "files"`;
+  }
   if (ports.length > 0 && network !== 'bridge') yield 'container.ports: needs "network: bridge"';
   for (const [index, { address }] of ports.entries()) {
     if (address !== undefined && isIP(address) === 0)
