@@ -1,0 +1,22 @@
+import { until } from '@shoal/common/testing/until';
+import t from 'tap';
+import { startController } from './controller.js';
+import { agents, fixture, options } from './controller.test.support.js';
+import type { FakeAgent } from './link/fake-agent.test.support.js';
+
+t.test('an agent that would ignore a container is refused', async (t) => {
+  const controller = await startController(options(fixture(t)));
+  t.teardown(() => controller.stop());
+  const { planner, nodes } = controller.parts;
+  const [agent] = (await agents(t, controller, ['a'], true)) as [FakeAgent];
+  // A digest needs no registry.
+  const image = `127.0.0.1/app@sha256:${'a'.repeat(64)}`;
+  const spec = `cluster: shoal\nservices: { app: { blueprint: container, nodes: [a], params: { image: "${image}" } } }`;
+  const plan = () => planner.plan({ spec, file: 'cluster.yaml', onNodes: false });
+  await t.resolves(plan());
+  agent.disconnect();
+  await until('the link to close', () => !nodes.view('a').connected);
+  agent.runsContainers = false;
+  await agent.connect();
+  await t.rejects(plan(), { message: /^The agent on a is too old for the container of service "app"/ });
+});
