@@ -143,7 +143,7 @@ t.test('faults are told with file, line and column', async (t) => {
     [
       'unit: x, file:',
       'file:',
-      'web/blueprint.yaml:14:5: log source "access": expected exactly one of "file", "unit" and "stdout", found "file" and "unit"',
+      'web/blueprint.yaml:14:5: log source "access": expected exactly one of "file", "unit", "stdout" and "container", found "file" and "unit"',
     ],
     [
       'parser: plain, traffic: { status: status }',
