@@ -11,7 +11,7 @@ import { describeLoad, startLabLoad } from './load.js';
 const requestsPerSecond = Number(process.env['SHOAL_LAB_RATE'] ?? 200);
 const { installed, bare } = await ensureContainersLayers();
 const cluster = await createCluster({
-  nodes: ['lb', 'web1', 'web2'],
+  nodes: ['lb', 'nginx', 'web1', 'web2'],
   containers: true,
   // web2 has no podman yet.
   layers: { lb: installed, web1: installed, web2: bare },
@@ -81,6 +81,12 @@ async function apply(t: Test, web: object, reason: string): Promise<string> {
     services: {
       web: { ...web, nodes: ['web1', 'web2'] },
       balancer: { blueprint: 'haproxy', nodes: ['lb'], needs: ['web'], params },
+      nginx: {
+        blueprint: 'nginx-lb',
+        nodes: ['nginx'],
+        needs: ['web'],
+        params: { service: 'web', backendPort: 8080 },
+      },
     },
   };
   const begun = performance.now();
@@ -146,6 +152,8 @@ t.test('as a container: a new configuration, a new image, a crash and a reboot',
   await bothAnswer('1 c');
   await apply(t, asContainer('c', '2'), 'container, new image');
   await bothAnswer('2 c');
+  const viaNginx = async () => (await lab.fetch(`http://${lab.host('nginx').address}`)).body.includes('"2"');
+  await lab.waitFor(viaNginx, { what: 'nginx-lb to use the containers', ...slow });
   await crashAndReboot(t, 'container', web2, '2 c');
 });
 
