@@ -1,43 +1,16 @@
 import { type ContainerMetric, containerMetric, type LatestSample } from '@shoal/common';
 import t from 'tap';
-import { createCluster } from './cluster.js';
-import { buildImage } from './containers-images.js';
-import { ensureContainersLayers } from './containers-layer.js';
+import { startOneNode } from './containers-one-node.js';
 
 const mebibyte = 2 ** 20;
 const slow = { timeoutMs: 120_000 };
-const unit = 'shoal-container-web.service';
-const { installed } = await ensureContainersLayers();
-const cluster = await createCluster({ nodes: ['node1'], layers: { node1: installed }, containers: true });
-t.teardown(() => cluster.destroy());
+const { cluster, node, apply, answer } = await startOneNode(t);
 const { lab } = cluster;
-const node = lab.host('node1');
 
 await node.exec('echo "stats: { interval: 1s }" >> /etc/shoal/agent.yaml; systemctl restart shoal-agent');
-await node.copyIn((await buildImage({ version: '1' })).file, '/root/image.tar');
-await node.exec('podman load --input /root/image.tar', slow);
-await node.write(
-  `/etc/systemd/system/${unit}`,
-  `[Service]
-Type=notify
-NotifyAccess=all
-Delegate=yes
-KillMode=mixed
-Restart=always
-ExecStart=podman run --name shoal-web --replace --rm -d --cgroups=split --sdnotify=conmon --network=host --memory=100m --cpus=0.1 --pids-limit=64 localhost/web:1
-`,
-);
-await node.exec('systemctl daemon-reload');
-await cluster.addBlueprint('web', {
-  'blueprint.yaml': `name: web
-version: 1.0.0
-description: a container
-parameters: {}
-steps: [{ id: run, type: service }]
-process: { unit: ${unit} }
-`,
-});
-await cluster.apply('cluster: shoal\nservices:\n  web: { blueprint: web, nodes: all }\n', 'a container');
+const connected = async (): Promise<boolean> => (await cluster.node(node)).connected;
+await lab.waitFor(connected, { what: 'the agent', ...slow });
+t.has(await apply({ port: 8080, memory: '100MiB', cpus: 0.1, pids: 64 }), { code: 0 });
 
 /** Waits until the controller's newest sample has such a value. */
 async function sampled(
@@ -54,7 +27,7 @@ async function sampled(
 }
 
 async function request(path: string): Promise<void> {
-  await lab.waitFor(() => lab.fetch(`http://${node.address}:8080/healthz`), { what: 'the service', ...slow });
+  await answer();
   await node.exec(['curl', `http://127.0.0.1:8080${path}`], { check: false, ...slow });
 }
 
@@ -79,11 +52,11 @@ t.test('the metrics match the limits and a known load', async (t) => {
   );
   t.match(
     (await cluster.shoal(['stats', '--service', 'web'])).stdout,
-    /^node1 .* of 0\.10 .* MiB of 100\.0 MiB +\d+ of 64 +0 /m,
+    /^node .* of 0\.10 .* MiB of 100\.0 MiB +\d+ of 64 +0 /m,
   );
 });
 
-t.test('out-of-memory kills count whether or not the container survives them', async (t) => {
+t.test('out-of-memory kills count, of the main process and of others', async (t) => {
   const cpu = await sampled('cpu_seconds_total');
   await node.exec('podman exec shoal-web web -listen :8081 -mode eat', { check: false, ...slow });
   t.equal(await sampled('oom_kills_total', (kills) => kills > 0), 1);
@@ -94,7 +67,7 @@ t.test('out-of-memory kills count whether or not the container survives them', a
   await request('/eat?200');
   t.equal(await sampled('oom_kills_total', (kills) => kills > 2), 3);
   const scrape =
-    'curl -fsH "Authorization: Bearer $(cat /var/lib/shoal/controller/metrics-token)" localhost:9897/metrics/nodes/node1';
+    'curl -fsH "Authorization: Bearer $(cat /var/lib/shoal/controller/metrics-token)" localhost:9897/metrics/nodes/node';
   t.match(
     (await cluster.controller.exec(scrape)).stdout,
     'shoal_agent_sample{metric="service.web.container.oom_kills_total"} 3\n',
@@ -102,6 +75,7 @@ t.test('out-of-memory kills count whether or not the container survives them', a
 });
 
 t.test('a container that wants more than its CPU limit is throttled', async (t) => {
+  await answer();
   await node.exec('curl --max-time 1 http://127.0.0.1:8080/burn?600000', { check: false });
   const throttled = await sampled('cpu_throttled', (share) => share > 0.5);
   t.comment(

@@ -45,11 +45,11 @@ export function buildReport(
 
 /** Where logs and metrics of the services in force are. */
 export function observedServices(services: readonly ServiceInForce[]): readonly ObservedService[] {
-  return services.map(({ name, logs, metrics, process: { unit } }) => ({
+  return services.map(({ name, logs, metrics, process: { unit, container } }) => ({
     service: name,
     logs,
     metrics,
-    ...(unit === `shoal-container-${name}.service` && { containerUnit: unit }),
+    ...(container !== undefined && unit !== undefined && { containerUnit: unit }),
   }));
 }
 
