@@ -180,7 +180,7 @@ test('a demo with the service on this machine: start, stop and start again', asy
     const { body } = await api.request('GET', `${base}/blueprints`);
     const [blueprint] = (body as BlueprintList).blueprints;
     const lists =
-      'status operations whoami account/cli-login tokens nodes members license gossip-keys drifts audit secrets bans';
+      'status operations whoami account/cli-login tokens nodes members license gossip-keys drifts audit secrets bans images';
     const changes = 'revisions revision revision/diff rollout rollouts timeline';
     const measured = 'logs logs/histogram stats stats/latest traffic services services/web';
     for (const path of ['users', 'sessions', 'account', 'additions'])

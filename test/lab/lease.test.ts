@@ -134,10 +134,12 @@ t.test('leases expire while the controller is down, and recover with it', async 
   t.comment(`all active, members, and without limits ${seconds.toFixed(1)} s after the controller answers`);
   t.ok(seconds < 60, 'all have recovered before a lease of a minute would expire');
   const refusals = new RegExp(`Node ${gateway.name}: gateway refused \\d+ of \\d+ requests/s`);
-  await lab.waitFor(async () => refusals.test((await cluster.shoal(['status'])).stdout), {
-    what: 'a warning of what the limit refused',
-    timeoutMs: 90_000,
-  });
+  const warns = async (): Promise<boolean> => {
+    const { stdout } = await cluster.shoal(['status']);
+    if (refusals.test(stdout)) return true;
+    throw new Error(stdout);
+  };
+  await lab.waitFor(warns, { what: 'a warning of what the limit refused', timeoutMs: 90_000 });
   await delay(5_000);
   printReport(t, 'through their return', await returning.stop());
   const lifted = await measure(cluster, `http://${gateway.address}:8080`);
