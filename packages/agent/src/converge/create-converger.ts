@@ -26,6 +26,7 @@ import type { HostAccess } from './host-access.js';
 import { HostConverger } from './host-converger.js';
 import { HostRendering } from './host-rendering.js';
 import { ImageCleanup } from './images/image-cleanup.js';
+import { PodmanActivity } from './images/podman-activity.js';
 import { ManifestCheck } from './manifest-check.js';
 import type { ConvergerOptions } from './options.js';
 import { convergePaths } from './paths.js';
@@ -106,9 +107,12 @@ function watchedHost(
   const { listener, clock = systemClock, run: given = runCommand, probe: probeUrl = probeHealth } = options;
   const paths = convergePaths(options.dataDir, options.supervisor);
   const redactor = (): Redactor => secrets.redactor;
-  const run = wrapping(given, (command, more) => given(command, { ...more, redactor }));
+  const podman = new PodmanActivity(
+    wrapping(given, (command, more) => given(command, { ...more, redactor })),
+  );
+  const { run } = podman;
   const probe: Probe = (health) =>
-    health.command === undefined ? probeUrl(health) : probeCommand(run, health.command, health.timeoutMs);
+    health.command === undefined ? probeUrl(health) : probeCommand(podman, health.command, health.timeoutMs);
   const supervisor: Supervisor = createSupervisor({ ...options, redactor }, run, clock, paths.run, {
     processChanged: (service) => watcher.processChanged(service),
     processOutput: (service, line) => listener.processOutput(service, secrets.redactor.text(line)),
