@@ -18,7 +18,7 @@ export async function getReady(
   const follow = async () => {
     await context.clock.sleep(meanwhileEveryMs, end.signal);
     while (!end.signal.aborted) {
-      await change.letOthersFollow();
+      await change.followNow();
       await context.clock.sleep(meanwhileEveryMs, end.signal);
     }
   };

@@ -70,12 +70,16 @@ export class ServiceChange implements BetweenChecks {
     await drainService(name, drain, this.attempt, this.#meanwhile);
   }
 
-  /** Updates the node's other services to the current members, at most once a second. */
+  /** Calls `followNow` at most once a second, and only for a new manifest: other attempts are usually short. */
   async letOthersFollow(): Promise<void> {
-    const { clock } = this.attempt.host;
-    if (this.purpose !== 'manifest' || clock.elapsed() - this.#followedAt < meanwhileEveryMs) return;
+    const isDue = this.attempt.host.clock.elapsed() - this.#followedAt >= meanwhileEveryMs;
+    if (this.purpose === 'manifest' && isDue) await this.followNow();
+  }
+
+  /** Updates the node's other services to the current members. */
+  async followNow(): Promise<void> {
     await this.#meanwhile?.(this.service.name);
-    this.#followedAt = clock.elapsed();
+    this.#followedAt = this.attempt.host.clock.elapsed();
   }
 
   /** A package or service step may stop the process, so this is the last time that it certainly answered. */
