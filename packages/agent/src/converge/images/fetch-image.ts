@@ -16,6 +16,7 @@ import { guardingDisks, noRoom, requireRoom } from './disk-guard.js';
 import { removeOrphanLayers } from './orphan-layers.js';
 import {
   hasImage,
+  type ImageStore,
   imageStore,
   ownArchitecture,
   PodmanError,
@@ -36,7 +37,9 @@ interface Fetch extends StepContext {
   readonly downloads: string;
   /** podman's temporary files. A podman that is stopped doesn't delete them. */
   readonly temporary: string;
-  readonly storeRoot: string;
+  readonly store: ImageStore;
+  /** An earlier agent was killed during this fetch. */
+  readonly isResumed: boolean;
 }
 
 /** The controller's archive for this host; undefined if the image comes from a registry. Throws a StepError. */
@@ -57,39 +60,55 @@ export async function fetchImage(step: RenderedImage, context: StepContext): Pro
   const archive = archiveOf(step);
   await images.keep(step.localName);
   await requirePodman(ask);
-  const image = formatImageReference(step.reference);
   const source = archive?.id ?? remoteName(step);
-  const isNew = !(await hasImage(source, ask));
-  if (isNew) {
-    const store = await imageStore(ask);
-    const temporary = join(images.directory, 'temporary');
-    const empty = async () => {
-      await rm(temporary, { recursive: true, force: true });
-      await mkdir(temporary, { recursive: true, mode: 0o700 });
-    };
-    const signal = AbortSignal.any([context.signal, ...(superseded ? [superseded] : [])]);
-    const fetch = {
-      ...context,
-      signal,
-      image,
-      temporary,
-      downloads: images.directory,
-      storeRoot: store.root,
-    };
-    await empty();
-    try {
-      await (archive === undefined ? pull(step, fetch) : load(archive, fetch));
-    } catch (thrown) {
+  const temporary = join(images.directory, 'temporary');
+  // Only a killed agent leaves this directory behind. What podman has of the image is then from that agent.
+  const isResumed = (await statOf(temporary)) !== undefined;
+  try {
+    const isMissing = !(await hasImage(source, ask));
+    if (isMissing) {
+      await bring(step, {
+        ...context,
+        signal: AbortSignal.any([context.signal, ...(superseded ? [superseded] : [])]),
+        image: formatImageReference(step.reference),
+        downloads: images.directory,
+        temporary,
+        store: await imageStore(ask),
+        isResumed,
+      });
+    }
+    await adopt(step, source, { isNew: isMissing || isResumed, isNamed: archive === undefined }, context);
+  } finally {
+    await rm(temporary, { recursive: true, force: true });
+  }
+}
+
+/** Pulls or loads the image. If that fails, it removes the layers that podman has stored. */
+async function bring(step: RenderedImage, fetch: Fetch): Promise<void> {
+  const { image, temporary, store, ask } = fetch;
+  const archive = archiveOf(step);
+  const empty = async () => {
+    await rm(temporary, { recursive: true, force: true });
+    await mkdir(temporary, { recursive: true, mode: 0o700 });
+  };
+  // Removing layers can break somebody else's pull, so it must not happen at each retry of an unreachable registry.
+  let mayHaveLayers = fetch.isResumed;
+  const output = (line: string) => {
+    mayHaveLayers ||= line.startsWith('Copying blob');
+    fetch.output(line);
+  };
+  await empty();
+  try {
+    await (archive === undefined ? pull(step, { ...fetch, output }) : load(archive, { ...fetch, output }));
+  } catch (thrown) {
+    if (mayHaveLayers) {
       await empty()
         .then(() => removeOrphanLayers(store, temporary, ask))
-        .catch((error: unknown) => context.output(`incomplete layers were not removed: ${messageOf(error)}`));
-      if (thrown instanceof PodmanError) throw pullFailure(image, thrown.result);
-      throw isDiskFull(thrown) ? noRoom(image, 'the disk is full') : thrown;
-    } finally {
-      await rm(temporary, { recursive: true, force: true });
+        .catch((error: unknown) => output(`incomplete layers were not removed: ${messageOf(error)}`));
     }
+    if (thrown instanceof PodmanError) throw pullFailure(image, thrown.result);
+    throw isDiskFull(thrown) ? noRoom(image, 'the disk is full') : thrown;
   }
-  await adopt(step, source, { isNew, isNamed: archive === undefined }, context);
 }
 
 /** By digest if there is one. podman refuses a name that also has a tag. */
@@ -134,16 +153,16 @@ async function podmanPull(args: readonly string[], fetch: Fetch, signal: AbortSi
 }
 
 async function pull(step: RenderedImage, fetch: Fetch): Promise<void> {
-  const { image, temporary, storeRoot } = fetch;
+  const { image, temporary, store } = fetch;
   await withRegistryFlags(step.reference.registry, step.registry, temporary, (flags) =>
-    guardingDisks(image, [storeRoot, temporary], fetch, (signal) =>
+    guardingDisks(image, [store.root, temporary], fetch, (signal) =>
       podmanPull([...flags, remoteName(step)], fetch, signal),
     ),
   );
 }
 
 async function load(archive: ImageArchive, fetch: Fetch): Promise<void> {
-  const { image, downloads, temporary, storeRoot, packages, output } = fetch;
+  const { image, downloads, temporary, store, packages, output } = fetch;
   if (packages === undefined)
     throw new StepError(`image ${image} is on the controller, but this host has none`);
   const { bytes, unpackedBytes = bytes } = archive;
@@ -151,12 +170,12 @@ async function load(archive: ImageArchive, fetch: Fetch): Promise<void> {
   const had = (await statOf(path))?.size ?? 0;
   // podman first copies all layers to its temporary files.
   requireRoom(image, [
-    [storeRoot, unpackedBytes],
+    [store.root, unpackedBytes],
     [temporary, bytes - had + unpackedBytes],
   ]);
   output(`downloading ${formatBytes(bytes - had)} from the controller`);
   try {
-    await guardingDisks(image, [storeRoot, temporary], fetch, async (signal) => {
+    await guardingDisks(image, [store.root, temporary], fetch, async (signal) => {
       await packages.downloadImage(image, archive, path, signal);
       // A relative path, because a colon in it would start a name.
       const id = await podmanPull([`docker-archive:${basename(path)}`], fetch, signal);
