@@ -124,6 +124,7 @@ function namedPart(target: Cell, { names }: Case): Cell {
     ...target,
     ...(names === 'node' ? { service: 'web' } : {}),
     ...(names === 'service' ? { site: 'berlin' } : {}),
+    ...(names === 'whole service' ? { site: 'paris' } : {}),
   };
 }
 

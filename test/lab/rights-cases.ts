@@ -17,8 +17,8 @@ export interface Case {
   readonly input?: Input;
   /** Prepares a request that names or affects one service on one node. It runs again after each change. */
   readonly aim?: (target: Cell, world: TwoSites) => Input | Promise<Input>;
-  /** The part of the target that `aim` names. Default: all. */
-  readonly names?: 'node' | 'service';
+  /** The part of the target that `aim` names. Default: all. `whole service`: it affects the service at every site. */
+  readonly names?: 'node' | 'service' | 'whole service';
   /** With `input`, the output contains what every service in the scope has reported. */
   readonly reports?: true;
   /** Reasons with which an allowed request may end, because the cluster isn't ready for it or has no such thing. */
@@ -117,7 +117,11 @@ export const cases: Readonly<Record<string, Case>> = {
       return { revision: 1 };
     },
   },
-  'service.scale': { aim: ({ service }) => ({ name: service, count: 1 }), fails: /^service-not-scalable$/ },
+  'service.scale': {
+    aim: ({ service }) => ({ name: service, count: 1 }),
+    names: 'whole service',
+    fails: /^service-not-scalable$/,
+  },
   'rollout.pause': { aim: (...at) => inProgress(...at, 'running') },
   'rollout.resume': { aim: (...at) => inProgress(...at, 'paused') },
   'rollout.abort': { aim: (...at) => rollout(...at, 'hold') },
