@@ -13,7 +13,7 @@ parameters:
     type: object
     properties:
       username: { type: string, description: User name at the registry }
-      password: { type: string, description: "Its password or token: { secret: NAME }" }
+      password: { type: string, secret: true, description: "Its password or token: { secret: NAME }" }
       ca: { type: string, description: Certificates (PEM) of further authorities }
       insecure: { type: boolean, description: "Allow HTTP, and certificates that can't be verified" }
     additionalProperties: false

@@ -1,6 +1,6 @@
 import type { Blueprint } from '../blueprint/blueprint.js';
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
-import { schemaPlaces } from '../blueprint/schema-places.js';
+import { type SchemaPlace, schemaPlaces } from '../blueprint/schema-places.js';
 import type { DropinStep, FileStep, Step } from '../blueprint/step.js';
 import { referencesAmong, replaceCertificates } from '../certificates/certificate-references.js';
 import { keyIn, type ParamLayer, paramLayers, resolveLayers } from '../manifest/resolve-params.js';
@@ -45,18 +45,24 @@ function secretParameters(blueprint: Blueprint): string[] {
   );
 }
 
-/** The whole parameter is secret, so any plain text within it is reported. */
+/** Any plain text within a secret parameter, or within a secret part of one, is reported. */
 function plainValues(service: string, { path, params }: ParamLayer, blueprint: Blueprint): string[] {
   return Object.entries(blueprint.parameters).flatMap(([name, schema]) => {
     const key = keyIn(params, name, schema);
-    if (schema.secret !== true || key === undefined) return [];
-    const places = schemaPlaces(schema, params[key], []);
-    const references = [...referencesAmong(places), ...keyReferencesAmong(places)];
-    if (!holdsPlainText(replaceCertificates(params[key], references, () => ''))) return [];
-    return [
-      `${['services', service, ...path, key].join('.')} is a secret, but the spec contains it as plain text; use { secret: NAME } (shoal secret set NAME)`,
-    ];
+    if (key === undefined) return [];
+    return schemaPlaces(schema, params[key], [key])
+      .filter((place) => place.schema['secret'] === true && isPlain(place))
+      .map(
+        (place) =>
+          `${['services', service, ...path, ...place.path].join('.')} is a secret, but the spec contains it as plain text; use { secret: NAME } (shoal secret set NAME)`,
+      );
   });
+}
+
+function isPlain({ schema, value }: SchemaPlace): boolean {
+  const places = schemaPlaces(schema, value, []);
+  const references = [...referencesAmong(places), ...keyReferencesAmong(places)];
+  return holdsPlainText(replaceCertificates(value, references, () => ''));
 }
 
 function holdsPlainText(value: unknown): boolean {

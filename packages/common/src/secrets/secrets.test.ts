@@ -1,7 +1,9 @@
 import { createPublicKey, generateKeyPairSync, randomBytes } from 'node:crypto';
 import t from 'tap';
 import type { Blueprint, ParameterSchema } from '../blueprint/blueprint.js';
+import { builtinBlueprintsDir } from '../blueprint/blueprint-directory.js';
 import { createBlueprintSet } from '../blueprint/blueprint-set.js';
+import { loadBlueprints } from '../blueprint/load-blueprints.js';
 import { parameterMistakes } from '../blueprint/parameters.js';
 import { formatProblems } from '../config/problems.js';
 import { parseYaml } from '../config/yaml-document.js';
@@ -316,4 +318,15 @@ t.test('plain text for a secret parameter, and places where others can read secr
     'what is given as a secret counts as one',
   );
   t.end();
+});
+
+t.test('plain text for a secret part of a parameter is warned of', async (t) => {
+  const builtin = await loadBlueprints([builtinBlueprintsDir()]);
+  const warnings = (password: string) => {
+    const params = `{ image: app, registry: { username: ada, password: ${password} } }`;
+    const spec = `cluster: c\nservices: { app: { blueprint: container, nodes: all, params: ${params} } }`;
+    return secretWarnings(parseSpec(spec, 's'), builtin);
+  };
+  t.match(warnings('hunter2'), [/^services\.app\.params\.registry\.password is a secret/]);
+  t.same(warnings('{ secret: a }'), []);
 });
