@@ -20,7 +20,11 @@ export const patient: Patience = { timeoutMs: 120_000, pausesMs: [1, 1] };
 
 export function createPins(parts: Partial<ImagePinsComponents> = {}): ImagePins {
   const patience = { first: patient, again: { ...patient, pausesMs: [] } };
-  return new ImagePins({ archives: { find: async () => undefined }, patience, ...parts });
+  return new ImagePins({
+    archives: { find: async () => undefined, all: async () => [] },
+    patience,
+    ...parts,
+  });
 }
 
 export interface PinOptions extends Partial<PinInput> {

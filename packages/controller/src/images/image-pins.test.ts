@@ -112,11 +112,37 @@ t.test('archives win, and neither they nor digests need a registry', async (t) =
   t.equal(await pinned(`${unused}/web:1@${web}`), web);
   const id = digestOf('id');
   const archived = { digest: id, archives: [{ architecture: 'amd64', id, sha256: 'a', bytes: 1 }] };
-  const pins = createPins({ archives: { find: async () => archived } });
+  const pins = createPins({ archives: { find: async () => archived, all: async () => [] } });
   const lines = [...service('web', `${unused}/web:1`), 'other: { blueprint: plain, nodes: all }'];
   t.strictSame((await pinServices(lines, { pins })).images, { web: { [`${unused}/web:1`]: archived } });
   await t.rejects(pinServices(lines, { pins, nodes }), /no variant for arm64 \(n2\).*shoal image add/);
 });
+
+t.test('a name that is not found points to similar archives', async (t) => {
+  const all = async () => ['localhost/web:2', 'localhost/website:2'].map((name) => ({ name }));
+  const pins = createPins({ archives: { find: async () => undefined, all } });
+  await t.rejects(
+    pinned(`${host}/team/web:2`, undefined, { pins }),
+    /no such image or tag.* but there is localhost\/web:2\. Use that name, or run: shoal image add FILE --name .*web:2$/,
+  );
+});
+
+t.test(
+  'a service whose archive is gone gets a warning, whether or not the registry has the name',
+  async (t) => {
+    const id = digestOf('id');
+    const archived = { digest: id, archives: [{ architecture: 'amd64', id, sha256: 'a', bytes: 1 }] };
+    const pin = (name: string) =>
+      pinServices(service('web', name), { previous: { web: { [name]: archived } } });
+    t.match(await pin(`${host}/team/web:1`), {
+      images: { web: { [`${host}/team/web:1`]: { digest: web } } },
+      warnings: [/6:14: .*archive is no longer on this controller.*gets the image of that name from 127/],
+    });
+    t.match((await pin(`${host}/absent:1`)).warnings, [
+      /archive is no longer on this controller.*service keeps/,
+    ]);
+  },
+);
 
 t.test('TLS is required and verified, unless the registry is `insecure`', async (t) => {
   const image = `${(await startRegistry(t, { imagesOf: registry, tls })).host}/team/web:1`;

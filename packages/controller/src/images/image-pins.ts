@@ -18,7 +18,10 @@ import { RegistryError } from './registry-error.js';
 import { type Finding, type ImageSources, type WantedImage, wantedImages } from './wanted-images.js';
 
 export interface ImagePinsComponents {
-  readonly archives: { find(reference: ImageReference): Promise<PinnedImage | undefined> };
+  readonly archives: {
+    find(reference: ImageReference): Promise<PinnedImage | undefined>;
+    all(): Promise<readonly { readonly name: string }[]>;
+  };
   /** For a name without an earlier pin, and with one. Default: 20 s with 2 retries; 5 s without retries. */
   readonly patience?: { readonly first: Patience; readonly again: Patience };
 }
@@ -59,6 +62,8 @@ const defaultPatience = {
 const namesAtOnce = 4;
 const withoutRegistry =
   'If the controller has no access to the registry, name the image by its digest (NAME@sha256:...), or add an archive with `shoal image add`.';
+const lostArchive =
+  'Its archive is no longer on this controller. To keep using it, add it again: `shoal image add`.';
 
 /** Turns the names of a spec's images into digests, so that all nodes run the same. */
 export class ImagePins {
@@ -83,7 +88,8 @@ export class ImagePins {
     });
     const pins = Object.values(input.previous).flatMap((images) => Object.values(images));
     const round = { known: new Set(pins.map(({ digest }) => digest)), timeouts: new Map() };
-    const { images, warnings, errors } = decide(tasks, await this.#findAll(tasks, round));
+    const archived = (await this.#parts.archives.all()).map(({ name }) => name);
+    const { images, warnings, errors } = decide(tasks, await this.#findAll(tasks, round), archived);
     if (errors.length === 0) return { images, warnings: problemsOf(warnings, document).map(formatProblem) };
     const isOutage = errors.every((error) => error.isOutage);
     throw problemsError(
@@ -142,7 +148,12 @@ interface Decision {
   readonly errors: (Finding & { readonly isOutage?: boolean })[];
 }
 
-function decide(tasks: readonly Task[], results: ReadonlyMap<Task, Found | RegistryError>): Decision {
+/** `archived`: the names of the archives. */
+function decide(
+  tasks: readonly Task[],
+  results: ReadonlyMap<Task, Found | RegistryError>,
+  archived: readonly string[],
+): Decision {
   const { images, warnings, errors }: Decision = { images: {}, warnings: [], errors: [] };
   // A tag can move between the lookups for two logins. One answer counts for all.
   const answers = new Map<string, Found>();
@@ -151,13 +162,16 @@ function decide(tasks: readonly Task[], results: ReadonlyMap<Task, Found | Regis
     const { service, name, earlier } = task;
     const result = results.get(task);
     let found = answers.get(name);
+    const lost =
+      earlier?.archives !== undefined && found?.pin.archives === undefined ? `${lostArchive} ` : '';
     if (result instanceof RegistryError) {
       const { failure } = result;
       const path = failure === 'refused' ? task.accessPath : task.path;
-      const message = `${name}: ${result.message}`;
+      const message = `${name}: ${lost}${result.message}`;
       if (earlier === undefined || failure === 'unusable') {
         const isOutage = failure === 'silent' || failure === 'unavailable';
-        errors.push({ path, message: isOutage ? `${message} ${withoutRegistry}` : message, isOutage });
+        const advice = similarArchives(name, archived) ?? (isOutage ? withoutRegistry : undefined);
+        errors.push({ path, message: advice === undefined ? message : `${message} ${advice}`, isOutage });
         continue;
       }
       // Nodes whose login fails couldn't pull a newer image.
@@ -165,12 +179,24 @@ function decide(tasks: readonly Task[], results: ReadonlyMap<Task, Found | Regis
       const kept = `The service keeps ${earlier.digest.slice(0, 19)}. Nodes that don't have it yet may fail to pull it.`;
       warnings.push({ path, message: `${message} ${kept}` });
       images[service] = { ...images[service], [name]: earlier };
+    } else if (lost !== '') {
+      // Anyone may own that name at a public registry.
+      const message = `${name}: ${lost}Otherwise the service gets the image of that name from ${task.reference.registry}.`;
+      warnings.push({ path: task.path, message });
     }
     if (found === undefined) continue;
     images[service] = { [name]: found.pin, ...images[service] };
     errors.push(...wrongArchitectures(task, found));
   }
   return { images, warnings, errors };
+}
+
+/** Points to archives that differ only in their tag or prefix, such as the `localhost/` that podman adds. */
+function similarArchives(name: string, archived: readonly string[]): string | undefined {
+  const stem = (full: string) => full.split('/').at(-1)?.split(/[:@]/)[0];
+  const similar = [...new Set(archived.filter((one) => stem(one) === stem(name)).reverse())];
+  if (similar.length === 0) return undefined;
+  return `No archive has this name either, but there is ${listed(similar, 3)}. Use that name, or run: shoal image add FILE --name ${name}`;
 }
 
 function wrongArchitectures({ name, nodes, path }: Task, { pin, architectures }: Found): Finding[] {
