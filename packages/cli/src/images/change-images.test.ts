@@ -145,6 +145,14 @@ t.test('other files are refused with their cause, and nothing is added', async (
   t.same(readdirSync(directory), []);
 });
 
+t.test('a small archive that lists an image over and over is refused', async (t) => {
+  const config = JSON.stringify({ os: 'linux', architecture: 'amd64', padding: 'x'.repeat(4e6) });
+  const listing = (entries: object[]) => pack(root, { config, 'manifest.json': JSON.stringify(entries) });
+  const tags = Array.from({ length: 1001 }, (_, tag) => `app:${tag}`);
+  await t.rejects(add([listing(Array(20).fill({ Config: 'config', RepoTags: [name] }))]), /too many images/);
+  await t.rejects(add([listing([{ Config: 'config', RepoTags: tags }])]), /too many images or names/);
+});
+
 const disk = tinyDisk(20 * 1024);
 t.test(
   "an image that doesn't fit is refused before it is read",
