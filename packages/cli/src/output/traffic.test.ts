@@ -55,4 +55,9 @@ t.test('a service shows its problems first', async (t) => {
   const text = serviceText(service, paint);
   t.ok(text.indexOf('warning') < text.indexOf('NODE'));
   t.notMatch(text, 'BACKEND');
+
+  const short = { ...service, count: 2, members: { serving: 1 }, notices: [] };
+  t.match(serviceTable([short], paint), /web +1\/2 .* 1 without a node\n/, 'a count that lacks nodes');
+  t.match(serviceText(short, paint), 'count 2, 1 without a node');
+  t.match(serviceTable([{ ...short, members: { serving: 3 } }], paint), /web +3\/3 .* -\n/, 'during a move');
 });

@@ -3,6 +3,8 @@ import { latencyText, newLeaderText, noticeText } from '@shoal/common';
 import { type Column, formatTable } from './table.js';
 import { ago, type Palette, printable } from './text.js';
 
+const withoutNode = 'without a node';
+
 /** Errors above this share are shown in red. */
 const highErrorRate = 0.05;
 
@@ -46,13 +48,20 @@ function paintState(state: string, paint: Palette): string {
     : paint.bad(state);
 }
 
+/** The members by state. Instances of a count that have no node are among them. */
+function instancesOf({ members, count = 0 }: ServiceSummary): Readonly<Record<string, number>> {
+  const unplaced = count - Object.values(members).reduce((sum, some) => sum + some, 0);
+  return unplaced > 0 ? { ...members, [withoutNode]: unplaced } : members;
+}
+
 /** Members that don't serve, by state: `1 offline, 2 draining`. */
-function problemText({ members }: ServiceSummary, paint: Palette): string {
-  const others = Object.entries(members).filter(([state]) => state !== 'serving');
+function problemText(service: ServiceSummary, paint: Palette): string {
+  const others = Object.entries(instancesOf(service)).filter(([state]) => state !== 'serving');
   return others.map(([state, count]) => `${count} ${paintState(state, paint)}`).join(', ') || '-';
 }
 
-function servingText({ members }: ServiceSummary): string {
+function servingText(service: ServiceSummary): string {
+  const members = instancesOf(service);
   const all = Object.values(members).reduce((sum, count) => sum + count, 0);
   return `${members['serving'] ?? 0}/${all}`;
 }
@@ -90,7 +99,9 @@ export function serviceTable(services: readonly ServiceSummary[], paint: Palette
 /** The answer of `shoal service show`. */
 export function serviceText(service: ServiceView, paint: Palette): string {
   const { name, blueprint, hasTraffic, nodes, backends, reports = [] } = service;
-  const count = service.count === undefined ? '' : `, count ${service.count}`;
+  const unplaced = instancesOf(service)[withoutNode];
+  const lack = unplaced === undefined ? '' : `, ${paint.bad(`${unplaced} ${withoutNode}`)}`;
+  const count = service.count === undefined ? '' : `, count ${service.count}${lack}`;
   const about = `${count}${hasTraffic ? '' : ', no requests in its logs'}`;
   const members = formatTable(nodes, [
     { heading: 'NODE', cell: ({ node }) => node },
