@@ -59,7 +59,9 @@ export function shortageText(
   const groups = new Map<string, string[]>();
   for (const { node, why } of [
     ...stranded.map((node) => ({ node, why: { kind: 'gone' as const } })),
-    ...refusals,
+    // Nodes that could have an instance come first, because the list may be cut.
+    ...refusals.filter(({ why }) => why.kind !== 'not-allowed'),
+    ...refusals.filter(({ why }) => why.kind === 'not-allowed'),
   ]) {
     const reason = whyNot(why, demand);
     const group = groups.get(reason) ?? [];
