@@ -1,4 +1,4 @@
-import type { Spec } from '../spec/spec.js';
+import type { ServiceSpec, Spec } from '../spec/spec.js';
 import { nodeRanks } from './node-ranks.js';
 import type { NodePlace } from './resolve-params.js';
 import { runsOn } from './resolve-params.js';
@@ -16,9 +16,13 @@ export function changeRanks(
   after: Services,
   nodes: readonly NodePlace[],
 ): ReadonlyMap<string, number> {
-  const ranks = nodeRanks({ services: after }, nodes);
   const counted = Object.keys(before).filter(
     (name) => (before[name]?.count ?? after[name]?.count) !== undefined,
+  );
+  const ranks = newInstancesFirst(
+    nodeRanks({ services: after }, nodes),
+    counted.map((name) => [before[name], after[name]]),
+    nodes,
   );
   const needed = new Set([...counted, ...Object.values(before).flatMap(({ needs = [] }) => needs)]);
   const goes = (name: string, node: NodePlace): boolean => {
@@ -34,4 +38,17 @@ export function changeRanks(
   const last = Math.max(...losing.map((node) => rankIn(old, node)));
   const reversed = losing.map((node) => [node.name, afterAll + last - rankIn(old, node)] as const);
   return new Map([...ranks, ...reversed]);
+}
+
+/** Among nodes of equal rank, so that a new instance already serves when the old ones restart. */
+function newInstancesFirst(
+  ranks: ReadonlyMap<string, number>,
+  counted: readonly (readonly (ServiceSpec | undefined)[])[],
+  nodes: readonly NodePlace[],
+): ReadonlyMap<string, number> {
+  const gaining = nodes.filter((node) =>
+    counted.some(([old, next]) => old && next && !runsOn(old, node) && runsOn(next, node)),
+  );
+  if (gaining.length === 0) return ranks;
+  return new Map([...ranks, ...gaining.map(({ name }) => [name, (ranks.get(name) ?? 0) - 0.5] as const)]);
 }
