@@ -89,6 +89,13 @@ t.test('a list of nodes becomes a count without a move, and a move starts before
   const counted = await planner.plan({ spec: specWith({ api: 'count: 1' }), file, onNodes: false });
   t.match(counted, { placement: [{ nodes: ['a'] }], rollout: { batches: { length: 0 } } });
 
+  const grown = await planner.plan({
+    spec: specWith({ api: 'count: 2, params: { port: 81 }' }),
+    file,
+    onNodes: false,
+  });
+  t.same(grown.rollout.batches, [['b'], ['a']], 'a new instance serves before the old one restarts');
+
   const spec = specWith({ api: 'count: 1, nodes: [d]' });
   const plan = await planner.plan({ spec, file, onNodes: false });
   t.same(plan.rollout.batches, [['d'], ['a']]);
@@ -139,7 +146,6 @@ t.test('a missing instance is reported, blocks no other change, and starts when 
   await cluster.join('c');
   await settled(3);
   t.ok(running('api').includes('c'));
-  await until('the end of the notice', async () => (await notice()) === undefined);
 });
 
 t.test(

@@ -46,11 +46,13 @@ function expiryNotice(alert: Alert, { at, days, isImported }: NonNullable<Alert[
   });
 }
 
-function actionsOf({ subject, nodes, revision }: Alert): readonly NoticeAction[] {
+function actionsOf({ code, subject, nodes, revision }: Alert): readonly NoticeAction[] {
   const { kind, name } = subject;
   if (kind === 'certificate') return [seeAction(`shoal certificate show ${name}`, `/certificates/${name}`)];
   if (kind === 'signing-key') return [seeAction(`shoal key show ${name}`, `/nodes/${nodes[0]}`)];
   if (kind === 'protection') return [seeAction('shoal under-attack', '/protection')];
+  if (code === 'instances-missing') return [seeAction(`shoal service show ${name}`, `/services/${name}`)];
+  if (code === 'instances-waiting') return [seeAction('shoal rollout show', '/rollouts')];
   const [node] = nodes;
   const on = nodes.length === 1 && node !== undefined ? ` --node ${node}` : '';
   const see =

@@ -53,6 +53,8 @@ export interface AlertsComponents {
   readonly signingKeys?: Pick<SigningKeys, 'list'>;
   /** Default: none. */
   readonly underAttack?: { conditions(): readonly Condition[] };
+  /** Default: none. */
+  readonly mover?: { conditions(): readonly Condition[] };
   readonly rollouts: Pick<Rollouts, 'list'>;
   readonly store: Store;
   /** While true, nothing is checked or sent. Default: never. */
@@ -172,6 +174,7 @@ export class Alerts {
       const facts = { ...this.#measure(), certificates, keySets: this.#parts.signingKeys?.list() ?? [] };
       const conditions = [
         ...(this.#parts.underAttack?.conditions() ?? []),
+        ...(this.#parts.mover?.conditions() ?? []),
         ...allConditions(facts, settings, this.#alerts.filter(isActive)),
       ];
       const before = this.#alerts;

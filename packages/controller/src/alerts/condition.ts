@@ -16,6 +16,8 @@ export type AlertCode =
   | 'disk-nearly-full'
   | 'errors-high'
   | 'flood-threshold-unused'
+  | 'instances-missing'
+  | 'instances-waiting'
   | 'latency-high'
   | 'memory-nearly-full'
   | 'node-down'
@@ -36,6 +38,8 @@ export const alertSeverities: Readonly<Record<AlertCode, Notice['severity']>> = 
   'disk-nearly-full': 'warning',
   'errors-high': 'critical',
   'flood-threshold-unused': 'warning',
+  'instances-missing': 'warning',
+  'instances-waiting': 'warning',
   'latency-high': 'warning',
   'memory-nearly-full': 'warning',
   'node-down': 'critical',

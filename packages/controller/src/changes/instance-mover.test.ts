@@ -72,7 +72,7 @@ function cluster(services: Readonly<Record<string, string>>, first: Placement) {
     state,
     places,
     begin,
-    notices: () => mover.notices().map(({ text }) => text),
+    conditions: () => mover.conditions().map(({ text }) => text),
     turn(isMissing: boolean, ...names: string[]): void {
       for (const name of names) spells.set(name, { isMissing, since: state.now });
     },
@@ -95,7 +95,7 @@ function cluster(services: Readonly<Record<string, string>>, first: Placement) {
 }
 
 t.test('a service that fails everywhere holds up no other, and is tried ever more rarely', async (t) => {
-  const { turn, after, rollout, notices } = cluster(
+  const { turn, after, rollout, conditions } = cluster(
     { bad: 'count: 1, nodes: [a, b, c]', good: 'count: 1, nodes: [a, b]' },
     { bad: ['a'], good: ['a'] },
   );
@@ -104,7 +104,7 @@ t.test('a service that fails everywhere holds up no other, and is tried ever mor
   t.match(await after(minute), [/^1, all-at-once: moves bad .* to c; moves good .* to b$/]);
   rollout('failed', [{ node: 'c', failure }]);
   t.match(await after(1000), [/: moves good [^;]*$/]);
-  t.same(notices(), [
+  t.same(conditions(), [
     "bad: instances can't move. The move in revision 2 didn't succeed, and will be tried again",
   ]);
   rollout('succeeded');
@@ -120,12 +120,12 @@ t.test('a service that fails everywhere holds up no other, and is tried ever mor
 });
 
 t.test('the first node to return from an outage takes over nothing at once', async (t) => {
-  const { turn, after, notices } = cluster({ api: 'count: 2' }, { api: ['a', 'b'] });
+  const { turn, after, conditions } = cluster({ api: 'count: 2' }, { api: ['a', 'b'] });
   turn(true, ...'abcde');
   t.same(await after(10 * minute), []);
   turn(false, 'c');
   t.same(await after(1000), []);
-  t.match(notices(), [/c: online for too short a time/]);
+  t.match(conditions(), [/c: online for too short a time/]);
   turn(false, 'a');
   t.match(await after(39_000), [/moves api from b \(down for more than 2m\) to c$/]);
 });
@@ -142,7 +142,7 @@ t.test('two services that swap nodes move one after the other', async (t) => {
 });
 
 t.test('a rollout that only waits for a lost node continues on its replacement', async (t) => {
-  const { turn, after, begin, rollout, notices } = cluster({ api: 'count: 1' }, { api: ['a'] });
+  const { turn, after, begin, rollout, conditions } = cluster({ api: 'count: 1' }, { api: ['a'] });
   turn(true, 'a');
   begin({ api: ['a'] });
   const offline = [{ node: 'a', status: 'offline' as const }];
@@ -150,24 +150,24 @@ t.test('a rollout that only waits for a lost node continues on its replacement',
   t.same(await after(minute), []);
   rollout('paused', offline);
   t.same(await after(minute), []);
-  t.same(notices(), ["api: instances can't move until the rollout of revision 2 ends"]);
+  t.same(conditions(), ["api: instances can't move until the rollout of revision 2 ends"]);
   rollout('running', offline, 'All nodes to change are offline: a');
   t.match(await after(0), [/^2, all-at-once: moves api from a .* to b$/]);
 });
 
 t.test('a move that is refused shows the cause until it is tried again', async (t) => {
-  const { state, turn, after, notices } = cluster({ api: 'count: 1' }, { api: ['a'] });
+  const { state, turn, after, conditions } = cluster({ api: 'count: 1' }, { api: ['a'] });
   turn(true, 'a');
   state.error = new ShoalError('internal', 'The disk is full');
   await after(2 * minute);
   state.error = undefined;
   t.same(await after(1000), []);
-  t.same(notices(), ["api: instances can't move. The disk is full"]);
+  t.same(conditions(), ["api: instances can't move. The disk is full"]);
   t.equal((await after(30_000)).length, 1);
 });
 
 t.test("a move waits while the running revision has a node's former name", async (t) => {
-  const { places, turn, after, begin, rollout, notices } = cluster(
+  const { places, turn, after, begin, rollout, conditions } = cluster(
     { lb: 'nodes: [old]', api: 'count: 1' },
     { api: ['a'] },
   );
@@ -176,5 +176,5 @@ t.test("a move waits while the running revision has a node's former name", async
   rollout('failed');
   turn(true, 'a');
   t.same(await after(2 * minute), []);
-  t.match(notices(), [/Revision 2 didn't succeed.* restore revision 1$/]);
+  t.match(conditions(), [/Revision 2 didn't succeed.* restore revision 1$/]);
 });

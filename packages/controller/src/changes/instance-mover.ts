@@ -1,17 +1,15 @@
 import {
-  createNotice,
   hasCounts,
   isRolloutEnded,
   type Logger,
   messageOf,
-  type Notice,
   namedNodes,
   type PlanPlacement,
   renamedSince,
   runsOn,
   ShoalError,
-  seeAction,
 } from '@shoal/common';
+import type { Condition } from '../alerts/condition.js';
 import type { Manifests, RevisionContent } from '../manifests/manifests.js';
 import type { Nodes } from '../nodes/nodes.js';
 import type { Targets } from '../nodes/targets.js';
@@ -52,7 +50,7 @@ export class InstanceMover {
   #awaited: { readonly revision: number; readonly moves: readonly PlanPlacement[] } | undefined;
   /** The running revision at the last check. */
   #active = 0;
-  #notices: readonly Notice[] = [];
+  #conditions: readonly Condition[] = [];
   #timer: NodeJS.Timeout | undefined;
   #work: Promise<void> = Promise.resolve();
 
@@ -76,19 +74,20 @@ export class InstanceMover {
   }
 
   /** Services that lack instances, and moves that have to wait. */
-  notices(): readonly Notice[] {
-    return this.#notices;
+  conditions(): readonly Condition[] {
+    return this.#conditions;
   }
 
   /** Moves what has to move now. After `start`, it runs every second. */
   async check(): Promise<void> {
     const { rollouts, manifests, queue, isPaused } = this.#parts;
     const { active } = rollouts.head;
-    if (active === 0 || isPaused() || !hasCounts((await manifests.content(active)).spec)) this.#notices = [];
-    else this.#notices = await queue.run(async () => (isPaused() ? [] : this.#keepCounts()));
+    if (active === 0 || isPaused() || !hasCounts((await manifests.content(active)).spec))
+      this.#conditions = [];
+    else this.#conditions = await queue.run(async () => (isPaused() ? [] : this.#keepCounts()));
   }
 
-  async #keepCounts(): Promise<Notice[]> {
+  async #keepCounts(): Promise<Condition[]> {
     const { head, newest } = this.#parts.rollouts;
     if (newest !== undefined && !isRolloutEnded(newest.status)) return this.#during(newest);
     this.#judge(newest);
@@ -97,18 +96,18 @@ export class InstanceMover {
     const blocked = next.moves.length === 0 ? undefined : await this.#move(head.active, next);
     const waiting = this.#retries.waiting();
     return [
-      ...next.shortages.map(({ service, text }) => notice('instances-missing', service, text)),
+      ...next.shortages.map(({ service, text }) => condition('instances-missing', service, text)),
       ...next.wanted.flatMap((service) => {
         const why = blocked ?? waiting.get(service);
         return why === undefined
           ? []
-          : [notice('instances-waiting', service, `instances can't move. ${why}`)];
+          : [condition('instances-waiting', service, `instances can't move. ${why}`)];
       }),
     ];
   }
 
   /** Moves wait for a rollout, unless all that it still needs is a node that is lost. */
-  async #during({ revision, status, waits, nodes }: RolloutState): Promise<Notice[]> {
+  async #during({ revision, status, waits, nodes }: RolloutState): Promise<Condition[]> {
     if (waits === '' && status !== 'paused' && status !== 'awaiting-promotion') return [];
     const { placer, manifests, rollouts } = this.#parts;
     const hasTurns = nodes.some((node) => node.status === 'pending' || node.status === 'offered');
@@ -122,7 +121,7 @@ export class InstanceMover {
     return Object.entries(spec.services).flatMap(([name, service]) => {
       const isLost = missing.some((host) => runsOn(service, host) && host.forMs >= moveAfterMs(service));
       const text = `instances can't move until the rollout of revision ${revision} ends`;
-      return service.count !== undefined && isLost ? [notice('instances-waiting', name, text)] : [];
+      return service.count !== undefined && isLost ? [condition('instances-waiting', name, text)] : [];
     });
   }
 
@@ -213,15 +212,6 @@ export class InstanceMover {
   }
 }
 
-function notice(code: string, service: string, text: string): Notice {
-  const action =
-    code === 'instances-missing'
-      ? seeAction(`shoal service show ${service}`, `/services/${service}`)
-      : seeAction('shoal rollout show', '/rollouts');
-  return createNotice({
-    code,
-    subject: { kind: 'service', name: service },
-    text: `${service}: ${text}`,
-    actions: [action],
-  });
+function condition(code: Condition['code'], service: string, text: string): Condition {
+  return { code, subject: { kind: 'service', name: service }, text: `${service}: ${text}`, nodes: [] };
 }

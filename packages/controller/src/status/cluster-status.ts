@@ -1,7 +1,6 @@
 import {
   type ControllersView,
   createNotice,
-  inScope,
   type NodeView,
   type Notice,
   noticeText,
@@ -46,7 +45,6 @@ export interface StatusComponents {
   readonly drains: Pick<DrainRequests, 'all'>;
   readonly rollouts: Pick<Rollouts, 'newest' | 'head'>;
   readonly maintenance: Pick<Maintenance, 'notices'>;
-  readonly mover: { notices(): readonly Notice[] };
   readonly listControllers: () => ControllersView;
   readonly takeover: Pick<Takeover, 'view'>;
   readonly gossipKeys: Pick<GossipKeys, 'view'>;
@@ -122,7 +120,6 @@ export class ClusterStatus {
       ...views.flatMap((view) => nodeNotices(view, at)).filter((notice) => !isAmong(active, notice)),
       ...certificateNotices(views, at),
       ...(rollout === undefined ? [] : [rollout]),
-      ...this.#parts.mover.notices(),
       ...this.#parts.maintenance.notices(),
       ...updateNotices(views),
       ...this.#parts.auditKeeper.notices(),
@@ -152,11 +149,6 @@ function within(parts: StatusComponents, reach: Reach): StatusComponents {
     nodes: { ...sources.nodes, copies },
     drains: { all: () => drained.filter(({ services }) => services.length > 0) },
     hosts: () => parts.hosts().filter(({ name }) => reach.touches(name)),
-    // They name nodes of any site.
-    mover: {
-      notices: () =>
-        parts.mover.notices().filter(({ subject }) => inScope(reach.scope, { service: subject.name })),
-    },
     // The others quote the host that failed.
     maintenance: { notices: () => parts.maintenance.notices().filter(({ severity }) => severity === 'info') },
     backups: { view: () => parts.backups.view(), notices: () => [] },
