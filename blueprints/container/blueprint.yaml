@@ -32,7 +32,8 @@ parameters:
   environment:
     type: object
     propertyNames: { pattern: "^[A-Za-z_][A-Za-z0-9_.-]*$", expected: the name of an environment variable }
-    additionalProperties: { type: [string, number, boolean] }
+    # YAML would turn 1.10 into 1.1, and 007 into 7.
+    additionalProperties: { type: string, expected: "a text; put numbers and booleans in quotes" }
     default: {}
     examples: [{ LOG_LEVEL: info }]
     description: Environment variables; they can't be secrets
@@ -134,7 +135,7 @@ parameters:
     description: Working directory in the container; empty, the image's
   memory:
     type: string
-    pattern: "^([1-9][0-9]{0,8}[KMG]iB)?$"
+    pattern: "^([1-9][0-9]{0,8}[MG]iB)?$"
     expected: a size such as 512MiB or 2GiB
     default: ""
     description: Memory limit; empty, none
@@ -176,6 +177,11 @@ parameters:
     enum: ["", SIGHUP, SIGUSR1, SIGUSR2]
     default: ""
     description: Signal that makes the program read changed files and secrets; empty, it is restarted
+  reloadCheck:
+    type: array
+    items: { type: string }
+    default: []
+    description: Command in the container that tests changed files before `reloadSignal`, such as [nginx, -t]
   stopSignal:
     type: string
     enum: ["", SIGTERM, SIGQUIT, SIGINT, SIGUSR1, SIGUSR2, SIGWINCH]
@@ -247,6 +253,7 @@ process:
     healthCommand: "{{ params.healthCommand | json }}"
     startTimeout: "{{ params.startTimeout }}"
     reloadSignal: "{{ params.reloadSignal }}"
+    reloadCheck: "{{ params.reloadCheck | json }}"
     stopSignal: "{{ params.stopSignal }}"
     stopTimeout: "{{ params.stopTimeout }}"
 

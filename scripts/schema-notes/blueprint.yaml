@@ -155,6 +155,7 @@ process.container.readOnly:
   { description: "Only volumes, /run, /tmp and /var/tmp are writable.", default: false }
 process.container.healthCommand: Command in the container that exits with 0 if it is healthy. It replaces health.
 process.container.startTimeout: Replaces health.deadline.
+process.container.reloadCheck: Command in the container that tests changed files before reloadSignal is sent.
 process.container.reloadSignal: SIGHUP, SIGUSR1 or SIGUSR2. Without it, changed files and secrets restart the container.
 process.container.stopSignal: "Signal for a graceful stop. Default: the image's."
 process.container.stopTimeout: { description: Then SIGKILL; at most 90s., default: 30s }

@@ -39,7 +39,7 @@ t.before(async () => {
 cluster: shoal
 services:
   web: ${service(count, 'port: 8080')}
-  jobs: ${service(4, 'port: 8081, environment: { PORT: 8081 }')}
+  jobs: ${service(4, 'port: 8081, environment: { PORT: "8081" }')}
   balancer:
     blueprint: haproxy
     nodes: [lb]

@@ -135,6 +135,7 @@ t.test('files and renewed certificates are reloaded without a restart', async (t
     files: { '/etc/app/text': `${text}\n` },
     secrets: { 'tls.pem': { certificate: 'web' } },
     healthCommand: ['/bin/busybox', 'grep', '-qv', 'bad', '/etc/app/text'],
+    reloadCheck: ['/bin/busybox', 'sh', '-c', '! busybox grep broken /etc/app/text >&2'],
     startTimeout: '10s',
     reloadSignal: 'SIGHUP',
   });
@@ -146,6 +147,9 @@ t.test('files and renewed certificates are reloaded without a restart', async (t
   await until('the reload', async () => (await logs('stdout')).includes('second'));
   t.match((await apply(params('bad'))).text, 'the health command exited with 1');
   t.equal(await inside('busybox cat /etc/app/text'), 'second');
+  t.match((await apply(params('broken in line 1'))).text, /systemctl reload.*broken in line 1/s);
+  t.equal(await inside('busybox cat /etc/app/text'), 'second');
+  t.notMatch(await logs('stdout'), 'broken', 'the program never read it');
   await applied(t, params('second'));
   const pem = () => inside('busybox cat /run/secrets/tls.pem');
   const serial = async () => new X509Certificate(await pem()).serialNumber;

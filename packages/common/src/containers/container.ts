@@ -49,6 +49,8 @@ export interface ContainerSettings {
   readonly healthCommand?: readonly string[];
   readonly startTimeout?: Duration;
   readonly reloadSignal?: 'SIGHUP' | 'SIGUSR1' | 'SIGUSR2';
+  /** Runs in the container before `reloadSignal`, with the new files. If it fails, so does the change. */
+  readonly reloadCheck?: readonly string[];
   readonly stopSignal?: string;
   readonly stopTimeout?: Duration;
 }

@@ -80,8 +80,14 @@ function exposures(blueprint: Blueprint, secrets: ReadonlySet<string>): string[]
     found.push(
       `the process's command line contains the secret parameter "${name}": every user on the host can see it (ps); use its environment or a file`,
     );
-  const { entrypoint, environment, healthCommand, command: words } = blueprint.process.container ?? {};
-  for (const name of used([entrypoint, words, environment, healthCommand]))
+  const {
+    entrypoint,
+    environment,
+    healthCommand,
+    reloadCheck,
+    command: words,
+  } = blueprint.process.container ?? {};
+  for (const name of used([entrypoint, words, environment, healthCommand, reloadCheck]))
     found.push(
       `the container's command or environment contains the secret parameter "${name}": nodes will refuse it; use the container's "secrets"`,
     );

@@ -58,11 +58,12 @@ export function containerUnit(plan: ContainerPlan): string {
   const copies = `/run/${identifier}`;
   const copy = (...command: string[]) =>
     files.length === 0 ? [] : [execLine([...command, '-t', copies, ...files.map(({ source }) => source)])];
-  const { reloadSignal } = settings;
+  const { reloadSignal, reloadCheck = [] } = settings;
+  const check = reloadCheck.length === 0 ? [] : [execLine([...podman, 'exec', name, ...reloadCheck])];
   const reload =
     reloadSignal === undefined
       ? []
-      : [...copy('cp'), execLine([...podman, 'kill', `--signal=${reloadSignal}`, name])];
+      : [...copy('cp'), ...check, execLine([...podman, 'kill', `--signal=${reloadSignal}`, name])];
   const stopSeconds = Math.ceil(stopTimeoutMs / 1000);
   return [
     '# Written by Shoal. Changes are overwritten.',

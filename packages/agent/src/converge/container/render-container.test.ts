@@ -93,8 +93,8 @@ t.test("podman's ulimits are only lowered where the host can't raise them", asyn
 });
 
 t.test('the order of keys restarts nothing', async (t) => {
-  const one = await render({ environment: { A: 1, B: true }, files: { '/a': '', '/b': '' } });
-  const other = await render({ environment: { B: true, A: 1 }, files: { '/b': '', '/a': '' } });
+  const one = await render({ environment: { A: '1', B: 'true' }, files: { '/a': '', '/b': '' } });
+  const other = await render({ environment: { B: 'true', A: '1' }, files: { '/b': '', '/a': '' } });
   t.equal(one.digest, other.digest);
 });
 
@@ -171,8 +171,12 @@ t.test("the blueprint's checks find mistakes before any node does", async (t) =>
   const defaults = oneService('web', 'container', 1, { image: 'app' }).services[0]?.params;
   const mistakes: [Params, RegExp][] = [
     [{}, /^$/],
-    [{ environment: { A: { secret: 'a' }, B: 1 } }, /^environment.A ps or podman inspect would show .*NAME$/],
+    [
+      { environment: { A: { secret: 'a' }, B: '1' } },
+      /^environment.A ps or podman inspect would show .*NAME$/,
+    ],
     [{ command: ['a', { secret: 'a' }] }, /^command.1 ps or/],
+    [{ reloadSignal: 'SIGHUP' }, /^reloadSignal needs "reloadCheck"/],
     [{ command: [{ certificate: 'a' }] }, /^command.0 this is a file on the host/],
     [{ volumes: [{ path: '/a' }] }, /^volumes.0 expected exactly one/],
     [{ volumes: [{ path: '/a', name: 'a' }], files: { '/a': 'a' } }, /is mounted twice/],

@@ -47,6 +47,9 @@ export const serviceHandler: StepHandler<RenderedServiceStep, ServiceUndo> = {
     const { action } = await actionOf(context);
     const confirm =
       action === 'reload' && context.service.process.adopted ? await expectNewWorkers(context) : undefined;
+    // A container has the new files even if its check refuses them, so a rollback must reload it again.
+    if (action === 'reload' && context.service.process.container !== undefined)
+      await context.saveApplied(whileReloading(wanted(context)));
     if (action !== 'none')
       await unlessSuperseded(context.supervisor[action](context.service.process), action, context);
     await context.saveApplied(wanted(context));
@@ -63,6 +66,15 @@ export const serviceHandler: StepHandler<RenderedServiceStep, ServiceUndo> = {
  * State of a process that was abandoned while starting or reloading. It is restarted when the step is undone.
  */
 const unknown: Applied = { definition: '', files: {} };
+
+/** State of a process whose files that reload it are unknown. */
+function whileReloading({ definition, files }: Applied): Applied {
+  const unsure = Object.entries(files).map(([path, file]) => [
+    path,
+    file.notify === 'reload' ? { ...file, digest: '' } : file,
+  ]);
+  return { definition, files: Object.fromEntries(unsure) };
+}
 
 /** How long a reload can continue after another manifest is requested, in milliseconds. */
 const reloadGraceMs = 15_000;
