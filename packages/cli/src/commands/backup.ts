@@ -1,10 +1,10 @@
+import { formatBytes } from '@shoal/common';
 import type { RestoreResult } from '@shoal/controller';
 import type { Command } from 'commander';
 import type { ControllerClient } from '../client/client.js';
 import { action, type CommandContext } from '../context.js';
 import { backupTable, backupText } from '../output/backup.js';
 import { confirm } from '../output/confirm.js';
-import { bytes } from '../output/text.js';
 import { downloadBackup, type SavedBackup } from './download-backup.js';
 import { addRunFlags, localUser, type RunFlags, runOptions } from './run-flags.js';
 
@@ -28,7 +28,7 @@ async function backUp(
 }
 
 function savedText(backup: SavedBackup): string {
-  return `${backupText(backup)}Saved and checked: ${backup.location} (${bytes(backup.bytes)})
+  return `${backupText(backup)}Saved and checked: ${backup.location} (${formatBytes(backup.bytes)})
 Only the backup key opens it (shoal backup key). Keep both off the controller's host.
 `;
 }

@@ -1,6 +1,6 @@
-import { type ContainerMetric, containerPrefix } from '@shoal/common';
+import { type ContainerMetric, containerPrefix, formatBytes } from '@shoal/common';
 import { formatTable } from '../output/table.js';
-import { ago, bytes } from '../output/text.js';
+import { ago } from '../output/text.js';
 
 /** A metric of a container; its name begins with `containerPrefix`. */
 interface ContainerStat {
@@ -32,7 +32,7 @@ export function containerStatsText(stats: readonly ContainerStat[]): string {
     { heading: 'NODE', cell: ({ node }) => node },
     column('CPU CORES', (cores) => cores.toFixed(2), 'cpu_cores', 'cpu_limit_cores'),
     column('THROTTLED', (share) => `${Math.round(share * 100)}%`, 'cpu_throttled'),
-    column('MEMORY', bytes, 'memory_bytes', 'memory_limit_bytes'),
+    column('MEMORY', formatBytes, 'memory_bytes', 'memory_limit_bytes'),
     column('PROCESSES', String, 'processes', 'processes_limit'),
     column('OOM KILLS', String, 'oom_kills_total'),
     { heading: 'SAMPLED', cell: ({ at }) => ago(at) },

@@ -1,4 +1,5 @@
 import {
+  formatBytes,
   formatImageReference,
   type ImageView,
   imagesDirectory,
@@ -14,7 +15,7 @@ import { action, type CommandContext } from '../context.js';
 import { addImages, removeImages } from '../images/change-images.js';
 import { namedImages, refuseNeeded, shortId } from '../images/choose-images.js';
 import { formatTable } from '../output/table.js';
-import { bytes, localTime } from '../output/text.js';
+import { localTime } from '../output/text.js';
 import { interruptible, noteOtherControllers, ownsRepository } from '../packages/locked-change.js';
 
 interface RemoveFlags {
@@ -52,7 +53,9 @@ async function directoryToChange(context: CommandContext): Promise<string> {
 
 function lines(verb: string, images: readonly StoredImage[]): string {
   return images
-    .map((one) => `${verb} ${one.name} for ${one.architecture} (${shortId(one)}, ${bytes(one.bytes)}).\n`)
+    .map(
+      (one) => `${verb} ${one.name} for ${one.architecture} (${shortId(one)}, ${formatBytes(one.bytes)}).\n`,
+    )
     .join('');
 }
 
@@ -89,7 +92,7 @@ async function list(context: CommandContext): Promise<void> {
       { heading: 'NAME', cell: (one) => (one.current ? one.name : `${one.name} (replaced)`) },
       { heading: 'PROCESSOR', cell: (one) => one.architecture },
       { heading: 'ID', cell: shortId },
-      { heading: 'SIZE', cell: (one) => bytes(one.bytes), right: true },
+      { heading: 'SIZE', cell: (one) => formatBytes(one.bytes), right: true },
       { heading: 'ADDED', cell: (one) => localTime(one.addedAt) },
       { heading: 'USED BY', cell: use },
     ]),

@@ -1,9 +1,10 @@
 import type { ControllersView } from '@shoal/common';
+import { formatBytes } from '@shoal/common';
 import type { Command } from 'commander';
 import { action } from '../context.js';
 import { noticeLine } from '../output/notice-line.js';
 import { formatTable } from '../output/table.js';
-import { bytes, lasting, type Palette, printable } from '../output/text.js';
+import { lasting, type Palette, printable } from '../output/text.js';
 
 function controllersText({ controllers, etcd, notices }: ControllersView, paint: Palette): string {
   const role = ({ role }: { role: string }) =>
@@ -27,7 +28,7 @@ function controllersText({ controllers, etcd, notices }: ControllersView, paint:
         { heading: 'ETCD', cell: ({ endpoint }) => printable(endpoint) },
         { heading: 'ROLE', cell: role },
         { heading: 'VERSION', cell: ({ version }) => printable(version ?? '-') },
-        { heading: 'SIZE', cell: (one) => (one.sizeBytes === null ? '-' : bytes(one.sizeBytes)) },
+        { heading: 'SIZE', cell: (one) => (one.sizeBytes === null ? '-' : formatBytes(one.sizeBytes)) },
       ]),
     );
   }

@@ -1,10 +1,11 @@
 import type { OperationOutput } from '@shoal/common';
+import { formatBytes } from '@shoal/common';
 import type { AddResult, MigrateOptions, MigrateResult } from '@shoal/controller';
 import { type Command, Option } from 'commander';
 import { action, type CommandContext } from '../context.js';
 import { confirm } from '../output/confirm.js';
 import { readToken } from '../output/read-secret.js';
-import { bytes, localTime } from '../output/text.js';
+import { localTime } from '../output/text.js';
 import { addRunFlags, localUser, type RunFlags, runOptions } from './run-flags.js';
 
 const configFile = '/etc/shoal/controller.yaml';
@@ -19,7 +20,7 @@ function migratedText({ to, prefix, copied, replaced }: MigrateResult): string {
   return lines(
     copied === null
       ? 'An earlier run copied and compared the data.'
-      : `All ${copied.keys} keys (${bytes(copied.bytes)}) are equal in both stores.`,
+      : `All ${copied.keys} keys (${formatBytes(copied.bytes)}) are equal in both stores.`,
     to === 'etcd'
       ? `The cluster is now in etcd, under ${prefix}`
       : `The cluster is now in the embedded store, and "store" was removed from the configuration file.
@@ -88,7 +89,7 @@ function removedText({ name, leader, historyBytes }: OperationOutput<'controller
   return lines(
     historyBytes === null
       ? `Removed ${name}, without its logs and metrics.`
-      : `Removed ${name}. Its logs and metrics (${bytes(historyBytes)}) are now on ${leader}.`,
+      : `Removed ${name}. Its logs and metrics (${formatBytes(historyBytes)}) are now on ${leader}.`,
     'Its host still has secrets.key, the backup key, the metrics token, admin credentials and its history.',
     'There, run "systemctl disable --now shoal-controller" and erase the data directory.',
     'Then end its access to etcd, and run: shoal controller rotate-credentials',

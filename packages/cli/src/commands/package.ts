@@ -1,5 +1,6 @@
 import {
   debianArchitecture,
+  formatBytes,
   ownPlatform,
   type PackageView,
   type Platform,
@@ -12,7 +13,6 @@ import type { Command } from 'commander';
 import { action, type CommandContext } from '../context.js';
 import { confirm } from '../output/confirm.js';
 import { formatTable } from '../output/table.js';
-import { bytes } from '../output/text.js';
 import { readSources, withDownloaded } from '../packages/apt-download.js';
 import { addPackages, removePackages } from '../packages/change-repository.js';
 import { interruptible, noteOtherControllers, ownsRepository } from '../packages/locked-change.js';
@@ -80,7 +80,7 @@ function viewOf({ control: _control, ...one }: StoredPackage): PackageView {
 }
 
 function summary(packages: readonly PackageView[]): string {
-  const size = bytes(packages.reduce((sum, one) => sum + one.bytes, 0));
+  const size = formatBytes(packages.reduce((sum, one) => sum + one.bytes, 0));
   const platforms = new Set(
     packages.map((one) => `${one.system ?? `.${one.format}`} on ${one.architecture}`),
   );
@@ -136,7 +136,7 @@ async function list(context: CommandContext, flags: PlaceFlags): Promise<void> {
       { heading: 'VERSION', cell: (one) => one.version },
       { heading: 'SYSTEM', cell: (one) => one.system ?? `any (.${one.format})` },
       { heading: 'PROCESSOR', cell: (one) => one.architecture },
-      { heading: 'SIZE', cell: (one) => bytes(one.bytes), right: true },
+      { heading: 'SIZE', cell: (one) => formatBytes(one.bytes), right: true },
       { heading: 'ORIGIN', cell: (one) => one.origin },
     ]),
   );

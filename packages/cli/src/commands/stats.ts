@@ -1,8 +1,9 @@
+import { formatBytes } from '@shoal/common';
 import type { Command } from 'commander';
 import type { CommandContext } from '../context.js';
 import { action } from '../context.js';
 import { formatTable } from '../output/table.js';
-import { ago, bytes } from '../output/text.js';
+import { ago } from '../output/text.js';
 import { readServiceStats, serviceStatsText } from './service-stats.js';
 
 interface Latest {
@@ -13,9 +14,10 @@ interface Latest {
 
 const percent = (value: number | undefined): string =>
   value === undefined ? '-' : `${(value * 100).toFixed(1)}%`;
-const size = (value: number | undefined): string => (value === undefined ? '-' : bytes(Math.round(value)));
+const size = (value: number | undefined): string =>
+  value === undefined ? '-' : formatBytes(Math.round(value));
 const rate = (value: number | undefined): string =>
-  value === undefined ? '-' : `${bytes(Math.round(value))}/s`;
+  value === undefined ? '-' : `${formatBytes(Math.round(value))}/s`;
 
 function statsTable(nodes: readonly Latest[]): string {
   return formatTable(nodes, [

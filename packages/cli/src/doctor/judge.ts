@@ -6,9 +6,9 @@ import {
   clockOffsetText,
   type DiskSpace,
   diskLevel,
+  formatBytes,
   timeLeft,
 } from '@shoal/common';
-import { bytes } from '../output/text.js';
 import { type Check, ok, problem, skipped, warning } from './check.js';
 
 /** Compares this host's clock with the controller's. */
@@ -23,7 +23,7 @@ export function judgeClock(sample: ClockSample | undefined): Check {
 /** Judges the file system of a data directory. */
 export function judgeDisk(directory: string, space: DiskSpace | undefined): Check {
   if (space === undefined) return skipped('disk', `The free space for ${directory} is unknown`);
-  const text = `${directory} has ${bytes(space.freeBytes)} of ${bytes(space.totalBytes)} free`;
+  const text = `${directory} has ${formatBytes(space.freeBytes)} of ${formatBytes(space.totalBytes)} free`;
   const level = diskLevel(space);
   if (level === 'ok') return ok('disk', text);
   const remedy = `Free some space. See what is used up: df -h ${directory}; df -i ${directory}`;

@@ -1,6 +1,7 @@
 import type { BackupContentView, BackupFileView, BackupStatusView } from '@shoal/common';
+import { formatBytes } from '@shoal/common';
 import { formatTable } from './table.js';
-import { ago, bytes, left, localTime, printable } from './text.js';
+import { ago, left, localTime, printable } from './text.js';
 
 /** The line of `shoal status`. */
 export function backupLine({ lastGoodAt, nextAt }: BackupStatusView): string {
@@ -26,6 +27,6 @@ export function backupTable(backups: readonly BackupFileView[]): string {
   return formatTable(backups, [
     { heading: 'NAME', cell: ({ name }) => name },
     { heading: 'MADE', cell: ({ createdAt }) => ago(createdAt) },
-    { heading: 'SIZE', cell: (backup) => bytes(backup.bytes) },
+    { heading: 'SIZE', cell: (backup) => formatBytes(backup.bytes) },
   ]);
 }

@@ -1,11 +1,12 @@
 import type { GossipKeyRotationView, GossipKeyWait } from '@shoal/common';
+import { formatBytes } from '@shoal/common';
 import { soughtBy } from '@shoal/common/log-search';
 import { test } from 'tap';
 import { rotateQuestion, waitedForLines, waitHint } from './gossip-keys.js';
 import { logLineText } from './log-line.js';
 import { fieldsText, histogramText } from './log-summaries.js';
 import { formatTable } from './table.js';
-import { ago, bytes, lasting, palette, printable, shortHash } from './text.js';
+import { ago, lasting, palette, printable, shortHash } from './text.js';
 
 const plain = palette({ isTTY: false });
 const colored = palette({ isTTY: true }, {});
@@ -43,8 +44,8 @@ test('times, sizes and hashes are short', async (t) => {
   t.equal(ago(0, 3 * 86_400_000), '3d ago');
   t.equal(ago(1000, 0), '0s ago', "a clock that is ahead doesn't show the future");
   t.equal(lasting(0, 7_200_000), 'for 2h');
-  t.equal(bytes(512), '512 B');
-  t.equal(bytes(1536), '1.5 KiB');
+  t.equal(formatBytes(512), '512 B');
+  t.equal(formatBytes(1536), '1.5 KiB');
   t.equal(shortHash('0123456789abcdef'), '0123456789ab');
   t.equal(shortHash(''), '-');
 });

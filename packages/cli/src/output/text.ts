@@ -58,18 +58,6 @@ export function localTime(at: number): string {
   return d.toISOString().slice(0, 19).replace('T', ' ');
 }
 
-/** Bytes in binary units: `512 B`, `1.4 GiB`. */
-export function bytes(count: number): string {
-  const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];
-  let value = count;
-  let unit = 0;
-  while (value >= 1024 && unit < units.length - 1) {
-    value /= 1024;
-    unit += 1;
-  }
-  return `${unit === 0 ? value : value.toFixed(1)} ${units[unit]}`;
-}
-
 /** The first 12 digits of a hash, enough to tell hashes apart; `-` for none. */
 export function shortHash(hash: string | undefined): string {
   return hash === undefined || hash === '' ? '-' : hash.slice(0, 12);
