@@ -215,13 +215,14 @@ steps:
   # Before podman, which would bring crun. That refuses hosts with both versions of cgroups.
   - { id: runc, type: package, name: runc, when: facts.cgroups == 'v1' }
   - { id: podman, type: package, name: podman }
-  # Debian's podman only suggests it.
+  # podman forwards ports with iptables in Debian 12 and with nftables in Debian 13, but depends on neither.
   - {
       id: iptables,
       type: package,
       name: iptables,
-      when: params.network == 'bridge' and facts.osFamily == 'debian',
+      when: &debianBridge params.network == 'bridge' and facts.osFamily == 'debian',
     }
+  - { id: nftables, type: package, name: nftables, when: *debianBridge }
   - { id: run, type: service }
 
 process:

@@ -6,6 +6,7 @@ const packages = [
   'podman',
   'netavark',
   'iptables',
+  'nftables',
   'catatonit',
   'haproxy',
   'socat',

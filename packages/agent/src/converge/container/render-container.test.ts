@@ -84,6 +84,16 @@ t.test('only a host with cgroups v1 gets runc', async (t) => {
   t.notMatch(JSON.stringify(await render({}, { facts: { cgroups: 'v2' } })), 'runc');
 });
 
+t.test('a bridge on Debian gets the programs that forward its ports', async (t) => {
+  const packages = async (network: string, osFamily: string) =>
+    (await render({ network }, { facts: { osFamily } })).steps.flatMap((step) =>
+      step.type === 'package' ? step.name : [],
+    );
+  t.strictSame(await packages('bridge', 'debian'), ['podman', 'iptables', 'nftables']);
+  t.strictSame(await packages('host', 'debian'), ['podman']);
+  t.strictSame(await packages('bridge', 'redhat'), ['podman']);
+});
+
 t.test("podman's ulimits are only lowered where the host can't raise them", async (t) => {
   t.notMatch(unitOf(await render({})), /ulimit|LimitNOFILE/);
   const limits = 'Max processes   100   unlimited   processes\nMax open files   1024   4096   files\n';
