@@ -1,13 +1,8 @@
 import t, { type Test } from 'tap';
 import { startOneNode, webUnit } from './containers-one-node.js';
 
-const { node, apply, answer, shell, until } = await startOneNode(t);
+const { node, apply, applied, answer, shell, until } = await startOneNode(t);
 const good = { port: 8080, healthPath: '/healthz', environment: { TEXT: 'good' } };
-
-async function applied(t: Test, params: object): Promise<void> {
-  const { code, text } = await apply(params);
-  t.equal(code, 0, code === 0 ? 'applied' : text);
-}
 
 async function refused(t: Test, params: object, ...messages: RegExp[]): Promise<void> {
   const { code, text } = await apply({ ...good, ...params });
@@ -76,6 +71,9 @@ t.test('a container that ignores SIGTERM is killed after its stop timeout', asyn
     await shell('journalctl -t shoal-container-web'),
     /failed to stop container shoal-web in 2 seconds/,
   );
+  await applied(t, { ...good, command: ['-mode', 'ignore-term'], stopTimeout: '2s' });
+  await applied(t, null);
+  t.notMatch(await shell('systemctl --failed'), 'shoal-container', 'its removal leaves no failed unit');
 });
 
 t.test('after crashes it waits longer each time, and never gives up', async (t) => {

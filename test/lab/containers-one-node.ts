@@ -11,6 +11,8 @@ export interface OneNode {
   readonly node: Host;
   /** Applies these parameters of the blueprint `container`, besides the image; null removes the service. */
   apply(params: object | null): Promise<{ readonly code: number | null; readonly text: string }>;
+  /** Like `apply`, and asserts that it succeeds. Returns its output. */
+  applied(t: Test, params: object | null): Promise<string>;
   /** Waits for an answer from this port of the node. */
   answer(port?: number): Promise<ServiceAnswer>;
   /** The output of a shell command on the node, whether it succeeds or not. */
@@ -37,7 +39,7 @@ export async function startOneNode(t: Test): Promise<OneNode> {
   await cluster.shoal(['secret', 'set', 'registry'], { input: password });
   const registry = { username, password: { secret: 'registry' }, ca };
   const timeoutMs = 120_000;
-  return {
+  const one: OneNode = {
     cluster,
     node,
     async apply(params) {
@@ -53,6 +55,11 @@ export async function startOneNode(t: Test): Promise<OneNode> {
       });
       return { code, text: stdout + stderr };
     },
+    async applied(t, params) {
+      const { code, text } = await one.apply(params);
+      t.equal(code, 0, code === 0 ? 'applied' : text);
+      return text;
+    },
     async answer(port = 8080) {
       const ask = () => lab.fetch(`http://${node.address}:${port}/`);
       return JSON.parse((await lab.waitFor(ask, { what: `port ${port}`, timeoutMs })).body);
@@ -63,4 +70,5 @@ export async function startOneNode(t: Test): Promise<OneNode> {
     },
     until: (what, holds) => lab.waitFor(holds, { what, timeoutMs, intervalMs: 300 }),
   };
+  return one;
 }

@@ -1,18 +1,12 @@
 import { randomBytes, X509Certificate } from 'node:crypto';
-import t, { type Test } from 'tap';
+import t from 'tap';
 import { run } from './command.js';
 import { startOneNode, webUnit } from './containers-one-node.js';
 
-const { cluster, node, apply, answer, shell, until } = await startOneNode(t);
+const { cluster, node, apply, applied, answer, shell, until } = await startOneNode(t);
 const inside = (command: string) => shell(`podman exec shoal-web busybox sh -c '${command}'`);
 const logs = async (source: string) =>
   (await cluster.shoal(['logs', '--service', 'web', '--source', source, '-n', '1000'])).stdout;
-
-async function applied(t: Test, params: object | null): Promise<string> {
-  const { code, text } = await apply(params);
-  t.equal(code, 0, code === 0 ? 'applied' : text);
-  return text;
-}
 
 async function setSecret(): Promise<string> {
   const value = randomBytes(12).toString('hex');

@@ -42,6 +42,9 @@ export class SystemdSupervisor implements Supervisor {
   async stop(spec: ProcessSpec): Promise<void> {
     const state = await showActivity(this.#run, unitOf(spec));
     if (state.found && state.active !== 'inactive') await this.#change('stop', spec);
+    // A container that had to be killed would leave a failed unit, and with it a "degraded" host.
+    if (spec.container !== undefined)
+      await this.#run(['systemctl', 'reset-failed', '--', unitOf(spec)], { timeoutMs: 60_000 });
   }
 
   async status(spec: ProcessSpec): Promise<ProcessStatus> {
