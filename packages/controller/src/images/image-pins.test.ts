@@ -76,6 +76,8 @@ t.test('overrides have their own images, even for a site without nodes', async (
     [`${host}/arm:latest`]: { digest: arm },
     [`${host}/later:latest`]: { digest: later },
   });
+  const overridden = await pinServices(lines('arm'), { nodes: nodes.filter(({ site }) => site === 'b') });
+  t.hasProp(overridden.images['web'] ?? {}, `${host}/team/web:1`, 'for a node that joins at another site');
   await t.rejects(
     pinServices(lines('typo'), { nodes }),
     /^cluster.yaml:8:28: services.web.perSite.b.image: /,

@@ -84,14 +84,16 @@ export async function wantedImages(
   return { wanted, mistakes };
 }
 
-/** One for each combination of overrides, including those of sites whose first node has yet to join. */
+/** One for each combination of overrides, including those of nodes that have yet to join. */
 function variantsOf(
   name: string,
   service: ServiceSpec,
   blueprint: Blueprint,
   all: readonly ImageNode[],
 ): Variant[] {
-  const future = Object.keys(service.perSite ?? {}).map((site) => ({ name: '', site }));
+  const { nodes: selector, perSite = {} } = service;
+  const ownSite = typeof selector === 'object' && 'site' in selector ? selector.site : '';
+  const future = [ownSite, ...Object.keys(perSite)].map((site) => ({ name: '', site }));
   const running = [...all, ...future].filter((node) => runsOn(service, node));
   const variants = new Map<string, Variant & { nodes: ImageNode[] }>();
   for (const node of running.length > 0 ? running : [{ name: '', site: '' }]) {
