@@ -56,8 +56,7 @@ t.test("a mount of the agent's data", async (t) => {
 });
 
 t.test('a container that forks without end stops at its limit', async (t) => {
-  // The program may crash when it gets no more threads, and is then rolled back. The limit must hold either way.
-  await apply({ ...good, command: ['-mode', 'fork'], pids: 100 });
+  await applied(t, { ...good, command: ['-mode', 'fork'], pids: 100 });
   await until('the limit', async () =>
     (await shell(`journalctl -u ${webUnit} -g fork:`)).includes('unavailable'),
   );

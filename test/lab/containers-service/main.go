@@ -10,8 +10,10 @@ import (
 	"net/http"
 	"os"
 	"os/signal"
+	"runtime"
 	"strconv"
 	"strings"
+	"sync"
 	"syscall"
 	"time"
 )
@@ -115,8 +117,27 @@ func eat(mebibytes int) {
 	}
 }
 
+// reserveThreads leaves idle threads behind. Go ends the program if it needs a new one and can't have it.
+func reserveThreads(count int) {
+	var all, done sync.WaitGroup
+	all.Add(count)
+	done.Add(count)
+	for i := 0; i < count; i++ {
+		go func() {
+			runtime.LockOSThread()
+			all.Done()
+			all.Wait()
+			runtime.UnlockOSThread()
+			done.Done()
+		}()
+	}
+	done.Wait()
+}
+
 // The children only sleep, which leaves the processor to other tests.
 func fork() {
+	runtime.GOMAXPROCS(2)
+	reserveThreads(16)
 	for {
 		if _, err := syscall.ForkExec("/bin/busybox", []string{"sleep", "3600"}, nil); err != nil {
 			log.Printf("fork: %v", err)
