@@ -5,10 +5,11 @@ import {
   ShoalError,
   type StoredImage,
 } from '@shoal/common';
+import { shortHash } from '../output/text.js';
 
 /** The first digits of an image's id, as podman shows them. */
 export function shortId({ id }: Pick<StoredImage, 'id'>): string {
-  return id.replace('sha256:', '').slice(0, 12);
+  return shortHash(id.replace('sha256:', ''));
 }
 
 /** The images that have one of these names or ids. Throws if a word matches none. */

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import type { StoredImage } from '../api/views/image-views.js';
 import { ShoalError } from '../errors/shoal-error.js';
-import { readIfExists } from '../files/read-if-exists.js';
+import { readJsonList } from '../files/read-json-list.js';
 import { repositoryDirectory } from '../packages/repository.js';
 
 /** Where a repository keeps archives of images. */
@@ -39,13 +39,8 @@ function isStoredImage(value: unknown): value is StoredImage {
  */
 export async function readImages(directory: string): Promise<readonly StoredImage[]> {
   const path = imagesIndex(directory);
-  const text = (await readIfExists(path)) ?? '[]';
-  try {
-    const images: unknown = JSON.parse(text.trim());
-    if (Array.isArray(images) && images.every(isStoredImage)) return images;
-  } catch {
-    // The same remedy applies.
-  }
+  const images = await readJsonList(path, isStoredImage);
+  if (images !== undefined) return images;
   throw new ShoalError('image-archive-invalid', `The list of images is damaged: ${path}`, {
     hint: 'Delete this file. Then add the archives again: sudo shoal image add FILE',
   });

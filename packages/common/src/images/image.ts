@@ -25,6 +25,9 @@ export interface ImageArchive {
 /** Pinned images by their full names; see `formatImageReference`. */
 export type PinnedImages = Readonly<Record<string, PinnedImage>>;
 
+/** The pinned images of each service with a container. */
+export type RevisionImages = Readonly<Record<string, PinnedImages>>;
+
 /** How to connect to a registry. */
 export interface RegistryAccess {
   readonly username?: string;

@@ -3,7 +3,7 @@ import { parameterMistakes } from '../blueprint/parameters.js';
 import { certificateReferences } from '../certificates/certificate-references.js';
 import { problemsError } from '../config/problems.js';
 import type { Problem } from '../errors/shoal-error.js';
-import type { PinnedImages } from '../images/image.js';
+import type { RevisionImages } from '../images/image.js';
 import { secretReferences } from '../secrets/references.js';
 import { signingKeyReferences } from '../signing-keys/key-references.js';
 import { orderServices } from '../spec/service-order.js';
@@ -23,7 +23,7 @@ export interface ManifestSources {
   /** The version of each secret that the spec uses, by name. Default: none. */
   readonly secrets?: Readonly<Record<string, string>>;
   /** By service. Default: none. */
-  readonly images?: Readonly<Record<string, PinnedImages>>;
+  readonly images?: RevisionImages;
 }
 
 /**

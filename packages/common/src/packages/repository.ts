@@ -3,7 +3,7 @@ import { createReadStream } from 'node:fs';
 import { join } from 'node:path';
 import type { PackageView } from '../api/views/package-views.js';
 import { ShoalError } from '../errors/shoal-error.js';
-import { readIfExists } from '../files/read-if-exists.js';
+import { readJsonList } from '../files/read-json-list.js';
 import { debianArchitecture } from './platform.js';
 
 /** Where root adds packages on the controller's host. The controller can only read it. */
@@ -45,13 +45,8 @@ export function isStoredPackage(value: unknown): value is StoredPackage {
  */
 export async function readRepository(directory: string): Promise<readonly StoredPackage[]> {
   const path = repositoryIndex(directory);
-  const text = (await readIfExists(path)) ?? '[]';
-  try {
-    const packages: unknown = JSON.parse(text.trim());
-    if (Array.isArray(packages) && packages.every(isStoredPackage)) return packages;
-  } catch {
-    // The same remedy applies.
-  }
+  const packages = await readJsonList(path, isStoredPackage);
+  if (packages !== undefined) return packages;
   throw new ShoalError('package-invalid', `The list of packages is damaged: ${path}`, {
     hint: 'Delete its folder. Then copy, add or fetch the packages again.',
   });

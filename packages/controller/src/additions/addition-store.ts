@@ -1,4 +1,5 @@
 import { ShoalError } from '@shoal/common';
+import { byController } from '../audit/actor.js';
 import { auditWrite } from '../audit/audit.js';
 import { listJson, putJson } from '../store/json.js';
 import { keys } from '../store/keys.js';
@@ -110,7 +111,7 @@ function deletesOf({ id, hosts }: Addition): Write[] {
 function endRecord(addition: Addition, at: number): Write {
   return auditWrite({
     at,
-    actor: { name: 'controller', door: 'controller' },
+    actor: byController,
     operation: 'addition.end',
     input: { id: addition.id, state: addition.state, keyLeftOn: keyLeftOn(addition) },
     outcome: 'ok',

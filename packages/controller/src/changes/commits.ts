@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import type { RevisionImages } from '@shoal/common';
 import {
   type ApplyResult,
   type BlueprintSet,
@@ -12,12 +13,7 @@ import {
 } from '@shoal/common';
 import type { Actor } from '../audit/actor.js';
 import { type AuditRecord, auditWrite } from '../audit/audit.js';
-import {
-  type RevisionContent,
-  type RevisionImages,
-  snapshotBlueprints,
-  withDecisions,
-} from '../manifests/manifests.js';
+import { type RevisionContent, snapshotBlueprints, withDecisions } from '../manifests/manifests.js';
 import type { RevisionRecord, Revisions } from '../manifests/revisions.js';
 import { policyOf } from '../rollout/policy.js';
 import type { Rollouts } from '../rollout/rollouts.js';

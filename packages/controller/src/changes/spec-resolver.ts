@@ -1,3 +1,4 @@
+import type { RevisionImages } from '@shoal/common';
 import {
   type BlueprintSet,
   checkPorts,
@@ -14,7 +15,7 @@ import {
   withPlacement,
 } from '@shoal/common';
 import type { ImagePins } from '../images/image-pins.js';
-import type { Manifests, RevisionContent, RevisionImages } from '../manifests/manifests.js';
+import type { Manifests, RevisionContent } from '../manifests/manifests.js';
 import type { Nodes } from '../nodes/nodes.js';
 import type { Placer } from '../placement/placer.js';
 import type { Rollouts } from '../rollout/rollouts.js';

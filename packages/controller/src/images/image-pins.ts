@@ -10,6 +10,7 @@ import {
   type Problem,
   pointer,
   problemsError,
+  type RevisionImages,
   type YamlDocument,
 } from '@shoal/common';
 import type { Architectures } from './image-manifest.js';
@@ -28,7 +29,7 @@ export interface ImagePinsComponents {
 
 export interface PinInput extends ImageSources {
   /** The pins of the revision before, by service. */
-  readonly previous: Readonly<Record<string, PinnedImages>>;
+  readonly previous: RevisionImages;
 }
 
 export interface PinnedSpec {

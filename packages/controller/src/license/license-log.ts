@@ -1,4 +1,5 @@
 import type { LicenseWarningView, Logger } from '@shoal/common';
+import { byController } from '../audit/actor.js';
 import { auditWrite } from '../audit/audit.js';
 import type { Write } from '../store/store.js';
 import { type EffectiveLicense, nameOf } from './effective-license.js';
@@ -41,7 +42,7 @@ export class LicenseLog {
     const isSame = before.license?.id === license?.id && before.license?.issuedAt === license?.issuedAt;
     if (requested || isFirst || (isSame && before.state === state)) return [];
     const input = { tier, licenseId: license?.id ?? null, state, before: nameOf(before) };
-    const actor = { name: 'controller', door: 'controller' } as const;
+    const actor = byController;
     return [auditWrite({ at: now, actor, operation: 'license.changed', input, outcome: 'ok' })];
   }
 }

@@ -1,7 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { PinnedImages, Placement, SpecChange } from '@shoal/common';
-
-type RevisionImages = Readonly<Record<string, PinnedImages>>;
+import type { Placement, RevisionImages, SpecChange } from '@shoal/common';
 
 /** Names whose image is new or another one. The text of the spec doesn't show that. */
 export function diffImages(before: RevisionImages = {}, after: RevisionImages = {}): SpecChange[] {

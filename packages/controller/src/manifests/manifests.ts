@@ -2,8 +2,8 @@ import type {
   BlueprintSet,
   LoadedBlueprint,
   NamedNode,
-  PinnedImages,
   Placement,
+  RevisionImages,
   SignedDocument,
   Spec,
 } from '@shoal/common';
@@ -30,9 +30,6 @@ export interface NodePlace extends NamedNode {
 
 /** Versions of secrets, by name. */
 export type SecretVersions = Readonly<Record<string, string>>;
-
-/** The pinned images of each service with a container. */
-export type RevisionImages = Readonly<Record<string, PinnedImages>>;
 
 /** A revision's spec and blueprints as committed. */
 export interface RevisionContent {

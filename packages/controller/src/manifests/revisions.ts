@@ -1,8 +1,8 @@
 import type {
-  PinnedImages,
   Placement,
   RevisionDetail,
   RevisionDiff,
+  RevisionImages,
   RevisionStatus,
   RevisionView,
   RolloutStatus,
@@ -39,7 +39,7 @@ export interface RevisionRecord {
   /** Absent: no service has a count. */
   readonly placement?: Placement;
   /** By service. Absent: none has a container. */
-  readonly images?: Readonly<Record<string, PinnedImages>>;
+  readonly images?: RevisionImages;
 }
 
 /** The current revisions, key `spec/head`. */

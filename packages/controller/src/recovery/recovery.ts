@@ -6,6 +6,7 @@ import {
   ShoalError,
 } from '@shoal/common';
 import type { Actor } from '../audit/actor.js';
+import { byController } from '../audit/actor.js';
 import { auditWrite } from '../audit/audit.js';
 import type { CertificateStore } from '../certificates/certificate-store.js';
 import type { KeyStore } from '../gossip-keys/key-store.js';
@@ -137,7 +138,7 @@ export class Recovery {
       if (!nodes.has(node) || (mark !== undefined && this.#checkpoints.knows(mark))) return;
       const writes = [putJson(keys.nodeAhead(node), ahead)];
       if (this.#ahead.size === 0) {
-        const actor = { name: 'controller', door: 'controller' } as const;
+        const actor = byController;
         writes.push(
           auditWrite({
             at: now(),
