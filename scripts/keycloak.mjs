@@ -1,6 +1,6 @@
-// The Keycloak that tests log in to: `node scripts/keycloak.mjs [--install]`. Prints JSON: `home` is the older version,
-// unpacked, and `mirror` a Maven repository with the archives of two versions. The first run downloads them with Maven
-// into the lab's cache, and checks their hashes. With --install, Java and Maven are installed from Debian if needed.
+// The Keycloak that tests log in to: `node scripts/keycloak.mjs [--install]`. Prints JSON: `home` is the newer version,
+// unpacked, `mirror` a Maven repository with the archives of two versions, and `checksums` their SHA-256. The first run
+// downloads them with Maven into the lab's cache. With --install, Java and Maven are installed from Debian if needed.
 import { execFileSync, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { createReadStream, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
@@ -9,12 +9,12 @@ import { parseArgs } from 'node:util';
 import { installPackages } from './debian-packages.mjs';
 
 const checksums = {
+  '26.7.0': 'f771df0aa1e4820f57d56f7d6d015beb6415487b43f8de7e5a6d48f8a7fe118a',
   '26.7.3': '77657f30b7e90d70f727712ce1c967f430fd6a5e9f458d32d8c6df0635345f47',
-  '26.7.4': '04823c336b797a7e18889a44262a7a64e6bf624cbbcc518c85e2622176ff2eee',
 };
-const [older] = Object.keys(checksums);
+const newer = Object.keys(checksums).at(-1);
 const cache = resolve(process.env.SHOAL_LAB_CACHE ?? join(import.meta.dirname, '../.lab'));
-const home = join(cache, `keycloak-${older}`);
+const home = join(cache, `keycloak-${newer}`);
 const mirror = join(cache, 'keycloak-mirror');
 const archiveOf = (version) =>
   join(mirror, 'org/keycloak/keycloak-quarkus-dist', version, `keycloak-quarkus-dist-${version}.tar.gz`);
@@ -27,7 +27,7 @@ try {
     if (!existsSync(archiveOf(version)))
       await make(archiveOf(version), (work) => checked(version, download(version, work)));
   if (!existsSync(home)) await make(home, unpack);
-  console.log(JSON.stringify({ home, mirror }));
+  console.log(JSON.stringify({ home, mirror, checksums }));
 } catch (error) {
   console.error(error.message);
   process.exitCode = 1;
@@ -51,8 +51,8 @@ async function make(path, produce) {
 }
 
 function unpack(directory) {
-  execFileSync('tar', ['-xzf', archiveOf(older), '--no-same-owner', '-C', directory]);
-  return join(directory, `keycloak-${older}`);
+  execFileSync('tar', ['-xzf', archiveOf(newer), '--no-same-owner', '-C', directory]);
+  return join(directory, `keycloak-${newer}`);
 }
 
 async function checked(version, archive) {

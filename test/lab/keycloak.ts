@@ -22,10 +22,20 @@ export interface Keycloak {
   kill(): void;
 }
 
-/** An unpacked Keycloak 26.7.3, and a Maven repository with that and 26.7.4. The first call downloads them. */
-export async function keycloakFiles(): Promise<{ home: string; mirror: string }> {
+/** The versions of Keycloak that tests run. */
+export interface KeycloakFiles {
+  /** 26.7.3, unpacked. */
+  readonly home: string;
+  /** A Maven repository with 26.7.0 and 26.7.3. */
+  readonly mirror: string;
+  /** The SHA-256 of their archives. */
+  readonly checksums: Readonly<Record<'26.7.0' | '26.7.3', string>>;
+}
+
+/** The first call downloads them. */
+export async function keycloakFiles(): Promise<KeycloakFiles> {
   const { stdout } = await promisify(execFile)(process.execPath, [script, '--install']);
-  return JSON.parse(stdout) as { home: string; mirror: string };
+  return JSON.parse(stdout) as KeycloakFiles;
 }
 
 /** Starts Keycloak at a loopback address. It ends with the test. */

@@ -4,6 +4,7 @@ import { describeLogins, type LoginOptions, type LoginReport } from '../../load/
 import type { NodeStatus } from '../database.js';
 import type { Host } from '../host.js';
 import { IdentityCluster } from '../identity.js';
+import { keycloakFiles } from '../keycloak.js';
 
 // examples/identity-cluster on three bare hosts, with people logging in all the time.
 
@@ -11,6 +12,7 @@ t.setTimeout(3_600_000);
 const perSecond = Number(process.env['SHOAL_LAB_RATE'] ?? 3);
 const rotations = Number(process.env['SHOAL_LAB_ROTATIONS'] || 10);
 const identity = await IdentityCluster.start(['node1', 'node2', 'node3']);
+const { checksums } = await keycloakFiles();
 const { cluster } = identity;
 const { lab, nodes } = cluster;
 const first = lab.host('node1');
@@ -81,6 +83,9 @@ t.test('one apply sets up three bare hosts', { bail: true }, async (t) => {
   const begun = performance.now();
   const seconds = (): string => ((performance.now() - begun) / 1000).toFixed(0);
   const applying = identity.apply({
+    // The blueprint doesn't know this version's checksum.
+    'services.id.params.version': '26.7.0',
+    'services.id.params.sha256': checksums['26.7.0'],
     // Five minutes are three seconds here. Shortening them later would take five minutes.
     'signingKeys.demo': { cacheTime: '3s', tokenLifetime: '20s' },
     'services.id.params.realms.demo.definition.accessTokenLifespan': 20,
@@ -176,11 +181,12 @@ t.test('a rolling change of the configuration fails no login', async (t) => {
 });
 
 t.test('a patch upgrade fails no login', async (t) => {
-  const report = await during(t, 'upgrade to 26.7.4', async () => {
-    t.match(await identity.apply({ 'services.id.params.version': undefined }), 'allows a rolling update');
+  const upgrade = { 'services.id.params.version': '26.7.3', 'services.id.params.sha256': undefined };
+  const report = await during(t, 'upgrade from 26.7.0 to 26.7.3', async () => {
+    t.match(await identity.apply(upgrade), 'allows a rolling update');
   });
   t.equal(report.failed, 0);
-  t.match((await identity.command(first, 'status')).text, /(26\.7\.4 +ready\s+.*){3}/s);
+  t.match((await identity.command(first, 'status')).text, /(26\.7\.3 +ready\s+.*){3}/s);
 });
 
 t.test('logins continue while one rollout restarts the databases and Keycloak', async (t) => {
