@@ -1,4 +1,5 @@
 // Programs in Go that only tests need: compiled where they are missing, kept below out/.
+// A script that is run with --find compiles nothing, and fails if a program is missing.
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync } from 'node:fs';
@@ -28,6 +29,7 @@ function installedRelease() {
 export function compileGo({ sources, output, what, args, program = '.' }) {
   const path = `${output}-${digestOf(sources)}`;
   if (existsSync(path)) return path;
+  if (process.argv.includes('--find')) throw new Error(`${what} is not compiled`);
   mkdirSync(dirname(output), { recursive: true });
   console.error(`Compiling ${what} ...`);
   // Under another name first: a test that runs at the same time must not find half a program.

@@ -1,4 +1,4 @@
-// The program that tests run as KrakenD: `node scripts/krakend.mjs [--install] [--packages DIR]`. Prints its path as JSON,
+// The program that tests run as KrakenD: `node scripts/krakend.mjs [--install | --find] [--packages DIR]`. Prints its path as JSON,
 // {"path", "standIn"}: the krakend that SHOAL_KRAKEND names, else the stand-in of test/interop/krakend-stand-in,
 // compiled where it's missing (--install: with Debian's Go where there is none). With --packages, a package repository
 // with two versions of a Debian package krakend around it is made in DIR.
@@ -14,7 +14,11 @@ const sources = join(root, 'test/interop/krakend-stand-in');
 const versions = ['2.13.7', '2.13.8'];
 
 const { values: flags } = parseArgs({
-  options: { install: { type: 'boolean', default: false }, packages: { type: 'string' } },
+  options: {
+    install: { type: 'boolean', default: false },
+    find: { type: 'boolean' },
+    packages: { type: 'string' },
+  },
 });
 
 try {

@@ -1,4 +1,4 @@
-// Compiles test/interop/memberlist-peer: `node scripts/memberlist-peer.mjs [--install]`. Prints the compiled programs
+// Compiles test/interop/memberlist-peer: `node scripts/memberlist-peer.mjs [--install | --find]`. Prints the compiled programs
 // as JSON, {"older": {"version", "path"}, "newer": {"version", "path"}}, or says what is missing and exits with 1.
 // With --install, Debian's Go is installed where there is none.
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-// Let's Encrypt's ACME server for tests, and its DNS server: `node scripts/pebble.mjs [--install]`. Compiles what is
+// Let's Encrypt's ACME server for tests, and its DNS server: `node scripts/pebble.mjs [--install | --find]`. Compiles what is
 // missing, in the version of test/interop/pebble, and prints the paths as JSON: {"pebble", "dns"}. It needs Go 1.25.
 // With --install, Debian's Go is installed where there is none.
 import { join } from 'node:path';

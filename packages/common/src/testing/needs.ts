@@ -1,0 +1,214 @@
+import { spawnSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { networkInterfaces } from 'node:os';
+import { join } from 'node:path';
+
+const root = join(import.meta.dirname, '../../../..');
+
+/** What a script of this repository installs. */
+export type ScriptedName = 'krakend' | 'memberlist-peer' | 'pebble';
+
+/** The name of something that a test may need. */
+export type NeedName =
+  | ScriptedName
+  | 'age'
+  | 'apt'
+  | 'bind'
+  | 'binutils'
+  | 'ca-certificates'
+  | 'chromium'
+  | 'curl'
+  | 'docker-registry'
+  | 'dpkg'
+  | 'dpkg-dev'
+  | 'etcd'
+  | 'fish'
+  | 'git'
+  | 'gpg'
+  | 'haproxy'
+  | 'iproute2'
+  | 'jq'
+  | 'logrotate'
+  | 'nftables'
+  | 'nginx'
+  | 'nginx-stream'
+  | 'openssl'
+  | 'perl'
+  | 'prometheus'
+  | 'ps'
+  | 'pyflakes'
+  | 'python3'
+  | 'rpm'
+  | 'rsyslog'
+  | 'serf'
+  | 'skopeo'
+  | 'ssh'
+  | 'sshd'
+  | 'tcsh'
+  | 'zip'
+  | 'zsh'
+  | 'root'
+  | 'mount'
+  | 'network-namespace'
+  | 'ipv6'
+  | 'git-history';
+
+/** Something that a test can't run without. */
+export interface Need {
+  isMet(): boolean;
+  /** The Debian packages that provide it. */
+  readonly packages?: readonly string[];
+  /** The script that installs it with `--install`. With `--find`, it only prints where it is, as JSON. */
+  readonly script?: string;
+  /** What to do, if there is nothing to install. */
+  readonly remedy?: string;
+  /** A machine that runs CI may lack it. */
+  readonly optional?: boolean;
+}
+
+/** The path of a program in `PATH` or /usr/sbin, which an ordinary user's `PATH` lacks; undefined if there is none. */
+export function findProgram(name: string): string | undefined {
+  const directories = [...(process.env['PATH'] ?? '').split(':'), '/usr/sbin'];
+  return directories.map((directory) => join(directory, name)).find((path) => existsSync(path));
+}
+
+/** Names of programs, or absolute paths of files, from these Debian packages. */
+function debian(packages: string, ...files: string[]): Need {
+  const isThere = (file: string) =>
+    file.startsWith('/') ? existsSync(file) : findProgram(file) !== undefined;
+  return { packages: packages.split(' '), isMet: () => files.every(isThere) };
+}
+
+const found = new Map<string, string | undefined>();
+
+function find(script: string): string | undefined {
+  if (!found.has(script)) {
+    const { status, stdout } = spawnSync(process.execPath, [join(root, script), '--find'], {
+      encoding: 'utf8',
+    });
+    found.set(script, status === 0 ? stdout : undefined);
+  }
+  return found.get(script);
+}
+
+function installedBy(script: string): Need & { readonly script: string } {
+  return { script, isMet: () => find(script) !== undefined };
+}
+
+const succeeds = (program: string, ...args: string[]) =>
+  spawnSync(program, args, { cwd: root, stdio: 'ignore' }).status === 0;
+const isRoot = () => process.getuid?.() === 0;
+const pythonModule = (name: string) => `/usr/lib/python3/dist-packages/${name}`;
+
+const scripted = {
+  krakend: installedBy('scripts/krakend.mjs'),
+  'memberlist-peer': installedBy('scripts/memberlist-peer.mjs'),
+  pebble: installedBy('scripts/pebble.mjs'),
+};
+
+/** All that tests may need beyond Node.js and the tools that every Linux has. */
+export const knownNeeds: Readonly<Record<NeedName, Need>> = {
+  age: debian('age', 'age'),
+  apt: debian('apt', 'apt-get'),
+  bind: debian('bind9 python3-dnspython', '/usr/sbin/named', pythonModule('dns')),
+  binutils: debian('binutils', 'strip'),
+  'ca-certificates': debian('ca-certificates', '/etc/ssl/certs/ca-certificates.crt'),
+  chromium: debian('chromium', '/usr/bin/chromium'),
+  curl: debian('curl', 'curl'),
+  'docker-registry': debian('docker-registry', 'docker-registry'),
+  dpkg: debian('dpkg', 'dpkg', 'dpkg-deb', '/var/lib/dpkg/status'),
+  'dpkg-dev': debian('dpkg-dev', 'dpkg-scanpackages'),
+  etcd: debian('etcd-server etcd-client', 'etcd', 'etcdctl'),
+  fish: debian('fish', '/bin/fish'),
+  git: debian('git', 'git'),
+  gpg: debian('gpg gpg-agent', 'gpg', 'gpg-agent'),
+  haproxy: debian('haproxy socat', 'haproxy', 'socat'),
+  iproute2: debian('iproute2', 'ip', 'ss'),
+  jq: debian('jq', 'jq'),
+  logrotate: debian('logrotate', 'logrotate'),
+  nftables: debian('nftables', 'nft'),
+  nginx: debian('nginx', 'nginx'),
+  'nginx-stream': debian('libnginx-mod-stream', '/usr/lib/nginx/modules/ngx_stream_module.so'),
+  openssl: debian('openssl', 'openssl'),
+  perl: debian('perl-base', 'perl'),
+  prometheus: debian('prometheus', '/usr/bin/prometheus', 'promtool'),
+  ps: debian('procps', 'ps'),
+  pyflakes: debian('python3-pyflakes', pythonModule('pyflakes')),
+  python3: debian('python3', '/usr/bin/python3'),
+  rpm: debian('rpm', 'rpm', 'rpmbuild'),
+  rsyslog: debian('rsyslog rsyslog-gnutls', '/usr/sbin/rsyslogd', '/var/lib/dpkg/info/rsyslog-gnutls.list'),
+  serf: debian('serf', 'serf'),
+  skopeo: debian('skopeo', 'skopeo'),
+  ssh: debian('openssh-client', 'ssh', 'ssh-keygen'),
+  sshd: debian('openssh-server openssh-client', '/usr/sbin/sshd', 'ssh'),
+  tcsh: debian('tcsh', '/bin/tcsh'),
+  zip: debian('zip unzip', 'zip', 'unzip'),
+  zsh: debian('zsh', '/bin/zsh'),
+  ...scripted,
+  root: { remedy: 'run the test as root', isMet: isRoot },
+  /** File systems and mount namespaces. In a container, even root may not be allowed to. */
+  mount: {
+    remedy: 'run the test as root, outside of a container',
+    isMet: () => isRoot() && succeeds('unshare', '--mount', 'true'),
+  },
+  /** An ordinary user gets one inside a user namespace. */
+  'network-namespace': {
+    remedy: 'run the test as root, outside of a container',
+    isMet: () => succeeds('unshare', '--net', ...(isRoot() ? [] : ['--map-root-user']), 'true'),
+  },
+  ipv6: {
+    remedy: 'enable IPv6 on the loopback interface',
+    optional: true,
+    isMet: () =>
+      Object.values(networkInterfaces()).some((all) => all?.some(({ address }) => address === '::1')),
+  },
+  'git-history': {
+    remedy: 'use a full Git clone (git fetch --unshallow)',
+    optional: true,
+    isMet: () =>
+      existsSync(join(root, '.git')) &&
+      spawnSync('git', ['rev-parse', '--is-shallow-repository'], { cwd: root, encoding: 'utf8' }).stdout ===
+        'false\n',
+  },
+};
+
+/** Makes a `needs` for another table. It checks each entry at most once. */
+export function needsFrom<Name extends string>(
+  table: Readonly<Record<Name, Need>>,
+  env: NodeJS.ProcessEnv,
+): (...names: Name[]) => string | false {
+  const met = new Map<Name, boolean>();
+  return (...names) => {
+    for (const name of names) if (!met.has(name)) met.set(name, table[name].isMet());
+    const missing = [...new Set(names)].filter((name) => !met.get(name));
+    if (missing.length === 0) return false;
+    const entries = missing.map((name) => table[name]);
+    const packages = new Set(entries.flatMap(({ packages }) => packages ?? []));
+    const remedies = new Set([
+      ...(packages.size === 0 ? [] : [`apt-get install ${[...packages].join(' ')}`]),
+      ...entries.flatMap(({ script, remedy }) => (script ? `node ${script} --install` : (remedy ?? []))),
+    ]);
+    const reason = `needs ${missing.join(', ')}: ${[...remedies].join('; ')}`;
+    if (env['CI'] === 'true' && entries.some(({ optional }) => !optional)) throw new Error(reason);
+    return reason;
+  };
+}
+
+/**
+ * Declares what a test needs: `t.test(title, { skip: needs('nginx') }, ...)`. Returns false if all is there, otherwise
+ * a reason such as `needs nginx: apt-get install nginx`.
+ *
+ * @throws Error with that reason if `CI` is `true`, unless all that is missing is optional
+ */
+export const needs: (...names: NeedName[]) => string | false = needsFrom(knownNeeds, process.env);
+
+/**
+ * Where a script has installed its programs, in the shape that the script prints.
+ *
+ * @throws Error if they aren't installed
+ */
+export function installed<Paths>(name: ScriptedName): Paths {
+  const json = find(scripted[name].script);
+  if (json === undefined) throw new Error(String(needs(name)));
+  return JSON.parse(json) as Paths;
+}
