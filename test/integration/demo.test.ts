@@ -83,7 +83,7 @@ test('a demo with the service on this machine: start, stop and start again', asy
     const good = await readFile(spec, 'utf8');
     const bad = good.includes('blueprint: nginx')
       ? good.replace('    params:\n', '    params:\n      extraConfig: "no_such_directive on;"\n')
-      : good.replace(/body: .*/, 'body: "x"\n      upstreams: ["http://127.0.0.1:notaport"]');
+      : good.replace(/body: .*/, 'body: "x"\n      upstreams: ["127.0.0.1:99999"]');
     await writeFile(join(cwd, 'bad.yaml'), bad);
     const apply = await shoal(cwd, 'apply', 'bad.yaml');
     t.equal(apply.code, 7, `${apply.stdout}${apply.stderr}`);

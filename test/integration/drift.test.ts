@@ -101,7 +101,7 @@ test('drift on a node is reported, and repaired on request or by policy', async 
     const text = await readFile(spec, 'utf8');
     const bad = text.includes('blueprint: nginx')
       ? text.replace('    params:\n', '    params:\n      extraConfig: "no_such_directive on;"\n')
-      : text.replace(/body: .*/, 'body: "x"\n      upstreams: ["http://127.0.0.1:notaport"]');
+      : text.replace(/body: .*/, 'body: "x"\n      upstreams: ["127.0.0.1:99999"]');
     await writeFile(join(cwd, 'bad.yaml'), bad);
     const plan: Outcome = await shoal(cwd, 'plan', 'bad.yaml', '--on-nodes');
     t.match(plan, { code: 7, stdout: /refused: the new .* is invalid/ });
