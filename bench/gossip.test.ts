@@ -1,5 +1,6 @@
 import { execFile, spawnSync } from 'node:child_process';
 import { promisify } from 'node:util';
+import { needs } from '@shoal/common/testing/needs';
 import { test } from 'tap';
 import { readArguments, UsageError } from './arguments.js';
 import type { Sighting } from './gossip-cluster.js';
@@ -7,17 +8,13 @@ import { assess, type Freeze, planFreezes } from './gossip-freezes.js';
 import type { Report } from './report.js';
 
 const run = promisify(execFile);
-const able =
-  ['serf', 'nft'].every((program) => spawnSync(program, ['--version']).error === undefined) &&
-  spawnSync('unshare', ['--net', '--map-root-user', 'true']).status === 0;
-const skip =
-  !able && process.env['CI'] !== 'true'
-    ? 'needs the packages serf and nftables, and network namespaces'
-    : false;
+const skip = needs('serf', 'nftables', 'iproute2', 'network-namespace');
 
 async function bench(...args: string[]): Promise<Map<string, Report['figures'][number]>> {
   const main = new URL('./main.js', import.meta.url).pathname;
-  const { stdout } = await run(process.execPath, [main, ...args, '--json'], { timeout: 110_000 });
+  // nft is in /usr/sbin.
+  const env = { ...process.env, PATH: `${process.env['PATH']}:/usr/sbin` };
+  const { stdout } = await run(process.execPath, [main, ...args, '--json'], { env, timeout: 110_000 });
   return new Map((JSON.parse(stdout) as Report).figures.map((figure) => [figure.name, figure]));
 }
 

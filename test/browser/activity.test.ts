@@ -1,12 +1,12 @@
+import { needs } from '@shoal/common/testing/needs';
 import { test } from 'tap';
-import { skipReason } from './browser.js';
 import { checkLooks } from './looks.js';
 import { madeUpCluster, withNodes } from './made-up-cluster.js';
 import { madeUpNode } from './made-up-nodes.js';
 import { goTo, heading } from './story.js';
 import { region, table, visit } from './visit.js';
 
-const options = { skip: skipReason ?? false };
+const options = { skip: needs('chromium') };
 
 test('the first page says that all is well, and shows the traffic', options, async (t) => {
   const { page, problems } = await visit(t, madeUpCluster('none'));

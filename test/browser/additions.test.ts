@@ -1,4 +1,5 @@
-import { needsSshd, startSshd } from '@shoal/hosts/testing/ssh/sshd';
+import { needs } from '@shoal/common/testing/needs';
+import { startSshd } from '@shoal/hosts/testing/ssh/sshd';
 import type { Test } from 'tap';
 import { checkLooks } from './looks.js';
 import { button, heading, logInFirst, row, runStory, type Story, section } from './story.js';
@@ -52,7 +53,8 @@ async function fillForm(t: Test, story: Story): Promise<void> {
 }
 
 async function refusedKey(t: Test, story: Story): Promise<void> {
-  if (needsSshd.skip) return void t.pass('logging in', needsSshd);
+  const skip = needs('sshd');
+  if (skip) return void t.pass('logging in', { skip });
   const { page } = story;
   const { target, fingerprint } = await startSshd(t);
   await field(story, 1, 'Address').fill(target.host);

@@ -1,14 +1,11 @@
-import { existsSync } from 'node:fs';
+import { needs } from '@shoal/common/testing/needs';
 import { type Browser, type BrowserContext, chromium, type Page } from 'playwright-core';
 import type { Test } from 'tap';
 
 const executablePath = '/usr/bin/chromium';
 
-/** Why browser tests can't run here. undefined: they can. In CI, a missing browser is an error. */
-export const skipReason: string | undefined =
-  existsSync(executablePath) || process.env['CI'] === 'true'
-    ? undefined
-    : '/usr/bin/chromium is missing (apt-get install chromium)';
+/** For the lab's tests in a browser. */
+export const skipReason: string | false = needs('chromium');
 
 /** A page with its script errors, violations of the content policy, and failed requests. */
 export interface Watched {

@@ -1,8 +1,9 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { needs } from '@shoal/common/testing/needs';
 import { TestAuthority } from '@shoal/controller/testing/openssl';
-import { startPebble } from '@shoal/controller/testing/pebble';
+import { type Pebble, startPebble } from '@shoal/controller/testing/pebble';
 import type { Locator, Page } from 'playwright-core';
 import root, { type Test } from 'tap';
 import { checkLooks } from './looks.js';
@@ -11,28 +12,28 @@ import { region, table } from './visit.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'shoal-certificates-'));
 root.teardown(() => rmSync(directory, { recursive: true, force: true }));
-const authority = new TestAuthority(directory);
-const pebble = await startPebble(root);
-
-/** Answers DNS-01 challenges in pebble's DNS server. */
 const command = join(directory, 'hook');
-const hook = `#!/bin/sh
-[ "$1" = present ] && action=set-txt || action=clear-txt
-exec curl --noproxy '*' -fsS -d "{\\"host\\": \\"$2\\", \\"value\\": \\"$3\\"}" ${pebble.dnsApi}/$action
-`;
-writeFileSync(command, hook, { mode: 0o755 });
+const skip = needs('chromium', 'openssl', 'pebble', 'curl');
+let authority: TestAuthority;
+let pebble: Pebble;
 
-runStory(
-  'certificates in the console',
-  [
-    ['files are imported, after an error that names what is missing', imported],
-    ['an ACME order is corrected, followed, renewed and restored', ordered],
-    ['the list shows expiry and use, and a notice leads to the certificate', listed],
-    ['a certificate in use is removed only after a confirmation', removed],
-  ],
-  logInFirst,
-  { settings: { acme: { dnsProviders: [{ name: 'zone', command, resolvers: [pebble.dnsServer] }] } } },
-);
+if (skip) root.pass('certificates in the console', { skip });
+else {
+  authority = new TestAuthority(directory);
+  pebble = await startPebble(root);
+  await pebble.writeHook(command);
+  runStory(
+    'certificates in the console',
+    [
+      ['files are imported, after an error that names what is missing', imported],
+      ['an ACME order is corrected, followed, renewed and restored', ordered],
+      ['the list shows expiry and use, and a notice leads to the certificate', listed],
+      ['a certificate in use is removed only after a confirmation', removed],
+    ],
+    logInFirst,
+    { settings: { acme: { dnsProviders: [{ name: 'zone', command, resolvers: [pebble.dnsServer] }] } } },
+  );
+}
 
 const press = (dialog: Locator, name: string) => dialog.getByRole('button', { name, exact: true }).click();
 

@@ -1,6 +1,6 @@
 import type { ControllersView, StatusView } from '@shoal/common';
+import { needs } from '@shoal/common/testing/needs';
 import { test } from 'tap';
-import { skipReason } from './browser.js';
 import { checkLooks } from './looks.js';
 import { madeUpCluster } from './made-up-cluster.js';
 import { table, visit } from './visit.js';
@@ -28,7 +28,7 @@ const view: ControllersView = {
 };
 
 test("a cluster on etcd shows its controllers and etcd's members", {
-  skip: skipReason ?? false,
+  skip: needs('chromium'),
 }, async (t) => {
   const answers = madeUpCluster('backend');
   const status = answers['status.get']?.(new URLSearchParams()) as StatusView;

@@ -1,8 +1,8 @@
 import { readFile } from 'node:fs/promises';
 import type { LogLine } from '@shoal/common';
+import { needs } from '@shoal/common/testing/needs';
 import type { Locator, Page } from 'playwright-core';
 import { type Test, test } from 'tap';
-import { skipReason } from './browser.js';
 import { checkLooks } from './looks.js';
 import { madeUpCluster } from './made-up-cluster.js';
 import { button, goTo, runStory, type Story, serve, spec } from './story.js';
@@ -100,7 +100,7 @@ runStory(
   begin,
 );
 
-test('a slow search, late lines and stack traces', { skip: skipReason ?? false }, async (t) => {
+test('a slow search, late lines and stack traces', { skip: needs('chromium') }, async (t) => {
   const start = Date.now() - 60_000;
   const line = (node: string, ms: number, text: string): LogLine => ({
     ...{ node, service: 'shop', source: 'journal', at: start + ms },

@@ -1,6 +1,6 @@
 import type { MaintenanceNodeView, MaintenanceRunView } from '@shoal/common';
+import { needs } from '@shoal/common/testing/needs';
 import { test } from 'tap';
-import { skipReason } from './browser.js';
 import { checkLooks } from './looks.js';
 import { madeUpCluster } from './made-up-cluster.js';
 import { button } from './story.js';
@@ -40,7 +40,7 @@ const updates = {
 };
 
 test('hosts show their updates; an update is started and stopped', {
-  skip: skipReason ?? false,
+  skip: needs('chromium'),
 }, async (t) => {
   const cluster = madeUpCluster('backend');
   const nodes = (cluster['node.list']?.(new URLSearchParams()).nodes ?? []).slice(0, 3);

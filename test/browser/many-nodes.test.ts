@@ -1,13 +1,13 @@
+import { needs } from '@shoal/common/testing/needs';
 import { until } from '@shoal/common/testing/until';
 import type { Page } from 'playwright-core';
 import { test } from 'tap';
-import { skipReason } from './browser.js';
 import { madeUpCluster, withNodes } from './made-up-cluster.js';
 import { madeUpNode } from './made-up-nodes.js';
 import { goTo } from './story.js';
 import { region, table, visit } from './visit.js';
 
-const options = { skip: skipReason ?? false };
+const options = { skip: needs('chromium') };
 
 test('charts show time and values under the pointer, after a tap, and as a table', options, async (t) => {
   const { page, browser, controller } = await visit(t, madeUpCluster('backend'));

@@ -1,12 +1,12 @@
+import { needs } from '@shoal/common/testing/needs';
 import { test } from 'tap';
-import { skipReason } from './browser.js';
 import { checkLooks } from './looks.js';
 import { madeUpCluster } from './made-up-cluster.js';
 import { goTo } from './story.js';
 import { visit } from './visit.js';
 
 test('a controller that does not answer is named, instead of "No requests"', {
-  skip: skipReason ?? false,
+  skip: needs('chromium'),
 }, async (t) => {
   const cluster = madeUpCluster('none');
   const missing = ['c1'];

@@ -1,7 +1,8 @@
+import { needs } from '@shoal/common/testing/needs';
 import { loggedIn } from '@shoal/controller/testing/callers';
 import { admin, type Cell, cells, specChanging, twoSites } from '@shoal/controller/testing/two-sites';
 import { test } from 'tap';
-import { launchBrowser, openPage, skipReason } from './browser.js';
+import { launchBrowser, openPage } from './browser.js';
 import { checkLooks } from './looks.js';
 import { button, heading, row } from './story.js';
 
@@ -21,7 +22,7 @@ const pages = {
   '/nodes/b1': 'from_web_b1',
 };
 
-test('the console for a user with a scope', { skip: skipReason ?? false }, async (t) => {
+test('the console for a user with a scope', { skip: needs('chromium') }, async (t) => {
   const world = await twoSites(t);
   const { controller } = world;
   const url = `http://${controller.addresses.http}`;

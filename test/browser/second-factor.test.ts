@@ -1,13 +1,14 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { createLogger } from '@shoal/common';
+import { needs } from '@shoal/common/testing/needs';
 import { programFile } from '@shoal/common/testing/program';
 import { startController } from '@shoal/controller';
 import { TOTP } from 'otpauth';
 import type { Page } from 'playwright-core';
 import { test } from 'tap';
 import { loginCode, onLaptop } from '../laptop.js';
-import { launchBrowser, openPage, skipReason } from './browser.js';
+import { launchBrowser, openPage } from './browser.js';
 import { checkLooks } from './looks.js';
 import { button, heading, password } from './story.js';
 import { region } from './visit.js';
@@ -30,7 +31,7 @@ async function confirm(page: Page, typed = password): Promise<void> {
   await page.keyboard.press('Enter');
 }
 
-test('second factors in the console', { skip: skipReason ?? false }, async (t) => {
+test('second factors in the console', { skip: needs('chromium') }, async (t) => {
   // The controller's clock only moves when the test says so.
   let now = Date.now() - 3_600_000;
   const listen = '127.0.0.1:0';

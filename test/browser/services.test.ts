@@ -1,6 +1,6 @@
 import type { ReportView, ServiceView } from '@shoal/common';
+import { needs } from '@shoal/common/testing/needs';
 import { test } from 'tap';
-import { skipReason } from './browser.js';
 import type { Answers } from './fake-controller.js';
 import { checkLooks } from './looks.js';
 import { madeUpCluster } from './made-up-cluster.js';
@@ -8,7 +8,7 @@ import { madeUpMetrics } from './made-up-metrics.js';
 import { goTo, heading } from './story.js';
 import { region, table, visit } from './visit.js';
 
-const options = { skip: skipReason ?? false };
+const options = { skip: needs('chromium') };
 
 test('a service has its nodes, backends, clients, routes and metrics', options, async (t) => {
   const { page, problems } = await visit(t, { ...madeUpCluster('backend'), ...madeUpMetrics('auth') });

@@ -1,8 +1,9 @@
 import type { RolloutView } from '@shoal/common';
+import { needs } from '@shoal/common/testing/needs';
 import { until } from '@shoal/common/testing/until';
 import type { Page } from 'playwright-core';
 import { type Test, test } from 'tap';
-import { launchBrowser, openPage, skipReason, type Watched } from './browser.js';
+import { launchBrowser, openPage, type Watched } from './browser.js';
 import { type ClusterOptions, type SmallCluster, startCluster } from './small-cluster.js';
 
 /** The cluster and the page that all parts of a story share. */
@@ -72,7 +73,7 @@ export function runStory(
   begin: (story: Story) => Promise<void> = async () => {},
   options: ClusterOptions = {},
 ): void {
-  test(title, { skip: skipReason ?? false }, async (t) => {
+  test(title, { skip: needs('chromium') }, async (t) => {
     const cluster = await startCluster(t, options);
     const watched = await openPage(await launchBrowser(t));
     const story: Story = { ...watched, cluster };

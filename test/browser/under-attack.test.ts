@@ -1,6 +1,6 @@
 import type { ProtectionProviderView, UnderAttackView } from '@shoal/common';
+import { needs } from '@shoal/common/testing/needs';
 import { test } from 'tap';
-import { skipReason } from './browser.js';
 import { checkLooks } from './looks.js';
 import { madeUpCluster } from './made-up-cluster.js';
 import { button } from './story.js';
@@ -24,7 +24,7 @@ const stuck: UnderAttackView = {
 };
 
 test('under-attack mode is switched on and off, and a failing provider is shown', {
-  skip: skipReason ?? false,
+  skip: needs('chromium'),
 }, async (t) => {
   const requests: string[] = [];
   let view: UnderAttackView = { attack: null, threshold, providers: [shop] };

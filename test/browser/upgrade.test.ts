@@ -1,6 +1,6 @@
 import type { MaintenanceNodeView, UpgradeView, VersionsView } from '@shoal/common';
+import { needs } from '@shoal/common/testing/needs';
 import { test } from 'tap';
-import { skipReason } from './browser.js';
 import { checkLooks } from './looks.js';
 import { madeUpCluster } from './made-up-cluster.js';
 import { button } from './story.js';
@@ -31,7 +31,7 @@ const nodes: MaintenanceNodeView[] = [
   { ...pending, node: 'gw-2', status: 'skipped', message: 'it is offline' },
 ];
 
-test('staged packages bring a button that upgrades the cluster', { skip: skipReason ?? false }, async (t) => {
+test('staged packages bring a button that upgrades the cluster', { skip: needs('chromium') }, async (t) => {
   let versions: VersionsView = {
     controller: '0.1.0',
     hostname: 'main',

@@ -2,12 +2,15 @@ import { randomBytes } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { CertificateView } from '@shoal/common';
+import { needs } from '@shoal/common/testing/needs';
 import { until } from '@shoal/common/testing/until';
 import { startPebble } from '@shoal/controller/testing/pebble';
 import { test } from 'tap';
 import { run, shoal, shoalOnTerminal, temporaryDirectory } from '../demo.js';
 
-test('the commands order and renew a certificate', async (t) => {
+test('the commands order and renew a certificate', {
+  skip: needs('pebble', 'openssl', 'curl'),
+}, async (t) => {
   const key = randomBytes(32).toString('base64url');
   const pebble = await startPebble(t, { bindings: { 'kid-1': key } });
   const { host, directory, tls, dnsServer } = pebble;

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { startAgent } from '@shoal/agent';
 import { createLogger } from '@shoal/common';
 import { TestVendor } from '@shoal/common/testing';
+import { needs } from '@shoal/common/testing/needs';
 import { startController } from '@shoal/controller';
 import t, { type Test } from 'tap';
 import { parse } from 'yaml';
@@ -15,7 +16,7 @@ const network = '127.73.1';
 const day = 86_400_000;
 
 const promtool = (...args: string[]) => spawnSync('promtool', args, { encoding: 'utf8' });
-const skip = promtool('--version').status !== 0 && process.env['CI'] !== 'true' ? 'no promtool here' : false;
+const skip = needs('prometheus');
 
 t.test('Prometheus accepts the rules, and they fire as expected', { skip }, async (t) => {
   for (const args of [

@@ -1,6 +1,7 @@
 import { cp, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createLogger } from '@shoal/common';
+import { needs } from '@shoal/common/testing/needs';
 import { programFile } from '@shoal/common/testing/program';
 import t from 'tap';
 import { controllerFor } from '../controller.js';
@@ -27,7 +28,7 @@ t.test('programs use the API as docs/api.md describes', async (t) => {
   const admin = { SHOAL_CREDENTIALS: credentialsFile };
   const program = { SHOAL_TOKEN: await shell(`${block('api-token create')}printf %s "$SHOAL_TOKEN"`, admin) };
 
-  await t.test('with curl', async (t) => {
+  await t.test('with curl', { skip: needs('curl', 'jq') }, async (t) => {
     await writeFile(join(directory, 'cluster.yaml'), specOf('web'));
     const output = await shell(block('curl'), program);
     t.match(output, /"name":"token:deploy".*"revisions":\[\].*"revision":1.*data: /s);
@@ -37,7 +38,7 @@ t.test('programs use the API as docs/api.md describes', async (t) => {
     t.match(await shell(block('shoal whoami'), program), 'token:deploy');
   });
 
-  await t.test('with a generated client', async (t) => {
+  await t.test('with a generated client', { skip: needs('curl', 'jq') }, async (t) => {
     // Inside the example, so that the copy finds its packages.
     await mkdir(join(example, 'dist'), { recursive: true });
     const copy = await mkdtemp(join(example, 'dist', 'copy-'));
@@ -68,6 +69,8 @@ t.test('programs use the API as docs/api.md describes', async (t) => {
       /deploy +active +operator .* never .*\nThe old value of deploy works until .* from 127\./,
     );
     t.equal(await shell('shoal api-token revoke deploy', admin), 'revoked deploy\n');
-    await t.rejects(shell(block('curl'), program), /error: 401/);
+    await t.test('curl is refused', { skip: needs('curl') }, async (t) => {
+      await t.rejects(shell(block('curl'), program), /error: 401/);
+    });
   });
 });

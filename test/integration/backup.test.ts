@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs';
 import { readdir, readFile, rm, stat, truncate, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
+import { needs } from '@shoal/common/testing/needs';
 import { programFile } from '@shoal/common/testing/program';
 import { until } from '@shoal/common/testing/until';
 import { t } from 'tap';
@@ -56,8 +57,7 @@ t.test('a backup is saved, checked and shown in the status', async (t) => {
   t.match(shoal('backup').stdout, /Saved and checked: shoal-backup-\d{8}T\d{6}Z.age/);
 });
 
-const noAge = spawnSync('age', ['--version']).status !== 0 && 'age is not installed';
-t.test('the age program opens it', { skip: noAge }, async (t) => {
+t.test('the age program opens it', { skip: needs('age') }, async (t) => {
   const { stdout } = spawnSync('age', ['-d', '-i', 'key', 'cluster.age'], { cwd });
   t.match(gunzipSync(stdout).toString(), /^\{"type":"shoal-backup".*"cluster\/identity"/s);
 });

@@ -1,6 +1,6 @@
-import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { loadBlueprints } from '@shoal/common';
+import { needs } from '@shoal/common/testing/needs';
 import t from 'tap';
 import { checkedSpec } from './checked-spec.js';
 import { python } from './python.js';
@@ -12,7 +12,6 @@ const blueprints = await loadBlueprints([join(root, 'blueprints')]);
 const nodes = [{ name: 'a', site: 'east' }];
 const hook = { service: 'dns', names: ['www.shop.test'], command: '/bin/hook' };
 const bind = { command: '', servers: ['192.0.2.53'], zone: 'shop.test', keyName: 'k', secret: 'abcd' };
-const hasBind = existsSync('/usr/sbin/named') && python(['-c', 'import dns']).status === 0;
 
 async function check(params: object): Promise<void> {
   const dns = { blueprint: 'dns-failover', nodes: ['a'], params: { ...hook, ...params } };
@@ -46,13 +45,12 @@ t.test('mistakes in the spec are refused', async (t) => {
   for (const [params, message] of mistakes) await t.rejects(check(params), message);
 });
 
-t.test('nodes agree on the records', async (t) => {
+t.test('nodes agree on the records', { skip: needs('python3') }, async (t) => {
   const { status, stderr } = python([join(root, 'test/integration/dns-failover-judge.py')], 'dns-failover');
   t.equal(status, 0, stderr);
 });
 
-const skip = process.env['CI'] !== 'true' && !hasBind && 'needs bind9 and python3-dnspython';
-t.test('providers work, and explain their failures', { skip }, async (t) => {
+t.test('providers work, and explain their failures', { skip: needs('python3', 'bind') }, async (t) => {
   const script = join(root, 'test/integration/dns-failover-providers.py');
   const { status, stderr } = python([script], 'dns-failover');
   t.equal(status, 0, stderr);

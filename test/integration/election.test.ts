@@ -2,9 +2,10 @@ import { once } from 'node:events';
 import { cp, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { MemberView } from '@shoal/common';
+import { needs } from '@shoal/common/testing/needs';
 import { ownNetwork } from '@shoal/common/testing/own-network';
 import { until } from '@shoal/common/testing/until';
-import { startEtcd } from '@shoal/controller/testing/etcd';
+import { startEtcd, type TestEtcd } from '@shoal/controller/testing/etcd';
 import t from 'tap';
 import { Agents } from '../agents.js';
 import { run, shoal, temporaryDirectory } from '../demo.js';
@@ -12,8 +13,9 @@ import { run, shoal, temporaryDirectory } from '../demo.js';
 t.setTimeout(600_000);
 const directory = await temporaryDirectory(t);
 const network = await ownNetwork('127.83');
-const etcd = await startEtcd(t, { members: 3 });
-const store = { etcd: etcd.settings() };
+const skip = needs('etcd');
+let etcd: TestEtcd;
+let store: { etcd: ReturnType<TestEtcd['settings']> };
 const hostOf = (name: string) => `${network}.${name.slice(1)}`;
 const otherThan = (name: string) => (name === 'c1' ? 'c2' : 'c1');
 const running = new Map<string, ReturnType<typeof run>>();
@@ -70,13 +72,18 @@ async function seenInGossip(next: string): Promise<void> {
   );
 }
 
-await start('c1');
-await cp(join(directory, 'c1', 'secrets.key'), join(directory, 'c2', 'secrets.key'));
-await start('c2');
-const agents = new Agents(t, { directory, network, controller: `${hostOf('c1')}:9898` });
-await agents.start(1, (await json('c1', 'token create')).token);
+let agents: Agents;
+if (!skip) {
+  etcd = await startEtcd(t, { members: 3 });
+  store = { etcd: etcd.settings() };
+  await start('c1');
+  await cp(join(directory, 'c1', 'secrets.key'), join(directory, 'c2', 'secrets.key'));
+  await start('c2');
+  agents = new Agents(t, { directory, network, controller: `${hostOf('c1')}:9898` });
+  await agents.start(1, (await json('c1', 'token create')).token);
+}
 
-await t.test('shoal controller step-down', async (t) => {
+await t.test('shoal controller step-down', { skip }, async (t) => {
   const next = otherThan(await leader());
   t.match(await command('c1', 'controller step-down'), { code: 0, stdout: `${next} leads now\n` });
   t.match(await command('c1', `controller step-down --to ${next}`), { code: 0, stdout: 'already leads' });
@@ -86,26 +93,34 @@ await t.test('shoal controller step-down', async (t) => {
   });
 });
 
-await t.test('after kill -9, the next leader gets the gossip name, and the killed one returns', async (t) => {
-  const killed = await hit('kill -9', 'SIGKILL');
-  await seenInGossip(otherThan(killed));
-  await t.resolves(start(killed));
-});
+await t.test(
+  'after kill -9, the next leader gets the gossip name, and the killed one returns',
+  { skip },
+  async (t) => {
+    const killed = await hit('kill -9', 'SIGKILL');
+    await seenInGossip(otherThan(killed));
+    await t.resolves(start(killed));
+  },
+);
 
-await t.test("a leader that freezes together with etcd's leader follows when it wakes up", async (t) => {
-  const lines = (await etcd.ctl('endpoint', 'status')).split('\n');
-  const member = etcd.members[lines.findIndex((line) => line.includes('true'))];
-  const frozen = await hit("frozen with etcd's leader", 'SIGSTOP', () => member?.freeze());
-  await seenInGossip(otherThan(frozen));
-  member?.thaw();
-  processOf(frozen).child.kill('SIGCONT');
-  await until('it notices', () => processOf(frozen).output().includes('stopped leading'));
-  await t.resolves(
-    until('a change through it', async () => (await json(frozen, 'token create')).token, patiently),
-  );
-});
+await t.test(
+  "a leader that freezes together with etcd's leader follows when it wakes up",
+  { skip },
+  async (t) => {
+    const lines = (await etcd.ctl('endpoint', 'status')).split('\n');
+    const member = etcd.members[lines.findIndex((line) => line.includes('true'))];
+    const frozen = await hit("frozen with etcd's leader", 'SIGSTOP', () => member?.freeze());
+    await seenInGossip(otherThan(frozen));
+    member?.thaw();
+    processOf(frozen).child.kill('SIGCONT');
+    await until('it notices', () => processOf(frozen).output().includes('stopped leading'));
+    await t.resolves(
+      until('a change through it', async () => (await json(frozen, 'token create')).token, patiently),
+    );
+  },
+);
 
-await t.test('SIGTERM hands over, and also ends a start that waits for etcd', async (t) => {
+await t.test('SIGTERM hands over, and also ends a start that waits for etcd', { skip }, async (t) => {
   const name = await hit('SIGTERM', 'SIGTERM');
   await until('its end', () => processOf(name).child.exitCode === 0);
   for (const member of etcd.members) await member.kill();

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { loadBlueprints } from '@shoal/common';
+import { needs } from '@shoal/common/testing/needs';
 import t from 'tap';
 import { checkedSpec } from './checked-spec.js';
 import { python } from './python.js';
@@ -33,7 +34,7 @@ for (const [behavior, file] of [
   ["the blueprint's program decides correctly", 'files-judge.py'],
   ['its command switches versions, restores backups, and refuses bad archives', 'files-command.py'],
 ] as const) {
-  t.test(behavior, async (t) => {
+  t.test(behavior, { skip: needs('python3') }, async (t) => {
     const { status, stderr } = python([join(root, 'test/integration', file)], 'files');
     t.equal(status, 0, stderr);
   });

@@ -2,6 +2,7 @@ import { execFile } from 'node:child_process';
 import { mkdir, readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { needs } from '@shoal/common/testing/needs';
 import { test } from 'tap';
 import { startDemo, temporaryDirectory } from '../demo.js';
 
@@ -26,7 +27,7 @@ test('npm installs the command from a git address or a tarball, and its demo wor
     tarball: () => pack(directory),
   };
   for (const [name, source] of Object.entries(sources)) {
-    await t.test(name, async (t) => {
+    await t.test(name, { skip: name === 'git address' && needs('git') }, async (t) => {
       const [installed, empty] = [join(directory, name, 'installed'), join(directory, name, 'empty')];
       for (const path of [installed, empty]) await mkdir(path, { recursive: true });
       // Otherwise npm installs into a directory above that has packages.

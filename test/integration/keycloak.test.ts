@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { loadBlueprints, parseSpec, parseYaml, runBlueprintChecks } from '@shoal/common';
+import { needs } from '@shoal/common/testing/needs';
 import t from 'tap';
 import { python } from './python.js';
 
@@ -28,7 +29,7 @@ t.test('mistakes in the spec are refused', async (t) => {
   await t.rejects(checked('{ signingKey: demo }', 'demo'), /expected \{ signingKey: NAME \}/);
 });
 
-t.test("the blueprint's program decides correctly", async (t) => {
+t.test("the blueprint's program decides correctly", { skip: needs('python3') }, async (t) => {
   const { status, stderr } = python([join(root, 'test/integration/keycloak-decisions.py')], 'keycloak');
   t.equal(status, 0, stderr);
 });

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { loadBlueprints } from '@shoal/common';
+import { needs } from '@shoal/common/testing/needs';
 import t from 'tap';
 import { checkedSpec } from './checked-spec.js';
 import { python } from './python.js';
@@ -30,7 +31,7 @@ t.test('mistakes in the spec are refused', async (t) => {
   await t.rejects(check('openldap-client', 'service: ldpa'), /did you mean "ldap"/);
 });
 
-t.test("the blueprint's program decides and parses correctly", async (t) => {
+t.test("the blueprint's program decides and parses correctly", { skip: needs('python3') }, async (t) => {
   const { status, stderr } = python([join(root, 'test/integration/openldap-decisions.py')], 'openldap');
   t.equal(status, 0, stderr);
 });

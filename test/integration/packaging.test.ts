@@ -1,11 +1,12 @@
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
+import { needs } from '@shoal/common/testing/needs';
 import t from 'tap';
 
 const scripts = join(import.meta.dirname, '../../../scripts/package');
 const { stripSymbols } = await import(join(scripts, 'node-runtime.mjs'));
-const { buildRpm, hasRpmbuild } = await import(join(scripts, 'rpm.mjs'));
-const skip = !hasRpmbuild() && 'needs rpmbuild';
+const { buildRpm } = await import(join(scripts, 'rpm.mjs'));
+const skip = needs('rpm');
 
 t.test("if strip is missing or can't read the program, there is only a warning", async (t) => {
   const directory = t.testdir({ node: 'for another processor' });

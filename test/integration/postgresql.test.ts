@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { compileManifest, loadBlueprints } from '@shoal/common';
+import { needs } from '@shoal/common/testing/needs';
 import t from 'tap';
 import { checkedSpec } from './checked-spec.js';
 import { python } from './python.js';
@@ -40,7 +41,7 @@ t.test('mistakes in the spec are refused', async (t) => {
   await t.rejects(checked('[a]', 'restore: { service: old }'), /needs service and repository/);
 });
 
-t.test("the blueprint's program decides correctly", async (t) => {
+t.test("the blueprint's program decides correctly", { skip: needs('python3') }, async (t) => {
   const { status, stderr } = python([join(root, 'test/integration/postgresql-judge.py')], 'postgresql');
   t.equal(status, 0, stderr);
 });

@@ -1,10 +1,11 @@
-import { execFile, spawn, spawnSync } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { copyFile, readdir, readFile, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
+import { needs } from '@shoal/common/testing/needs';
 import { until } from '@shoal/common/testing/until';
 import { type Test, test } from 'tap';
 import { ended, prepareDemo, startDemo, temporaryDirectory } from '../demo.js';
@@ -20,8 +21,7 @@ services:
     params: { listenPort: 8080, listenOn: node, upstreams: ["${network}.9:8080"] }
 `;
 
-const isMissing = spawnSync('promtool', ['--version']).status !== 0;
-const skip = isMissing && process.env['CI'] !== 'true' ? 'no Prometheus here' : false;
+const skip = needs('prometheus');
 
 /** A backend that answers `/404` with that status, and so on. */
 async function startBackend(t: Test): Promise<void> {

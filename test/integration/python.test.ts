@@ -1,11 +1,11 @@
 import { join } from 'node:path';
+import { needs } from '@shoal/common/testing/needs';
 import t from 'tap';
 import { python } from './python.js';
 
 const root = join(import.meta.dirname, '../../..');
-const hasNoLinter = process.env['CI'] !== 'true' && python(['-m', 'pyflakes', '--version']).status !== 0;
 
-t.test('all Python passes pyflakes', { skip: hasNoLinter && 'needs python3-pyflakes' }, async (t) => {
+t.test('all Python passes pyflakes', { skip: needs('python3', 'pyflakes') }, async (t) => {
   const folders = ['blueprints', 'blueprint-kit', 'test/lab', 'test/integration'].map((folder) =>
     join(root, folder),
   );
@@ -13,7 +13,7 @@ t.test('all Python passes pyflakes', { skip: hasNoLinter && 'needs python3-pyfla
   t.equal(status, 0, `${stdout}${stderr}`);
 });
 
-t.test('what the programs of blueprints share works', async (t) => {
+t.test('what the programs of blueprints share works', { skip: needs('python3') }, async (t) => {
   const { status, stderr } = python([join(root, 'test/integration/blueprint-kit.py')]);
   t.equal(status, 0, stderr);
 });

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { loadBlueprints } from '@shoal/common';
+import { needs } from '@shoal/common/testing/needs';
 import t from 'tap';
 import { checkedSpec } from './checked-spec.js';
 import { python } from './python.js';
@@ -28,7 +29,7 @@ t.test('mistakes in the spec are refused', async (t) => {
   await t.rejects(check('redis-client', `${certificate}, service: cahce`), /did you mean "cache"/);
 });
 
-t.test("the blueprint's program decides correctly", async (t) => {
+t.test("the blueprint's program decides correctly", { skip: needs('python3') }, async (t) => {
   const { status, stderr } = python([join(root, 'test/integration/redis-judge.py')], 'redis');
   t.equal(status, 0, stderr);
 });

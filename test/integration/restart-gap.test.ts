@@ -1,7 +1,7 @@
-import { spawnSync } from 'node:child_process';
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { delimiter, join } from 'node:path';
+import { installed, type NeedName, needs } from '@shoal/common/testing/needs';
 import { until } from '@shoal/common/testing/until';
 import t, { type Test } from 'tap';
 import { startAgent, temporaryDirectory } from '../demo.js';
@@ -18,7 +18,7 @@ const changes = 2;
 /** A blueprint with the parameters for its test. */
 interface Case {
   readonly blueprint: string;
-  readonly program: string;
+  readonly program: NeedName;
   readonly port: number;
   readonly path: string;
   /** Parameters as written in the spec. The number makes each change different. */
@@ -59,13 +59,6 @@ t.before(async () => {
     server.close();
   });
 });
-
-/** Whether a program is installed. In CI, a missing one is an error. */
-function without(program: string): string | false {
-  const env = { ...process.env, PATH: `${process.env['PATH'] ?? ''}:/usr/sbin:/sbin` };
-  const found = spawnSync('sh', ['-c', `command -v ${program}`], { env }).status === 0;
-  return found || process.env['CI'] === 'true' ? false : `${program} is not installed`;
-}
 
 const agentYaml = (dir: string, name: string, port: number) => `node: { name: ${name} }
 dataDir: ${dir}/data
@@ -109,22 +102,18 @@ function longestGap({ failures }: LoadReport): number {
   return longest;
 }
 
-/** Puts the substitute for KrakenD on the PATH. Without it, that case is skipped. */
+/** Puts the substitute for KrakenD on the PATH. */
 function installKrakend(): void {
-  const script = join(import.meta.dirname, '../../../scripts/krakend.mjs');
-  const install = process.env['CI'] === 'true' ? ['--install'] : [];
-  const made = spawnSync(process.execPath, [script, ...install], { encoding: 'utf8' });
-  if (made.status !== 0) return;
-  const { path } = JSON.parse(made.stdout) as { path: string };
+  const { path } = installed<{ path: string }>('krakend');
   const directory = t.testdir({ bin: {} });
   symlinkSync(path, join(directory, 'bin/krakend'));
   process.env['PATH'] = `${join(directory, 'bin')}${delimiter}${process.env['PATH'] ?? ''}`;
 }
 
-installKrakend();
+if (!needs('krakend')) installKrakend();
 
 for (const [index, one] of cases.entries()) {
-  const skip = without(one.program);
+  const skip = needs(one.program);
   t.test(`a change of ${one.blueprint} under load`, { skip }, async (t) => {
     const dir = await temporaryDirectory(t);
     mkdirSync(join(dir, 'data'));

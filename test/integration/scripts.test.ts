@@ -3,6 +3,7 @@ import { cpSync, existsSync, mkdirSync, renameSync, rmSync, symlinkSync, writeFi
 import { join } from 'node:path';
 import { formatTrustedLicenseKeys, type loadTrustedLicenseKeys, noTrustedLicenseKeys } from '@shoal/common';
 import { TestVendor } from '@shoal/common/testing';
+import { needs } from '@shoal/common/testing/needs';
 import t, { type Test } from 'tap';
 
 // Functions of the repository's own scripts.
@@ -111,7 +112,7 @@ t.test("a package can't be built with an invalid list of license keys", async (t
   t.notOk(existsSync(join(dir, 'out')));
 });
 
-t.test("git ignores a vendor's keys and licenses", (t) => {
+t.test("git ignores a vendor's keys and licenses", { skip: needs('git') }, (t) => {
   const cwd = t.testdir({ 'acme.pem': '', 'license-key.jwk': '', 'shop.license': '', 'readme.md': '' });
   cpSync(join(root, '.gitignore'), join(cwd, '.gitignore'));
   const git = (...args: string[]) => spawnSync('git', args, { cwd, encoding: 'utf8' });

@@ -4,6 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { createServer, get, type IncomingMessage } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
+import { installed, needs } from '@shoal/common/testing/needs';
 import { until } from '@shoal/common/testing/until';
 import t, { type Test } from 'tap';
 
@@ -11,16 +12,10 @@ import t, { type Test } from 'tap';
 // tests use; with SHOAL_KRAKEND it tests the real program.
 
 const address = '127.50.9.1';
-const script = join(import.meta.dirname, '../../../scripts/krakend.mjs');
-const made = spawnSync(process.execPath, [script, ...(process.env['CI'] === 'true' ? ['--install'] : [])], {
-  encoding: 'utf8',
-});
-if (made.status !== 0 && process.env['CI'] === 'true') throw new Error(made.stderr);
-const skip = made.status === 0 ? false : made.stderr.trim();
-const { path: krakend, standIn } =
-  made.status === 0
-    ? (JSON.parse(made.stdout) as { path: string; standIn: boolean })
-    : { path: '', standIn: true };
+const skip = needs('krakend');
+const { path: krakend, standIn } = skip
+  ? { path: '', standIn: true }
+  : installed<{ path: string; standIn: boolean }>('krakend');
 t.comment(standIn ? 'the substitute for KrakenD' : `KrakenD: ${krakend}`);
 
 const environment = { ...process.env, USAGE_DISABLE: '1' };
@@ -214,19 +209,23 @@ t.test('KRAKEND_PORT overrides the file', { skip }, async (t) => {
   await t.rejects(healthPage(18595), { code: 'ECONNREFUSED' });
 });
 
-t.test('its statistics can be limited to the loopback address', { skip }, async (t) => {
-  const host = await backend(t, 0);
-  const metrics = { 'telemetry/metrics': { collection_time: '1s', listen_address: '127.0.0.1:18598' } };
-  run(
-    t,
-    file(t, { version: 3, port: 18597, endpoints: [endpoint('/good', host, '/')], extra_config: metrics }),
-  );
-  await healthy(18597);
-  await ask(`http://${address}:18597/good`);
-  const page = JSON.parse((await ask('http://127.0.0.1:18598/__stats')).text) as Record<string, unknown>;
-  t.equal(page['krakend.router.response./good.status.200.count'], 1);
-  t.equal(page['krakend.proxy.requests.layer.backend.name./.complete.true.error.false'], 1);
-  const listening = execFileSync('ss', ['-Hltn', 'sport = :18598'], { encoding: 'utf8' });
-  t.match(listening, /127\.0\.0\.1:18598/);
-  t.notMatch(listening, /(\*|0\.0\.0\.0|\[::\]):18598/);
-});
+t.test(
+  'its statistics can be limited to the loopback address',
+  { skip: skip || needs('iproute2') },
+  async (t) => {
+    const host = await backend(t, 0);
+    const metrics = { 'telemetry/metrics': { collection_time: '1s', listen_address: '127.0.0.1:18598' } };
+    run(
+      t,
+      file(t, { version: 3, port: 18597, endpoints: [endpoint('/good', host, '/')], extra_config: metrics }),
+    );
+    await healthy(18597);
+    await ask(`http://${address}:18597/good`);
+    const page = JSON.parse((await ask('http://127.0.0.1:18598/__stats')).text) as Record<string, unknown>;
+    t.equal(page['krakend.router.response./good.status.200.count'], 1);
+    t.equal(page['krakend.proxy.requests.layer.backend.name./.complete.true.error.false'], 1);
+    const listening = execFileSync('ss', ['-Hltn', 'sport = :18598'], { encoding: 'utf8' });
+    t.match(listening, /127\.0\.0\.1:18598/);
+    t.notMatch(listening, /(\*|0\.0\.0\.0|\[::\]):18598/);
+  },
+);

@@ -1,5 +1,4 @@
-import { spawnSync } from 'node:child_process';
-import { join } from 'node:path';
+import { installed } from '@shoal/common/testing/needs';
 
 /** A compiled program, and its version of memberlist. */
 export interface MemberlistProgram {
@@ -7,24 +6,13 @@ export interface MemberlistProgram {
   readonly path: string;
 }
 
-/** The compiled peers, or why they can't be compiled. */
+/** The compiled peers. */
 export interface MemberlistPrograms {
   readonly older: MemberlistProgram;
   readonly newer: MemberlistProgram;
 }
 
-const script = join(import.meta.dirname, '../../../scripts/memberlist-peer.mjs');
-
-/**
- * Compiles the peers if needed. Returns a string with the reason if that isn't possible; in CI that is an
- * error.
- */
-export function memberlistPrograms(): MemberlistPrograms | string {
-  const inCi = process.env['CI'] === 'true';
-  const { status, stdout, stderr } = spawnSync(process.execPath, [script, ...(inCi ? ['--install'] : [])], {
-    encoding: 'utf8',
-  });
-  if (status === 0) return JSON.parse(stdout) as MemberlistPrograms;
-  if (inCi) throw new Error(`the memberlist peers must be there in CI: ${stderr}`);
-  return stderr.trim();
+/** The compiled peers. The test must declare `needs('memberlist-peer')`. */
+export function memberlistPrograms(): MemberlistPrograms {
+  return installed('memberlist-peer');
 }

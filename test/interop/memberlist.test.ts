@@ -1,3 +1,4 @@
+import { needs } from '@shoal/common/testing/needs';
 import { type Test, test } from 'tap';
 import { waitFor } from '../lab/wait-for.js';
 import { Cast } from './cast.js';
@@ -10,8 +11,7 @@ import { MixedCluster } from './mixed-cluster.js';
  * pairs of nodes with incompatible settings. All run at the same time, each with its own network in 127.13.
  */
 
-const programs = memberlistPrograms();
-const skip = typeof programs === 'string' ? programs : false;
+const skip = needs('memberlist-peer');
 
 /**
  * Settings of all nodes: like most programs that use memberlist, they have no protocol versions of an
@@ -104,7 +104,7 @@ test('a Shoal node and memberlist exchange messages in every format', {
   skip,
   timeout: 110_000,
 }, async (t) => {
-  if (typeof programs === 'string') return;
+  const programs = memberlistPrograms();
   t.comment(`memberlist ${programs.older.version} and ${programs.newer.version}`);
   await Promise.all(Object.entries(stories).map(([label, settings]) => play(t, label, settings, programs)));
 });
@@ -164,7 +164,7 @@ test('nodes with incompatible settings refuse each other and log the reason', {
   skip,
   timeout: 60_000,
 }, async (t) => {
-  if (typeof programs === 'string') return;
+  const programs = memberlistPrograms();
   await Promise.all(
     Object.entries(mismatches).map(([label, mismatch]) => clash(t, label, mismatch, programs)),
   );

@@ -1,25 +1,24 @@
+import { needs } from '@shoal/common/testing/needs';
 import { test } from 'tap';
 import { waitFor } from '../lab/wait-for.js';
 import { Cast } from './cast.js';
 import { memberlistPrograms } from './memberlist-program.js';
 import { MixedCluster } from './mixed-cluster.js';
 import type { Peer } from './peer.js';
-import { serfMissing } from './serf-agent.js';
-import { SplitNetwork, splitImpossible } from './split-network.js';
+import { SplitNetwork } from './split-network.js';
 
 /*
  * A network is split into a side with Shoal nodes and one without, until memberlist forgets the other side.
  * Afterwards the Shoal nodes merge both sides, which memberlist alone never does.
  */
 
-const programs = memberlistPrograms();
-const skip = typeof programs === 'string' ? programs : splitImpossible || serfMissing;
+const skip = needs('memberlist-peer', 'serf', 'iproute2', 'mount', 'network-namespace');
 
 /** memberlist forgets dead nodes after this time. */
 const FORGET_MS = 8000;
 
 test('a cluster merges again after a long split', { skip, timeout: 240_000 }, async (t) => {
-  if (typeof programs === 'string') return;
+  const programs = memberlistPrograms();
   const network = await SplitNetwork.create(t, '10.213.7', { left: [1, 2, 3], right: [4, 5] });
   const cast = new Cast(t, {
     label: 'split',

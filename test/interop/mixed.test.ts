@@ -1,4 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import { needs } from '@shoal/common/testing/needs';
 import { type Test, test } from 'tap';
 import { waitFor } from '../lab/wait-for.js';
 import { Cast, type Role } from './cast.js';
@@ -6,7 +7,7 @@ import { DrivenPeer } from './driven-peer.js';
 import { type MemberlistPrograms, memberlistPrograms } from './memberlist-program.js';
 import { MixedCluster } from './mixed-cluster.js';
 import type { Peer } from './peer.js';
-import { SerfAgent, serfMissing } from './serf-agent.js';
+import { SerfAgent } from './serf-agent.js';
 import { decodeUserEvent, encodeUserEvent } from './serf-payloads.js';
 
 /*
@@ -15,8 +16,7 @@ import { decodeUserEvent, encodeUserEvent } from './serf-payloads.js';
  * run at the same time, each with its own network in 127.13.
  */
 
-const programs = memberlistPrograms();
-const skip = typeof programs === 'string' ? programs : serfMissing;
+const skip = needs('memberlist-peer', 'serf');
 /** In this time, each node probes every other one about once, and exchanges its state with several. */
 const CALM_MS = 10_000;
 /** Serf's own protocol versions. In clusters without Serf, programs that use memberlist have none. */
@@ -277,7 +277,7 @@ test('one cluster of Shoal nodes, memberlist programs and Serf agents', {
   skip,
   timeout: 110_000,
 }, async (t) => {
-  if (typeof programs === 'string') return;
+  const programs = memberlistPrograms();
   t.comment(`memberlist ${programs.older.version} and ${programs.newer.version}`);
   await Promise.all([plain(t, programs), encrypted(t, programs), labelled(t, programs)]);
 });

@@ -1,4 +1,4 @@
-import { execFile, spawnSync } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import type { Test } from 'tap';
 import { waitFor } from '../lab/wait-for.js';
@@ -7,15 +7,6 @@ import { accusationOf, complaintsOf } from './go-log.js';
 import type { Accusation, Peer, Sight, View } from './peer.js';
 
 const run = promisify(execFile);
-
-/** Whether Debian's package `serf` is installed. */
-export const serfInstalled: boolean = spawnSync('serf', ['version']).status === 0;
-
-/** Why tests with a real Serf agent can't run here; false if they can. In CI it is always false. */
-export const serfMissing: string | false =
-  !serfInstalled && process.env['CI'] !== 'true'
-    ? 'the package serf is not installed: apt-get install serf'
-    : false;
 
 /** How to start an agent. */
 export interface SerfOptions {

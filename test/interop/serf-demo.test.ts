@@ -1,17 +1,15 @@
-import { type ChildProcess, execFile, spawn, spawnSync } from 'node:child_process';
+import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { needs } from '@shoal/common/testing/needs';
 import { until } from '@shoal/common/testing/until';
 import { test } from 'tap';
 import { ended, shoal, startDemo, temporaryDirectory } from '../demo.js';
 
 const run = promisify(execFile);
 const network = '127.63.0';
-const skip =
-  spawnSync('serf', ['version']).status !== 0 && process.env['CI'] !== 'true'
-    ? 'the package serf is not installed: apt-get install serf'
-    : false;
+const skip = needs('serf');
 
 interface SerfMember {
   readonly name: string;

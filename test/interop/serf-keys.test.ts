@@ -3,12 +3,13 @@ import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { startAgent } from '@shoal/agent';
 import { createLogger, gossipKeyFingerprint } from '@shoal/common';
+import { needs } from '@shoal/common/testing/needs';
 import { until } from '@shoal/common/testing/until';
 import type { Actor, RunningController } from '@shoal/controller';
 import t, { type Test } from 'tap';
 import { controllerFor } from '../controller.js';
 import { temporaryDirectory } from '../demo.js';
-import { SerfAgent, serfMissing } from './serf-agent.js';
+import { SerfAgent } from './serf-agent.js';
 
 const network = '127.18.1';
 const admin: Actor = { name: 'ann', role: 'admin', door: 'grpc' };
@@ -60,7 +61,7 @@ const together = 'controller alive, n1 alive, serf alive';
 
 t.test(
   'a serf agent can follow manual rotation steps, but not an automatic rotation',
-  { skip: serfMissing, timeout: 115_000 },
+  { skip: needs('serf'), timeout: 115_000 },
   async (t) => {
     const { controller, keys } = await cluster(t);
     const { gossipKeys } = controller.parts;

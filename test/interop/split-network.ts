@@ -9,10 +9,6 @@ export type Side = 'left' | 'right';
 
 const SIDES: readonly Side[] = ['left', 'right'];
 
-/** Why such a network can't be created here; false if it can. In CI it must be possible. */
-export const splitImpossible: string | false =
-  process.getuid?.() === 0 || process.env['CI'] === 'true' ? false : 'only root can make network namespaces';
-
 /** Network namespaces of this run: one for each side, and one with the switch between them. */
 export class SplitNetwork {
   readonly #run = `shoal-split-${process.pid}`;

@@ -3,6 +3,7 @@ import { createServer as createHttpServer } from 'node:http';
 import { createServer as createHttpsServer } from 'node:https';
 import type { AddressInfo, Socket } from 'node:net';
 import { createServer } from 'node:net';
+import { needs } from '@shoal/common/testing/needs';
 import { TestAuthority } from '@shoal/controller/testing/openssl';
 import t, { type Test } from 'tap';
 import { readAnswer } from './answer.js';
@@ -195,31 +196,35 @@ t.test(
   },
 );
 
-t.test('with TLS, certificates are verified and recorded, and closed connections are counted', async (t) => {
-  const ca = new TestAuthority(t.testdir());
-  ca.issue('shop');
-  let answered = 0;
-  const files = { cert: ca.text('shop.pem') + ca.text('intermediate.pem'), key: ca.text('shop.key') };
-  const server = createHttpsServer(files, (_request, response) => {
-    response.setHeader('Connection', ++answered === 1 ? 'close' : 'keep-alive').end();
-  });
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  t.teardown(() => new Promise((resolve) => server.close(resolve)));
-  const options = (serverName: string): LoadOptions => ({
-    targets: [`https://127.0.0.1:${(server.address() as AddressInfo).port}`],
-    tls: { serverName, ca: ca.text('root.pem') },
-    requestsPerSecond: 20,
-    fresh: 0,
-    connections: 2,
-    opening: 1,
-  });
-  const report = await send(2, options('shop.example'), () => answered > 1);
-  t.match(report, { strictFailures: 0, closedConnections: 1 });
-  const { fingerprint256 } = new X509Certificate(files.cert);
-  t.same(Object.keys(report.certificates), [fingerprint256.replaceAll(':', '').toLowerCase()]);
-  const refused = await send(2, options('other.example'));
-  t.match(refused.failures[0]?.reason, 'ERR_TLS_CERT_ALTNAME_INVALID');
-});
+t.test(
+  'with TLS, certificates are verified and recorded, and closed connections are counted',
+  { skip: needs('openssl') },
+  async (t) => {
+    const ca = new TestAuthority(t.testdir());
+    ca.issue('shop');
+    let answered = 0;
+    const files = { cert: ca.text('shop.pem') + ca.text('intermediate.pem'), key: ca.text('shop.key') };
+    const server = createHttpsServer(files, (_request, response) => {
+      response.setHeader('Connection', ++answered === 1 ? 'close' : 'keep-alive').end();
+    });
+    await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+    t.teardown(() => new Promise((resolve) => server.close(resolve)));
+    const options = (serverName: string): LoadOptions => ({
+      targets: [`https://127.0.0.1:${(server.address() as AddressInfo).port}`],
+      tls: { serverName, ca: ca.text('root.pem') },
+      requestsPerSecond: 20,
+      fresh: 0,
+      connections: 2,
+      opening: 1,
+    });
+    const report = await send(2, options('shop.example'), () => answered > 1);
+    t.match(report, { strictFailures: 0, closedConnections: 1 });
+    const { fingerprint256 } = new X509Certificate(files.cert);
+    t.same(Object.keys(report.certificates), [fingerprint256.replaceAll(':', '').toLowerCase()]);
+    const refused = await send(2, options('other.example'));
+    t.match(refused.failures[0]?.reason, 'ERR_TLS_CERT_ALTNAME_INVALID');
+  },
+);
 
 t.test('with a limit for opening connections, requests wait for a free one', async (t) => {
   const sockets = new Set<Socket>();

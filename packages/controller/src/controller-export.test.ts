@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { needs } from '@shoal/common/testing/needs';
 import { until } from '@shoal/common/testing/until';
 import t, { type Test } from 'tap';
 import type { RunningController } from './controller.js';
@@ -58,27 +59,31 @@ t.test('a failing destination is reported, and gets the rest after a restart', a
   );
 });
 
-t.test('a former leader sends its backlog, and a line that two leaders got has one id', async (t) => {
-  const engine = await startEngine(t);
-  const cluster = await startControllers(t, { count: 2, config: engine.config });
-  const first = await cluster.leader();
-  const [agent] = (await agents(t, first, ['a'])) as [FakeAgent];
-  engine.isDown = true;
-  await agent.shipLogs('s', [1, 2]);
-  const again = new FakeAgent((await cluster.changeLeader('c2')).addresses.grpc, agent.identity);
-  t.teardown(() => again.close());
-  await again.shipLogs('s', [2, 3]);
-  t.match(await metricsOf(first), 'shoal_export_sent_total{destination="search",data="logs"} 0\n');
-  engine.isDown = false;
-  await until('all lines', () => engine.lines.length === 4);
-  t.same([...new Map(engine.lines.map(({ id, message }) => [id, message])).values()].sort(), [
-    'line 1',
-    'line 2',
-    'line 3',
-  ]);
-  await until("a follower's metrics", () =>
-    engine.metrics.some(
-      (text) => text.includes('shoal_controller_is_leader') && !text.includes('shoal_nodes'),
-    ),
-  );
-});
+t.test(
+  'a former leader sends its backlog, and a line that two leaders got has one id',
+  { skip: needs('etcd') },
+  async (t) => {
+    const engine = await startEngine(t);
+    const cluster = await startControllers(t, { count: 2, config: engine.config });
+    const first = await cluster.leader();
+    const [agent] = (await agents(t, first, ['a'])) as [FakeAgent];
+    engine.isDown = true;
+    await agent.shipLogs('s', [1, 2]);
+    const again = new FakeAgent((await cluster.changeLeader('c2')).addresses.grpc, agent.identity);
+    t.teardown(() => again.close());
+    await again.shipLogs('s', [2, 3]);
+    t.match(await metricsOf(first), 'shoal_export_sent_total{destination="search",data="logs"} 0\n');
+    engine.isDown = false;
+    await until('all lines', () => engine.lines.length === 4);
+    t.same([...new Map(engine.lines.map(({ id, message }) => [id, message])).values()].sort(), [
+      'line 1',
+      'line 2',
+      'line 3',
+    ]);
+    await until("a follower's metrics", () =>
+      engine.metrics.some(
+        (text) => text.includes('shoal_controller_is_leader') && !text.includes('shoal_nodes'),
+      ),
+    );
+  },
+);

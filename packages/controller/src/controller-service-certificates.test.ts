@@ -2,6 +2,7 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import type { OperationInput, OperationName, OperationOutput } from '@shoal/common';
+import { needs } from '@shoal/common/testing/needs';
 import { until } from '@shoal/common/testing/until';
 import t from 'tap';
 import type { Actor } from './audit/actor.js';
@@ -17,7 +18,6 @@ steps:`;
 const directory = t.testdir({
   blueprints: { web: { 'blueprint.yaml': blueprint.replace('steps:', parameters) } },
 });
-const ca = new TestAuthority(directory);
 const controller = await start(t, directory);
 const { parts } = controller;
 const dispatcher = createDispatcher({ parts, store: new MemoryStore(), logger, now: Date.now });
@@ -41,11 +41,18 @@ async function use(certificates: Readonly<Record<string, string>>, actor = admin
   await ended(controller, (await call('spec.apply', { spec, confirmed: true }, actor)).revision);
 }
 
-const files = ca.issue('first', { days: 5 });
-const first = await call('certificate.add', { name: 'shop', files });
-await use({ lb: 'shop' });
+const skip = needs('openssl');
+let ca: TestAuthority;
+let files: ReturnType<TestAuthority['issue']>;
+let first: OperationOutput<'certificate.add'>;
+if (!skip) {
+  ca = new TestAuthority(directory);
+  files = ca.issue('first', { days: 5 });
+  first = await call('certificate.add', { name: 'shop', files });
+  await use({ lb: 'shop' });
+}
 
-t.test('an imported certificate is shown with its chain and users, and warned about', async (t) => {
+t.test('an imported certificate is shown with its chain and users, and warned about', { skip }, async (t) => {
   t.match(await call('certificate.get', { name: 'shop' }), {
     hosts: ['shop.example'],
     issuer: 'CN=intermediate',
@@ -61,7 +68,7 @@ t.test('an imported certificate is shown with its chain and users, and warned ab
   });
 });
 
-t.test('a certificate for another name is refused', async (t) => {
+t.test('a certificate for another name is refused', { skip }, async (t) => {
   const other = ca.issue('other', { hosts: ['blog.example'] });
   await t.rejects(call('certificate.add', { name: 'shop', files: other }), {
     message: 'The certificate is for blog.example, not for shop.example, for which service lb uses "shop"',
@@ -72,27 +79,31 @@ t.test('a certificate for another name is refused', async (t) => {
   t.match(await call('certificate.list', {}), { certificates: { length: 1, 0: { version: first.version } } });
 });
 
-t.test('new files renew it, the same files change nothing, and a renewal can be undone', async (t) => {
-  await t.rejects(call('certificate.renew', { name: 'shop' }), {
-    code: 'failed_precondition',
-    hint: 'shoal certificate add shop FILE...',
-  });
-  await t.rejects(call('certificate.renew', { name: 'shop', previous: true }), /no previous version/);
-  const renewal = { name: 'shop', files: ca.issue('second'), password: 'hunter2' };
-  const { version } = await call('certificate.add', renewal);
-  t.equal((await call('certificate.add', renewal)).version, version);
-  t.strictSame((await call('certificate.renew', { name: 'shop', previous: true })).chain, first.chain);
-  const events = await until('the events', async () => {
-    const found = JSON.stringify(await parts.timeline.list({ kinds: ['certificate'] }, 10));
-    return found.match(/ann stored version/g)?.length === 3 ? found : undefined;
-  });
-  t.match(events, `version ${version} of certificate shop, valid until`);
-  const audit = JSON.stringify(await dispatcher.audit.list(100));
-  t.match(audit, '"operation":"certificate.add","input":{"name":"shop"}');
-  t.notMatch(audit, /hunter2|LS0tLS1CRUdJTi/);
-});
+t.test(
+  'new files renew it, the same files change nothing, and a renewal can be undone',
+  { skip },
+  async (t) => {
+    await t.rejects(call('certificate.renew', { name: 'shop' }), {
+      code: 'failed_precondition',
+      hint: 'shoal certificate add shop FILE...',
+    });
+    await t.rejects(call('certificate.renew', { name: 'shop', previous: true }), /no previous version/);
+    const renewal = { name: 'shop', files: ca.issue('second'), password: 'hunter2' };
+    const { version } = await call('certificate.add', renewal);
+    t.equal((await call('certificate.add', renewal)).version, version);
+    t.strictSame((await call('certificate.renew', { name: 'shop', previous: true })).chain, first.chain);
+    const events = await until('the events', async () => {
+      const found = JSON.stringify(await parts.timeline.list({ kinds: ['certificate'] }, 10));
+      return found.match(/ann stored version/g)?.length === 3 ? found : undefined;
+    });
+    t.match(events, `version ${version} of certificate shop, valid until`);
+    const audit = JSON.stringify(await dispatcher.audit.list(100));
+    t.match(audit, '"operation":"certificate.add","input":{"name":"shop"}');
+    t.notMatch(audit, /hunter2|LS0tLS1CRUdJTi/);
+  },
+);
 
-t.test("a caller with a scope can't read, change or use the certificates of others", async (t) => {
+t.test("a caller with a scope can't read, change or use the certificates of others", { skip }, async (t) => {
   const outside = { code: 'permission_denied', message: 'certificate shop' };
   await t.rejects(call('certificate.get', { name: 'shop' }, wim), outside);
   await t.rejects(call('certificate.get', { name: 'shpo' }, wim), {
@@ -118,7 +129,7 @@ t.test("a caller with a scope can't read, change or use the certificates of othe
   t.match(await call('certificate.list', {}, wim), { certificates: { length: 1, 0: { name: 'own' } } });
 });
 
-t.test('one that is in use is removed only by force', async (t) => {
+t.test('one that is in use is removed only by force', { skip }, async (t) => {
   await t.rejects(call('certificate.remove', { name: 'own' }), {
     message: 'Certificate "own" is used by web',
   });
@@ -126,7 +137,7 @@ t.test('one that is in use is removed only by force', async (t) => {
   await t.rejects(call('certificate.get', { name: 'own' }), { code: 'not_found' });
 });
 
-t.test("a caller with a scope can't reach another key through an earlier state", async (t) => {
+t.test("a caller with a scope can't reach another key through an earlier state", { skip }, async (t) => {
   await call('certificate.add', { name: 'team', files: ca.issue('wide', { hosts: ['*.shop.example'] }) });
   await call('certificate.add', { name: 'team', files });
   await use({ lb: 'shop', web: 'team' });
@@ -146,13 +157,13 @@ t.test("a caller with a scope can't reach another key through an earlier state",
   });
 });
 
-t.test("a caller with a scope can't follow the first order of a name", async (t) => {
+t.test("a caller with a scope can't follow the first order of a name", { skip }, async (t) => {
   const { signal } = new AbortController();
   const steps = scopedAcme(parts, parts.scopes.reach(wim)).follow('ordered', signal);
   await t.rejects(Readable.from(steps).toArray(), /There is no certificate "ordered"/);
 });
 
-t.test("a backup that couldn't restore the keys is refused", async (t) => {
+t.test("a backup that couldn't restore the keys is refused", { skip }, async (t) => {
   await rm(join(directory, 'data/secrets.key'));
   await t.rejects(Readable.from(parts.backups.download(admin)).toArray(), {
     message: 'secrets.key is missing or wrong',

@@ -2,6 +2,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Lease, verifyDocument } from '@shoal/common';
 import { TestVendor } from '@shoal/common/testing';
+import { needs } from '@shoal/common/testing/needs';
 import { until } from '@shoal/common/testing/until';
 import { type Test, t } from 'tap';
 import { completeFirstRun } from './access/first-run.js';
@@ -10,12 +11,14 @@ import { loggedIn, password } from './callers.test.support.js';
 import type { RunningController } from './controller.js';
 import { admin, agents, apply, ended, fixture, specOf } from './controller.test.support.js';
 import { startControllers } from './controllers.test.support.js';
-import { startEtcd } from './etcd/etcd.test.support.js';
+import { startEtcd, type TestEtcd } from './etcd/etcd.test.support.js';
 import { FakeAgent } from './link/fake-agent.test.support.js';
 import type { ControllerState } from './state.js';
 
 t.setTimeout(300_000);
-const etcd = await startEtcd(t);
+const skip = needs('etcd');
+let etcd: TestEtcd;
+if (!skip) etcd = await startEtcd(t);
 const vendor = await TestVendor.create();
 
 /** The same node, connected to another controller. */
@@ -34,7 +37,7 @@ async function leaseOf({ identity, received }: FakeAgent): Promise<Lease> {
   return verifyDocument<Lease>(signed, identity.manifestPublicKeyPem, 'lease');
 }
 
-t.test('rollout, checkpoints, key rotation, audit chain and timeline continue', async (t) => {
+t.test('rollout, checkpoints, key rotation, audit chain and timeline continue', { skip }, async (t) => {
   const cluster = await startControllers(t, { etcd, count: 2 });
   const first = await cluster.leader();
   const [enrolled] = (await agents(t, first, ['a'])) as [FakeAgent];
@@ -68,7 +71,7 @@ t.test('rollout, checkpoints, key rotation, audit chain and timeline continue', 
   );
 });
 
-t.test("an alert isn't sent again, and the next leader reports its end", async (t) => {
+t.test("an alert isn't sent again, and the next leader reports its end", { skip }, async (t) => {
   const { address, requests } = await startWebServer(t);
   const alerts = { after: '0s', receivers: [{ webhook: `http://${address}/hook` }] };
   let skippedMs = 0;
@@ -89,22 +92,27 @@ t.test("an alert isn't sent again, and the next leader reports its end", async (
   t.match(requests[1], { body: { alerts: [{ code: 'node-unhealthy', endedAt: /\d/ }] } });
 });
 
-t.test('the first-run link stays valid, and a follower renews its revoked credentials', async (t) => {
-  const cluster = await startControllers(t, { etcd, count: 2 });
-  const { firstRunUrl = '', credentialsFile } = await cluster.leader();
-  const { parts } = await cluster.changeLeader();
-  const input = { token: firstRunUrl.replace(/.*=/, ''), name: 'ann', password, address: '' };
-  t.match(await completeFirstRun((parts as unknown as ControllerState).store, input, Date.now()), {
-    name: 'ann',
-  });
-  const certificate = async () => JSON.parse(await readFile(credentialsFile, 'utf8')).certificatePem;
-  const before = await certificate();
-  await parts.adminCredentials.rotate();
-  await until('new credentials', async () => (await certificate()) !== before);
-});
+t.test(
+  'the first-run link stays valid, and a follower renews its revoked credentials',
+  { skip },
+  async (t) => {
+    const cluster = await startControllers(t, { etcd, count: 2 });
+    const { firstRunUrl = '', credentialsFile } = await cluster.leader();
+    const { parts } = await cluster.changeLeader();
+    const input = { token: firstRunUrl.replace(/.*=/, ''), name: 'ann', password, address: '' };
+    t.match(await completeFirstRun((parts as unknown as ControllerState).store, input, Date.now()), {
+      name: 'ann',
+    });
+    const certificate = async () => JSON.parse(await readFile(credentialsFile, 'utf8')).certificatePem;
+    const before = await certificate();
+    await parts.adminCredentials.rotate();
+    await until('new credentials', async () => (await certificate()) !== before);
+  },
+);
 
 t.test(
   'a leader whose clock is five minutes ahead, and that lacks the license file, does no harm',
+  { skip },
   async (t) => {
     const directory = fixture(t);
     const license = join(directory, 'license');

@@ -5,17 +5,20 @@ import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
+import { needs } from '@shoal/common/testing/needs';
 import { until } from '@shoal/common/testing/until';
 import { t } from 'tap';
 import type { RunningController } from './controller.js';
 import { apply, fixture, specOf, start } from './controller.test.support.js';
 import { startControllers } from './controllers.test.support.js';
-import { startEtcd } from './etcd/etcd.test.support.js';
+import { startEtcd, type TestEtcd } from './etcd/etcd.test.support.js';
 
 t.setTimeout(300_000);
-const etcd = await startEtcd(t);
+const skip = needs('etcd');
+let etcd: TestEtcd;
+if (!skip) etcd = await startEtcd(t);
 
-t.test('one of three leads, and each next one continues with its data', async (t) => {
+t.test('one of three leads, and each next one continues with its data', { skip }, async (t) => {
   // With this lease, only a handover can change the leader before the test ends.
   const cluster = await startControllers(t, { etcd, options: () => ({ electionLeaseS: 600 }) });
   t.same(
@@ -36,7 +39,7 @@ t.test('one of three leads, and each next one continues with its data', async (t
   await until('all are alive', () => next.roster?.members().every(({ alive }) => alive));
 });
 
-t.test('nothing keeps the state of former terms in memory', async (t) => {
+t.test('nothing keeps the state of former terms in memory', { skip }, async (t) => {
   setFlagsFromString('--expose-gc');
   const collect = runInNewContext('gc') as () => void;
   const cluster = await startControllers(t, { etcd, count: 2 });
@@ -56,24 +59,28 @@ t.test('nothing keeps the state of former terms in memory', async (t) => {
   );
 });
 
-t.test("a controller that can't open its state gives way, says why, and can lead later", async (t) => {
-  const cluster = await startControllers(t, { etcd, count: 1 });
-  const squatter = createServer().listen(0, '127.20.0.1').unref();
-  await once(squatter, 'listening');
-  const listen = `127.20.0.1:${(squatter.address() as AddressInfo).port}`;
-  await cluster.start(1, { config: { gossip: { listen } } });
-  const first = await cluster.leader();
-  const second = () => first.roster?.members()[1];
-  await until('c2 is known', second);
-  first.roster?.stepDown();
-  t.match(await until('the reason', () => second()?.problem), /^gossip\.listen: /);
-  t.equal(await cluster.leader(), first);
-  squatter.close();
-  await first.stop();
-  t.equal((await cluster.leader()).roster?.self.problem, undefined);
-});
+t.test(
+  "a controller that can't open its state gives way, says why, and can lead later",
+  { skip },
+  async (t) => {
+    const cluster = await startControllers(t, { etcd, count: 1 });
+    const squatter = createServer().listen(0, '127.20.0.1').unref();
+    await once(squatter, 'listening');
+    const listen = `127.20.0.1:${(squatter.address() as AddressInfo).port}`;
+    await cluster.start(1, { config: { gossip: { listen } } });
+    const first = await cluster.leader();
+    const second = () => first.roster?.members()[1];
+    await until('c2 is known', second);
+    first.roster?.stepDown();
+    t.match(await until('the reason', () => second()?.problem), /^gossip\.listen: /);
+    t.equal(await cluster.leader(), first);
+    squatter.close();
+    await first.stop();
+    t.equal((await cluster.leader()).roster?.self.problem, undefined);
+  },
+);
 
-t.test('a second process with the same name is refused', async (t) => {
+t.test('a second process with the same name is refused', { skip }, async (t) => {
   const cluster = await startControllers(t, { etcd, count: 1 });
   await t.rejects(cluster.start(1, { electionLeaseS: 1, config: { name: 'c1' } }), {
     reason: 'controller-name-in-use',
@@ -82,7 +89,7 @@ t.test('a second process with the same name is refused', async (t) => {
   t.ok(cluster.all[0]?.isLeading);
 });
 
-t.test('a removed controller stops and stays out, but its name is free', async (t) => {
+t.test('a removed controller stops and stays out, but its name is free', { skip }, async (t) => {
   const cluster = await startControllers(t, { etcd, count: 2 });
   const [first, second] = cluster.all as [RunningController, RunningController];
   await first.roster?.remove('c2');
@@ -95,14 +102,14 @@ t.test('a removed controller stops and stays out, but its name is free', async (
   await t.resolves(cluster.start(2, { config: { name: 'c2' } }));
 });
 
-t.test("a former leader can't remove a controller", async (t) => {
+t.test("a former leader can't remove a controller", { skip }, async (t) => {
   const cluster = await startControllers(t, { etcd, count: 2 });
   const former = await cluster.leader();
   await cluster.changeLeader();
   await t.rejects(async () => former.roster?.remove('c2'), { message: /this controller still leads$/ });
 });
 
-t.test('a data directory with an embedded store is refused', async (t) => {
+t.test('a data directory with an embedded store is refused', { skip }, async (t) => {
   const directory = fixture(t);
   await (await start(t, directory)).stop();
   await t.rejects(start(t, directory, { store: { etcd: etcd.settings() } }), {
@@ -111,7 +118,7 @@ t.test('a data directory with an embedded store is refused', async (t) => {
   });
 });
 
-t.test('an emptied etcd never gets a new cluster from known controllers', async (t) => {
+t.test('an emptied etcd never gets a new cluster from known controllers', { skip }, async (t) => {
   const { all, settings, start } = await startControllers(t, { etcd, count: 2 });
   await etcd.ctl('del', '--prefix', `${settings.prefix}`);
   await until('both notice', () =>

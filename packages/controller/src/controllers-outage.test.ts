@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
+import { needs } from '@shoal/common/testing/needs';
 import { until } from '@shoal/common/testing/until';
 import { type Test, t } from 'tap';
 import { loggedIn } from './callers.test.support.js';
@@ -8,6 +9,7 @@ import { startControllers } from './controllers.test.support.js';
 import { startEtcd } from './etcd/etcd.test.support.js';
 import type { FakeAgent } from './link/fake-agent.test.support.js';
 
+const skip = needs('etcd');
 t.setTimeout(300_000);
 
 /** A way to an endpoint that can be cut. */
@@ -28,34 +30,38 @@ async function startWire(t: Test, endpoint: string) {
   return { url: `http://${hostname}:${(server.address() as AddressInfo).port}`, cut };
 }
 
-t.test('without quorum the leader shows the cluster and refuses changes; then it continues', async (t) => {
-  const etcd = await startEtcd(t, { members: 3 });
-  const cluster = await startControllers(t, { etcd, count: 2, options: () => ({ electionLeaseS: 10 }) });
-  const leader = await cluster.leader();
-  const [agent] = (await agents(t, leader, ['a'])) as [FakeAgent];
-  const { cookie } = await loggedIn(leader, 'ann', { role: 'admin' });
-  agent.behavior = 'hold';
-  await apply(leader, specOf('one'));
-  await until('the offer', () => agent.offers.length === 1);
-  const lost = etcd.members.slice(0, 2);
-  for (const member of lost) await member.kill();
-  const read = async (path: string) => {
-    const url = `http://${cluster.all[1]?.addresses.http}/api/v1/${path}`;
-    return (await fetch(url, { headers: { cookie: `shoal_session=${cookie}` } })).text();
-  };
-  await until('the notice', async () => (await read('status')).includes('controller-read-only'));
-  t.match(JSON.parse(await read('nodes')), { nodes: [{ name: 'a', connected: true }] });
-  await t.rejects(apply(leader, specOf('two')), { code: 'unavailable', reason: 'etcd-no-quorum' });
-  for (const member of lost) await member.start();
-  const again = async () => apply(await cluster.leader(), specOf('one'));
-  await until('the end of the notice', async () =>
-    /^(?!.*controller-read-only).*clusterId/.test(await read('status')),
-  );
-  t.match(await until('a request', again, { retryErrors: true }), { revision: 1 });
-  t.match(await (await cluster.leader()).parts.rollouts.get(1), { status: 'running' });
-});
+t.test(
+  'without quorum the leader shows the cluster and refuses changes; then it continues',
+  { skip },
+  async (t) => {
+    const etcd = await startEtcd(t, { members: 3 });
+    const cluster = await startControllers(t, { etcd, count: 2, options: () => ({ electionLeaseS: 10 }) });
+    const leader = await cluster.leader();
+    const [agent] = (await agents(t, leader, ['a'])) as [FakeAgent];
+    const { cookie } = await loggedIn(leader, 'ann', { role: 'admin' });
+    agent.behavior = 'hold';
+    await apply(leader, specOf('one'));
+    await until('the offer', () => agent.offers.length === 1);
+    const lost = etcd.members.slice(0, 2);
+    for (const member of lost) await member.kill();
+    const read = async (path: string) => {
+      const url = `http://${cluster.all[1]?.addresses.http}/api/v1/${path}`;
+      return (await fetch(url, { headers: { cookie: `shoal_session=${cookie}` } })).text();
+    };
+    await until('the notice', async () => (await read('status')).includes('controller-read-only'));
+    t.match(JSON.parse(await read('nodes')), { nodes: [{ name: 'a', connected: true }] });
+    await t.rejects(apply(leader, specOf('two')), { code: 'unavailable', reason: 'etcd-no-quorum' });
+    for (const member of lost) await member.start();
+    const again = async () => apply(await cluster.leader(), specOf('one'));
+    await until('the end of the notice', async () =>
+      /^(?!.*controller-read-only).*clusterId/.test(await read('status')),
+    );
+    t.match(await until('a request', again, { retryErrors: true }), { revision: 1 });
+    t.match(await (await cluster.leader()).parts.rollouts.get(1), { status: 'running' });
+  },
+);
 
-t.test('a leader that is cut off from etcd learns of the next one from the others', async (t) => {
+t.test('a leader that is cut off from etcd learns of the next one from the others', { skip }, async (t) => {
   const cluster = await startControllers(t, { count: 1 });
   const wire = await startWire(t, `${cluster.etcd.endpoints[0]}`);
   const store = { etcd: { ...cluster.settings, endpoints: [wire.url] } };
@@ -72,7 +78,7 @@ t.test('a leader that is cut off from etcd learns of the next one from the other
   ]);
 });
 
-t.test('without etcd, a controller can be stopped, and its start waits and says why', async (t) => {
+t.test('without etcd, a controller can be stopped, and its start waits and says why', { skip }, async (t) => {
   const cluster = await startControllers(t, { count: 1, options: () => ({ electionLeaseS: 5 }) });
   const [member] = cluster.etcd.members;
   member?.freeze();

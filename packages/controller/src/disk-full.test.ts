@@ -1,16 +1,15 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { needs } from '@shoal/common/testing/needs';
 import { tinyDisk } from '@shoal/common/testing/tiny-disk';
 import { t } from 'tap';
 import { startController } from './controller.js';
 
-const disk = tinyDisk(24 * 1024) ?? '';
-const skip = disk === '' && 'mounting a tiny file system needs root';
-
 t.test(
   'only the first start needs space, and a full disk is reported while it lasts',
-  { skip },
+  { skip: needs('mount') },
   async (t) => {
+    const disk = tinyDisk(24 * 1024);
     const local = { listen: '127.0.0.1:0' };
     const config = {
       dataDir: join(disk, 'data'),

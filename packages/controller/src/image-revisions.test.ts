@@ -1,13 +1,15 @@
+import { needs } from '@shoal/common/testing/needs';
 import t from 'tap';
 import { admin, apply } from './controller.test.support.js';
 import { countedCluster, specWith } from './counts.test.support.js';
 import { startRegistry } from './images/registry.test.support.js';
 
+const skip = needs('docker-registry');
 const file = 'cluster.yaml';
 const params = (image: string, more = ''): string =>
   `blueprint: container, params: { image: "${image}", registry: { insecure: true${more} } }`;
 
-t.test('a revision keeps its image when the tag moves', async (t) => {
+t.test('a revision keeps its image when the tag moves', { skip }, async (t) => {
   const registry = await startRegistry(t);
   const image = `${registry.host}/web:stable`;
   const first = await registry.push('web:stable', { content: 'first' });
@@ -41,40 +43,44 @@ t.test('a revision keeps its image when the tag moves', async (t) => {
   t.match(await apply(controller, scaled), { revision: 4, changed: false, warnings: [/web:stable/] });
 });
 
-t.test("an author with a scope neither updates others' images nor sends their secrets", async (t) => {
-  const registry = await startRegistry(t);
-  const image = `${registry.host}/web:stable`;
-  const first = await registry.push('web:stable', { content: 'first' });
-  const { controller, agent, settled } = await countedCluster(t, { a: 'default' });
-  const { secrets, specChanges } = controller.parts;
-  await secrets.set('login', 'of another team', admin);
-  const theirs = `nodes: all, ${params(image, ', username: ada, password: { secret: login }')}`;
-  await apply(controller, specWith({ theirs }));
-  await settled(1);
-  const second = await registry.push('web:stable', { content: 'second' });
-  const bea = { ...admin, name: 'bea', role: 'operator' as const, scope: { services: ['own'] } };
-  const write = (own: string) =>
-    specChanges.apply({ spec: specWith({ theirs, own }), file, reason: '' }, bea);
-  const absent = params(`${registry.host}/absent:1`, ', username: ada, password: { secret: login }');
-  await t.rejects(
-    write(`nodes: all, ${absent}`),
-    { code: 'permission_denied' },
-    'before the registry is asked',
-  );
-  await write(`nodes: all, ${params(image)}`);
-  await settled(2);
-  const digests = agent('a')
-    .offers.at(-1)
-    ?.services.map(({ name, images }) => [name, images?.[image]?.digest]);
-  t.same(Object.fromEntries(digests ?? []), { theirs: first, own: second });
+t.test(
+  "an author with a scope neither updates others' images nor sends their secrets",
+  { skip },
+  async (t) => {
+    const registry = await startRegistry(t);
+    const image = `${registry.host}/web:stable`;
+    const first = await registry.push('web:stable', { content: 'first' });
+    const { controller, agent, settled } = await countedCluster(t, { a: 'default' });
+    const { secrets, specChanges } = controller.parts;
+    await secrets.set('login', 'of another team', admin);
+    const theirs = `nodes: all, ${params(image, ', username: ada, password: { secret: login }')}`;
+    await apply(controller, specWith({ theirs }));
+    await settled(1);
+    const second = await registry.push('web:stable', { content: 'second' });
+    const bea = { ...admin, name: 'bea', role: 'operator' as const, scope: { services: ['own'] } };
+    const write = (own: string) =>
+      specChanges.apply({ spec: specWith({ theirs, own }), file, reason: '' }, bea);
+    const absent = params(`${registry.host}/absent:1`, ', username: ada, password: { secret: login }');
+    await t.rejects(
+      write(`nodes: all, ${absent}`),
+      { code: 'permission_denied' },
+      'before the registry is asked',
+    );
+    await write(`nodes: all, ${params(image)}`);
+    await settled(2);
+    const digests = agent('a')
+      .offers.at(-1)
+      ?.services.map(({ name, images }) => [name, images?.[image]?.digest]);
+    t.same(Object.fromEntries(digests ?? []), { theirs: first, own: second });
 
-  await apply(controller, (await controller.parts.revisions.get()).spec);
-  await settled(3);
-  await specChanges.restore({ revision: 1 }, bea);
-  await settled(4);
-  t.match(
-    agent('a').offers.at(-1)?.services,
-    [{ images: { [image]: { digest: second } } }],
-    'nor restores them',
-  );
-});
+    await apply(controller, (await controller.parts.revisions.get()).spec);
+    await settled(3);
+    await specChanges.restore({ revision: 1 }, bea);
+    await settled(4);
+    t.match(
+      agent('a').offers.at(-1)?.services,
+      [{ images: { [image]: { digest: second } } }],
+      'nor restores them',
+    );
+  },
+);

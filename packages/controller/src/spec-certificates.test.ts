@@ -1,3 +1,4 @@
+import { needs } from '@shoal/common/testing/needs';
 import t from 'tap';
 import { TestAuthority } from './certificates/openssl.test.support.js';
 import { startController } from './controller.js';
@@ -20,7 +21,9 @@ const controller = await startController({ ...options(directory), now: () => Dat
 t.teardown(() => controller.stop());
 await agents(t, controller, ['a'], true);
 const { specChanges, planner, certificates } = controller.parts;
-const files = new TestAuthority(`${directory}/ca`).issue('shop', { days: 1 });
+const skip = needs('openssl');
+let files: ReturnType<TestAuthority['issue']>;
+if (!skip) files = new TestAuthority(`${directory}/ca`).issue('shop', { days: 1 });
 
 /** The parameters of each service are on one line, starting with line 3. */
 function specOf(services: Readonly<Record<string, string>>): { spec: string; file: string } {
@@ -38,20 +41,24 @@ async function apply(services: Readonly<Record<string, string>>, actor = admin) 
 
 const shop = 'tls: { certificate: shop }';
 
-t.test("a spec is checked against the stored certificates and the blueprint's checks", async (t) => {
-  await t.rejects(apply({ web: shop }), {
-    message: 'cluster.yaml:3:68: unknown certificate "shop"; add it first',
-  });
-  await certificates.add({ name: 'shop', files }, admin);
-  await t.rejects(apply({ web: `${shop}, hosts: [blog.example]` }), {
-    message: 'cluster.yaml:3:68: certificate "shop" is for shop.example, not for blog.example',
-  });
-  await t.rejects(apply({ web: 'body: bad' }), {
-    message: 'cluster.yaml:3:54: services.web.params.body: is bad',
-  });
-});
+t.test(
+  "a spec is checked against the stored certificates and the blueprint's checks",
+  { skip },
+  async (t) => {
+    await t.rejects(apply({ web: shop }), {
+      message: 'cluster.yaml:3:68: unknown certificate "shop"; add it first',
+    });
+    await certificates.add({ name: 'shop', files }, admin);
+    await t.rejects(apply({ web: `${shop}, hosts: [blog.example]` }), {
+      message: 'cluster.yaml:3:68: certificate "shop" is for shop.example, not for blog.example',
+    });
+    await t.rejects(apply({ web: 'body: bad' }), {
+      message: 'cluster.yaml:3:54: services.web.params.body: is bad',
+    });
+  },
+);
 
-t.test("a scope doesn't get the key of a certificate that is used outside of it", async (t) => {
+t.test("a scope doesn't get the key of a certificate that is used outside of it", { skip }, async (t) => {
   await apply({ web: shop, blog: '' });
   const scoped = { ...admin, name: 'bea', scope: { services: ['blog'] } };
   await t.rejects(apply({ web: shop, blog: shop }, scoped), {
@@ -60,7 +67,7 @@ t.test("a scope doesn't get the key of a certificate that is used outside of it"
   });
 });
 
-t.test('an expired certificate blocks a new use, but no other change', async (t) => {
+t.test('an expired certificate blocks a new use, but no other change', { skip }, async (t) => {
   const { revision } = await apply({ web: shop });
   aheadMs = 25 * 3_600_000;
   const expired = /^cluster.yaml:\d:\d+: certificate "shop" expired on .*shoal certificate add shop FILE/;

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Manifest, MemberView, Params } from '@shoal/common';
 import { certificateUses, checkSpec, compileManifest, loadBlueprints, parseYaml } from '@shoal/common';
+import type { NeedName } from '@shoal/common/testing/needs';
 import { until } from '@shoal/common/testing/until';
-import { commandEnvironment } from '../host/command.js';
 import { ask } from './backend.test.support.js';
 import type { TestCase, TestHost } from './harness.test.support.js';
 import { member } from './harness.test.support.js';
@@ -54,23 +54,10 @@ export function manifest(blueprint: Balancer, revision: number, params: Params):
   };
 }
 
-/** Why the tests can't run here; false: they can. In CI a missing program is a failure, not a reason. */
-export function without(...programs: string[]): string | false {
-  const missing = programs.filter((program) => {
-    try {
-      execFileSync('sh', ['-c', `command -v ${program}`], { env: commandEnvironment(), stdio: 'ignore' });
-      return false;
-    } catch {
-      return true;
-    }
-  });
-  return missing.length > 0 && process.env['CI'] !== 'true' ? `${missing.join(', ')} not installed` : false;
-}
-
 /** What each of them is made of. */
-export const programs: Readonly<Record<Balancer, readonly string[]>> = {
+export const programs: Readonly<Record<Balancer, readonly NeedName[]>> = {
   'nginx-lb': ['nginx'],
-  haproxy: ['haproxy', 'socat'],
+  haproxy: ['haproxy'],
 };
 
 /** A member that runs services; `svc` as it is gossiped. */

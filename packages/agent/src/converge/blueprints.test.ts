@@ -3,9 +3,9 @@ import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from '
 import { createServer } from 'node:http';
 import { join } from 'node:path';
 import type { Manifest, Params } from '@shoal/common';
+import { needs } from '@shoal/common/testing/needs';
 import { until } from '@shoal/common/testing/until';
 import { t } from 'tap';
-import { commandEnvironment } from '../host/command.js';
 import { fetchText, member, startHost } from './harness.test.support.js';
 import { oneService } from './one-service.test.support.js';
 
@@ -13,22 +13,12 @@ function manifest(blueprint: string, revision: number, params: Params): Manifest
   return oneService('web', blueprint, revision, params);
 }
 
-/** Why tests with the real nginx can't run here; undefined: they can. In CI a missing nginx is a failure, not a reason. */
-function withoutNginx(): string | undefined {
-  try {
-    execFileSync('nginx', ['-v'], { env: commandEnvironment(), stdio: 'ignore' });
-    return undefined;
-  } catch {
-    return process.env['CI'] === 'true' ? undefined : 'nginx is not installed';
-  }
-}
-
 /** Process ids of the processes whose parent is the given one. */
 function childrenOf(parent: number): string {
   return readFileSync(`/proc/${parent}/task/${parent}/children`, 'utf8').trim();
 }
 
-const skip = withoutNginx() ?? false;
+const skip = needs('nginx');
 
 t.test('nginx serves, changes gracefully, refuses what it can not read', { skip }, async (t) => {
   const address = '127.40.1.1';

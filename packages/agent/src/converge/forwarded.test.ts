@@ -3,15 +3,16 @@ import { createServer } from 'node:http';
 import { fileURLToPath } from 'node:url';
 import type { Manifest, NodeSelector, Params } from '@shoal/common';
 import { compileManifest, loadBlueprints } from '@shoal/common';
+import { needs } from '@shoal/common/testing/needs';
 import { t } from 'tap';
 import { ask } from './backend.test.support.js';
-import { certificate, dataDirectory, programs, serving, without } from './balancers.test.support.js';
+import { certificate, dataDirectory, serving } from './balancers.test.support.js';
 import { startHost, type TestCase } from './harness.test.support.js';
 
 // What applications are told of the client, behind one proxy or several, with the real programs.
 
 const blueprints = await loadBlueprints([fileURLToPath(new URL('../../../../blueprints', import.meta.url))]);
-const skip = without(...programs.haproxy, ...programs['nginx-lb']);
+const skip = needs('haproxy', 'nginx');
 
 interface Service {
   readonly blueprint: string;
@@ -138,36 +139,40 @@ for (const [index, blueprint] of ['haproxy', 'nginx-lb', 'nginx'].entries()) {
   });
 }
 
-t.test('an application behind a chain of proxies is told of the client', { skip }, async (t) => {
-  const tls = certificate(t);
-  await application(t, '127.43.4.3', 8301);
-  const params = { tlsCertificate: tls.certificate, tlsKey: tls.key, tlsPort: 8443, listenPort: 8081 };
-  await cluster(
-    t,
-    { outer: '127.43.4.1', inner: '127.43.4.2', last: '127.43.4.3' },
-    {
-      edge: {
-        blueprint: 'haproxy',
-        node: 'outer',
-        params: { ...small['haproxy'], ...params, service: 'mid', port: 8081 },
+t.test(
+  'an application behind a chain of proxies is told of the client',
+  { skip: skip || needs('openssl') },
+  async (t) => {
+    const tls = certificate(t);
+    await application(t, '127.43.4.3', 8301);
+    const params = { tlsCertificate: tls.certificate, tlsKey: tls.key, tlsPort: 8443, listenPort: 8081 };
+    await cluster(
+      t,
+      { outer: '127.43.4.1', inner: '127.43.4.2', last: '127.43.4.3' },
+      {
+        edge: {
+          blueprint: 'haproxy',
+          node: 'outer',
+          params: { ...small['haproxy'], ...params, service: 'mid', port: 8081 },
+        },
+        mid: {
+          blueprint: 'nginx-lb',
+          node: 'inner',
+          params: { ...small['nginx-lb'], service: 'web', port: 8110, listenPort: 8081 },
+        },
+        web: {
+          blueprint: 'nginx',
+          node: 'last',
+          params: { ...small['nginx'], port: 8110, upstreams: ['127.43.4.3:8301'] },
+        },
       },
-      mid: {
-        blueprint: 'nginx-lb',
-        node: 'inner',
-        params: { ...small['nginx-lb'], service: 'web', port: 8110, listenPort: 8081 },
-      },
-      web: {
-        blueprint: 'nginx',
-        node: 'last',
-        params: { ...small['nginx'], port: 8110, upstreams: ['127.43.4.3:8301'] },
-      },
-    },
-  );
-  t.match(await headers('https://127.43.4.1:8443/', claims), {
-    'x-forwarded-for': '127.0.0.1, 127.43.4.1, 127.43.4.2',
-    'x-real-ip': '127.0.0.1',
-    'x-forwarded-proto': 'https',
-    'x-forwarded-host': 'shop.example',
-    'x-forwarded-port': '443',
-  });
-});
+    );
+    t.match(await headers('https://127.43.4.1:8443/', claims), {
+      'x-forwarded-for': '127.0.0.1, 127.43.4.1, 127.43.4.2',
+      'x-real-ip': '127.0.0.1',
+      'x-forwarded-proto': 'https',
+      'x-forwarded-host': 'shop.example',
+      'x-forwarded-port': '443',
+    });
+  },
+);

@@ -3,25 +3,18 @@ import { writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import type { Params } from '@shoal/common';
+import { needs } from '@shoal/common/testing/needs';
 import { until } from '@shoal/common/testing/until';
 import { t } from 'tap';
 import { readServiceMetrics } from '../observe/host/service-metrics.js';
 import { ask, Backend } from './backend.test.support.js';
-import {
-  certificate,
-  dataDirectory,
-  fewer,
-  manifest,
-  programs,
-  serving,
-  without,
-} from './balancers.test.support.js';
+import { certificate, dataDirectory, fewer, manifest, serving } from './balancers.test.support.js';
 import { member, startHost, type TestHost } from './harness.test.support.js';
 import { callGrpc, certificateFor, grpcBackend } from './http2.test.support.js';
 
 // The blueprint haproxy with the real program, before applications as people run them, in clusters of any size.
 
-const skip = without(...programs.haproxy);
+const skip = needs('haproxy');
 
 async function converged(host: TestHost, revision: number, params: Params): Promise<void> {
   const base: Params = { listenOn: 'node', listenPort: 8080, ...fewer.haproxy };
@@ -29,38 +22,42 @@ async function converged(host: TestHost, revision: number, params: Params): Prom
   if (report.failedHash !== '') throw new Error(`${report.failure?.message}\n${report.failure?.output}`);
 }
 
-t.test('clients get the certificate at the path that the spec names now', { skip }, async (t) => {
-  const address = '127.41.7.9';
-  const backend = new Backend('127.41.7.1', 18400);
-  await backend.start();
-  t.teardown(() => backend.die());
-  const directory = t.testdir();
-  const made = (name: string): string => {
-    const { certificate: text, key } = certificate(t, name);
-    const path = join(directory, `${name}.pem`);
-    writeFileSync(path, `${text}${key}`);
-    return path;
-  };
-  const members = [member('lb', address), serving('a', '127.41.7.1')];
-  const host = await startHost(t, { dataDir: dataDirectory(t), address, members });
-  const tls = { tlsPort: 8443, tlsRedirect: true };
-  await converged(host, 1, { ...tls, tlsCertificate: made('first.example') });
-  t.equal(await certificateFor(address, 'any.example'), 'first.example');
-  await converged(host, 2, { ...tls, tlsCertificate: made('second.example') });
-  t.equal(await certificateFor(address, 'any.example'), 'second.example');
-  const { certificate: text, key } = certificate(t, 'third.example');
-  await converged(host, 3, { ...tls, tlsCertificate: text, tlsKey: key });
-  t.equal(await certificateFor(address, 'any.example'), 'third.example');
-  await converged(host, 4, { ...tls, tlsCertificate: directory });
-  t.equal(await certificateFor(address, 'second.example'), 'second.example', 'one for each name');
+t.test(
+  'clients get the certificate at the path that the spec names now',
+  { skip: skip || needs('openssl') },
+  async (t) => {
+    const address = '127.41.7.9';
+    const backend = new Backend('127.41.7.1', 18400);
+    await backend.start();
+    t.teardown(() => backend.die());
+    const directory = t.testdir();
+    const made = (name: string): string => {
+      const { certificate: text, key } = certificate(t, name);
+      const path = join(directory, `${name}.pem`);
+      writeFileSync(path, `${text}${key}`);
+      return path;
+    };
+    const members = [member('lb', address), serving('a', '127.41.7.1')];
+    const host = await startHost(t, { dataDir: dataDirectory(t), address, members });
+    const tls = { tlsPort: 8443, tlsRedirect: true };
+    await converged(host, 1, { ...tls, tlsCertificate: made('first.example') });
+    t.equal(await certificateFor(address, 'any.example'), 'first.example');
+    await converged(host, 2, { ...tls, tlsCertificate: made('second.example') });
+    t.equal(await certificateFor(address, 'any.example'), 'second.example');
+    const { certificate: text, key } = certificate(t, 'third.example');
+    await converged(host, 3, { ...tls, tlsCertificate: text, tlsKey: key });
+    t.equal(await certificateFor(address, 'any.example'), 'third.example');
+    await converged(host, 4, { ...tls, tlsCertificate: directory });
+    t.equal(await certificateFor(address, 'second.example'), 'second.example', 'one for each name');
 
-  const long = `/login?SAMLRequest=${'x'.repeat(6000)}`;
-  const redirect = await ask(`http://${address}:8080${long}`);
-  t.equal(redirect.headers.location, `https://${address}:8443${long}`);
-  const logged = () => host.output.find((line) => line.includes('SAMLRequest'));
-  await until('the request in the access log', logged);
-  t.match(JSON.parse(logged() ?? '').path, long);
-});
+    const long = `/login?SAMLRequest=${'x'.repeat(6000)}`;
+    const redirect = await ask(`http://${address}:8080${long}`);
+    t.equal(redirect.headers.location, `https://${address}:8443${long}`);
+    const logged = () => host.output.find((line) => line.includes('SAMLRequest'));
+    await until('the request in the access log', logged);
+    t.match(JSON.parse(logged() ?? '').path, long);
+  },
+);
 
 t.test('gRPC reaches a node, and its trailers the client', { skip }, async (t) => {
   const address = '127.41.7.10';

@@ -1,27 +1,18 @@
 import { spawnSync } from 'node:child_process';
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
-import { networkInterfaces } from 'node:os';
 import { join } from 'node:path';
 import type { MemberView, Params } from '@shoal/common';
+import { findProgram, needs } from '@shoal/common/testing/needs';
 import { until } from '@shoal/common/testing/until';
 import { t } from 'tap';
 import { ask, Backend } from './backend.test.support.js';
-import {
-  answering,
-  dataDirectory,
-  fewer,
-  manifest,
-  programs,
-  serving,
-  setMembers,
-  without,
-} from './balancers.test.support.js';
+import { answering, dataDirectory, fewer, manifest, serving, setMembers } from './balancers.test.support.js';
 import { member, startHost, type TestCase, type TestHost, toyService } from './harness.test.support.js';
 import { renderManifest } from './render/render-manifest.js';
 
 // What the blueprint haproxy does beside nginx-lb's doings, with the real program.
 
-const skip = without(...programs.haproxy);
+const skip = needs('haproxy');
 
 /** Backends that answer, until the test's end. */
 async function backends(t: TestCase, addresses: readonly string[], port = 18400): Promise<Backend[]> {
@@ -130,11 +121,9 @@ t.test('more members than there are places for are taken in by a reload', { skip
   );
 });
 
-const ipv6 = Object.values(networkInterfaces()).some((all) => all?.some(({ address }) => address === '::1'));
-
 t.test(
   'a member with an IPv6 address joins a running process, and leaves it',
-  { skip: skip || (ipv6 ? false : 'no IPv6 on this machine') },
+  { skip: skip || needs('ipv6') },
   async (t) => {
     // Load balancers with a loopback address connect from it, which can't reach IPv6.
     const own = '192.0.2.9';
@@ -180,7 +169,7 @@ async function rotation(): Promise<string> {
   return step.content;
 }
 
-t.test('its access log is rotated under the open file', { skip: without('logrotate') }, async (t) => {
+t.test('its access log is rotated under the open file', { skip: needs('logrotate') }, async (t) => {
   const directory = t.testdir({ 'access.log': 'first\n' });
   const log = join(directory, 'access.log');
   const text = await rotation();
@@ -188,7 +177,9 @@ t.test('its access log is rotated under the open file', { skip: without('logrota
   const file = join(directory, 'rotation');
   writeFileSync(file, text.replace('/var/log/haproxy/access.log', log), { mode: 0o644 });
   const rotate = () =>
-    spawnSync('logrotate', ['--force', '--state', join(directory, 'state'), file], { encoding: 'utf8' });
+    spawnSync(String(findProgram('logrotate')), ['--force', '--state', join(directory, 'state'), file], {
+      encoding: 'utf8',
+    });
   t.match(rotate(), { status: 0, stderr: '' });
   t.equal(readFileSync(`${log}.1`, 'utf8'), 'first\n');
   appendFileSync(log, 'second\n');

@@ -2,31 +2,25 @@ import { chmodSync, readFileSync, readlinkSync, statSync, writeFileSync } from '
 import { get } from 'node:http';
 import { join } from 'node:path';
 import { parseLine } from '@shoal/common';
+import { installed, needs } from '@shoal/common/testing/needs';
 import { until } from '@shoal/common/testing/until';
 import { t } from 'tap';
 import { systemClock } from '../host/clock.js';
 import { readServiceMetrics } from '../observe/host/service-metrics.js';
 import { fetchText, member, startHost } from './harness.test.support.js';
-import {
-  endpoint,
-  installKrakend,
-  krakendManifest,
-  krakendProgram,
-  startBackend,
-} from './krakend.test.support.js';
+import { endpoint, installKrakend, krakendManifest, startBackend } from './krakend.test.support.js';
 import { settleMs } from './service-sizes.js';
 
-const program = krakendProgram();
-const skip = typeof program === 'string' ? program : false;
+const skip = needs('krakend');
+const program = () => installed<{ path: string }>('krakend').path;
 
 t.test('the check tries all routes only in a network that nobody can reach', { skip }, async (t) => {
-  if (typeof program === 'string') return;
   const directory = t.testdir();
   const calls = join(directory, 'calls');
   const wrapper = join(directory, 'wrapper');
   writeFileSync(
     wrapper,
-    `#!/bin/sh\necho "$* $(readlink /proc/self/ns/net)" >> ${calls}\nexec ${program.path} "$@"\n`,
+    `#!/bin/sh\necho "$* $(readlink /proc/self/ns/net)" >> ${calls}\nexec ${program()} "$@"\n`,
   );
   chmodSync(wrapper, 0o755);
   installKrakend(t, wrapper);
@@ -45,8 +39,7 @@ t.test(
   'a gateway serves, restarts with what changed, and refuses what it can not read',
   { skip },
   async (t) => {
-    if (typeof program === 'string') return;
-    installKrakend(t, program.path);
+    installKrakend(t, program());
     const address = '127.40.7.1';
     await startBackend(t, '127.40.7.2', 8300, (request, response) => {
       if (request.url !== '/b') response.statusCode = 500;
@@ -139,8 +132,7 @@ t.test(
 );
 
 t.test('its share of a limit follows the number of gateways when that lasts', { skip }, async (t) => {
-  if (typeof program === 'string') return;
-  installKrakend(t, program.path);
+  installKrakend(t, program());
   const address = '127.40.7.3';
   const dataDir = t.testdir();
   let later = 0;

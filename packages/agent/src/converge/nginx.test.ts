@@ -6,16 +6,17 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Manifest, Params } from '@shoal/common';
 import { compileManifest, loadBlueprints } from '@shoal/common';
+import { needs } from '@shoal/common/testing/needs';
 import { type Test, t } from 'tap';
 import { ask } from './backend.test.support.js';
-import { certificate, dataDirectory, serving, without } from './balancers.test.support.js';
+import { certificate, dataDirectory, serving } from './balancers.test.support.js';
 import { member, startHost, type TestHost } from './harness.test.support.js';
 import { callGrpc, certificateFor, grpcBackend } from './http2.test.support.js';
 
 // The blueprint nginx with the real program, before applications as people run them.
 
 const blueprints = await loadBlueprints([fileURLToPath(new URL('../../../../blueprints', import.meta.url))]);
-const skip = without('nginx');
+const skip = needs('nginx');
 /** No other test has it: listening on all addresses needs it to be free on each of them. */
 const port = 18510;
 type Blueprint = 'nginx' | 'nginx-lb';
@@ -133,7 +134,7 @@ for (const [index, blueprint] of (['nginx', 'nginx-lb'] as const).entries()) {
       t.notOk('upgrade' in JSON.parse(body));
     });
 
-    t.test('gRPC reaches a backend, and its trailers the client', async (t) => {
+    t.test('gRPC reaches a backend, and its trailers the client', { skip: needs('openssl') }, async (t) => {
       await grpcBackend(t, one, 18501);
       const files = certificate(t);
       const directory = t.testdir({ 'tls.crt': files.certificate, 'tls.key': files.key });
@@ -270,7 +271,7 @@ t.test('both blueprints work with any number of members', { skip }, async (t) =>
   }
 });
 
-t.test('nginx-lb has a certificate for each name', { skip }, async (t) => {
+t.test('nginx-lb has a certificate for each name', { skip: skip || needs('openssl') }, async (t) => {
   const address = '127.40.5.2';
   const directory = t.testdir();
   const made = ['main', 'shop.example', 'blog.example'].map((name) => {

@@ -3,6 +3,7 @@ import { lstatSync, mkdtempSync, readdirSync, readFileSync, readlinkSync, rmSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { needs } from '@shoal/common/testing/needs';
 import type { Test } from 'tap';
 
 const marker = 'SHOAL_TEST_OWN_ETC';
@@ -15,16 +16,13 @@ export const hasOwnEtc: boolean = process.env[marker] !== undefined;
  * Without root it is skipped.
  */
 export async function runWithOwnEtc(t: Test, url: string): Promise<void> {
+  const skip = needs('mount', 'dpkg');
+  if (skip) return void t.pass('in a mount namespace', { skip });
   const directory = mkdtempSync(join(tmpdir(), 'shoal-own-etc-'));
   t.teardown(() => rmSync(directory, { recursive: true, force: true }));
   const script = 'mount --bind "$1/etc" /etc && mount --bind "$1/dpkg" /var/lib/dpkg && shift && exec "$@"';
-  try {
-    execFileSync('unshare', ['--mount', 'true'], { stdio: 'ignore' });
-    execFileSync('cp', ['--archive', '/etc', join(directory, 'etc')]);
-    execFileSync('mkdir', [join(directory, 'dpkg')]);
-  } catch {
-    return void t.pass('a mount namespace needs root', { skip: 'a mount namespace needs root' });
-  }
+  execFileSync('cp', ['--archive', '/etc', join(directory, 'etc')]);
+  execFileSync('mkdir', [join(directory, 'dpkg')]);
   const command = [directory, process.execPath, ...process.execArgv, fileURLToPath(url)];
   await t.spawn('unshare', ['--mount', 'sh', '-c', script, 'sh', ...command], {
     env: { ...process.env, [marker]: '1' },

@@ -1,10 +1,12 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
-import { needsSshd, startSshd } from '@shoal/hosts/testing/ssh/sshd';
+import { needs } from '@shoal/common/testing/needs';
+import { startSshd } from '@shoal/hosts/testing/ssh/sshd';
 import { t } from 'tap';
 
-t.test('a terminal is asked for the host key, the passphrase and the password', needsSshd, async (t) => {
+const skip = needs('sshd');
+t.test('a terminal is asked for the host key, the passphrase and the password', { skip }, async (t) => {
   const { target, directory, configFile, fingerprint } = await startSshd(t, { sudoPassword: 'sesame' });
   execFileSync('ssh-keygen', ['-p', '-a', '1', '-P', '', '-N', 'long phrase', '-f', join(directory, 'key')]);
   const program = join(import.meta.dirname, 'connect.test.support.js');

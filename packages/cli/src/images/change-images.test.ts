@@ -3,6 +3,7 @@ import { appendFileSync, mkdtempSync, readdirSync, readFileSync, truncateSync, w
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { archivePath, type ImageView, readImages, tarFileHeader } from '@shoal/common';
+import { needs } from '@shoal/common/testing/needs';
 import { tinyDisk } from '@shoal/common/testing/tiny-disk';
 import t from 'tap';
 import { containerdDocker, hex, oldDocker, pack, sample } from './archives.test.support.js';
@@ -43,12 +44,12 @@ t.test('the same image gives the same archive, however it is packed', async (t) 
   t.match(first, { name, architecture: 'amd64', id: app.id, unpackedBytes: 11_000 });
   const stored = archivePath(directory, first?.sha256 ?? '');
   t.equal(hex(readFileSync(stored)), first?.sha256);
-  const others = [
-    file(gzipSync(content)),
-    pack(root, files, '--format=pax'),
-    skopeo(stored, 'docker-archive', name),
-  ];
+  const others = [file(gzipSync(content)), pack(root, files, '--format=pax')];
   for (const path of others) t.match(await add([path], directory), [{ name, sha256: first?.sha256 }]);
+  await t.test('by skopeo', { skip: needs('skopeo') }, async (t) => {
+    const path = skopeo(stored, 'docker-archive', name);
+    t.match(await add([path], directory), [{ name, sha256: first?.sha256 }]);
+  });
   t.match(
     await add([stored], directory, name),
     [{ sha256: first?.sha256 }],
@@ -57,7 +58,7 @@ t.test('the same image gives the same archive, however it is packed', async (t) 
   t.equal((await readImages(directory)).length, 1);
 });
 
-t.test('OCI layouts are accepted, with gzip and zstd', async (t) => {
+t.test('OCI layouts are accepted, with gzip and zstd', { skip: needs('skopeo') }, async (t) => {
   for (const format of ['gzip', 'zstd'])
     t.match(await add([skopeo(saved, 'oci-archive', name, `--dest-compress-format=${format}`)]), [{ name }]);
   const both = await add([pack(root, containerdDocker(name, app, arm))]);
@@ -132,12 +133,14 @@ t.test('other files are refused with their cause, and nothing is added', async (
     [pack(root, { ...files, [last]: 'other' }), /layer 3 of 3 doesn't match its digest/],
     [pack(root, { ...files, [`${hex(app.config)}.json`]: other.config }), /is damaged: .*json" is invalid/],
     [pack(root, oldDocker([app, null])), /an image without a name/],
-    [skopeo(saved, 'oci-archive', 'v1'), /an image without a name/],
     [pack(root, oldDocker([sample('x', 'amd64', 'windows'), ['x']])), /an image for "windows"/],
   ];
   const directory = repository();
   for (const [path, message] of cases)
     await t.rejects(add([saved, path], directory), message, String(message));
+  await t.test('an OCI layout with only a tag', { skip: needs('skopeo') }, async (t) => {
+    await t.rejects(add([saved, skopeo(saved, 'oci-archive', 'v1')], directory), /an image without a name/);
+  });
   await t.rejects(
     add([pack(root, oldDocker([app, ['a']], [other, ['b']]))], directory, name),
     /several images for amd64/,
@@ -153,24 +156,20 @@ t.test('a small archive that lists an image over and over is refused', async (t)
   await t.rejects(add([listing([{ Config: 'config', RepoTags: tags }])]), /too many images or names/);
 });
 
-const disk = tinyDisk(20 * 1024);
-t.test(
-  "an image that doesn't fit is refused before it is read",
-  { skip: !disk && 'needs root' },
-  async (t) => {
-    const config = JSON.stringify({ os: 'linux', architecture: 'amd64', rootfs: { diff_ids: [app.id] } });
-    const manifest = JSON.stringify([{ Config: 'config', RepoTags: [name], Layers: ['layer'] }]);
-    const huge = file('');
-    for (const [entry, text] of Object.entries({ config, 'manifest.json': manifest }))
-      appendFileSync(huge, Buffer.concat([tarFileHeader(entry, text.length), Buffer.from(text)], 1024));
-    appendFileSync(huge, tarFileHeader('layer', 20e9));
-    truncateSync(huge, 20e9 + 4096);
-    await t.rejects(
-      add([huge], disk),
-      /doesn't fit: it needs 18.6 GiB more, and the disk of .* has [34].\d MiB to spare/,
-    );
-    const zipped = file(gzipSync(Buffer.concat([tarFileHeader('layer', 30e6)], 31e6)));
-    await t.rejects(add([zipped], disk), /doesn't fit/);
-    t.same(readdirSync(disk ?? ''), []);
-  },
-);
+t.test("an image that doesn't fit is refused before it is read", { skip: needs('mount') }, async (t) => {
+  const disk = tinyDisk(20 * 1024);
+  const config = JSON.stringify({ os: 'linux', architecture: 'amd64', rootfs: { diff_ids: [app.id] } });
+  const manifest = JSON.stringify([{ Config: 'config', RepoTags: [name], Layers: ['layer'] }]);
+  const huge = file('');
+  for (const [entry, text] of Object.entries({ config, 'manifest.json': manifest }))
+    appendFileSync(huge, Buffer.concat([tarFileHeader(entry, text.length), Buffer.from(text)], 1024));
+  appendFileSync(huge, tarFileHeader('layer', 20e9));
+  truncateSync(huge, 20e9 + 4096);
+  await t.rejects(
+    add([huge], disk),
+    /doesn't fit: it needs 18.6 GiB more, and the disk of .* has [34].\d MiB to spare/,
+  );
+  const zipped = file(gzipSync(Buffer.concat([tarFileHeader('layer', 30e6)], 31e6)));
+  await t.rejects(add([zipped], disk), /doesn't fit/);
+  t.same(readdirSync(disk), []);
+});

@@ -1,13 +1,13 @@
 import { execFileSync } from 'node:child_process';
-import { chmodSync, existsSync, mkdtempSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdtempSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
+import { needs } from '@shoal/common/testing/needs';
 import t from 'tap';
 import { readSources, withDownloaded } from './apt-download.js';
 import { buildDeb } from './debs.test.support.js';
 
-const tools = ['apt-get', 'gpg', 'gpg-agent', 'dpkg-scanpackages'];
-const skip = tools.some((tool) => !existsSync(`/usr/bin/${tool}`)) && `needs ${tools.join(', ')}`;
+const skip = needs('apt', 'gpg', 'dpkg-dev');
 const mirror = mkdtempSync(join(tmpdir(), 'shoal-mirror-'));
 t.teardown(() => rmSync(mirror, { recursive: true }));
 

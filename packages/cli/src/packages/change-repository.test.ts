@@ -1,20 +1,13 @@
-import {
-  copyFileSync,
-  existsSync,
-  readdirSync,
-  readFileSync,
-  statSync,
-  truncateSync,
-  writeFileSync,
-} from 'node:fs';
+import { copyFileSync, readdirSync, readFileSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { lockDirectory, readRepository, repositoryIndex, storedPath } from '@shoal/common';
+import { needs } from '@shoal/common/testing/needs';
 import { tinyDisk } from '@shoal/common/testing/tiny-disk';
 import t from 'tap';
 import { addPackages, removePackages } from './change-repository.js';
 import { buildDeb } from './debs.test.support.js';
 
-const skip = !existsSync('/usr/bin/dpkg-deb') && 'needs dpkg-deb';
+const skip = needs('dpkg');
 const root = t.testdir();
 const deb = buildDeb.bind(undefined, root);
 const add = (paths: string[], directory: string, system = 'debian-12') =>
@@ -87,12 +80,8 @@ t.test("only Shoal's own, complete .rpm files are accepted", async (t) => {
   await t.rejects(addRpm('nginx', 200), { message: /isn't named like/ });
 });
 
-const disk = tinyDisk(1024);
-t.test(
-  "the controller's last disk space isn't used",
-  { skip: skip || (!disk && 'needs to mount') },
-  async (t) => {
-    await t.rejects(add([deb('web', '1')], String(disk)), { message: /no space left/ });
-    t.same(readdirSync(String(disk)), []);
-  },
-);
+t.test("the controller's last disk space isn't used", { skip: needs('dpkg', 'mount') }, async (t) => {
+  const disk = tinyDisk(1024);
+  await t.rejects(add([deb('web', '1')], disk), { message: /no space left/ });
+  t.same(readdirSync(disk), []);
+});

@@ -1,12 +1,13 @@
 import { createHash } from 'node:crypto';
-import { existsSync, readdirSync, readFileSync, statSync, truncateSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { readStagedPackages } from '@shoal/common';
+import { needs } from '@shoal/common/testing/needs';
 import t from 'tap';
 import { buildDeb } from '../packages/debs.test.support.js';
 import { stagePackages } from './stage-packages.js';
 
-const skip = !existsSync('/usr/bin/dpkg-deb') && 'needs dpkg-deb';
+const skip = needs('dpkg');
 const root = t.testdir();
 
 const deb = buildDeb.bind(undefined, root);

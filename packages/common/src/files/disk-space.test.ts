@@ -4,14 +4,14 @@ import { join } from 'node:path';
 import { t } from 'tap';
 import { createLogger } from '../log/logger.js';
 import { startWithSpace } from '../process/start-with-space.js';
+import { needs } from '../testing/needs.js';
 import { tinyDisk } from '../testing/tiny-disk.js';
 import { diskSpace, requireSpace } from './disk-space.js';
 import { lockDirectory } from './lock-directory.js';
 import { writeFileAtomic } from './write-file-atomic.js';
 
-const disk = tinyDisk(64) ?? '';
-
-t.test('on a full disk', { skip: disk === '' && 'mounting a tiny file system needs root' }, async (t) => {
+t.test('on a full disk', { skip: needs('mount') }, async (t) => {
+  const disk = tinyDisk(64);
   const filler = join(disk, 'filler');
   t.throws(() => writeFileSync(filler, Buffer.alloc(100_000)), { code: 'ENOSPC' });
   t.same(diskSpace(disk), { totalBytes: 65_536, freeBytes: 0 });

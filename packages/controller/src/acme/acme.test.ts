@@ -1,6 +1,7 @@
+import { needs } from '@shoal/common/testing/needs';
 import { until } from '@shoal/common/testing/until';
 import t from 'tap';
-import { createIssuer } from '../etcd/certificates.test.support.js';
+import { type CertificateFiles, createIssuer } from '../etcd/certificates.test.support.js';
 import { getJson } from '../store/json.js';
 import { keys } from '../store/keys.js';
 import { startAcme } from './acme.test.support.js';
@@ -11,11 +12,13 @@ import type { Renewal } from './schedule.js';
 const minute = 60_000;
 const day = 24 * 60 * minute;
 
-const tls = createIssuer(t.testdir())('mock', 2);
+const skip = needs('openssl');
+let tls: CertificateFiles;
+if (!skip) tls = createIssuer(t.testdir())('mock', 2);
 
 const ordersAt = ({ requests }: MockCa) => requests.filter((path) => path === '/order').length;
 
-t.test('without advice, it renews after two thirds of the lifetime', async (t) => {
+t.test('without advice, it renews after two thirds of the lifetime', { skip }, async (t) => {
   const ca = await startMockCa(t, tls);
   const { acme, order, clock, certificates } = await startAcme(t, ca);
   await order();
@@ -34,7 +37,7 @@ t.test('without advice, it renews after two thirds of the lifetime', async (t) =
   t.equal(certificates.get('shop')?.updatedBy, 'the controller');
 });
 
-t.test('a clock that jumps far ahead starts no renewal', async (t) => {
+t.test('a clock that jumps far ahead starts no renewal', { skip }, async (t) => {
   const ca = await startMockCa(t, tls);
   const { acme, order, clock } = await startAcme(t, ca);
   await order();
@@ -44,7 +47,7 @@ t.test('a clock that jumps far ahead starts no renewal', async (t) => {
   t.equal(acme.viewOf('shop')?.clockWarning, "The controller's clock is 100 d ahead of the CA's clock");
 });
 
-t.test('after 429, nothing is ordered before Retry-After, also by the next leader', async (t) => {
+t.test('after 429, nothing is ordered before Retry-After, also by the next leader', { skip }, async (t) => {
   const ca = await startMockCa(t, tls);
   const first = await startAcme(t, ca);
   await first.order();
@@ -69,7 +72,7 @@ t.test('after 429, nothing is ordered before Retry-After, also by the next leade
   t.match(acme.viewOf('shop'), { state: 'scheduled', failures: 0, lastFailure: null });
 });
 
-t.test('Retry-After as a date is read by the clock of the CA', async (t) => {
+t.test('Retry-After as a date is read by the clock of the CA', { skip }, async (t) => {
   const ca = await startMockCa(t, tls);
   const { order, clock } = await startAcme(t, ca);
   clock.aheadMs = day;
@@ -78,7 +81,7 @@ t.test('Retry-After as a date is read by the clock of the CA', async (t) => {
   await t.rejects(order(), { message: /HTTP 503/, hint: 'The CA asks to wait 3 h.' });
 });
 
-t.test('500 is repeated twice, and then fails the attempt', async (t) => {
+t.test('500 is repeated twice, and then fails the attempt', { skip }, async (t) => {
   const ca = await startMockCa(t, tls);
   const { order, certificates, acme } = await startAcme(t, ca);
   ca.answers.set('/order', (response) => response.writeHead(500).end('<html>'));
@@ -95,7 +98,7 @@ t.test('500 is repeated twice, and then fails the attempt', async (t) => {
   await t.resolves(order(), 'a single one is no failure');
 });
 
-t.test('a CA that returns nothing, or nothing useful', async (t) => {
+t.test('a CA that returns nothing, or nothing useful', { skip }, async (t) => {
   const ca = await startMockCa(t, tls);
   const silent = await startAcme(t, ca, { timing: { answerMs: 200, repeatMs: 1 } });
   const timeout = { reason: 'acme-timeout', message: `The CA at ${ca.host} didn't answer within 1 s` };
@@ -119,7 +122,7 @@ t.test('a CA that returns nothing, or nothing useful', async (t) => {
   await t.rejects(order(), { reason: 'acme-answer-invalid', message: /^The CA's answer can't be used/ });
 });
 
-t.test("a wrong certificate from the CA isn't stored", async (t) => {
+t.test("a wrong certificate from the CA isn't stored", { skip }, async (t) => {
   const ca = await startMockCa(t, tls);
   const { order, certificates } = await startAcme(t, ca);
   for (const [flaw, message] of [
@@ -136,6 +139,7 @@ t.test("a wrong certificate from the CA isn't stored", async (t) => {
 
 t.test(
   'a renewal in progress refuses a second one, and counts as failed if its controller stops',
+  { skip },
   async (t) => {
     const ca = await startMockCa(t, tls);
     const one = await startAcme(t, ca);
@@ -160,7 +164,7 @@ t.test(
   },
 );
 
-t.test('a version that is set back is renewed by its own expiry', async (t) => {
+t.test('a version that is set back is renewed by its own expiry', { skip }, async (t) => {
   const ca = await startMockCa(t, tls);
   const { acme, order, renew, certificates, store } = await startAcme(t, ca);
   await order();
@@ -173,7 +177,7 @@ t.test('a version that is set back is renewed by its own expiry', async (t) => {
   t.equal(ordersAt(ca), 2);
 });
 
-t.test('undoing an order at another CA also undoes it for the renewals', async (t) => {
+t.test('undoing an order at another CA also undoes it for the renewals', { skip }, async (t) => {
   const [ca, staging] = [await startMockCa(t, tls), await startMockCa(t, tls)];
   const { acme, order, renew, certificates } = await startAcme(t, ca);
   await order();
@@ -185,7 +189,7 @@ t.test('undoing an order at another CA also undoes it for the renewals', async (
   t.strictSame([ordersAt(ca), ordersAt(staging)], [2, 1]);
 });
 
-t.test('an account that the CA has lost is created again', async (t) => {
+t.test('an account that the CA has lost is created again', { skip }, async (t) => {
   const ca = await startMockCa(t, tls);
   const { order, renew } = await startAcme(t, ca);
   await order();
@@ -194,31 +198,35 @@ t.test('an account that the CA has lost is created again', async (t) => {
   t.equal(ca.requests.filter((path) => path === '/account').length, 2);
 });
 
-t.test('balancers get the hosts again after a restart, and lose them with the certificate', async (t) => {
-  const ca = await startMockCa(t, tls);
-  const sent: Parameters<AnswerChallenges>[0][] = [];
-  const answerChallenges: AnswerChallenges = async (challenges) => {
-    sent.push(challenges);
-    return { answering: ['lb1'], missing: ['lb2'] };
-  };
-  const first = await startAcme(t, ca, { answerChallenges });
-  t.match((await first.order())[2], "Warning: lb2 didn't confirm the change");
-  await first.order({ name: 'blog', hosts: ['blog.example'] });
-  await first.acme.stop();
-  const { acme, certificates, store } = await startAcme(t, ca, { answerChallenges, store: first.store });
-  await certificates.remove('shop');
-  t.equal(acme.viewOf('shop'), undefined);
-  await acme.runIfDue();
-  await acme.runIfDue();
-  t.strictSame(
-    sent.map(({ hosts }) => hosts.join(' ')),
-    ['shop.example', 'blog.example shop.example', 'blog.example shop.example', 'blog.example'],
-  );
-  t.equal(new Set(sent.map(({ thumbprint }) => thumbprint)).size, 1);
-  t.equal(await store.get(keys.acmeRenewal('shop')), undefined);
-});
+t.test(
+  'balancers get the hosts again after a restart, and lose them with the certificate',
+  { skip },
+  async (t) => {
+    const ca = await startMockCa(t, tls);
+    const sent: Parameters<AnswerChallenges>[0][] = [];
+    const answerChallenges: AnswerChallenges = async (challenges) => {
+      sent.push(challenges);
+      return { answering: ['lb1'], missing: ['lb2'] };
+    };
+    const first = await startAcme(t, ca, { answerChallenges });
+    t.match((await first.order())[2], "Warning: lb2 didn't confirm the change");
+    await first.order({ name: 'blog', hosts: ['blog.example'] });
+    await first.acme.stop();
+    const { acme, certificates, store } = await startAcme(t, ca, { answerChallenges, store: first.store });
+    await certificates.remove('shop');
+    t.equal(acme.viewOf('shop'), undefined);
+    await acme.runIfDue();
+    await acme.runIfDue();
+    t.strictSame(
+      sent.map(({ hosts }) => hosts.join(' ')),
+      ['shop.example', 'blog.example shop.example', 'blog.example shop.example', 'blog.example'],
+    );
+    t.equal(new Set(sent.map(({ thumbprint }) => thumbprint)).size, 1);
+    t.equal(await store.get(keys.acmeRenewal('shop')), undefined);
+  },
+);
 
-t.test('nothing is ordered if no balancer can answer', async (t) => {
+t.test('nothing is ordered if no balancer can answer', { skip }, async (t) => {
   const ca = await startMockCa(t, tls);
   const missing: string[] = [];
   const { order } = await startAcme(t, ca, { answerChallenges: async () => ({ answering: [], missing }) });
@@ -229,7 +237,7 @@ t.test('nothing is ordered if no balancer can answer', async (t) => {
   t.equal(ordersAt(ca), 0);
 });
 
-t.test('wrong input is refused before the CA is contacted', async (t) => {
+t.test('wrong input is refused before the CA is contacted', { skip }, async (t) => {
   const ca = await startMockCa(t, tls);
   const { order } = await startAcme(t, ca);
   for (const [input, message] of [

@@ -2,6 +2,7 @@ import { randomBytes, X509Certificate } from 'node:crypto';
 import { Resolver } from 'node:dns/promises';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { needs } from '@shoal/common/testing/needs';
 import t, { type Test } from 'tap';
 import { parseChain } from '../certificates/certificate-details.js';
 import type { DnsProvider } from '../config/acme-settings.js';
@@ -10,14 +11,16 @@ import { EtcdStore } from '../etcd/etcd-store.js';
 import { keys } from '../store/keys.js';
 import type { Store } from '../store/store.js';
 import { startAcme, startBalancer } from './acme.test.support.js';
-import { randomLoopback, startPebble } from './pebble.test.support.js';
+import { type Pebble, randomLoopback, startPebble } from './pebble.test.support.js';
 
 const hour = 3_600_000;
 const day = 24 * hour;
 
+const skip = needs('pebble', 'openssl', 'curl');
 const host = randomLoopback();
 const { port: httpPort, answerChallenges } = await startBalancer(t, host);
-const pebble = await startPebble(t, { host, httpPort });
+let pebble: Pebble;
+if (!skip) pebble = await startPebble(t, { host, httpPort });
 
 const issuedCount = () => pebble.output().match(/Issued certificate serial/g)?.length ?? 0;
 
@@ -36,7 +39,7 @@ async function scriptProvider(t: Test): Promise<{ provider: DnsProvider; calls: 
   };
 }
 
-t.test('HTTP-01 gets a certificate for all names, and a forced renewal replaces it', async (t) => {
+t.test('HTTP-01 gets a certificate for all names, and a forced renewal replaces it', { skip }, async (t) => {
   const { acme, order, renew, certificates, store } = await startAcme(t, pebble, { answerChallenges });
   await t.rejects(order({ agreeTerms: false }), {
     reason: 'acme-terms-not-agreed',
@@ -82,7 +85,7 @@ t.test('HTTP-01 gets a certificate for all names, and a forced renewal replaces 
   );
 });
 
-t.test('a refused name and a failed validation leave the existing certificate', async (t) => {
+t.test('a refused name and a failed validation leave the existing certificate', { skip }, async (t) => {
   const { acme, order, certificates } = await startAcme(t, pebble, { answerChallenges });
   await order();
   const { version } = certificates.require('shop');
@@ -102,25 +105,32 @@ t.test('a refused name and a failed validation leave the existing certificate', 
   t.match(acme.viewOf('shop'), { hosts: ['shop.example'], state: 'scheduled' });
 });
 
-t.test('DNS-01 gets a wildcard with its apex, follows a CNAME, and removes the records', async (t) => {
-  const { provider, calls } = await scriptProvider(t);
-  const { acme, order, certificates } = await startAcme(t, pebble, { dnsProviders: [provider] });
-  await pebble.dns('set-cname', { host: '_acme-challenge.other.example.', target: 'other.proofs.example.' });
-  const hosts = ['*.shop.example', 'other.example', 'shop.example'];
-  await order({ hosts, dnsProvider: 'zone' });
-  t.strictSame(certificates.get('shop')?.hosts.toSorted(), hosts);
-  t.match(acme.viewOf('shop'), { challenge: 'dns-01', dnsProvider: 'zone' });
-  const names = ['_acme-challenge.shop.example.', '_acme-challenge.shop.example.', 'other.proofs.example.'];
-  t.strictSame(
-    (await calls()).sort(),
-    ['cleanup', 'present'].flatMap((action) => names.map((name) => `${action} ${name}`)),
-  );
-  const resolver = new Resolver();
-  resolver.setServers([pebble.dnsServer]);
-  await t.rejects(resolver.resolveTxt('_acme-challenge.shop.example'), { code: 'ENODATA' });
-});
+t.test(
+  'DNS-01 gets a wildcard with its apex, follows a CNAME, and removes the records',
+  { skip },
+  async (t) => {
+    const { provider, calls } = await scriptProvider(t);
+    const { acme, order, certificates } = await startAcme(t, pebble, { dnsProviders: [provider] });
+    await pebble.dns('set-cname', {
+      host: '_acme-challenge.other.example.',
+      target: 'other.proofs.example.',
+    });
+    const hosts = ['*.shop.example', 'other.example', 'shop.example'];
+    await order({ hosts, dnsProvider: 'zone' });
+    t.strictSame(certificates.get('shop')?.hosts.toSorted(), hosts);
+    t.match(acme.viewOf('shop'), { challenge: 'dns-01', dnsProvider: 'zone' });
+    const names = ['_acme-challenge.shop.example.', '_acme-challenge.shop.example.', 'other.proofs.example.'];
+    t.strictSame(
+      (await calls()).sort(),
+      ['cleanup', 'present'].flatMap((action) => names.map((name) => `${action} ${name}`)),
+    );
+    const resolver = new Resolver();
+    resolver.setServers([pebble.dnsServer]);
+    await t.rejects(resolver.resolveTxt('_acme-challenge.shop.example'), { code: 'ENODATA' });
+  },
+);
 
-t.test("the CA isn't asked to validate a record that doesn't appear", async (t) => {
+t.test("the CA isn't asked to validate a record that doesn't appear", { skip }, async (t) => {
   const { provider, calls } = await scriptProvider(t);
   const { order } = await startAcme(t, pebble, {
     dnsProviders: [{ ...provider, propagationTimeoutMs: 1000 }],
@@ -137,7 +147,7 @@ t.test("the CA isn't asked to validate a record that doesn't appear", async (t) 
   t.notMatch(pebble.output(), 'slow.example"');
 });
 
-t.test('two controllers that are advised to renew at once make one order', async (t) => {
+t.test('two controllers that are advised to renew at once make one order', { skip }, async (t) => {
   let isPaused = false;
   const one = await startAcme(t, pebble, { answerChallenges, isPaused: () => isPaused });
   await one.order();
@@ -161,61 +171,69 @@ t.test('two controllers that are advised to renew at once make one order', async
   t.equal((await one.certificates.previous('shop'))?.version, version, 'one version was stored');
 });
 
-t.test('on etcd, the next leader continues the renewals, and the former one stores nothing', async (t) => {
-  const etcd = await startEtcd(t);
-  const settings = etcd.settings();
-  const lead = async () => {
-    const client = await etcd.client(settings);
-    await client.txn({ writes: [{ type: 'delete', key: 'leader' }] });
-    const store = await EtcdStore.open(client, { fence: await takeFence(client) });
-    t.teardown(() => store.close());
-    return startAcme(t, pebble, { answerChallenges, store });
-  };
-  const former = await lead();
-  await former.order();
-  const first = former.certificates.open('shop');
-  const next = await lead();
-  t.strictSame(next.certificates.open('shop'), first);
-  await t.rejects(former.renew(), { code: 'unavailable' });
+t.test(
+  'on etcd, the next leader continues the renewals, and the former one stores nothing',
+  { skip: skip || needs('etcd') },
+  async (t) => {
+    const etcd = await startEtcd(t);
+    const settings = etcd.settings();
+    const lead = async () => {
+      const client = await etcd.client(settings);
+      await client.txn({ writes: [{ type: 'delete', key: 'leader' }] });
+      const store = await EtcdStore.open(client, { fence: await takeFence(client) });
+      t.teardown(() => store.close());
+      return startAcme(t, pebble, { answerChallenges, store });
+    };
+    const former = await lead();
+    await former.order();
+    const first = former.certificates.open('shop');
+    const next = await lead();
+    t.strictSame(next.certificates.open('shop'), first);
+    await t.rejects(former.renew(), { code: 'unavailable' });
 
-  const suggestedWindow = { start: new Date(Date.now() - 2 * hour), end: new Date(Date.now() - hour) };
-  await pebble.advise(String(parseChain(first?.chain ?? '')[0]), { suggestedWindow });
-  next.clock.aheadMs = 7 * hour;
-  await next.acme.runIfDue();
-  t.equal((await next.certificates.previous('shop'))?.version, first?.version);
-  t.match(next.acme.viewOf('shop'), { state: 'scheduled', failures: 0 });
+    const suggestedWindow = { start: new Date(Date.now() - 2 * hour), end: new Date(Date.now() - hour) };
+    await pebble.advise(String(parseChain(first?.chain ?? '')[0]), { suggestedWindow });
+    next.clock.aheadMs = 7 * hour;
+    await next.acme.runIfDue();
+    t.equal((await next.certificates.previous('shop'))?.version, first?.version);
+    t.match(next.acme.viewOf('shop'), { state: 'scheduled', failures: 0 });
 
-  await next.certificates.remove('shop');
-  await next.acme.runIfDue();
-  t.strictSame(await next.store.list(keys.acmeRenewals), []);
-});
+    await next.certificates.remove('shop');
+    await next.acme.runIfDue();
+    t.strictSame(await next.store.list(keys.acmeRenewals), []);
+  },
+);
 
 for (const [aheadMs, words] of [
   [day, 'ahead of'],
   [-day, 'behind'],
 ] as const) {
-  t.test(`a clock one day ${words} the CA's is named, and doesn't change the renewal`, async (t) => {
-    const { acme, order, clock, certificates } = await startAcme(t, pebble, { answerChallenges });
-    clock.aheadMs = aheadMs;
-    const warning = `The controller's clock is 24 h ${words} the CA's clock`;
-    t.equal((await order())[1], `Warning: ${warning}. Renewals follow the CA's clock`);
-    const { version, chain = '' } = certificates.open('shop') ?? {};
-    // Already over for the clock that is ahead.
-    const suggestedWindow = {
-      start: new Date(Date.now() + 10 * hour),
-      end: new Date(Date.now() + 11 * hour),
-    };
-    await pebble.advise(String(parseChain(chain)[0]), { suggestedWindow });
-    clock.aheadMs += 6 * hour;
-    await acme.runIfDue();
-    t.equal(certificates.get('shop')?.version, version);
-    const inHours = ((acme.viewOf('shop')?.nextAttemptAt ?? 0) - Date.now() - clock.aheadMs) / hour;
-    t.ok(inHours > 9.9 && inHours < 11.1, `renewal in ${inHours} h`);
-    t.match(acme.viewOf('shop')?.clockWarning, `h ${words} the CA's clock`);
-  });
+  t.test(
+    `a clock one day ${words} the CA's is named, and doesn't change the renewal`,
+    { skip },
+    async (t) => {
+      const { acme, order, clock, certificates } = await startAcme(t, pebble, { answerChallenges });
+      clock.aheadMs = aheadMs;
+      const warning = `The controller's clock is 24 h ${words} the CA's clock`;
+      t.equal((await order())[1], `Warning: ${warning}. Renewals follow the CA's clock`);
+      const { version, chain = '' } = certificates.open('shop') ?? {};
+      // Already over for the clock that is ahead.
+      const suggestedWindow = {
+        start: new Date(Date.now() + 10 * hour),
+        end: new Date(Date.now() + 11 * hour),
+      };
+      await pebble.advise(String(parseChain(chain)[0]), { suggestedWindow });
+      clock.aheadMs += 6 * hour;
+      await acme.runIfDue();
+      t.equal(certificates.get('shop')?.version, version);
+      const inHours = ((acme.viewOf('shop')?.nextAttemptAt ?? 0) - Date.now() - clock.aheadMs) / hour;
+      t.ok(inHours > 9.9 && inHours < 11.1, `renewal in ${inHours} h`);
+      t.match(acme.viewOf('shop')?.clockWarning, `h ${words} the CA's clock`);
+    },
+  );
 }
 
-t.test('external account binding takes its key from a secret, and stores none', async (t) => {
+t.test('external account binding takes its key from a secret, and stores none', { skip }, async (t) => {
   const key = randomBytes(32).toString('base64url');
   const strict = await startPebble(t, { httpPort, bindings: { 'kid-1': key } });
   await strict.dns('set-default-ipv4', { ip: host });

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { type AddHostResult, type AdditionView, type HostCheckView, ShoalError } from '@shoal/common';
+import { needs } from '@shoal/common/testing/needs';
 import { until } from '@shoal/common/testing/until';
-import { needsSshd } from '@shoal/hosts/testing/ssh/sshd';
 import t, { type Test } from 'tap';
 import { putJson } from '../store/json.js';
 import { keys } from '../store/keys.js';
@@ -10,6 +10,7 @@ import type { HostAccess } from './ssh-tools.js';
 import { readHostList, withoutPassword } from './targets.js';
 import type { HostTools } from './work.js';
 
+const skip = needs('sshd');
 type Fault =
   | 'offline'
   | 'full'
@@ -100,7 +101,7 @@ async function begin(t: Test, given: Record<string, Fault> = {}) {
   return { scene, faults, calls, accesses, install };
 }
 
-t.test('only hosts with a confirmed key get a login', needsSshd, async (t) => {
+t.test('only hosts with a confirmed key get a login', { skip }, async (t) => {
   const { scene, calls } = await begin(t);
   const confirm = (name: string, shown: string) =>
     scene.additions.check({ id: 1, confirm: [{ name, fingerprint: shown }] }, ann);
@@ -130,7 +131,7 @@ t.test('only hosts with a confirmed key get a login', needsSshd, async (t) => {
   ]);
 });
 
-t.test('a host is added after a failed check and a failed installation', needsSshd, async (t) => {
+t.test('a host is added after a failed check and a failed installation', { skip }, async (t) => {
   const { scene, faults, calls, install } = await begin(t, { b: 'full' });
   await install();
   t.same(statuses(await scene.reaches('waiting')), ['added deleted', 'blocked needed']);
@@ -160,30 +161,26 @@ t.test('a host is added after a failed check and a failed installation', needsSs
   t.match(await scene.stored(), /"sealedKey":null.*addition\.end/s);
 });
 
-t.test(
-  'a restart continues the work and its bounded output, without stored secrets',
-  needsSshd,
-  async (t) => {
-    const { scene, faults, calls, accesses, install } = await begin(t, { b: 'slow' });
-    await install();
-    await until('a to be added', () => scene.additions.get(1).added === 1);
-    t.match(scene.additions.get(1).hosts[1]?.progress, { step: 'install', text: /^149 / });
-    await t.rejects(scene.additions.install({ id: 1 }, ann), { name: 'ShoalError', reason: 'addition-busy' });
-    const before = accesses.at(-1);
-    t.match([before?.sudoPassword, before?.privateKey()], ['open sesame', /PRIVATE KEY/]);
-    t.notMatch(await scene.stored(), /sesame|PRIVATE KEY/);
-    t.notMatch(JSON.stringify(scene.additions.get(1)), /sesame|PRIVATE KEY|sealed/);
-    faults.clear();
-    await scene.restart();
-    await scene.reaches('finished');
-    t.same(calls.slice(4), ['install a', 'install b', 'install b', 'delete a', 'delete b']);
-    t.equal(accesses.filter(({ sudoPassword }) => sudoPassword !== undefined).length, 1);
-    const lines = await scene.additions.output(1, 'b');
-    t.match([lines.length, lines[0]?.text.length, lines[0]?.text], [200, 300, /^100 /]);
-  },
-);
+t.test('a restart continues the work and its bounded output, without stored secrets', { skip }, async (t) => {
+  const { scene, faults, calls, accesses, install } = await begin(t, { b: 'slow' });
+  await install();
+  await until('a to be added', () => scene.additions.get(1).added === 1);
+  t.match(scene.additions.get(1).hosts[1]?.progress, { step: 'install', text: /^149 / });
+  await t.rejects(scene.additions.install({ id: 1 }, ann), { name: 'ShoalError', reason: 'addition-busy' });
+  const before = accesses.at(-1);
+  t.match([before?.sudoPassword, before?.privateKey()], ['open sesame', /PRIVATE KEY/]);
+  t.notMatch(await scene.stored(), /sesame|PRIVATE KEY/);
+  t.notMatch(JSON.stringify(scene.additions.get(1)), /sesame|PRIVATE KEY|sealed/);
+  faults.clear();
+  await scene.restart();
+  await scene.reaches('finished');
+  t.same(calls.slice(4), ['install a', 'install b', 'install b', 'delete a', 'delete b']);
+  t.equal(accesses.filter(({ sudoPassword }) => sudoPassword !== undefined).length, 1);
+  const lines = await scene.additions.output(1, 'b');
+  t.match([lines.length, lines[0]?.text.length, lines[0]?.text], [200, 300, /^100 /]);
+});
 
-t.test('a host loses the key when it has joined, and never needs it again', needsSshd, async (t) => {
+t.test('a host loses the key when it has joined, and never needs it again', { skip }, async (t) => {
   const { scene, faults, calls, install } = await begin(t, { a: 'slow-service', b: 'slow' });
   await install();
   await until('the deletion', () => scene.additions.get(1).hosts[0]?.access === 'deleted');
@@ -197,7 +194,7 @@ t.test('a host loses the key when it has joined, and never needs it again', need
   );
 });
 
-t.test('canceling stops installations, and keeps what has joined', needsSshd, async (t) => {
+t.test('canceling stops installations, and keeps what has joined', { skip }, async (t) => {
   const { scene, install } = await begin(t, { a: 'slow-service', b: 'slow' });
   await install();
   await until('a to join', () => scene.additions.get(1).hosts[0]?.progress?.step === 'join');
@@ -206,7 +203,7 @@ t.test('canceling stops installations, and keeps what has joined', needsSshd, as
   t.match(await scene.additions.cancel(1), { state: 'canceled', allowCommand: null });
 });
 
-t.test('a key that is deleted during a cancellation counts as deleted', needsSshd, async (t) => {
+t.test('a key that is deleted during a cancellation counts as deleted', { skip }, async (t) => {
   const { scene, calls, install } = await begin(t, { a: 'slow-deletion', b: 'full' });
   await install();
   await until('the deletion', () => calls.includes('delete a'));
@@ -214,7 +211,7 @@ t.test('a key that is deleted during a cancellation counts as deleted', needsSsh
   t.same(statuses(await scene.reaches('canceled')), ['added deleted', 'blocked deleted']);
 });
 
-t.test('an addition expires, and reports where its key is left', needsSshd, async (t) => {
+t.test('an addition expires, and reports where its key is left', { skip }, async (t) => {
   const { scene, faults } = await begin(t);
   scene.now = (await scene.confirmAll()).expiresAt;
   faults.set('b', 'offline');
@@ -226,7 +223,7 @@ t.test('an addition expires, and reports where its key is left', needsSshd, asyn
   t.match(await scene.stored(), /"sealedKey":null/);
 });
 
-t.test('a restored addition is canceled, once the controller may act', needsSshd, async (t) => {
+t.test('a restored addition is canceled, once the controller may act', { skip }, async (t) => {
   const { scene, accesses, calls, install } = await begin(t, { a: 'slow', b: 'slow' });
   await install();
   await until('the installation', () => calls.includes('install b'));
@@ -240,7 +237,7 @@ t.test('a restored addition is canceled, once the controller may act', needsSshd
   t.same(calls.slice(6), ['delete a', 'delete b']);
 });
 
-t.test('5 additions can be open, and 20 are kept', needsSshd, async (t) => {
+t.test('5 additions can be open, and 20 are kept', { skip }, async (t) => {
   const { scene, install } = await begin(t);
   const create = (host: string) => scene.additions.create([{ host }], ann);
   await t.rejects(create('a'), { message: 'a is already part of addition 1' });

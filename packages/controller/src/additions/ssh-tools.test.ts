@@ -9,12 +9,14 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { needsSshd, startSshd } from '@shoal/hosts/testing/ssh/sshd';
+import { needs } from '@shoal/common/testing/needs';
+import { startSshd } from '@shoal/hosts/testing/ssh/sshd';
 import t, { type Test } from 'tap';
 import { newHost } from './addition.js';
 import { ann, createScene } from './additions.test.support.js';
 import { type Operations, sshTools } from './ssh-tools.js';
 
+const skip = needs('sshd');
 const ownKeys = '# a last line without its end';
 
 /** An addition whose key a real sshd allows. Only the check is left out: it would examine this machine. */
@@ -40,7 +42,7 @@ async function allowed(t: Test, ageMs = 0) {
   return { home, cancel, keys: () => readFileSync(home('authorized_keys'), 'utf8') };
 }
 
-t.test('the key is deleted without sudo, and other lines stay', needsSshd, async (t) => {
+t.test('the key is deleted without sudo, and other lines stay', { skip }, async (t) => {
   const { home, cancel, keys } = await allowed(t);
   t.match(keys(), /^restrict,expiry-time="\d{12}" ssh-ed25519 \S+ shoal-addition-\w+$/m);
   t.match(await cancel(), { access: 'deleted', accessProblem: null });
@@ -48,25 +50,25 @@ t.test('the key is deleted without sudo, and other lines stay', needsSshd, async
   t.ok(lstatSync(home('.ssh/authorized_keys')).isSymbolicLink());
 });
 
-t.test('the host refuses an expired key', needsSshd, async (t) => {
+t.test('the host refuses an expired key', { skip }, async (t) => {
   const { cancel } = await allowed(t, 24 * 3_600_000);
   t.match(await cancel(), { access: 'left', accessProblem: /refused/ });
 });
 
-t.test('a key that is still in the file is reported', needsSshd, async (t) => {
+t.test('a key that is still in the file is reported', { skip }, async (t) => {
   const { home, cancel, keys } = await allowed(t);
   writeFileSync(home('authorized_keys'), keys().replace('shoal-addition', 'edited'));
   t.match(await cancel(), { access: 'left', accessProblem: /edited line/ });
 });
 
-t.test('a host whose key has changed gets no login', needsSshd, async (t) => {
+t.test('a host whose key has changed gets no login', { skip }, async (t) => {
   const { home, cancel, keys } = await allowed(t);
   for (const end of ['', '.pub']) copyFileSync(home(`key${end}`), home(`host${end}`));
   t.match(await cancel(), { access: 'left', accessProblem: /has changed/ });
   t.match(keys(), 'shoal-addition');
 });
 
-t.test('the services of a host that has joined are awaited without a login', needsSshd, async (t) => {
+t.test('the services of a host that has joined are awaited without a login', { skip }, async (t) => {
   const { target, directory } = await startSshd(t);
   const answers: Record<string, unknown> = {
     'status.get': { revision: { running: 1 } },

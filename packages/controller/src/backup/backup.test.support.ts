@@ -50,11 +50,9 @@ export async function backupWorld(
   return world;
 }
 
-/** An empty disk of 24 MiB; undefined without the permission to mount one. */
-export function smallDisk(t: Test): string | undefined {
-  const disk = tinyDisk(24 * 1024);
-  if (disk === undefined) t.comment('skipped: mounting a tmpfs needs root');
-  return disk;
+/** An empty disk of 24 MiB. The test must declare `needs('mount')`. */
+export function smallDisk(): string {
+  return tinyDisk(24 * 1024);
 }
 
 /** Fills a `smallDisk`, except for one page; returns the function that frees it. */

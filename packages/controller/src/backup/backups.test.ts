@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { needs } from '@shoal/common/testing/needs';
 import t, { type Test } from 'tap';
 import { readControllerConfig } from '../config.js';
 import { admin } from '../controller.test.support.js';
@@ -79,9 +80,8 @@ t.test('a failure is a notice until the retry succeeds', async (t) => {
   t.same(backups.notices(), []);
 });
 
-t.test('a full disk costs no earlier backup', async (t) => {
-  const disk = smallDisk(t);
-  if (disk === undefined) return;
+t.test('a full disk costs no earlier backup', { skip: needs('mount') }, async (t) => {
+  const disk = smallDisk();
   const { world, backups, after, days } = await scheduled(t, disk);
   await world.store.transact({ writes: [{ type: 'put', key: 'large', value: randomBytes(500_000) }] });
   const free = fillDisk(disk);

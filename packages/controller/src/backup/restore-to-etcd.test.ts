@@ -1,9 +1,10 @@
 import { mkdir, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import { needs } from '@shoal/common/testing/needs';
 import { until } from '@shoal/common/testing/until';
 import t from 'tap';
 import { admin, fixture, logger } from '../controller.test.support.js';
-import { startEtcd } from '../etcd/etcd.test.support.js';
+import { startEtcd, type TestEtcd } from '../etcd/etcd.test.support.js';
 import { addController } from '../moving/add-controller.js';
 import { installed, type TestHost } from '../moving/moving.test.support.js';
 import { type Program, thisProgram } from '../store/store-version.js';
@@ -14,11 +15,21 @@ import { withEtcd } from './etcd-access.js';
 import { restoreBackup } from './restore.js';
 import { prepareSharedStore } from './shared-store.js';
 
-const etcd = await startEtcd(t);
-const [directory, settings] = [fixture(t), etcd.settings()];
-const [first, second] = [await installed(t, directory, 'c1', settings), await installed(t, directory, 'c2')];
+const skip = needs('etcd');
+const directory = fixture(t);
+let etcd: TestEtcd;
+let settings: ReturnType<TestEtcd['settings']>;
+let first: TestHost;
+let second: TestHost;
+let keyFile: string;
+if (!skip) {
+  etcd = await startEtcd(t);
+  settings = etcd.settings();
+  first = await installed(t, directory, 'c1', settings);
+  second = await installed(t, directory, 'c2');
+  keyFile = join(second.dataDir, 'backup.key');
+}
 const folderOf = ({ dataDir }: TestHost) => `${dataDir}-backups`;
-const keyFile = join(second.dataDir, 'backup.key');
 const restore = ({ configFile }: TestHost, backup: string) =>
   restoreBackup({ configFile, backup, keyFile, by: 'ann', confirm: async () => undefined });
 let backup = '';
@@ -30,7 +41,7 @@ async function secretsOf(host: TestHost): Promise<string[]> {
   return secrets.map(({ name }) => name);
 }
 
-t.test('only the leader makes backups, and a restore needs all controllers stopped', async (t) => {
+t.test('only the leader makes backups, and a restore needs all controllers stopped', { skip }, async (t) => {
   for (const host of [first, second]) {
     await mkdir(folderOf(host));
     await host.configure({ 'backup.folder': folderOf(host) });
@@ -55,7 +66,7 @@ t.test('only the leader makes backups, and a restore needs all controllers stopp
   await leader.stop();
 });
 
-t.test('a restore applies to all controllers, and can be undone or repeated', async (t) => {
+t.test('a restore applies to all controllers, and can be undone or repeated', { skip }, async (t) => {
   const { replaced } = await restore(second, backup);
   t.same(await secretsOf(first), ['before']);
   const options = JSON.stringify({ configFile: second.configFile, backup: replaced, by: 'ann' });
@@ -66,7 +77,7 @@ t.test('a restore applies to all controllers, and can be undone or repeated', as
   t.same(await secretsOf(second), ['before', 'later']);
 });
 
-t.test('the data is copied before its format changes, and that copy can be restored', async (t) => {
+t.test('the data is copied before its format changes, and that copy can be restored', { skip }, async (t) => {
   const key = await requireSealingKey(first.dataDir);
   const copies = join(first.dataDir, 'copies');
   const lead = (program: Program) =>
@@ -81,7 +92,7 @@ t.test('the data is copied before its format changes, and that copy can be resto
   t.same(await secretsOf(first), ['before', 'later']);
 });
 
-t.test('a backup from etcd restores to another etcd, and to the embedded store', async (t) => {
+t.test('a backup from etcd restores to another etcd, and to the embedded store', { skip }, async (t) => {
   const fresh = await installed(t, directory, 'c3', etcd.settings());
   await first.configure({ store: undefined });
   for (const host of [fresh, first]) {

@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { TestVendor } from '@shoal/common/testing';
+import { needs } from '@shoal/common/testing/needs';
 import t from 'tap';
 import { createAuditLog } from '../audit/audit.js';
 import { startController } from '../controller.js';
@@ -176,20 +177,23 @@ t.test('a newer version needs force, and a newer format is always refused', asyn
   await t.resolves(restore(directory, { backup: newer, force: true }));
 });
 
-t.test('a disk that is full, or fills up during the restore, keeps its data', async (t) => {
-  const disk = smallDisk(t);
-  if (disk === undefined) return;
-  await restore(disk);
-  const before = await readFile(join(disk, 'data/store/data.mdb'));
-  await t.rejects(restore(disk, { confirm: async () => void fillDisk(disk) }), {
-    code: 'resource_exhausted',
-  });
-  await t.rejects(restore(disk), { code: 'resource_exhausted', message: /MiB needed/ });
-  t.ok(before.equals(await readFile(join(disk, 'data/store/data.mdb'))));
-  t.same(await namesIn(join(disk, 'data/restore')), []);
-  await fillDisk(disk)();
-  await t.resolves(restore(disk));
-});
+t.test(
+  'a disk that is full, or fills up during the restore, keeps its data',
+  { skip: needs('mount') },
+  async (t) => {
+    const disk = smallDisk();
+    await restore(disk);
+    const before = await readFile(join(disk, 'data/store/data.mdb'));
+    await t.rejects(restore(disk, { confirm: async () => void fillDisk(disk) }), {
+      code: 'resource_exhausted',
+    });
+    await t.rejects(restore(disk), { code: 'resource_exhausted', message: /MiB needed/ });
+    t.ok(before.equals(await readFile(join(disk, 'data/store/data.mdb'))));
+    t.same(await namesIn(join(disk, 'data/restore')), []);
+    await fillDisk(disk)();
+    await t.resolves(restore(disk));
+  },
+);
 
 t.test('after SIGKILL at any step, all data is old or all is restored', async (t) => {
   const root = t.testdir();

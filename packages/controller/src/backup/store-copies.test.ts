@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { version } from '@shoal/common';
+import { needs } from '@shoal/common/testing/needs';
 import t from 'tap';
 import { logger } from '../controller.test.support.js';
 import { getJson, putJson } from '../store/json.js';
@@ -85,9 +86,8 @@ t.test('after SIGKILL at any step, each migration runs once and the original is 
   }
 });
 
-t.test('without space for the copy, nothing is migrated', async (t) => {
-  const disk = smallDisk(t);
-  if (disk === undefined) return;
+t.test('without space for the copy, nothing is migrated', { skip: needs('mount') }, async (t) => {
+  const disk = smallDisk();
   await fill(disk);
   const free = fillDisk(disk);
   await t.rejects(startAs(disk, '2.0.0', addOne), {

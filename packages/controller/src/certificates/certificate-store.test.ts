@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { needs } from '@shoal/common/testing/needs';
 import t from 'tap';
 import { putJson } from '../store/json.js';
 import { keys } from '../store/keys.js';
@@ -9,19 +10,24 @@ import { openSealingKey } from '../vault/sealing-key.js';
 import { CertificateStore, maxCertificates } from './certificate-store.js';
 import { TestAuthority } from './openssl.test.support.js';
 
-const ca = new TestAuthority(t.testdir());
-ca.issue('shop');
-const shop = {
-  name: 'shop',
-  source: 'imported',
-  chain: ca.text('shop.pem'),
-  key: ca.text('shop.key'),
-  by: 'ann',
-} as const;
+const skip = needs('openssl');
+let ca: TestAuthority;
+let shop: { name: string; source: 'imported'; chain: string; key: string; by: string };
+if (!skip) {
+  ca = new TestAuthority(t.testdir());
+  ca.issue('shop');
+  shop = {
+    name: 'shop',
+    source: 'imported',
+    chain: ca.text('shop.pem'),
+    key: ca.text('shop.key'),
+    by: 'ann',
+  };
+}
 const sealingKey = randomBytes(32);
 const now = (): number => 1;
 
-t.test("keys are stored encrypted, and can't be moved to another name", async (t) => {
+t.test("keys are stored encrypted, and can't be moved to another name", { skip }, async (t) => {
   const store = new MemoryStore();
   const certificates = await CertificateStore.open({ store, sealingKey, now });
   await certificates.put(shop);
@@ -42,7 +48,7 @@ t.test("keys are stored encrypted, and can't be moved to another name", async (t
   );
 });
 
-t.test('of two controllers that renew at once, one fails with all its writes', async (t) => {
+t.test('of two controllers that renew at once, one fails with all its writes', { skip }, async (t) => {
   const store = new MemoryStore();
   const first = await CertificateStore.open({ store, sealingKey, now });
   const { version } = await first.put(shop, { expectedVersion: null });
@@ -68,7 +74,7 @@ t.test('at the limit, certificates can be renewed but not added', async (t) => {
   await t.resolves(put('c0'));
 });
 
-t.test('a lost secrets.key is not replaced until the certificates are removed', async (t) => {
+t.test('a lost secrets.key is not replaced until the certificates are removed', { skip }, async (t) => {
   const store = new MemoryStore();
   const dataDir = t.testdir();
   const open = async () =>

@@ -1,5 +1,6 @@
 import { appendFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { needs } from '@shoal/common/testing/needs';
 import { until } from '@shoal/common/testing/until';
 import t from 'tap';
 import type { EtcdSettings } from '../config/store-settings.js';
@@ -8,6 +9,7 @@ import { createIssuer } from './certificates.test.support.js';
 import { startEtcd, takeFence } from './etcd.test.support.js';
 import { checkPrefix, claimPrefix, EtcdClient, EtcdStore, health, observe } from './index.js';
 
+const skip = needs('etcd');
 const one = (key: string) => ({ writes: [putJson(key, 1)] });
 const notice = (client: EtcdClient, code: string, now = Date.now()) =>
   until(code, async () => (await health(client, now)).notices.find((found) => found.code === code)?.text, {
@@ -15,7 +17,7 @@ const notice = (client: EtcdClient, code: string, now = Date.now()) =>
   });
 const patiently = { retryErrors: true, intervalMs: 200 };
 
-t.test('members that hang or die', async (t) => {
+t.test('members that hang or die', { skip }, async (t) => {
   const etcd = await startEtcd(t, { members: 3 });
   const client = await etcd.client();
   const store = await EtcdStore.open(client, { fence: await takeFence(client), timeoutMs: 60_000 });
@@ -48,6 +50,7 @@ t.test('members that hang or die', async (t) => {
 
 t.test(
   'an etcd that fills up gives a warning, stays readable, and works again after the remedy',
+  { skip },
   async (t) => {
     const etcd = await startEtcd(t, { flags: ['--quota-backend-bytes=4194304', '--backend-batch-limit=1'] });
     const client = await etcd.client();
@@ -73,7 +76,7 @@ t.test(
   },
 );
 
-t.test('a shared etcd', async (t) => {
+t.test('a shared etcd', { skip }, async (t) => {
   const etcd = await startEtcd(t);
 
   await t.test('each cluster needs a prefix of its own', async (t) => {
@@ -118,7 +121,7 @@ t.test('a shared etcd', async (t) => {
   });
 });
 
-t.test('a user needs only the prefix, and logs in again by itself', async (t) => {
+t.test('a user needs only the prefix, and logs in again by itself', { skip }, async (t) => {
   const etcd = await startEtcd(t, { flags: ['--bcrypt-cost=4'] });
   for (const command of [
     'user add root:root',
@@ -149,29 +152,36 @@ t.test('a user needs only the prefix, and logs in again by itself', async (t) =>
     await t.rejects(claimPrefix(await etcd.client(denied)), { message: /^etcd denied access/ });
 });
 
-t.test('an expired client certificate is named, and its replacement is used without a restart', async (t) => {
-  const issue = createIssuer(t.testdir());
-  const files = issue('client', 0);
-  const etcd = await startEtcd(t, { tls: async (host) => issue('server', 30, host) });
-  const client = await etcd.client({ ...etcd.settings(), ...files });
-  await t.rejects(client.get('a', { timeoutMs: 500 }), {
-    message: /^The client certificate for etcd, \S+client.crt, expired on 2/,
-  });
-  t.match(await notice(client, 'etcd-certificate-expired'), 'Replace the certificate and its key');
-  issue('client', 20);
-  await claimPrefix(client);
-  t.match(await notice(client, 'etcd-certificate-expiring', Date.now() + 16 * 86_400_000), 'expires on');
-  t.equal(await until('the quota', async () => (await health(client, Date.now())).quotaBytes), 2 * 1024 ** 3);
+t.test(
+  'an expired client certificate is named, and its replacement is used without a restart',
+  { skip: needs('etcd', 'openssl') },
+  async (t) => {
+    const issue = createIssuer(t.testdir());
+    const files = issue('client', 0);
+    const etcd = await startEtcd(t, { tls: async (host) => issue('server', 30, host) });
+    const client = await etcd.client({ ...etcd.settings(), ...files });
+    await t.rejects(client.get('a', { timeoutMs: 500 }), {
+      message: /^The client certificate for etcd, \S+client.crt, expired on 2/,
+    });
+    t.match(await notice(client, 'etcd-certificate-expired'), 'Replace the certificate and its key');
+    issue('client', 20);
+    await claimPrefix(client);
+    t.match(await notice(client, 'etcd-certificate-expiring', Date.now() + 16 * 86_400_000), 'expires on');
+    t.equal(
+      await until('the quota', async () => (await health(client, Date.now())).quotaBytes),
+      2 * 1024 ** 3,
+    );
 
-  issue('server', 30, '127.0.0.2');
-  await t.rejects(
-    (await etcd.client()).get('a'),
-    { message: /^etcd is unreachable .*does not match certificate/ },
-    "etcd's certificate must name its address",
-  );
-});
+    issue('server', 30, '127.0.0.2');
+    await t.rejects(
+      (await etcd.client()).get('a'),
+      { message: /^etcd is unreachable .*does not match certificate/ },
+      "etcd's certificate must name its address",
+    );
+  },
+);
 
-t.test('wrong settings are refused before connecting', async (t) => {
+t.test('wrong settings are refused before connecting', { skip: needs('openssl') }, async (t) => {
   const directory = t.testdir({ empty: '' });
   const issue = createIssuer(directory);
   const files = issue('a', 1);

@@ -1,15 +1,18 @@
 import { randomBytes } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
+import { needs } from '@shoal/common/testing/needs';
 import t, { type Test } from 'tap';
 import { numberKey, putJson } from '../store/json.js';
 import { MemoryStore } from '../store/memory-store.js';
 import type { Entry, Store, Write } from '../store/store.js';
-import { startEtcd, takeFence } from './etcd.test.support.js';
+import { startEtcd, type TestEtcd, takeFence } from './etcd.test.support.js';
 import { EtcdStore } from './etcd-store.js';
 import { health } from './health.js';
 import { startRelay } from './relay.test.support.js';
 
-const etcd = await startEtcd(t);
+const skip = needs('etcd');
+let etcd: TestEtcd;
+if (!skip) etcd = await startEtcd(t);
 const one = (key: string, value: unknown = 1) => ({ writes: [putJson(key, value)] });
 const line = ({ key, value, createRevision, modRevision }: Entry) =>
   `${key} ${value.length} ${value[0]} ${createRevision} ${modRevision}`;
@@ -37,7 +40,7 @@ async function contentOf(store: Store): Promise<string> {
   return [await store.revision(), ...entries.map((entry) => entry && line(entry))].join('\n');
 }
 
-t.test('a large transaction is complete or absent, wherever its writer crashes', async (t) => {
+t.test('a large transaction is complete or absent, wherever its writer crashes', { skip }, async (t) => {
   const before = { writes: Array.from({ length: 100 }, (_, index) => putJson(`k/${100 + index}`, 0)) };
   const writes = Array.from({ length: 300 }, (_, index): Write => {
     const key = `k/${100 + index}`;
@@ -74,7 +77,7 @@ t.test('a large transaction is complete or absent, wherever its writer crashes',
   }
 });
 
-t.test('a write whose answer is lost is reported as committed, and applied once', async (t) => {
+t.test('a write whose answer is lost is reported as committed, and applied once', { skip }, async (t) => {
   const { relay, store, lost } = await leading(t);
   relay.onWrite = async (send) => {
     relay.onWrite = (next) => next();
@@ -89,7 +92,7 @@ t.test('a write whose answer is lost is reported as committed, and applied once'
   t.same(lost, []);
 });
 
-t.test("a request that arrives late doesn't undo newer writes", async (t) => {
+t.test("a request that arrives late doesn't undo newer writes", { skip }, async (t) => {
   const { relay, store } = await leading(t);
   const held: (() => Promise<void>)[] = [];
   relay.onWrite = (send) => (held.push(send) === 1 ? Promise.reject(new Error('delayed')) : send());
@@ -99,7 +102,7 @@ t.test("a request that arrives late doesn't undo newer writes", async (t) => {
   t.equal(String((await store.get('a'))?.value), '2');
 });
 
-t.test('a write whose outcome stays unknown ends all writing', async (t) => {
+t.test('a write whose outcome stays unknown ends all writing', { skip }, async (t) => {
   const { relay, store, lost } = await leading(t);
   relay.onWrite = () => Promise.reject(new Error('cut off'));
   await t.rejects(store.transact(one('a')), {
@@ -110,7 +113,7 @@ t.test('a write whose outcome stays unknown ends all writing', async (t) => {
   t.same(lost, ['etcd-write-unknown']);
 });
 
-t.test('etcd refuses a former leader', async (t) => {
+t.test('etcd refuses a former leader', { skip }, async (t) => {
   const { direct, store, other, lost } = await leading(t);
   await direct.revoke((await direct.get('leader'))?.lease ?? 0);
   await takeFence(direct);
@@ -119,7 +122,7 @@ t.test('etcd refuses a former leader', async (t) => {
   t.equal(await other.revision(), 0);
 });
 
-t.test('a leader stops writing if etcd returns to an earlier state', async (t) => {
+t.test('a leader stops writing if etcd returns to an earlier state', { skip }, async (t) => {
   const { direct, store, lost } = await leading(t);
   await store.transact(one('a'));
   const earlier = await direct.list('');
@@ -129,7 +132,7 @@ t.test('a leader stops writing if etcd returns to an earlier state', async (t) =
   t.same(lost, ['etcd-fenced']);
 });
 
-t.test('two writers lose no update', async (t) => {
+t.test('two writers lose no update', { skip }, async (t) => {
   const { store, other } = await leading(t);
   await Promise.all(
     [store, other].map(async (each, writer) => {
@@ -141,6 +144,7 @@ t.test('two writers lose no update', async (t) => {
 
 t.test(
   'at 200 ms per write, waiting transactions share a request, and a notice reports the delay',
+  { skip },
   async (t) => {
     const { relay, client, direct, store } = await leading(t);
     relay.onWrite = (send) => pause(200).then(send);
@@ -157,7 +161,7 @@ t.test(
   },
 );
 
-t.test('pages in reverse are right for numbered and for random keys', async (t) => {
+t.test('pages in reverse are right for numbered and for random keys', { skip }, async (t) => {
   const store = await EtcdStore.open(await etcd.client());
   const model = new MemoryStore();
   const names = Array.from({ length: 700 }, (_, index) => [
@@ -179,7 +183,7 @@ t.test('pages in reverse are right for numbered and for random keys', async (t) 
   }
 });
 
-t.test('values are encrypted, and valid only under their own key', async (t) => {
+t.test('values are encrypted, and valid only under their own key', { skip }, async (t) => {
   const { direct, store } = await leading(t);
   await store.transact(one('a', 'private words'));
   const {
@@ -196,7 +200,7 @@ t.test('values are encrypted, and valid only under their own key', async (t) => 
   ]);
 });
 
-t.test('compaction fails a snapshot in progress, and nothing else', async (t) => {
+t.test('compaction fails a snapshot in progress, and nothing else', { skip }, async (t) => {
   const { store } = await leading(t);
   await store.transact({ writes: Array.from({ length: 110 }, (_, index) => putJson(`k/${index}`, 0)) });
   await t.rejects(

@@ -1,6 +1,7 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { LogLine } from '@shoal/common';
+import { needs } from '@shoal/common/testing/needs';
 import { tinyDisk } from '@shoal/common/testing/tiny-disk';
 import t, { type Test } from 'tap';
 import { silent as logger, logRecords } from '../telemetry/fixtures.test.support.js';
@@ -156,11 +157,11 @@ t.test('damaged positions are reported, and new lines are sent', async (t) => {
   }
 });
 
-const full = tinyDisk(4);
-t.test('lines are sent while the positions cannot be saved', { skip: !full && 'needs root' }, async (t) => {
+t.test('lines are sent while the positions cannot be saved', { skip: needs('mount') }, async (t) => {
+  const full = tinyDisk(4);
   const { logs, open, drain } = await setUp(t);
-  writeFileSync(join(full ?? '', 'filler'), Buffer.alloc(4096));
-  const source = await open({ file: join(full ?? '', 'logs.json') });
+  writeFileSync(join(full, 'filler'), Buffer.alloc(4096));
+  const source = await open({ file: join(full, 'logs.json') });
   await logs.append('a', 's', logRecords(1, 1));
   t.same(texts(await drain(source)), ['a line 1']);
   t.same(await drain(source), []);

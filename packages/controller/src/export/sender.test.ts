@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { readdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { needs } from '@shoal/common/testing/needs';
 import { tinyDisk } from '@shoal/common/testing/tiny-disk';
 import { until } from '@shoal/common/testing/until';
 import t, { type Test } from 'tap';
@@ -187,19 +188,15 @@ t.test('snapshots survive a restart in order, and a damaged one is reported', as
   t.same(readdirSync(dir), []);
 });
 
-const full = tinyDisk(64);
-t.test(
-  'on a full disk, the newest snapshots wait in limited memory',
-  { skip: !full && 'needs root' },
-  async (t) => {
-    const { spool, gaps, drain } = await openSpool(full ?? '', 256 * mib);
-    const { data } = await snapshot(1, mib);
-    for (let at = 1; at <= 20; at += 1) await spool.add({ at, data });
-    t.equal((await drain()).length, 7);
-    t.equal(gaps.length, 13);
-    t.match(gaps[0], "couldn't be written");
-  },
-);
+t.test('on a full disk, the newest snapshots wait in limited memory', { skip: needs('mount') }, async (t) => {
+  const full = tinyDisk(64);
+  const { spool, gaps, drain } = await openSpool(full, 256 * mib);
+  const { data } = await snapshot(1, mib);
+  for (let at = 1; at <= 20; at += 1) await spool.add({ at, data });
+  t.equal((await drain()).length, 7);
+  t.equal(gaps.length, 13);
+  t.match(gaps[0], "couldn't be written");
+});
 
 t.test('a server that is too slow for a batch gets smaller ones', async (t) => {
   const clock = { now: 0 };

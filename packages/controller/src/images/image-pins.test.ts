@@ -3,6 +3,7 @@ import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import type { ShoalError } from '@shoal/common';
+import { needs } from '@shoal/common/testing/needs';
 import { SignJWT } from 'jose';
 import t from 'tap';
 import {
@@ -13,15 +14,25 @@ import {
   serve,
   service,
 } from './image-pins.test.support.js';
-import { digestOf, startRegistry, testLogin } from './registry.test.support.js';
+import { digestOf, startRegistry, type TestRegistry, testLogin } from './registry.test.support.js';
 
 process.env['no_proxy'] = '*';
-const registry = await startRegistry(t);
-const { host } = registry;
-const certificate = issueCertificate(t);
-const { ca, directory } = certificate;
-const tls = { certificate: join(directory, 'server.pem'), key: join(directory, 'server.key') };
-const web = await registry.push('team/web:1');
+const skip = needs('docker-registry', 'openssl');
+let registry: TestRegistry;
+let host: string;
+let certificate: ReturnType<typeof issueCertificate>;
+let ca: string;
+let directory: string;
+let tls: { certificate: string; key: string };
+let web: string;
+if (!skip) {
+  registry = await startRegistry(t);
+  host = registry.host;
+  certificate = issueCertificate(t);
+  ({ ca, directory } = certificate);
+  tls = { certificate: join(directory, 'server.pem'), key: join(directory, 'server.key') };
+  web = await registry.push('team/web:1');
+}
 const nodes = [
   { name: 'n1', site: 'a', architecture: 'x64' },
   { name: 'n2', site: 'b', architecture: 'arm64' },
@@ -31,7 +42,7 @@ const login = { username: testLogin.username, password: { secret: 'pull' } };
 const right = { secret: () => testLogin.password };
 const wrong = { secret: () => 'wrong' };
 
-t.test('tags are pinned to the digests that skopeo finds', async (t) => {
+t.test('tags are pinned to the digests that skopeo finds', { skip: skip || needs('skopeo') }, async (t) => {
   for (const format of ['oci', 'docker'] as const) {
     for (const architectures of [['amd64'], ['arm64', 'amd64']]) {
       const name = `${format}:${architectures.length}`;
@@ -43,7 +54,7 @@ t.test('tags are pinned to the digests that skopeo finds', async (t) => {
   }
 });
 
-t.test('a moved tag gets its new digest', async (t) => {
+t.test('a moved tag gets its new digest', { skip }, async (t) => {
   const pins = createPins();
   const lines = service('web', `${host}/moved`);
   const pinsOf = (digest: string) => ({ web: { [`${host}/moved:latest`]: { digest } } });
@@ -53,7 +64,7 @@ t.test('a moved tag gets its new digest', async (t) => {
   t.strictSame(await pinServices(lines, { pins, previous }), { images, warnings: [] });
 });
 
-t.test('each node needs a variant for its architecture', async (t) => {
+t.test('each node needs a variant for its architecture', { skip }, async (t) => {
   const both = await registry.push('both', { architectures: ['amd64', 'arm64', 'unknown'] });
   t.equal(await pinned(`${host}/both`, undefined, { nodes }), both);
   await t.rejects(pinned(`${host}/team/web:1`, undefined, { nodes }), {
@@ -64,7 +75,7 @@ t.test('each node needs a variant for its architecture', async (t) => {
   await t.rejects(pinned(`${host}/windows`), /no variant for amd64 \(n1\); it has none for Linux/);
 });
 
-t.test('overrides have their own images, even for a site without nodes', async (t) => {
+t.test('overrides have their own images, even for a site without nodes', { skip }, async (t) => {
   const arm = await registry.push('arm', { architectures: ['arm64'] });
   const later = await registry.push('later');
   const lines = (b: string) => [
@@ -84,7 +95,7 @@ t.test('overrides have their own images, even for a site without nodes', async (
   );
 });
 
-t.test('missing images and Helm charts are all reported', async (t) => {
+t.test('missing images and Helm charts are all reported', { skip }, async (t) => {
   await registry.push('chart', { configType: 'application/vnd.cncf.helm.config.v1+json' });
   const lines = ['team/web:2', 'other', 'chart'].flatMap((name, at) => service(`s${at}`, `${host}/${name}`));
   const { problems } = (await pinServices(lines).catch((error) => error)) as ShoalError;
@@ -98,7 +109,7 @@ t.test('missing images and Helm charts are all reported', async (t) => {
   );
 });
 
-t.test('mistakes in the spec are found without a registry', async (t) => {
+t.test('mistakes in the spec are found without a registry', { skip }, async (t) => {
   const image = `${host}/team/web:1`;
   await t.rejects(pinned('Web 1'), /6:14: .*expected an image such as .*, found "Web 1"/);
   await t.rejects(pinned('127.0.0.1:99999/web'), /127.0.0.1:99999 is not a valid host and port/);
@@ -109,7 +120,7 @@ t.test('mistakes in the spec are found without a registry', async (t) => {
   await t.rejects(pinned(image, { insecure: 'no' }), /7:17: .*must give a JSON object/);
 });
 
-t.test('archives win, and neither they nor digests need a registry', async (t) => {
+t.test('archives win, and neither they nor digests need a registry', { skip }, async (t) => {
   const unused = await serve(t, (_request, response) => response.end(String(t.fail('a request'))));
   t.equal(await pinned(`${unused}/web:1@${web}`), web);
   const id = digestOf('id');
@@ -120,7 +131,7 @@ t.test('archives win, and neither they nor digests need a registry', async (t) =
   await t.rejects(pinServices(lines, { pins, nodes }), /no variant for arm64 \(n2\).*shoal image add/);
 });
 
-t.test('a name that is not found points to similar archives', async (t) => {
+t.test('a name that is not found points to similar archives', { skip }, async (t) => {
   const all = async () => ['localhost/web:2', 'localhost/website:2'].map((name) => ({ name }));
   const pins = createPins({ archives: { find: async () => undefined, all } });
   await t.rejects(
@@ -131,6 +142,7 @@ t.test('a name that is not found points to similar archives', async (t) => {
 
 t.test(
   'a service whose archive is gone gets a warning, whether or not the registry has the name',
+  { skip },
   async (t) => {
     const id = digestOf('id');
     const archived = { digest: id, archives: [{ architecture: 'amd64', id, sha256: 'a', bytes: 1 }] };
@@ -146,7 +158,7 @@ t.test(
   },
 );
 
-t.test('TLS is required and verified, unless the registry is `insecure`', async (t) => {
+t.test('TLS is required and verified, unless the registry is `insecure`', { skip }, async (t) => {
   const image = `${(await startRegistry(t, { imagesOf: registry, tls })).host}/team/web:1`;
   t.equal(await pinned(image, { ca }), web);
   t.equal(await pinned(image, { insecure: true }), web);
@@ -154,7 +166,7 @@ t.test('TLS is required and verified, unless the registry is `insecure`', async 
   await t.rejects(pinned(`${host}/team/web:1`, {}), /it doesn't use TLS.*set `insecure`/);
 });
 
-t.test('it logs in with a password', async (t) => {
+t.test('it logs in with a password', { skip }, async (t) => {
   const image = `${(await startRegistry(t, { imagesOf: registry, tls, auth: 'htpasswd' })).host}/team/web:1`;
   const pins = createPins();
   t.equal(await pinned(image, { ca, ...login }, { pins, ...right }), web);
@@ -162,7 +174,7 @@ t.test('it logs in with a password', async (t) => {
   await t.rejects(pinned(image, { ca, ...login }, { pins, ...wrong }), /7:17: .*The login was refused/);
 });
 
-t.test('it gets tokens, anonymously or with a password', async (t) => {
+t.test('it gets tokens, anonymously or with a password', { skip }, async (t) => {
   const x5c = [new X509Certificate(certificate.cert).raw.toString('base64')];
   const basic = `Basic ${btoa(`${testLogin.username}:${testLogin.password}`)}`;
   const tokens = await serve(
@@ -190,7 +202,7 @@ t.test('it gets tokens, anonymously or with a password', async (t) => {
   await t.rejects(pinned(`${host}/team/web:1`, { ca, ...login }, wrong), /The login was refused/);
 });
 
-t.test('an earlier pin outlasts a deleted tag, an expired login and an outage', async (t) => {
+t.test('an earlier pin outlasts a deleted tag, an expired login and an outage', { skip }, async (t) => {
   const locked = await startRegistry(t, { imagesOf: registry, auth: 'htpasswd' });
   const image = `${locked.host}/team/web:0`;
   const previous = { web: { [image]: { digest: web } } };

@@ -4,6 +4,7 @@ import { type AddressInfo, connect } from 'node:net';
 import { pipeline } from 'node:stream';
 import { promisify } from 'node:util';
 import { imageArchitecture } from '@shoal/common';
+import { needs } from '@shoal/common/testing/needs';
 import t from 'tap';
 import { parseChallenge } from './challenge.js';
 import {
@@ -21,8 +22,13 @@ import { send } from './registry-http.js';
 import { repositoryUrl } from './repository-client.js';
 
 process.env['no_proxy'] = '*';
-const tls = issueCertificate(t);
-const login = { ca: tls.ca, username: 'ada', password: 'hunter22' };
+const skip = needs('openssl');
+let tls: ReturnType<typeof issueCertificate>;
+let login: { ca: string; username: string; password: string };
+if (!skip) {
+  tls = issueCertificate(t);
+  login = { ca: tls.ca, username: 'ada', password: 'hunter22' };
+}
 const index = JSON.stringify({ manifests: [{ platform: { os: 'linux', architecture: 'amd64' } }] });
 const digest = digestOf(index);
 
@@ -95,7 +101,7 @@ t.test('short failures are retried', async (t) => {
   t.equal(await pinned(`${host}/web`), digest);
 });
 
-t.test('faulty answers are explained, without their bodies or secrets', async (t) => {
+t.test('faulty answers are explained, without their bodies or secrets', { skip }, async (t) => {
   const errors = JSON.stringify({ errors: [{ code: 'UNSUPPORTED', message: 'bad\nhunter22' }] });
   const cases: [RegExp, number, Record<string, string>, string?][] = [
     [/answered 500\. If/, 500, {}, 'private'],
@@ -115,7 +121,7 @@ t.test('faulty answers are explained, without their bodies or secrets', async (t
   }
 });
 
-t.test('the login is sent neither to other hosts nor over plain HTTP', async (t) => {
+t.test('the login is sent neither to other hosts nor over plain HTTP', { skip }, async (t) => {
   const seen: unknown[] = [];
   const record: RequestListener = (request, response) => {
     seen.push(request.headers.authorization);
@@ -160,7 +166,7 @@ t.test('pinned names wait only once for a silent registry', async (t) => {
   t.ok(asked.size <= 4);
 });
 
-t.test('it uses the proxy of the environment', async (t) => {
+t.test('it uses the proxy of the environment', { skip }, async (t) => {
   const host = await serve(t, answer, tls);
   const targets: unknown[] = [];
   const proxy = createServer().on('connect', ({ url }, socket) => {

@@ -1,15 +1,18 @@
 import { readFile, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { needs } from '@shoal/common/testing/needs';
 import { until } from '@shoal/common/testing/until';
 import t, { type Test } from 'tap';
 import { readClusterFiles } from '../backup/records.js';
 import { admin, agents, fixture } from '../controller.test.support.js';
-import { startEtcd } from '../etcd/etcd.test.support.js';
+import { startEtcd, type TestEtcd } from '../etcd/etcd.test.support.js';
 import { enroll } from '../link/fake-agent.test.support.js';
 import { type AddOptions, addController } from './add-controller.js';
 import { installed, type TestHost } from './moving.test.support.js';
 
-const etcd = await startEtcd(t);
+const skip = needs('etcd');
+let etcd: TestEtcd;
+if (!skip) etcd = await startEtcd(t);
 
 async function cluster(t: Test) {
   const directory = fixture(t);
@@ -29,7 +32,7 @@ async function cluster(t: Test) {
   return { directory, first, leader, token, newToken, add, second: await installed(t, directory, 'c2') };
 }
 
-t.test('a new controller gets keys and shared settings, from any controller', async (t) => {
+t.test('a new controller gets keys and shared settings, from any controller', { skip }, async (t) => {
   const { directory, first, second, leader, add, newToken } = await cluster(t);
   await second.configure({ leaseTtl: '3h' });
   const { written, kept } = await add(second);
@@ -58,7 +61,7 @@ t.test('a new controller gets keys and shared settings, from any controller', as
   await t.rejects(add(second, await newToken()), /already controller c2/);
 });
 
-t.test('only a valid token for a controller of this cluster gets the keys', async (t) => {
+t.test('only a valid token for a controller of this cluster gets the keys', { skip }, async (t) => {
   const { second, leader, add, token, newToken } = await cluster(t);
   const { tokens } = leader.parts;
   const forNode = { ttlMs: 60_000, uses: 1, createdBy: 'ann' };
@@ -82,7 +85,7 @@ t.test('only a valid token for a controller of this cluster gets the keys', asyn
   await t.rejects(other.parts.controllerChanges.createToken(admin), /uses the embedded store/);
 });
 
-t.test('a host that is in use or not ready stays as it is, and can try again', async (t) => {
+t.test('a host that is in use or not ready stays as it is, and can try again', { skip }, async (t) => {
   const { directory, second, add } = await cluster(t);
   const own = await second.start();
   await agents(t, own, ['web1']);
@@ -108,7 +111,7 @@ t.test('a host that is in use or not ready stays as it is, and can try again', a
   t.match(await add(second, { force: true }), { name: 'c2', running: false });
 });
 
-t.test('history is never left behind unasked, and a removed host can be added again', async (t) => {
+t.test('history is never left behind unasked, and a removed host can be added again', { skip }, async (t) => {
   const { first, second, leader, add, newToken } = await cluster(t);
   const remove = (name: string, force = false) =>
     leader.parts.controllerChanges.remove({ name, force }, 'ann', new AbortController().signal);

@@ -1,18 +1,21 @@
 import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { needs } from '@shoal/common/testing/needs';
 import t, { type Test } from 'tap';
 import { killedAt } from '../backup/backup.test.support.js';
 import { readClusterFiles } from '../backup/records.js';
 import { restoreBackup } from '../backup/restore.js';
 import { withStore } from '../backup/store-copies.js';
 import { admin, agents, fixture } from '../controller.test.support.js';
-import { startEtcd } from '../etcd/etcd.test.support.js';
+import { startEtcd, type TestEtcd } from '../etcd/etcd.test.support.js';
 import type { ControllerState } from '../state.js';
 import { getJson, putJson } from '../store/json.js';
 import { keys } from '../store/keys.js';
 import { installed, type TestHost } from './moving.test.support.js';
 
-const etcd = await startEtcd(t);
+const skip = needs('etcd');
+let etcd: TestEtcd;
+if (!skip) etcd = await startEtcd(t);
 const secret = 'correct horse battery staple';
 
 /** A stopped cluster with a node and a secret, whose configuration names an empty prefix. */
@@ -43,7 +46,7 @@ async function expectWhole(t: Test, host: TestHost): Promise<void> {
   await controller.stop();
 }
 
-t.test('only the store that has the cluster can be started', async (t) => {
+t.test('only the store that has the cluster can be started', { skip }, async (t) => {
   const { host, settings } = await cluster(t);
   await t.rejects(host.start(), /has a cluster in its embedded store/);
   await t.rejects(host.migrate('embedded'), /There is no cluster in etcd/);
@@ -60,7 +63,7 @@ t.test('only the store that has the cluster can be started', async (t) => {
   }
 });
 
-t.test('no cluster is overwritten, not even by its own former store', async (t) => {
+t.test('no cluster is overwritten, not even by its own former store', { skip }, async (t) => {
   const { host, directory, settings } = await cluster(t);
   const { replaced } = await host.migrate('etcd');
   const other = await installed(t, directory, 'other', settings);
@@ -80,7 +83,7 @@ t.test('no cluster is overwritten, not even by its own former store', async (t) 
   await expectWhole(t, host);
 });
 
-t.test('a killed move can be repeated, and nothing starts before that', async (t) => {
+t.test('a killed move can be repeated, and nothing starts before that', { skip }, async (t) => {
   const { host, settings } = await cluster(t);
   const large = Array.from({ length: 3 }, (_, index) => putJson(`test/${index}`, 'x'.repeat(1_000_000)));
   await withStore(host.dataDir, (store) => store.transact({ writes: large }));
@@ -106,7 +109,7 @@ t.test('a killed move can be repeated, and nothing starts before that', async (t
   }
 });
 
-t.test('etcd has no key and no secret in clear text', async (t) => {
+t.test('etcd has no key and no secret in clear text', { skip }, async (t) => {
   const { host, settings } = await cluster(t);
   const stored = await withStore(host.dataDir, (store) =>
     Promise.all([keys.cluster, keys.gossipKeys].map((key) => getJson(store, key))),

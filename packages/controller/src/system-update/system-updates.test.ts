@@ -1,6 +1,7 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { diskSpace, type HostTask } from '@shoal/common';
+import { needs } from '@shoal/common/testing/needs';
 import { tinyDisk } from '@shoal/common/testing/tiny-disk';
 import { until } from '@shoal/common/testing/until';
 import { type Test, t } from 'tap';
@@ -162,10 +163,8 @@ t.test('a run from a backup neither continues nor drains its hosts', async (t) =
   t.same(nodes.view('a').drainAsked, []);
 });
 
-const disk = tinyDisk(24 * 1024) ?? '';
-const skip = disk === '' && 'mounting a tiny file system needs root';
-
-t.test("runs and rollouts wait while the controller's disk is full", { skip }, async (t) => {
+t.test("runs and rollouts wait while the controller's disk is full", { skip: needs('mount') }, async (t) => {
+  const disk = tinyDisk(24 * 1024);
   const { controller, agent, maintenance, rollouts, nodes, startWork } = await scene(t, {
     dataDir: join(disk, 'data'),
   });

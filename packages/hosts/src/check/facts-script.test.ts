@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
+import { needs } from '@shoal/common/testing/needs';
 import t from 'tap';
-import { installedPackage, needs, runBelow } from '../ssh/scripts.test.support.js';
+import { installedPackage, runBelow } from '../ssh/scripts.test.support.js';
 import { parseFacts } from './facts.js';
 import { configurationScript } from './facts-script.js';
 
@@ -15,7 +16,7 @@ t.test("an identity is found in the agent's own dataDir", async (t) => {
 
 t.test(
   "only configuration that differs from its package is the host's own",
-  needs('/usr/bin/dpkg'),
+  { skip: needs('dpkg') },
   async (t) => {
     const checksum = (algorithm: string) => createHash(algorithm).update('as packaged').digest('hex');
     const root = t.testdir({

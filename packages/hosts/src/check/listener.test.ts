@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { Readable } from 'node:stream';
 import { probeHost } from '@shoal/common';
+import { needs } from '@shoal/common/testing/needs';
 import t from 'tap';
 import type { Remote } from '../ssh/index.js';
 import { listen } from './listener.js';
@@ -25,8 +26,12 @@ function hostWithout(...programs: string[]): Remote {
   };
 }
 
-for (const missing of ['python3', 'perl']) {
-  t.test(`a host without ${missing} answers probes until the listener is stopped`, async (t) => {
+for (const [missing, other] of [
+  ['python3', 'perl'],
+  ['perl', 'python3'],
+] as const) {
+  const skip = needs(other);
+  t.test(`a host without ${missing} answers probes until the listener is stopped`, { skip }, async (t) => {
     const host = hostWithout(missing);
     const listener = await listen(host, address, undefined);
     t.same(await probeHost(address), { tcp: 'answered', udp: 'answered' });

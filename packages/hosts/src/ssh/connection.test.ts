@@ -2,11 +2,12 @@ import { createHash, randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
+import { needs } from '@shoal/common/testing/needs';
 import { type Test, t } from 'tap';
-import { needs } from './scripts.test.support.js';
 import { Ssh, type SshOptions } from './ssh.js';
-import { needsSshd, type SshdOptions, startSshd } from './sshd.test.support.js';
+import { type SshdOptions, startSshd } from './sshd.test.support.js';
 
+const skip = needs('sshd');
 async function host(t: Test, server: SshdOptions = {}, client: SshOptions = {}) {
   const sshd = await startSshd(t, server);
   const ssh = new Ssh({ isolated: sshd.isolated, ...client });
@@ -16,11 +17,11 @@ async function host(t: Test, server: SshdOptions = {}, client: SshOptions = {}) 
 
 const odd = ['', ' a  b ', `it's "$HOME" \`id\` \\n \\ ! *`, 'two\nlines\r\n\n', '-n', 'Łódź ā 東京'];
 
-for (const shell of ['sh', 'bash', 'tcsh', 'fish', 'zsh']) {
-  const skip = needsSshd.skip || needs(`/bin/${shell}`).skip;
+for (const shell of ['sh', 'bash', 'tcsh', 'fish', 'zsh'] as const) {
+  const missing = shell !== 'sh' && shell !== 'bash' && needs(shell);
   t.test(
     `arguments and output are exact behind banners and the login shell ${shell}`,
-    { skip },
+    { skip: skip || missing },
     async (t) => {
       const profile = `printf 'Welcome\\n\\377no line end'; printf Warning >&2
       /bin/${shell} -c "$SSH_ORIGINAL_COMMAND"; echo Bye; exit`;
@@ -34,7 +35,7 @@ for (const shell of ['sh', 'bash', 'tcsh', 'fish', 'zsh']) {
   );
 }
 
-t.test('scripts share one login', needsSshd, async (t) => {
+t.test('scripts share one login', { skip }, async (t) => {
   const { sshd, connect } = await host(t);
   const remote = await connect();
   const bytes = randomBytes(5_000_000);
@@ -52,7 +53,7 @@ t.test('scripts share one login', needsSshd, async (t) => {
   t.equal(readFileSync(join(sshd.directory, 'log'), 'utf8').match(/Accepted/g)?.length, 1);
 });
 
-t.test('a timeout, an abort and a lost connection are different errors', needsSshd, async (t) => {
+t.test('a timeout, an abort and a lost connection are different errors', { skip }, async (t) => {
   const { sshd, connect } = await host(t);
   const remote = await connect();
   const endless = 'while echo tick; do sleep 0.2; done';
@@ -70,12 +71,12 @@ t.test('a timeout, an abort and a lost connection are different errors', needsSs
   t.match(await (await connect()).run(':'), { code: 0 });
 });
 
-t.test('a host that allows one session per connection works', needsSshd, async (t) => {
+t.test('a host that allows one session per connection works', { skip }, async (t) => {
   const remote = await (await host(t, { config: 'MaxSessions 1' })).connect();
   t.strictSame(await remote.run('echo a'), { code: 0, stdout: 'a\n', stderr: '' });
 });
 
-t.test('only sudo receives the password, and a wrong one is tried once', needsSshd, async (t) => {
+t.test('only sudo receives the password, and a wrong one is tried once', { skip }, async (t) => {
   let password: string | undefined;
   const { sshd, connect } = await host(t, { sudoPassword: "p 'ß$" }, { sudoPassword: async () => password });
   await t.rejects(connect(), { reason: 'ssh-sudo-password', message: 'asks for a password' });
@@ -88,14 +89,14 @@ t.test('only sudo receives the password, and a wrong one is tried once', needsSs
   t.equal(readFileSync(join(sshd.directory, 'refused'), 'utf8'), 'wrong\n');
 });
 
-t.test('a login that runs no commands is explained', needsSshd, async (t) => {
+t.test('a login that runs no commands is explained', { skip }, async (t) => {
   const refusing = await host(t, { profile: 'echo Please log in as admin; exit 142' });
   await t.rejects(refusing.connect(), { reason: 'ssh-no-shell', message: 'Please log in as admin' });
   const waiting = await host(t, { profile: 'read answer' }, { timeoutMs: 1000 });
   await t.rejects(waiting.connect(), { name: 'ShoalError', reason: 'ssh-timeout' });
 });
 
-t.test('simultaneous logins try a wrong password twice in all', needsSshd, async (t) => {
+t.test('simultaneous logins try a wrong password twice in all', { skip }, async (t) => {
   const sshd = await startSshd(t, { sudoPassword: 'right' });
   const sudoPassword = async ({ name }: { name: string }) => (name === 'good' ? 'right' : 'wrong');
   const ssh = new Ssh({ isolated: sshd.isolated, sudoPassword });

@@ -1,12 +1,14 @@
 import { appendFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ShoalError } from '@shoal/common';
+import { needs } from '@shoal/common/testing/needs';
 import { until } from '@shoal/common/testing/until';
 import { type Test, t } from 'tap';
 import { eachHost, mostIdle } from './each-host.js';
 import { Logins, type LoginsOptions } from './logins.js';
-import { needsSshd, startSshd } from './sshd.test.support.js';
+import { startSshd } from './sshd.test.support.js';
 
+const skip = needs('sshd');
 async function threeHosts(t: Test) {
   const sshd = await startSshd(t, { sudoPassword: 'right' });
   const names = ['a', 'b', 'c'];
@@ -31,7 +33,7 @@ async function threeHosts(t: Test) {
   return { sshd, outcomes, file: (name: string) => readFileSync(join(sshd.directory, name), 'utf8') };
 }
 
-t.test('a list needs one confirmation and one password', needsSshd, async (t) => {
+t.test('a list needs one confirmation and one password', { skip }, async (t) => {
   const { outcomes, file } = await threeHosts(t);
   const asked: string[] = [];
   const askPassword = async ({ name }: { name: string }, again: boolean) => {
@@ -48,7 +50,7 @@ t.test('a list needs one confirmation and one password', needsSshd, async (t) =>
 
 t.test(
   "without a terminal, errors name the flags, and a wrong password isn't tried everywhere",
-  needsSshd,
+  { skip },
   async (t) => {
     const { sshd, outcomes, file } = await threeHosts(t);
     t.match(await outcomes({}), [sshd.fingerprint, '--fingerprint']);
@@ -58,7 +60,7 @@ t.test(
   },
 );
 
-t.test('a long list keeps few connections, and the others log in again', needsSshd, async (t) => {
+t.test('a long list keeps few connections, and the others log in again', { skip }, async (t) => {
   const { isolated, target, connections } = await startSshd(t);
   const targets = Array.from({ length: mostIdle + 2 }, (_, n) => ({ ...target, name: `web-${n}` }));
   const logins = new Logins({ isolated, fingerprints: [] });

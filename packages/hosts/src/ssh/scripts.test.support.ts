@@ -1,12 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
 import type { RunResult } from './remote.js';
-
-/** Options for a test that runs these programs. If one is missing, the test is skipped, but fails in CI. */
-export function needs(...paths: string[]): { skip: string | false } {
-  const missing = paths.find((path) => !existsSync(path));
-  return { skip: missing !== undefined && process.env['CI'] !== 'true' && `needs ${missing}` };
-}
 
 /** Runs a script on this machine without systemd, with its `/etc` and `/var` and dpkg's database below `root`. */
 export function runBelow(root: string, script: string, args: readonly string[] = [], input = ''): RunResult {

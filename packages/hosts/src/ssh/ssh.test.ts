@@ -1,18 +1,20 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { appendFileSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { needs } from '@shoal/common/testing/needs';
 import { until } from '@shoal/common/testing/until';
 import { type Test, t } from 'tap';
 import { Ssh, type SshOptions } from './ssh.js';
-import { needsSshd, startSshd } from './sshd.test.support.js';
+import { startSshd } from './sshd.test.support.js';
 
+const skip = needs('sshd');
 function client(t: Test, options: SshOptions): Ssh {
   const ssh = new Ssh(options);
   t.teardown(() => ssh.close());
   return ssh;
 }
 
-t.test('host keys are checked even if ssh_config turns that off', needsSshd, async (t) => {
+t.test('host keys are checked even if ssh_config turns that off', { skip }, async (t) => {
   const { target, fingerprint, configFile, directory } = await startSshd(t);
   const other = await startSshd(t);
   const knownHosts = join(directory, 'known_hosts');
@@ -43,7 +45,7 @@ t.test('host keys are checked even if ssh_config turns that off', needsSshd, asy
   await t.rejects(later.unknownKey(other.target), changed);
 });
 
-t.test('an alias is reached through a jump host, with keys from an agent', needsSshd, async (t) => {
+t.test('an alias is reached through a jump host, with keys from an agent', { skip }, async (t) => {
   const [jump, web] = [await startSshd(t), await startSshd(t)];
   const socket = join(web.directory, 'agent');
   const agent = spawn('ssh-agent', ['-D', '-a', socket], { stdio: 'ignore' });
@@ -63,7 +65,7 @@ t.test('an alias is reached through a jump host, with keys from an agent', needs
   t.equal((await remote.run('echo $HOME')).stdout, `${web.directory}\n`);
 });
 
-t.test('failed logins have their own reasons', needsSshd, async (t) => {
+t.test('failed logins have their own reasons', { skip }, async (t) => {
   const { target, isolated, directory, configFile } = await startSshd(t);
   const ssh = client(t, { isolated });
   writeFileSync(join(directory, 'authorized_keys'), '');

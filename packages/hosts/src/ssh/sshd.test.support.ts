@@ -5,11 +5,7 @@ import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { hostKeyOf } from './host-key.js';
-import { needs } from './scripts.test.support.js';
 import type { Target } from './target.js';
-
-/** Options for tests that start an sshd. */
-export const needsSshd: { skip: string | false } = needs('/usr/sbin/sshd');
 
 /** An sshd on loopback. Its scripts run on this machine as the current user, so they must be harmless. */
 export interface Sshd {

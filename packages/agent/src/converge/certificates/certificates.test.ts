@@ -2,20 +2,13 @@ import { X509Certificate } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type ManifestService, presentedChain } from '@shoal/common';
+import { needs } from '@shoal/common/testing/needs';
 import { ownNetwork } from '@shoal/common/testing/own-network';
 import { until } from '@shoal/common/testing/until';
 import { t } from 'tap';
 import type { KeyPair } from '../../certificates/supply.js';
 import { Backend } from '../backend.test.support.js';
-import {
-  balancers,
-  dataDirectory,
-  fewer,
-  manifest,
-  programs,
-  serving,
-  without,
-} from '../balancers.test.support.js';
+import { balancers, dataDirectory, fewer, manifest, programs, serving } from '../balancers.test.support.js';
 import { fetchText, manifestOf, member, startHost, type TestHost } from '../harness.test.support.js';
 import { testPair } from './test-supply.test.support.js';
 
@@ -58,7 +51,7 @@ function written({ dataDir }: TestHost): string {
 }
 
 for (const [index, balancer] of balancers.entries()) {
-  const skip = without(...programs[balancer]);
+  const skip = needs(...programs[balancer]);
   t.test(`${balancer} serves each version that it accepts`, { skip }, async (t) => {
     const [own, backendHost] = [`${network}.${index + 1}`, `${network}.${index + 11}`];
     const start = () => startHost(t, { dataDir, address: own, members: [member('lb', own)] });

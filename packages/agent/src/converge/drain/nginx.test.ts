@@ -1,24 +1,14 @@
-import { execFileSync } from 'node:child_process';
 import { get } from 'node:http';
 import { setTimeout as delay } from 'node:timers/promises';
 import { createLogger, type ManifestService } from '@shoal/common';
+import { needs } from '@shoal/common/testing/needs';
 import { until } from '@shoal/common/testing/until';
 import { type Test, t } from 'tap';
-import { commandEnvironment } from '../../host/command.js';
 import { LogCollector, type SpooledLine } from '../../observe/log-collector.js';
 import { Spool } from '../../observe/spool/spool.js';
 import { Traffic } from '../../observe/traffic/traffic.js';
 import { manifestOf, member, startHost } from '../harness.test.support.js';
 import { change } from './scene.test.support.js';
-
-function withoutNginx(): string | undefined {
-  try {
-    execFileSync('nginx', ['-v'], { env: commandEnvironment(), stdio: 'ignore' });
-    return undefined;
-  } catch {
-    return process.env['CI'] === 'true' ? undefined : 'nginx is not installed';
-  }
-}
 
 const address = '127.41.1.1';
 const port = 18411;
@@ -117,7 +107,7 @@ async function observedHost(t: Test) {
 t.test(
   'nginx behind a load balancer: no request fails in a change, a worse one is taken back',
   {
-    skip: withoutNginx() ?? false,
+    skip: needs('nginx'),
   },
   async (t) => {
     const { directory, traffic, collector, host } = await observedHost(t);
@@ -165,7 +155,7 @@ t.test(
 
 t.test(
   'the requests of a busy nginx prove a good reload, and expose a bad one',
-  { skip: withoutNginx() ?? false },
+  { skip: needs('nginx') },
   async (t) => {
     const { directory, collector, host } = await observedHost(t);
     const reloading = (status: number, healthyFor: string, rule?: string): ManifestService => {

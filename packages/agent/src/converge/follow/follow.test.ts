@@ -1,6 +1,7 @@
 import { renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Params } from '@shoal/common';
+import { needs } from '@shoal/common/testing/needs';
 import { until } from '@shoal/common/testing/until';
 import { t } from 'tap';
 import { ask, Backend } from '../backend.test.support.js';
@@ -13,7 +14,6 @@ import {
   manifest,
   programs,
   serving,
-  without,
 } from '../balancers.test.support.js';
 import { member, startHost } from '../harness.test.support.js';
 import { certificateFor } from '../http2.test.support.js';
@@ -41,7 +41,7 @@ t.test('a name that is answered with some of its addresses in turn changes nothi
 });
 
 for (const [index, blueprint] of balancers.entries()) {
-  const skip = without(...programs[blueprint]);
+  const skip = needs(...programs[blueprint], 'openssl');
   t.test(`${blueprint} takes up a certificate that is renewed in place`, { skip }, async (t) => {
     const address = `127.41.8.${index + 1}`;
     const backend = new Backend(`127.41.8.${index + 11}`, 18400);

@@ -1,11 +1,12 @@
 import { createServer as createHttpServer } from 'node:http';
 import { createServer } from 'node:net';
+import { needs } from '@shoal/common/testing/needs';
 import { until } from '@shoal/common/testing/until';
 import { t } from 'tap';
-import { programs, serving, without } from '../balancers.test.support.js';
+import { serving } from '../balancers.test.support.js';
 import { Edge, exchange, listen } from './edge.test.support.js';
 
-t.test('haproxy uses the servers that pass checkPath', { skip: without(...programs.haproxy) }, async (t) => {
+t.test('haproxy uses the servers that pass checkPath', { skip: needs('haproxy') }, async (t) => {
   const addresses = { one: '127.52.7.1', two: '127.52.7.2' };
   let primary = 'one';
   const checkedHosts = new Set<unknown>();

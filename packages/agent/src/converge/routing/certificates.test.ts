@@ -1,9 +1,10 @@
 import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { connect, type TLSSocket } from 'node:tls';
+import { needs } from '@shoal/common/testing/needs';
 import { until } from '@shoal/common/testing/until';
 import { t } from 'tap';
-import { balancers, programs, without } from '../balancers.test.support.js';
+import { balancers, programs } from '../balancers.test.support.js';
 import { application, Edge, exchange } from './edge.test.support.js';
 
 // The cluster's certificates on both load balancers, with the real programs.
@@ -11,7 +12,7 @@ import { application, Edge, exchange } from './edge.test.support.js';
 const serialOf = ({ chain }: { chain: string }): string => new X509Certificate(chain).serialNumber;
 
 for (const [index, balancer] of balancers.entries()) {
-  t.test(balancer, { skip: without(...programs[balancer]) }, async (t) => {
+  t.test(balancer, { skip: needs(...programs[balancer]) }, async (t) => {
     const network = `127.54.${index}`;
     const edge = await Edge.start(t, balancer, `${network}.9`);
     const { supply, converger } = edge.host;

@@ -1,7 +1,8 @@
 import { createServer } from 'node:http';
+import { needs } from '@shoal/common/testing/needs';
 import { t } from 'tap';
 import { ask } from '../backend.test.support.js';
-import { balancers, programs, without } from '../balancers.test.support.js';
+import { balancers, programs } from '../balancers.test.support.js';
 import { application, Edge, exchange, listen, type Received } from './edge.test.support.js';
 
 // Both load balancers behind one that isn't Shoal's, with the real programs.
@@ -10,7 +11,7 @@ import { application, Edge, exchange, listen, type Received } from './edge.test.
 const binaryHeader = Buffer.from('0d0a0d0a000d0a515549540a2111000cc0000208c000020104d21f90', 'hex');
 
 for (const [index, balancer] of balancers.entries()) {
-  t.test(balancer, { skip: without(...programs[balancer]) }, async (t) => {
+  t.test(balancer, { skip: needs(...programs[balancer]) }, async (t) => {
     const network = `127.53.${index}`;
     await application(t, 'app', [`${network}.1`, 18400]);
     let state = 'ok';

@@ -1,13 +1,13 @@
 import { once } from 'node:events';
+import { needs } from '@shoal/common/testing/needs';
 import { t } from 'tap';
-import { programs, without } from '../balancers.test.support.js';
 import { Protected, protecting } from './protected.test.support.js';
 
 // The tables hold about 100,000 entries. SHOAL_FLOOD_ADDRESSES=1000000 fills them ten times.
 
 const addresses = Number(process.env['SHOAL_FLOOD_ADDRESSES'] ?? 4000);
 const batch = 500;
-const skip = without(...programs.haproxy, 'nginx');
+const skip = needs('haproxy', 'nginx', 'ps');
 /** Answers after the limits were checked, without the application and the log. */
 const cheap = {
   haproxy:

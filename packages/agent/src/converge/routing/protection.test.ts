@@ -1,12 +1,12 @@
 import { readFileSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { join } from 'node:path';
+import { needs } from '@shoal/common/testing/needs';
 import { until } from '@shoal/common/testing/until';
 import { t } from 'tap';
-import { programs, without } from '../balancers.test.support.js';
 import { Protected, protecting } from './protected.test.support.js';
 
-const skip = without(...programs.haproxy, 'nginx');
+const skip = needs('haproxy', 'nginx');
 const served = '200 served';
 const over = (limit: string): string => `429 too many requests: over the limit ${limit}`;
 const many = (client: (index: number) => string, count = 40): string[] =>

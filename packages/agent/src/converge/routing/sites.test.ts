@@ -1,15 +1,16 @@
 import { readFileSync, rmSync } from 'node:fs';
 import type { Params } from '@shoal/common';
+import { needs } from '@shoal/common/testing/needs';
 import { until } from '@shoal/common/testing/until';
 import { t } from 'tap';
-import { balancers, programs, serving, setMembers, without } from '../balancers.test.support.js';
+import { balancers, programs, serving, setMembers } from '../balancers.test.support.js';
 import { callGrpc, certificateFor, grpcBackend } from '../http2.test.support.js';
 import { application, certificateFile, Edge, exchange } from './edge.test.support.js';
 
 // The same sites on both load balancers, with the real programs.
 
 for (const [index, balancer] of balancers.entries()) {
-  t.test(balancer, { skip: without(...programs[balancer]) }, async (t) => {
+  t.test(balancer, { skip: needs(...programs[balancer], 'openssl') }, async (t) => {
     const network = `127.51.${index}`;
     const [one, two, outside] = [`${network}.1`, `${network}.2`, `${network}.3`];
     await application(t, 'one', [one, 18400]);

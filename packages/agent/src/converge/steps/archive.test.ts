@@ -11,7 +11,8 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { t } from 'tap';
+import { needs } from '@shoal/common/testing/needs';
+import { type Test, t } from 'tap';
 import type { RenderedArchive } from '../render/rendered.js';
 import { archiveHandler } from './archive.js';
 import { testContext } from './context.test.support.js';
@@ -105,7 +106,7 @@ t.test('an archive is unpacked as a whole, and another one takes its place', asy
   t.same(readdirSync(join(path, '..')), []);
 });
 
-t.test('a zip archive is unpacked', async (t) => {
+t.test('a zip archive is unpacked', { skip: needs('zip') }, async (t) => {
   const { content, context, path } = scene(t);
   symlinkSync('bin/web', join(content, 'web-1.0', 'current'));
   const step = stepOf(zip(content, 'one.zip'), path, { creates: 'web-1.0/bin/web' });
@@ -124,10 +125,24 @@ t.test('a directory that holds something else is not touched', async (t) => {
   });
 });
 
+type Fault = readonly [RegExp, (content: string) => string, Partial<RenderedArchive>?];
+
+async function expectRefused(t: Test, faults: readonly Fault[]): Promise<void> {
+  for (const [message, make, more] of faults) {
+    const { root, content, context, path } = scene(t);
+    const step = stepOf(make(content), path, more);
+    const undo = await archiveHandler.prepareUndo(step, context);
+    await t.rejects(archiveHandler.apply(step, context), { message });
+    t.notOk(existsSync(path));
+    await archiveHandler.undo(undo, context);
+    t.same(readdirSync(join(root, 'opt')), [], String(message));
+  }
+}
+
 t.test(
   'an archive that reaches out, or is too much, is refused before anything takes its place',
   async (t) => {
-    const faults: readonly (readonly [RegExp, (content: string) => string, Partial<RenderedArchive>?])[] = [
+    const faults: readonly Fault[] = [
       [/: \/etc\/hostname is an absolute path$/, (content) => tar(content, 'a.tar', '/etc/hostname')],
       [
         /: \.\.\/content\/web-1\.0\/bin\/ is outside the directory$/,
@@ -138,16 +153,6 @@ t.test(
         (content) => {
           symlinkSync('../../etc', join(content, 'l'));
           return tar(content, 'a.tar', 'l');
-        },
-      ],
-      [
-        /the link web-1\.0\/l points outside the directory$/,
-        (content) => {
-          // Neither of the two leads out by its own text.
-          mkdirSync(join(content, 'web-1.0/p/q'), { recursive: true });
-          symlinkSync('../..', join(content, 'web-1.0/p/q/r'));
-          symlinkSync('p/q/r/../..', join(content, 'web-1.0/l'));
-          return zip(content, 'a.zip');
         },
       ],
       [
@@ -163,11 +168,6 @@ t.test(
           writeFileSync(join(content, 'big'), Buffer.alloc(2e6));
           return tar(content, 'a.tar.gz', 'big');
         },
-      ],
-      [
-        /it unpacks to more than 10 bytes \(maxBytes\)$/,
-        (content) => zip(content, 'a.zip'),
-        { maxBytes: 10 },
       ],
       [
         /it has more than 2 entries \(maxEntries\)$/,
@@ -186,28 +186,36 @@ t.test(
           return join(content, '../a.tar');
         },
       ],
-      [
-        /a\.zip can't be read: unzip exited with 9$/,
-        (content) => {
-          writeFileSync(join(content, '../a.zip'), 'no archive');
-          return join(content, '../a.zip');
-        },
-      ],
       [/has the SHA-256 \w{64}, expected aa$/, (content) => tar(content, 'a.tar', '.'), { sha256: 'aa' }],
     ];
-    for (const [message, make, more] of faults) {
-      const { root, content, context, path } = scene(t);
-      const step = stepOf(make(content), path, more);
-      const undo = await archiveHandler.prepareUndo(step, context);
-      await t.rejects(archiveHandler.apply(step, context), { message });
-      t.notOk(existsSync(path));
-      await archiveHandler.undo(undo, context);
-      t.same(readdirSync(join(root, 'opt')), [], String(message));
-    }
+    await expectRefused(t, faults);
   },
 );
 
-t.test('without unzip it is said how to come by it', async (t) => {
+t.test('so is a zip archive', { skip: needs('zip') }, async (t) => {
+  await expectRefused(t, [
+    [
+      /the link web-1\.0\/l points outside the directory$/,
+      (content) => {
+        // Neither of the two leads out by its own text.
+        mkdirSync(join(content, 'web-1.0/p/q'), { recursive: true });
+        symlinkSync('../..', join(content, 'web-1.0/p/q/r'));
+        symlinkSync('p/q/r/../..', join(content, 'web-1.0/l'));
+        return zip(content, 'a.zip');
+      },
+    ],
+    [/it unpacks to more than 10 bytes \(maxBytes\)$/, (content) => zip(content, 'a.zip'), { maxBytes: 10 }],
+    [
+      /a\.zip can't be read: unzip exited with 9$/,
+      (content) => {
+        writeFileSync(join(content, '../a.zip'), 'no archive');
+        return join(content, '../a.zip');
+      },
+    ],
+  ]);
+});
+
+t.test('without unzip it is said how to come by it', { skip: needs('zip') }, async (t) => {
   const { content, path, root } = scene(t);
   const ask = async () => ({ code: null, signal: null, missing: true, timedOut: false, lines: [] });
   const context = testContext({ directory: root, ask });

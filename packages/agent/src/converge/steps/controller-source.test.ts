@@ -1,7 +1,8 @@
-import { existsSync, readdirSync, writeFileSync } from 'node:fs';
+import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { privateAptOption, setUpPrivateApt } from '@shoal/common';
+import { needs } from '@shoal/common/testing/needs';
 import t, { type Test } from 'tap';
 import { type RunCommand, runCommand } from '../../host/command.js';
 import { PassingError } from '../../host/step-error.js';
@@ -10,7 +11,7 @@ import type { ControllerPackages } from './controller-packages.js';
 import { chooseSource, sourceOf } from './controller-source.js';
 import { packageHandler } from './package.js';
 
-const skip = !existsSync('/usr/bin/apt-get') && 'needs apt';
+const skip = needs('apt');
 const step = { type: 'package', id: 'package', name: 'test-web' } as const;
 
 function offer(name: string, version: string, depends = '') {

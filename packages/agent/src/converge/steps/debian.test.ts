@@ -1,5 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, lstatSync } from 'node:fs';
+import { needs } from '@shoal/common/testing/needs';
 import { t } from 'tap';
 import type { CommandResult, RunCommand } from '../../host/command.js';
 import { isReal, runCommand, wrapping } from '../../host/command.js';
@@ -332,9 +333,7 @@ t.test(
   },
 );
 
-const isDebian = existsSync('/var/lib/dpkg/status');
-
-t.test('what is installed can be packed again', { skip: !isDebian }, async (t) => {
+t.test('what is installed can be packed again', { skip: needs('dpkg') }, async (t) => {
   const version = (await installedVersion('login', runCommand)) ?? '';
   const file = await keepPackage({ name: 'login', version }, t.testdir(), runCommand);
   const lines = (program: string, ...args: string[]) =>
@@ -351,7 +350,7 @@ t.test('what is installed can be packed again', { skip: !isDebian }, async (t) =
   );
 });
 
-t.test('a real host is asked once while its packages stay', { skip: !isDebian }, async (t) => {
+t.test('a real host is asked once while its packages stay', { skip: needs('dpkg') }, async (t) => {
   let asked = 0;
   const run: RunCommand = (command, options) => {
     asked += 1;

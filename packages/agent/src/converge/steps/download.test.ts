@@ -6,6 +6,7 @@ import { createServer } from 'node:http';
 import { createServer as createTlsServer } from 'node:https';
 import { type AddressInfo, connect, type Socket } from 'node:net';
 import { join } from 'node:path';
+import { needs } from '@shoal/common/testing/needs';
 import { t } from 'tap';
 import type { RenderedDownload } from '../render/rendered.js';
 import { testContext } from './context.test.support.js';
@@ -157,6 +158,7 @@ t.test('what is not as it should be is refused, and nothing is left of it', asyn
 
 t.test(
   'servers outside are asked by the proxy that the host names, and judged by the authorities that it trusts',
+  { skip: needs('openssl') },
   async (t) => {
     const directory = t.testdir();
     const [key, crt] = [join(directory, 'key'), join(directory, 'crt')];

@@ -2,6 +2,7 @@ import { execFileSync, spawn } from 'node:child_process';
 import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Step } from '@shoal/common';
+import { needs } from '@shoal/common/testing/needs';
 import { until } from '@shoal/common/testing/until';
 import { t } from 'tap';
 import type { CommandResult, RunCommand } from '../../host/command.js';
@@ -233,29 +234,33 @@ if (!hasOwnEtc) {
     t.equal(await undo(), 'nothing was written');
   });
 
-  t.test('whoever holds the lock of apt is named and waited for, but not for long', async (t) => {
-    const lock = '/var/lib/dpkg/lock-frontend';
-    writeFileSync(lock, '');
-    const program = `import fcntl,sys; f=open('${lock}','w'); fcntl.lockf(f,fcntl.LOCK_EX); print('held',flush=True); sys.stdin.read()`;
-    const holder = spawn('python3', ['-c', program], { stdio: ['pipe', 'pipe', 'inherit'] });
-    t.teardown(() => holder.kill('SIGKILL'));
-    await new Promise((resolve) => holder.stdout.once('data', resolve));
-    const lines: string[] = [];
-    let now = 0;
-    const sleep = async (ms: number) => {
-      now += ms;
-    };
-    const clock = { now: () => now, elapsed: () => now, sleep };
-    const own = { ...context, clock, output: (line: string) => lines.push(line) };
-    const named = `python3 (process ${holder.pid})`;
-    await t.rejects(waitForApt(own), { message: `apt is in use by ${named}`, passing: true });
-    t.same(lines, [`apt is in use by ${named}; waiting up to 20 s`]);
-    const waiting = waitForApt({ ...context, output: (line) => lines.push(line) });
-    await until('the second wait', () => lines.length === 2);
-    holder.stdin.end();
-    await waiting;
-    t.ok(now >= 20_000);
-  });
+  t.test(
+    'whoever holds the lock of apt is named and waited for, but not for long',
+    { skip: needs('python3') },
+    async (t) => {
+      const lock = '/var/lib/dpkg/lock-frontend';
+      writeFileSync(lock, '');
+      const program = `import fcntl,sys; f=open('${lock}','w'); fcntl.lockf(f,fcntl.LOCK_EX); print('held',flush=True); sys.stdin.read()`;
+      const holder = spawn('python3', ['-c', program], { stdio: ['pipe', 'pipe', 'inherit'] });
+      t.teardown(() => holder.kill('SIGKILL'));
+      await new Promise((resolve) => holder.stdout.once('data', resolve));
+      const lines: string[] = [];
+      let now = 0;
+      const sleep = async (ms: number) => {
+        now += ms;
+      };
+      const clock = { now: () => now, elapsed: () => now, sleep };
+      const own = { ...context, clock, output: (line: string) => lines.push(line) };
+      const named = `python3 (process ${holder.pid})`;
+      await t.rejects(waitForApt(own), { message: `apt is in use by ${named}`, passing: true });
+      t.same(lines, [`apt is in use by ${named}; waiting up to 20 s`]);
+      const waiting = waitForApt({ ...context, output: (line) => lines.push(line) });
+      await until('the second wait', () => lines.length === 2);
+      holder.stdin.end();
+      await waiting;
+      t.ok(now >= 20_000);
+    },
+  );
 }
 
 /** systemd, as far as drop-ins ask it. */

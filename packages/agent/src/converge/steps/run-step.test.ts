@@ -2,6 +2,7 @@ import { chownSync, lchownSync, mkdirSync, symlinkSync } from 'node:fs';
 import type { AddressInfo } from 'node:net';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
+import { needs } from '@shoal/common/testing/needs';
 import { t } from 'tap';
 import type { RenderedLink, RenderedStep, RenderedWait, WaitFor } from '../render/rendered.js';
 import { testContext } from './context.test.support.js';
@@ -37,26 +38,22 @@ t.test("paths that are not a step's matter are refused, also by way of links", a
   }
 });
 
-t.test(
-  'a link of another user on the way is refused',
-  { skip: process.getuid?.() !== 0 && 'needs root' },
-  async (t) => {
-    const root = t.testdir({ target: {} });
-    symlinkSync('target', join(root, 'theirs'));
-    lchownSync(join(root, 'theirs'), 65_534, 65_534);
-    const context = testContext({ directory: root });
-    await t.rejects(checkStep(linkAt(join(root, 'theirs', 'x')), context), {
-      message: `unsafe path: ${root}/theirs/x goes through the link ${root}/theirs, which belongs to another user (id 65534)`,
-    });
-    mkdirSync(join(root, 'owned'));
-    chownSync(join(root, 'owned'), 65_534, 65_534);
-    t.equal(
-      (await checkStep(linkAt(join(root, 'owned', 'x')), context)).holds,
-      false,
-      'a directory of theirs is fine',
-    );
-  },
-);
+t.test('a link of another user on the way is refused', { skip: needs('root') }, async (t) => {
+  const root = t.testdir({ target: {} });
+  symlinkSync('target', join(root, 'theirs'));
+  lchownSync(join(root, 'theirs'), 65_534, 65_534);
+  const context = testContext({ directory: root });
+  await t.rejects(checkStep(linkAt(join(root, 'theirs', 'x')), context), {
+    message: `unsafe path: ${root}/theirs/x goes through the link ${root}/theirs, which belongs to another user (id 65534)`,
+  });
+  mkdirSync(join(root, 'owned'));
+  chownSync(join(root, 'owned'), 65_534, 65_534);
+  t.equal(
+    (await checkStep(linkAt(join(root, 'owned', 'x')), context)).holds,
+    false,
+    'a directory of theirs is fine',
+  );
+});
 
 t.test('a step that takes longer than its timeout is ended, each part of it', async (t) => {
   const context = testContext({ directory: t.testdir() });

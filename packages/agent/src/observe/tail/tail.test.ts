@@ -13,6 +13,7 @@ import {
 } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createLogger, type Logger } from '@shoal/common';
+import { needs } from '@shoal/common/testing/needs';
 import { until } from '@shoal/common/testing/until';
 import t, { type Test } from 'tap';
 import { FileTail } from './file-tail.js';
@@ -325,7 +326,7 @@ t.test(
   },
 );
 
-const asRoot = { skip: process.getuid?.() === 0 ? false : 'only root can create files for another user' };
+const asRoot = { skip: needs('root') };
 const serviceUser = 12_345;
 
 async function linkOfService(target: string, path: string): Promise<void> {

@@ -4,6 +4,7 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { type AuditEntry, CertificateAuthority } from '@shoal/common';
+import { needs } from '@shoal/common/testing/needs';
 import { ownNetwork } from '@shoal/common/testing/own-network';
 import { until } from '@shoal/common/testing/until';
 import t, { type Test } from 'tap';
@@ -12,10 +13,7 @@ import { auditWrite } from '../audit.js';
 import { change, openLog, refusal, type TestLog } from '../chain.test.support.js';
 
 const program = '/usr/sbin/rsyslogd';
-const skip =
-  !existsSync(program) &&
-  process.env['CI'] !== 'true' &&
-  'rsyslogd is missing (apt-get install rsyslog rsyslog-gnutls)';
+const skip = needs('rsyslog');
 const host = `${await ownNetwork('127.68')}.1`;
 const authority = await CertificateAuthority.create({ clusterName: 'logs', now: Date.now() });
 const server = await authority.issueServer({ hosts: [host], days: 1 });

@@ -1,5 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import { type CertificateFile, ShoalError } from '@shoal/common';
+import { needs } from '@shoal/common/testing/needs';
 import t from 'tap';
 import { TestAuthority } from '../openssl.test.support.js';
 import { checkImport, type Imported } from './check-import.js';
@@ -7,13 +8,19 @@ import { importFiles } from './import-files.js';
 import { readFiles } from './read-files.js';
 
 const dayMs = 86_400_000;
-const ca = new TestAuthority(t.testdir());
-const shop = ca.issue('shop', {
-  hosts: ['Shop.example', '*.shop.example', '10.0.0.1', '2001:db8::1'],
-  more: '-addext authorityInfoAccess=caIssuers;URI:http://ca.example/intermediate.der',
-});
-ca.issue('rsa', { key: '-newkey rsa:2048' });
-const trusted = [new X509Certificate(ca.text('root.pem'))];
+const skip = needs('openssl');
+let ca: TestAuthority;
+let shop: ReturnType<TestAuthority['issue']>;
+let trusted: X509Certificate[];
+if (!skip) {
+  ca = new TestAuthority(t.testdir());
+  shop = ca.issue('shop', {
+    hosts: ['Shop.example', '*.shop.example', '10.0.0.1', '2001:db8::1'],
+    more: '-addext authorityInfoAccess=caIssuers;URI:http://ca.example/intermediate.der',
+  });
+  ca.issue('rsa', { key: '-newkey rsa:2048' });
+  trusted = [new X509Certificate(ca.text('root.pem'))];
+}
 
 interface Options {
   readonly password?: string;
@@ -52,6 +59,7 @@ function served({ chain, key }: Imported): Partial<Imported> {
 
 t.test(
   'files in any order, with duplicates, a root and others, give the chain without the root',
+  { skip },
   async (t) => {
     ca.openssl('req -new -key shop.key -subj /CN=shop -out shop.csr');
     t.strictSame(
@@ -64,7 +72,7 @@ t.test(
   },
 );
 
-t.test('PEM is read as editors, mail and other programs leave it', async (t) => {
+t.test('PEM is read as editors, mail and other programs leave it', { skip }, async (t) => {
   const pem = ['shop.key', 'intermediate.pem', 'shop.pem'].map((file) => ca.text(file)).join('');
   const forms = {
     'text around': pem.replaceAll('-----BEGIN', 'Bag Attributes\n    localKeyID: 01\n-----BEGIN'),
@@ -81,7 +89,7 @@ t.test('PEM is read as editors, mail and other programs leave it', async (t) => 
   }
 });
 
-t.test('DER, PKCS#7 and encrypted keys are read', async (t) => {
+t.test('DER, PKCS#7 and encrypted keys are read', { skip }, async (t) => {
   ca.openssl('crl2pkcs7 -nocrl -certfile intermediate.pem -certfile shop.pem -certfile rsa.pem -out all.p7b');
   ca.openssl('pkcs7 -in all.p7b -outform DER -out all.p7c');
   ca.openssl('x509 -in shop.pem -outform DER -out shop.der');
@@ -104,7 +112,7 @@ t.test('DER, PKCS#7 and encrypted keys are read', async (t) => {
   }
 });
 
-t.test('PKCS#12 is read with modern and legacy encryption', async (t) => {
+t.test('PKCS#12 is read with modern and legacy encryption', { skip }, async (t) => {
   for (const [name, flags, password] of [
     ['shop', '', 'hunter2'],
     ['rsa', '', 'pässwört€'],
@@ -122,18 +130,18 @@ t.test('PKCS#12 is read with modern and legacy encryption', async (t) => {
   }
 });
 
-t.test('an RSA-PSS signature survives PKCS#12', async (t) => {
+t.test('an RSA-PSS signature survives PKCS#12', { skip }, async (t) => {
   ca.issue('pss', { by: null, key: '-key rsa.key', more: '-sigopt rsa_padding_mode:pss' });
   ca.openssl('pkcs12 -export -in pss.pem -inkey rsa.key -out pss.p12 -passout pass:');
   t.equal(read('pss.p12').chain, ca.text('pss.pem'));
 });
 
-t.test('a self-signed certificate is accepted, also as `openssl req -x509` marks it', async (t) => {
+t.test('a self-signed certificate is accepted, also as `openssl req -x509` marks it', { skip }, async (t) => {
   ca.issue('own', { by: null, isCa: true, hosts: ['own.example'] });
   t.equal(read('own.pem own.key').chain, ca.text('own.pem'));
 });
 
-t.test('of several chains, one that is valid is served, with its cross-signed root', async (t) => {
+t.test('of several chains, one that is valid is served, with its cross-signed root', { skip }, async (t) => {
   ca.issue('older', { by: null, isCa: true });
   ca.issue('cross', { by: 'older', isCa: true, key: '-key root.key', subject: 'root', days: 2 });
   const files = 'cross.pem older.pem shop.pem shop.key intermediate.pem';
@@ -142,32 +150,36 @@ t.test('of several chains, one that is valid is served, with its cross-signed ro
   t.match(refusal(files, { afterDays: 3, roots: [] }), 'The CA certificate "CN=root" expired 24 h ago');
 });
 
-t.test('an expired certificate is refused', async (t) => {
+t.test('an expired certificate is refused', { skip }, async (t) => {
   t.match(
     refusal(shop, { afterDays: 93 }),
     /^certificate-validity-ended: The certificate "CN=shop" in shop.pem expired 3 d ago, at .* UTC\nGet a new one/,
   );
 });
 
-t.test('with a clock that is one day behind, the refusal shows the clock', async (t) => {
+t.test('with a clock that is one day behind, the refusal shows the clock', { skip }, async (t) => {
   t.match(
     refusal(shop, { afterDays: -1 }),
     /^certificate-validity-ahead: .* isn't valid for another 23 h, until .*\nThe controller's clock shows .* UTC/,
   );
 });
 
-t.test('a certificate with 4,096 names is refused, and so is one with few long names', async (t) => {
-  const withNames = (count: number, domain: string): CertificateFile[] =>
-    ca.issue('many', { hosts: Array.from({ length: count }, (_, index) => `h${index}.${domain}`) });
-  t.match(
-    refusal(withNames(4096, 'example')),
-    /^certificate-too-large: .* has 4096 names, too many for TLS clients and HAProxy. The limit is 1000\nSplit/,
-  );
-  t.match(refusal(withNames(400, `${'a'.repeat(50)}.example`)), /has \d+ bytes .* less than 30000/);
-  t.equal(read(withNames(1000, 'example')).hosts.length, 1000);
-});
+t.test(
+  'a certificate with 4,096 names is refused, and so is one with few long names',
+  { skip },
+  async (t) => {
+    const withNames = (count: number, domain: string): CertificateFile[] =>
+      ca.issue('many', { hosts: Array.from({ length: count }, (_, index) => `h${index}.${domain}`) });
+    t.match(
+      refusal(withNames(4096, 'example')),
+      /^certificate-too-large: .* has 4096 names, too many for TLS clients and HAProxy. The limit is 1000\nSplit/,
+    );
+    t.match(refusal(withNames(400, `${'a'.repeat(50)}.example`)), /has \d+ bytes .* less than 30000/);
+    t.equal(read(withNames(1000, 'example')).hosts.length, 1000);
+  },
+);
 
-t.test('an incomplete chain is refused with the issuer that is missing', async (t) => {
+t.test('an incomplete chain is refused with the issuer that is missing', { skip }, async (t) => {
   t.match(
     refusal('shop.pem shop.key root.pem'),
     'certificate-chain-incomplete: The chain is incomplete: the certificate of "CN=intermediate", which issued "CN=shop", is missing\nDownload it from http://ca.example/intermediate.der',
@@ -180,7 +192,7 @@ t.test('an incomplete chain is refused with the issuer that is missing', async (
   t.match(refusal('shop.pem shop.key namesake.pem'), "but isn't the CA that signed it");
 });
 
-t.test('a key that is missing or belongs to another certificate is refused', async (t) => {
+t.test('a key that is missing or belongs to another certificate is refused', { skip }, async (t) => {
   t.match(
     refusal('intermediate.pem shop.pem rsa.key'),
     `certificate-key-mismatch: The key in rsa.key doesn't match the certificate "CN=shop" in shop.pem\nUse the key`,
@@ -190,14 +202,14 @@ t.test('a key that is missing or belongs to another certificate is refused', asy
   t.match(refusal('shop.pem shop.key rsa.pem rsa.key'), 'certificate-ambiguous: The files contain 2');
 });
 
-t.test('weak keys and signatures are refused', async (t) => {
+t.test('weak keys and signatures are refused', { skip }, async (t) => {
   t.match(refusal(ca.issue('weak', { key: '-newkey rsa:1024' })), /^certificate-too-weak: .* RSA 1024\nHave/);
   const curve = '-newkey ec -pkeyopt ec_paramgen_curve:secp256k1';
   t.match(refusal(ca.issue('weak', { key: curve })), /^certificate-too-weak: .* ECDSA secp256k1/);
   t.match(refusal(ca.issue('weak', { more: '-sha1' })), /^certificate-too-weak: .* ca md too weak/);
 });
 
-t.test("certificates that aren't a server's are refused", async (t) => {
+t.test("certificates that aren't a server's are refused", { skip }, async (t) => {
   t.match(refusal('root.pem root.key'), `"CN=root" in root.pem is a CA's certificate, not a server's`);
   t.match(refusal('intermediate.pem intermediate.key'), 'certificate-not-for-servers');
   t.match(refusal(ca.issue('nameless', { hosts: [] })), 'has no host names (subjectAltName)');
@@ -205,7 +217,7 @@ t.test("certificates that aren't a server's are refused", async (t) => {
   t.match(refusal(client), "isn't meant for TLS servers");
 });
 
-t.test('damaged files are refused by name and line, without their content', async (t) => {
+t.test('damaged files are refused by name and line, without their content', { skip }, async (t) => {
   const key = ca.text('shop.key');
   for (const [content, message] of [
     ['', 'given is empty'],
@@ -220,7 +232,7 @@ t.test('damaged files are refused by name and line, without their content', asyn
   }
 });
 
-t.test('the process that reads the files is limited in size and time', async (t) => {
+t.test('the process that reads the files is limited in size and time', { skip }, async (t) => {
   const now = Date.now();
   t.strictSame(served(await importFiles({ files: shop, now })), expected('shop'));
   await t.rejects(importFiles({ files: shop.slice(0, 3), now }), { message: /chain is incomplete/ });

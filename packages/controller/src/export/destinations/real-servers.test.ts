@@ -1,7 +1,8 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { needs } from '@shoal/common/testing/needs';
 import { ownNetwork } from '@shoal/common/testing/own-network';
 import { until } from '@shoal/common/testing/until';
 import { Counter, Gauge, Histogram, Registry } from 'prom-client';
@@ -12,9 +13,6 @@ import { remoteWrite } from './remote-write.js';
 import { syslogLogs } from './syslog.js';
 
 const host = `${await ownNetwork('127.125')}.1`;
-const needs = (program: string) => ({
-  skip: !existsSync(program) && process.env['CI'] !== 'true' && `${program} is missing`,
-});
 
 function run(t: Test, program: string, args: string[]): void {
   const child = spawn(program, args, { stdio: 'ignore' });
@@ -24,7 +22,7 @@ function run(t: Test, program: string, args: string[]): void {
 
 t.test(
   'Prometheus stores what a scrape would give, and notices ended series',
-  needs('/usr/bin/prometheus'),
+  { skip: needs('prometheus') },
   async (t) => {
     const dir = t.testdir({ config: '{}' });
     const address = `${host}:9090`;
@@ -84,7 +82,7 @@ t.test(
 
 t.test(
   'rsyslog gets each line as one message, whatever it contains',
-  needs('/usr/sbin/rsyslogd'),
+  { skip: needs('rsyslog') },
   async (t) => {
     const received = join(t.testdirName, 'received');
     const fields =
