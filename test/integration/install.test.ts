@@ -27,7 +27,7 @@ test('npm installs the command from a git address or a tarball, and its demo wor
     tarball: () => pack(directory),
   };
   for (const [name, source] of Object.entries(sources)) {
-    await t.test(name, { skip: name === 'git address' && needs('git') }, async (t) => {
+    await t.test(name, { skip: name === 'git address' && needs('git', 'git-clone') }, async (t) => {
       const [installed, empty] = [join(directory, name, 'installed'), join(directory, name, 'empty')];
       for (const path of [installed, empty]) await mkdir(path, { recursive: true });
       // Otherwise npm installs into a directory above that has packages.

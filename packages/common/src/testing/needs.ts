@@ -6,7 +6,7 @@ import { join } from 'node:path';
 const root = join(import.meta.dirname, '../../../..');
 
 /** What a script of this repository installs. */
-export type ScriptedName = 'krakend' | 'memberlist-peer' | 'pebble';
+export type ScriptedName = 'krakend' | 'memberlist-peer' | 'pebble' | 'python-tools';
 
 /** The name of something that a test may need. */
 export type NeedName =
@@ -51,6 +51,7 @@ export type NeedName =
   | 'mount'
   | 'network-namespace'
   | 'ipv6'
+  | 'git-clone'
   | 'git-history';
 
 /** Something that a test can't run without. */
@@ -104,6 +105,7 @@ const scripted = {
   krakend: installedBy('scripts/krakend.mjs'),
   'memberlist-peer': installedBy('scripts/memberlist-peer.mjs'),
   pebble: installedBy('scripts/pebble.mjs'),
+  'python-tools': installedBy('scripts/python-tools.mjs'),
 };
 
 /** All that tests may need beyond Node.js and the tools that every Linux has. */
@@ -161,6 +163,10 @@ export const knownNeeds: Readonly<Record<NeedName, Need>> = {
     optional: true,
     isMet: () =>
       Object.values(networkInterfaces()).some((all) => all?.some(({ address }) => address === '::1')),
+  },
+  'git-clone': {
+    remedy: 'run the test in a Git clone that you own',
+    isMet: () => existsSync(join(root, '.git')) && succeeds('git', 'rev-parse', 'HEAD'),
   },
   'git-history': {
     remedy: 'use a full Git clone (git fetch --unshallow)',
