@@ -1,9 +1,9 @@
 // Makes a fresh clone ready: installs the npm packages when they are missing or stale, compiles, builds the console.
-// `--installed`: the npm packages are there. `--test` also checks what must not drift (generated types, format and lint) before the tests run.
+// `--installed`: the npm packages are there. `--test` also bundles the program that tests start.
 // SHOAL_LICENSE_KEYS=FILE: whose licenses count in what is compiled here, as in packages: a list that `shoal license keygen --trust FILE` made.
 import '../bin/check-node.js';
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import process from 'node:process';
 import { digestOf } from './digest.mjs';
@@ -63,31 +63,4 @@ once(
   () => run('Building the console', 'npm', ['run', 'build', '--workspace', '@shoal/console']),
 );
 
-/** Removes compiled tests whose source was moved or deleted: the compiler leaves them, and they would run. */
-function removeStaleTests() {
-  const packages = readdirSync(join(root, 'packages')).map((name) => [
-    `packages/${name}/dist`,
-    `packages/${name}/src`,
-  ]);
-  for (const [dist, src] of [...packages, ['test/dist', 'test'], ['bench/dist', 'bench']]) {
-    if (!existsSync(join(root, dist))) continue;
-    for (const file of readdirSync(join(root, dist), { recursive: true, encoding: 'utf8' })) {
-      const source = join(root, src, file.replace(/\.js$/, '.ts'));
-      if (file.endsWith('.test.js') && !existsSync(source)) rmSync(join(root, dist, file));
-    }
-  }
-}
-
-if (forTests) {
-  removeStaleTests();
-  run('Bundling the program', process.execPath, ['scripts/bundle-for-tests.mjs']);
-  // What tests of the last run worked in.
-  rmSync(join(root, '.tap/fixtures'), { recursive: true, force: true });
-  run('Checking generated types', process.execPath, ['scripts/generate-proto.mjs', '--check']);
-  run('Checking generated schemas', process.execPath, ['scripts/generate-api-schemas.mjs', '--check']);
-  run('Checking the console types', bin('tsc'), ['-p', 'packages/console']);
-  run('Checking format and lint', bin('biome'), ['check', '--error-on-warnings', '.']);
-  once('tap', digestOf(root, ['package-lock.json', '.taprc']), existsSync(join(root, '.tap')), () =>
-    run('Preparing the test runner', bin('tap'), ['build']),
-  );
-}
+if (forTests) run('Bundling the program', process.execPath, ['scripts/bundle-for-tests.mjs']);

@@ -6,7 +6,7 @@ import { fetchNode } from './package/node-runtime.mjs';
 
 const root = new URL('..', import.meta.url).pathname;
 const versions = process.argv.slice(2).filter((arg) => /^\d+(\.\d+)*$/.test(arg));
-const tapArgs = process.argv.slice(2).filter((arg) => !versions.includes(arg));
+const words = process.argv.slice(2).filter((arg) => !versions.includes(arg));
 if (versions.length === 0) {
   console.error('Name the Node versions, e.g. npm run test:node -- 22 24');
   process.exit(2);
@@ -22,5 +22,5 @@ for (const version of versions) {
   const node = join(fetchNode(version), 'bin/node');
   console.log(`# Node ${spawnSync(node, ['--version'], { encoding: 'utf8' }).stdout.trim()}`);
   const env = { ...process.env, PATH: `${join(node, '..')}:${process.env.PATH}` };
-  run(node, [join(root, 'node_modules/.bin/tap'), ...tapArgs], env);
+  run(node, ['test/dist/runner/main.js', 'all', ...words], env);
 }

@@ -206,8 +206,10 @@ async function play(seed: number): Promise<string | undefined> {
 }
 
 t.test('each line is counted once, through rotations, crashes and a full spool', async (t) => {
+  const problems: string[] = [];
   for (let seed = 1; seed <= 100; seed += 1) {
     const problem = await play(seed);
-    if (problem !== undefined) t.fail(`seed ${seed}: ${problem}`);
+    if (problem !== undefined) problems.push(`seed ${seed}: ${problem}`);
   }
+  t.strictSame(problems, []);
 });

@@ -1,0 +1,72 @@
+/**
+ * How a test file runs.
+ * - `shared`: in `npm test`, in one process with other small files
+ * - `own`: in `npm test`, in its own process
+ * - `slow`: in `npm run test:all`
+ * - `lab`: in `npm run test:lab`
+ */
+export type Kind = 'shared' | 'own' | 'slow' | 'lab';
+
+/** A test file, as `test/durations.txt` lists it. */
+export interface TestFile {
+  /** Its source, relative to the repository. */
+  readonly path: string;
+  readonly kind: Kind;
+  /** How long it took when it was last recorded. */
+  readonly seconds: number;
+}
+
+const kinds: readonly Kind[] = ['shared', 'own', 'slow', 'lab'];
+const header = `# Seconds on two cores, kind and path of each test file. See "Tests" in CONTRIBUTING.md.\n`;
+
+/** @throws Error for a line that isn't `SECONDS KIND PATH` */
+export function parseDurations(text: string): TestFile[] {
+  return text.split('\n').flatMap((line, index) => {
+    const [seconds = '', name, path, ...rest] = line.trim().split(/\s+/);
+    if (seconds === '' || seconds.startsWith('#')) return [];
+    const kind = kinds.find((one) => one === name);
+    if (kind === undefined || path === undefined || rest.length > 0 || !(Number(seconds) >= 0))
+      throw new Error(
+        `test/durations.txt:${index + 1}: expected seconds, one of ${kinds.join(', ')}, and a path; found "${line.trim()}"`,
+      );
+    return [{ path, kind, seconds: Number(seconds) }];
+  });
+}
+
+/** The text of `test/durations.txt`. */
+export function formatDurations(files: readonly TestFile[]): string {
+  const line = ({ seconds, kind, path }: TestFile): string =>
+    `${seconds.toFixed(seconds < 10 ? 1 : 0).padStart(4)} ${kind.padEnd(6)} ${path}\n`;
+  return header + files.map(line).join('');
+}
+
+/** The test files among these paths. One that isn't listed is part of `npm test`, unless it is the lab's. */
+export function catalog(paths: readonly string[], listed: readonly TestFile[]): TestFile[] {
+  const known = new Map(listed.map((file) => [file.path, file]));
+  const guess = (path: string): TestFile =>
+    path.startsWith('test/lab/') ? { path, kind: 'lab', seconds: 180 } : { path, kind: 'own', seconds: 5 };
+  return paths.filter((path) => path.endsWith('.test.ts')).map((path) => known.get(path) ?? guess(path));
+}
+
+/** Where the compiler puts a source file. */
+export function compiledPath(source: string): string {
+  return source.replace(/^(test|bench)\/|^(packages\/[^/]+)\/src\//, '$1$2/dist/').replace(/\.ts$/, '.js');
+}
+
+/**
+ * The files that have one of the words in their name. A word with a slash is a part of a source's path, or of the
+ * compiled file's.
+ * @throws Error if a word matches no file
+ */
+export function filesNamed(files: readonly TestFile[], words: readonly string[]): TestFile[] {
+  const matches = ({ path }: TestFile, word: string): boolean =>
+    word.includes('/')
+      ? path.includes(word) || compiledPath(path).includes(word)
+      : path
+          .slice(path.lastIndexOf('/') + 1, -'.test.ts'.length)
+          .includes(word.replace(/\.test(\.ts)?$/, ''));
+  const unknown = words.find((word) => !files.some((file) => matches(file, word)));
+  if (unknown !== undefined)
+    throw new Error(`No test file has "${unknown}" in its name. --list shows them all.`);
+  return files.filter((file) => words.some((word) => matches(file, word)));
+}

@@ -1,0 +1,75 @@
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import t from 'tap';
+import { catalog } from './catalog.js';
+import { dependents, importGraph } from './imports.js';
+import { root, sourceFiles } from './repository.js';
+import { isBelow, selectFiles } from './select.js';
+import { subjects } from './subjects.js';
+
+const read = (path: string): string => readFileSync(join(root, path), 'utf8');
+const sources = sourceFiles();
+const project = { files: catalog(sources, []), graph: importGraph(sources, read), subjects };
+const usersOf = dependents(project.graph);
+const isLabTest = (path: string): boolean => /^test\/lab\/.*\.test\.ts$/.test(path);
+
+/** The names of the lab's files that a change selects. */
+function labFor(changed: string): string[] {
+  const { nearest, further } = selectFiles([changed], project);
+  return [...nearest, ...further]
+    .filter(({ kind }) => kind === 'lab')
+    .map(({ path }) => basename(path, '.test.ts'));
+}
+
+t.test('a change selects the labs of its subject, and no others', async (t) => {
+  t.strictSame(labFor('blueprints/redis/blueprint.yaml'), ['directory-cluster', 'directory-redis']);
+  t.strictSame(labFor('docs/decisions/README.md'), []);
+  const rollout = labFor('packages/controller/src/rollout/machine.ts');
+  for (const name of ['rollout-crash', 'rolling-change', 'cluster', 'faults'])
+    t.ok(rollout.includes(name), name);
+  t.notOk(rollout.includes('directory-redis'));
+  const operating = labFor('docs/operating.md');
+  for (const name of ['operate-backup', 'operate-restore', 'operate-upgrade'])
+    t.ok(operating.includes(name), name);
+  t.notOk(operating.includes('rollout-crash'));
+});
+
+t.test('every declared path exists', async (t) => {
+  const exists = (prefix: string): boolean => {
+    const folder = join(root, dirname(`${prefix}x`));
+    return (
+      existsSync(folder) &&
+      readdirSync(folder).some((name) => name.startsWith(prefix.split('/').at(-1) ?? ''))
+    );
+  };
+  t.strictSame(
+    subjects.flatMap(({ paths, tests }) => [...paths, ...tests]).filter((path) => !exists(path)),
+    [],
+  );
+});
+
+t.test('every test of the lab, and every test that starts the program, has a subject', async (t) => {
+  const starting = usersOf('packages/common/src/testing/program.ts');
+  const paths = project.files.map(({ path }) => path).filter((path) => isLabTest(path) || starting.has(path));
+  t.ok(paths.length > 90);
+  t.strictSame(
+    paths.filter((path) => !subjects.some(({ tests }) => isBelow(path, tests))),
+    [],
+  );
+});
+
+t.test('a page selects each lab test that runs its procedures', async (t) => {
+  const pairs = sources
+    .filter((path) => /^test\/lab\/.*\.ts$/.test(path) && path !== 'test/lab/procedure.ts')
+    .filter((path) => read(path).includes('procedure('))
+    .flatMap((path) => {
+      const pages = read(path).match(/(?<=')[a-z-]+\.md(?=')/g) ?? ['operating.md'];
+      const tests = [...usersOf(path).keys()].filter(isLabTest).map((test) => basename(test, '.test.ts'));
+      return pages.flatMap((page) => tests.map((test) => ({ page, test })));
+    });
+  t.ok(pairs.length > 15);
+  t.strictSame(
+    pairs.filter(({ page, test }) => !labFor(`docs/${page}`).includes(test)),
+    [],
+  );
+});

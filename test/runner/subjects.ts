@@ -1,0 +1,224 @@
+/**
+ * Tests that start Shoal, or read its files, and the paths that they cover. Imports don't show those. All entries
+ * are prefixes of paths. Code that every test depends on has no subject, so a change to it selects everything.
+ */
+export interface Subject {
+  readonly paths: readonly string[];
+  readonly tests: readonly string[];
+}
+
+/** `below('docs/')('a.md b.md')` is `['docs/a.md', 'docs/b.md']`. */
+const below =
+  (folder: string) =>
+  (names: string): string[] =>
+    names.split(' ').map((name) => folder + name);
+
+const controller = below('packages/controller/src/');
+const agent = below('packages/agent/src/');
+const common = below('packages/common/src/');
+const cli = below('packages/cli/src/');
+const blueprints = below('blueprints/');
+const docs = below('docs/');
+const lab = below('test/lab/');
+const integration = below('test/integration/');
+
+const subject = (paths: readonly string[][], tests: readonly string[][]): Subject => ({
+  paths: paths.flat(),
+  tests: tests.flat(),
+});
+
+/** What CI selects by. */
+export const subjects: readonly Subject[] = [
+  // Changes
+  subject(
+    [controller('rollout/ changes/ manifests/ cluster/'), agent('converge/gate/ converge/drain/')],
+    [
+      lab('rollout- cluster. faults. alone/rolling-change. containers-traffic. controllers-failover.'),
+      integration('bad-change. bad-input. traffic-gate. restart-gap. demo. first-steps.'),
+      ['test/browser/steering.'],
+    ],
+  ),
+  subject(
+    [agent('converge/ supervise/')],
+    [
+      lab('cluster. faults. drift. host-conflicts. blueprint. gateway-loss. alone/rolling-change.'),
+      integration('bad-change. drift. restart-gap. secrets. first-steps.'),
+    ],
+  ),
+  subject(
+    [controller('blueprints/'), cli('blueprint/ commands/blueprint.'), ['examples/blueprints/']],
+    [lab('blueprint.'), integration('blueprint. bad-input. schemas. mixed-versions. demo. first-steps.')],
+  ),
+  subject([controller('vault/'), agent('secrets/'), cli('commands/secret.')], [integration('secrets.')]),
+
+  subject(
+    [cli('program.ts commands/license commands/blueprint. output/local-status.'), docs('cli.md')],
+    [cli('program. blueprint/blueprint. commands/license. output/local-status.'), integration('released.')],
+  ),
+
+  // The cluster
+  subject(
+    [['packages/gossip/'], agent('membership/'), controller('gossip-keys/')],
+    [
+      lab('partition. gateway-loss. cluster. addresses. operate-networks.'),
+      integration('gossip-keys. bad-peers.'),
+      ['test/interop/serf', 'bench/gossip.'],
+    ],
+  ),
+  subject(
+    [controller('license/'), agent('lease/'), common('license/ lease/'), cli('license/')],
+    [lab('lease.'), ['test/browser/license.', 'packages/agent/src/converge/lease-limits.']],
+  ),
+  subject(
+    [controller('etcd/ election/ front/ peers/ roster/ moving/ takeover/'), docs('controllers.md')],
+    [lab('controllers-'), integration('controllers- election. takeover.')],
+  ),
+  subject(
+    [
+      ['packages/hosts/'],
+      controller('additions/ host-check/ names/ adoption/ packages/ enrol/'),
+      agent('names/ enrol/ converge/adopt/'),
+      cli('hosts/ packages/ commands/host'),
+      blueprints('adopted-'),
+      docs('hosts.md adopt.md offline.md networks.md systems.md'),
+    ],
+    [lab('hosts- alone/hosts- addresses.'), integration('node-')],
+  ),
+  subject(
+    [
+      controller('access/ scopes/ sso/ second-factor/ cli-login/ api-tokens/ audit/'),
+      cli('login/'),
+      docs('people.md single-sign-on.md reverse-proxy.md api.md'),
+      ['examples/api-client/'],
+    ],
+    [
+      lab('people-'),
+      integration('people- users. audit. api-tokens. cli-login.'),
+      ['test/browser/second-factor.'],
+    ],
+  ),
+  subject([['packages/console/']], [['test/browser/'], lab('hosts-console. people-sso. people-proxy.')]),
+
+  // Operating
+  subject([docs('operating.md')], [lab('operate- alone/operate-upgrade.')]),
+  subject(
+    [controller('backup/ recovery/'), cli('doctor/')],
+    [
+      lab('operate-backup. operate-restore. operate-move. operate-doctor. operate-disk.'),
+      integration('backup. doctor. takeover.'),
+    ],
+  ),
+  subject(
+    [
+      controller('upgrade/ maintenance/ system-update/'),
+      agent('upgrade/ maintenance/ system-update/'),
+      cli('upgrade/'),
+    ],
+    [
+      lab('operate-upgrade- alone/operate-upgrade. operate-system-update. controllers-upgrade.'),
+      integration('mixed-versions.'),
+    ],
+  ),
+  subject(
+    [below('deploy/')('debian/ rpm/ systemd/ config/'), ['scripts/package', 'scripts/prepare.mjs']],
+    [
+      lab('packages. hosts-rpm. operate-upgrade- operate-remove. alone/operate-upgrade.'),
+      integration('packaging. install. scripts.'),
+    ],
+  ),
+  subject(
+    [
+      controller('telemetry/ history/ export/ alerts/'),
+      agent('observe/'),
+      below('deploy/')('prometheus/ grafana/'),
+    ],
+    [
+      lab('logs. traffic. operate-export. operate-disk. alone/operate-power-cut. containers-metrics.'),
+      integration('alerts. prometheus. traffic-gate.'),
+    ],
+  ),
+
+  // Services
+  subject(
+    [blueprints('nginx haproxy'), ['bench/routing']],
+    [
+      lab('edge- alone/edge- alone/rolling-change. alone/protection- gateway-loss. traffic. lease. cluster.'),
+      integration('restart-gap. drift. demo.'),
+      agent('converge/'),
+    ],
+  ),
+  subject(
+    [blueprints('krakend'), ['test/interop/krakend-stand-in/', 'scripts/krakend.mjs']],
+    [
+      lab('alone/rolling-change. hosts-adopt.'),
+      integration('restart-gap.'),
+      agent('converge/krakend'),
+      ['test/interop/krakend.'],
+    ],
+  ),
+  subject(
+    [controller('acme/ certificates/ certificate-delivery/'), agent('certificates/ converge/certificates/')],
+    [lab('alone/edge-certificate. edge-bad-input.'), integration('acme. node-certificates.')],
+  ),
+  subject(
+    [
+      blueprints('blocklist/ keepalived/ dns-failover/'),
+      controller('bans/ under-attack/'),
+      ['blueprint-kit/1/'],
+    ],
+    [lab('protection- alone/protection-'), integration('bans. blocklist. keepalived. dns-failover. python.')],
+  ),
+  subject(
+    [
+      blueprints('keycloak/ jwks/'),
+      controller('signing-keys/ key-rotation/'),
+      ['examples/identity-cluster/'],
+    ],
+    [lab('alone/identity-'), integration('keycloak. signing-keys. python.'), agent('converge/jwks.')],
+  ),
+  subject(
+    [blueprints('postgresql/')],
+    [lab('identity-database. alone/identity-'), integration('postgresql. python.')],
+  ),
+  subject(
+    [blueprints('redis'), ['blueprint-kit/1/']],
+    [lab('directory-redis. directory-cluster.'), integration('redis. python.')],
+  ),
+  subject(
+    [blueprints('openldap'), ['blueprint-kit/1/']],
+    [lab('directory-openldap. directory-cluster.'), integration('openldap. python.')],
+  ),
+  subject(
+    [blueprints('files/'), ['blueprint-kit/1/']],
+    [lab('directory-files. directory-cluster.'), integration('files. python.')],
+  ),
+  subject(
+    [
+      blueprints('container/'),
+      controller('images/ placement/'),
+      agent('converge/container/ converge/images/'),
+      cli('images/'),
+      docs('images.md'),
+      lab('containers-service/'),
+    ],
+    [lab('containers-')],
+  ),
+
+  // The project itself. `npm test` checks the other documents.
+  subject([lab('base.ts host.ts machine.ts fabric.ts')], [lab('lab.')]),
+  subject([['test/runner/', 'scripts/test.mjs']], [lab('alone/tests-'), ['test/runner/']]),
+  subject(
+    [
+      [
+        'docs/',
+        'README.md',
+        'CHANGELOG.md',
+        'CONTRIBUTING.md',
+        'SECURITY.md',
+        'test/lab/README.md',
+        'test/durations.txt',
+      ],
+    ],
+    [],
+  ),
+];
