@@ -1,10 +1,11 @@
 import { execFile } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import t from 'tap';
+import { root, sourceFiles } from '../runner/repository.js';
 
 // Checks of the sources. The compiler has already checked the types of everything except the console.
 
-const root = join(import.meta.dirname, '../../..');
 const checks = {
   'format and lint': 'node_modules/.bin/biome check --error-on-warnings --colors=off .',
   "the console's types": 'node_modules/.bin/tsc -p packages/console',
@@ -21,3 +22,12 @@ for (const [name, command] of Object.entries(checks)) {
     });
   });
 }
+
+// Once Node 20 has optimized a caller of it, it refuses addresses such as https://bücher.example. URL.parse doesn't.
+t.test('no package calls URL.canParse', async (t) => {
+  const sources = sourceFiles().filter((path) => /^packages\/.*\.ts$/.test(path));
+  t.strictSame(
+    sources.filter((path) => readFileSync(join(root, path), 'utf8').includes('URL.canParse')),
+    [],
+  );
+});

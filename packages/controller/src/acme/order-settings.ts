@@ -74,7 +74,7 @@ function hostOf(text: string): string {
 
 function directoryOf(text: string): string {
   const url = directories.get(text) ?? text;
-  if (url.startsWith('https://') && URL.canParse(url)) return new URL(url).href;
+  if (url.startsWith('https://') && URL.parse(url) !== null) return new URL(url).href;
   throw new ShoalError(
     'acme-order-invalid',
     `${JSON.stringify(text)} is neither an https:// URL nor a known CA${meantOrKnown(text, [...directories.keys()])}`,

@@ -84,7 +84,7 @@ function refuseCrossSite(request: FastifyRequest): void {
 }
 
 function isOwnOrigin(origin: string, { server: { publicUrl }, headers }: FastifyRequest): boolean {
-  if (!URL.canParse(origin)) return false;
+  if (URL.parse(origin) === null) return false;
   const { host } = new URL(origin);
   const isPublicHost = publicUrl !== undefined && host === new URL(publicUrl).host;
   return isPublicHost ? origin === publicUrl : host === headers.host;

@@ -37,7 +37,7 @@ export function hostsOf({ subjectAltName = '' }: X509Certificate): string[] {
     const [, type, value = ''] = /^(DNS|IP Address):([^"]+)$/.exec(entry) ?? [];
     if (type === undefined) return [];
     const address = `http://[${value}]`;
-    return URL.canParse(address) ? new URL(address).hostname.slice(1, -1) : value.toLowerCase();
+    return URL.parse(address)?.hostname.slice(1, -1) ?? value.toLowerCase();
   });
   return [...new Set(hosts)];
 }

@@ -178,6 +178,6 @@ function receiverOf(file: ReceiverFile, where: string): ReceiverSettings {
 
 /** The pattern accepts some addresses that can't exist, such as `https://a:99999`. */
 export function checkUrl(key: string, url: string): string {
-  if (URL.canParse(url)) return url;
+  if (URL.parse(url) !== null) return url;
   throw new ShoalError('config-invalid', `${key}: the address is invalid`);
 }

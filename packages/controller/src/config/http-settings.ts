@@ -41,7 +41,8 @@ export function readHttpSettings(http: HttpSettings): HttpSettings {
     throw invalid("http.certificateFile can't be used while http.tls is off");
   }
   if (publicUrl === undefined) return http;
-  if (!URL.canParse(publicUrl)) throw invalid(`http.publicUrl: expected ${urlExpected}, found ${publicUrl}`);
+  if (URL.parse(publicUrl) === null)
+    throw invalid(`http.publicUrl: expected ${urlExpected}, found ${publicUrl}`);
   return { ...http, publicUrl: new URL(publicUrl).origin };
 }
 

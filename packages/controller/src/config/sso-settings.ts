@@ -84,7 +84,7 @@ export const ssoSchema: JsonSchema = {
 
 function mistakeIn(file: SsoFile): string | undefined {
   const { issuer, register, clientId, clientSecretFile, roles = [] } = file;
-  if (!URL.canParse(issuer) || issuer.includes('/.well-known/')) {
+  if (URL.parse(issuer) === null || issuer.includes('/.well-known/')) {
     return `sso.issuer: expected a valid address without /.well-known/, found ${issuer}`;
   }
   if (register && (clientId ?? clientSecretFile) !== undefined) {

@@ -64,7 +64,7 @@ export function checkEtcdSettings(settings: EtcdSettings): void {
   const invalid = (text: string) => new ShoalError('etcd-settings-invalid', `store.etcd: ${text}`);
   if (settings.endpoints.length === 0) throw invalid('expected at least one endpoint');
   for (const url of settings.endpoints) {
-    if (!new RegExp(endpointPattern).test(url) || !URL.canParse(url))
+    if (!new RegExp(endpointPattern).test(url) || URL.parse(url) === null)
       throw invalid(`expected ${endpointExpected}, found ${url}`);
     if (url.startsWith('http:') && (settings.caFile ?? settings.certificateFile) !== undefined)
       throw invalid(`certificates need endpoints with https://, found ${url}`);

@@ -86,7 +86,7 @@ async function follow(request: RegistryRequest, connection: Connection): Promise
     const answer = await sendOnce({ ...request, url, authorization }, connection);
     const { location } = answer.headers;
     if (![301, 302, 303, 307, 308].includes(answer.status) || location === undefined) return answer;
-    if (!URL.canParse(location, url.href))
+    if (URL.parse(location, url.href) === null)
       throw new RegistryError('unavailable', `${url.host} redirects to an invalid URL.`);
     url = new URL(location, url);
     if (url.origin !== request.url.origin) authorization = undefined;

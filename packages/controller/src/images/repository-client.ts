@@ -22,7 +22,8 @@ import {
  */
 export function repositoryUrl({ registry, repository }: ImageReference): URL {
   const url = `https://${registry === 'docker.io' ? 'registry-1.docker.io' : registry}/v2/${repository}/`;
-  if (!URL.canParse(url)) throw new RegistryError('unusable', `${registry} is not a valid host and port.`);
+  if (URL.parse(url) === null)
+    throw new RegistryError('unusable', `${registry} is not a valid host and port.`);
   return new URL(url);
 }
 
@@ -102,7 +103,7 @@ export class RepositoryClient {
 
   async #token({ parameters }: Challenge): Promise<string> {
     const realm = parameters.get('realm') ?? '';
-    if (!URL.canParse(realm))
+    if (URL.parse(realm) === null)
       throw new RegistryError('unavailable', 'The registry names no valid token server.');
     const url = new URL(realm);
     const service = parameters.get('service');

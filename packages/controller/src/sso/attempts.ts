@@ -22,7 +22,7 @@ export interface Attempt extends Challenge {
 /** The path, query and fragment of a page of the console. For anything else: `/`. */
 export function localPage(wanted: string): string {
   const origin = 'https://console.invalid';
-  if (!wanted.startsWith('/') || !URL.canParse(wanted, origin)) return '/';
+  if (!wanted.startsWith('/') || URL.parse(wanted, origin) === null) return '/';
   const url = new URL(wanted, origin);
   const page = `${url.pathname}${url.search}${url.hash}`;
   return url.origin === origin && !/^\/(\/|api\/)/.test(page) && page.length <= longestPage ? page : '/';

@@ -15,7 +15,7 @@ export async function renderPublishes(
     .map((line) => {
       const [, path = '', url = ''] = /^(.*\S)\s+(https?:\/\/\S+)$/.exec(line) ?? [];
       const set = keySets?.get(path);
-      if (set !== undefined && URL.canParse(url)) return { set, url };
+      if (set !== undefined && URL.parse(url) !== null) return { set, url };
       throw new StepError(
         `expected a parameter with { signingKey: NAME } and an http or https URL, found ${JSON.stringify(line.slice(0, 300))}`,
       );

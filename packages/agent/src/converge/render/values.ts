@@ -62,7 +62,7 @@ export function checksum(text: string): string {
 
 /** An http or https URL. */
 export function httpUrl(text: string): string {
-  const { protocol } = URL.canParse(text) ? new URL(text) : { protocol: '' };
+  const { protocol } = URL.parse(text) ?? { protocol: '' };
   if (protocol === 'http:' || protocol === 'https:') return text;
   // An invalid URL may contain a password, so it isn't repeated.
   throw new ShoalError(

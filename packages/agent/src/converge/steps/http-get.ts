@@ -82,7 +82,7 @@ function startsAt(response: IncomingMessage, from: number): boolean {
 }
 
 function redirected(at: URL, location: string): URL {
-  const next = URL.canParse(location, at.href) ? new URL(location, at) : undefined;
+  const next = URL.parse(location, at.href) ?? undefined;
   if (next === undefined) throw new StepError(`${shownUrl(at)} redirects to an invalid URL`);
   const same = next.protocol === at.protocol;
   if (same || (at.protocol === 'http:' && next.protocol === 'https:')) return next;

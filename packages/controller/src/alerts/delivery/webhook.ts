@@ -34,7 +34,7 @@ export function webhookBody(message: AlertMessage): object {
 export async function addressOf(settings: WebhookSettings): Promise<string> {
   if ('url' in settings) return settings.url;
   const url = await readSecretFile(settings.urlFile);
-  if (/^https?:\/\//.test(url) && URL.canParse(url)) return url;
+  if (/^https?:\/\//.test(url) && URL.parse(url) !== null) return url;
   throw new ShoalError('content-invalid', `${settings.urlFile} must contain an address with https://`);
 }
 
