@@ -49,6 +49,28 @@ t.test('a service whose process stays passes', async (t) => {
   t.type(await passGate(service, attempt(running)), 'number');
 });
 
+t.test('the healthy time starts again after a failed check', async (t) => {
+  const health = { url: 'http://web/', intervalMs: 100, timeoutMs: 1, healthyForMs: 1000, deadlineMs: 5000 };
+  const gate = async (isHealthyAt: (ms: number) => boolean) => {
+    let ms = 0;
+    const sleep = async (length: number) => {
+      ms += length;
+    };
+    const { host, ...context } = attempt(running);
+    const clock = { now: () => ms, elapsed: () => ms, sleep };
+    const probe = async () => ({ healthy: isHealthyAt(ms), detail: 'answered' });
+    const since = await passGate({ ...service, health }, { ...context, host: { ...host, clock, probe } });
+    return { since, passedAt: ms };
+  };
+  t.same(await gate(() => true), { since: 0, passedAt: 1000 });
+  t.same(await gate((ms) => ms !== 500), { since: 600, passedAt: 1600 });
+  await t.rejects(
+    gate((ms) => ms < 500),
+    { message: /^not healthy within 5s/ },
+    'a service that is only healthy at first fails',
+  );
+});
+
 t.test('one that answers while its process goes, comes back, or is replaced does not pass', async (t) => {
   const said = '; last output: [ERROR] bind: address already in use';
   const table: readonly (readonly [ProcessStatus, string])[] = [

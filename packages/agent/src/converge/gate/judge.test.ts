@@ -118,6 +118,13 @@ t.test('traffic after a change is judged by that before', (t) => {
   t.end();
 });
 
+t.test('too few requests before a change set no limit for its latency', (t) => {
+  const after = traffic(5000, 2500, 0, [[1, 1]]);
+  t.equal(judge(traffic(60_000, 19, 0, [[1, 0.002]]), after, rules).verdict, 'pass');
+  t.equal(judge(traffic(60_000, 20, 0, [[1, 0.002]]), after, rules).verdict, 'fail', '20 are enough');
+  t.end();
+});
+
 t.test('the reason is one sentence with both figures', (t) => {
   const reason = (before: TrafficWindow | undefined, after: TrafficWindow): string => {
     const judgment = judge(before, after, rules);
