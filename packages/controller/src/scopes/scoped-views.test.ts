@@ -1,11 +1,28 @@
-import type { MaintenanceRunView, Plan, RolloutView } from '@shoal/common';
+import type { MaintenanceRunView, NodeView, Plan, RolloutView } from '@shoal/common';
 import t from 'tap';
 import { Reach } from './reach.js';
-import { scopedPlan, scopedRollout, scopedRun } from './scoped-views.js';
+import { scopedNode, scopedPlan, scopedRollout, scopedRun } from './scoped-views.js';
 
 const layout = { siteOf: (node: string) => (node === 'b1' ? 'berlin' : 'paris'), runs: () => true };
 const berlin = new Reach({ name: 'bea', scope: { sites: ['berlin'] } }, layout);
 const web = new Reach({ name: 'wim', scope: { services: ['web'] } }, layout);
+
+t.test('a node shows nothing of services outside the scope', async (t) => {
+  const both = [
+    { service: 'web', text: 'mine' },
+    { service: 'db', text: 'theirs' },
+  ];
+  const node = {
+    ...{ name: 'b1', services: both, drifts: both, certificates: both, retry: both[1], failed: null },
+    ...{ draining: ['db', 'web'], drainAsked: ['db', '*'] },
+  } as unknown as NodeView;
+  const mine = [{ service: 'web', text: 'mine' }];
+  t.strictSame(scopedNode(node, web), {
+    ...{ name: 'b1', services: mine, drifts: mine, certificates: mine, failed: null },
+    ...{ draining: ['web'], drainAsked: ['*'] },
+  });
+  t.strictSame(scopedNode(node, berlin), node, 'a site includes all services of its nodes');
+});
 
 t.test('a dry run shows that another service would refuse the change, but not its files', async (t) => {
   const differences = [

@@ -1,0 +1,33 @@
+import type { Scope } from '@shoal/common';
+import t from 'tap';
+import type { AnyOperation, OperationContext } from './definition.js';
+import { fakeScopes } from './fake-scopes.test.support.js';
+import { node } from './fake-views.test.support.js';
+import { withScopedParts } from './scoped-parts.js';
+
+/** Drains or undrains a node for a caller with this scope. Without `service`: the whole node. */
+async function change(action: 'drain' | 'undrain', scope: Scope, service?: string): Promise<unknown> {
+  const row = withScopedParts({
+    scope: 'checked',
+    stream: false,
+    run: (_input: unknown, { parts, actor }: OperationContext) =>
+      parts.nodeChanges[action](node.name, service, actor),
+  } as unknown as AnyOperation);
+  const parts = {
+    scopes: fakeScopes,
+    nodes: { view: () => node },
+    nodeChanges: { drain: async () => node, undrain: async () => node },
+  };
+  const context = { parts, actor: { name: 'wim', scope } } as unknown as OperationContext;
+  return row.stream ? undefined : row.run({} as never, context);
+}
+
+for (const action of ['drain', 'undrain'] as const) {
+  t.test(`a scope with services can ${action} these services, but not a whole node`, async (t) => {
+    const web = { services: ['web'] };
+    t.has(await change(action, web, 'web'), { name: node.name });
+    await t.rejects(change(action, web, 'db'), { reason: 'outside-scope', message: /service db$/ });
+    await t.rejects(change(action, web), { reason: 'outside-scope', message: /the whole node/ });
+    t.has(await change(action, { sites: [node.site] }), { name: node.name }, 'a scope of its site can');
+  });
+}
