@@ -1,4 +1,10 @@
-import { createSigningKey, type Lease, type License, verifyDocument } from '@shoal/common';
+import {
+  createSigningKey,
+  type Lease,
+  type License,
+  type LicenseProblemView,
+  verifyDocument,
+} from '@shoal/common';
 import t from 'tap';
 import { effectiveLicense } from './effective-license.js';
 import { Leases } from './leases.js';
@@ -73,6 +79,19 @@ t.test(
   },
 );
 
+t.test("an expired license doesn't set the term of leases", async (t) => {
+  const now = 200 * day;
+  const problem = { reason: 'expired' } as LicenseProblemView;
+  const effective = effectiveLicense([{ source: 'installed', license, problem }], now);
+  t.match(effective, { state: 'expired', license: { id: 'L-1' } }, 'it is still known');
+  const made = new Leases({
+    ...{ clusterId: 'c1', privateKeyPem: key.privateKeyPem, ttlMs: undefined, now: () => now },
+    effective: () => effective,
+    serial: () => 1,
+  });
+  t.has(granted(made), { tier: 'free', licenseId: null, issuedAt: 200 * day, expiresAt: 207 * day });
+});
+
 t.test(
   'leases are renewed every hour or after a third of their term, and leaseTtl can only shorten them',
   async (t) => {
@@ -99,4 +118,10 @@ t.test("a node that reports a later serial gets a higher one, and others aren't 
   t.equal(granted(made).serial, 10, 'there is no higher serial, so a false report only affects that node');
   made.lastSerial('web1', 2 ** 60);
   t.equal(granted(made).serial, 11);
+});
+
+t.test("a node that already has the next serial doesn't get it again", async (t) => {
+  const made = leases(day);
+  made.lastSerial('web1', 7);
+  t.same([granted(made).serial, granted(made).serial], [8, 9]);
 });
