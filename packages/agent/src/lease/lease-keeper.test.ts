@@ -1,13 +1,6 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import {
-  type ClockReading,
-  createLogger,
-  createSigningKey,
-  type Lease,
-  longestLeaseMs,
-  signDocument,
-} from '@shoal/common';
+import { type ClockReading, createLogger, createSigningKey, type Lease, signDocument } from '@shoal/common';
 import { until } from '@shoal/common/testing/until';
 import t, { type Test } from 'tap';
 import { type LeaseAction, LeaseKeeper } from './lease-keeper.js';
@@ -196,7 +189,7 @@ t.test('a controller with a wrong clock: the term starts on arrival, and a warni
 t.test('no term lasts longer than 90 days', async (t) => {
   const { keeper } = await keep(t, t.testdir(), new Host());
   await keeper.accept(lease({ expiresAt: begin + 10_000 * day }), trust);
-  t.equal(keeper.summary.expiresAt, begin + longestLeaseMs);
+  t.equal(keeper.summary.expiresAt, begin + 90 * day);
 });
 
 t.test('a manipulated file grants nothing', async (t) => {

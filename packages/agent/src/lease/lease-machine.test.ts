@@ -1,19 +1,14 @@
 import type { LeaseState } from '@shoal/common';
 import t from 'tap';
-import {
-  freeGrant,
-  keepMs,
-  licenseWarnMs,
-  noLease,
-  restoredMs,
-  startMachine,
-  stepLease,
-  untilChange,
-} from './lease-machine.js';
+import { noLease, startMachine, stepLease, untilChange } from './lease-machine.js';
 import type { HeldLease, LeaseEffect, LeaseMachine } from './lease-states.js';
 
 const hour = 3600_000;
 const begin = 1_800_000_000_000;
+const keepMs = 60_000;
+const restoredMs = 5000;
+const licenseWarnMs = 7 * 24 * hour;
+const freeGrant = { tier: 'free', limits: { requestsPerSecond: 100 } };
 
 function lease(part: Partial<HeldLease> = {}): HeldLease {
   return {

@@ -1,6 +1,7 @@
 import t from 'tap';
-import { imageGraceMs as day, type KeptImage, planCleanup, withFetched } from './kept-images.js';
+import { type KeptImage, planCleanup, withFetched } from './kept-images.js';
 
+const day = 86_400_000;
 const web = (image: string) => [{ name: 'web', image }];
 const after = (...images: string[]) =>
   images.reduce<readonly KeptImage[]>(
