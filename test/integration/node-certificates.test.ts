@@ -3,6 +3,7 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { connect } from 'node:tls';
 import { createLogger, isRolloutEnded } from '@shoal/common';
+import { needs } from '@shoal/common/testing/needs';
 import { ownNetwork } from '@shoal/common/testing/own-network';
 import { until } from '@shoal/common/testing/until';
 import { type Actor, startController } from '@shoal/controller';
@@ -50,7 +51,9 @@ function specOf(certificate: string): string {
   return JSON.stringify({ cluster: 'shoal', services: { web } });
 }
 
-t.test('services get their certificates, and new versions without a rollout', async (t) => {
+const skip = needs('nginx');
+
+t.test('services get their certificates, and new versions without a rollout', { skip }, async (t) => {
   const [directory, network] = [await temporaryDirectory(t), await ownNetwork('127.119')];
   await mkdir(join(directory, 'blueprints/guarded'), { recursive: true });
   await writeFile(join(directory, 'blueprints/guarded/blueprint.yaml'), blueprint);

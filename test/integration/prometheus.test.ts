@@ -21,7 +21,7 @@ services:
     params: { listenPort: 8080, listenOn: node, upstreams: ["${network}.9:8080"] }
 `;
 
-const skip = needs('prometheus');
+const skip = needs('prometheus', 'nginx');
 
 /** A backend that answers `/404` with that status, and so on. */
 async function startBackend(t: Test): Promise<void> {
