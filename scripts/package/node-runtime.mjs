@@ -30,6 +30,13 @@ export function stripSymbols(program) {
   );
 }
 
+const cache = join(root, 'node_modules/.cache/shoal');
+
+/** Where `fetchNode` keeps a version. */
+export function runtimeDirectory(version) {
+  return join(cache, `node-runtime-${version}`);
+}
+
 /**
  * Fetches a Node.js from the npm registry unless an earlier call did.
  *
@@ -38,8 +45,7 @@ export function stripSymbols(program) {
  * @returns the directory that holds `bin/node` and `LICENSE`
  */
 export function fetchNode(version, expected) {
-  const cache = join(root, 'node_modules/.cache/shoal');
-  const directory = join(cache, `node-runtime-${version}`);
+  const directory = runtimeDirectory(version);
   if (existsSync(join(directory, 'bin/node'))) return directory;
   mkdirSync(cache, { recursive: true });
   const work = mkdtempSync(join(cache, 'node-'));

@@ -104,7 +104,7 @@ t.test("a package can't be built with an invalid list of license keys", async (t
   }
   const { status, stderr } = spawnSync(
     process.execPath,
-    [join(scripts, 'package.mjs'), '--no-build', '--out', join(dir, 'out')],
+    [join(scripts, 'package.mjs'), '--no-build', '--no-rpm', '--out', join(dir, 'out')],
     { encoding: 'utf8', env: { ...process.env, SHOAL_LICENSE_KEYS: 'cut.json', INIT_CWD: dir } },
   );
   t.equal(status, 1);
@@ -121,20 +121,24 @@ t.test("git ignores a vendor's keys and licenses", { skip: needs('git') }, (t) =
   t.end();
 });
 
-t.test('an installed command trusts the keys in its package, and ignores the environment', async (t) => {
-  const directory = t.testdir({ 'empty.json': formatTrustedLicenseKeys(noTrustedLicenseKeys) });
-  await stageCommand({ directory, version: '1.0.0', licenseKeys: list });
-  writeFileSync(join(directory, 'good.license'), await vendor.issue());
-  writeFileSync(join(directory, 'other.license'), await (await TestVendor.create()).issue());
-  const verify = (file: string) =>
-    spawnSync(
-      process.execPath,
-      [join(directory, 'shoal/usr/lib/shoal/shoal.cjs'), 'license', 'verify', join(directory, file)],
-      { encoding: 'utf8', env: { SHOAL_LICENSE_KEYS: join(directory, 'empty.json') } },
-    );
-  t.match(verify('good.license'), { status: 0, stdout: /customer {2}Test customer/ });
-  t.match(verify('other.license'), {
-    status: 3,
-    stderr: /another vendor's, or newer than this build: upgrade Shoal, or ask the vendor\n/,
-  });
-});
+t.test(
+  'an installed command trusts the keys in its package, and ignores the environment',
+  { skip: needs('packaged-node') },
+  async (t) => {
+    const directory = t.testdir({ 'empty.json': formatTrustedLicenseKeys(noTrustedLicenseKeys) });
+    await stageCommand({ directory, version: '1.0.0', licenseKeys: list });
+    writeFileSync(join(directory, 'good.license'), await vendor.issue());
+    writeFileSync(join(directory, 'other.license'), await (await TestVendor.create()).issue());
+    const verify = (file: string) =>
+      spawnSync(
+        process.execPath,
+        [join(directory, 'shoal/usr/lib/shoal/shoal.cjs'), 'license', 'verify', join(directory, file)],
+        { encoding: 'utf8', env: { SHOAL_LICENSE_KEYS: join(directory, 'empty.json') } },
+      );
+    t.match(verify('good.license'), { status: 0, stdout: /customer {2}Test customer/ });
+    t.match(verify('other.license'), {
+      status: 3,
+      stderr: /another vendor's, or newer than this build: upgrade Shoal, or ask the vendor\n/,
+    });
+  },
+);

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 const root = join(import.meta.dirname, '../../../..');
 
 /** What a script of this repository installs. */
-export type ScriptedName = 'krakend' | 'memberlist-peer' | 'pebble' | 'python-tools';
+export type ScriptedName = 'krakend' | 'memberlist-peer' | 'packaged-node' | 'pebble' | 'python-tools';
 
 /** The name of something that a test may need. */
 export type NeedName =
@@ -104,6 +104,7 @@ const pythonModule = (name: string) => `/usr/lib/python3/dist-packages/${name}`;
 const scripted = {
   krakend: installedBy('scripts/krakend.mjs'),
   'memberlist-peer': installedBy('scripts/memberlist-peer.mjs'),
+  'packaged-node': installedBy('scripts/packaged-node.mjs'),
   pebble: installedBy('scripts/pebble.mjs'),
   'python-tools': installedBy('scripts/python-tools.mjs'),
 };
