@@ -4,6 +4,7 @@ import { createLogger, type LogSource } from '@shoal/common';
 import { until } from '@shoal/common/testing/until';
 import t, { type Test } from 'tap';
 import { statBatch } from '../link/batches.js';
+import { HostSampler } from './host/host-sampler.js';
 import { LogCollector, type SpooledLine } from './log-collector.js';
 import { timeBetweenSamples } from './sample-pace.js';
 import { Spool } from './spool/spool.js';
@@ -68,6 +69,59 @@ t.test('somebody who is looking gets samples with all metrics, as long as reques
   collector.live(1000, 0);
   t.equal(spool.last, 2, 'nobody is looking any more');
 });
+
+/** A collector with an interval of ten seconds, and a service that refuses requests. Times are ms since its start. */
+async function startSampling(t: Test) {
+  const start = Date.UTC(2026, 10, 21);
+  const spool = await openSpool<SpooledSample>(t.testdir());
+  let time = 0;
+  let measurements = 0;
+  const traffic = new Traffic(() => start + time);
+  const refusing = { ...source, traffic: { status: 'status', refused: 'refused' } };
+  traffic.follow([{ service: 'web', logs: [refusing], metrics: [] }]);
+  const sampler = new HostSampler();
+  sampler.sample = async () => ({ measurement: ++measurements });
+  // Like a real clock, it advances between two readings.
+  const elapsed = (): number => {
+    time += 0.125;
+    return time;
+  };
+  const clock = { now: () => start + time, elapsed };
+  const options = { spool, intervalMs: 10_000, observed: () => [], traffic, sampler, clock, logger };
+  const collector = new StatCollector(options);
+  t.teardown(async () => {
+    await collector.stop();
+    await spool.close();
+  });
+  collector.start();
+  await until('the first sample', () => spool.last === 1);
+  return {
+    /** Reads ten refusals from the log. */
+    refuse(answeredAt: number, readAt: number = answeredAt): void {
+      time = readAt;
+      const line = JSON.stringify({ time: new Date(start + answeredAt), status: 429, refused: 'limit' });
+      for (let count = 0; count < 10; count += 1) traffic.line('web', refusing, line);
+    },
+    /** Lets the timer fire. `liveMs`: as requested by somebody who is looking. */
+    async sampleAt(at: number, liveMs = 0): Promise<SpooledSample['m']> {
+      const before = spool.last;
+      time = at;
+      collector.live(liveMs, 60_000);
+      time = at;
+      await until('a sample', () => spool.last > before);
+      return collector.latest?.m ?? {};
+    },
+  };
+}
+
+t.test(
+  'a regular sample has new metrics even if its timer is early, or it would not be stored',
+  async (t) => {
+    const { sampleAt } = await startSampling(t);
+    t.match(await sampleAt(9999), { measurement: 2 });
+    t.match(await sampleAt(19_998), { measurement: 3 });
+  },
+);
 
 /** An agent's collectors with their spools, which continue where earlier ones in the directory stopped. */
 async function startCollecting(t: Test, directory: string, file: string, logBytes: number) {

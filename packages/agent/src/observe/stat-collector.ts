@@ -144,7 +144,8 @@ export class StatCollector {
 
   /** Takes a sample with new metrics. A slow source of metrics doesn't delay the samples in between. */
   #measure(): void {
-    this.#measuredAt = this.#clock.elapsed();
+    // With another reading of the clock, the next sample could be due before its metrics are.
+    this.#measuredAt = this.#sampledAt;
     this.#measuring = this.#measuring.then(async () => {
       const { signal } = this.#abort;
       if (signal.aborted) return;
