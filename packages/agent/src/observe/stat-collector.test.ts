@@ -123,6 +123,44 @@ t.test(
   },
 );
 
+t.test('each refused request is in a sample with new metrics', async (t) => {
+  const refused = 'service.web.refused_per_s';
+
+  await t.test('if the sample is late', async (t) => {
+    const { refuse, sampleAt } = await startSampling(t);
+    refuse(2000);
+    t.match(await sampleAt(22_500), { [refused]: 0.5, 'service.web.requests_per_s': 0.5 });
+    t.match(await sampleAt(32_600), { [refused]: 0 }, 'only once');
+  });
+
+  await t.test('if its line is read late', async (t) => {
+    const { refuse, sampleAt } = await startSampling(t);
+    await sampleAt(12_500);
+    refuse(2000, 13_000);
+    t.match(await sampleAt(22_600), { [refused]: 0.5 });
+  });
+
+  await t.test('if it was too new for the sample before', async (t) => {
+    const { refuse, sampleAt } = await startSampling(t);
+    refuse(10_000);
+    t.match(await sampleAt(10_500), { [refused]: 0 });
+    t.match(await sampleAt(30_500), { [refused]: 0.5 });
+  });
+
+  await t.test('if a sample with repeated metrics already had it', async (t) => {
+    const { refuse, sampleAt } = await startSampling(t);
+    refuse(2000);
+    t.match(await sampleAt(5500, 1000), { measurement: 1, [refused]: 1 });
+    t.match(await sampleAt(22_500), { measurement: 2, [refused]: 0.5 });
+  });
+
+  await t.test('unless it is older than five minutes', async (t) => {
+    const { refuse, sampleAt } = await startSampling(t);
+    refuse(2000);
+    t.match(await sampleAt(400_500), { [refused]: 0 });
+  });
+});
+
 /** An agent's collectors with their spools, which continue where earlier ones in the directory stopped. */
 async function startCollecting(t: Test, directory: string, file: string, logBytes: number) {
   const logs = await openSpool<SpooledLine>(join(directory, 'logs'), logBytes);

@@ -60,6 +60,8 @@ export class StatCollector {
   #sampledAt = 0;
   #measuredAt = 0;
   #measured: MetricValues = {};
+  /** The last of them that were in a sample. */
+  #sampled: MetricValues | undefined;
   #measuring: Promise<void> = Promise.resolve();
   #saving: Promise<void> = Promise.resolve();
   #latest: SpooledSample | undefined;
@@ -176,7 +178,11 @@ export class StatCollector {
   #save(signal: AbortSignal): Promise<void> {
     const { spool, traffic, intervalMs, logger } = this.#options;
     const save = async (): Promise<void> => {
-      this.#latest = { t: this.#clock.now(), m: { ...this.#measured, ...traffic.metrics(intervalMs) } };
+      // The controller only stores the metrics of a sample if those of the host are new.
+      const isStored = this.#measured !== this.#sampled && spool?.hasRoom !== false;
+      if (isStored) this.#sampled = this.#measured;
+      const m = { ...this.#measured, ...traffic.metrics(intervalMs, { isStored }) };
+      this.#latest = { t: this.#clock.now(), m };
       if (spool === undefined || signal.aborted) return;
       if (!spool.hasRoom) {
         this.#dropped += 1;

@@ -33,6 +33,8 @@ export class ServiceTraffic {
    */
   #latencies: Uint16Array | undefined;
   #lastSeen: number | undefined;
+  /** The places with refused requests that haven't been reported. */
+  readonly #unreported = new Set<number>();
 
   /**
    * When the last request was counted, independent of the request's own time; milliseconds since the epoch.
@@ -52,7 +54,10 @@ export class ServiceTraffic {
     if (place === undefined) return;
     increase(this.#requests, place);
     if (status >= 500) increase(this.#errors, place);
-    if (isRefused) increase(this.#refused, place);
+    if (isRefused) {
+      increase(this.#refused, place);
+      this.#unreported.add(place);
+    }
     if (seconds === undefined) return;
     this.#latencies ??= new Uint16Array(bucketCount * keptSeconds);
     increase(this.#latencies, bucketOf(seconds) * keptSeconds + place);
@@ -69,6 +74,7 @@ export class ServiceTraffic {
     this.#requests[place] = 0;
     this.#errors[place] = 0;
     this.#refused[place] = 0;
+    this.#unreported.delete(place);
     this.#clearLatencies(place);
     return place;
   }
@@ -93,6 +99,22 @@ export class ServiceTraffic {
       return places.reduce((sum, place) => sum + (this.#latencies?.[start + place] ?? 0), 0);
     });
     return { ms: Math.max(0, until - since), ...this.#sum(places), latency };
+  }
+
+  /**
+   * How long a window up to `until` must be to include all refused requests before it that haven't been
+   * reported, in milliseconds; 0 if there are none in the last five minutes.
+   */
+  unreportedMs(until: number): number {
+    const end = Math.ceil(until / 1000);
+    const ages = Array.from(this.#unreported, (place) => end - (this.#at[place] ?? 0));
+    return Math.max(0, ...ages.filter((age) => age < keptSeconds)) * 1000;
+  }
+
+  /** The refused requests of a window up to `until` have been reported. */
+  reported(until: number): void {
+    const end = Math.ceil(until / 1000);
+    for (const place of this.#unreported) if ((this.#at[place] ?? 0) < end) this.#unreported.delete(place);
   }
 
   /** More than 5 % of at least 20 requests failed in the last seconds before `now`. */

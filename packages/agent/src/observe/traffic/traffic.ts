@@ -108,13 +108,16 @@ export class Traffic implements TrafficReader {
 
   /**
    * Metrics of the last `intervalMs`, with their names in a sample. Without requests there is no error rate
-   * and no latency.
+   * and no latency. The period is longer if it has to include refused requests that no stored sample has,
+   * because their warning depends on it. `isStored`: this sample will be stored. Default false.
    */
-  metrics(intervalMs: number): Record<string, number> {
+  metrics(intervalMs: number, { isStored = false }: { isStored?: boolean } = {}): Record<string, number> {
     const until = this.#now() - lateMs;
     const values: Record<string, number> = {};
     for (const [name, { recent }] of this.#services) {
-      const ms = Math.min(Math.max(intervalMs, 1000), longestSampleMs);
+      const usualMs = Math.min(Math.max(intervalMs, 1000), longestSampleMs);
+      const ms = Math.max(usualMs, recent.unreportedMs(until));
+      if (isStored) recent.reported(until);
       const { requests, errors, refused, latency } = recent.window(until - ms, until);
       const prefix = `service.${name}`;
       values[`${prefix}.requests_per_s`] = requests / (ms / 1000);
