@@ -59,6 +59,8 @@ let revision = 0;
 let inProgress = 0;
 /** The nodes after the previous round. */
 let last: readonly Seen[] = [];
+/** The main processes of nginx before the first round. */
+let firstPids: readonly number[] = [];
 
 t.before(async () => {
   t.comment(`seed ${seed}`);
@@ -66,6 +68,7 @@ t.before(async () => {
   await apply(spec(0, allAtOnce));
   await cluster.shoal(['rollout', 'watch'], { timeoutMs: 120_000 });
   last = await seeAll();
+  firstPids = await nginxPids();
   traffic = startTraffic(cluster.lab, cluster.nodes.map(urlOf));
 });
 
@@ -75,6 +78,7 @@ t.teardown(async () => {
 });
 
 const urlOf = (node: Host): string => `http://${node.address}:8080/`;
+const nginxPids = (): Promise<number[]> => Promise.all(cluster.nodes.map((node) => node.mainPid('nginx')));
 const secondsSince = (start: number): string => ((performance.now() - start) / 1000).toFixed(1);
 
 async function apply(text: string): Promise<void> {
@@ -198,6 +202,37 @@ for (const [i, round] of rounds.entries()) {
   );
 }
 
+/** A command that waits while the file `hold` exists, at most for this long. */
+const held = (seconds: number): string =>
+  `timeout ${seconds} sh -c 'while [ -e /run/hold ]; do sleep 0.1; done'`;
+
+t.test('a rollback that reaches a node during its reload restarts nothing', async (t) => {
+  const { lab } = cluster;
+  const [, failing, reloading] = cluster.nodes as [Host, Host, Host];
+  const wrapper = `#!/bin/sh\n${held(30)}\nexec /usr/sbin/nginx "$@"\n`;
+  await failing.write('/usr/local/sbin/nginx', wrapper, 0o755);
+  // The agent gives up on a reload 15 s after the rollback arrives.
+  const dropIn = `[Service]\nExecReload=-${held(10)}\n`;
+  await reloading.write('/etc/systemd/system/nginx.service.d/hold.conf', dropIn);
+  await reloading.exec('systemctl daemon-reload');
+  for (const node of [failing, reloading]) await node.write('/run/hold', '');
+
+  const before = last;
+  await apply(spec(rounds.length + 1, { ...allAtOnce, fails: failing.name }));
+  const state = 'systemctl show --property=ActiveState --value nginx';
+  await lab.waitFor(async () => (await reloading.exec(state)).stdout.trim() === 'reloading', {
+    what: 'the reload',
+  });
+  await failing.exec('rm /run/hold');
+  await lab.waitFor(async () => (await cluster.node(reloading)).desired?.hash === before[2]?.desired, {
+    what: 'the rollback',
+  });
+  await reloading.exec('rm /run/hold');
+  t.equal((await follow()).code, 7);
+  undone(t, failing.name, await ended(), before, await lab.waitFor(seeAll, { what: 'all nodes' }));
+  t.equal(await reloading.mainPid('nginx'), firstPids[2]);
+});
+
 t.test('the controller was killed each time, mostly during a rollout, and no request failed', async (t) => {
   const shown = await cluster.controller.exec('systemctl show --property=NRestarts --value shoal-controller');
   t.equal(Number(shown.stdout), rounds.length);
@@ -208,6 +243,8 @@ t.test('the controller was killed each time, mostly during a rollout, and no req
   const failures = results.flatMap((result) => result.failures);
   t.comment(`${requests} requests, ${failures.length} failed`);
   t.strictSame(failures, []);
+  // A restart can fit between two requests.
+  t.strictSame(await nginxPids(), firstPids, 'nginx was never restarted');
   for (const [index, node] of cluster.nodes.entries()) {
     if (results[index]?.failures.length === 0) continue;
     const { stdout } = await node.exec('journalctl -u nginx -o short-precise; cat /var/log/nginx/error.log');
