@@ -35,17 +35,31 @@ function without(program: string): string | false {
   }
 }
 
+/** How many responses had which status; 0: no response. */
+type Statuses = Readonly<Record<number, number>>;
+
+interface PaceOptions {
+  /** Repeats a request whose kept connection is closed, as HTTP clients do. A reload of nginx relies on that. */
+  readonly repeats?: boolean;
+  /** Requests continue after their time until this is true, for at most a minute. */
+  readonly isEnough?: (statuses: Statuses) => boolean;
+}
+
+/** Requests per second of one client. */
+const clientRate = 4;
+
 /**
- * Sends requests at a steady pace for some seconds; how many of them got which status (0: none). `repeats`: one that finds its kept connection closed is
- * sent again, as HTTP clients do; a reload of nginx counts on that.
+ * Sends `perSecond * seconds` requests or more, at a steady pace. Each client waits for its response and doesn't
+ * make up for delays. Otherwise a busy machine would turn the pace into bursts, which a limit refuses.
  */
 async function pace(
   url: string,
   perSecond: number,
   seconds: number,
-  repeats = false,
-): Promise<Record<number, number>> {
-  const agent = new Agent({ keepAlive: true });
+  { repeats = false, isEnough = () => true }: PaceOptions = {},
+): Promise<{ statuses: Statuses; sent: number; tookSeconds: number }> {
+  // Uses all connections in turn, so that the server closes none as idle.
+  const agent = new Agent({ keepAlive: true, scheduling: 'fifo' });
   const counts: Record<number, number> = {};
   const one = (isRetry = false): Promise<void> =>
     new Promise((resolve) => {
@@ -62,21 +76,27 @@ async function pace(
       });
     });
   const began = performance.now();
-  const sent: Promise<void>[] = [];
-  while (sent.length < perSecond * seconds) {
-    const due = ((performance.now() - began) / 1000) * perSecond;
-    while (sent.length < Math.min(due, perSecond * seconds)) sent.push(one());
-    await pause(5);
-  }
-  await Promise.all(sent);
+  const tookSeconds = (): number => (performance.now() - began) / 1000;
+  let sent = 0;
+  const client = async (index: number): Promise<void> => {
+    await pause((index * 1000) / perSecond);
+    while (sent < perSecond * seconds || (!isEnough(counts) && tookSeconds() < seconds + 60)) {
+      sent += 1;
+      await Promise.all([one(), pause(1000 / clientRate)]);
+    }
+  };
+  await Promise.all(Array.from({ length: perSecond / clientRate }, (_, index) => client(index)));
   agent.destroy();
-  return counts;
+  return { statuses: counts, sent, tookSeconds: tookSeconds() };
 }
 
-/** The refusals among so many requests at once. */
-async function refusals(url: string, count: number): Promise<readonly Reply[]> {
-  const replies = await Promise.all(Array.from({ length: count }, () => ask(url)));
-  return replies.filter(({ status }) => status === 429);
+/** Sends so many requests at once, until some are refused. Returns those. */
+function refusals(url: string, count: number): Promise<readonly Reply[]> {
+  return until('a refusal', async () => {
+    const replies = await Promise.all(Array.from({ length: count }, () => ask(url)));
+    const refused = replies.filter(({ status }) => status === 429);
+    return refused.length > 0 ? refused : undefined;
+  });
 }
 
 /** How many requests the service's access log tells as refused. */
@@ -135,26 +155,33 @@ for (const [index, { blueprint, program, params }] of cases.entries()) {
     const host = await startHost(t, { dataDir: shortDirectory(t), address, members: [running] });
     t.match(await host.converge(manifest(blueprint, params(port))), { state: 'IDLE', failure: null });
     const url = `http://${address}:8085/`;
-    t.strictSame(await pace(url, 100, 1), { 200: 100 }, 'no limit without one in the lease');
+    t.strictSame((await pace(url, 100, 1)).statuses, { 200: 100 }, 'no limit without one in the lease');
 
     const digests = (): number => host.events.filter(({ kind }) => kind === 'done').length;
     const before = digests();
-    const steady = pace(url, limit * 0.7, 5, program === 'nginx');
+    let isChanged = false;
+    const steady = pace(url, limit * 0.7, 5, { repeats: program === 'nginx', isEnough: () => isChanged });
     host.lease = { tier: 'free', limits };
     host.converger.factsChanged();
     await until('the limits to be rendered', () => digests() !== before);
     await until('their end', () => host.converger.report().state === 'IDLE');
-    t.strictSame(await steady, { 200: limit * 0.7 * 5 }, 'below the limit nothing fails, across the change');
+    isChanged = true;
+    const below = await steady;
+    t.strictSame(below.statuses, { 200: below.sent }, 'below the limit nothing fails, across the change');
 
     const seconds = 8;
-    const over = await pace(url, 3 * limit, seconds);
-    const passed = over[200] ?? 0;
-    t.equal(over[429], 3 * limit * seconds - passed, 'what is beyond is answered 429');
+    const over = await pace(url, 3 * limit, seconds, { isEnough: (statuses) => 429 in statuses });
+    const passed = over.statuses[200] ?? 0;
+    t.equal(over.statuses[429], over.sent - passed, 'what is beyond is answered 429');
     // Beyond the rate: as many as in ten seconds at once (haproxy), as in one (others).
     const burst = blueprint === 'haproxy' ? 10 : 1;
-    t.ok(passed <= limit * (seconds + burst + 1), `${passed} in ${seconds} s is too much`);
+    const took = Math.floor(over.tookSeconds);
+    t.ok(passed <= limit * (took + burst + 1), `${passed} in ${took} s is too much`);
     t.ok(passed >= limit * seconds * 0.8, `${passed} in ${seconds} s is too little`);
-    t.equal(host.converger.report().services?.[0]?.health, 'healthy', 'health checks are not counted');
+    const checked = await until('a health check that got a response', () =>
+      host.converger.report().services?.find(({ detail }) => !detail?.includes('no answer within')),
+    );
+    t.equal(checked.health, 'healthy', 'health checks are not counted');
 
     const replies = await refusals(url, 3 * limit);
     const [reply] = replies;
@@ -166,7 +193,7 @@ for (const [index, { blueprint, program, params }] of cases.entries()) {
     });
     t.match(reply?.body, `limit of ${limit} requests/s on this node by the license's tier free`);
     t.match(reply?.body, '(operators: shoal status, or shoal status --local on that node)');
-    const refused = (over[429] ?? 0) + replies.length;
+    const refused = (over.statuses[429] ?? 0) + replies.length;
     await until('the log to tell of all', () => toldAsRefused(host) >= refused);
     t.equal(toldAsRefused(host), refused, 'its log tells which requests the limit refused');
 
@@ -175,7 +202,7 @@ for (const [index, { blueprint, program, params }] of cases.entries()) {
     const changed = digests();
     await until('the limits to be lifted', () => digests() !== changed);
     await until('their end', () => host.converger.report().state === 'IDLE');
-    t.strictSame(await pace(url, 100, 1), { 200: 100 }, 'all pass again');
+    t.strictSame((await pace(url, 100, 1)).statuses, { 200: 100 }, 'all pass again');
   });
 }
 
