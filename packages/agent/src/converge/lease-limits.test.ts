@@ -254,7 +254,7 @@ t.test('what is answered 429 for another reason is left alone', { skip: without(
 t.test(
   'a lease that changed before an agent had started counts once it has, and costs no secret',
   async (t) => {
-    const directory = t.testdir();
+    const directory = shortDirectory(t);
     const dataDir = join(directory, 'data');
     const address = '127.40.9.31';
     const content = `{"address":"${address}","port":8085,"body":"{{ lease.tier }} {{ params.body }}","digest":"{{ digest }}"}`;
