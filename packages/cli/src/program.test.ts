@@ -8,6 +8,7 @@ import { wantedAt } from './commands/complete.js';
 import { completionScript } from './commands/completion.js';
 import { parseSince } from './commands/logs.js';
 import { createProgram } from './program.js';
+import { runProgram } from './run-program.js';
 
 test('every command and flag has a description', async (t) => {
   const visit = (command: ReturnType<typeof createProgram>): void => {
@@ -16,6 +17,38 @@ test('every command and flag has a description', async (t) => {
     for (const sub of command.commands) visit(sub as typeof command);
   };
   visit(createProgram());
+});
+
+test('ids can begin with a hyphen, and mistyped flags are still refused', async (t) => {
+  /** The arguments and flags that the command receives, or the error. */
+  const received = async (line: string): Promise<unknown> => {
+    const [program, words] = [createProgram(), line.split(' ')];
+    const group = program.commands.find((one) => words.includes(one.name()));
+    const command = group?.commands.find((one) => words.includes(one.name()));
+    let result: unknown;
+    command?.configureOutput({ outputError: (text) => (result = text), writeErr: () => undefined });
+    command?.action(() => {
+      result = { args: command.args, ...command.optsWithGlobals() };
+    });
+    await runProgram(program, ['node', 'shoal', ...words]);
+    return result;
+  };
+  const idOf = (start: string) => start.padEnd(43, 'x_-9');
+  const [id, flags] = [idOf('-a'), '--trust t.json --reason lost'];
+  const given = { trust: 't.json', reason: 'lost' };
+  for (const one of [id, idOf('--'), idOf('-V')])
+    t.same(await received(`license revoke ${one} ${flags}`), { args: [one], ...given }, one);
+  t.same(await received(`--context lab license revoke ${flags} ${id} --json`), {
+    args: [id],
+    ...given,
+    context: 'lab',
+    json: true,
+  });
+  t.same(await received(`license revoke ${flags} -- ${id}`), { args: [id], ...given });
+  for (const eabKeyId of [id, '-Vk1'])
+    t.has(await received(`certificate add --eab-key-id ${eabKeyId} shop`), { args: ['shop'], eabKeyId });
+  t.match(await received(`license revoke ${id} ${flags} --reasn x`), /option '--reasn'.*mean --reason/s);
+  t.match(await received(`license revoke ${flags} -x`), /unknown option '-x'/);
 });
 
 test('completion depends on the position of the word', async (t) => {

@@ -19,6 +19,32 @@ function helpAsFlag(argv: readonly string[]): string[] {
   return first === 'help' && words.length > 1 ? [node, script, ...words, '--help'] : [...argv];
 }
 
+/** 256 bits in base64url, such as a key's id. One in 64 begins with a hyphen, and no flag is that long. */
+const idWithHyphen = /^-[\w-]{42}$/;
+
+/**
+ * Keeps commander from reading random ids as flags. A command's only argument moves behind `--`. A flag's value
+ * can begin with a hyphen anyway, except with `-V`, which would print the version. It is joined to its flag.
+ */
+function idsAsValues(program: Command, argv: readonly string[]): string[] {
+  const [words, rest] = [argv.slice(0, 2), argv.slice(2)];
+  const ids: string[] = [];
+  let command = program;
+  while (rest.length > 0 && rest[0] !== '--') {
+    const word = rest.shift() ?? '';
+    const flag = [...program.options, ...command.options].find(({ long }) => long === word);
+    const [only, ...others] = command.registeredArguments;
+    if (flag?.required && /^-V./.test(rest[0] ?? '')) words.push(`${word}=${rest.shift()}`);
+    else if (flag?.required) words.push(word, ...rest.splice(0, 1));
+    else if (idWithHyphen.test(word) && only?.variadic === false && others.length === 0) ids.push(word);
+    else {
+      words.push(word);
+      command = command.commands.find((one) => one.name() === word) ?? command;
+    }
+  }
+  return ids.length === 0 ? [...words, ...rest] : [...words, '--', ...ids, ...rest.slice(1)];
+}
+
 /** Time for a process to end by itself after its command, ms. */
 const lingerMs = 500;
 
@@ -41,7 +67,7 @@ export async function runProgram(program: Command, argv: readonly string[]): Pro
     throw error;
   });
   try {
-    await program.parseAsync(helpAsFlag(argv));
+    await program.parseAsync(idsAsValues(program, helpAsFlag(argv)));
     return Number(process.exitCode ?? 0);
   } catch (thrown) {
     if (thrown instanceof CommanderError) return thrown.exitCode === 0 ? 0 : 2;

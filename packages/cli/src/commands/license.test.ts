@@ -109,7 +109,6 @@ test('a vendor creates a key, signs, verifies, and revokes', async (t) => {
   t.match(await shoal('verify', 'no.license', ...trust), { code: 4, stderr: /no\.license doesn't exist/ });
   t.match(await shoal('inspect', 'acme.jwk'), { code: 2, stderr: /the license given is a private key/ });
 
-  // One id in 64 starts with a hyphen.
   t.match(await shoal('revoke', ...trust, '--reason', 'laptop lost', '--', kid), {
     code: 0,
     stdout: `revoked ${kid}\n`,
@@ -117,7 +116,8 @@ test('a vendor creates a key, signs, verifies, and revokes', async (t) => {
       /warning: trust\.json has no trusted key left, so builds with it accept no license\. To add one: /,
   });
   await shoal('keygen', '--out', 'next.pem', '--vendor', 'Acme', '--trust', 'build.json');
-  const replaced = await shoal('revoke', '--trust', 'build.json', '--reason', 'laptop lost', '--', kid);
+  const replaced = await shoal('revoke', kid, '--trust', 'build.json', '--reason', 'laptop lost');
+  t.equal(replaced.stdout, `revoked ${kid}\n`);
   t.notMatch(replaced.stderr, /warning/);
   t.match(await shoal(...asked), { code: 3, stderr: /revoked at .*: laptop lost/ });
   t.match(await shoal(...order), { code: 5, stderr: /is revoked in trust\.json/ });
