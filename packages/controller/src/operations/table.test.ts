@@ -209,11 +209,12 @@ function outputErrors(row: AnyOperation, output: unknown): readonly unknown[] {
   return compileSchema(local).errors(output);
 }
 
+/** By the row's own role. Whether that role is the right one is tested in test/integration/people-rights.test.ts. */
 function allowed(row: AnyOperation, role: Role): boolean {
   return roles.indexOf(role) >= roles.indexOf(row.role);
 }
 
-t.test('every operation, as every role, over gRPC and HTTP', async (t) => {
+t.test('gRPC and HTTP enforce the role that each row declares', async (t) => {
   const api = await createFakeApi(t, { logger: createLogger({ name: 'test', level: 'silent' }) });
   const doors: readonly [string, Door][] = [
     ['http', await httpDoor(api)],

@@ -1,8 +1,9 @@
-// Every operation, for every role and scope, through every door, as the table in docs/api.md says. It needs no hosts.
+// Every operation, for every role and scope, through every door, as the table in docs/api.md says.
 import type { OperationDescription, OperationOutput, Rights } from '@shoal/common';
 import { loggedIn } from '@shoal/controller/testing/callers';
 import { admin, type Cell, cells, markOf, twoSites } from '@shoal/controller/testing/two-sites';
 import t from 'tap';
+import { temporaryDirectory } from '../demo.js';
 import { type Case, cases } from './rights-cases.js';
 import { type Answer, type Door, grpcDoor, restDoor } from './rights-doors.js';
 import { type DocumentedRow, documentedRows, includes, isAllowed } from './rights-table.js';
@@ -40,6 +41,8 @@ interface Caller {
   logInAgain(): Promise<void>;
 }
 
+// No case needs the built-in blueprints, which the controller would read again for each plan.
+process.env['SHOAL_BLUEPRINTS'] = await temporaryDirectory(t);
 const world = await twoSites(t);
 const { controller } = world;
 const rows = new Map(documentedRows().map((row) => [row.name, row]));

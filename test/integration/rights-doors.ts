@@ -1,3 +1,6 @@
+import { once } from 'node:events';
+import { Agent, request as httpRequest, type IncomingMessage } from 'node:http';
+import { json } from 'node:stream/consumers';
 import { credentials, Metadata } from '@grpc/grpc-js';
 import { controllerChannelOptions, fromServiceError, services } from '@shoal/common';
 import type { AdminCredentials } from '@shoal/controller/testing/callers';
@@ -25,10 +28,11 @@ export interface Door {
 /** A stream that stays silent fails the test after this time. */
 const patienceMs = 60_000;
 
-/** REST, with these headers. */
+/** REST, with these headers. `fetch` would cost several times the processor time. */
 export function restDoor(address: string, headers: Readonly<Record<string, string>>): Door {
+  const agent = new Agent({ keepAlive: true });
   return {
-    close: () => undefined,
+    close: () => agent.destroy(),
     async ask({ row: { method, path }, input, isEnough }) {
       const rest = Object.entries(input).filter(([key]) => !path.split('/').includes(`:${key}`));
       const url = new URL(
@@ -38,22 +42,28 @@ export function restDoor(address: string, headers: Readonly<Record<string, strin
         url.search = String(
           new URLSearchParams(rest.map(([key, value]): [string, string] => [key, String(value)])),
         );
-      const response = await fetch(url, {
+      const sent = httpRequest(url, {
         method,
+        agent,
         headers: { ...headers, 'content-type': 'application/json' },
         signal: AbortSignal.timeout(patienceMs),
-        ...(method === 'GET' ? {} : { body: JSON.stringify(Object.fromEntries(rest)) }),
       });
-      if (!response.ok) return { outputs: [], ...((await response.json()) as object) };
-      return isEnough === undefined ? { outputs: [await response.json()] } : readEvents(response, isEnough);
+      sent.end(method === 'GET' ? undefined : JSON.stringify(Object.fromEntries(rest)));
+      const [response] = (await once(sent, 'response')) as [IncomingMessage];
+      if (response.statusCode !== 200)
+        return { outputs: [], error: ((await json(response)) as Required<Answer>).error };
+      return isEnough === undefined ? { outputs: [await json(response)] } : readEvents(response, isEnough);
     },
   };
 }
 
-async function readEvents(response: Response, isEnough: NonNullable<Request['isEnough']>): Promise<Answer> {
+async function readEvents(
+  response: IncomingMessage,
+  isEnough: NonNullable<Request['isEnough']>,
+): Promise<Answer> {
   let text = '';
   let outputs: object[] = [];
-  for await (const chunk of response.body ?? []) {
+  for await (const chunk of response) {
     text += Buffer.from(chunk).toString();
     outputs = [...text.matchAll(/^data: (.*)\n/gm)].map(([, data = '']) => JSON.parse(data));
     if (/^event: error\ndata: .*\n/m.test(text)) return { outputs: [], ...outputs.at(-1) };
