@@ -12,7 +12,7 @@ import { releasedProgram } from './released-program.js';
 
 // The previous release and this one in one cluster, as during an upgrade and its rollback.
 
-const previous = await releasedProgram('3203c776883f773e3fd482c225ef8b28e0a368bb');
+const previous = await releasedProgram('ef3ba15e7a4d7a1248bba3b90660fef3f93d04be');
 const current = programFile();
 const blueprints = [join(import.meta.dirname, '../../../examples/blueprints')];
 const patiently = { retryErrors: true, intervalMs: 500 };

@@ -20,12 +20,16 @@ export async function releasedProgram(commit: string): Promise<string | undefine
   if (spawnSync('git', ['cat-file', '-e', commit], { cwd: root }).status !== 0) return undefined;
   rmSync(directory, { recursive: true, force: true });
   mkdirSync(share, { recursive: true });
-  const paths = ['packages', 'blueprints', 'examples', 'tsconfig.base.json'];
+  const paths = ['packages', 'blueprints', 'blueprint-kit', 'examples', 'tsconfig.base.json'];
   const input = execFileSync('git', ['archive', commit, ...paths], { cwd: root, maxBuffer: 2 ** 28 });
   execFileSync('tar', ['-x', '-C', share], { input });
   await build({
-    entryPoints: [join(share, 'packages/cli/src/main.ts')],
-    outfile: program,
+    entryPoints: {
+      shoal: join(share, 'packages/cli/src/main.ts'),
+      'log-worker': join(share, 'packages/controller/src/telemetry/search/worker-main.ts'),
+    },
+    outdir: directory,
+    outExtension: { '.js': '.cjs' },
     bundle: true,
     platform: 'node',
     target: 'node20.20',
@@ -53,7 +57,8 @@ function ownSources(sources: string): Plugin {
         const [, name = '', ...rest] = path.split('/');
         const folder = join(sources, 'packages', name);
         const { exports } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
-        const compiled: string = exports[['.', ...rest].join('/')].default;
+        const target = exports[['.', ...rest].join('/')] ?? exports['./*'];
+        const compiled: string = target.default.replace('*', rest.join('/'));
         return { path: join(folder, compiled.replace('dist', 'src').replace(/js$/, 'ts')) };
       });
       onResolve({ filter: /^[^./]/ }, ({ path, kind, resolveDir }) =>
