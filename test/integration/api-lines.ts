@@ -1,5 +1,5 @@
 /** The relevant part of a schema in an OpenAPI document. */
-interface Schema {
+export interface Schema {
   readonly $ref?: string;
   readonly type?: string | readonly string[];
   readonly enum?: readonly unknown[];
@@ -10,6 +10,9 @@ interface Schema {
   readonly additionalProperties?: Schema | boolean;
   readonly anyOf?: readonly Schema[];
   readonly oneOf?: readonly Schema[];
+  readonly allOf?: readonly Schema[];
+  readonly then?: Schema;
+  readonly $defs?: Readonly<Record<string, Schema>>;
 }
 
 interface Content {
@@ -61,8 +64,10 @@ export function apiLines({ paths, components }: ApiDocument): ApiLines {
     for (const one of [type ?? []].flat()) fields.add(`${at}: ${one}`);
     for (const one of schema.enum ?? (schema.const === undefined ? [] : [schema.const]))
       fields.add(`${at} = ${JSON.stringify(one)}`);
-    for (const one of [...(schema.anyOf ?? []), ...(schema.oneOf ?? [])])
+    for (const one of [...(schema.anyOf ?? []), ...(schema.oneOf ?? []), ...(schema.allOf ?? [])])
       add(one, at, fields, always, within);
+    // What it requires only applies under a condition.
+    if (schema.then !== undefined) add(schema.then, at, fields, new Set(), within);
     for (const name of required) always.add(`${at}.${name}`);
     for (const [name, one] of Object.entries(properties)) add(one, `${at}.${name}`, fields, always, within);
     if (items !== undefined) add(items, `${at}[]`, fields, always, within);
@@ -94,4 +99,10 @@ export function apiLines({ paths, components }: ApiDocument): ApiLines {
     }
   }
   return { accepted, demanded, answered };
+}
+
+/** The keys, types and choices that the schema of a configuration file accepts, one line each. */
+export function schemaLines(name: string, schema: Schema): ReadonlySet<string> {
+  const file = { requestBody: { content: { yaml: { schema } } }, responses: {} };
+  return apiLines({ paths: { [name]: { file } }, components: { schemas: schema.$defs ?? {} } }).accepted;
 }

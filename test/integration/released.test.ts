@@ -1,59 +1,141 @@
 import { execFile } from 'node:child_process';
-import { readFile } from 'node:fs/promises';
+import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { gunzipSync } from 'node:zlib';
 import { createProgram } from '@shoal/cli';
 import { createLogger } from '@shoal/common';
+import { ownNetwork } from '@shoal/common/testing/own-network';
+import { until } from '@shoal/common/testing/until';
 import { type RunningController, startController } from '@shoal/controller';
 import { allLines, filesIn, openLogs } from '@shoal/controller/testing/logs';
+import { Gossip, Keyring } from '@shoal/gossip';
+import { open } from 'lmdb';
+import { TOTP } from 'otpauth';
 import t, { type Test } from 'tap';
+import { Agents } from '../agents.js';
+import { controllerFor } from '../controller.js';
 import { temporaryDirectory } from '../demo.js';
-import { type ApiDocument, apiLines } from './api-lines.js';
+import { type ApiDocument, apiLines, type Schema, schemaLines } from './api-lines.js';
 
-// What version 0.1.0 (commit 096d33e) promised. Files in released/ are as that version made them, and are
-// never changed.
+// What earlier releases stored and offered. Files in released/COMMIT/ are as that release made them, and are
+// never changed. Both releases call themselves 0.1.0.
 
-const released = join(import.meta.dirname, '../../integration/released');
-const network = '127.62.0';
+/** The data of each has the admin ann, three nodes and revisions, and a service with an uploaded blueprint. */
+const releases = [
+  { commit: '096d33e', openApi: 'openapi.json', author: 'admin', secretVersion: 'f035e11dfe156682' },
+  {
+    commit: 'ef3ba15e',
+    openApi: 'openapi.json.gz',
+    author: 'ann',
+    secretVersion: '8f031fddbe46235a',
+    // The controller's clock continues from here, because tokens, bans, events and certificates expire.
+    stoppedAt: 1798356819144,
+  },
+] as const;
+const [first, second] = releases;
+type Release = (typeof releases)[number];
+
+const root = join(import.meta.dirname, '../../..');
+const network = await ownNetwork('127.62');
+const logger = createLogger({ name: 'test', level: 'silent' });
+const password = 'correct horse battery';
+const apiToken =
+  'shoal_api_J3_qNR9eqGfai3N7TQclYv9atEM7eVZqjChaoHgh1mpK-U_ngnHeeRhCXNu0AZ_XKDvpbe1JZTHMEuLPqutQvtFKWPGAUOJmnPRjabAT2Y8';
 
 const missing = (from: Iterable<string>, present: ReadonlySet<string>): string[] =>
   [...from].filter((line) => !present.has(line));
 
-/** A controller on the data that version 0.1.0 left, after three revisions. */
-async function opened(t: Test): Promise<RunningController> {
+const fileOf = ({ commit }: Release, name: string): string =>
+  join(root, 'test/integration/released', commit, name);
+
+async function textOf(release: Release, name: string): Promise<string> {
+  const content = await readFile(fileOf(release, name));
+  return String(name.endsWith('.gz') ? gunzipSync(content) : content);
+}
+
+const linesOf = async (release: Release, name: string): Promise<string[]> =>
+  (await textOf(release, name)).trim().split('\n');
+
+const clockOf = (release: Release): (() => number) =>
+  'stoppedAt' in release ? () => release.stoppedAt + Math.round(performance.now()) : Date.now;
+
+/** Returns the data directory that a release left. */
+async function unpacked(t: Test, release: Release): Promise<string> {
   const directory = await temporaryDirectory(t);
-  await promisify(execFile)('tar', ['-xzf', join(released, 'controller.tar.gz'), '-C', directory]);
+  await promisify(execFile)('tar', ['-xzf', fileOf(release, 'controller.tar.gz'), '-C', directory]);
+  return join(directory, 'controller');
+}
+
+/** A controller on the data that a release left. */
+async function opened(t: Test, release: Release, dataDir?: string): Promise<RunningController> {
   const controller = await startController({
     env: {},
     config: {
       cluster: { name: 'demo' },
-      dataDir: join(directory, 'controller'),
+      dataDir: dataDir ?? (await unpacked(t, release)),
       http: { listen: `${network}.1:0` },
       grpc: { listen: `${network}.1:0` },
       gossip: { listen: `${network}.1:9896` },
+      blueprints: [join(root, 'examples/blueprints')],
       retention: {
         audit: { age: '36500d', bytes: '1GiB' },
         logs: { age: '36500d', bytes: '1GiB' },
         stats: { age: '36500d', bytes: '1GiB' },
       },
     },
-    logger: createLogger({ name: 'test', level: 'silent' }),
+    logger,
+    now: clockOf(release),
   });
   t.teardown(() => controller.stop());
   return controller;
 }
 
+/** Sends REST requests with these headers. After a login, it also sends the cookie. */
+function clientOf({ addresses }: RunningController, credentials: Record<string, string> = {}) {
+  const headers: Record<string, string> = {
+    'content-type': 'application/json',
+    'x-shoal-csrf': '1',
+    ...credentials,
+  };
+  const send = (path: string, body?: object): Promise<Response> =>
+    fetch(`http://${addresses.http}/api/v1${path}`, {
+      headers,
+      ...(body === undefined ? {} : { method: 'POST', body: JSON.stringify(body) }),
+    });
+  return {
+    get: async <T>(path: string): Promise<T> => (await (await send(path)).json()) as T,
+    post: async (path: string, body: object): Promise<unknown> => (await send(path, body)).json(),
+    /** Returns the status. */
+    async logIn(name: string, factor: { code?: string } = {}): Promise<number> {
+      const session = await send('/login', { name, password, ...factor });
+      headers['cookie'] = session.headers.get('set-cookie')?.split(';')[0] ?? '';
+      return session.status;
+    },
+  };
+}
+
+/** Everything in the store of a data directory, or of a copy, read without the controller's code. */
+async function entriesIn(directory: string): Promise<string[]> {
+  const store = open({ path: join(directory, 'store'), maxDbs: 4 });
+  const entries = ['data', 'meta'].flatMap((name) =>
+    [...store.openDB({ name, encoding: 'binary', keyEncoding: 'binary' }).getRange()].map(
+      ({ key, value }) => `${String(key)} ${value.toString('latin1')}`,
+    ),
+  );
+  await store.close();
+  return entries;
+}
+
 t.test('released audit entries are imported into the chain', async (t) => {
-  const { auditKeeper } = (await opened(t)).parts;
+  const { auditKeeper } = (await opened(t, first)).parts;
   const { problems, imported } = await auditKeeper.verify();
   t.same(problems, []);
   t.ok(imported >= 3);
 });
 
 t.test('released log lines are found by words and fields, also after they were packed', async (t) => {
-  const directory = await temporaryDirectory(t);
-  await promisify(execFile)('tar', ['-xzf', join(released, 'controller.tar.gz'), '-C', directory]);
-  const dir = join(directory, 'controller/logs');
+  const dir = join(await unpacked(t, first), 'logs');
   const written = (await readFile(join(dir, 'node-3/0000000001.seg'), 'utf8'))
     .split('\n')
     .filter((line) => line.startsWith('['))
@@ -78,68 +160,177 @@ t.test('every command and flag still exists', async (t) => {
       const name = argument.name();
       present.add(`${path} ${argument.required ? `<${name}>` : `[${name}]`}`);
     }
+    for (const alias of command.aliases()) present.add(`${path} (${alias})`);
     for (const { flags } of command.options) present.add(`${path} ${flags}`);
     for (const one of command.commands) add(one, `${path} ${one.name()}`);
   };
   add(createProgram(), 'shoal');
-  const known = (await readFile(join(released, 'commands.txt'), 'utf8')).trim().split('\n');
-  t.ok(known.length > 200);
-  t.same(missing(known, present), []);
+  for (const release of releases) {
+    const known = await linesOf(release, 'commands.txt');
+    t.ok(known.length > 200);
+    t.same(missing(known, present), [], release.commit);
+  }
 });
 
-t.test('stored data still opens, and the API still has all its fields', async (t) => {
-  const { addresses } = await opened(t);
-  const url = `http://${addresses.http}/api/v1`;
-  const headers = { 'content-type': 'application/json', 'x-shoal-csrf': '1' };
-  const body = JSON.stringify({ name: 'ann', password: 'correct horse battery' });
-  const session = await fetch(`${url}/login`, { method: 'POST', headers, body });
-  t.equal(session.status, 200, 'the user logs in');
-  const cookie = session.headers.get('set-cookie')?.split(';')[0] ?? '';
-  const get = async <T>(path: string): Promise<T> =>
-    (await (await fetch(`${url}${path}`, { headers: { cookie } })).json()) as T;
+for (const release of releases) {
+  t.test(`${release.commit}: data is copied and opens; the API has all its fields`, async (t) => {
+    const dataDir = await unpacked(t, release);
+    const stored = await entriesIn(dataDir);
+    const controller = await opened(t, release, dataDir);
+    const copies = await readdir(join(dataDir, 'copies'));
+    t.match(copies, { length: 1, 0: /-0\.1\.0-\d+$/ });
+    t.ok(stored.length > 30);
+    t.same(
+      await entriesIn(join(dataDir, 'copies', copies[0] ?? '')),
+      stored,
+      'the copy is from before the first write',
+    );
 
-  const { revisions } = await get<{ revisions: unknown[] }>('/revisions');
-  t.match(revisions, [
-    { number: 3, reason: 'third', author: 'admin', status: 'active' },
-    { number: 2, reason: 'second', status: 'superseded' },
-    { number: 1, reason: 'demo', status: 'superseded' },
-  ]);
-  const { spec } = await get<{ spec: string }>('/revision?number=3');
-  t.match(spec, 'params: { text: { secret: note-text } }');
-  const { blueprints } = await get<{ blueprints: { name: string; version: string }[] }>('/blueprints');
-  t.ok(blueprints.some(({ name, version }) => name === 'note' && version === '1.2.3'));
-  const note = { name: 'note-text', version: 'f035e11dfe156682' };
-  t.match(await get('/secrets'), { secrets: [note] });
-  t.match(await get('/nodes/node-2'), { site: 'demo', drainAsked: ['*'], running: { revision: 3 } });
-  const logs = await get<unknown>('/logs?node=node-3&limit=100');
-  t.match(JSON.stringify(logs), /curl/);
-  // This includes decrypting the secret.
-  const planned = await fetch(`${url}/spec/plan`, {
-    method: 'POST',
-    headers: { ...headers, cookie },
-    body: JSON.stringify({ spec }),
-  });
-  t.match(await planned.json(), { nodes: [{}, {}, {}] });
+    const { get, post, logIn } = clientOf(controller);
+    t.equal(await logIn('ann'), 200, 'the user logs in');
+    const { revisions } = await get<{ revisions: unknown[] }>('/revisions');
+    t.match(revisions, [
+      { number: 3, reason: 'third', author: release.author, status: 'active' },
+      { number: 2, reason: 'second', status: 'superseded' },
+      { number: 1, reason: 'demo', status: 'superseded' },
+    ]);
+    const { spec } = await get<{ spec: string }>('/revision?number=3');
+    t.match(spec, `params: { text: { secret: note-text }${release === first ? ' }' : ','}`);
+    const { blueprints } = await get<{ blueprints: { name: string; version: string }[] }>('/blueprints');
+    t.ok(blueprints.some(({ name, version }) => name === 'note' && version === '1.2.3'));
+    const note = { name: 'note-text', version: release.secretVersion };
+    const { secrets } = await get<{ secrets: unknown[] }>('/secrets');
+    t.match(secrets.at(-1), note);
+    t.match(await get('/nodes/node-2'), { site: 'demo', drainAsked: ['*'], running: { revision: 3 } });
+    const logs = await get<unknown>('/logs?node=node-3&limit=100');
+    t.match(JSON.stringify(logs), /curl/);
+    // This includes decrypting the secret.
+    t.match(await post('/spec/plan', { spec }), { nodes: [{}, {}, {}] });
 
-  const removed = await fetch(`${url}/spec/apply`, {
-    method: 'POST',
-    headers: { ...headers, cookie },
-    body: JSON.stringify({ spec: 'cluster: demo\nservices: {}\n' }),
+    const empty = 'cluster: demo\nservices: {}\n';
+    const removed = await post('/spec/apply', { spec: empty });
+    if (release === first)
+      t.match(removed, { revision: 4, warnings: [/removes the service/] }, 'pipelines need no confirmation');
+    else {
+      t.match(removed, { error: { reason: 'apply-unconfirmed' } }, 'pipelines must confirm a removal');
+      t.match(await post('/spec/apply', { spec: empty, confirmed: true }), { revision: 4 });
+    }
+
+    const document = await get<ApiDocument>('/openapi.json');
+    const before = apiLines(JSON.parse(await textOf(release, release.openApi)) as ApiDocument);
+    const now = apiLines(document);
+    t.ok(before.accepted.size > 100 && before.answered.size > 300);
+    t.same(missing(before.accepted, now.accepted), [], 'it still accepts the same input');
+    t.same(missing(before.answered, now.answered), [], 'it still returns the same fields');
+    const known = [...now.demanded].filter((line) =>
+      before.accepted.has(line.split(' ').slice(0, 2).join(' ')),
+    );
+    t.same(missing(known, before.demanded), [], 'it requires no additional input');
   });
+}
+
+t.test('ef3ba15e: what format 2 added is still there, and works', async (t) => {
+  const controller = await opened(t, second);
+  const { get, post } = clientOf(controller, {
+    cookie: 'shoal_session=jyQ7AfjpdBm7SOYERFQV3b2ZhnzvAM6IQyLilWBgoh8',
+  });
+  const scope = { sites: ['demo'], services: ['web'] };
+  const usedBy = [{ service: 'note', nodes: ['node-1'] }];
+  const answers = {
+    '/users': {
+      users: [
+        { name: 'ann', role: 'admin' },
+        { name: 'ben', role: 'operator', scope },
+        { name: 'cleo', role: 'viewer', hasSecondFactor: true },
+        { name: 'dan', state: 'disabled' },
+      ],
+    },
+    '/api-tokens': { tokens: [{ name: 'ci', state: 'active', issuedBy: 'ann', expiresAt: 1806132503314 }] },
+    '/tokens': { tokens: [{ id: 'f21db10404', usesLeft: 1, state: 'active' }] },
+    '/secrets': { secrets: [{ name: 'db-password', version: '145dcad234160494' }, { usedBy }] },
+    '/certificates': {
+      certificates: [
+        { name: 'internal', source: 'cluster', hosts: ['note.internal'], usedBy },
+        { name: 'shop', source: 'imported', chain: [{ serial: '1c369da16d0f37686c19919514b48427500feaa6' }] },
+      ],
+    },
+    '/signing-keys/login': {
+      keys: [
+        { kid: 'oaWwy1LjhtAEqWZM4eNPrG9_f6an0JKgMUzRhoFcI3A', state: 'current' },
+        { kid: 'tw-g9rm12nOBZCE1tiHJ69Anhn3r3TiskiqF73Ve4zs', state: 'next', dueAt: 1798360373325 },
+      ],
+    },
+    '/gossip-keys': { keys: [{ fingerprint: 'cc09d4bedad4cf55', state: 'primary' }] },
+    '/bans': { bans: [{ network: '192.0.2.7/32', reason: 'scanner' }, { network: '198.51.100.0/24' }] },
+    '/audit/verify': { entries: 39, imported: 0, head: '39:4f40564d0a344baf237838909132e142' },
+    [`/timeline?until=${second.stoppedAt}`]: {
+      events: [{ kind: 'drain', node: 'node-2', by: 'ann' }, { kind: 'signing-key' }],
+    },
+    '/services/api': { count: 2, nodes: [{ node: 'node-2', state: 'draining' }, { node: 'node-3' }] },
+    '/rollouts': { rollouts: [3, 2, 1].map((revision) => ({ revision, status: 'succeeded', batches: 3 })) },
+    '/logs?limit=1': { lines: [{ node: 'node-3', at: 1798356771950, fields: { path: '/curl' } }] },
+    '/traffic?by=node': { groups: [3, 2, 1].map((n) => ({ name: `node-${n}`, total: { requests: n + 1 } })) },
+    '/stats?node=node-1&metrics=memory.total_bytes&points=1': {
+      series: [{ points: [[1798356672280, 25273536512]] }],
+    },
+  };
+  for (const [path, answer] of Object.entries(answers)) t.hasStrict(await get(path), answer, path);
+  t.same((await controller.parts.auditKeeper.verify()).problems, [], 'the audit chain is intact');
   t.match(
-    await removed.json(),
-    { revision: 4, warnings: [/removes the service/] },
-    'pipelines need no confirmation',
+    await post('/certificates/internal/renew', {}),
+    { name: 'internal', version: /^(?!25839b28d4154db4)/ },
+    'the CA for services still signs',
   );
 
-  const document = await get<ApiDocument>('/openapi.json');
-  const before = apiLines(JSON.parse(await readFile(join(released, 'openapi.json'), 'utf8')) as ApiDocument);
-  const now = apiLines(document);
-  t.ok(before.accepted.size > 100 && before.answered.size > 300);
-  t.same(missing(before.accepted, now.accepted), [], 'it still accepts the same input');
-  t.same(missing(before.answered, now.answered), [], 'it still returns the same fields');
-  const known = [...now.demanded].filter((line) =>
-    before.accepted.has(line.split(' ').slice(0, 2).join(' ')),
+  const pipeline = clientOf(controller, { authorization: `Bearer ${apiToken}` });
+  t.match(
+    await pipeline.get('/services'),
+    { services: { length: 1, 0: { name: 'web' } } },
+    'a token keeps its scope',
   );
-  t.same(missing(known, before.demanded), [], 'it requires no additional input');
+  const { logIn } = clientOf(controller);
+  const code = new TOTP({ secret: 'CDDYDHE4S3HX5LF2VIBUYJVZRDOGZIPX' }).generate({
+    timestamp: clockOf(second)(),
+  });
+  t.equal(await logIn('cleo', { code }), 200, 'the authenticator app still works');
+});
+
+t.test('ef3ba15e: every metric still exists, with its type', async (t) => {
+  const directory = await temporaryDirectory(t);
+  const { addresses, parts } = await controllerFor(t, { directory, network, logger });
+  const { token } = await parts.tokens.create({ ttlMs: 600_000, uses: 1, createdBy: 'ann' });
+  await new Agents(t, { directory, network, controller: addresses.grpc }).start(1, token);
+  const bearer = (await readFile(join(directory, 'controller/metrics-token'), 'utf8')).trim();
+  const pageOf = async (address: string): Promise<string> =>
+    (await fetch(`http://${address}/metrics`, { headers: { authorization: `Bearer ${bearer}` } })).text();
+  const agent = `${network}.11:9899`;
+  await until('the agent to gossip', async () => /^\w+_members_alive 2/m.test(await pageOf(agent)), {
+    intervalMs: 200,
+  });
+  const pages = `${await pageOf(agent)}\n${await pageOf(addresses.http)}`;
+  const present = new Set(pages.match(/(?<=^# TYPE ).*/gm));
+  t.same(missing(await linesOf(second, 'metrics.txt'), present), []);
+});
+
+t.test('ef3ba15e: configuration files still have all their keys', async (t) => {
+  const schemas: Record<string, Schema> = JSON.parse(await textOf(second, 'schemas.json.gz'));
+  t.equal(Object.keys(schemas).length, 4);
+  for (const [name, schema] of Object.entries(schemas)) {
+    const before = schemaLines(name, schema);
+    const now = JSON.parse(await readFile(join(root, 'docs/schemas', name), 'utf8'));
+    t.ok(before.size > 20);
+    t.same(missing(before, schemaLines(name, now)), [], name);
+  }
+});
+
+t.test('ef3ba15e: @shoal/gossip still has all its exports, also types and methods', async (t) => {
+  const present = new Set<string>();
+  for (const entry of ['@shoal/gossip', '@shoal/gossip/sim']) {
+    const declared = await readFile(new URL(import.meta.resolve(entry).replace(/js$/, 'd.ts')), 'utf8');
+    for (const [name] of declared.matchAll(/\w+(?=,| \})/g)) present.add(`${entry} type ${name}`);
+    for (const name of Object.keys(await import(entry))) present.add(`${entry} value ${name}`);
+  }
+  for (const { name, prototype } of [Gossip, Keyring])
+    for (const member of Object.getOwnPropertyNames(prototype)) present.add(`${name}.${member}`);
+  t.same(missing(await linesOf(second, 'exports.txt'), present), []);
 });

@@ -10,7 +10,7 @@ import { differences, type Reads, readEverything } from './api-reads.js';
 import { LoopbackHost } from './loopback-host.js';
 import { procedure } from './procedure.js';
 
-const released = join(import.meta.dirname, '../../integration/released/controller.tar.gz');
+const released = join(import.meta.dirname, '../../integration/released/096d33e/controller.tar.gz');
 /** The quarter of an hour in which the released data was made. */
 const then = { since: '1797732300000', until: '1797733200000' };
 const etcdPassword = 'a-password-for-etcd';
