@@ -1,5 +1,6 @@
+import { scryptSync } from 'node:crypto';
 import type { Rights } from '@shoal/common';
-import { hashPassword } from './access/password.js';
+import type { PasswordHash } from './access/password.js';
 import { certificateOf } from './cli-login.test.support.js';
 import type { AdminCredentials } from './cluster/credentials-file.js';
 import type { RunningController } from './controller.js';
@@ -9,7 +10,10 @@ export type { AdminCredentials };
 
 /** The password of all users from `loggedIn`. */
 export const password = 'seven herrings in a row';
-const hashed = await hashPassword(password);
+/** The hash takes almost no work, because tests prove the password hundreds of times. */
+const work = { cost: 16, blockSize: 8, parallelization: 1 };
+const hash = scryptSync(password, '', 32, work).toString('base64');
+const hashed: PasswordHash = { algorithm: 'scrypt', ...work, salt: '', hash };
 
 /** Logs a user in, in a browser and on the command line. Creates the user first if needed. */
 export async function loggedIn(
