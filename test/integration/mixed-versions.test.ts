@@ -3,6 +3,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import type { NodeView } from '@shoal/common';
+import { needs } from '@shoal/common/testing/needs';
 import { ownNetwork } from '@shoal/common/testing/own-network';
 import { programFile } from '@shoal/common/testing/program';
 import { until } from '@shoal/common/testing/until';
@@ -12,11 +13,10 @@ import { releasedProgram } from './released-program.js';
 
 // The previous release and this one in one cluster, as during an upgrade and its rollback.
 
-const previous = await releasedProgram('ef3ba15e7a4d7a1248bba3b90660fef3f93d04be');
 const current = programFile();
 const blueprints = [join(import.meta.dirname, '../../../examples/blueprints')];
 const patiently = { retryErrors: true, intervalMs: 500 };
-const skip = previous === undefined && 'this clone lacks the history of the previous release';
+const skip = needs('git', 'git-history');
 
 /** Which program is the command, the controller, and each of the two agents. */
 interface Programs {
@@ -90,7 +90,7 @@ async function operate(t: Test, directory: string, network: string, programs: Pr
 }
 
 t.test('versions one release apart work together', { skip }, async (t) => {
-  const old = previous ?? '';
+  const old = await releasedProgram('ef3ba15e7a4d7a1248bba3b90660fef3f93d04be');
   const [directory, network] = [await temporaryDirectory(t), await ownNetwork('127.91')];
   await t.test('the previous controller, with this command and agents of both versions', (t) =>
     operate(t, directory, network, { command: current, controller: old, agents: [old, current] }),

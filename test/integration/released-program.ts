@@ -1,4 +1,4 @@
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build, type Plugin } from 'esbuild';
@@ -7,9 +7,9 @@ const root = join(import.meta.dirname, '../../..');
 
 /**
  * Builds the `shoal` of a commit from Git's history, once, with the libraries of this checkout. Returns its
- * file; undefined if this clone doesn't have the commit.
+ * file.
  */
-export async function releasedProgram(commit: string): Promise<string | undefined> {
+export async function releasedProgram(commit: string): Promise<string> {
   const directory = join(root, 'node_modules/.cache/shoal/released', commit);
   const [program, share, done] = [
     join(directory, 'shoal.cjs'),
@@ -17,7 +17,6 @@ export async function releasedProgram(commit: string): Promise<string | undefine
     join(directory, 'done'),
   ];
   if (existsSync(done)) return program;
-  if (spawnSync('git', ['cat-file', '-e', commit], { cwd: root }).status !== 0) return undefined;
   rmSync(directory, { recursive: true, force: true });
   mkdirSync(share, { recursive: true });
   const paths = ['packages', 'blueprints', 'blueprint-kit', 'examples', 'tsconfig.base.json'];

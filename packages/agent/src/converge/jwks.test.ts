@@ -111,13 +111,14 @@ t.test('krakend refuses private keys', async (t) => {
 
 t.test('krakend restarts when a key is added, but not when another one signs', async (t) => {
   const manifest = krakendManifest(1, { endpoints: [endpoint], signingKey: { ...signingKey, public: true } });
+  const directory = t.testdir();
   const filesWith = async (set: typeof first) => {
     const services = await renderManifest(
       manifest,
       { node, facts: {}, members: [], lease: { tier: 'free', limits: {} } },
       {
         supervisor: 'systemd',
-        directoryOf: () => '/srv/gateway',
+        directoryOf: () => directory,
         pools: { last: () => undefined, took: () => {}, usesPort: () => {} },
         sizeOf: () => 1,
         proxiesOn: () => [],

@@ -1,13 +1,12 @@
-import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { Agent, createServer, get, type RequestListener } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { type Manifest, manifestHash, type Params } from '@shoal/common';
+import { type NeedName, needs } from '@shoal/common/testing/needs';
 import { until } from '@shoal/common/testing/until';
 import { type Test, t } from 'tap';
-import { commandEnvironment } from '../host/command.js';
 import { requestOfLine } from '../observe/traffic/request-of-line.js';
 import { SecretStore } from '../secrets/secret-store.js';
 import { ask, type Reply } from './backend.test.support.js';
@@ -23,16 +22,6 @@ import { oneService } from './one-service.test.support.js';
 
 function manifest(blueprint: string, params: Params): Manifest {
   return oneService('web', blueprint, 1, params);
-}
-
-/** Why a test with that program can't run here; false: it can. In CI a missing one is a failure, not a reason. */
-function without(program: string): string | false {
-  try {
-    execFileSync(program, ['-v'], { env: commandEnvironment(), stdio: 'ignore' });
-    return false;
-  } catch {
-    return process.env['CI'] === 'true' ? false : `${program} is not installed`;
-  }
 }
 
 /** How many responses had which status; 0: no response. */
@@ -131,7 +120,7 @@ async function backend(
 const limit = 40;
 const limits = { requestsPerSecond: limit };
 
-const cases: readonly { blueprint: string; program: string; params: (port: number) => Params }[] = [
+const cases: readonly { blueprint: string; program?: NeedName; params: (port: number) => Params }[] = [
   { blueprint: 'nginx', program: 'nginx', params: () => ({ port: 8085, listenOn: 'node', body: 'page' }) },
   {
     blueprint: 'nginx-lb',
@@ -143,11 +132,11 @@ const cases: readonly { blueprint: string; program: string; params: (port: numbe
     program: 'haproxy',
     params: (port) => ({ service: 'app', port, listenPort: 8085, listenOn: 'node', threads: 1 }),
   },
-  { blueprint: 'gateway', program: 'true', params: () => ({ port: 8085, listenOn: 'node', body: 'page' }) },
+  { blueprint: 'gateway', params: () => ({ port: 8085, listenOn: 'node', body: 'page' }) },
 ];
 
 for (const [index, { blueprint, program, params }] of cases.entries()) {
-  const skip = without(program);
+  const skip = program !== undefined && needs(program);
   t.test(`${blueprint} limits what a lease limits, by a reload that loses nothing`, { skip }, async (t) => {
     const address = `127.40.9.${index + 1}`;
     const port = await backend(t, address);
@@ -207,13 +196,13 @@ for (const [index, { blueprint, program, params }] of cases.entries()) {
 }
 
 const mine = 'HTTP/1.1 429 Slow\r\nContent-Type: text/plain\r\nContent-Length: 5\r\n\r\nmine\n';
-const ownPages: readonly { blueprint: string; extraConfig: (file: string) => string }[] = [
+const ownPages: readonly { blueprint: 'nginx' | 'haproxy'; extraConfig: (file: string) => string }[] = [
   { blueprint: 'nginx', extraConfig: () => 'error_page 429 @mine; location @mine { return 429 "mine\\n"; }' },
   { blueprint: 'haproxy', extraConfig: (file) => `errorfile 429 ${file}` },
 ];
 
 for (const [index, { blueprint, extraConfig }] of ownPages.entries()) {
-  t.test(`an own page for 429 goes before that of ${blueprint}`, { skip: without(blueprint) }, async (t) => {
+  t.test(`an own page for 429 goes before that of ${blueprint}`, { skip: needs(blueprint) }, async (t) => {
     const address = `127.40.9.${index + 11}`;
     const dataDir = shortDirectory(t);
     const file = join(dataDir, '429.http');
@@ -229,7 +218,7 @@ for (const [index, { blueprint, extraConfig }] of ownPages.entries()) {
   });
 }
 
-t.test('what is answered 429 for another reason is left alone', { skip: without('nginx') }, async (t) => {
+t.test('what is answered 429 for another reason is left alone', { skip: needs('nginx') }, async (t) => {
   const address = '127.40.9.21';
   const port = await backend(t, address, (_, response) =>
     response.writeHead(429, { 'retry-after': '7' }).end('theirs\n'),
