@@ -1,4 +1,4 @@
-// Every operation, for every role and scope, through every door, as the table in docs/api.md says.
+// Every operation, for every role and scope, as the table in docs/api.md says.
 import type { OperationDescription, OperationOutput, Rights } from '@shoal/common';
 import { loggedIn } from '@shoal/controller/testing/callers';
 import { admin, type Cell, cells, markOf, twoSites } from '@shoal/controller/testing/two-sites';
@@ -15,12 +15,14 @@ const scopes = {
 };
 /** Inside all scopes, at another site, and another service. */
 const targets = cells.slice(0, 3);
-const ways = [
+const allWays = [
   ['http', 'cookie'],
   ['http', 'token'],
   ['grpc', 'certificate'],
   ['grpc', 'token'],
 ] as const;
+/** All four take too long for `npm test`. people-doors.test.ts asks for them. */
+const ways = import.meta.url.endsWith('?all-doors') ? allWays : allWays.slice(0, 1);
 const everyone: readonly (readonly [string, Rights])[] = [
   ...(['viewer', 'operator'] as const).flatMap((role) => [
     [role, { role }] as const,

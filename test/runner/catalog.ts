@@ -44,7 +44,7 @@ export function formatDurations(files: readonly TestFile[]): string {
 export function catalog(paths: readonly string[], listed: readonly TestFile[]): TestFile[] {
   const known = new Map(listed.map((file) => [file.path, file]));
   const guess = (path: string): TestFile =>
-    path.startsWith('test/lab/') ? { path, kind: 'lab', seconds: 180 } : { path, kind: 'own', seconds: 5 };
+    path.startsWith('test/lab/') ? { path, kind: 'lab', seconds: 400 } : { path, kind: 'own', seconds: 5 };
   return paths.filter((path) => path.endsWith('.test.ts')).map((path) => known.get(path) ?? guess(path));
 }
 

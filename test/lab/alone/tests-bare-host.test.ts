@@ -37,10 +37,10 @@ t.test('npm start serves', async (t) => {
   const get = async (url: string): Promise<string> =>
     (await host.exec(['node', '-e', `fetch('${url}').then((got) => got.text()).then(console.log)`])).stdout;
   const services = [...new Set(output.match(/http:\/\/[\d.]+:8080/g))];
-  t.equal(services.length, 3, output);
+  t.equal(services.length, 3);
   for (const url of services) t.match(await get(url), 'Hello from Shoal.');
   t.match(await get(/http:\/\/[\d.]+:9897/.exec(output)?.[0] ?? ''), '<title>Shoal');
-  await host.kill(Number(await host.read('/home/dev/pid')), 'INT');
+  await host.exec('kill -INT $(cat /home/dev/pid)');
   await t.resolves(demo, 'it stops');
 });
 
