@@ -140,6 +140,10 @@ export const subjects: readonly Subject[] = [
 
   // Services
   subject(
+    [['blueprints/', 'blueprint-kit/']],
+    [integration('released-blueprints. schemas.'), agent('converge/families. converge/trial-render.')],
+  ),
+  subject(
     [blueprints('nginx haproxy'), ['bench/routing']],
     [
       lab('edge- alone/edge- alone/rolling-change. alone/protection- gateway-loss. traffic. lease. cluster.'),
@@ -205,6 +209,8 @@ export const subjects: readonly Subject[] = [
   ),
 
   // The project itself. `npm test` checks the other documents.
+  subject([integration('released/')], [integration('released'), lab('controllers-migrate.')]),
+  subject([['scripts/lint/']], [integration('checks. python.')]),
   subject([lab('base.ts host.ts machine.ts fabric.ts')], [lab('lab.')]),
   subject([['test/runner/', 'scripts/test.mjs']], [lab('alone/tests-'), ['test/runner/']]),
   subject(
