@@ -69,14 +69,14 @@ async function gateAndRetry(t: Test, story: Story): Promise<void> {
   const { page, cluster } = story;
   const upstream = await startUpstream(t);
   sendRequests(t, story);
-  const gated = '{ gate: { observe: 3s, minRequests: 10, maxLatencyIncrease: 10000 } }';
+  const gated = '{ gate: { observe: 10s, minRequests: 10, maxLatencyIncrease: 10000 } }';
   const bad = change('unseen', gated, `      upstreams: ["${upstream.address}"]\n`);
   await goTo(page, 'Apply');
   await page.getByText('Based on revision 1').waitFor();
   await page.getByLabel('Spec (YAML)').fill(bad);
   await button(page, 'Plan').click();
   await page.getByText('Gate: healthy; traffic: at most 1% more errors').waitFor();
-  await page.getByText(/^The traffic of web.* is observed for 3 s on node-1, node-2, node-3\.$/).waitFor();
+  await page.getByText(/^The traffic of web.* is observed for 10 s on node-1, node-2, node-3\.$/).waitFor();
   await button(page, 'Apply…').click();
   await page.getByRole('dialog').getByRole('button', { name: 'Apply', exact: true }).click();
   await heading(page, /^Rollout of revision 2 failed, rolled back/).waitFor();
