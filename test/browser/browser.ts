@@ -1,11 +1,7 @@
-import { needs } from '@shoal/common/testing/needs';
 import { type Browser, type BrowserContext, chromium, type Page } from 'playwright-core';
 import type { Test } from 'tap';
 
 const executablePath = '/usr/bin/chromium';
-
-/** For the lab's tests in a browser. */
-export const skipReason: string | false = needs('chromium');
 
 /** A page with its script errors, violations of the content policy, and failed requests. */
 export interface Watched {

@@ -2,9 +2,10 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { pipeline } from 'node:stream';
+import { needs } from '@shoal/common/testing/needs';
 import type { Page } from 'playwright-core';
 import { type Test, t } from 'tap';
-import { launchBrowser, openPage, skipReason } from '../browser/browser.js';
+import { launchBrowser, openPage } from '../browser/browser.js';
 import { checkLooks } from '../browser/looks.js';
 import { button, password, row, section } from '../browser/story.js';
 import { region } from '../browser/visit.js';
@@ -128,7 +129,7 @@ async function addHosts(t: Test, page: Page, cluster: Cluster): Promise<void> {
 
 t.test(
   'hosts are added from the console, except one that fails its check',
-  { skip: skipReason ?? false },
+  { skip: needs('chromium') },
   async (t) => {
     const cluster = await createCluster({ nodes: [], spares: names });
     t.teardown(() => cluster.destroy());

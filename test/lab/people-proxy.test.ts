@@ -6,9 +6,10 @@ import { request } from 'node:https';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { type AuditEntry, CertificateAuthority, createLogger } from '@shoal/common';
+import { needs } from '@shoal/common/testing/needs';
 import t, { type Test } from 'tap';
 import { parse } from 'yaml';
-import { launchBrowser, skipReason } from '../browser/browser.js';
+import { launchBrowser } from '../browser/browser.js';
 import { controllerFor } from '../controller.js';
 import { temporaryDirectory } from '../demo.js';
 import { procedure } from './procedure.js';
@@ -120,7 +121,7 @@ for (const name of ['nginx', 'haproxy'] as const) {
     t.match(await notices(), [{ text: 'add 127.0.0.1 to http.trustedProxies' }]);
     await waitFor(() => events.includes('login-failed'), { what: 'an event through the proxy' });
 
-    await t.test('in a browser', { skip: skipReason ?? false }, async (t) => {
+    await t.test('in a browser', { skip: needs('chromium') }, async (t) => {
       const page = await (await launchBrowser(t)).newPage({ ignoreHTTPSErrors: true });
       page.setDefaultTimeout(90_000);
       await page.goto(url);

@@ -1,9 +1,10 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { needs } from '@shoal/common/testing/needs';
 import { until } from '@shoal/common/testing/until';
 import type { Browser, Page } from 'playwright-core';
 import { type Test, t } from 'tap';
-import { launchBrowser, openPage, skipReason, type Watched } from '../browser/browser.js';
+import { launchBrowser, openPage, type Watched } from '../browser/browser.js';
 import { checkLooks } from '../browser/looks.js';
 import { button, heading, password, section } from '../browser/story.js';
 import { loginCode, onLaptop } from '../laptop.js';
@@ -98,7 +99,7 @@ function userOf(page: Page): Promise<{ role: string } | null> {
   return page.evaluate("fetch('/api/v1/session').then((answer) => answer.json()).then(({ user }) => user)");
 }
 
-t.test('single sign-on with Keycloak', { skip: skipReason ?? false }, async (t) => {
+t.test('single sign-on with Keycloak', { skip: needs('chromium') }, async (t) => {
   t.testdir();
   const keycloak = await startKeycloak(t, hosts.keycloak);
   await keycloak.admin('POST', '', realm);

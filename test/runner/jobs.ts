@@ -15,8 +15,11 @@ export interface Parallelism {
   readonly others: number;
 }
 
-/** Clusters of programs that give each other half a second, and loads at a constant rate. */
-const alone = ['test/interop/', 'test/lab/alone/', 'test/load/'];
+/**
+ * Clusters of programs that give each other half a second, and loads at a constant rate. The replicated stores keep two
+ * cores busy: side by side, each takes four times as long and runs out of time.
+ */
+const alone = ['test/interop/', 'test/lab/alone/', 'test/load/', 'test/lab/directory-'];
 /** Loading a package costs about a second. Larger groups would save little, and leave a core idle at the end. */
 const groupSeconds = 20;
 

@@ -60,7 +60,8 @@ async function main(): Promise<void> {
   if (flags.help || kinds === undefined) return console.log(help);
   const seconds = 60 * positive('--minutes', Number.POSITIVE_INFINITY, flags.minutes);
 
-  const all = catalog(sourceFiles(), parseDurations(readFileSync(durations, 'utf8')));
+  const listed = parseDurations(readFileSync(durations, 'utf8'));
+  const all = catalog(sourceFiles(), listed);
   const ofSuite = all.filter(({ kind }) => kinds.includes(kind));
   const excepted = filesNamed(all, flags.except ?? []);
   const files = (words.length > 0 ? filesNamed(ofSuite, words) : ofSuite).filter(
@@ -92,7 +93,11 @@ async function main(): Promise<void> {
   rmSync(join(root, '.tap/fixtures'), { recursive: true, force: true });
   const outcomes = await runFiles(jobs, { seconds: seconds - elapsed(), figures: words.length > 0 });
   if (hasLab) (await import('../lab/run-record.js')).sweepDeadRuns();
-  if (flags.record) writeFileSync(durations, formatDurations(all.map((file) => withTime(file, outcomes))));
+  if (flags.record) {
+    // The others have only a guess.
+    const isKnown = (file: TestFile): boolean => listed.includes(file) || !all.includes(file);
+    writeFileSync(durations, formatDurations(all.map((file) => withTime(file, outcomes)).filter(isKnown)));
+  }
 
   const left = selected.filter((file) => !outcomes.some(({ path }) => path === file.path));
   if (left.length > 0) console.log(`Selected, but not run (${left.length}):`);

@@ -22,7 +22,8 @@ export const reachHint =
  */
 export function consoleUrl(text: string): URL {
   const full = text.includes('://') ? text : `https://${text}${/:\d+$|\//.test(text) ? '' : ':9897'}`;
-  if (/^https?:/i.test(full) && URL.parse(full) !== null) return new URL(new URL(full).origin);
+  const url = URL.parse(full);
+  if (url !== null && /^https?:/i.test(full)) return new URL(url.origin);
   throw new ShoalError(
     'argument-invalid',
     `Expected the console's address, such as https://shoal.example.com:9897, found ${JSON.stringify(text)}`,

@@ -74,7 +74,8 @@ function hostOf(text: string): string {
 
 function directoryOf(text: string): string {
   const url = directories.get(text) ?? text;
-  if (url.startsWith('https://') && URL.parse(url) !== null) return new URL(url).href;
+  const parsed = url.startsWith('https://') ? URL.parse(url) : null;
+  if (parsed !== null) return parsed.href;
   throw new ShoalError(
     'acme-order-invalid',
     `${JSON.stringify(text)} is neither an https:// URL nor a known CA${meantOrKnown(text, [...directories.keys()])}`,
