@@ -1,6 +1,7 @@
 import { messageOf, type StepDifference } from '@shoal/common';
 import { preflight } from './attempt/preflight.js';
 import { StepFailed } from './attempt/step-failed.js';
+import { type Conflict, conflictReport, conflictsStep } from './conflicts.js';
 import { replacedFiles, replacedWords, replacesStep } from './existing/replaced-files.js';
 import type { HostAccess } from './host-access.js';
 import { portsStep, refuseTakenPorts } from './ports/taken-ports.js';
@@ -15,6 +16,7 @@ import { checkStep } from './steps/run-step.js';
  */
 export async function dryRun(
   services: readonly RenderedService[],
+  conflicts: readonly Conflict[],
   host: HostAccess,
   signal: AbortSignal,
 ): Promise<readonly StepDifference[]> {
@@ -28,6 +30,10 @@ export async function dryRun(
     differences.push({ service: name, step: 'remove', difference });
   }
   for (const service of services) {
+    const { problem, warnings } = conflictReport(service.name, conflicts);
+    const check = { service: service.name, step: conflictsStep };
+    if (problem !== undefined) differences.push({ ...check, problem });
+    for (const difference of warnings) differences.push({ ...check, difference });
     const context = checkContext(service, host, signal);
     for (const step of service.steps) {
       const found = await differenceOf(() => checkStep(step, context));

@@ -3,6 +3,7 @@ import type { SecretStore, SecretValue } from '../secrets/secret-store.js';
 import { StepFailed } from './attempt/step-failed.js';
 import type { NodeSupply } from './certificates/node-supply.js';
 import type { Borrowed } from './certificates/service-supply.js';
+import { type Conflict, conflictsOf } from './conflicts.js';
 import type { TemplateFacts } from './converger.js';
 import { withFollowed } from './follow/followed.js';
 import type { HostAddresses } from './follow/host-addresses.js';
@@ -30,6 +31,8 @@ export interface Rendering {
    * The manifest may render differently in that many milliseconds, without other changes; infinity: never.
    */
   readonly changesInMs: number;
+  /** Units and paths that two of the services need. */
+  readonly conflicts: () => Promise<readonly Conflict[]>;
 }
 
 export interface HostRenderingOptions {
@@ -103,7 +106,20 @@ export class HostRendering {
       sizes,
       proxies: [...proxies.values()],
       changesInMs,
+      conflicts: () => this.#conflicts(manifest, services),
     };
+  }
+
+  /** The conflicts between the rendered services of a manifest. A rollback can restore any conflict. */
+  async #conflicts(manifest: Manifest, services: readonly RenderedService[]): Promise<readonly Conflict[]> {
+    const { state, supervisor } = this.#options.host;
+    const { manifest: inForce, running } = state.current;
+    const found = conflictsOf(services, supervisor.kind);
+    if (found.length === 0 || inForce === null) return found;
+    const isRollback = manifest.revision < (running?.revision ?? 0);
+    const before = await this.render(inForce).catch(() => undefined);
+    const known = new Set(conflictsOf(before?.services ?? [], supervisor.kind).map(({ key }) => key));
+    return found.map((conflict) => ({ ...conflict, isKnown: isRollback || known.has(conflict.key) }));
   }
 
   /** The manifest with secret values, for memory only. Throws StepFailed. */

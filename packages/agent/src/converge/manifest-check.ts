@@ -58,6 +58,6 @@ export class ManifestCheck {
       const { service, step, message } = StepFailed.of('', 'render', thrown).failure;
       return [{ service, step, problem: message }];
     }
-    return dryRun(rendered.services.map(withoutSupplied), host, stop.stopping);
+    return dryRun(rendered.services.map(withoutSupplied), await rendered.conflicts(), host, stop.stopping);
   }
 }

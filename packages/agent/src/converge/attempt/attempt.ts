@@ -1,5 +1,6 @@
 import { StepError } from '../../host/step-error.js';
 import { withoutSupplied } from '../certificates/supplied.js';
+import { conflictReport, conflictsStep } from '../conflicts.js';
 import { isPreparation } from '../container/preparation.js';
 import { keepCopies, replacedFiles, replacedWords, replacesStep } from '../existing/replaced-files.js';
 import { portsStep, refuseTakenPorts } from '../ports/taken-ports.js';
@@ -40,6 +41,12 @@ export async function runAttempt(held: HeldRendering, attempt: AttemptContext): 
 
   progress.enter('converging');
   if (begin.purpose === 'manifest') {
+    const conflicts = await held.current.conflicts();
+    for (const service of services) {
+      const { problem, warnings } = conflictReport(service.name, conflicts);
+      if (problem !== undefined) throw failed(service, conflictsStep, new StepError(problem), attempt);
+      for (const warning of warnings) progress.event(service.name, conflictsStep, 'output', warning);
+    }
     for (const service of services) await checkPorts(service, services, attempt);
   }
   for (const service of services) {

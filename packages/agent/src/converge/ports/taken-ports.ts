@@ -35,7 +35,6 @@ export async function refuseTakenPorts(
   state: ConvergeState,
   question: PortQuestion,
 ): Promise<void> {
-  refuseSharedUnit(service, services);
   if (service.ports === undefined || isInForce(service, state)) return;
   const earlier = services.slice(
     0,
@@ -68,15 +67,6 @@ export async function refuseForeignAnswers(service: PortUser, question: PortQues
     const holder = await foreignHolder(service, port, question);
     if (holder !== undefined) throw new StepError(inUse(port, holder));
   }
-}
-
-/** An adopted service declares no ports, and another service with its unit would replace its sites. */
-function refuseSharedUnit({ name, process }: RenderedService, services: readonly RenderedService[]): void {
-  const rival = services.find((other) => other.name !== name && other.process.unit === process.unit);
-  if (!process.adopted || rival === undefined) return;
-  throw new StepError(
-    `${process.unit} is needed by two services, "${rival.name}" and "${name}". Remove this node from one of them.`,
-  );
 }
 
 function portName({ protocol, port }: ListeningPort): string {
