@@ -42,6 +42,7 @@ export const subjects: readonly Subject[] = [
     [agent('converge/ supervise/')],
     [
       lab('cluster. faults. drift. host-conflicts. blueprint. gateway-loss. alone/rolling-change.'),
+      lab('truth-power-cut.'),
       integration('bad-change. drift. restart-gap. secrets. first-steps.'),
     ],
   ),

@@ -33,8 +33,9 @@ import { convergePaths } from './paths.js';
 import { Progress } from './progress.js';
 import { Reporter } from './reporter.js';
 import { ServiceReports } from './reports/service-reports.js';
+import { reviveService } from './revive-service.js';
 import { ServiceWatcher } from './service-watcher.js';
-import { StateFile } from './state.js';
+import { type ServiceInForce, StateFile } from './state.js';
 
 const addressesOf: Lookup = async (host) => {
   const found = await lookup(host, { all: true }).catch(() => undefined);
@@ -49,7 +50,7 @@ export function createConverger(options: ConvergerOptions): Converger {
   const { dataDir, facts, sign, listener, logger, traffic = noTraffic } = options;
   const secrets = options.secrets ?? new SecretStore(dataDir);
   const stop = new AgentStop();
-  const { host, watcher } = watchedHost(options, secrets);
+  const { host, watcher } = watchedHost(options, secrets, (): boolean => loop.quiet !== undefined);
   const changed = (): void => {
     loop.supplyChanged();
     listener.reportChanged();
@@ -103,6 +104,7 @@ export function createConverger(options: ConvergerOptions): Converger {
 function watchedHost(
   options: ConvergerOptions,
   secrets: SecretStore,
+  isIdle: () => boolean,
 ): { readonly host: HostAccess; readonly watcher: ServiceWatcher } {
   const { listener, clock = systemClock, run: given = runCommand, probe: probeUrl = probeHealth } = options;
   const paths = convergePaths(options.dataDir, options.supervisor);
@@ -117,7 +119,10 @@ function watchedHost(
     processChanged: (service) => watcher.processChanged(service),
     processOutput: (service, line) => listener.processOutput(service, secrets.redactor.text(line)),
   });
-  const watcher = new ServiceWatcher({ supervisor, probe, clock, listener });
+  const revive = async (service: ServiceInForce): Promise<void> => {
+    if (supervisor.kind === 'systemd') await reviveService(service, { run, isIdle, logger: options.logger });
+  };
+  const watcher = new ServiceWatcher({ supervisor, probe, clock, listener, revive });
   const state = new StateFile(paths.state, secrets);
   return { host: { run, probe, clock, supervisor, state, paths, packages: options.packages }, watcher };
 }

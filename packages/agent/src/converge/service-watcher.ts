@@ -31,15 +31,26 @@ const unknownStatus: ProcessStatus = {
   restarts: 0,
 };
 
+export interface ServiceWatcherOptions {
+  readonly supervisor: Supervisor;
+  readonly probe: Probe;
+  readonly clock: Clock;
+  readonly listener: ConvergeListener;
+  /** Called regularly for each service, to start what is down. Never rejects. */
+  readonly revive: (service: ServiceInForce) => Promise<void>;
+}
+
 /** Watches health and processes of the services in force, and reports changes. */
 export class ServiceWatcher {
   readonly #supervisor: Supervisor;
   readonly #probe: Probe;
   readonly #clock: Clock;
   readonly #listener: ConvergeListener;
+  readonly #revive: ServiceWatcherOptions['revive'];
   #watched = new Map<string, Watched>();
 
-  constructor(options: { supervisor: Supervisor; probe: Probe; clock: Clock; listener: ConvergeListener }) {
+  constructor(options: ServiceWatcherOptions) {
+    this.#revive = options.revive;
     this.#supervisor = options.supervisor;
     this.#probe = options.probe;
     this.#clock = options.clock;
@@ -146,6 +157,7 @@ export class ServiceWatcher {
     while (!stop.signal.aborted) {
       await this.#clock.sleep(processIntervalMs, stop.signal);
       if (!stop.signal.aborted) await this.#lookAtProcess(watched);
+      if (!stop.signal.aborted) await this.#revive(watched.service);
     }
   }
 

@@ -95,7 +95,11 @@ export class SystemdSupervisor implements Supervisor {
 
   async #change(verb: string, spec: ProcessSpec): Promise<void> {
     const unit = unitOf(spec);
-    if ((await showUnit(this.#run, unit)).needsDaemonReload) await reloadUnits(this.#run);
+    const { needsDaemonReload, active } = await showUnit(this.#run, unit);
+    if (needsDaemonReload) await reloadUnits(this.#run);
+    // The start limit also refuses starts on request. After a stop, the failure stays visible.
+    if (active === 'failed' && verb !== 'stop')
+      await this.#run(['systemctl', 'reset-failed', '--', unit], { timeoutMs: 60_000 });
     await changeUnit(this.#run, verb, unit);
     this.#listener.processChanged(spec.service);
   }

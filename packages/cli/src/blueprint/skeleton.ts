@@ -157,6 +157,8 @@ const configuration = `{
 
 const unit = `[Unit]
 Description={{ service.name }}, run by Shoal
+# Keep trying, for example until a database is up.
+StartLimitIntervalSec=0
 
 [Service]
 # A temporary user that exists only while the service runs.
@@ -165,6 +167,7 @@ DynamicUser=yes
 LoadCredential=server.json:{{ files.config.path }}
 ExecStart={{ nodeBinary }} {{ files.program.path }} \${CREDENTIALS_DIRECTORY}/server.json
 Restart=on-failure
+RestartSec=2
 # Every request is logged. By default, journald drops more than 10,000 lines in 30 seconds.
 LogRateLimitIntervalSec=0
 
