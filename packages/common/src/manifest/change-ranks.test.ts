@@ -22,3 +22,18 @@ t.test('a node that loses what others needed comes after them all', async (t) =>
     'what moves goes when all can do without',
   );
 });
+
+t.test('a host with a database and a balancer is ordered by the one that changes', async (t) => {
+  const places = ['edge', 'web1', 'web2'].map((name) => ({ name, site: 's' }));
+  const withApp = (app: string) => ({
+    db: { blueprint: 'db', nodes: ['edge'] },
+    [app]: { blueprint: 'app', nodes: ['web1', 'web2'], needs: ['db'] },
+    lb: { blueprint: 'lb', nodes: ['edge'], needs: [app] },
+  });
+  const ranks = (app: string, ...changed: string[]) =>
+    Object.fromEntries(changeRanks(withApp('app'), withApp(app), places, () => new Set(changed)));
+  t.strictSame(ranks('app', 'app', 'lb'), { edge: 1, web1: 0, web2: 0 }, 'the balancer');
+  t.strictSame(ranks('app', 'db', 'app'), { edge: 0, web1: 1, web2: 1 }, 'the database');
+  t.strictSame(ranks('app', 'db', 'app', 'lb'), { edge: 0, web1: 0, web2: 0 }, 'both');
+  t.strictSame(ranks('feeds', 'app', 'feeds', 'lb'), { edge: 1, web1: 0, web2: 0 }, 'a renamed application');
+});

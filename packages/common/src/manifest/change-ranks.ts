@@ -9,27 +9,36 @@ type Services = Spec['services'];
  * The order in which a change reaches the nodes, by node name: the order of `nodeRanks` for the new spec,
  * followed by the nodes that lose a service which others needed, the most needed ones last. So services never
  * lack what they need, neither when services are added nor when they are removed. Likewise, an instance that moves
- * starts before the old one stops.
+ * starts before the old one stops. `changed`: the services that the change touches; default: all.
  */
 export function changeRanks(
   before: Services,
   after: Services,
   nodes: readonly NodePlace[],
+  changed?: () => ReadonlySet<string>,
 ): ReadonlyMap<string, number> {
   const counted = Object.keys(before).filter(
     (name) => (before[name]?.count ?? after[name]?.count) !== undefined,
   );
   const ranks = newInstancesFirst(
-    nodeRanks({ services: after }, nodes),
+    ranksByChange(after, nodes, changed),
     counted.map((name) => [before[name], after[name]]),
     nodes,
   );
   const needed = new Set([...counted, ...Object.values(before).flatMap(({ needs = [] }) => needs)]);
-  const goes = (name: string, node: NodePlace): boolean => {
-    const [old, next] = [before[name], after[name]];
-    return old !== undefined && runsOn(old, node) && !(next !== undefined && runsOn(next, node));
-  };
-  const losing = nodes.filter((node) => [...needed].some((name) => goes(name, node)));
+  const goes = (name: string, node: NodePlace): boolean =>
+    isOn(before[name], node) && !isOn(after[name], node);
+  // Those that needed it will need its successor on the same node, so that node can't wait for them.
+  const isReplaced = (name: string, node: NodePlace): boolean =>
+    Object.entries(after).some(
+      ([user, { needs = [] }]) =>
+        before[user]?.needs?.includes(name) &&
+        !needs.includes(name) &&
+        needs.some((next) => isOn(after[next], node) && !isOn(before[next], node)),
+    );
+  const losing = nodes.filter((node) =>
+    [...needed].some((name) => goes(name, node) && !isReplaced(name, node)),
+  );
   if (losing.length === 0) return ranks;
   const going = Object.entries(before).filter(([name]) => nodes.some((node) => goes(name, node)));
   const old = nodeRanks({ services: Object.fromEntries(going) }, nodes);
@@ -38,6 +47,37 @@ export function changeRanks(
   const last = Math.max(...losing.map((node) => rankIn(old, node)));
   const reversed = losing.map((node) => [node.name, afterAll + last - rankIn(old, node)] as const);
   return new Map([...ranks, ...reversed]);
+}
+
+function isOn(service: ServiceSpec | undefined, node: NodePlace): boolean {
+  return service !== undefined && runsOn(service, node);
+}
+
+/**
+ * `nodeRanks`, with nodes that need each other ordered by the services that change. Otherwise unchanged services
+ * count too, because a node that is behind may still have to start them.
+ */
+function ranksByChange(
+  services: Services,
+  nodes: readonly NodePlace[],
+  changed: (() => ReadonlySet<string>) | undefined,
+): ReadonlyMap<string, number> {
+  const coarse = nodeRanks({ services }, nodes);
+  if (changed === undefined || Object.values(services).every(({ needs = [] }) => needs.length === 0))
+    return coarse;
+  const only = changed();
+  const ranks = new Map<string, number>();
+  let first = 0;
+  for (const level of [...new Set(coarse.values())].sort((a, b) => a - b)) {
+    const fine = nodeRanks(
+      { services },
+      nodes.filter(({ name }) => coarse.get(name) === level),
+      only,
+    );
+    for (const [name, rank] of fine) ranks.set(name, first + rank);
+    first += Math.max(...new Set(fine.values())) + 1;
+  }
+  return ranks;
 }
 
 /** Among nodes of equal rank, so that a new instance already serves when the old ones restart. */

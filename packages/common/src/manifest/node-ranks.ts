@@ -1,6 +1,6 @@
 import type { Spec } from '../spec/spec.js';
 import type { NodePlace } from './resolve-params.js';
-import { runsOn } from './resolve-params.js';
+import { servicesOn } from './resolve-params.js';
 
 /** Nodes that run the same services. */
 interface Group {
@@ -11,15 +11,17 @@ interface Group {
 /**
  * The order in which nodes are changed, by name: lower ranks first, equal ranks in any order. A node with a
  * needed service comes before the nodes whose services need it, directly or indirectly. Nodes that need each
- * other have the same rank. To remove services, use the reverse order.
+ * other have the same rank. To remove services, use the reverse order. `only`: the services that count on a
+ * node; default: all.
  */
 export function nodeRanks(
   spec: Pick<Spec, 'services'>,
   nodes: readonly NodePlace[],
+  only?: ReadonlySet<string>,
 ): ReadonlyMap<string, number> {
   const isOpen = Object.values(spec.services).every(({ needs = [] }) => needs.length === 0);
   if (isOpen) return new Map(nodes.map(({ name }) => [name, 0]));
-  const groups = groupsOf(spec, nodes);
+  const groups = groupsOf(spec, nodes, only);
   const ranks = new Map<string, number>();
   const components = strongComponents(edgesOf(spec, groups));
   const rankOf = new Map<string, number>();
@@ -34,12 +36,14 @@ export function nodeRanks(
   return ranks;
 }
 
-function groupsOf({ services }: Pick<Spec, 'services'>, nodes: readonly NodePlace[]): Map<string, Group> {
+function groupsOf(
+  spec: Pick<Spec, 'services'>,
+  nodes: readonly NodePlace[],
+  only: ReadonlySet<string> | undefined,
+): Map<string, Group> {
   const groups = new Map<string, Group>();
   for (const node of nodes) {
-    const names = Object.entries(services).flatMap(([name, service]) =>
-      runsOn(service, node) ? [name] : [],
-    );
+    const names = servicesOn(spec, node).filter((name) => only?.has(name) ?? true);
     const key = `nodes of ${names.join(',')}`;
     const group = groups.get(key);
     if (group === undefined) groups.set(key, { services: names, nodes: [node.name] });

@@ -1,6 +1,6 @@
 import type { Blueprint, ParameterSchema } from '../blueprint/blueprint.js';
 import type { DocumentPath } from '../config/yaml-document.js';
-import type { Params, ParamValue, ServiceSpec } from '../spec/spec.js';
+import type { Params, ParamValue, ServiceSpec, Spec } from '../spec/spec.js';
 
 /** The part of a node that selectors and overrides use. */
 export interface NodePlace {
@@ -21,6 +21,11 @@ export function runsOn(service: Pick<ServiceSpec, 'nodes'>, node: NodePlace): bo
   const names = nameSets.get(nodes) ?? new Set(nodes);
   nameSets.set(nodes, names);
   return names.has(node.name);
+}
+
+/** The names of the services that run on a node. */
+export function servicesOn({ services }: Pick<Spec, 'services'>, node: NodePlace): string[] {
+  return Object.entries(services).flatMap(([name, service]) => (runsOn(service, node) ? name : []));
 }
 
 /** One place in a service that sets parameters. */

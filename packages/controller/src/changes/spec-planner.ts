@@ -32,6 +32,7 @@ import type { DrainRequests } from '../nodes/drain-requests.js';
 import type { Nodes } from '../nodes/nodes.js';
 import { isHealthy } from '../nodes/report.js';
 import type { Targets } from '../nodes/targets.js';
+import { touchedServices } from '../rollout/change-summary.js';
 import { planRollout } from '../rollout/plan-rollout.js';
 import type { Rollouts } from '../rollout/rollouts.js';
 import { revisionSummary } from '../rollout/view.js';
@@ -88,10 +89,12 @@ export class SpecPlanner {
   async plan(input: PlanRequest): Promise<Plan> {
     const { checker, revisions, nodes, manifests, rollouts, creations } = this.#parts;
     const { spec, blueprints, warnings } = await checker.check(input, input.hidden);
-    const { latest } = (await revisions.head()).value;
+    const { latest, active } = (await revisions.head()).value;
     const before = latest === 0 ? undefined : await revisions.record(latest);
     const old = before === undefined ? undefined : parseSpec(before.spec, before.file);
     await manifests.prepare(latest);
+    // Where the rollout will start from. It differs from the latest revision after a failure.
+    await manifests.prepare(active);
     // Throws for unknown nodes.
     for (const name of input.nodes ?? []) nodes.view(name);
     const isAsked = (name: string): boolean => input.onNodes && (input.nodes?.includes(name) ?? true);
@@ -148,7 +151,12 @@ export class SpecPlanner {
             services,
           };
         }),
-        { before: manifests.spec(latest)?.services, blueprints },
+        {
+          before: manifests.spec(active)?.services,
+          blueprints,
+          changed: () =>
+            touchedServices(next.map(([place, manifest]) => [manifests.at(place, active), manifest])),
+        },
       ),
       ...(creation.missing && { create: creation.missing }),
       secrets: forSecrets.secrets,

@@ -18,7 +18,12 @@ export function touchedServices(
   pairs: Iterable<readonly [before: Compiled, after: Compiled]>,
 ): ReadonlySet<string> {
   const touched = new Set<string>();
+  const seen = new Set<string>();
   for (const [before, after] of pairs) {
+    // Thousands of nodes have the same two manifests.
+    const key = [before, after].map((one) => (ShoalError.is(one) ? '' : one?.hash)).join();
+    if (seen.has(key)) continue;
+    seen.add(key);
     const old = servicesOf(before);
     const next = servicesOf(after);
     for (const name of new Set([...old.keys(), ...next.keys()])) {
@@ -48,17 +53,18 @@ export function summarizeChange(options: {
   readonly manifests: Pick<Manifests, 'at' | 'spec'>;
 }): ChangeSummary {
   const { key, revision, from, places, manifests } = options;
-  let touched: ReadonlySet<string> | undefined;
+  let known: ReadonlySet<string> | undefined;
+  const touched = (): ReadonlySet<string> => {
+    known ??= touchedServices(
+      places.map((place) => [manifests.at(place, from), manifests.at(place, revision)] as const),
+    );
+    return known;
+  };
   const servicesAt = (number: number): Spec['services'] => manifests.spec(number)?.services ?? {};
   return {
     key,
-    ranks: changeRanks(servicesAt(from), servicesAt(revision), places),
+    ranks: changeRanks(servicesAt(from), servicesAt(revision), places, touched),
     instances: instanceChanges(servicesAt(from), servicesAt(revision), places),
-    touched: () => {
-      touched ??= touchedServices(
-        places.map((place) => [manifests.at(place, from), manifests.at(place, revision)] as const),
-      );
-      return touched;
-    },
+    touched,
   };
 }

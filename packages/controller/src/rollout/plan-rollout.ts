@@ -21,7 +21,7 @@ export interface NodeForPlan {
 
 /**
  * Predicts the rollout of a spec with the current nodes, by the same rules that a real rollout uses.
- * `before`: the services of the revision that it replaces.
+ * `before`: the services of the revision that it replaces. `changed`: see `changeRanks`.
  */
 export function planRollout(
   spec: Spec,
@@ -29,13 +29,19 @@ export function planRollout(
   {
     before = {},
     blueprints,
-  }: { readonly before?: Spec['services'] | undefined; readonly blueprints: BlueprintSet },
+    changed: changedServices,
+  }: {
+    readonly before?: Spec['services'] | undefined;
+    readonly changed?: () => ReadonlySet<string>;
+    readonly blueprints: BlueprintSet;
+  },
 ): PlanRollout {
   const policy = policyOf(spec.rollout);
   const ranks = changeRanks(
     before,
     spec.services,
     nodes.map(({ place }) => place),
+    changedServices,
   );
   const observed = new Map(
     nodes.map(({ place, services: _, ...node }) => [
