@@ -37,6 +37,9 @@ export function gossipFacts({ node, identity, lease, converger }: AgentParts): N
     lease: { state, leftMs: (expiresAt ?? trustedTime) - trustedTime },
     revision: Number(runningRevision ?? 0),
     services: (services ?? []).map(({ service = '', health = '' }) => ({ name: service, health })),
+    pooled: (converger.inForce().manifest?.services ?? [])
+      .filter(({ pooled, proxies = [], peers }) => pooled || proxies.length > 0 || peers !== undefined)
+      .map(({ name }) => name),
     draining: converger.draining(),
   };
 }

@@ -178,6 +178,7 @@ export { type ClaimAnswer, type ClaimMessage, exchangeClaims, serveClaims } from
 export * from './template/condition.js';
 export * from './template/order-variables.js';
 export * from './template/render-template.js';
+export * from './template/service-tags.js';
 export * from './template/serving.js';
 export * from './template/template-names.js';
 export * from './template/used-variables.js';

@@ -307,7 +307,7 @@ export async function openCore(foundation: Foundation, leadership: Leadership, s
     nodeNames: openNames({ ...state, membership, timeline, logger }, stops),
     bans: clusterBans({ ...state, membership, bans }),
     canary: new CanaryComparison({ ...state, traffic, now }),
-    services: new Services({ ...state, stats, traffic, alerts, now }),
+    services: new Services({ ...state, membership, stats, traffic, alerts, now }),
     membership,
     logs,
     stats,

@@ -1,5 +1,12 @@
 import { createServer } from 'node:net';
-import { createLogger, gossipKeyFingerprint, type Logger } from '@shoal/common';
+import { isDeepStrictEqual } from 'node:util';
+import {
+  createLogger,
+  drainingOfTags,
+  gossipKeyFingerprint,
+  type Logger,
+  servicesOfTags,
+} from '@shoal/common';
 import { until } from '@shoal/common/testing/until';
 import { Gossip } from '@shoal/gossip';
 import t, { type Test } from 'tap';
@@ -45,6 +52,30 @@ t.test('tags describe a node and fit into their limit', (t) => {
   t.end();
 });
 
+const longName = (index: number): string => `s${index}-`.padEnd(63, 'x');
+const manyServices = Array.from({ length: 200 }, (_, i) => ({
+  name: longName(i),
+  health: ['healthy', 'unhealthy', 'unknown'][i % 3] ?? '',
+}));
+
+t.test('agents that only read svc and drain get the pooled services first, and nothing false', async (t) => {
+  const crowded = { ...facts, services: manyServices, pooled: [longName(198), longName(199)] };
+  const read = (draining: readonly string[]) => {
+    const tags = nodeTags({ ...crowded, draining });
+    const drained = drainingOfTags(tags);
+    return Object.entries(servicesOfTags(tags)).filter(([name]) => !drained.includes(name));
+  };
+  const open = read([]);
+  t.same(open.slice(0, 2), [
+    [longName(198), 'healthy'],
+    [longName(199), 'unhealthy'],
+  ]);
+  t.same(read([longName(198)]), open.slice(1), 'a drain takes out only its own service');
+  t.same(read(manyServices.slice(100, 198).map(({ name }) => name)), open, 'many drains are not all');
+  t.same(read(['*']), []);
+  t.match(nodeTags({ ...facts, draining: ['api', 'web'] }), { drain: 'api,web', all: undefined });
+});
+
 t.test('a node’s own address: as configured, as it listens, or on the route to the controller', async (t) => {
   t.equal(await ownAddress({ listen: '0.0.0.0:9896', advertise: 'n1.example:1' }), 'n1.example:1');
   t.equal(await ownAddress({ listen: '127.50.4.1:9896' }), '127.50.4.1:9896');
@@ -69,6 +100,7 @@ interface Node {
   changes: number;
   facts: NodeFacts;
   controllerSeen: number;
+  onChange?: () => void;
 }
 
 function node(t: Test, name: string, host: string, dataDir: string, log: Logger = logger): Node {
@@ -84,6 +116,7 @@ function node(t: Test, name: string, host: string, dataDir: string, log: Logger 
       facts: () => made.facts,
       changed: () => {
         made.changes += 1;
+        made.onChange?.();
       },
       controllerSeen: () => {
         made.controllerSeen += 1;
@@ -322,4 +355,43 @@ t.test('members that are reported together cost one look at the pool, not one ea
   await membership.start([seed], []);
   await until('all are reported', () => looksBetween.length >= others.length);
   t.ok(looksBetween.slice(1).includes(0), `looks between the reports: ${looksBetween}`);
+});
+
+t.test('others see the health and the drains of 200 services with long names', async (t) => {
+  const dirs = t.testdir({ a: {}, b: {} });
+  const a = node(t, 'a', '127.50.4.81', `${dirs}/a`);
+  const b = node(t, 'b', '127.50.4.82', `${dirs}/b`);
+  const tagsOfA = (seer: Node) => seer.membership.nodes().find(({ name }) => name === 'a')?.tags ?? {};
+  const publish = async (services: NodeFacts['services'], draining: readonly string[]) => {
+    a.facts = { ...facts, site: 's'.repeat(63), services, draining };
+    a.membership.factsChanged();
+    const expected = [
+      Object.fromEntries(services.map(({ name, health }) => [name, health])),
+      draining.toSorted(),
+    ];
+    for (const seer of [a, b]) {
+      const seen = () => [servicesOfTags(tagsOfA(seer)), drainingOfTags(tagsOfA(seer)).sort()];
+      await until('the services to be known', () => isDeepStrictEqual(seen(), expected));
+    }
+  };
+  await a.membership.start([], []);
+  await b.membership.start(['127.50.4.81:9896'], []);
+  await publish(manyServices.slice(0, 3), []);
+  await publish(manyServices, []);
+  await publish(
+    manyServices,
+    manyServices.filter((_, i) => i % 2 === 0).map(({ name }) => name),
+  );
+
+  let wasMissing = false;
+  b.onChange = () => {
+    wasMissing ||= servicesOfTags(tagsOfA(b))[longName(198)] === undefined;
+  };
+  await publish(manyServices.slice(1), [longName(199)]);
+  t.notOk(wasMissing, 'a service stays in its pool while a new list of names is on its way');
+
+  await b.membership.stop();
+  const restarted = node(t, 'b', '127.50.4.82', `${dirs}/b`);
+  await restarted.membership.load();
+  t.equal(Object.keys(servicesOfTags(tagsOfA(restarted))).length, 199, 'and over a restart');
 });

@@ -1,4 +1,5 @@
 import {
+  allServicesTag,
   type BanGossip,
   type ErrorReason,
   exchangeGossipKeys,
@@ -18,6 +19,7 @@ import { ClaimListener } from './claim-listener.js';
 import { type KnownMembers, loadKnownMembers, saveKnownMembers } from './known-members.js';
 import { type BackendPorts, OfflineBackends } from './offline-backends.js';
 import { isRejoining, offlineNodes, type PoolQuestion, poolNodes } from './pool.js';
+import { ServiceNames } from './service-names.js';
 import { type Farewell, type NodeFacts, nodeTags } from './tags.js';
 
 /** What membership needs. */
@@ -79,6 +81,7 @@ export class Membership {
   /** The nodes when the pools were frozen. */
   #frozen: readonly MemberView[] | undefined;
   readonly #offline = new OfflineBackends({ changed: () => this.#poolChanged() });
+  readonly #serviceNames = new ServiceNames(() => this.#poolChanged());
   #rejoin: NodeJS.Timeout | undefined;
   #save: NodeJS.Timeout | undefined;
   #saving: Promise<void> = Promise.resolve();
@@ -94,6 +97,7 @@ export class Membership {
   /** Loads the members of an earlier run. Until then, and before `start`, only this node is a member. */
   async load(): Promise<void> {
     this.#known = await loadKnownMembers(this.#options.dataDir);
+    this.#serviceNames.restore(this.#known.members);
   }
 
   /**
@@ -104,7 +108,7 @@ export class Membership {
     if (this.#gossip !== undefined) return;
     this.#seeds = seeds;
     this.#farewell = undefined;
-    const tags = nodeTags(this.#options.facts());
+    const tags = this.#ownTags();
     const { bans } = this.#options;
     this.claims.portIsFree(false);
     try {
@@ -124,6 +128,7 @@ export class Membership {
       throw startError(thrown);
     }
     bans?.use(this.#gossip);
+    this.#serviceNames.use(this.#gossip);
     this.#isMoving = false;
     this.#tags = JSON.stringify(tags);
     this.#gossip.on('change', ({ type, member }) => this.#memberChanged(type, member));
@@ -146,6 +151,7 @@ export class Membership {
     await this.#saveNow();
     this.#offline.watch([]);
     this.#options.bans?.use(undefined);
+    this.#serviceNames.use(undefined);
     this.#gossip = undefined;
     this.#hasMet = false;
     if (options.silently !== true) {
@@ -162,6 +168,7 @@ export class Membership {
     clearTimeout(this.#rejoin);
     if (this.#save !== undefined) await this.#saveNow();
     this.#options.bans?.use(undefined);
+    this.#serviceNames.use(undefined);
     await this.#gossip?.stop();
     this.#gossip = undefined;
     await this.#offline.stop();
@@ -262,7 +269,7 @@ export class Membership {
   /** Publishes this node's facts if they changed. */
   factsChanged(): void {
     if (this.#gossip === undefined) return;
-    const tags = nodeTags({ ...this.#options.facts(), farewell: this.#farewell });
+    const tags = this.#ownTags(this.#farewell);
     const text = JSON.stringify(tags);
     if (text === this.#tags) return;
     this.#tags = text;
@@ -270,10 +277,17 @@ export class Membership {
     this.#notifyIfChanged();
   }
 
+  #ownTags(farewell?: Farewell): MemberView['tags'] {
+    const facts = this.#options.facts();
+    const tags = nodeTags({ ...facts, farewell });
+    if (allServicesTag in tags) this.#serviceNames.add(facts.services.map(({ name }) => name));
+    return tags;
+  }
+
   #poolQuestion(): PoolQuestion {
     return {
-      self: this.#self(),
-      members: this.#gossip?.members().map(memberView),
+      self: this.#serviceNames.complete(this.#self()),
+      members: this.#gossip?.members().map((member) => this.#serviceNames.complete(memberView(member))),
       hasMet: this.#hasMet,
       known: this.#known.members,
       formerName: this.#formerName,
@@ -290,7 +304,7 @@ export class Membership {
       name: this.#name,
       address: this.#advertise ?? this.#options.listen,
       state: 'alive',
-      tags: nodeTags(this.#options.facts()),
+      tags: this.#ownTags(),
       incarnation: this.#known.incarnation,
       since: 0,
     };
@@ -320,8 +334,9 @@ export class Membership {
 
   /** Also checks suspected members, so that the answer is known when one is declared dead. */
   #watchOffline(): void {
-    const suspected = this.members().filter(({ state }) => state === 'suspect');
-    this.#offline.watch([...suspected, ...offlineNodes(this.#poolQuestion())]);
+    const question = this.#poolQuestion();
+    const suspected = question.members?.filter(({ state }) => state === 'suspect') ?? [];
+    this.#offline.watch([...suspected, ...offlineNodes(question)]);
   }
 
   #poolChanged(): void {

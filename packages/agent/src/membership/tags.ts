@@ -1,4 +1,12 @@
-import { type LeaseState, leaseTag } from '@shoal/common';
+import {
+  allServicesTag,
+  healthMark,
+  type LeaseState,
+  leaseTag,
+  packServices,
+  type TaggedService,
+  withServices,
+} from '@shoal/common';
 
 /** Tags of a leaving node. `next`: it rejoins immediately with this name. `removed`: it won't return. */
 export type Farewell = { readonly next: string } | { readonly removed: '1' };
@@ -14,6 +22,8 @@ export interface NodeFacts {
   readonly revision: number;
   /** Service name to health. */
   readonly services: readonly { readonly name: string; readonly health: string }[];
+  /** Services that other nodes look for. They come first if not all fit. Default: none. */
+  readonly pooled?: readonly string[];
   /** Services that load balancers should send no new requests to; `*`: all. Default: none. */
   readonly draining?: readonly string[];
   readonly farewell?: Farewell | undefined;
@@ -22,17 +32,16 @@ export interface NodeFacts {
 /** Most bytes for a member's tags: memberlist allows 512, and Serf's format uses one. */
 export const maxTagBytes = 511;
 
-const healthMarks: Readonly<Record<string, string>> = { healthy: 'h', unhealthy: 'u' };
-
-/** Most bytes for the list of draining services. A longer one becomes `*`, which drains all of them. */
-const maxDrainBytes = 160;
+type Tags = Readonly<Record<string, string>>;
 
 /**
  * The node's tags: `role`, `id` (cluster), `site`, `ver`, `tier`, `lease` (see `leaseTag`), `rev`, `drain` as
- * `web,api` if anything drains, and `svc` as `web:h,api:u` (h healthy, u unhealthy, ? unknown). Services that
- * don't fit are replaced by their number, such as `+3`. If that isn't enough, the site's name is cut.
+ * `web,api` or `*` if anything drains, and `svc` as `web:h,api:u` (h healthy, u unhealthy, ? unknown). If the services
+ * don't fit, `allServicesTag` has all of them, and `svc` ends with the number of those that it leaves out, such as
+ * `+3`. If that isn't enough, the site's name is cut.
  */
-export function nodeTags(facts: NodeFacts, limit: number = maxTagBytes): Record<string, string> {
+export function nodeTags(facts: NodeFacts, limit: number = maxTagBytes): Tags {
+  const { draining = [], pooled = [] } = facts;
   const base = {
     role: 'agent',
     id: facts.clusterId,
@@ -41,30 +50,47 @@ export function nodeTags(facts: NodeFacts, limit: number = maxTagBytes): Record<
     tier: facts.tier,
     lease: leaseTag(facts.lease.state, facts.lease.leftMs),
     rev: String(facts.revision),
-    ...drainTag(facts.draining ?? []),
     ...facts.farewell,
   };
-  const marks = facts.services.map(({ name, health }) => `${name}:${healthMarks[health] ?? '?'}`);
-  for (let kept = marks.length; kept > 0; kept -= 1) {
-    const left = marks.length - kept;
-    const svc = [...marks.slice(0, kept), ...(left > 0 ? [`+${left}`] : [])].join(',');
-    if (encodedBytes({ ...base, svc }) <= limit) return { ...base, svc };
-  }
-  if (encodedBytes(base) <= limit) return base;
-  const over = encodedBytes(base) - limit;
-  return {
-    ...base,
-    site: Buffer.from(base.site)
-      .subarray(0, -over)
-      .toString('utf8')
-      .replace(/\uFFFD+$/, ''),
-  };
+  const services = facts.services.map(({ name, health }) => ({
+    name,
+    mark: healthMark(health),
+    isDraining: draining.includes(name) || draining.includes('*'),
+  }));
+  const drainAll = draining.includes('*') ? { drain: '*' } : {};
+  const drain = draining.length === 0 ? {} : { drain: draining.join() };
+  const whole = { ...(services.length === 0 ? base : withServices(base, services)), ...drain };
+  if (encodedBytes(whole) <= limit) return whole;
+  if (services.length === 0) return withShortSite({ ...base, ...drainAll }, limit);
+  const isPooled = ({ name }: TaggedService): number => Number(pooled.includes(name));
+  const ordered = services.toSorted((a, b) => isPooled(b) - isPooled(a));
+  const packed = { ...base, ...drainAll, [allServicesTag]: packServices(services) };
+  return withShortSite(withFirstServices(packed, ordered, limit), limit);
 }
 
-function drainTag(services: readonly string[]): { drain?: string } {
-  if (services.length === 0) return {};
-  const drain = services.join(',');
-  return { drain: Buffer.byteLength(drain) <= maxDrainBytes ? drain : '*' };
+/** Lists as many services as fit, for agents that only read `svc` and `drain`. */
+function withFirstServices(tags: Tags, services: readonly TaggedService[], limit: number): Tags {
+  const listing = (some: readonly TaggedService[], rest: Tags = tags): Tags => {
+    const listed = withServices(rest, some);
+    return { ...listed, svc: `${listed['svc']},+${services.length - some.length}`.replace(/^,/, '') };
+  };
+  // A drain must not push other services out of their pools, so the choice ignores it.
+  const fits = (count: number): boolean =>
+    encodedBytes(listing(services.slice(0, count), { ...tags, drain: '*' })) <= limit;
+  let count = 0;
+  while (count < services.length && fits(count + 1)) count += 1;
+  const first = services.slice(0, count);
+  // A service that isn't listed gets no requests either.
+  return encodedBytes(listing(first)) <= limit
+    ? listing(first)
+    : listing(first.filter(({ isDraining }) => !isDraining));
+}
+
+function withShortSite(tags: Tags, limit: number): Tags {
+  const over = encodedBytes(tags) - limit;
+  if (over <= 0) return tags;
+  const site = Buffer.from(tags['site'] ?? '').subarray(0, -over);
+  return { ...tags, site: site.toString('utf8').replace(/\uFFFD+$/, '') };
 }
 
 /**

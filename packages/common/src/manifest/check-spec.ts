@@ -13,6 +13,7 @@ import { secretReferences } from '../secrets/references.js';
 import { signingKeyFindings } from '../signing-keys/check-signing-keys.js';
 import { needsCycle } from '../spec/service-order.js';
 import type { CreateSpec, ServiceSpec, Spec } from '../spec/spec.js';
+import { mostServicesOnNode } from '../template/service-tags.js';
 import { createFindings, withCreated } from './check-create.js';
 import type { NodePlace, ParamLayer } from './resolve-params.js';
 import { paramLayers, resolveParams, runsOn } from './resolve-params.js';
@@ -89,6 +90,7 @@ export function checkSpec(
   }
   for (const { path, message } of signingKeyFindings(spec, blueprints, hasController)) report(path, message);
   checkCycle(spec, report);
+  checkServicesOnNodes(spec, surroundings.nodes, report);
   checkRollout(spec, surroundings, report);
   if (problems.length > 0) throw problemsError(problems, 'spec-invalid');
   return warnings;
@@ -149,6 +151,19 @@ function checkRollout({ rollout }: Spec, { nodes, ...former }: SpecSurroundings,
   for (const [index, name] of (Array.isArray(canary) ? canary : []).entries()) {
     if (names.includes(name)) continue;
     report(['rollout', 'canary', 'nodes', index], unknownName('node', name, names, former));
+  }
+}
+
+/** Reports the first node with too many services. Those with a count have no nodes yet. */
+function checkServicesOnNodes({ services }: Spec, nodes: readonly NodePlace[], report: Report): void {
+  const placed = Object.entries(services).filter(([, { count }]) => count === undefined);
+  for (const node of placed.length > mostServicesOnNode ? nodes : []) {
+    const own = placed.filter(([, service]) => runsOn(service, node));
+    const [name] = own[mostServicesOnNode] ?? [];
+    if (name === undefined) continue;
+    const found = `node "${node.name}" would run ${own.length} services, but the limit is ${mostServicesOnNode}`;
+    report(['services', name], `${found}; move some of them to other nodes`, 'key');
+    return;
   }
 }
 

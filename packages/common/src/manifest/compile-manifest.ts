@@ -8,10 +8,11 @@ import { secretReferences } from '../secrets/references.js';
 import { signingKeyReferences } from '../signing-keys/key-references.js';
 import { orderServices } from '../spec/service-order.js';
 import type { NodeSelector, Params, ServiceSpec, Spec } from '../spec/spec.js';
+import { mayOverflowTags } from '../template/service-tags.js';
 import type { Manifest, ManifestSecret, ManifestService } from './manifest.js';
-import { proxiesOf, usesProxies } from './proxies.js';
+import { proxiesOf, usersByService, usesProxies } from './proxies.js';
 import type { NodePlace } from './resolve-params.js';
-import { resolveParams, runsOn } from './resolve-params.js';
+import { resolveParams, runsOn, servicesOn } from './resolve-params.js';
 
 /** The input for a manifest. */
 export interface ManifestSources {
@@ -35,6 +36,8 @@ export function compileManifest(sources: ManifestSources): Manifest {
   const { spec, blueprints, clusterId, node, revision, secrets = {} } = sources;
   const problems: Problem[] = [];
   const services: ManifestService[] = [];
+  // Other nodes don't need it, and keep their content hash.
+  const users = mayOverflowTags(servicesOn(spec, node)) ? usersByService(spec, blueprints) : undefined;
   for (const name of orderServices(spec.services)) {
     const service = spec.services[name];
     if (service === undefined || !runsOn(service, node)) continue;
@@ -51,6 +54,7 @@ export function compileManifest(sources: ManifestSources): Manifest {
     services.push({
       ...compileService(name, service, blueprint, { params, secrets: placed, proxies }),
       ...(images === undefined ? {} : { images }),
+      ...(proxies === undefined && users?.has(name) ? { pooled: true as const } : {}),
     });
   }
   if (problems.length > 0) throw problemsError(problems, 'spec-invalid');

@@ -347,3 +347,35 @@ t.test('nodes have the same placement when their manifests have the same content
   t.equal(new Set([...all, placement('n2', 'berlin'), placement('n1', 'paris')]).size, 5);
   t.end();
 });
+
+t.test('a node runs at most 200 services', async (t) => {
+  const many = (count: number) =>
+    `cluster: demo\nservices:\n${Array.from({ length: count }, (_, i) => `  s${i}: { blueprint: web, nodes: [n2], params: { root: / } }\n`).join('')}`;
+  t.equal(complaint(many(200)), 'fine');
+  t.match(complaint(many(201)), 'cluster.yaml:203:3: node "n2" would run 201 services, but the limit is 200');
+});
+
+t.test('only on a node with many services, those behind a balancer are marked', async (t) => {
+  const parameters = { to: { type: 'string', description: 'Target', refersTo: 'service' } } as const;
+  const both = createBlueprintSet(
+    [web, { ...web, name: 'lb', parameters }].map((one) => ({ ...one, directory: '' })),
+  );
+  const marked = (count: number) => {
+    const apps = Array.from({ length: count }, (_, i) => [
+      `application-${i}`,
+      { blueprint: 'web', nodes: 'all', params: { root: '/' } },
+    ]);
+    const lb = { blueprint: 'lb', nodes: ['n2'], params: { to: 'application-2' } };
+    const spec = { cluster: 'demo', services: { ...Object.fromEntries(apps), lb } };
+    const { services } = compileManifest({
+      spec,
+      blueprints: both,
+      clusterId: 'c',
+      node: { name: 'n1', site: 'north' },
+      revision: 1,
+    });
+    return services.filter(({ pooled }) => pooled).map(({ name }) => name);
+  };
+  t.same(marked(30), ['application-2']);
+  t.same(marked(3), []);
+});

@@ -55,6 +55,8 @@ export interface ManifestService {
   readonly publishes?: string;
   /** Nodes that run load balancers for this service; absent if its templates don't use `proxies`. */
   readonly proxies?: readonly NodeSelector[];
+  /** Other services refer to it. Only set without `proxies`, and on nodes whose services may not fit into the tags. */
+  readonly pooled?: true;
   /** The names of all nodes of the service, sorted; absent if its blueprint has no `peers`. */
   readonly peers?: readonly string[];
   readonly variables: Readonly<Record<string, string>>;

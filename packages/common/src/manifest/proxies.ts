@@ -3,7 +3,7 @@ import type { BlueprintSet } from '../blueprint/blueprint-set.js';
 import { serviceReferences } from '../blueprint/service-references.js';
 import { formatPath } from '../config/describe-mistake.js';
 import { meantOrKnown } from '../config/nearest.js';
-import type { NodeSelector, Spec } from '../spec/spec.js';
+import type { NodeSelector, ServiceSpec, Spec } from '../spec/spec.js';
 import { usesVariable } from '../template/uses-variable.js';
 
 /**
@@ -38,6 +38,20 @@ export function proxiesOf(service: string, spec: Spec, blueprints: BlueprintSet)
   const selectors = targets.filter((one) => found.has(one)).map(({ nodes }) => nodes);
   const distinct = new Map(selectors.map((nodes) => [JSON.stringify(nodes), nodes]));
   return [...distinct.values()];
+}
+
+/** The services whose parameters refer to a service, such as its load balancers, by the name of that service. */
+export function usersByService(
+  spec: Pick<Spec, 'services'>,
+  blueprints: BlueprintSet,
+): ReadonlyMap<string, readonly ServiceSpec[]> {
+  const users = new Map<string, ServiceSpec[]>();
+  for (const user of Object.values(spec.services)) {
+    const blueprint = blueprints.get(user.blueprint);
+    for (const { service } of blueprint === undefined ? [] : serviceReferences(blueprint, user))
+      users.set(service, [...(users.get(service) ?? []), user]);
+  }
+  return users;
 }
 
 /** Warnings about parameters that refer to unknown services. */

@@ -28,6 +28,7 @@ import {
 import type { RevisionRecord, Revisions } from '../manifests/revisions.js';
 import { unifiedDiff } from '../manifests/unified-diff.js';
 import { agentTooOld } from '../nodes/agent-too-old.js';
+import { CutTags } from '../nodes/cut-tags.js';
 import type { DrainRequests } from '../nodes/drain-requests.js';
 import type { Nodes } from '../nodes/nodes.js';
 import { isHealthy } from '../nodes/report.js';
@@ -167,6 +168,7 @@ export class SpecPlanner {
         ...places.warnings,
         ...forSecrets.warnings,
         ...unknownServiceWarnings(spec, blueprints),
+        ...new CutTags(content.spec, blueprints, nodes.views()).warnings(),
         ...this.#drainWarnings(planned),
       ],
     };

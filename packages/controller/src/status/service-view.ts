@@ -26,6 +26,8 @@ export interface KnownServices {
   /** The traffic of all nodes by service. */
   readonly totals: ReadonlyMap<string, TrafficFigures>;
   readonly backends: readonly FoundBackend[];
+  /** See `CutTags.reason`. */
+  readonly whyUnlisted: (service: string, node: string) => string | undefined;
 }
 
 /** How many members or backends a notice names. */
@@ -69,7 +71,11 @@ function noticesOf(
 }
 
 /** The nodes that should run the service, and those that still do. */
-function membersOf(name: string, service: ServiceSpec, { nodes, traffic }: KnownServices): ServiceMember[] {
+function membersOf(
+  name: string,
+  service: ServiceSpec,
+  { nodes, traffic, whyUnlisted }: KnownServices,
+): ServiceMember[] {
   const figures = new Map(
     traffic
       .filter((recent) => recent.service === name && recent.backend === null)
@@ -83,7 +89,7 @@ function membersOf(name: string, service: ServiceSpec, { nodes, traffic }: Known
     .map((node) => ({
       node: node.name,
       site: node.site,
-      ...memberState(node, name),
+      ...memberState(node, name, whyUnlisted(name, node.name)),
       traffic: figures.get(node.name) ?? noRequests,
     }));
 }

@@ -10,7 +10,9 @@ import {
   scopeListHas,
 } from '@shoal/common';
 import type { Alerts } from '../alerts/alerts.js';
+import type { Membership } from '../cluster/membership.js';
 import type { Manifests } from '../manifests/manifests.js';
+import { CutTags } from '../nodes/cut-tags.js';
 import type { Nodes } from '../nodes/nodes.js';
 import type { Session } from '../nodes/session.js';
 import type { Rollouts } from '../rollout/rollouts.js';
@@ -26,6 +28,7 @@ export interface ServicesComponents {
   readonly manifests: Pick<Manifests, 'content'>;
   readonly rollouts: Pick<Rollouts, 'head'>;
   readonly nodes: Pick<Nodes, 'views'> & { session(name: string): Pick<Session, 'serviceReport'> };
+  readonly membership: Pick<Membership, 'member'>;
   readonly traffic: Pick<TrafficStorage, 'query' | 'recent' | 'receivingSince'>;
   readonly stats: Pick<StatStorage, 'query' | 'latest'>;
   readonly alerts: Pick<Alerts, 'notices'>;
@@ -105,7 +108,7 @@ export class Services {
     readonly services: readonly (readonly [name: string, service: ServiceSpec])[];
     readonly known: KnownServices;
   }> {
-    const { manifests, rollouts, traffic: storage, now } = this.#parts;
+    const { manifests, rollouts, membership, traffic: storage, now } = this.#parts;
     const {
       nodes: all,
       stats,
@@ -119,7 +122,10 @@ export class Services {
     const nodes = all.views().sort((a, b) => natural.compare(a.name, b.name));
     const traffic = storage.recent(minuteMs).filter(({ node, service }) => reach?.has(node, service) ?? true);
     const metrics = stats.latest().filter(({ at }) => at >= since);
+    const cut = new CutTags(spec, blueprints, nodes);
     const known = {
+      whyUnlisted: (service: string, node: string) =>
+        cut.reason(service, node, membership.member(node)?.tags),
       alerts: alerts.notices(),
       blueprints,
       nodes,

@@ -59,7 +59,8 @@ export interface ServiceMember {
   readonly site: string;
   /**
    * `serving`: load balancers use it; `draining`: they don't, because of a change or an operator; `unhealthy`:
-   * its health check fails; `offline`: the host is gone; `missing`: it should run there, but doesn't yet.
+   * its health check fails; `offline`: the host is gone; `missing`: it should run there, but doesn't yet, or load
+   * balancers don't know about it.
    */
   readonly state: 'draining' | 'missing' | 'offline' | 'serving' | 'unhealthy';
   /** Why it isn't serving; empty if it is. */
