@@ -27,7 +27,9 @@ t.test('one path with different content for two services is refused before anyth
   ];
   for (const [index, step] of steps.entries()) {
     const manifest = manifestOf(2 + index, service('first', file(marker, '')), app, service('staging', step));
-    const found = (await host.converger.check(manifest)).filter(({ step }) => step === 'conflicts');
+    // The manifest of a plan has no revision yet.
+    const planned = { ...manifest, revision: 0 };
+    const found = (await host.converger.check(planned)).filter(({ step }) => step === 'conflicts');
     t.same(found, [{ service: 'staging', step: 'conflicts', problem: message }], step.type);
     t.match((await host.converge(manifest)).failure, { service: 'staging', message, untouched: true });
   }

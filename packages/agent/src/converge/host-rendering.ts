@@ -31,8 +31,8 @@ export interface Rendering {
    * The manifest may render differently in that many milliseconds, without other changes; infinity: never.
    */
   readonly changesInMs: number;
-  /** Units and paths that two of the services need. */
-  readonly conflicts: () => Promise<readonly Conflict[]>;
+  /** Units and paths that two of the services need. A rollback can restore any conflict. */
+  readonly conflicts: (isRollback?: boolean) => Promise<readonly Conflict[]>;
 }
 
 export interface HostRenderingOptions {
@@ -106,18 +106,16 @@ export class HostRendering {
       sizes,
       proxies: [...proxies.values()],
       changesInMs,
-      conflicts: () => this.#conflicts(manifest, services),
+      conflicts: (isRollback = false) => this.#conflicts(services, isRollback),
     };
   }
 
-  /** The conflicts between the rendered services of a manifest. A rollback can restore any conflict. */
-  async #conflicts(manifest: Manifest, services: readonly RenderedService[]): Promise<readonly Conflict[]> {
+  async #conflicts(services: readonly RenderedService[], isRollback: boolean): Promise<readonly Conflict[]> {
     const { state, supervisor } = this.#options.host;
-    const { manifest: inForce, running } = state.current;
+    const { manifest } = state.current;
     const found = conflictsOf(services, supervisor.kind);
-    if (found.length === 0 || inForce === null) return found;
-    const isRollback = manifest.revision < (running?.revision ?? 0);
-    const before = await this.render(inForce).catch(() => undefined);
+    if (found.length === 0 || manifest === null) return found;
+    const before = await this.render(manifest).catch(() => undefined);
     const known = new Set(conflictsOf(before?.services ?? [], supervisor.kind).map(({ key }) => key));
     return found.map((conflict) => ({ ...conflict, isKnown: isRollback || known.has(conflict.key) }));
   }

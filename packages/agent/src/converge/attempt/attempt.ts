@@ -41,7 +41,7 @@ export async function runAttempt(held: HeldRendering, attempt: AttemptContext): 
 
   progress.enter('converging');
   if (begin.purpose === 'manifest') {
-    const conflicts = await held.current.conflicts();
+    const conflicts = await held.current.conflicts(begin.revision < (before.running?.revision ?? 0));
     for (const service of services) {
       const { problem, warnings } = conflictReport(service.name, conflicts);
       if (problem !== undefined) throw failed(service, conflictsStep, new StepError(problem), attempt);
