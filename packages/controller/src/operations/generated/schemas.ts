@@ -3490,7 +3490,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         type: 'string',
         enum: ['draining', 'missing', 'offline', 'serving', 'unhealthy'],
         description:
-          "`serving`: load balancers use it; `draining`: they don't, because of a change or an operator; `unhealthy`: its health check fails; `offline`: the host is gone; `missing`: it should run there, but doesn't yet.",
+          "`serving`: load balancers use it; `draining`: they don't, because of a change or an operator; `unhealthy`: its health check fails; `offline`: the host is gone; `missing`: it should run there, but doesn't yet, or load balancers don't know about it.",
       },
       reason: { type: 'string', description: "Why it isn't serving; empty if it is." },
       since: {
