@@ -48,6 +48,11 @@ export class ServiceWatcher {
   readonly #listener: ConvergeListener;
   readonly #revive: ServiceWatcherOptions['revive'];
   #watched = new Map<string, Watched>();
+  /**
+   * Restarts of a new service before it was in force; null until they are known. They aren't crashes: a package may start
+   * its unit before the configuration is written.
+   */
+  readonly #earlyRestarts = new Map<string, number | null>();
 
   constructor(options: ServiceWatcherOptions) {
     this.#revive = options.revive;
@@ -82,7 +87,8 @@ export class ServiceWatcher {
   /** Until the next `watch`, this service's health only comes from `gateSaw`. */
   changing(name: string): void {
     const watched = this.#watched.get(name);
-    if (watched !== undefined) watched.changing = true;
+    if (watched === undefined) this.#earlyRestarts.set(name, null);
+    else watched.changing = true;
   }
 
   /**
@@ -169,11 +175,25 @@ export class ServiceWatcher {
     if (before !== undefined && before.healthy !== health.healthy) void this.#lookAtProcess(watched);
   }
 
+  #sinceInForce(name: string, status: ProcessStatus): ProcessStatus {
+    let early = this.#earlyRestarts.get(name);
+    if (early === undefined) return status;
+    early ??= status.restarts;
+    // systemd resets its count when somebody restarts the unit.
+    if (status.restarts < early) early = 0;
+    this.#earlyRestarts.set(name, early);
+    const { exit: _exit, ...rest } = status;
+    return { ...(status.restarts > early ? status : rest), restarts: status.restarts - early };
+  }
+
   async #lookAtProcess(watched: Watched): Promise<void> {
     if (!watched.service.supervised) return;
     let status: ProcessStatus;
     try {
-      status = await this.#supervisor.status(watched.service.process);
+      status = this.#sinceInForce(
+        watched.service.name,
+        await this.#supervisor.status(watched.service.process),
+      );
     } catch (thrown) {
       const detail = messageOf(thrown);
       status = { ...unknownStatus, detail };
