@@ -245,6 +245,10 @@ web      others (12)       120.0       -  12 ms       -
 `,
   );
   t.match(rolloutText({ ...promoted, status: 'failed', undone: true }, plain), 'failed, undone');
+  const nodes = promoted.nodes.map((node) => ({ ...node, failure: { ...failure, undone: false } }));
+  const partly: RolloutView = { ...promoted, status: 'failed', undone: true, nodes };
+  t.match(rolloutText(partly, plain), 'failed, partly undone');
+  t.match(rolloutTable([partly], plain), /failed +partly /);
   t.match(
     rolloutTable([promoted], plain),
     'REVISION  STATUS              UNDONE  STRATEGY  NODES   STARTED  TOOK\n       7  awaiting-promotion  -       canary    1 of 3  0s ago      -\n',

@@ -1,4 +1,10 @@
-import { isRolloutEnded, type RolloutNodeView, type RolloutView, type StepEventView } from '@shoal/common';
+import {
+  isRolloutEnded,
+  partly,
+  type RolloutNodeView,
+  type RolloutView,
+  type StepEventView,
+} from '@shoal/common';
 import { canaryText } from './canary.js';
 import { diffText } from './changes.js';
 import { failureLines } from './failure.js';
@@ -32,7 +38,9 @@ export function failuresText({ nodes }: RolloutView, paint: Palette): string {
 export function rolloutText(rollout: RolloutView, paint: Palette): string {
   const { revision, from, status, strategy, batches, startedAt, endedAt, undone } = rollout;
   const how = `${strategy}${batches > 1 ? `, ${batches} batches` : ''}`;
-  const end = undone ? `${paintRolloutStatus(status, paint)}, undone` : paintRolloutStatus(status, paint);
+  const end = undone
+    ? `${paintRolloutStatus(status, paint)}, ${partly(rollout)}undone`
+    : paintRolloutStatus(status, paint);
   const took = endedAt === null ? '' : `, took ${seconds(rollout)}`;
   return [
     `revision ${revision} (from ${from || 'nothing'}): ${end}, ${how}, started ${ago(startedAt)}${took}\n`,
@@ -53,7 +61,7 @@ export function rolloutTable(rollouts: readonly RolloutView[], paint: Palette): 
   return formatTable(rollouts, [
     { heading: 'REVISION', cell: (r) => String(r.revision), right: true },
     { heading: 'STATUS', cell: (r) => paintRolloutStatus(r.status, paint) },
-    { heading: 'UNDONE', cell: (r) => (r.undone ? 'yes' : '-') },
+    { heading: 'UNDONE', cell: (r) => (r.undone ? partly(r).trim() || 'yes' : '-') },
     { heading: 'STRATEGY', cell: (r) => r.strategy },
     { heading: 'NODES', cell: done },
     { heading: 'STARTED', cell: (r) => ago(r.startedAt) },

@@ -18,6 +18,23 @@ export function hasUndone({
   return undone && changed;
 }
 
+/**
+ * The nodes that couldn't undo a step. If the rollout is `undone`, they run their previous revision again, but what that
+ * step did may remain. A node that missed its deadline has reported nothing about its steps.
+ */
+export function failedRollbacks<Node extends Pick<RolloutNodeView, 'failure'>>({
+  nodes,
+}: {
+  readonly nodes: readonly Node[];
+}): Node[] {
+  return nodes.filter(({ failure }) => failure?.undone === false && failure.step !== 'deadline');
+}
+
+/** `partly `, to precede "undone" or "rolled back", if a step couldn't be undone; otherwise empty. */
+export function partly(rollout: Parameters<typeof failedRollbacks>[0]): string {
+  return failedRollbacks(rollout).length > 0 ? 'partly ' : '';
+}
+
 /** Formats a duration in ms: `5s` in a terminal, `5 s` on a page. */
 export type DurationWords = (ms: number) => string;
 

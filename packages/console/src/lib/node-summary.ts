@@ -1,11 +1,14 @@
 import type { NodeView } from '@shoal/common';
 
-type States = Readonly<Record<'current' | 'restored' | 'rejected' | 'failed' | 'empty' | 'outdated', string>>;
+type States = Readonly<
+  Record<'current' | 'restored' | 'halfRestored' | 'rejected' | 'failed' | 'empty' | 'outdated', string>
+>;
 
 const states: Readonly<Record<'present' | 'past', States>> = {
   present: {
     current: 'Up to date',
     restored: 'Up to date; the last attempt failed and was rolled back',
+    halfRestored: 'Up to date; the last attempt failed and couldn’t be rolled back completely',
     rejected: 'Up to date; the last change was rejected before it started',
     failed: 'The desired configuration failed; the last good one is running',
     empty: 'Nothing has been applied yet',
@@ -14,6 +17,7 @@ const states: Readonly<Record<'present' | 'past', States>> = {
   past: {
     current: 'Was up to date',
     restored: 'Was up to date; the last attempt had failed and was rolled back',
+    halfRestored: 'Was up to date; the last attempt had failed and couldn’t be rolled back completely',
     rejected: 'Was up to date; the last change had been rejected before it started',
     failed: 'The desired configuration had failed; the last good one was running',
     empty: 'Nothing had been applied yet',
@@ -30,6 +34,7 @@ export function configurationState({ connected, desired, running, failed }: Node
   const words = states[connected ? 'present' : 'past'];
   if (running?.hash === desired.hash) {
     if (failed === null) return words.current;
+    if (!failed.failure.undone) return words.halfRestored;
     return failed.failure.untouched === true ? words.rejected : words.restored;
   }
   if (failed?.hash === desired.hash) return words.failed;

@@ -1,5 +1,5 @@
 import type { RolloutView, StepEventView } from '@shoal/common';
-import { hasUndone, strategyWords } from '@shoal/common/words';
+import { strategyWords } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
 import { call } from '../api/operations.js';
@@ -48,7 +48,7 @@ export function RolloutPage({ user, params }: PageProps): JSX.Element {
       title={title}
       heading={
         <>
-          {title} <RolloutBadge status={rollout.status} undone={hasUndone(rollout)} />
+          {title} <RolloutBadge status={rollout.status} rollout={rollout} />
         </>
       }
       actions={

@@ -1,5 +1,5 @@
 import type { RolloutView } from '@shoal/common';
-import { hasUndone, strategyWords } from '@shoal/common/words';
+import { strategyWords } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
 import { call } from '../api/operations.js';
@@ -62,7 +62,7 @@ const columns: readonly Column<RolloutView>[] = [
   {
     heading: 'Status',
     kind: 'status',
-    cell: (rollout) => <RolloutBadge status={rollout.status} undone={hasUndone(rollout)} />,
+    cell: (rollout) => <RolloutBadge status={rollout.status} rollout={rollout} />,
   },
   { heading: 'From', cell: ({ from }) => (from === 0 ? 'nothing' : from) },
   { heading: 'Strategy', cell: ({ strategy, batches }) => strategyWords(strategy, batches) },

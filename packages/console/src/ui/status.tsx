@@ -1,4 +1,12 @@
-import type { DriftView, NodeView, RevisionStatus, RolloutNodeStatus, RolloutStatus } from '@shoal/common';
+import type {
+  DriftView,
+  NodeView,
+  RevisionStatus,
+  RolloutNodeStatus,
+  RolloutStatus,
+  RolloutView,
+} from '@shoal/common';
+import { hasUndone, partly } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { Icon, type IconName } from './icon.js';
 
@@ -147,15 +155,15 @@ export function RevisionBadge({ status }: { status: RevisionStatus }): JSX.Eleme
 /** A rollout's status, and whether its changes were rolled back. */
 export function RolloutBadge({
   status,
-  undone = false,
+  rollout,
 }: {
   status: RolloutStatus;
-  undone?: boolean;
+  rollout?: RolloutView;
 }): JSX.Element {
   const shown = rolloutLooks[status] ?? unknown(status);
-  if (!undone) return <Badge shown={shown} />;
+  if (rollout === undefined || !hasUndone(rollout)) return <Badge shown={shown} />;
   const meaning = `${shown.meaning}; all reachable nodes run their previous revision again`;
-  return <Badge shown={{ ...shown, word: `${shown.word}, rolled back`, meaning }} />;
+  return <Badge shown={{ ...shown, word: `${shown.word}, ${partly(rollout)}rolled back`, meaning }} />;
 }
 
 export function RolloutNodeBadge({ status }: { status: RolloutNodeStatus }): JSX.Element {

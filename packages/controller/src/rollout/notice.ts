@@ -1,5 +1,6 @@
 import {
   correctAction,
+  failedRollbacks,
   hasUndone,
   type Notice,
   type NoticeAction,
@@ -203,7 +204,7 @@ function endWords(state: RolloutState, newest: number): Words {
           ),
         ],
     why,
-    undone ? (hasUndone(state) ? 'Its changes were undone' : 'Nothing was changed') : undefined,
+    undone ? undoneWords(state) : undefined,
     about(of('undoing'), (one) => `${one ? 'is' : 'are'} not restored yet (offline nodes: on reconnecting)`),
     about(of('offered'), (one) => `${one ? 'is' : 'are'} still in progress`),
     about(firstTimers, (one) => `ran nothing before and ${one ? 'keeps' : 'keep'} revision ${revision}`),
@@ -213,4 +214,11 @@ function endWords(state: RolloutState, newest: number): Words {
     ),
     isOld ? `Revision ${newest} was applied after it` : undefined,
   );
+}
+
+function undoneWords(state: RolloutState): string {
+  const failed = failedRollbacks(state);
+  if (failed.length > 0)
+    return `Its changes were only partly undone: the rollback failed on ${nodeNames(failed)}`;
+  return hasUndone(state) ? 'Its changes were undone' : 'Nothing was changed';
 }

@@ -2,7 +2,7 @@ import t from 'tap';
 import { nextDeadline, supersede } from './machine.js';
 import { policyOf } from './policy.js';
 import { beginRollout } from './state.js';
-import { rolloutView } from './view.js';
+import { revisionSummary, rolloutView } from './view.js';
 import { deadline, failure, statuses, World } from './world.test.support.js';
 
 function worldOf(...names: readonly string[]): World {
@@ -91,6 +91,8 @@ t.test("a node that couldn't undo its changes isn't reported as restored", async
   world.change('a', { failed: null, settled: true });
   state = world.settle(state);
   t.match(state, { status: 'failed', undone: true });
+  t.match(rolloutView(state).message, 'Its changes were only partly undone: the rollback failed on a.');
+  t.equal(revisionSummary(state, 1), 'revision 2 (failed, partly undone; nodes run 1)');
 
   const other = worldOf('b');
   other.fails('b', { ...failure, undone: false });

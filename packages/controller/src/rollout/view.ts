@@ -1,4 +1,11 @@
-import { hasUndone, isRolloutEnded, noticeText, type RolloutNodeView, type RolloutView } from '@shoal/common';
+import {
+  hasUndone,
+  isRolloutEnded,
+  noticeText,
+  partly,
+  type RolloutNodeView,
+  type RolloutView,
+} from '@shoal/common';
 import { promoteAt } from './machine.js';
 import { rolloutNotice } from './notice.js';
 import { possibleActions } from './possible.js';
@@ -51,7 +58,7 @@ export function revisionSummary(state: RolloutState, active: number): string {
   const { revision, status, undone } = state;
   if (status === 'succeeded') return `revision ${revision}`;
   if (!isRolloutEnded(status)) return `revision ${revision} (${states[status]})`;
-  const back = hasUndone(state) ? ', undone' : '';
+  const back = hasUndone(state) ? `, ${partly(state)}undone` : '';
   const nodes = undone && active > 0 ? `; nodes run ${active}` : '';
   return `revision ${revision} (${status}${undone ? back : ', not undone'}${nodes})`;
 }

@@ -153,6 +153,16 @@ t.test('rollouts that begin, end and are retried', async (t) => {
       'rollout-ended: The rollout of revision 8 failed and was rolled back: gw-3 failed',
     ],
     [
+      'undoing',
+      { status: 'failed', undone: true, nodes: [{ failure: { step: 'conf', undone: false } }] },
+      'rollout-ended: The rollout of revision 8 failed and was partly rolled back',
+    ],
+    [
+      'undoing',
+      { status: 'failed', undone: true, nodes: [{ failure: { step: 'deadline', undone: false } }] },
+      'rollout-ended: The rollout of revision 8 failed and was rolled back',
+    ],
+    [
       'running',
       { status: 'aborted', request: abort },
       'rollout-ended: bob aborted the rollout of revision 8',

@@ -1,4 +1,4 @@
-import { hasUndone, isRolloutEnded, plainText, type RolloutStatus } from '@shoal/common';
+import { hasUndone, isRolloutEnded, partly, plainText, type RolloutStatus } from '@shoal/common';
 import type { RolloutState } from '../rollout/state.js';
 import type { EventDraft } from './event-draft.js';
 
@@ -66,7 +66,7 @@ function endedEvent(seen: SeenRollout): EventDraft {
   const { revision, status, request, cause } = seen;
   const ended = { kind: 'rollout-ended', link: `/rollouts/${revision}` } as const;
   const subject = `The rollout of revision ${revision}`;
-  const undone = hasUndone(seen) ? ' and was rolled back' : '';
+  const undone = hasUndone(seen) ? ` and was ${partly(seen)}rolled back` : '';
   if (status === 'failed') {
     const why = plainText(cause, longestReason);
     const text = `${subject} failed${undone}${why === '' ? '' : `: ${why}`}`;

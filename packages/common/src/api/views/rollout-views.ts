@@ -70,7 +70,10 @@ export interface RolloutView {
   readonly promoteAt: Timestamp | null;
   /** When the whole rollout fails if it isn't finished; null if there is no deadline or it is paused. */
   readonly deadlineAt: Timestamp | null;
-  /** True if it was rolled back, verified on every changed node that is online. */
+  /**
+   * True if it was rolled back, verified on every changed node that is online. A step that couldn't be undone may still
+   * have left something behind: see `failure.undone` of the nodes.
+   */
   readonly undone: boolean;
   /** The latest request of an operator; null if there was none. */
   readonly request: RolloutRequestView | null;

@@ -506,7 +506,8 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       },
       undone: {
         type: 'boolean',
-        description: 'True if it was rolled back, verified on every changed node that is online.',
+        description:
+          "True if it was rolled back, verified on every changed node that is online. A step that couldn't be undone may still have left something behind: see `failure.undone` of the nodes.",
       },
       request: {
         anyOf: [{ $ref: '#/components/schemas/RolloutRequest' }, { type: 'null' }],
@@ -2787,7 +2788,8 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       },
       undone: {
         type: 'boolean',
-        description: 'True if it was rolled back, verified on every changed node that is online.',
+        description:
+          "True if it was rolled back, verified on every changed node that is online. A step that couldn't be undone may still have left something behind: see `failure.undone` of the nodes.",
       },
       request: {
         anyOf: [{ $ref: '#/components/schemas/RolloutRequest' }, { type: 'null' }],
