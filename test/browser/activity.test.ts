@@ -13,7 +13,12 @@ test('the first page says that all is well, and shows the traffic', options, asy
   await heading(page, 'Everything is fine').waitFor();
   await page.getByText('3 services on 12 nodes').waitFor();
   const traffic = region(page, 'Traffic');
-  for (const name of [/^Requests\s*\d+\/s/, /^Errors\s*<0.1%/, /^Latency\s*p50 .* ms\s*p95 .* ms\s*p99/]) {
+  for (const name of [
+    /^Requests\s*\d+\/s/,
+    /^Status\s*2xx .*\/s\s*3xx .*\/s\s*4xx .*\/s/,
+    /^Errors\s*<0.1%/,
+    /^Latency\s*p50 .* ms\s*p95 .* ms\s*p99/,
+  ]) {
     await traffic.getByRole('figure').filter({ hasText: name }).waitFor();
   }
   await checkLooks(t, page, 'activity');

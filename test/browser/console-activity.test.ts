@@ -15,6 +15,7 @@ interface Group {
 interface Logic {
   requestRates(points: readonly TrafficPoint[], steps: object): Points;
   errorRates(points: readonly TrafficPoint[], steps: object): Points;
+  statusRates(points: readonly object[], steps: object, of: string): Points;
   latencies(points: readonly TrafficPoint[], steps: object, percentile: string): Points;
   lineColors(view: object, before: ReadonlyMap<string, number>): ReadonlyMap<string, number>;
   chartRows(group: object, from: number, to: number): readonly { at: number; values: readonly unknown[] }[];
@@ -68,6 +69,18 @@ test('a step that has just begun looks neither like a drop nor like an outage', 
   t.ok((logic.errorRates(failed, steps).at(-1)?.[1] ?? 1) < 0.01, 'one error in the first request');
   t.equal(logic.latencies(failed, steps, 'p95').length, 2, 'a single request has no percentile');
   t.same(logic.errorRates([step(0, 0)], steps), [[0, 0]], 'no requests, no errors');
+});
+
+test('steps without status classes are drawn as unknown, not as 0', async (t) => {
+  const steps = { stepMs: 10_000, until: 31_000 };
+  const points = [
+    { at: 0, requests: 100, errors: 0 },
+    { at: 10_000, requests: 0, errors: 0 },
+    { at: 20_000, requests: 100, errors: 0, statuses: { '2xx': 75, '3xx': 0, '4xx': 25 } },
+    { at: 30_000, requests: 10, errors: 0, statuses: { '2xx': 0, '3xx': 0, '4xx': 10 } },
+  ];
+  t.same(logic.statusRates(points, steps, '4xx').flat(), [10_000, 0, 20_000, 2.5, 30_000, 2.5]);
+  t.same(logic.statusRates(points, steps, 'unknown'), [[0, 10]]);
 });
 
 test('lines keep their colors, and failing groups always have one', async (t) => {

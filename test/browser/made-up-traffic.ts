@@ -18,9 +18,12 @@ export function figures(traffic: MadeUpTraffic, seconds = 60): TrafficFigures {
   const { perSecond, errorRate = 0, latency = 0.012 } = traffic;
   const requests = Math.round(perSecond * seconds);
   const errors = Math.round(requests * errorRate);
+  const [redirects = 0, missing = 0] = [0.04, 0.015].map((share) => Math.floor((requests - errors) * share));
+  const statuses = { '2xx': requests - errors - redirects - missing, '3xx': redirects, '4xx': missing };
   const time = (factor: number) => (requests === 0 ? null : latency * factor);
   return {
     ...{ requests, perSecond, errors, refused: 0 },
+    ...(requests > errors ? { statuses } : {}),
     errorRate: requests === 0 ? null : errors / requests,
     ...{ p50: time(1), p95: time(3.5), p99: time(7) },
   };

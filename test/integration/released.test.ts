@@ -275,6 +275,12 @@ t.test('ef3ba15e: what format 2 added is still there, and works', async (t) => {
     },
   };
   for (const [path, answer] of Object.entries(answers)) t.hasStrict(await get(path), answer, path);
+  for (const days of [0.01, 1, 30]) {
+    const since = second.stoppedAt - days * 86_400_000;
+    const traffic = await get(`/traffic?since=${since}`);
+    t.hasStrict(traffic, { groups: [{ name: 'web', total: { requests: 9, errors: 0 } }] });
+    t.notMatch(JSON.stringify(traffic), 'statuses', 'it stored no status classes, so they are unknown');
+  }
   t.same((await controller.parts.auditKeeper.verify()).problems, [], 'the audit chain is intact');
   t.match(
     await post('/certificates/internal/renew', {}),

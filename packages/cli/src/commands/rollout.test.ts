@@ -231,7 +231,7 @@ BATCH  NODE  STATUS      TOOK
   const services = [
     {
       service: 'web',
-      canary: { ...traffic, nodes: 1, p95: 0.25 },
+      canary: { ...traffic, nodes: 1, p95: 0.25, statuses: { '2xx': 330, '3xx': 0, '4xx': 240 } },
       others: { ...traffic, nodes: 12, perSecond: 120, errorRate: null, p95: null },
     },
   ];
@@ -239,9 +239,9 @@ BATCH  NODE  STATUS      TOOK
     rolloutText({ ...promoted, canary: { since: Date.now() - 120_000, services } }, plain),
     `
 Traffic since 2m ago:
-SERVICE  NODES        REQUESTS/S  ERRORS    P50     P95
-web      canary             10.0      5%  12 ms  250 ms
-web      others (12)       120.0       -  12 ms       -
+SERVICE  NODES        REQUESTS/S  3XX  4XX  ERRORS    P50     P95
+web      canary             10.0   0%  40%      5%  12 ms  250 ms
+web      others (12)       120.0    ?    ?       -  12 ms       -
 `,
   );
   t.match(rolloutText({ ...promoted, status: 'failed', undone: true }, plain), 'failed, undone');

@@ -80,7 +80,7 @@ async function traffic(context: CommandContext, flags: TrafficFlags): Promise<vo
 export function addTrafficCommand(program: Command): void {
   program
     .command('traffic')
-    .description('Show requests, errors and latency, from access logs')
+    .description('Show requests, status classes, errors and latency, from access logs')
     .addOption(new Option('--by <what>', 'Divide by this').choices(groupings).default('service'))
     .option('--service <name>', 'Show only this service')
     .option('--node <name>', 'Show only this node')

@@ -1,6 +1,7 @@
 import { type CanaryView, latencyText, type NodesTraffic } from '@shoal/common';
 import { formatTable } from './table.js';
 import { ago } from './text.js';
+import { statusColumns } from './traffic.js';
 
 interface Row {
   readonly service: string;
@@ -23,6 +24,7 @@ export function canaryText({ since, services }: CanaryView): string {
     { heading: 'SERVICE', cell: ({ service }) => service },
     { heading: 'NODES', cell: ({ where }) => where },
     { heading: 'REQUESTS/S', cell: ({ traffic }) => traffic.perSecond.toFixed(1), right: true },
+    ...statusColumns<Row>(({ traffic }) => traffic),
     { heading: 'ERRORS', cell: ({ traffic }) => share(traffic.errorRate), right: true },
     { heading: 'P50', cell: ({ traffic }) => latencyText(traffic.p50), right: true },
     { heading: 'P95', cell: ({ traffic }) => latencyText(traffic.p95), right: true },

@@ -26,8 +26,21 @@ t.test('figures are short', async (t) => {
 t.test('text from log files cannot control the terminal', async (t) => {
   const group = { name: '/\u001b[2J', total: figures, points: [] };
   const table = trafficTable([group], 'route', paint);
-  t.match(table, /^ROUTE +REQUESTS +REQUESTS\/S +ERRORS/);
-  t.match(table, /\/\\x1b\[2J +600 +10 +10% +12 ms +1\.23 s +-\n$/);
+  t.match(table, /^ROUTE +REQUESTS +REQUESTS\/S +3XX +4XX +ERRORS/);
+  t.match(table, /\/\\x1b\[2J +600 +10 +\? +\? +10% +12 ms +1\.23 s +-\n$/);
+});
+
+t.test('status classes are shares of all requests, and unknown ones are not shown as 0', async (t) => {
+  const shares = (part: Partial<TrafficFigures>) =>
+    trafficTable([{ name: 'web', total: { ...figures, ...part }, points: [] }], 'service', paint)
+      .split('\n')[1]
+      ?.split(/ +/)
+      .slice(3, 5);
+  t.strictSame(shares({ statuses: { '2xx': 390, '3xx': 0, '4xx': 150 } }), ['0%', '25%']);
+  t.strictSame(shares({ statuses: { '2xx': 0, '3xx': 1, '4xx': 2 } }), ['30%', '60%'], 'partly known');
+  t.strictSame(shares({}), ['?', '?']);
+  t.strictSame(shares({ errors: 600 }), ['0%', '0%']);
+  t.strictSame(shares({ requests: 0, errors: 0 }), ['-', '-']);
 });
 
 t.test('a service shows its problems first', async (t) => {

@@ -1,5 +1,5 @@
 import type { ServiceSummary, ServiceView, TrafficFigures, TrafficGroup } from '@shoal/common';
-import { latencyText, newLeaderText, noticeText } from '@shoal/common';
+import { latencyText, newLeaderText, noticeText, statusShare } from '@shoal/common';
 import { type Column, formatTable } from './table.js';
 import { ago, type Palette, printable } from './text.js';
 
@@ -14,17 +14,33 @@ export function rateText(perSecond: number): string {
   return String(Number(perSecond.toFixed(perSecond >= 10 ? 1 : 2)));
 }
 
-/** `0%`, `<0.1%`, `2.5%`; `-` without requests. */
+/** `0%`, `<0.1%`, `2.5%`; `-` without requests, `?` if it is unknown. */
+function shareText(share: number | null | undefined): string {
+  if (share === undefined) return '?';
+  if (share === null) return '-';
+  return share > 0 && share < 0.001 ? '<0.1%' : `${Number((share * 100).toFixed(1))}%`;
+}
+
+/** The shares of 3xx and 4xx. */
+export function statusColumns<Row>(of: (row: Row) => TrafficFigures): Column<Row>[] {
+  return (['3xx', '4xx'] as const).map((name) => ({
+    heading: name.toUpperCase(),
+    cell: (row) => shareText(statusShare(of(row), name)),
+    right: true,
+  }));
+}
+
+/** The share of errors, in color if there are any. */
 export function errorText({ errorRate }: Pick<TrafficFigures, 'errorRate'>, paint: Palette): string {
-  if (errorRate === null) return '-';
-  if (errorRate === 0) return '0%';
-  const text = errorRate < 0.001 ? '<0.1%' : `${Number((errorRate * 100).toFixed(1))}%`;
+  const text = shareText(errorRate);
+  if (errorRate === null || errorRate === 0) return text;
   return errorRate > highErrorRate ? paint.bad(text) : paint.warn(text);
 }
 
 function figureColumns<Row>(of: (row: Row) => TrafficFigures, paint: Palette): Column<Row>[] {
   return [
     { heading: 'REQUESTS/S', cell: (row) => rateText(of(row).perSecond), right: true },
+    ...statusColumns(of),
     { heading: 'ERRORS', cell: (row) => errorText(of(row), paint), right: true },
     { heading: 'P50', cell: (row) => latencyText(of(row).p50), right: true },
     { heading: 'P95', cell: (row) => latencyText(of(row).p95), right: true },

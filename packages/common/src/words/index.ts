@@ -20,4 +20,5 @@ export * from './report-words.js';
 export * from './rights-text.js';
 export * from './rollout-words.js';
 export * from './service-metrics.js';
+export * from './status-classes.js';
 export * from './upgrade-words.js';

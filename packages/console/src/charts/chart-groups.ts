@@ -20,6 +20,8 @@ export interface ChartGroup {
   readonly minScale: number;
   /** Connects points that have others without a value between them. */
   readonly spanGaps?: boolean;
+  /** With more lines, their last values have no room above the chart. Default: 3. */
+  readonly mostValues?: number;
 }
 
 interface Rule {

@@ -20,8 +20,6 @@ interface ChartProps {
 }
 
 const noMarks: readonly ChartMark[] = [];
-/** With more lines, their last values have no room above the chart. */
-const mostValues = 3;
 /** Older values aren't shown as the current ones. */
 const newestMs = 60_000;
 
@@ -35,7 +33,7 @@ export function Chart({ group, from, to, pointer, marks = noMarks }: ChartProps)
         <figcaption>
           <span class="chart-title">{group.title}</span>
           <span class="chart-values">
-            {group.series.length <= mostValues &&
+            {group.series.length <= (group.mostValues ?? 3) &&
               group.series.map(({ label, points, color }, index) => (
                 <span key={label} class={`chart-value line-${color ?? index}`}>
                   {group.series.length > 1 && <span class="chart-label">{label}</span>}{' '}

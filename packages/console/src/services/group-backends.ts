@@ -1,4 +1,5 @@
 import type { BackendView, TrafficFigures } from '@shoal/common';
+import { addStatuses } from '@shoal/common/words';
 import { compareNames } from '../lib/names.js';
 import { isFailing } from '../traffic/failing.js';
 
@@ -78,6 +79,7 @@ export function addTraffic(all: readonly TrafficFigures[]): TrafficFigures {
     errors,
     perSecond: sum(all.map((one) => one.perSecond)),
     refused: sum(all.map((one) => one.refused)),
+    ...addStatuses(all),
     errorRate: requests === 0 ? null : errors / requests,
     p50: highest('p50'),
     p95: highest('p95'),

@@ -1,4 +1,5 @@
 import type { StatSeries, TrafficPoint, TrafficView } from '@shoal/common';
+import { type StatusClass, statusShare } from '@shoal/common/words';
 
 type Points = StatSeries['points'];
 
@@ -38,6 +39,23 @@ export function errorRates(points: readonly TrafficPoint[], steps: Steps): Point
   return points.map((point, index) => {
     const { requests, errors } = blended(point, points[index - 1], steps);
     return [point.at, requests === 0 ? 0 : errors / requests];
+  });
+}
+
+/** Requests per second with this class, in each step where it is known. `unknown`: all requests of the other steps. */
+export function statusRates(
+  points: readonly TrafficPoint[],
+  steps: Steps,
+  of: StatusClass | 'unknown',
+): Points {
+  return requestRates(points, steps).flatMap(([at, rate], index) => {
+    const [point, before = point] = [points[index], points[index - 1]];
+    // A step that has just begun has the rate of the one before, and its classes too.
+    const isNew = steps.until - at < steps.stepMs && (point?.requests ?? 0) < (before?.requests ?? 0) / 2;
+    const counted = isNew ? before : point;
+    const share = counted && statusShare(counted, of === 'unknown' ? '2xx' : of);
+    if (of === 'unknown') return share === undefined ? [[at, rate] as const] : [];
+    return share === undefined ? [] : [[at, rate * (share ?? 0)] as const];
   });
 }
 

@@ -1,4 +1,5 @@
 import type { TrafficFigures, TrafficGroup, TrafficGrouping, TrafficView } from '@shoal/common';
+import { type StatusClass, statusShare } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { formatLatency, formatPercent, formatRate } from '../lib/format.js';
 import { visibleText } from '../lib/names.js';
@@ -8,7 +9,7 @@ import { type Column, Table } from '../ui/table.js';
 import { failingNow, isFailing } from './failing.js';
 import { type LineColors, otherGroup } from './line-colors.js';
 
-/** Requests, errors and latencies: the columns of every table with traffic. `isShort`: only one latency. */
+/** The columns of every table with traffic. `isShort`: only one latency, and no 3xx. */
 export function trafficColumns<Row>(
   figures: (row: Row) => TrafficFigures | null,
   { isShort = false, now }: { isShort?: boolean; now?: (row: Row) => number | undefined } = {},
@@ -23,6 +24,18 @@ export function trafficColumns<Row>(
       return value === null ? none : formatLatency(value);
     },
   });
+  const status = (name: StatusClass, title: string): Column<Row> => ({
+    heading: name,
+    title,
+    kind: 'number',
+    class: name === '4xx' ? '' : 'cell-extra',
+    cell: (row) => {
+      const found = figures(row);
+      const share = found === null ? null : statusShare(found, name);
+      if (share === undefined) return <span class="muted">unknown</span>;
+      return share === null ? none : formatPercent(share);
+    },
+  });
   return [
     {
       heading: 'Requests',
@@ -33,6 +46,8 @@ export function trafficColumns<Row>(
         return found === null ? none : formatRate(found.perSecond);
       },
     },
+    ...(isShort ? [] : [status('3xx', 'Share of requests that were answered with 3xx, such as redirects')]),
+    status('4xx', 'Share of requests that were answered with 4xx, such as 401 or 404'),
     {
       heading: 'Errors',
       title: 'Share of requests that were answered with 5xx, or not at all',

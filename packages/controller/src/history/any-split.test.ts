@@ -29,6 +29,7 @@ class Sender {
     const requests = Array.from({ length: below(6) }, () => ({
       seconds: (1 + below(900)) / 1000,
       failed: below(4) === 0,
+      status: 200 + 100 * below(3),
       route: `/${below(8)}`,
       backend: `10.0.0.${below(3)}:80`,
     }));

@@ -1,4 +1,5 @@
 import {
+  addStatuses,
   type CanaryTraffic,
   type CanaryView,
   isRolloutEnded,
@@ -105,6 +106,7 @@ function together(nodes: readonly TrafficFigures[]): NodesTraffic {
     errors,
     errorRate: requests === 0 ? null : errors / requests,
     refused: sum((figures) => figures.refused),
+    ...addStatuses(nodes),
     p50: middle(nodes.map(({ p50 }) => p50)),
     p95: middle(nodes.map(({ p95 }) => p95)),
     p99: middle(nodes.map(({ p99 }) => p99)),

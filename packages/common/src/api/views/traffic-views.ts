@@ -2,6 +2,14 @@ import type { Notice } from './notice.js';
 import type { Integer, Timestamp } from './numbers.js';
 import type { ReportSummary } from './report-views.js';
 
+/** Requests by the class of their status. 5xx are `errors`. */
+export interface StatusCounts {
+  /** Includes 1xx, such as upgrades to WebSocket. */
+  readonly '2xx': Integer;
+  readonly '3xx': Integer;
+  readonly '4xx': Integer;
+}
+
 /** Requests in a period, from access logs. */
 export interface TrafficFigures {
   readonly requests: Integer;
@@ -13,6 +21,11 @@ export interface TrafficFigures {
   readonly errorRate: number | null;
   /** Requests that were refused because of the license's limit. */
   readonly refused: Integer;
+  /**
+   * Requests that are neither here nor in `errors` have an unknown class: an older version counted or stored them.
+   * Absent if no request is known to have one of these classes.
+   */
+  readonly statuses?: StatusCounts;
   /**
    * Latency that half of the requests stayed below, in seconds, within 2 %; null if unknown. 0: shorter than the log
    * can show, which is 1 ms in most of them.

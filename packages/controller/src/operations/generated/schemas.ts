@@ -701,6 +701,11 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         description: 'Share of errors, 0 to 1; null without requests.',
       },
       refused: { type: 'integer', description: "Requests that were refused because of the license's limit." },
+      statuses: {
+        $ref: '#/components/schemas/StatusCounts',
+        description:
+          'Requests that are neither here nor in `errors` have an unknown class: an older version counted or stored them. Absent if no request is known to have one of these classes.',
+      },
       p50: {
         anyOf: [{ type: 'number' }, { type: 'null' }],
         description:
@@ -711,6 +716,17 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       nodes: { type: 'integer', description: 'How many nodes.' },
     },
     required: ['requests', 'perSecond', 'errors', 'errorRate', 'refused', 'p50', 'p95', 'p99', 'nodes'],
+    additionalProperties: false,
+  },
+  StatusCounts: {
+    description: 'Requests by the class of their status. 5xx are `errors`.',
+    type: 'object',
+    properties: {
+      '2xx': { type: 'integer', description: 'Includes 1xx, such as upgrades to WebSocket.' },
+      '3xx': { type: 'integer' },
+      '4xx': { type: 'integer' },
+    },
+    required: ['2xx', '3xx', '4xx'],
     additionalProperties: false,
   },
   Operation: {
@@ -3366,6 +3382,11 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         description: 'Share of errors, 0 to 1; null without requests.',
       },
       refused: { type: 'integer', description: "Requests that were refused because of the license's limit." },
+      statuses: {
+        $ref: '#/components/schemas/StatusCounts',
+        description:
+          'Requests that are neither here nor in `errors` have an unknown class: an older version counted or stored them. Absent if no request is known to have one of these classes.',
+      },
       p50: {
         anyOf: [{ type: 'number' }, { type: 'null' }],
         description:
@@ -3389,6 +3410,11 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         description: 'Share of errors, 0 to 1; null without requests.',
       },
       refused: { type: 'integer', description: "Requests that were refused because of the license's limit." },
+      statuses: {
+        $ref: '#/components/schemas/StatusCounts',
+        description:
+          'Requests that are neither here nor in `errors` have an unknown class: an older version counted or stored them. Absent if no request is known to have one of these classes.',
+      },
       p50: {
         anyOf: [{ type: 'number' }, { type: 'null' }],
         description:

@@ -9,7 +9,7 @@ export interface Counts {
   readonly errors: number;
   /** Refused because of the lease's limit. */
   readonly refused: number;
-  /** See `LatencySum`. */
+  /** With the status classes; see `LatencySum`. */
   readonly latencies: string;
 }
 
@@ -63,12 +63,15 @@ export function figuresOf(
     if (latency === null) return null;
     return latency > shortest ? rounded(latency) : 0;
   };
+  const [successes = 0, redirects = 0, clientErrors = 0] = latencies.statuses;
+  const statuses = { '2xx': successes, '3xx': redirects, '4xx': clientErrors };
   return {
     requests,
     perSecond: seconds > 0 ? rounded(requests / seconds) : 0,
     errors,
     errorRate: requests === 0 ? null : rounded(errors / requests),
     refused,
+    ...(successes + redirects + clientErrors > 0 ? { statuses } : {}),
     p50: part(0.5),
     p95: part(0.95),
     p99: part(0.99),

@@ -10,6 +10,12 @@ const digits = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/
 const comma = ','.charCodeAt(0);
 const more = 32;
 
+/**
+ * The counts of 2xx, 3xx and 4xx follow as this bucket and the next two. Earlier releases ignore such buckets, so they
+ * can still read the text after a downgrade, or from another controller.
+ */
+const firstStatus = 1000;
+
 const digitOf = new Uint8Array(256);
 for (let digit = 0; digit < digits.length; digit += 1) digitOf[digits.charCodeAt(digit)] = digit;
 
@@ -42,14 +48,17 @@ export interface StoredText {
 /** Histograms as text. */
 export type LatencyText = string | StoredText;
 
-/** Adds up latency histograms. */
+/** Adds up latency histograms, and the status classes that are stored with them. */
 export class LatencySum {
+  /** Requests with 2xx, 3xx and 4xx. */
+  readonly statuses: number[] = [0, 0, 0];
   readonly #counts = new Float64Array(bucketCount);
   /** All other buckets are empty. */
   #first = 0;
   #end = 0;
 
   clear(): void {
+    this.statuses.fill(0);
     this.#counts.fill(0, this.#first, this.#end);
     this.#first = 0;
     this.#end = 0;
@@ -60,6 +69,12 @@ export class LatencySum {
     this.#counts[bucket] = (this.#counts[bucket] ?? 0) + count;
     if (this.#end === 0 || bucket < this.#first) this.#first = bucket;
     if (bucket >= this.#end) this.#end = bucket + 1;
+  }
+
+  /** `index`: in `statuses`. Others are ignored. */
+  addStatus(index: number, count: number): void {
+    const before = this.statuses[index];
+    if (before !== undefined) this.statuses[index] = before + count;
   }
 
   /** Adds the histogram that a node sent. Ignores buckets that don't exist. */
@@ -98,7 +113,10 @@ export class LatencySum {
         count += (digit % more) * scale;
         if (digit < more) break;
       }
-      if (bucket >= bucketCount) continue;
+      if (bucket >= bucketCount) {
+        this.addStatus(bucket - firstStatus, count);
+        continue;
+      }
       counts[bucket] = (counts[bucket] ?? 0) + count;
       if (bucket < first) first = bucket;
       if (bucket > last) last = bucket;
@@ -110,6 +128,7 @@ export class LatencySum {
 
   /** Adds another sum, `times` times. */
   addSum(other: LatencySum, times: number = 1): void {
+    for (const [index, count] of other.statuses.entries()) this.addStatus(index, times * count);
     if (other.#end === 0) return;
     for (let bucket = other.#first; bucket < other.#end; bucket += 1)
       this.#counts[bucket] = (this.#counts[bucket] ?? 0) + times * (other.#counts[bucket] ?? 0);
@@ -121,16 +140,17 @@ export class LatencySum {
     return this.#counts;
   }
 
-  /** The sum as text; empty without latencies. */
+  /** The sum as text; empty without latencies and status classes. */
   text(): string {
     let text = '';
     let previous = 0;
-    for (let bucket = this.#first; bucket < this.#end; bucket += 1) {
-      const count = this.#counts[bucket] ?? 0;
-      if (count === 0) continue;
+    const write = (bucket: number, count = 0): void => {
+      if (count === 0) return;
       text += numberText(bucket - previous) + numberText(count);
       previous = bucket;
-    }
+    };
+    for (let bucket = this.#first; bucket < this.#end; bucket += 1) write(bucket, this.#counts[bucket]);
+    for (const [index, count] of this.statuses.entries()) write(firstStatus + index, count);
     return text === '' ? '' : `${text},`;
   }
 
@@ -151,9 +171,10 @@ export function mergedLatencies(text: string): string {
   return scratch.text();
 }
 
-/** The text of a histogram that a node sent. */
-export function latencyText(counts: SparseCounts): string {
+/** The text of a histogram that a node sent. `statuses`: see `LatencySum`; default: unknown. */
+export function latencyText(counts: SparseCounts, statuses: readonly number[] = []): string {
   scratch.clear();
   scratch.addSparse(counts);
+  for (const [index, count] of statuses.entries()) scratch.addStatus(index, count);
   return scratch.text();
 }

@@ -28,11 +28,24 @@ function slotAt(ms: number): number {
 /** The requests of one group, as a node sent them. */
 export type SentCounts = StatSample__Output['traffic'][number]['counts'][number];
 
+/** Requests with 1xx to 5xx, then those of unknown class. They add up to `requests`, whatever the node sent. */
+export function statusCounts({ requests, errors, statusClasses }: SentCounts): number[] {
+  let left = requests;
+  const take = (wanted = 0): number => {
+    const taken = Math.min(wanted, left);
+    left -= taken;
+    return taken;
+  };
+  const failed = take(errors);
+  return [...[0, 1, 2, 3].map((index) => take(statusClasses[index])), failed, left];
+}
+
 function rowOf(service: string, counts: SentCounts): CountRow[] {
   const { requests, errors, refused } = counts;
   const by = divisions.find((division) => division === counts.by);
   if (by === undefined || requests === 0) return [];
   const name = by === 'all' ? '' : counts.name.slice(0, longestName);
-  const latencies = latencyText(counts);
+  const [informational = 0, successful = 0, redirects = 0, clientErrors = 0] = statusCounts(counts);
+  const latencies = latencyText(counts, [informational + successful, redirects, clientErrors]);
   return [[service.slice(0, longestName), by, name, requests, errors, refused, latencies]];
 }

@@ -268,3 +268,50 @@ t.test('old traffic is deleted', async (t) => {
   t.equal(storage.bytes, 0);
   t.strictSame(requestsOf(await storage.query(query)), { '': 0 });
 });
+
+t.test('status classes are kept in slots, on disk and in the rest of the groups', async (t) => {
+  const clock = { now: start + 5000 };
+  const dir = t.testdir({});
+  const first = await openTraffic(t, dir, clock);
+  const requests = [
+    ...times(50, { route: '/' }),
+    ...times(1, { route: '/', status: 101 }),
+    ...times(7, { route: '/old', status: 301 }),
+    ...times(3, { route: '/gone', status: 404 }),
+    ...times(2, { route: '/gone', failed: true }),
+  ];
+  for (const node of ['b1', 'p1']) await first.append(node, 's', [sampleOf(1, clock.now, 'web', requests)]);
+  t.match(first.recent(minuteMs)[0], { figures: { statuses: { '2xx': 51, '3xx': 7, '4xx': 3 } } });
+  const check = async (storage: OpenTrafficStorage, points: number, ms: number) => {
+    const { groups } = await storage.query({ by: 'route', limit: 1, points, since: clock.now - ms });
+    t.match(
+      groups.map(({ total }) => total),
+      [{ statuses: { '2xx': 102, '3xx': 0, '4xx': 0 } }, { statuses: { '2xx': 0, '3xx': 14, '4xx': 6 } }],
+      `the last ${ms} ms`,
+    );
+  };
+  await check(first, 90, minuteMs);
+  await first.close();
+  clock.now += hourMs;
+  const second = await openTraffic(t, dir, clock);
+  for (const ms of [2 * hourMs, 7 * dayMs, 80 * dayMs]) await check(second, 200, ms);
+});
+
+t.test(
+  'requests of an agent that counts no status classes have none, and no more than there were',
+  async (t) => {
+    const clock = { now: start + 5000 };
+    const storage = await openTraffic(t, t.testdir({}), clock);
+    for (const [node, statusClasses] of Object.entries({ b1: [], b2: [0, 4, 0, 900] })) {
+      const sample = sampleOf(1, clock.now, 'web', times(10));
+      const traffic = sample.traffic.map((slot) => ({
+        ...slot,
+        counts: slot.counts.map((counts) => ({ ...counts, statusClasses })),
+      }));
+      await storage.append(node, 's', [{ ...sample, traffic }]);
+    }
+    const [old, wrong] = (await storage.query({ by: 'node' })).groups;
+    t.notOk('statuses' in (old?.total ?? {}));
+    t.match(wrong?.total, { requests: 10, statuses: { '2xx': 4, '3xx': 0, '4xx': 6 } });
+  },
+);

@@ -1,7 +1,7 @@
 import type { StatSample__Output } from '@shoal/common';
 import { bucketCount, bucketOf, middle } from '@shoal/common/latency-buckets';
 import { BoundedCounters, type CounterGroup, otherLabel } from './bounded-counters.js';
-import { longestName, type SentCounts } from './sample-slots.js';
+import { longestName, type SentCounts, statusCounts } from './sample-slots.js';
 
 /** The counters of requests. `unknown`: older agents count only 5xx separately. */
 export const statusClasses: readonly string[] = ['1xx', '2xx', '3xx', '4xx', '5xx', 'unknown'];
@@ -118,15 +118,7 @@ function increase(counts: number[], index: number, by: number): void {
 
 /** The classes always add up to the requests, whatever a node sent. */
 function addStatuses(counts: number[], sent: SentCounts): void {
-  let left = sent.requests;
-  const take = (index: number, wanted: number): void => {
-    const taken = Math.min(wanted, left);
-    increase(counts, index, taken);
-    left -= taken;
-  };
-  take(4, sent.errors);
-  for (let index = 0; index < 4; index += 1) take(index, sent.statusClasses[index] ?? 0);
-  take(5, left);
+  for (const [index, count] of statusCounts(sent).entries()) increase(counts, index, count);
 }
 
 function addLatencies(counts: number[], { buckets, bucketCounts }: SentCounts): void {

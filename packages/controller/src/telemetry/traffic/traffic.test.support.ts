@@ -18,6 +18,8 @@ export const start: number = Date.UTC(2026, 10, 21, 8);
 export interface TestRequest {
   readonly seconds?: number;
   readonly failed?: boolean;
+  /** Of a request that didn't fail. Default: 200. */
+  readonly status?: number;
   readonly route?: string;
   readonly backend?: string;
   readonly client?: string;
@@ -57,7 +59,11 @@ export function sampleOf(
       refused: 0,
       buckets: [...buckets],
       bucketCounts: [...bucketCounts],
-      statusClasses: [0, group.requests.filter(({ failed }) => !failed).length, 0, 0],
+      statusClasses: [1, 2, 3, 4].map(
+        (digit) =>
+          group.requests.filter(({ failed, status = 200 }) => !failed && Math.floor(status / 100) === digit)
+            .length,
+      ),
     };
   });
   const slot = { service, atMs: Math.floor(atMs / 10_000) * 10_000, counts };
