@@ -53,6 +53,7 @@ import { openState } from './state.js';
 import { ClusterStatus } from './status/cluster-status.js';
 import { listControllers, soleController } from './status/controllers.js';
 import { hostConditions } from './status/host-conditions.js';
+import { balancingOf } from './status/service-backends.js';
 import { Services } from './status/services.js';
 import { SystemUpdates } from './system-update/system-updates.js';
 import { Timeline } from './timeline/timeline.js';
@@ -230,6 +231,12 @@ export async function openCore(foundation: Foundation, leadership: Leadership, s
     certificates,
     underAttack,
     mover,
+    balancing: async (recent) => {
+      const { latest } = state.rollouts.head;
+      if (latest === 0) return undefined;
+      const content = await state.manifests.content(latest);
+      return balancingOf({ ...content, nodes: state.nodes.views(), traffic: recent, metrics: [] });
+    },
     isMuted: () => takeover.role !== 'active' || !leadership.isHeld(),
     settings: config.alerts,
     receivers: createReceivers(config.alerts.receivers, now),

@@ -53,6 +53,7 @@ function actionsOf({ code, subject, nodes, revision }: Alert): readonly NoticeAc
   if (kind === 'protection') return [seeAction('shoal under-attack', '/protection')];
   if (code === 'instances-missing') return [seeAction(`shoal service show ${name}`, `/services/${name}`)];
   if (code === 'instances-waiting') return [seeAction('shoal rollout show', '/rollouts')];
+  if (code === 'access-log-silent') return [seeAction(`shoal service show ${name}`, `/services/${name}`)];
   const [node] = nodes;
   const on = nodes.length === 1 && node !== undefined ? ` --node ${node}` : '';
   const see =

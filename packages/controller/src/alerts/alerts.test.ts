@@ -19,6 +19,7 @@ function createWorld() {
     now: begin,
     rows: [] as RecentTraffic[],
     p95: 0.1,
+    nodes: [nodeNamed('web1'), nodeNamed('web2')],
     certificates: [] as CertificateView[],
     messages: [] as AlertMessage[],
     events: [] as AlertEvent[],
@@ -57,7 +58,7 @@ function createWorld() {
       },
       stats: { latest: () => [] },
       certificates: { list: async () => world.certificates },
-      nodes: { views: () => [nodeNamed('web1'), nodeNamed('web2')] },
+      nodes: { views: () => world.nodes },
       rollouts: { list: async () => [{ ...rollout, nodes }] },
       store: world.store,
       timeline: { add: (event) => world.events.push(event) },
@@ -116,8 +117,24 @@ t.test('an alert is shown, sent after 30 s, and followed by "resolved", also aft
   t.strictSame(second.notices(), []);
   t.match(world.events, [
     { kind: 'alert', severity: 'critical', service: 'web', node: null, at: begin, parts: notice?.parts },
-    { kind: 'alert-resolved', severity: 'info', service: 'web' },
+    { kind: 'alert-resolved', severity: 'info', service: 'web', text: /^Resolved: Service web: 20 %/ },
   ]);
+});
+
+t.test('an alert is only shown while its problem lasts, and returns as the same one', async (t) => {
+  const { world, start, checked } = createWorld();
+  const alerts = await start(t);
+  const shownAfter = async (ms: number, change: Partial<typeof world>) => {
+    Object.assign(world, change, { now: world.now + ms });
+    await checked();
+    return alerts.notices().map(({ code, at }) => `${code} ${(at ?? 0) - begin}`);
+  };
+  const down = { nodes: [nodeNamed('web1', { status: 'down' })], rows: failing };
+  t.strictSame(await shownAfter(0, down), ['errors-high 0', 'node-down 0']);
+  const up = { nodes: [nodeNamed('web1')], rows: working };
+  t.strictSame(await shownAfter(2000, up), ['errors-high 0'], 'figures of requests may fluctuate');
+  t.strictSame(await shownAfter(15_000, up), []);
+  t.strictSame(await shownAfter(2000, down), ['errors-high 0', 'node-down 0']);
 });
 
 t.test('high latency is an alert as long as it differs from the hour before', async (t) => {

@@ -14,19 +14,26 @@ import type { Nodes } from '../nodes/nodes.js';
 import type { Rollouts } from '../rollout/rollouts.js';
 import type { Store } from '../store/store.js';
 import { withoutFailureDrains } from '../system-update/failure-drains.js';
-import type { StatStorage, TrafficStorage } from '../telemetry/storage.js';
+import type { RecentTraffic, StatStorage, TrafficStorage } from '../telemetry/storage.js';
 import { alertNotice } from './alert-notice.js';
 import { AlertStore } from './alert-store.js';
 import type { Condition, Facts } from './condition.js';
 import { allConditions } from './conditions/all-conditions.js';
+import {
+  type Balancing,
+  logRoundMs,
+  type QuietLog,
+  silentLogs,
+  trackLogs,
+} from './conditions/silent-logs.js';
 import { Courier } from './delivery/courier.js';
 import type { Message } from './delivery/next-message.js';
 import type { AlertMessage, Receiver } from './delivery/receiver.js';
-import { Latencies } from './latencies.js';
 import { receiverNotice } from './receiver-notice.js';
 import { recentRevision } from './recent-revision.js';
 import { type AlertTimeline, alertEvents } from './timeline.js';
-import { type Alert, idOf, isActive, trackAlerts } from './track-alerts.js';
+import { type Alert, idOf, isActive, isCurrent, trackAlerts } from './track-alerts.js';
+import { Trends } from './trends.js';
 
 /** Periods in which failed requests are counted, ms. Nodes send their counts every ten seconds. */
 const periodsMs = [10_000, 30_000];
@@ -55,6 +62,8 @@ export interface AlertsComponents {
   readonly underAttack?: { conditions(): readonly Condition[] };
   /** Default: none. */
   readonly mover?: { conditions(): readonly Condition[] };
+  /** What load balancers did with this traffic. Default: there are none. */
+  readonly balancing?: (traffic: readonly RecentTraffic[]) => Promise<Balancing | undefined>;
   readonly rollouts: Pick<Rollouts, 'list'>;
   readonly store: Store;
   /** While true, nothing is checked or sent. Default: never. */
@@ -70,17 +79,18 @@ export interface AlertsComponents {
 /** Finds alerts in the latest measurements, and sends them to the receivers. */
 export class Alerts {
   readonly #parts: AlertsComponents;
-  readonly #latencies: Latencies;
+  readonly #trends: Trends;
   readonly #file: AlertStore;
   #couriers: readonly Courier[] = [];
   #alerts: readonly Alert[] = [];
   #checkedAt = 0;
+  #logs: { readonly at: number; readonly quiet: readonly QuietLog[] } = { at: 0, quiet: [] };
   #timer: ReturnType<typeof setInterval> | undefined;
   #checking: Promise<void> | undefined;
 
   constructor(parts: AlertsComponents) {
     this.#parts = parts;
-    this.#latencies = new Latencies({ ...parts, minRequests: parts.settings.minRequests });
+    this.#trends = new Trends({ ...parts, minRequests: parts.settings.minRequests });
     this.#file = new AlertStore(parts.store, parts.logger);
   }
 
@@ -113,20 +123,16 @@ export class Alerts {
   async stop(): Promise<void> {
     clearInterval(this.#timer);
     await this.#checking;
-    await this.#latencies.idle();
+    await this.#trends.idle();
     await Promise.all(this.#couriers.map((courier) => courier.stop()));
     await this.#file.idle();
   }
 
-  /** Active alerts, critical ones first, and receivers that fail. `isShown`: which alerts; default: all. */
+  /** Current alerts, critical ones first, and receivers that fail. `isShown`: which alerts; default: all. */
   notices(isShown: (alert: Alert) => boolean = () => true): readonly Notice[] {
     const shown = this.#alerts
       .filter((alert) => isActive(alert) && !alert.isConsequence && isShown(alert))
-      // Measurements fluctuate, but a renewed certificate or a confirmed key is solved at once.
-      .filter(
-        ({ subject, seenAt }) =>
-          !['certificate', 'signing-key', 'protection'].includes(subject.kind) || seenAt >= this.#checkedAt,
-      )
+      .filter((alert) => isCurrent(alert, this.#checkedAt))
       .map(alertNotice);
     const isCritical = ({ severity }: Notice) => severity === 'critical';
     return [
@@ -176,6 +182,7 @@ export class Alerts {
         ...(this.#parts.underAttack?.conditions() ?? []),
         ...(this.#parts.mover?.conditions() ?? []),
         ...allConditions(facts, settings, this.#alerts.filter(isActive)),
+        ...silentLogs(await this.#quietLogs(facts)),
       ];
       const before = this.#alerts;
       const after = trackAlerts(before, conditions, { now: facts.now, afterMs: settings.afterMs });
@@ -195,10 +202,22 @@ export class Alerts {
       now: now(),
       nodes: withoutFailureDrains(nodes.views(), this.#parts.drains?.all() ?? []),
       traffic: traffic.recentErrors(periodsMs),
-      latencies: this.#latencies.at(now()),
+      ...this.#trends.at(now()),
       recentOf: (service) => traffic.recent(latencyMs, service),
       samples: stats.latest(),
     };
+  }
+
+  async #quietLogs({ now, samples }: Facts): Promise<readonly QuietLog[]> {
+    if (Math.abs(now - this.#logs.at) < logRoundMs) return this.#logs.quiet;
+    const { traffic: storage, balancing, settings } = this.#parts;
+    // If this round fails, the next checks still find the other alerts.
+    this.#logs = { ...this.#logs, at: now };
+    const traffic = storage.recent(logRoundMs);
+    const { backends = [], balancers = new Map() } = (await balancing?.(traffic)) ?? {};
+    const round = { now, samples, traffic, backends, balancers };
+    this.#logs = { at: now, quiet: trackLogs(this.#logs.quiet, round, settings.minRequests) };
+    return this.#logs.quiet;
   }
 
   /** Adds the revision that may have caused a new alert. */

@@ -5,14 +5,17 @@ import type {
   NodeView,
   Notice,
   NoticeSubject,
+  TrafficView,
 } from '@shoal/common';
 import type { RecentCounts, RecentTraffic, StatStorage } from '../telemetry/storage.js';
 
 export type AlertCode =
+  | 'access-log-silent'
   | 'backend-down'
   | 'certificate-expiring'
   | 'certificate-refused'
   | 'certificate-renewal-failing'
+  | 'client-errors-high'
   | 'disk-nearly-full'
   | 'errors-high'
   | 'flood-threshold-unused'
@@ -31,10 +34,12 @@ export type AlertCode =
 
 /** `critical`: requests fail, or fewer servers than expected answer them. */
 export const alertSeverities: Readonly<Record<AlertCode, Notice['severity']>> = {
+  'access-log-silent': 'warning',
   'backend-down': 'critical',
   'certificate-expiring': 'warning',
   'certificate-refused': 'warning',
   'certificate-renewal-failing': 'warning',
+  'client-errors-high': 'critical',
   'disk-nearly-full': 'warning',
   'errors-high': 'critical',
   'flood-threshold-unused': 'warning',
@@ -66,7 +71,7 @@ export interface Condition {
   readonly nodes: readonly string[];
   /** Nodes of the servers behind this service that cause it. Absent: none, or not all are in the cluster. */
   readonly backendNodes?: readonly string[];
-  /** Usual latency (p95) in seconds, with `latency-high`. */
+  /** With `latency-high`: the usual p95 in seconds. With `client-errors-high`: the usual 2xx per second. */
   readonly usual?: number;
   /** The services that use a certificate, or don't confirm a signing key. */
   readonly usedBy?: readonly CertificateUse[];
@@ -93,6 +98,8 @@ export interface Facts {
   /** Requests of services with errors, in periods up to now, shortest first. */
   readonly traffic: readonly (readonly RecentCounts[])[];
   readonly latencies: readonly ServiceLatency[];
+  /** The last minutes by route, of services that now answer many requests with 4xx. Default: none. */
+  readonly routes?: ReadonlyMap<string, TrafficView>;
   /** The latest traffic of a service on each node, and of its backends. */
   readonly recentOf: (service: string) => readonly RecentTraffic[];
   readonly samples: ReturnType<StatStorage['latest']>;

@@ -9,7 +9,7 @@ export interface AlertEvent extends Omit<EventView, 'id'> {
   readonly kind: 'alert' | 'alert-resolved';
 }
 
-/** Where alerts are recordedElsewhere. */
+/** Where alerts are recorded. */
 export interface AlertTimeline {
   add(event: AlertEvent): void;
 }
@@ -23,7 +23,7 @@ function eventOf(alert: Alert): AlertEvent {
     node: subject.kind === 'node' ? subject.name : null,
     service: subject.kind === 'service' ? subject.name : null,
     by: null,
-    text,
+    text: isActive(alert) ? text : `Resolved: ${text}`,
     ...(isActive(alert) && parts !== undefined ? { parts } : {}),
     link: actions[0]?.link ?? null,
   };

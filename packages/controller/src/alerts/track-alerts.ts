@@ -1,4 +1,4 @@
-import { type Condition, keyOf } from './condition.js';
+import { type AlertCode, type Condition, keyOf } from './condition.js';
 import { consequencesIn } from './conditions/consequences.js';
 
 /** A revision that was rolled out shortly before an alert. */
@@ -42,6 +42,18 @@ export function idOf(alert: Alert): string {
 
 export function isActive({ endedAt }: Alert): boolean {
   return endedAt === null;
+}
+
+/** Figures of requests fluctuate, so these alerts are shown for a moment longer than their conditions hold. */
+const fluctuating: readonly AlertCode[] = ['client-errors-high', 'errors-high', 'latency-high'];
+const fluctuationMs = 15_000;
+
+/**
+ * Whether the problem still existed at the last check. An alert stays active for longer, so that receivers aren't notified
+ * each time it returns.
+ */
+export function isCurrent({ code, seenAt }: Alert, checkedAt: number): boolean {
+  return checkedAt - seenAt <= (fluctuating.includes(code) ? fluctuationMs : 0);
 }
 
 function updated(

@@ -2,14 +2,17 @@ import {
   type BackendView,
   type BlueprintSet,
   type NodeView,
+  type ServiceMember,
   type ServiceSpec,
   type Spec,
   serviceReferences,
   type TrafficFigures,
 } from '@shoal/common';
+import type { Balancing } from '../alerts/conditions/silent-logs.js';
 import { nodesByAddress } from '../nodes/nodes-by-address.js';
 import { type ServerMetric, serverMetric } from '../telemetry/server-metric.js';
 import type { RecentTraffic, StatStorage } from '../telemetry/storage.js';
+import { memberState } from './service-members.js';
 
 /** A service that a load balancer sends requests to, according to its parameters. */
 interface Target {
@@ -24,9 +27,11 @@ export type FoundBackend = Required<BackendView>;
 export interface BackendSources {
   readonly spec: Pick<Spec, 'services'>;
   readonly blueprints: BlueprintSet;
-  readonly nodes: readonly Pick<NodeView, 'name' | 'address' | 'services'>[];
+  readonly nodes: readonly NodeView[];
   /** From access logs. */
   readonly traffic: readonly RecentTraffic[];
+  /** The last seconds of `traffic`. Default: none. */
+  readonly latest?: readonly RecentTraffic[];
   /** Current metrics, with the servers that a load balancer checks. */
   readonly metrics: ReturnType<StatStorage['latest']>;
 }
@@ -46,7 +51,8 @@ export const noRequests: TrafficFigures = {
 type ServerValues = Partial<Record<ServerMetric['what'], number>>;
 
 /** All servers behind the cluster's services, as these see them. */
-export function backendsOf({ spec, blueprints, nodes, traffic, metrics }: BackendSources): FoundBackend[] {
+export function backendsOf(sources: BackendSources): FoundBackend[] {
+  const { spec, blueprints, nodes, traffic, latest = [], metrics } = sources;
   const found = new Map<string, { balancer: string; node: string; address: string }>();
   const figures = new Map<string, TrafficFigures>();
   const values = new Map<string, ServerValues>();
@@ -57,6 +63,9 @@ export function backendsOf({ spec, blueprints, nodes, traffic, metrics }: Backen
   };
   for (const { node, service, backend, figures: of } of traffic)
     if (backend !== null && backend !== 'other') figures.set(keyOf(node, service, backend), of);
+  const answers = new Map(figures);
+  for (const { node, service, backend, figures: of } of latest)
+    if (of.requests > 0) answers.set(JSON.stringify([node, service, backend]), of);
   for (const { node, values: all } of metrics) {
     for (const [metric, value] of Object.entries(all)) {
       const server = serverMetric(metric);
@@ -66,7 +75,7 @@ export function backendsOf({ spec, blueprints, nodes, traffic, metrics }: Backen
     }
   }
   const nodeAt = nodesByAddress(nodes);
-  const running = new Map(nodes.map(({ name, services }) => [name, services.map(({ service }) => service)]));
+  const views = new Map(nodes.map((view) => [view.name, view]));
   const targets = new Map(
     Object.entries(spec.services).map(([name, service]) => [name, targetsOf(service, blueprints)]),
   );
@@ -74,27 +83,51 @@ export function backendsOf({ spec, blueprints, nodes, traffic, metrics }: Backen
     const of = figures.get(key) ?? noRequests;
     const server = values.get(key);
     const node = nodeAt(address) ?? null;
+    const view = views.get(node ?? '');
+    const running = view?.services.map(({ service }) => service) ?? [];
+    const services = view === undefined ? [] : servicesAt(address, targets.get(balancer) ?? [], running);
+    const members = view === undefined ? [] : services.map((service) => memberState(view, service).state);
+    const isOutdated = views.get(balancerNode)?.status === 'down';
     return {
       balancer,
       balancerNode,
       address,
       node,
-      state: stateOf(server, of),
+      state: isOutdated ? 'unknown' : stateOf(server, members, answers.get(key) ?? of),
       connections: server?.connections ?? null,
       traffic: of,
-      services:
-        node === null ? [] : servicesAt(address, targets.get(balancer) ?? [], running.get(node) ?? []),
+      services,
     };
   });
 }
 
-/** Without health checks, an answer that isn't an error shows that the server is up. */
+/** What the cluster's load balancers do with its other services. */
+export function balancingOf(sources: BackendSources): Balancing {
+  const { spec, blueprints, nodes } = sources;
+  const balancers = new Map<string, number>();
+  for (const [name, service] of Object.entries(spec.services)) {
+    const { length } = nodes.filter(({ services }) => services.some((one) => one.service === name));
+    for (const target of targetsOf(service, blueprints))
+      balancers.set(target.service, (balancers.get(target.service) ?? 0) + length);
+  }
+  return { backends: backendsOf(sources).filter(({ services }) => services.length === 1), balancers };
+}
+
+/**
+ * A server has no health check if its load balancer makes none, or has dropped it from the pool. Then the state of its
+ * services counts, and last whether any of its latest requests succeeded.
+ */
 function stateOf(
   server: ServerValues | undefined,
+  members: readonly ServiceMember['state'][],
   { requests, errors }: TrafficFigures,
 ): BackendView['state'] {
   if (server?.draining === 1) return 'draining';
   if (server?.up !== undefined) return server.up === 1 ? 'up' : 'down';
+  if (members.length > 0 && !members.includes('serving')) {
+    if (members.includes('draining')) return 'draining';
+    return members.includes('missing') ? 'unknown' : 'down';
+  }
   return requests > errors ? 'up' : 'unknown';
 }
 

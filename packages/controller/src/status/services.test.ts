@@ -170,6 +170,36 @@ t.test('a service shows how load balancers see its nodes, and its own backends',
   await t.rejects(services().get('wbe'), { code: 'not_found', hint: /"web"/ });
 });
 
+t.test("a backend isn't up because it answered earlier in the minute", async (t) => {
+  const backend = '10.0.0.9:8080';
+  const stateWith = async ({ server = {}, balancer = {}, values = {}, latest = figures(0) }) => {
+    const nodes = [
+      { ...ok, name: 'lb-1', address: '10.0.0.1:9896', ...balancer },
+      { ...ok, name: 'web-9', address: '10.0.0.9:9896', ...server },
+    ];
+    const { backends } = await services({
+      nodes: { views: () => nodes, session },
+      stats: { query: async () => [], latest: () => [{ node: 'lb-1', at: 100_000, values }] },
+      traffic: {
+        recent: (ms) => [
+          { node: 'lb-1', service: 'lb', backend, figures: ms < 60_000 ? latest : figures(500, 20) },
+        ],
+        query: async () => ({ since: 0, until: 1, stepMs: 1, groups: [] }),
+      },
+    }).get('lb');
+    return backends.find(({ address }) => address === backend)?.state;
+  };
+  const dead = { status: 'down', connected: false, member: 'dead' };
+  const checked = { [`service.lb.server.${backend}.up`]: 1 };
+  t.equal(await stateWith({}), 'up');
+  t.equal(await stateWith({ server: dead }), 'down', 'it has left the pool, so nothing checks it');
+  t.equal(await stateWith({ server: { services: [{ ...web, health: 'unhealthy' }] } }), 'down');
+  t.equal(await stateWith({ server: { draining: ['web'] } }), 'draining');
+  t.equal(await stateWith({ latest: figures(20, 20) }), 'unknown', 'its latest requests all failed');
+  t.equal(await stateWith({ server: dead, values: checked }), 'up', 'only its agent is gone');
+  t.equal(await stateWith({ balancer: dead, values: checked }), 'unknown', 'the check is out of date');
+});
+
 t.test('a service without a serving node is a critical problem', async (t) => {
   const down: NodeView = {
     ...ok,
@@ -205,6 +235,7 @@ t.test('backends with the same port are told apart by what their nodes run', asy
     backends: { a: { service: 'web', port: 80 }, b: { service: 'api', port: 80 } },
   };
   const runs = (name: string, host: string, ...names: string[]) => ({
+    ...ok,
     name,
     address: `${host}:9896`,
     services: names.map((service) => ({ ...web, service })),

@@ -37,6 +37,8 @@ export interface ServicesComponents {
 }
 
 const minuteMs = 60_000;
+/** The requests of this period show whether a backend without health checks is up, ms. */
+const latestMs = 20_000;
 /** How many services have figures. */
 const mostServices = 200;
 /** gw-8 comes before gw-10. */
@@ -120,7 +122,9 @@ export class Services {
     const since = now() - minuteMs;
     const totals = await this.#totals(since, reach);
     const nodes = all.views().sort((a, b) => natural.compare(a.name, b.name));
-    const traffic = storage.recent(minuteMs).filter(({ node, service }) => reach?.has(node, service) ?? true);
+    const recent = (ms: number) =>
+      storage.recent(ms).filter(({ node, service }) => reach?.has(node, service) ?? true);
+    const traffic = recent(minuteMs);
     const metrics = stats.latest().filter(({ at }) => at >= since);
     const cut = new CutTags(spec, blueprints, nodes);
     const known = {
@@ -131,7 +135,7 @@ export class Services {
       nodes,
       traffic,
       ...totals,
-      backends: backendsOf({ spec, blueprints, nodes, traffic, metrics }),
+      backends: backendsOf({ spec, blueprints, nodes, traffic, latest: recent(latestMs), metrics }),
     };
     return { services: Object.entries(spec.services).sort(([a], [b]) => natural.compare(a, b)), known };
   }

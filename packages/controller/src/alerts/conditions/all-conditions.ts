@@ -1,6 +1,7 @@
 import type { AlertSettings } from '../../config/alert-settings.js';
 import { type Condition, type Facts, keyOf } from '../condition.js';
 import { certificateProblems } from './certificate-problems.js';
+import { clientErrors } from './client-errors.js';
 import { failingRequests } from './failing-requests.js';
 import { hostsFull } from './hosts-full.js';
 import { backendsDown, nodesDown } from './servers-down.js';
@@ -19,6 +20,7 @@ export function allConditions(
     known.get(keyOf({ code, subject: { kind: 'service', name } }));
   return [
     ...failingRequests(facts, settings, (name) => aboutService('errors-high', name) !== undefined),
+    ...clientErrors(facts, settings, (name) => aboutService('client-errors-high', name)?.usual),
     ...nodesDown(facts.nodes),
     ...serviceWarnings(facts.nodes),
     ...backendsDown(facts),

@@ -3,6 +3,7 @@ import type { AlertCode, Condition } from '../condition.js';
 /** Conditions of the same group explain each other. */
 const groups: readonly (readonly AlertCode[])[] = [
   ['errors-high', 'backend-down', 'node-down', 'node-unhealthy'],
+  ['client-errors-high'],
   ['latency-high'],
 ];
 

@@ -1,6 +1,6 @@
-import type { Logger, TrafficGroup } from '@shoal/common';
+import type { Logger, TrafficGroup, TrafficView } from '@shoal/common';
 import type { TrafficStorage } from '../telemetry/storage.js';
-import type { ServiceLatency } from './condition.js';
+import type { Facts, ServiceLatency } from './condition.js';
 
 /** Recent requests are from this period, ms. */
 const recentMs = 30_000;
@@ -12,6 +12,8 @@ const usualPoints = 12;
 const readRecentMs = 10_000;
 const readUsualMs = 5 * 60_000;
 const maxServices = 200;
+/** Answers are compared with this period, ms. The storage has it in memory. */
+const routesMs = 15 * 60_000;
 
 /**
  * The median of the p95 in the parts of the hour, so that a short problem doesn't change it; null if there
@@ -24,34 +26,35 @@ export function usualLatency({ points }: Pick<TrafficGroup, 'points'>, minReques
   return values.length < 2 ? null : (values[Math.floor((values.length - 1) / 2)] ?? null);
 }
 
-export interface LatenciesComponents {
+export interface TrendsComponents {
   readonly traffic: Pick<TrafficStorage, 'query'>;
   readonly minRequests: number;
   readonly logger: Logger;
 }
 
-/** Measures the latency of all services in the background, because the hour before can be on disk. */
-export class Latencies {
-  readonly #parts: LatenciesComponents;
+/** Reads how all services answer now and did before. It works in the background, because the past can be on disk. */
+export class Trends {
+  readonly #parts: TrendsComponents;
   #latest: readonly ServiceLatency[] = [];
+  #routes: ReadonlyMap<string, TrafficView> = new Map();
   #readAt = Number.NEGATIVE_INFINITY;
   #usual: ReadonlyMap<string, number | null> = new Map();
   #usualAt = Number.NEGATIVE_INFINITY;
   #reading: Promise<void> | undefined;
 
-  constructor(parts: LatenciesComponents) {
+  constructor(parts: TrendsComponents) {
     this.#parts = parts;
   }
 
   /** The latest figures. They are measured again if they are old. `now`: ms since the epoch. */
-  at(now: number): readonly ServiceLatency[] {
+  at(now: number): Pick<Facts, 'latencies' | 'routes'> {
     if (this.#reading === undefined && now - this.#readAt >= readRecentMs) {
       this.#readAt = now;
       this.#reading = this.#read(now).finally(() => {
         this.#reading = undefined;
       });
     }
-    return this.#latest;
+    return { latencies: this.#latest, routes: this.#routes };
   }
 
   /** Resolves when nothing is being measured. */
@@ -69,10 +72,22 @@ export class Latencies {
         p95,
         usual: this.#usual.get(name) ?? null,
       }));
+      this.#routes = await this.#readRoutes(groups, now);
     } catch (thrown) {
       this.#latest = [];
-      this.#parts.logger.warn({ err: thrown }, 'latencies not measured');
+      this.#routes = new Map();
+      this.#parts.logger.warn({ err: thrown }, 'traffic not compared');
     }
+  }
+
+  async #readRoutes(groups: readonly TrafficGroup[], now: number): Promise<Map<string, TrafficView>> {
+    const routes = new Map<string, TrafficView>();
+    for (const { name: service, total } of groups) {
+      if (total.statuses === undefined || total.statuses['4xx'] * 2 <= total.statuses['2xx']) continue;
+      const query = { by: 'route', service, since: now - routesMs, until: now } as const;
+      routes.set(service, await this.#parts.traffic.query(query));
+    }
+    return routes;
   }
 
   async #readUsual(now: number): Promise<void> {
