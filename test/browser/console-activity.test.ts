@@ -74,6 +74,7 @@ test('a step that has just begun looks neither like a drop nor like an outage', 
 test('steps without status classes are drawn as unknown, not as 0', async (t) => {
   const steps = { stepMs: 10_000, until: 31_000 };
   const points = [
+    { at: -10_000, requests: 0, errors: 0 },
     { at: 0, requests: 100, errors: 0 },
     { at: 10_000, requests: 0, errors: 0 },
     { at: 20_000, requests: 100, errors: 0, statuses: { '2xx': 75, '3xx': 0, '4xx': 25 } },

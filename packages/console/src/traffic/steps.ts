@@ -48,6 +48,7 @@ export function statusRates(
   steps: Steps,
   of: StatusClass | 'unknown',
 ): Points {
+  const lastUnknown = points.findLastIndex((point) => statusShare(point, '2xx') === undefined);
   return requestRates(points, steps).flatMap(([at, rate], index) => {
     const [point, before = point] = [points[index], points[index - 1]];
     // A step that has just begun has the rate of the one before, and its classes too.
@@ -55,6 +56,8 @@ export function statusRates(
     const counted = isNew ? before : point;
     const share = counted && statusShare(counted, of === 'unknown' ? '2xx' : of);
     if (of === 'unknown') return share === undefined ? [[at, rate] as const] : [];
+    // A line between idle steps would show the unknown ones in between as 0.
+    if (share === null && index < lastUnknown) return [];
     return share === undefined ? [] : [[at, rate * (share ?? 0)] as const];
   });
 }
