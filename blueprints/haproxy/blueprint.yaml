@@ -1,5 +1,5 @@
 name: haproxy
-version: 1.4.0
+version: 1.5.0
 description: HAProxy as load balancer for sites and TCP services; nodes and certificates change without a reload
 
 parameters:
@@ -16,7 +16,7 @@ parameters:
     maximum: 65535
     default: 0
     formerName: port
-    description: TCP port that this service listens on, on each of its nodes
+    description: "TCP port that this service listens on, on each of its nodes. Default: its parameter listenPort or port"
   paths:
     type: array
     items:
@@ -630,6 +630,22 @@ steps:
     name: shoal
     template: unit.conf.liquid
     when: supervisor == 'systemd'
+  # haproxy clears O_APPEND before it logs, and would then overwrite the file from its start. Writing a line end first
+  # moves the position to the end. systemd reads drop-ins in the order of their names.
+  - id: log-position
+    type: dropin
+    unit: haproxy.service
+    name: append-log
+    template: append-log.conf.liquid
+    notify: nothing
+    when: supervisor == 'systemd' and facts.osFamily != 'redhat'
+  - id: log-position-redhat
+    type: dropin
+    unit: haproxy.service
+    name: whole-log
+    template: append-log.conf.liquid
+    notify: nothing
+    when: supervisor == 'systemd' and facts.osFamily == 'redhat'
   - id: log-directory
     type: directory
     path: /var/log/haproxy

@@ -1,5 +1,5 @@
 name: nginx-lb
-version: 1.4.0
+version: 1.5.0
 description: nginx as load balancer for sites and TCP services
 
 parameters:
@@ -16,7 +16,7 @@ parameters:
     maximum: 65535
     default: 0
     formerName: port
-    description: TCP port that this service listens on, on each of its nodes
+    description: "TCP port that this service listens on, on each of its nodes. Default: its parameter listenPort or port"
   paths:
     type: array
     items:

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../docs/schemas/blueprint.schema.json
 name: nginx
-version: 1.4.0
+version: 1.5.0
 description: nginx as web server or reverse proxy
 
 parameters:

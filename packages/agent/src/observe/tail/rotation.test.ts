@@ -1,4 +1,12 @@
-import { appendFileSync, copyFileSync, readdirSync, renameSync, utimesSync, writeFileSync } from 'node:fs';
+import {
+  appendFileSync,
+  copyFileSync,
+  readdirSync,
+  renameSync,
+  truncateSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { createLogger } from '@shoal/common';
 import { until } from '@shoal/common/testing/until';
@@ -60,6 +68,22 @@ for (const name of ['a.log', '*.log', 'a.log*']) {
     t.equal(sink.texts.join(), ['one', ...many, 'two', 'three'].join());
     t.equal(new Set(sink.lines.map(({ key }) => key)).size, 1);
   });
+
+  t.test(
+    `${name}: a program that keeps its offset after a copytruncate leaves a hole, which is skipped`,
+    async (t) => {
+      const directory = t.testdir({ 'a.log': 'one\n' });
+      const sink = new MemorySink();
+      await readUpTo(t, join(directory, name), sink, 'one');
+      copyTruncate(join(directory, 'a.log'), '', '');
+      truncateSync(join(directory, 'a.log'), 50 * 2 ** 30);
+      appendFileSync(join(directory, 'a.log'), 'two\n');
+      await readUpTo(t, join(directory, name), sink, 'two');
+      appendFileSync(join(directory, 'a.log'), 'three\n');
+      await readUpTo(t, join(directory, name), sink, 'three');
+      t.strictSame(sink.texts, ['one', 'two', 'three']);
+    },
+  );
 }
 
 t.test('a pattern reads truncated lines from a copy that it does not match', async (t) => {

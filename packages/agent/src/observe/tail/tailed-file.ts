@@ -11,6 +11,9 @@ import {
 } from './fingerprint.js';
 import { openLog } from './open-log.js';
 
+/** After `copytruncate`, a program that doesn't append goes on at its old offset, so the file begins with zeros. */
+const hole = Buffer.alloc(8);
+
 /** A file that continues at one of several positions. */
 export interface Resumed {
   readonly file: TailedFile;
@@ -145,10 +148,30 @@ export class TailedFile {
   async read(buffer: Buffer): Promise<{ lines: SplitLine[]; bytes: number }> {
     const { bytesRead } = await this.#file.read(buffer, 0, buffer.length, this.#splitter.offset);
     if (bytesRead === 0) return { lines: [], bytes: 0 };
+    if (
+      this.#splitter.offset === 0 &&
+      bytesRead >= hole.length &&
+      hole.compare(buffer, 0, hole.length) === 0
+    ) {
+      this.#splitter = new LineSplitter({ offset: await this.#endOfHole() });
+      return this.read(buffer);
+    }
     const lines = this.#splitter.push(buffer.subarray(0, bytesRead));
     this.#lineEnd = lines.at(-1)?.end ?? this.#lineEnd;
     if (this.#fingerprint.n < fingerprintBytes) await this.#readHead();
     return { lines, bytes: bytesRead };
+  }
+
+  /** It can be gigabytes long, so its end is found by halving. */
+  async #endOfHole(): Promise<number> {
+    let [inside, after] = [0, (await this.#file.stat()).size];
+    while (after - inside > 1) {
+      const middle = Math.floor((inside + after) / 2);
+      const { buffer } = await this.#file.read(Buffer.alloc(1), 0, 1, middle);
+      if (buffer[0] === 0) inside = middle;
+      else after = middle;
+    }
+    return Math.max(1, after);
   }
 
   async #readHead(): Promise<void> {
