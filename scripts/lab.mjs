@@ -31,7 +31,8 @@ const slowParts = {
   'identity-': async () => (await lab('postgresql-layer.js')).ensurePostgresqlLayers(),
   'directory-': async () => (await lab('directory-lab.js')).ensureDirectoryLayers(),
   'protection-': async () => (await lab('protection-layer.js')).ensureProtectionLayers(),
-  'containers-': async () => (await lab('containers-images.js')).buildImage({ version: '1' }),
+  'truth-': async () => (await lab('truth-scene.js')).ensureCaddyLayer(),
+  'containers-|truth-': async () => (await lab('containers-images.js')).buildImage({ version: '1' }),
   'alone/identity-|people-sso': () => script('keycloak.mjs', '--install'),
   'operate-export': () => script('otel-collector.mjs', '--install'),
 };

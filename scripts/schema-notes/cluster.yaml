@@ -79,3 +79,12 @@ rollout.gate.maxLatencyIncrease:
     default: 0.5,
   }
 rollout.gate.minRequests: { description: Fewer requests than that are no evidence., default: 20 }
+rollout.gate.accept: Paths at and below which answers may change from 2xx to 3xx or 4xx.
+rollout.gate.unverified:
+  { description: What follows if no client's request has verified a node's change., default: warn }
+rollout.rehearsal: GET requests that a service gets before and after its change.
+rollout.rehearsal.enabled: { description: Whether changes are rehearsed., default: true }
+rollout.rehearsal.paths: Further paths, by service.
+rollout.rehearsal.exclude: Paths at and below which nothing is requested.
+rollout.watch:
+  { description: "How long changed services are watched after the end; 0s: not at all.", default: 2m }

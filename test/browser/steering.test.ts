@@ -69,7 +69,8 @@ async function gateAndRetry(t: Test, story: Story): Promise<void> {
   const { page, cluster } = story;
   const upstream = await startUpstream(t);
   sendRequests(t, story);
-  const gated = '{ gate: { observe: 10s, minRequests: 10, maxLatencyIncrease: 10000 } }';
+  const gated =
+    '{ gate: { observe: 10s, minRequests: 10, maxLatencyIncrease: 10000 }, rehearsal: { enabled: false } }';
   const bad = change('unseen', gated, `      upstreams: ["${upstream.address}"]\n`);
   await goTo(page, 'Apply');
   await page.getByText('Based on revision 1').waitFor();
@@ -92,6 +93,11 @@ async function gateAndRetry(t: Test, story: Story): Promise<void> {
   await button(page, 'Retry').click();
   await heading(page, /^Rollout of revision 2 succeeded/).waitFor();
   await page.getByText('3 of 3 done').waitFor();
+  await page
+    .getByText(/^web: traffic: \d+ requests in 10s/)
+    .first()
+    .waitFor();
+  await page.getByText(/^The changed services are watched for another/).waitFor();
   await checkLooks(t, page, 'rollout-retried');
   t.equal(await cluster.ask(1), 'upstream says 200');
 }

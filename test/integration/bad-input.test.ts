@@ -92,7 +92,7 @@ test('bad input is reported clearly and does no harm', async (t) => {
       const { code, stderr } = await apply('{ status: 500 }');
       t.equal(code, 7, stderr);
       t.match(stderr, /failed on node-1, service app, step health: .*500/);
-      t.match(stderr, 'the node runs its last good configuration');
+      t.match(stderr, 'rolled back, except for what has no undo command: app/wait');
       // The undo starts it, but doesn't wait until it answers.
       const answer = async () => (await fetch(app).catch(() => undefined))?.status;
       await until('the previous version answers', async () => (await answer()) === 200);

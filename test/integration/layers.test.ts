@@ -24,7 +24,7 @@ const layers = {
     ['upgrade', 'packages', 'acme', 'under-attack'],
     ['backup', 'export'],
     ['alerts', 'timeline'],
-    ['system-update', 'placement'],
+    ['system-update', 'placement', 'watch'],
     ['maintenance', 'key-rotation'],
     ['certificate-delivery'],
     ['rollout', 'license', 'gossip-keys', 'takeover'],

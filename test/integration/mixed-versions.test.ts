@@ -2,7 +2,7 @@ import { execFile, spawn } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import type { NodeView } from '@shoal/common';
+import type { NodeView, RolloutView } from '@shoal/common';
 import { needs } from '@shoal/common/testing/needs';
 import { ownNetwork } from '@shoal/common/testing/own-network';
 import { programFile } from '@shoal/common/testing/program';
@@ -72,7 +72,13 @@ async function operate(t: Test, directory: string, network: string, programs: Pr
   const body = `change-${Date.now()}`;
   const web = { blueprint: 'gateway', nodes: 'all', params: { port: 8080, body } };
   await writeFile(join(directory, 'spec.yaml'), JSON.stringify({ cluster: 'shoal', services: { web } }));
-  await shoal('apply', join(directory, 'spec.yaml'));
+  const applied = await shoal('apply', join(directory, 'spec.yaml'));
+  t.match(applied, ': succeeded');
+  if (programs.controller === current) {
+    const { nodes } = JSON.parse(await shoal('rollout', 'show', '--json')) as RolloutView;
+    const [own, released] = nodes.map(({ evidence }) => evidence?.[0]?.text);
+    t.match([own, released], [/rehearsal: GET \/ 200/, /its agent is too old/]);
+  }
   for (const number of [1, 2]) {
     const answer = await fetch(`http://${network}.${number}:8080/?${body}`, {
       headers: { connection: 'close' },

@@ -49,11 +49,12 @@ test('a change that makes requests fail is stopped on the first node', { timeout
     const { code, stdout, stderr } = await shoal(cwd, 'plan', 'bad.yaml', '--on-nodes');
     t.equal(code, 0, stderr);
     t.match(stdout, 'the traffic of web is observed for 10s on node-1; for 3s on node-2, node-3\n');
+    t.match(stdout, '  rehearsal of web: GET /\n  changed services are watched for 2m after the end\n');
     t.match(stdout, '  node-1, node-2, node-3: change (web)\n');
   });
 
   await t.test('the first node is rolled back, the others are not changed', async (t) => {
-    const { code, stdout, stderr } = await apply(bad);
+    const { code, stdout, stderr } = await apply(`${bad}\nrollout: { rehearsal: { enabled: false } }\n`);
     t.equal(code, 7, stdout + stderr);
     t.match(stderr, /failed on node-1, service web, step gate: [\d.]+ % of \d+ requests failed in the /);
     const rollout = JSON.parse((await shoal(cwd, 'rollout', 'show', '--json')).stdout) as RolloutView;
@@ -71,6 +72,20 @@ test('a change that makes requests fail is stopped on the first node', { timeout
     const others = targets.slice(1).map((target) => report.targets[target]?.standard);
     t.same(others, [0, 0], 'the other nodes kept serving');
     for (const target of targets) t.equal((await fetch(target)).status, 200, target);
+  });
+
+  await t.test('a change that turns 200 into 404 is refused, unless that is accepted', async (t) => {
+    const missing = good.replace(/body: .*/, '$&\n      extraConfig: "location = / { return 404; }"');
+    const refused = await apply(missing);
+    t.equal(refused.code, 7);
+    t.match(
+      refused.stderr,
+      /step rehearsal: GET \/ at \S+ was answered with 404, 200 before\. .* --accept \/,/,
+    );
+    const accepted = await shoal(cwd, 'apply', 'changed.yaml', '--accept', '/');
+    t.equal(accepted.code, 0, accepted.stderr);
+    t.match(accepted.stdout, /node-3 web: not verified: .*; rehearsal: GET \/ 404\n/);
+    t.match(accepted.stdout, /watched for another .*\. To wait: shoal rollout watch --wait --revision 4\n/);
   });
 
   await t.test('a cluster on which every request fails can be repaired by a change', async (t) => {

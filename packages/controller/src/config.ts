@@ -79,7 +79,7 @@ export interface ControllerConfig {
   };
   /** Directories of blueprints besides the built-in ones. */
   readonly blueprints: readonly string[];
-  readonly apply: { readonly unconfirmed?: 'stop' | 'warn' };
+  readonly apply: { readonly unconfirmed?: 'stop' | 'warn'; readonly changedAnswers?: 'stop' | 'warn' };
   /** `required`: local users can't log in with a password alone. */
   readonly secondFactor: { readonly required: boolean };
   readonly log: { readonly level: string };
@@ -189,7 +189,7 @@ export const controllerConfigSchema: JsonSchema = {
       rotateOnRemoval: { type: 'boolean' },
     }),
     blueprints: { type: 'array', items: text },
-    apply: section({ unconfirmed: { enum: ['stop', 'warn'] } }),
+    apply: section({ unconfirmed: { enum: ['stop', 'warn'] }, changedAnswers: { enum: ['stop', 'warn'] } }),
     secondFactor: section({ required: { type: 'boolean' } }),
     log: section({ level: { enum: ['trace', 'debug', 'info', 'warn', 'error', 'fatal', 'silent'] } }),
     retention: section({

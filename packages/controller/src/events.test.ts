@@ -13,12 +13,15 @@ t.test('the timeline shows what happened, also after a restart of the controller
   const [a] = (await agents(t, first, ['a', 'b'])) as [FakeAgent, FakeAgent];
   await apply(first, specOf('one'));
   await ended(first, 1);
+  // The timeline looks now and then. It has seen this when it shows what happens next.
+  const web = { service: 'web', process: 'running', health: 'healthy', restarts: 0 };
+  a.sendReport({ services: [web] });
   a.behavior = 'fail';
   await apply(first, specOf('two'));
   await ended(first, 2);
-  const web = { service: 'web', process: 'running', health: 'healthy', restarts: 0 };
-  a.sendReport({ services: [web] });
-  await until('the failed rollout', async () => (await textsOf(first)).some((text) => /2 failed/.test(text)));
+  await until('the failed rollout', async () =>
+    (await textsOf(first)).some((text) => /of revision 2 failed/.test(text)),
+  );
   a.sendReport({ services: [{ ...web, restarts: 1, exit: 'exit code 1' }] });
   await until('the restart', async () => (await textsOf(first)).at(-1) === 'web on a restarted: exit code 1');
   const before = await textsOf(first);

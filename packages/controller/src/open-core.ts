@@ -168,6 +168,8 @@ export async function openCore(foundation: Foundation, leadership: Leadership, s
     monotonic: () => performance.now(),
   });
   await stops.start('moves of instances', mover);
+  state.watcher.start(() => isPaused() || !leadership.isHeld());
+  stops.add('watch of changes', () => state.watcher.stop());
   const configFile = configFileOf(options);
   const backups = new Backups({ config, configFile, isPaused, store, cluster, timeline, logger, now });
   await stops.start('backups', backups);

@@ -56,6 +56,7 @@ import type { Store } from './store/store.js';
 import { openSealingKey } from './vault/sealing-key.js';
 import { Secrets } from './vault/secrets.js';
 import { Vault } from './vault/vault.js';
+import { Watcher } from './watch/watcher.js';
 
 export interface StateComponents {
   readonly config: Pick<
@@ -103,6 +104,7 @@ export interface ControllerState {
   readonly stepEvents: StepEvents;
   readonly rollouts: Rollouts;
   readonly driver: RolloutDriver;
+  readonly watcher: Watcher;
   readonly maintenance: Maintenance;
   readonly placer: Placer;
   readonly planner: SpecPlanner;
@@ -224,7 +226,20 @@ export async function openState(parts: StateComponents, stops: Parts): Promise<C
     manifests,
   });
   const maintenance: Maintenance = new Maintenance({ ...parts, nodes, drains, rollouts, manifests, queue });
+  const watcher: Watcher = new Watcher({
+    nodes,
+    manifests,
+    rollouts,
+    queue,
+    changedAnswers: config.apply.changedAnswers ?? cluster.changedAnswers ?? 'warn',
+    restore: (undo) => specChanges.undo(undo),
+    wake: () => driver.wake(),
+    logger,
+    now,
+  });
+  nodes.offers.gateWith((target, manifest) => watcher.gate(target, manifest));
   const driver = new RolloutDriver({
+    watcher,
     holds,
     rollouts,
     revisions,
@@ -261,6 +276,7 @@ export async function openState(parts: StateComponents, stops: Parts): Promise<C
   const imagePins = new ImagePins({ archives: new ImageArchives(parts.repository) });
   const resolver = new SpecResolver({ placer, imagePins, nodes, rollouts, manifests, vault });
   const planner = new SpecPlanner({
+    watcher,
     resolver,
     certificateDelivery,
     losses,
@@ -340,6 +356,7 @@ export async function openState(parts: StateComponents, stops: Parts): Promise<C
     stepEvents,
     rollouts,
     driver,
+    watcher,
     maintenance,
     placer,
     planner,

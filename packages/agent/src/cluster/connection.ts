@@ -149,6 +149,7 @@ export class Connection {
       leased: (document) => void receiveLease(lease, document, identity.enrolled, logger),
       gossipKeys: (keys) => this.#keyChanges.take(keys),
       liveTraffic: ({ everyMs, forMs }) => telemetry.live(everyMs, forMs),
+      answers: (request) => telemetry.traffic.answers(request),
       task: (task) => this.#maintenance.tasks.receive(task, identity.enrolled),
       checkUpdates: (request) => void this.#maintenance.updates?.check(request),
       seeds: (seeds) => {

@@ -96,7 +96,7 @@ async function nginxConfig(blueprint: string, params: Params): Promise<string> {
 
 t.test("nginx leaves the limits and map sizes in the host's own files alone", async (t) => {
   const params = { keepExistingSites: true };
-  t.equal(await nginxConfig('nginx', params), await nginxConfig('nginx@1.3.0', params));
+  t.notMatch(await nginxConfig('nginx', params), /shoal_limited|limit_conn|shoal_client_rate/);
   const config = await nginxConfig('nginx', { ...params, protection: { mode: 'dry-run' } });
   t.ok(config.indexOf('map $shoal_limited') > config.indexOf('include /etc/nginx/sites-enabled'));
 });

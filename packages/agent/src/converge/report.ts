@@ -35,6 +35,7 @@ export function buildReport(
     failure: failed?.failure ?? null,
     state: now.phase !== 'idle' ? names[now.phase] : lastFailed ? 'FAILED' : 'IDLE',
     services,
+    evidence: [...(state.evidence ?? [])],
     convergingHash: now.phase === 'idle' ? '' : now.convergingHash,
     draining: now.draining.includes(everyService)
       ? state.services.map(({ name }) => name)

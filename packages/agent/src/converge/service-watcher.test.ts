@@ -19,6 +19,7 @@ function watcherFor(t: Test) {
     exit: 'code 1',
   });
   const watcher = new ServiceWatcher({
+    revive: async () => {},
     supervisor: { status } as unknown as Supervisor,
     probe: async () => ({ healthy: true, detail: '' }),
     clock: systemClock,

@@ -1,5 +1,11 @@
 import { readFile } from 'node:fs/promises';
-import type { LogSource, Manifest, MetricSource, TemplateMember } from '@shoal/common';
+import type {
+  LogSource,
+  Manifest,
+  MetricSource,
+  ServiceEvidence__Output,
+  TemplateMember,
+} from '@shoal/common';
 import { redactTexts, ShoalError, writeFileAtomic } from '@shoal/common';
 import type { BackendPorts } from '../membership/offline-backends.js';
 import type { ProcessSpec } from '../supervise/supervisor.js';
@@ -7,6 +13,7 @@ import type { SuppliedVersions } from './certificates/supplied.js';
 import { type Discretion, openly } from './discretion.js';
 import type { KeptImage } from './images/kept-images.js';
 import type { ProxyNode } from './proxy-nodes.js';
+import type { Origin } from './rehearsal/origins.js';
 import type { Follows, Published, RenderedDrain, RenderedHealth, RenderedReport } from './render/rendered.js';
 
 /** Digest of each file that requires a reload or restart when it changes, by path. */
@@ -49,6 +56,8 @@ export interface ServiceInForce {
   readonly follows?: Follows;
   readonly supplied?: SuppliedVersions;
   readonly publishes?: readonly Published[];
+  /** Where it serves HTTP; absent: nowhere, or unknown. */
+  readonly origins?: readonly Origin[];
   readonly health: RenderedHealth | null;
   readonly drain?: RenderedDrain;
   readonly logs: readonly LogSource[];
@@ -64,6 +73,8 @@ export interface Failure {
   readonly undone: boolean;
   /** It failed before anything was changed. */
   readonly untouched?: boolean;
+  /** See `Journal.lastingSteps`. Absent: none. */
+  readonly lastingSteps?: string[];
   /** It was abandoned because another manifest is requested. */
   readonly superseded?: boolean;
   /** The cause is temporary, so a retry may succeed. */
@@ -98,6 +109,8 @@ export interface ConvergeState {
   readonly drained: readonly string[];
   /** The images that Shoal fetched, and hasn't removed yet. Absent: none. */
   readonly images?: readonly KeptImage[];
+  /** Of the services that changed when the manifest in force was applied. Absent in files of earlier versions. */
+  readonly evidence?: readonly ServiceEvidence__Output[];
   /** Id of the last finished attempt. If its files still exist, they only have to be deleted. */
   readonly endedAttempt: string;
 }

@@ -1,6 +1,8 @@
 import {
   type AddressRequest__Output,
   type AddressResult,
+  type AnswersRequest__Output,
+  type AnswersResult,
   Backoff,
   type ControllerMessage__Output,
   type ErrorCode,
@@ -62,6 +64,8 @@ export interface LinkOptions {
   gossipKeys(keys: readonly Buffer[]): void;
   /** Somebody is looking at this node's traffic. Default: ignored. */
   liveTraffic?(request: LiveTraffic__Output): void;
+  /** How a service has answered lately. Default: unknown. */
+  answers?(request: AnswersRequest__Output): AnswersResult;
   /** The maintenance that this node should do; null: none. Default: ignored. */
   task?(task: SignedDocument__Output | null): void;
   /** The controller asks to look for system updates. Default: ignored. */
@@ -245,6 +249,7 @@ export class ControllerLink {
         probes: true,
         adopts: true,
         makesReports: true,
+        givesEvidence: true,
         takesCertificates: true,
         takesSigningKeys: true,
         runsContainers: true,
@@ -305,7 +310,12 @@ export class ControllerLink {
 
   #serveRequests(message: ControllerMessage__Output, identity: NodeIdentity): void {
     const { converger } = this.#options;
-    const { findPrograms, serviceReport, check, probe, repair } = message;
+    const { findPrograms, serviceReport, check, probe, repair, answers } = message;
+    if (answers)
+      void this.#answer(
+        'answersResult',
+        Promise.resolve(this.#options.answers?.(answers) ?? { id: answers.id }),
+      );
     if (findPrograms) void this.#answer('programsResult', answerPrograms(findPrograms, converger));
     if (serviceReport)
       void this.#answer('serviceReportResult', answerServiceReport(serviceReport, converger));

@@ -1,11 +1,11 @@
-import type { GatePolicy } from '@shoal/common';
+import type { GatePolicy, TrafficWindow } from '@shoal/common';
+import { gateRules, judge } from '@shoal/common';
 import type { Converger } from '../converge/converger.js';
 import { drainProgress } from '../converge/drain/progress.js';
-import { gateRules, judge } from '../converge/gate/judge.js';
 import type { RenderedDrain } from '../converge/render/rendered.js';
 import type { Clock } from '../host/clock.js';
 import { StepError } from '../host/step-error.js';
-import type { TrafficReader, TrafficWindow } from '../observe/traffic/window.js';
+import type { TrafficReader } from '../observe/traffic/window.js';
 import type { TaskContext } from './task-handler.js';
 
 const lookMs = 250;

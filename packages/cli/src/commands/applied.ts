@@ -14,7 +14,7 @@ export async function followApplied(
   context: CommandContext,
   client: ControllerClient,
   applied: ApplyResult,
-  { detach = false }: { readonly detach?: boolean | undefined },
+  { detach = false, wait }: { readonly detach?: boolean | undefined; readonly wait?: boolean },
 ): Promise<void> {
   for (const warning of context.json ? [] : (applied.warnings ?? [])) {
     context.note(warningText(warning, context.paint));
@@ -30,5 +30,5 @@ export async function followApplied(
     return;
   }
   context.progress(() => `revision ${applied.revision} committed\n`);
-  await followRollout(context, client, applied.revision);
+  await followRollout(context, client, applied.revision, { wait });
 }

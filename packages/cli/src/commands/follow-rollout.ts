@@ -1,5 +1,12 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { type ClusterEvent, isRolloutEnded, type RolloutView, ShoalError } from '@shoal/common';
+import {
+  type ClusterEvent,
+  formatDuration,
+  isRolloutEnded,
+  type RolloutView,
+  ShoalError,
+  watchWords,
+} from '@shoal/common';
 import type { ControllerClient } from '../client/client.js';
 import type { CommandContext } from '../context.js';
 import { createProgress, failuresText, rolloutText, stepLine } from '../output/rollout.js';
@@ -105,6 +112,13 @@ function failure(
   const { revision, status, request } = rollout;
   const message = printable(rollout.message);
   const hint = `For details: shoal rollout show --revision ${revision}`;
+  if (rollout.watch?.status === 'restored' || rollout.watch?.status === 'alerted') {
+    const words = printable(watchWords(rollout, Date.now(), formatDuration) ?? '');
+    const undo = `To undo it: shoal revision restore ${rollout.from}`;
+    return new ShoalError('rollout-went-bad', `Revision ${revision} was rolled out. ${words}`, {
+      hint: rollout.watch.status === 'alerted' ? undo : 'To follow the restore: shoal rollout watch',
+    });
+  }
   if (status === 'failed') {
     const text = `The rollout of revision ${revision} failed. ${message}\n${failuresText(rollout, context.paint)}`;
     return new ShoalError('rollout-failed', text.trimEnd(), {
@@ -129,12 +143,35 @@ function failure(
   return undefined;
 }
 
+/** The rollout after its watch has ended. */
+async function afterWatch(
+  context: CommandContext,
+  client: ControllerClient,
+  ended: RolloutView,
+): Promise<RolloutView> {
+  const { revision } = ended;
+  let rollout = ended;
+  if (rollout.watch?.status === 'watching')
+    context.progress(() => `${watchWords(ended, Date.now(), formatDuration)} ...\n`);
+  while (rollout.watch?.status === 'watching') {
+    await delay(againMs, undefined, { signal: context.interrupted }).catch(() => {
+      throw new ShoalError(
+        'watch-interrupted',
+        `Stopped waiting; the watch of revision ${revision} continues`,
+      );
+    });
+    rollout = await findRollout(context, client, { revision });
+  }
+  return rollout;
+}
+
 /**
  * Follows a rollout until it ends. If the controller becomes unreachable, it waits for it. Events are
  * progress, on standard error, and the end is the output.
  *
  * @param requested - the end that the user requested, which isn't an error
  * @param asOutput - print events as the output, one per line with `--json`
+ * @param wait - also wait for the watch after the end
  * @throws ShoalError `step_failed` if the rollout fails, `conflict` if it is aborted or superseded,
  * `unavailable` on interruption
  */
@@ -145,7 +182,12 @@ export async function followRollout(
   {
     requested,
     asOutput = false,
-  }: { readonly requested?: RequestedEnd | undefined; readonly asOutput?: boolean } = {},
+    wait = false,
+  }: {
+    readonly requested?: RequestedEnd | undefined;
+    readonly asOutput?: boolean;
+    readonly wait?: boolean | undefined;
+  } = {},
 ): Promise<void> {
   const print = createPrinter(context, revision, asOutput);
   let isAway = false;
@@ -171,7 +213,8 @@ export async function followRollout(
       },
     );
   }
-  const end = await findRollout(context, client, { revision });
+  const ended = await findRollout(context, client, { revision });
+  const end = wait ? await afterWatch(context, client, ended) : ended;
   const failed = failure(end, context, requested);
   const isShown = context.json ? asOutput : failed !== undefined;
   if (!isShown) context.show(end, (r) => rolloutText(r, context.paint));

@@ -12,6 +12,7 @@ interface Flags {
   readonly revision?: number;
   readonly follow?: boolean;
   readonly keep?: boolean;
+  readonly wait?: boolean;
 }
 
 function inputOf({ revision }: Flags): { revision?: number } {
@@ -35,7 +36,7 @@ async function show(context: CommandContext, flags: Flags): Promise<void> {
 async function watch(context: CommandContext, flags: Flags): Promise<void> {
   await context.withClient(async (client) => {
     const { revision } = await findRollout(context, client, inputOf(flags));
-    await followRollout(context, client, revision, { asOutput: true });
+    await followRollout(context, client, revision, { asOutput: true, wait: flags.wait });
   });
 }
 
@@ -133,6 +134,7 @@ export function addRolloutCommands(program: Command): void {
     .command('watch')
     .description('Follow a rollout until it ends; exits with 7 if it fails, 5 if it is aborted or superseded')
     .option('--revision <number>', 'The rollout of this revision (default: the newest)', positiveInteger)
+    .option('--wait', 'Also wait for the watch after the rollout; exits with 7 if services go bad')
     .action(action(watch));
   addRequests(rollout);
 }

@@ -1,6 +1,6 @@
 import type { Plan, RolloutStrategy } from '@shoal/common';
 import { contentHash, readStandardInput, readTextFile, ShoalError, withPlainLineEnds } from '@shoal/common';
-import type { Command } from 'commander';
+import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { CommandContext } from '../context.js';
 import { action } from '../context.js';
 import { positiveInteger } from '../output/arguments.js';
@@ -63,6 +63,8 @@ interface ApplyFlags {
   readonly basedOn?: number;
   readonly yes?: boolean;
   readonly detach?: boolean;
+  readonly wait?: boolean;
+  readonly accept?: readonly string[];
   readonly strategy?: RolloutStrategy;
 }
 
@@ -72,6 +74,7 @@ async function apply(context: CommandContext, file: string, flags: ApplyFlags): 
     ...(flags.reason === undefined ? {} : { reason: flags.reason }),
     ...(flags.basedOn === undefined ? {} : { basedOn: flags.basedOn }),
     ...(flags.strategy === undefined ? {} : { strategy: flags.strategy }),
+    ...(flags.accept === undefined ? {} : { accept: flags.accept }),
   };
   await context.withClient(async (client) => {
     const change = await reviewChange(context, client, input, flags.yes === true);
@@ -81,6 +84,11 @@ async function apply(context: CommandContext, file: string, flags: ApplyFlags): 
     });
     await followApplied(context, client, applied, flags);
   });
+}
+
+function urlPath(text: string): string {
+  if (/^\/[!-~]*$/.test(text)) return text;
+  throw new InvalidArgumentError('Expected a path such as /admin, or / for all.');
 }
 
 /** `shoal plan` and `shoal apply`. */
@@ -103,6 +111,17 @@ export function addSpecCommands(program: Command): void {
     .option('--based-on <revision>', 'Fail if another revision was committed after this one', positiveInteger)
     .option('-y, --yes', 'Apply even if it removes running services or reverts changes of others')
     .addOption(strategyOption())
+    .option(
+      '--accept <path>',
+      'Accept that answers at and below this path change from 2xx to 3xx or 4xx (/: all); can be repeated',
+      (path: string, paths: readonly string[] = []) => [...paths, urlPath(path)],
+    )
     .option('--detach', "Don't wait for the rollout to end")
+    .addOption(
+      new Option(
+        '--wait',
+        'Also wait for the watch after the rollout; exits with 7 if services go bad',
+      ).conflicts('detach'),
+    )
     .action(action(apply));
 }

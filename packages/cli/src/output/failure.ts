@@ -13,7 +13,9 @@ export function failureLines(node: string, failure: FailureView, paint: Palette)
   return head + output + aftermath(failure);
 }
 
-function aftermath({ undone, untouched }: FailureView): string {
+function aftermath({ undone, untouched, lastingSteps }: FailureView): string {
   if (untouched === true) return '  nothing was changed; the node keeps running as before\n';
+  if (undone && lastingSteps !== undefined)
+    return `  its changes were rolled back, except for what has no undo command: ${printable(lastingSteps.join(', '))}\n`;
   return undone ? '  its changes were rolled back; the node runs its last good configuration\n' : '';
 }

@@ -1,4 +1,5 @@
 import {
+  checkWords,
   formatDuration,
   gateWords,
   listed,
@@ -30,6 +31,9 @@ export function plannedRolloutText(rollout: PlanRollout): string {
     ...(promotion === undefined ? [] : [`  after the canary it ${promotion}${byCommand}`]),
     `  gate: ${gateWords(gate)}`,
     ...trafficLines(rollout),
+    ...checkWords(rollout, (paths) => printable(paths.join(', ')), formatDuration).map(
+      (words) => `  ${words}`,
+    ),
     `  if a node fails, ${nodeFailureWords[onFailure]}`,
     '',
   ].join('\n');

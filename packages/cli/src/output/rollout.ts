@@ -1,9 +1,12 @@
 import {
+  evidenceWords,
+  formatDuration,
   isRolloutEnded,
   partly,
   type RolloutNodeView,
   type RolloutView,
   type StepEventView,
+  watchWords,
 } from '@shoal/common';
 import { canaryText } from './canary.js';
 import { diffText } from './changes.js';
@@ -52,8 +55,31 @@ export function rolloutText(rollout: RolloutView, paint: Palette): string {
       { heading: 'TOOK', cell: seconds, right: true },
     ]),
     rollout.canary === undefined ? '' : canaryText(rollout.canary),
+    evidenceText(rollout, paint),
     failuresText(rollout, paint),
+    watchText(rollout, paint),
   ].join('');
+}
+
+/** What shows that each node's change is good. */
+function evidenceText({ nodes }: RolloutView, paint: Palette): string {
+  const lines = nodes.flatMap(({ node, status, evidence = [] }) =>
+    (status === 'succeeded' ? evidence : []).flatMap((one) => {
+      const words = printable(`${node} ${evidenceWords(one)}`);
+      const warning = one.warning === undefined ? [] : [paint.warn(printable(`  warning: ${one.warning}`))];
+      return [one.verified ? words : paint.warn(words), ...warning];
+    }),
+  );
+  return lines.length === 0 ? '' : `Evidence:\n${lines.map((line) => `  ${line}\n`).join('')}`;
+}
+
+function watchText(rollout: RolloutView, paint: Palette): string {
+  const { revision, from, watch } = rollout;
+  const words = printable(watchWords(rollout, Date.now(), formatDuration) ?? '');
+  if (watch?.status === 'watching')
+    return `${words}. To wait: shoal rollout watch --wait --revision ${revision}\n`;
+  if (watch?.status === 'alerted') return `${paint.bad(words)}. To undo it: shoal revision restore ${from}\n`;
+  return words === '' ? '' : `${watch?.status === 'restored' ? paint.bad(words) : words}.\n`;
 }
 
 /** A table of rollouts. */

@@ -9,6 +9,7 @@ import type { DocumentPath, YamlDocument } from '../config/yaml-document.js';
 import { messageOf } from '../errors/message-of.js';
 import type { Params, ServiceSpec, Spec } from '../spec/spec.js';
 import { renderTemplate } from '../template/render-template.js';
+import { withBackendPort } from './backend-ports.js';
 import { type NodePlace, resolveOnNodes } from './resolve-params.js';
 
 /** One line of the output of a blueprint's `checks`. */
@@ -67,7 +68,8 @@ export async function runBlueprintChecks(
   for (const [name, service] of Object.entries(spec.services)) {
     const blueprint = blueprints.get(service.blueprint);
     if (blueprint?.checks === undefined) continue;
-    for (const failed of await failedOnNodes(blueprint, service, nodes, Object.keys(spec.services))) {
+    const complete = withBackendPort(service, spec, blueprints);
+    for (const failed of await failedOnNodes(blueprint, complete, nodes, Object.keys(spec.services))) {
       const path = ['services', name, ...failed.path];
       const position = source.positionOf(path, failed.path.length === 0 ? 'key' : 'value');
       problems.push({ message: `${formatPath(path)}: ${failed.message}`, path: pointer(path), position });

@@ -9,6 +9,7 @@ import { signingKeyReferences } from '../signing-keys/key-references.js';
 import { orderServices } from '../spec/service-order.js';
 import type { NodeSelector, Params, ServiceSpec, Spec } from '../spec/spec.js';
 import { mayOverflowTags } from '../template/service-tags.js';
+import { withBackendPort } from './backend-ports.js';
 import type { Manifest, ManifestSecret, ManifestService } from './manifest.js';
 import { proxiesOf, usersByService, usesProxies } from './proxies.js';
 import type { NodePlace } from './resolve-params.js';
@@ -46,7 +47,7 @@ export function compileManifest(sources: ManifestSources): Manifest {
       problems.push({ message: `services.${name}: unknown blueprint "${service.blueprint}"` });
       continue;
     }
-    const params = resolveParams(blueprint, service, node);
+    const params = resolveParams(blueprint, withBackendPort(service, spec, blueprints), node);
     problems.push(...paramProblems(name, blueprint, params));
     const placed = placeSecrets(params, secrets, `services.${name}.params`, problems);
     const proxies = usesProxies(blueprint) ? proxiesOf(name, spec, blueprints) : undefined;

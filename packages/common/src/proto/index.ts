@@ -10,6 +10,8 @@ import { serviceDescriptor } from './service-descriptor.js';
 
 export type { AddControllerRequest__Output } from './generated/shoal/v1/AddControllerRequest.js';
 export type { AgentMessage, AgentMessage__Output } from './generated/shoal/v1/AgentMessage.js';
+export type { AnswersRequest, AnswersRequest__Output } from './generated/shoal/v1/AnswersRequest.js';
+export type { AnswersResult, AnswersResult__Output } from './generated/shoal/v1/AnswersResult.js';
 export type { BatchAck, BatchAck__Output } from './generated/shoal/v1/BatchAck.js';
 export type { CheckRequest, CheckRequest__Output } from './generated/shoal/v1/CheckRequest.js';
 export type { CheckResult, CheckResult__Output } from './generated/shoal/v1/CheckResult.js';
@@ -38,11 +40,15 @@ export type { OperationResponse, OperationResponse__Output } from './generated/s
 export type { OperationsClient, OperationsHandlers } from './generated/shoal/v1/Operations.js';
 export type { PeerData, PeerData__Output } from './generated/shoal/v1/PeerData.js';
 export type { PeersClient, PeersHandlers } from './generated/shoal/v1/Peers.js';
+export type { PopularPath__Output } from './generated/shoal/v1/PopularPath.js';
 export type { ProgramsResult, ProgramsResult__Output } from './generated/shoal/v1/ProgramsResult.js';
+export type { Rehearsal, Rehearsal__Output } from './generated/shoal/v1/Rehearsal.js';
+export type { RehearsedPath__Output } from './generated/shoal/v1/RehearsedPath.js';
 export type { RenewRequest__Output } from './generated/shoal/v1/RenewRequest.js';
 export type { RepairRequest__Output } from './generated/shoal/v1/RepairRequest.js';
 export type { RepairResult, RepairResult__Output } from './generated/shoal/v1/RepairResult.js';
 export type { SealedSecret, SealedSecret__Output } from './generated/shoal/v1/SealedSecret.js';
+export type { ServiceEvidence__Output } from './generated/shoal/v1/ServiceEvidence.js';
 export type { ServiceReportRequest__Output } from './generated/shoal/v1/ServiceReportRequest.js';
 export type {
   ServiceReportResult,

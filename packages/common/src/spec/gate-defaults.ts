@@ -1,7 +1,7 @@
 import type { RolloutGate } from './spec.js';
 
 /** Defaults of the gate. */
-export const gateDefaults: Required<Omit<RolloutGate, 'observe'>> & {
+export const gateDefaults: Required<Omit<RolloutGate, 'observe' | 'accept' | 'unverified'>> & {
   /** How long the first batch of a rollout is observed, ms. */
   readonly firstObserveMs: number;
   /** How long the batches after it are observed, ms. */

@@ -23,6 +23,17 @@ const canaryNodes: JsonSchema = {
   expected: 'a number of nodes (at least 1), a share from 1% to 100%, or a list of node names',
 };
 
+const paths: JsonSchema = {
+  type: 'array',
+  maxItems: 100,
+  items: {
+    type: 'string',
+    maxLength: 500,
+    pattern: '^/[!-~]*$',
+    expected: 'a path such as /admin, with spaces and letters outside of ASCII percent-encoded',
+  },
+};
+
 /** The values of `rollout.strategy`. */
 export const rolloutStrategies: readonly RolloutStrategy[] = [
   'one-by-one',
@@ -61,9 +72,21 @@ export const rolloutSchema: JsonSchema = {
         maxErrorRateIncrease: { type: 'number', minimum: 0, maximum: 1 },
         maxLatencyIncrease: { type: 'number', minimum: 0 },
         minRequests: { type: 'integer', minimum: 1 },
+        accept: paths,
+        unverified: { type: 'string', enum: ['warn', 'fail'] },
       },
       additionalProperties: false,
     },
+    rehearsal: {
+      type: 'object',
+      properties: {
+        enabled: { type: 'boolean' },
+        paths: { type: 'object', additionalProperties: paths },
+        exclude: paths,
+      },
+      additionalProperties: false,
+    },
+    watch: duration,
   },
   additionalProperties: false,
 };

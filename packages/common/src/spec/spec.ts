@@ -89,6 +89,20 @@ export interface RolloutGate {
   readonly maxLatencyIncrease?: number;
   /** Minimum number of requests for a comparison. Default: 20. */
   readonly minRequests?: number;
+  /** Paths at and below which answers may move from 2xx to 3xx or 4xx. Default: none. */
+  readonly accept?: readonly string[];
+  /** What follows if a node's change can't be verified. Default: `warn`. */
+  readonly unverified?: 'warn' | 'fail';
+}
+
+/** The requests that services get before and after their change. */
+export interface RolloutRehearsal {
+  /** Default: true. */
+  readonly enabled?: boolean;
+  /** Further paths, by service. */
+  readonly paths?: Readonly<Record<string, readonly string[]>>;
+  /** Paths at and below which nothing is requested. */
+  readonly exclude?: readonly string[];
 }
 
 /** How a change is rolled out. */
@@ -115,6 +129,9 @@ export interface RolloutPolicy {
   readonly onFailure?: 'undo' | 'stop';
   /** Default: the defaults of its fields. */
   readonly gate?: RolloutGate;
+  readonly rehearsal?: RolloutRehearsal;
+  /** How long changed services are watched after the rollout has succeeded; `0s`: not at all. Default: `2m`. */
+  readonly watch?: Duration;
 }
 
 /** How tokens are signed (RFC 7518). */

@@ -1,4 +1,4 @@
-import type { PlanGate, PlanRollout, RolloutNodeView } from '../api/views.js';
+import type { EvidenceView, PlanGate, PlanRollout, RolloutNodeView, RolloutView } from '../api/views.js';
 import type { RolloutStrategy } from '../spec/spec.js';
 
 /**
@@ -22,12 +22,16 @@ export function hasUndone({
  * The nodes that couldn't undo a step. If the rollout is `undone`, they run their previous revision again, but what that
  * step did may remain. A node that missed its deadline has reported nothing about its steps.
  */
-export function failedRollbacks<Node extends Pick<RolloutNodeView, 'failure'>>({
+export function failedRollbacks<Node extends Pick<RolloutNodeView, 'failure' | 'evidence'>>({
   nodes,
 }: {
   readonly nodes: readonly Node[];
 }): Node[] {
-  return nodes.filter(({ failure }) => failure?.undone === false && failure.step !== 'deadline');
+  return nodes.filter(
+    ({ failure, evidence = [] }) =>
+      (failure?.undone === false && failure.step !== 'deadline') ||
+      [failure, ...evidence].some((one) => one?.lastingSteps !== undefined),
+  );
 }
 
 /** `partly `, to precede "undone" or "rolled back", if a step couldn't be undone; otherwise empty. */
@@ -117,6 +121,41 @@ export function unwatchedWords(
   if (unwatched.length === 0) return undefined;
   const services = list(unwatched.map(({ service }) => service));
   return `${services} can't be observed, because none of its log sources reports requests`;
+}
+
+/** What else a plan does to judge the change, as sentences without a full stop. `list` formats paths. */
+export function checkWords(
+  { rehearsed = [], watchMs = 0 }: Pick<PlanRollout, 'rehearsed' | 'watchMs'>,
+  list: (paths: readonly string[]) => string,
+  duration: DurationWords,
+): string[] {
+  return [
+    ...rehearsed.map(({ service, paths }) => `rehearsal of ${service}: GET ${list(paths)}`),
+    ...(watchMs === 0 ? [] : [`changed services are watched for ${duration(watchMs)} after the end`]),
+  ];
+}
+
+/** `web: rehearsal: GET / 200`, or `web: not verified: it has no access log`. */
+export function evidenceWords({ service, verified, text }: EvidenceView): string {
+  return `${service}: ${verified ? '' : 'not verified: '}${text}`;
+}
+
+/** The watch after a rollout, as sentences without the last full stop; undefined if there is none. */
+export function watchWords(
+  { watch, from }: Pick<RolloutView, 'watch' | 'from'>,
+  now: number,
+  duration: DurationWords,
+): string | undefined {
+  if (watch === undefined) return undefined;
+  const left = Math.ceil(Math.max(1, watch.until - now) / 1000) * 1000;
+  return {
+    watching: `The changed services are watched for another ${duration(left)}`,
+    passed: `The watch after the rollout found nothing wrong${watch.text === '' ? '' : `, but ${watch.text}`}`,
+    restored: `It went bad afterwards, so revision ${from} was restored. ${watch.text}`,
+    alerted: `It went bad afterwards. ${watch.text}`,
+    recovered: `It went bad afterwards, and has recovered. ${watch.text}`,
+    interrupted: `The watch after the rollout ended early, because ${watch.text}`,
+  }[watch.status];
 }
 
 function percent(share: number): string {

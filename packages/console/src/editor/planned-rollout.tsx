@@ -1,6 +1,7 @@
 import type { PlanRollout, PlanSecret } from '@shoal/common';
 import {
   capitalized,
+  checkWords,
   gateWords,
   listed,
   nodeFailureWords,
@@ -81,6 +82,11 @@ export function PlannedRollout({ rollout }: { rollout: PlanRollout }): JSX.Eleme
       {traffic.map((words) => (
         <p key={words} class="muted">
           The traffic of {words}.
+        </p>
+      ))}
+      {checkWords(rollout, names, duration).map((words) => (
+        <p key={words} class="muted">
+          {sentence(words)}
         </p>
       ))}
       <p class="hint">

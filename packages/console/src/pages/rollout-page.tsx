@@ -1,10 +1,12 @@
 import type { RolloutView, StepEventView } from '@shoal/common';
-import { strategyWords } from '@shoal/common/words';
+import { strategyWords, watchWords } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
 import { call } from '../api/operations.js';
+import { duration } from '../lib/time.js';
 import { useQuery } from '../lib/use-query.js';
 import type { PageProps } from '../shell.js';
+import { clock } from '../state/clock.js';
 import { cluster } from '../state/cluster.js';
 import { may } from '../state/roles.js';
 import { useStore } from '../state/store.js';
@@ -69,6 +71,7 @@ export function RolloutPage({ user, params }: PageProps): JSX.Element {
       {requests.error !== undefined && requests.isOnPage && <ErrorNotice error={requests.error} />}
       <Progress rollout={rollout} />
       <StatusNotice rollout={rollout} mayApply={may(user.role, 'operator')} />
+      <WatchNotice rollout={rollout} />
       <CanaryTraffic rollout={rollout} />
       <RolloutNodes rollout={rollout} events={events} />
     </Page>
@@ -120,6 +123,24 @@ function Progress({ rollout }: { rollout: RolloutView }): JSX.Element {
         </span>
       </p>
     </div>
+  );
+}
+
+/** The watch after the end. */
+function WatchNotice({ rollout }: { rollout: RolloutView }): JSX.Element | null {
+  const words = watchWords(rollout, useStore(clock), duration);
+  const status = rollout.watch?.status;
+  if (words === undefined) return null;
+  if (status !== 'restored' && status !== 'alerted') return <p class="muted">{words}.</p>;
+  return (
+    <Notice tone="bad" title="Services went bad after this rollout.">
+      <p>{words}.</p>
+      {status === 'alerted' && (
+        <p>
+          To undo it, restore <Link to={`/revisions/${rollout.from}`}>revision {rollout.from}</Link>.
+        </p>
+      )}
+    </Notice>
   );
 }
 

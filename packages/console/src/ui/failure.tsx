@@ -29,6 +29,7 @@ export function Failure({ failure, where }: { failure: FailureView; where: Compo
 function what({ service, step }: FailureView): JSX.Element {
   const name = <code>{service}</code>;
   if (step === 'gate') return <>{name} didn’t pass the gate</>;
+  if (step === 'rehearsal') return <>{name} didn’t pass the rehearsal</>;
   if (step === 'health') return <>{name} is unhealthy after the change</>;
   if (step === 'deadline') return <>timed out</>;
   if (step === 'compile') return <>its configuration can’t be compiled</>;
@@ -39,8 +40,10 @@ function what({ service, step }: FailureView): JSX.Element {
   );
 }
 
-function aftermath({ undone, untouched }: FailureView): string {
+function aftermath({ undone, untouched, lastingSteps }: FailureView): string {
   if (untouched === true) return 'Nothing was changed on the node. It keeps running as before.';
+  if (undone && lastingSteps !== undefined)
+    return `The changes were rolled back, except for what has no undo command: ${lastingSteps.join(', ')}.`;
   return undone
     ? 'All changes were rolled back. The node runs its last good configuration.'
     : 'Some changes couldn’t be rolled back.';

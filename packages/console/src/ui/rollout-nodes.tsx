@@ -1,5 +1,6 @@
-import type { RolloutNodeView, RolloutView, StepEventView } from '@shoal/common';
+import type { EvidenceView, RolloutNodeView, RolloutView, StepEventView } from '@shoal/common';
 import { retryText } from '@shoal/common/retry-text';
+import { evidenceWords } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { count } from '../lib/format.js';
 import { type Batch, batchesOf } from '../lib/rollout-words.js';
@@ -9,8 +10,9 @@ import { nodePath } from '../state/router.js';
 import { useStore } from '../state/store.js';
 import { Failure } from './failure.js';
 import { Link } from './link.js';
+import { Notice } from './notice.js';
 import { progressWords } from './rollout-progress.js';
-import { RolloutNodeBadge } from './status.js';
+import { Badge, look, RolloutNodeBadge } from './status.js';
 import { Steps } from './steps.js';
 
 interface RolloutNodesProps {
@@ -91,6 +93,7 @@ function NodeList({ nodes, rollout, events, inBatch = false }: NodeListProps): J
   );
 }
 
+const unverified = look('warn', 'alert', 'not verified', 'Nothing shows that clients are served');
 const open: ReadonlySet<RolloutNodeView['status']> = new Set(['offered', 'failed', 'undoing']);
 const inProgress: ReadonlySet<RolloutNodeView['status']> = new Set(['offered', 'undoing']);
 
@@ -107,6 +110,7 @@ function OneNode({ node, revision, events, heading: Heading }: OneNodeProps): JS
   const { startedAt, failure, status, previous, retry } = node;
   const end = node.endedAt ?? (inProgress.has(status) ? now : null);
   const isRollback = status === 'undoing' || status === 'undone';
+  const evidence = (status === 'succeeded' && node.evidence) || [];
   return (
     <li class="panel" data-node={node.node}>
       <div class="panel-head">
@@ -114,6 +118,7 @@ function OneNode({ node, revision, events, heading: Heading }: OneNodeProps): JS
           <Link to={nodePath(node.node)}>{node.node}</Link>
         </Heading>
         <RolloutNodeBadge status={status} />
+        {evidence.some(({ verified }) => !verified) && <Badge shown={unverified} />}
         {isRollback && previous > 0 && <span class="muted">to revision {previous}</span>}
         {startedAt !== null && end !== null && end >= startedAt && (
           <span class="muted took">{duration(end - startedAt)}</span>
@@ -121,7 +126,10 @@ function OneNode({ node, revision, events, heading: Heading }: OneNodeProps): JS
       </div>
       {failure !== null && <Failure failure={failure} where={node.node} />}
       {retry !== undefined && <p class="hint">{retryText(retry, now)}</p>}
-      {failure === null && <GateResult events={events} revision={revision} />}
+      {evidence.map((one) => (
+        <Evidence key={one.service} evidence={one} />
+      ))}
+      {failure === null && evidence.length === 0 && <GateResult events={events} revision={revision} />}
       {events.length > 0 && (
         <details open={open.has(status)}>
           <summary>{count(events.length, 'step event')}</summary>
@@ -129,6 +137,15 @@ function OneNode({ node, revision, events, heading: Heading }: OneNodeProps): JS
         </details>
       )}
     </li>
+  );
+}
+
+function Evidence({ evidence }: { evidence: EvidenceView }): JSX.Element {
+  return (
+    <>
+      <p class="hint">{evidenceWords(evidence)}</p>
+      {evidence.warning !== undefined && <Notice tone="warn" title={`${evidence.warning}.`} />}
+    </>
   );
 }
 

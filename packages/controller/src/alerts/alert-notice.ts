@@ -46,8 +46,12 @@ function expiryNotice(alert: Alert, { at, days, isImported }: NonNullable<Alert[
   });
 }
 
-function actionsOf({ code, subject, nodes, revision }: Alert): readonly NoticeAction[] {
+function actionsOf({ code, subject, nodes, revision, undo }: Alert): readonly NoticeAction[] {
   const { kind, name } = subject;
+  if (undo !== undefined) {
+    const command = `shoal revision restore ${undo}`;
+    return [{ code: 'revision-restore', text: 'Undo the change', command, link: `/revisions/${undo}` }];
+  }
   if (kind === 'certificate') return [seeAction(`shoal certificate show ${name}`, `/certificates/${name}`)];
   if (kind === 'signing-key') return [seeAction(`shoal key show ${name}`, `/nodes/${nodes[0]}`)];
   if (kind === 'protection') return [seeAction('shoal under-attack', '/protection')];

@@ -19,6 +19,7 @@ import { alertNotice } from './alert-notice.js';
 import { AlertStore } from './alert-store.js';
 import type { Condition, Facts } from './condition.js';
 import { allConditions } from './conditions/all-conditions.js';
+import { badChange } from './conditions/bad-change.js';
 import {
   type Balancing,
   logRoundMs,
@@ -64,7 +65,7 @@ export interface AlertsComponents {
   readonly mover?: { conditions(): readonly Condition[] };
   /** What load balancers did with this traffic. Default: there are none. */
   readonly balancing?: (traffic: readonly RecentTraffic[]) => Promise<Balancing | undefined>;
-  readonly rollouts: Pick<Rollouts, 'list'>;
+  readonly rollouts: Pick<Rollouts, 'list'> & Partial<Pick<Rollouts, 'newest'>>;
   readonly store: Store;
   /** While true, nothing is checked or sent. Default: never. */
   readonly isMuted?: () => boolean;
@@ -181,6 +182,7 @@ export class Alerts {
       const conditions = [
         ...(this.#parts.underAttack?.conditions() ?? []),
         ...(this.#parts.mover?.conditions() ?? []),
+        ...badChange(this.#parts.rollouts.newest, facts.now),
         ...allConditions(facts, settings, this.#alerts.filter(isActive)),
         ...silentLogs(await this.#quietLogs(facts)),
       ];

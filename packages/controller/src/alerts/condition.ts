@@ -15,6 +15,7 @@ export type AlertCode =
   | 'certificate-expiring'
   | 'certificate-refused'
   | 'certificate-renewal-failing'
+  | 'change-bad'
   | 'client-errors-high'
   | 'disk-nearly-full'
   | 'errors-high'
@@ -39,6 +40,7 @@ export const alertSeverities: Readonly<Record<AlertCode, Notice['severity']>> = 
   'certificate-expiring': 'warning',
   'certificate-refused': 'warning',
   'certificate-renewal-failing': 'warning',
+  'change-bad': 'critical',
   'client-errors-high': 'critical',
   'disk-nearly-full': 'warning',
   'errors-high': 'critical',
@@ -71,6 +73,8 @@ export interface Condition {
   readonly nodes: readonly string[];
   /** Nodes of the servers behind this service that cause it. Absent: none, or not all are in the cluster. */
   readonly backendNodes?: readonly string[];
+  /** The revision to restore, with `change-bad`. */
+  readonly undo?: number;
   /** With `latency-high`: the usual p95 in seconds. With `client-errors-high`: the usual 2xx per second. */
   readonly usual?: number;
   /** The services that use a certificate, or don't confirm a signing key. */

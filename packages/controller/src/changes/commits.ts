@@ -64,6 +64,9 @@ export interface Change extends SpecText {
   readonly strategy?: RolloutStrategy;
   /** Settings for this rollout only. Default: from the spec. */
   readonly policy?: RolloutPolicy;
+  /** See `Policy`. */
+  readonly accept?: readonly string[];
+  readonly isUndo?: true;
   /** The audit record. Default: `spec.apply`. */
   readonly audited?: { readonly operation: string; readonly input: Readonly<Record<string, unknown>> };
   /** Don't create what is missing from the spec's `create`. */
@@ -113,7 +116,7 @@ export class Commits {
     const keySets = await this.#parts.keySetStore.stage(spec, actor.name);
     const isComplete = creation.missing === undefined && keySets.writes.length === 0;
     if (isComplete && (await this.#isSame(record, latest))) return { revision: latest, changed: false };
-    const { reason, file, strategy } = input;
+    const { reason, file, strategy, accept, isUndo } = input;
     const losses = input.confirmed
       ? []
       : await this.#parts.losses.check(withDecisions(content, decisions), actor.name, input.basedOn);
@@ -124,10 +127,11 @@ export class Commits {
       at,
       actor,
       operation: input.audited?.operation ?? 'spec.apply',
-      input: { revision, specHash, file, reason, basedOn: latest, strategy, ...input.audited?.input },
+      input: { revision, specHash, file, reason, basedOn: latest, strategy, accept, ...input.audited?.input },
       outcome: 'ok',
     });
-    const policy = policyOf(input.policy ?? { ...spec.rollout, ...(strategy && { strategy }) });
+    const settings = policyOf(input.policy ?? { ...spec.rollout, ...(strategy && { strategy }) });
+    const policy = { ...settings, ...(accept && { accept }), ...(isUndo && { isUndo, watchMs: 0 }) };
     const rollout = beginRollout({ revision, from: active, at, policy });
     const writes = [
       ...created.writes,

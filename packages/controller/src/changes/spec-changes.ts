@@ -1,6 +1,7 @@
 import {
   type ApplyResult,
   type BlueprintSet,
+  type HiddenNames,
   type OperationInput,
   type Placement,
   parseSpec,
@@ -16,6 +17,7 @@ import { wantedRevision } from '../rollout/wanted-revision.js';
 import { outsideScope } from '../scopes/outside-scope.js';
 import type { Scopes } from '../scopes/scopes.js';
 import type { SerialQueue } from '../store/serial-queue.js';
+import type { Transaction } from '../store/store.js';
 import { checkKept, newestSecrets } from '../vault/secrets.js';
 import type { Vault } from '../vault/vault.js';
 import type { Change, Commits } from './commits.js';
@@ -53,7 +55,7 @@ export class SpecChanges {
    * @throws ShoalError `invalid_input` with all problems, `conflict` if `basedOn` isn't the newest revision
    */
   async apply(
-    input: Pick<Change, 'spec' | 'file' | 'reason' | 'basedOn' | 'confirmed' | 'strategy'>,
+    input: Pick<Change, 'spec' | 'file' | 'reason' | 'basedOn' | 'confirmed' | 'strategy' | 'accept'>,
     actor: Actor,
   ): Promise<ApplyResult> {
     const { checker, scopes, queue } = this.#parts;
@@ -80,30 +82,56 @@ export class SpecChanges {
     input: { revision: number; reason?: string; basedOn?: number; strategy?: RolloutStrategy },
     actor: Actor,
   ): Promise<ApplyResult> {
-    const { checker, scopes, revisions, manifests, vault, queue } = this.#parts;
-    const { spec: text, file } = await revisions.record(input.revision);
-    const content = await manifests.content(input.revision);
-    const reason = input.reason || `restores revision ${input.revision}`;
-    const { basedOn, strategy } = input;
+    const { scopes, queue } = this.#parts;
+    const { revision, reason, ...options } = input;
+    const change = { ...options, reason: reason || `restores revision ${revision}` };
+    return queue.run(async () => this.#restore(revision, change, actor, await scopes.hiddenNames(actor)));
+  }
+
+  /** Restores the revision `from`, because `revision` went bad. Must be called within the queue. */
+  async undo(undo: {
+    from: number;
+    revision: number;
+    reason: string;
+    together: Transaction;
+  }): Promise<ApplyResult> {
+    const { from, revision, ...change } = undo;
+    const { strategy, batch, nodeDeadline } =
+      (await this.#parts.manifests.content(revision)).spec.rollout ?? {};
+    // Nobody is there to promote a canary.
+    const policy = {
+      ...(strategy && { strategy: strategy === 'canary' ? 'batches' : strategy }),
+      ...(batch && { batch }),
+      ...(nodeDeadline && { nodeDeadline }),
+      onFailure: 'stop',
+    } as const;
+    return this.#restore(from, { ...change, basedOn: revision, policy, isUndo: true }, byController);
+  }
+
+  async #restore(
+    revision: number,
+    options: Omit<Change, 'spec' | 'file'>,
+    actor: Actor | typeof byController,
+    hidden?: HiddenNames,
+  ): Promise<ApplyResult> {
+    const { checker, revisions, manifests, vault } = this.#parts;
+    const { spec: text, file } = await revisions.record(revision);
+    const content = await manifests.content(revision);
+    checkKept(content.secrets, vault, revision);
     const change: Change = {
-      spec: text,
+      ...options,
+      spec: checker.withPresentNames(text, revision),
       file,
-      reason,
       secrets: content.secrets,
       images: content.images,
-      // Undoing is the purpose of a restore.
+      // Undoing is the purpose of a restore, also if pages disappear.
       confirmed: true,
-      ...(basedOn === undefined ? {} : { basedOn }),
-      ...(strategy === undefined ? {} : { strategy }),
-      audited: { operation: 'spec.restore', input: { restored: input.revision } },
+      accept: ['/'],
+      audited: { operation: 'spec.restore', input: { restored: revision, accept: undefined } },
     };
-    return queue.run(async () => {
-      checkKept(content.secrets, vault, input.revision);
-      const present = { ...change, spec: checker.withPresentNames(text, input.revision) };
-      const spec = parseSpec(present.spec, file);
-      await checker.checkStored({ ...content, spec }, present, await scopes.hiddenNames(actor));
-      return this.#parts.commits.commit(present, spec, content.blueprints, actor);
-    });
+    const spec = parseSpec(change.spec, file);
+    await checker.checkStored({ ...content, spec }, change, hidden);
+    return this.#parts.commits.commit(change, spec, content.blueprints, actor);
   }
 
   /**
@@ -171,7 +199,7 @@ export class SpecChanges {
     const { spec, blueprints, secrets } = asWritten(await this.#parts.manifests.content(revision));
     // Nobody is there to promote a canary, and the lost nodes would use up `maxUnavailable`.
     const nodeDeadline = spec.rollout?.nodeDeadline;
-    const policy = { strategy, ...(nodeDeadline && { nodeDeadline }) };
+    const policy = { strategy, watch: '0s', ...(nodeDeadline && { nodeDeadline }) };
     const audited = { operation: 'spec.move', input: {} };
     const change = { spec: text, file, reason, secrets, images, placement, policy, audited };
     const committed = await this.#parts.commits.commit(

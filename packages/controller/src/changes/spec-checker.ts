@@ -1,5 +1,6 @@
 import {
   type BlueprintSet,
+  backendPortWarnings,
   certificateUses,
   checkFeatures,
   checkPorts,
@@ -88,7 +89,8 @@ export class SpecChecker {
     await runBlueprintChecks(spec, blueprints, nodes.places(), document);
     await checkPorts(spec, blueprints, nodes.addressedPlaces(), document);
     await this.#checkFeatures({ spec, blueprints }, document);
-    return { spec, blueprints, warnings: [...document.oddTexts(), ...warnings].map(formatProblem) };
+    const texts = [...document.oddTexts(), ...warnings].map(formatProblem);
+    return { spec, blueprints, warnings: [...texts, ...backendPortWarnings(spec, blueprints)] };
   }
 
   /**

@@ -38,6 +38,7 @@ import { planRollout } from '../rollout/plan-rollout.js';
 import type { Rollouts } from '../rollout/rollouts.js';
 import { revisionSummary } from '../rollout/view.js';
 import { newestSecrets } from '../vault/secrets.js';
+import type { Watcher } from '../watch/watcher.js';
 import { blueprintChanges } from './blueprint-changes.js';
 import type { Creation, Creations } from './creations.js';
 import type { Losses } from './losses.js';
@@ -62,6 +63,7 @@ export interface SpecPlannerComponents {
   readonly creations: Creations;
   readonly certificateDelivery: Pick<CertificateDelivery, 'dryRun'>;
   readonly drains: Pick<DrainRequests, 'all'>;
+  readonly watcher: Pick<Watcher, 'rehearsals'>;
 }
 
 interface PlanRequest extends SpecText {
@@ -120,6 +122,8 @@ export class SpecPlanner {
       { newest: (name) => secrets[name] },
       before?.secrets ?? {},
     );
+    const changed = new Set(planned.flatMap(({ services }) => services));
+    const rehearsals = await this.#parts.watcher.rehearsals(rollouts.head.active, content, changed);
     return {
       basedOn: latest,
       against:
@@ -155,6 +159,7 @@ export class SpecPlanner {
         {
           before: manifests.spec(active)?.services,
           blueprints,
+          rehearsals,
           changed: () =>
             touchedServices(next.map(([place, manifest]) => [manifests.at(place, active), manifest])),
         },
@@ -168,6 +173,9 @@ export class SpecPlanner {
         ...places.warnings,
         ...forSecrets.warnings,
         ...unknownServiceWarnings(spec, blueprints),
+        ...Object.keys(spec.rollout?.rehearsal?.paths ?? {})
+          .filter((name) => !Object.hasOwn(spec.services, name))
+          .map((name) => `rollout.rehearsal.paths: unknown service "${name}"`),
         ...new CutTags(content.spec, blueprints, nodes.views()).warnings(),
         ...this.#drainWarnings(planned),
       ],

@@ -19,9 +19,11 @@ export interface ClusterIdentity {
   readonly signingKey: SigningKey;
   /** Default of `apply.unconfirmed`. Absent in clusters older than that setting, whose pipelines must keep working. */
   readonly unconfirmed?: 'stop' | undefined;
+  /** Default of `apply.changedAnswers`, likewise. */
+  readonly changedAnswers?: 'stop' | undefined;
 }
 
-interface StoredIdentity extends Pick<ClusterIdentity, 'unconfirmed'> {
+interface StoredIdentity extends Pick<ClusterIdentity, 'unconfirmed' | 'changedAnswers'> {
   readonly id: string;
   readonly name: string;
   readonly createdAt: number;
@@ -40,6 +42,7 @@ async function create(name: string, now: number): Promise<StoredIdentity> {
     caKeyPem: authority.keyPem,
     signingKey: createSigningKey(),
     unconfirmed: 'stop',
+    changedAnswers: 'stop',
   };
 }
 
@@ -75,5 +78,6 @@ export async function openClusterIdentity(store: Store, name: string, now: numbe
     }),
     signingKey: stored.signingKey,
     unconfirmed: stored.unconfirmed,
+    changedAnswers: stored.changedAnswers,
   };
 }

@@ -13,7 +13,7 @@ export const defaultNodeDeadline = '5m';
 export function observationMs({ gate, nodeDeadline }: RolloutPolicy, batch: number = 1): number {
   if (gate?.observe !== undefined) return Math.min(parseDuration(gate.observe), longestObservation);
   const { firstObserveMs, laterObserveMs, observedBatches } = gateDefaults;
-  if (batch > observedBatches) return 0;
+  if (batch > observedBatches && gate?.unverified !== 'fail') return 0;
   const usual = batch === 1 ? firstObserveMs : laterObserveMs;
   // Several services may be observed one after another, each up to twice as long.
   return Math.min(usual, Math.round(parseDuration(nodeDeadline ?? defaultNodeDeadline) / 10));
@@ -29,4 +29,9 @@ export function gateOf(policy: RolloutPolicy, batch?: number): GatePolicy {
     ...(maxLatencyIncrease === undefined ? {} : { maxLatencyIncrease }),
     ...(minRequests === undefined ? {} : { minRequests }),
   };
+}
+
+/** `observe: 0s` turns off all that needs requests: the gate, rehearsals and the watch. */
+export function isGateOff({ gate }: RolloutPolicy = {}): boolean {
+  return gate?.observe !== undefined && parseDuration(gate.observe) === 0;
 }

@@ -56,6 +56,7 @@ const report: NodeReport__Output = {
   certificates: null,
   tasks: null,
   updates: null,
+  evidence: [],
 };
 interface World {
   /** Messages sent to the last connections. */

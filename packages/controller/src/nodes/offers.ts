@@ -25,6 +25,7 @@ export class Offers {
   /** Connections whose agents are too old for their manifest, which is logged once. */
   readonly #tooOld = new WeakSet<Session>();
   #supply: (session: Session) => boolean = () => true;
+  #gate: (target: Target, manifest: Manifest) => GatePolicy | undefined = () => undefined;
   /**
    * Manifests offered since the start, complete or as a delta. `bytes`: size of the signed documents as sent.
    */
@@ -51,6 +52,11 @@ export class Offers {
     this.#supply = supply;
   }
 
+  /** Where `gate` has no answer, the gate follows from the spec alone. */
+  gateWith(gate: (target: Target, manifest: Manifest) => GatePolicy | undefined): void {
+    this.#gate = gate;
+  }
+
   /** Offers the node its target manifest if it needs it. */
   reconcile(entry: Entry): void {
     const { session, measured, record } = entry;
@@ -66,7 +72,7 @@ export class Offers {
     const what = { hash, revision, attempt, retryFailed: decision.retryFailed };
     const isSent = session.offer(what, () => ({
       secrets: this.sealed(session, manifest),
-      gate: this.#gateAt(revision, target),
+      gate: this.#gateAt(manifest, target),
       ...this.#documentFor(entry, session, desired),
     }));
     if (isSent) this.#parts.logger.info({ node: record.name, ...what }, 'manifest offered');
@@ -80,9 +86,10 @@ export class Offers {
     return true;
   }
 
-  #gateAt(revision: number, { undo = false, batch }: Partial<Target> = {}): GatePolicy {
-    const policy = this.#parts.manifests.spec(revision)?.rollout ?? {};
-    return undo ? { observeMs: 0 } : gateOf(policy, batch);
+  #gateAt(manifest: Manifest, target: Target | undefined): GatePolicy {
+    if (target?.undo) return { observeMs: 0 };
+    const policy = this.#parts.manifests.spec(manifest.revision)?.rollout ?? {};
+    return (target && this.#gate(target, manifest)) ?? gateOf(policy, target?.batch);
   }
 
   /** The signed manifest, as a delta if that is smaller. */

@@ -22,6 +22,7 @@ type Request = Pick<
   | 'repair'
   | 'findPrograms'
   | 'serviceReport'
+  | 'answers'
   | 'address'
   | 'hostNames'
 >;

@@ -30,6 +30,7 @@ const empty: NodeReport__Output = {
   certificates: null,
   tasks: null,
   updates: null,
+  evidence: [],
 };
 const web = {
   service: 'web',
@@ -135,7 +136,7 @@ t.test('a full report replaces everything, a partial one only its parts', async 
     state: 'FAILED',
     failedHash: 'h2',
     failedRevision: 2,
-    failure,
+    failure: { ...failure, lastingSteps: [] },
   });
   t.match(third, {
     runningHash: 'h1',

@@ -6,6 +6,7 @@ import type {
   NodeReport__Output,
   RetryView,
   ServiceCertificateView,
+  ServiceEvidence__Output,
   ServiceStatusView,
   StepFailure__Output,
 } from '@shoal/common';
@@ -53,6 +54,8 @@ export interface MeasuredState {
   readonly updates?: UpdateReport;
   /** Absent: its services use neither the controller's certificates nor challenges. */
   readonly supply?: SupplyInUse;
+  /** Of the services that changed when the running manifest was applied. Absent: none. */
+  readonly evidence?: readonly ServiceEvidence__Output[];
 }
 
 const states: Readonly<Record<string, MeasuredState['state']>> = {
@@ -75,7 +78,9 @@ function failureOf(report: NodeReport__Output): MeasuredState['failed'] {
 /** An agent's failure as operations return it; null: the agent gave no details. */
 export function failureView(failure: StepFailure__Output | null): FailureView {
   const { service = '', step = '', message = '', output = '', undone = false, untouched } = failure ?? {};
-  const view = { service, step, message, output: output.slice(-longestOutput), undone };
+  const lastingSteps = failure?.lastingSteps?.slice(0, 100) ?? [];
+  const lasting = lastingSteps.length === 0 ? {} : { lastingSteps };
+  const view = { service, step, message, output: output.slice(-longestOutput), undone, ...lasting };
   return untouched === true ? { ...view, untouched } : view;
 }
 
@@ -135,6 +140,18 @@ function certificatesOf({
   };
 }
 
+/** The most services of a node, and the longest sentence about one, in characters. */
+const maxEvidence = 200;
+const longestEvidence = 1000;
+
+function evidenceOf(evidence: MeasuredState['evidence'] = []): Pick<MeasuredState, 'evidence'> {
+  const cut = (texts: readonly string[]) => texts.slice(0, 10).map((text) => text.slice(0, longestEvidence));
+  const kept = evidence
+    .slice(0, maxEvidence)
+    .map((one) => ({ ...one, found: cut(one.found), gaps: cut(one.gaps), warnings: cut(one.warnings) }));
+  return kept.length === 0 ? {} : { evidence: kept };
+}
+
 /** Longest exit reason that is stored, in characters. */
 const longestExit = 200;
 const longestWarning = 500;
@@ -158,7 +175,7 @@ function servicesOf(report: NodeReport__Output): ServiceStatusView[] {
 /**
  * Merges a report into the known state. A full report replaces everything. Others replace only the parts they
  * contain: `state` (with `convergingHash`, `draining` and `retry`), `services`, `gossipKeys`, `drifts`,
- * `lease`, `certificates`, `runningHash`, `failedHash`.
+ * `lease`, `certificates`, `runningHash` (with `evidence`), `failedHash`.
  */
 export function mergeReport(known: MeasuredState | null, report: NodeReport__Output): MeasuredState {
   const state = states[report.state];
@@ -180,6 +197,7 @@ export function mergeReport(known: MeasuredState | null, report: NodeReport__Out
       ...dealtWith,
       ...retryOf(report),
       ...certificatesOf(report),
+      ...evidenceOf(report.evidence),
       ...supplyOf(report),
       ...tasksOf(report),
       ...updatesOf(report, known?.updates),
@@ -202,6 +220,7 @@ export function mergeReport(known: MeasuredState | null, report: NodeReport__Out
     lease: leaseOf(report) ?? known.lease ?? null,
     ...dealtWith,
     ...retry,
+    ...evidenceOf(hasRunning ? report.evidence : known.evidence),
     ...(known.supply === undefined ? {} : { supply: known.supply }),
     ...supplyOf(report),
     ...(known.tasks === undefined ? {} : { tasks: known.tasks }),

@@ -3,6 +3,8 @@ import {
   type AddressRequest,
   type AddressResult__Output,
   type AgentMessage__Output,
+  type AnswersRequest,
+  type AnswersResult__Output,
   type CertificateSupply,
   type Checkpoint,
   type CheckRequest,
@@ -57,6 +59,7 @@ export interface SessionListener {
 
 /** The answer to a request. */
 interface Answer {
+  readonly answers?: AnswersResult__Output;
   readonly check?: CheckResult__Output;
   readonly probe?: { readonly tcp: string; readonly udp: string };
   readonly members?: string;
@@ -93,6 +96,7 @@ export class Session {
   #takesCertificates = false;
   #takesSigningKeys = false;
   #runsContainers = false;
+  #givesEvidence = false;
   #offeredAttempt = 0;
   #closed = false;
 
@@ -143,6 +147,7 @@ export class Session {
       this.#answer(message.membersResult.id, { members: message.membersResult.membersJson });
     }
     if (message.addressResult) this.#answer(message.addressResult.id, { address: message.addressResult });
+    if (message.answersResult) this.#answer(message.answersResult.id, { answers: message.answersResult });
     if (message.stateCopy) this.#answer(message.stateCopy.id, { copy: message.stateCopy.copy });
     if (message.programsResult) this.#answer(message.programsResult.id, { programs: message.programsResult });
     const rows = message.serviceReportResult;
@@ -169,6 +174,7 @@ export class Session {
     this.#takesCertificates = hello.takesCertificates === true;
     this.#takesSigningKeys = hello.takesSigningKeys === true;
     this.#runsContainers = hello.runsContainers === true;
+    this.#givesEvidence = hello.givesEvidence === true;
   }
 
   /**
@@ -205,6 +211,11 @@ export class Session {
   /** Whether the agent understands `process.container`. */
   get runsContainers(): boolean {
     return this.#runsContainers;
+  }
+
+  /** Whether the agent rehearses, reports evidence, and understands `answers`. */
+  get givesEvidence(): boolean {
+    return this.#givesEvidence;
   }
 
   #checkSequence(sequence: number): void {
@@ -404,6 +415,15 @@ export class Session {
       this.#outbox.request({ address: { ...request, id } }),
     );
     return address ?? { address: '', error: "the agent didn't answer" };
+  }
+
+  /**
+   * Returns how a service has answered lately.
+   * @throws ShoalError `deadline_exceeded`, `unavailable`
+   */
+  async answers(request: AnswersRequest, timeoutMs: number): Promise<AnswersResult__Output | undefined> {
+    const send = (id: string) => this.#outbox.request({ answers: { ...request, id } });
+    return (await this.#ask('answers', timeoutMs, send)).answers;
   }
 
   hostNames(hostNames: HostNames): void {

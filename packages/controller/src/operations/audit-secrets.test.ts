@@ -10,7 +10,7 @@ import { operations } from './table.js';
 const marker = 'PLANTED1';
 const secretField =
   /password|secret|token|code|link|key|value|text|spec|files|archive|response|current|grep/i;
-const texts = ['web1', '1h', '1.2.0', 'beef1234', '25%', '0'.repeat(64), 'web@1.0.0'];
+const texts = ['web1', '1h', '1.2.0', 'beef1234', '25%', '0'.repeat(64), 'web@1.0.0', '/admin'];
 
 /** A valid value with all optional fields. Texts in secret fields are the marker. */
 function sample(schema: JsonSchema, isSecret = false): unknown {

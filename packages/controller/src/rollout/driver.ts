@@ -22,7 +22,7 @@ import { advance, nextDeadline, resumeAfterStart } from './machine.js';
 import { applyRequest } from './requests.js';
 import { retryNode } from './retry-node.js';
 import { noRollout, type Rollouts } from './rollouts.js';
-import type { ClockReading, Observation, RolloutState } from './state.js';
+import type { ClockReading, Observation, RolloutState, Verdicts } from './state.js';
 import { rolloutView } from './view.js';
 import { WakeUp } from './wake-up.js';
 
@@ -40,6 +40,12 @@ export interface DriverComponents {
   readonly queue: SerialQueue;
   /** Default: never on hold. */
   readonly holds?: Holds;
+  /** Judges changed nodes by what clients get. Default: they succeed as soon as they run the revision. */
+  readonly watcher?: {
+    of(
+      state: RolloutState,
+    ): Promise<{ verdicts(state: RolloutState, nodes: Observation['nodes']): Verdicts }>;
+  };
   readonly logger: Logger;
   /** Reads both clocks of the host. */
   readonly clocks: () => ClockReading;
@@ -139,6 +145,11 @@ export class RolloutDriver {
       this.#wakeUp.now();
       return rolloutView(next.state);
     });
+  }
+
+  /** Checks the newest rollout again. */
+  wake(): void {
+    this.#wakeUp.now();
   }
 
   /** See `retryNode`. */
@@ -248,13 +259,15 @@ export class RolloutDriver {
     for (const needed of new Set([revision, state.from, ...previous.values()])) {
       await manifests.prepare(needed);
     }
+    const watch = await this.#parts.watcher?.of(state);
     const { ranks, instances, touched } = this.#changeOf(state);
     const back = (name: string): number => previous.get(name) ?? 0;
     const isCounted = policy.maxUnavailable !== null;
     const query = { revision, back, ranks, instances, touched: isCounted ? touched() : undefined };
     const observed = this.#looking(() => nodes.observe(query));
     const clock = clocks();
-    return { state: keepTime(state, clock), observation: { at: clock.at, nodes: observed } };
+    const verdicts = this.#looking(() => watch?.verdicts(state, observed));
+    return { state: keepTime(state, clock), observation: { at: clock.at, nodes: observed, verdicts } };
   }
 
   /** The summary of the change, cached until the rollout or the number of nodes changes. */

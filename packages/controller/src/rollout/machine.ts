@@ -5,7 +5,7 @@ import { updateNodes } from './batches.js';
 import { offerNext } from './offer-next.js';
 import { lostReplacement } from './replacements.js';
 import { keepRetrying } from './retrying.js';
-import type { Advance, Observation, RolloutNode, RolloutState } from './state.js';
+import type { Advance, NodeVerdict, Observation, RolloutNode, RolloutState } from './state.js';
 import { deadlineFailure, failureAt, isWaiting, runs, withoutTurn } from './state.js';
 import { advanceUndo, beginUndo, judgeUndoing, previousTarget } from './undo.js';
 
@@ -135,7 +135,7 @@ function judgeNodes(state: RolloutState, observation: Observation, targets: Targ
   let changed = false;
   const nodes = state.nodes.map((node) => {
     const seen = observation.nodes.get(node.node);
-    const next = seen === undefined ? node : judge(node, seen, state, observation.at, targets);
+    const next = seen === undefined ? node : judge(node, seen, state, observation, targets);
     changed ||= next !== node;
     return next;
   });
@@ -146,19 +146,23 @@ function judge(
   node: RolloutNode,
   seen: ObservedNode,
   state: RolloutState,
-  at: number,
+  { at, verdicts }: Observation,
   targets: TargetChange[],
 ): RolloutNode {
-  if (node.status !== 'offered' && !isWaiting(node)) return node;
+  const verdict = verdicts?.nodes.get(node.node);
+  const refusal = refusalOf(verdict);
+  if (node.status === 'succeeded' && refusal !== null)
+    return { ...node, status: 'failed', endedAt: at, failure: refusal };
+  if ((node.status !== 'offered' && !isWaiting(node)) || verdict === 'watch') return node;
   const { revision } = state;
-  if (runs(seen, seen.hash)) {
+  if (runs(seen, seen.hash) && refusal === null) {
     targets.push({ node: node.node, revision, good: revision, attempt: seen.attempt, undo: false });
-    return { ...node, status: 'succeeded', endedAt: at };
+    return { ...node, ...verdict, status: 'succeeded', endedAt: at };
   }
   const hasEnded = isRolloutEnded(state.status);
   if (node.status === 'offered' || (hasEnded && node.status === 'offline')) {
     const known = keepRetrying(node, seen, { at, nodeDeadlineMs: state.policy.nodeDeadlineMs });
-    const failure = failureOf(known, seen, state, at);
+    const failure = refusal ?? failureOf(known, seen, state, at);
     if (failure === null) return known;
     // During a rollout, a failure has consequences for all nodes, which are decided later. A node that
     // reconnects after a successful rollout and fails keeps its target, because the other nodes run it.
@@ -175,6 +179,10 @@ function judge(
   if (node.status === 'pending' && seen.presence === 'offline') return { ...node, status: 'offline' };
   if (node.status === 'offline' && seen.presence !== 'offline') return { ...node, status: 'pending' };
   return node;
+}
+
+function refusalOf(verdict: NodeVerdict | undefined): RolloutNode['failure'] {
+  return typeof verdict === 'object' && 'failure' in verdict ? verdict.failure : null;
 }
 
 function failureOf(

@@ -51,6 +51,15 @@ export function attentionNotice(state: RolloutState, now: number): Notice | unde
     const how = isRejected(state) ? 'was rejected; nothing was changed' : 'failed';
     return noticeOf(state, { text: `The rollout of revision ${revision} ${how}`, actions });
   }
+  if (policy.isUndo) {
+    const actions = [seeAction(`shoal rollout show --revision ${state.from}`, `/rollouts/${state.from}`)];
+    const text = `Revision ${state.from} went bad after its rollout, so revision ${revision} restores the one before`;
+    return {
+      ...noticeOf(state, { text, actions }, state.startedAt),
+      code: 'revision-restored',
+      severity: 'warning',
+    };
+  }
   if (status !== 'awaiting-promotion' || policy.canary.promoteAfterMs !== null) return undefined;
   const canary = nodes.filter(({ batch, endedAt }) => batch === 1 && endedAt !== null);
   const since = Math.max(state.startedAt, ...canary.map(({ endedAt }) => endedAt ?? 0));
@@ -219,6 +228,6 @@ function endWords(state: RolloutState, newest: number): Words {
 function undoneWords(state: RolloutState): string {
   const failed = failedRollbacks(state);
   if (failed.length > 0)
-    return `Its changes were only partly undone: the rollback failed on ${nodeNames(failed)}`;
+    return `Its changes were only partly undone: a step couldn't be undone on ${nodeNames(failed)}`;
   return hasUndone(state) ? 'Its changes were undone' : 'Nothing was changed';
 }

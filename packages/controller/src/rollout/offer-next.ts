@@ -21,6 +21,14 @@ interface Candidate {
 export function offerNext(state: RolloutState, observation: Observation): Advance {
   const pending = state.nodes.filter(({ status }) => status === 'pending');
   const offered = state.nodes.filter(({ status }) => status === 'offered');
+  const { doubt } = observation.verdicts ?? {};
+  if (doubt !== undefined) {
+    const waits = `Waiting, because ${doubt.service} on ${doubt.node} answers worse than before the change`;
+    return {
+      state: waiting(state.canaryAt === null ? state : { ...state, canaryAt: null }, waits),
+      targets: [],
+    };
+  }
   if (pending.length === 0 && offered.length === 0) return finish(state, observation);
   if (state.status === 'paused') return { state: waiting(state, ''), targets: [] };
   const current = batchOf([...pending, ...offered]);
@@ -193,5 +201,7 @@ function finish(state: RolloutState, { at, nodes: observed }: Observation): Adva
     return { ...node, attempt };
   });
   const ended = { ...state, status: 'succeeded' as const, endedAt: at, waits: '', pausedAt: null, nodes };
-  return { state: ended, targets };
+  const { watchMs = 0 } = state.policy;
+  const watch = { status: 'watching' as const, until: at + watchMs, service: '', text: '' };
+  return { state: proven && state.from > 0 && watchMs > 0 ? { ...ended, watch } : ended, targets };
 }

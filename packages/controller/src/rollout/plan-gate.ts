@@ -3,6 +3,7 @@ import {
   gateDefaults,
   type PlanGate,
   parseDuration,
+  poolsOf,
   type RolloutPolicy,
   type Spec,
   type UnwatchedService,
@@ -19,7 +20,7 @@ export interface ChangedNode {
 
 /** The limits for traffic with their defaults. */
 export function planGate({ gate = {} }: RolloutPolicy): PlanGate {
-  const { observe, ...given } = gate;
+  const { observe, accept: _accept, unverified: _unverified, ...given } = gate;
   const { maxErrorRateIncrease, maxLatencyIncrease, minRequests } = gateDefaults;
   const defaults = { maxErrorRateIncrease, maxLatencyIncrease, minRequests };
   return { observeMs: observe === undefined ? null : parseDuration(observe), ...defaults, ...given };
@@ -34,11 +35,14 @@ export function planWatch(
   const watched: WatchedService[] = [];
   const unwatched: UnwatchedService[] = [];
   if (planGate(rollout).observeMs === 0) return { watched, unwatched };
+  const pooled = poolsOf({ services }, blueprints).filter(({ protocol }) => protocol !== 'tcp');
   for (const [service, { blueprint }] of Object.entries(services)) {
     const changed = nodes.filter((node) => node.services.includes(service));
     if (changed.length === 0) continue;
     const { logs = [] } = blueprints.get(blueprint) ?? {};
-    if (logs.some(({ traffic }) => traffic !== undefined)) watched.push(...byTime(service, changed, rollout));
+    const isSeen =
+      logs.some(({ traffic }) => traffic !== undefined) || pooled.some((pool) => pool.service === service);
+    if (isSeen) watched.push(...byTime(service, changed, rollout));
     else unwatched.push({ service, why: 'untold' });
   }
   return { watched, unwatched };

@@ -1,4 +1,10 @@
-import { type BlueprintSet, changeRanks, type PlanRollout, type Spec } from '@shoal/common';
+import {
+  type BlueprintSet,
+  changeRanks,
+  type PlanRollout,
+  type Rehearsal__Output,
+  type Spec,
+} from '@shoal/common';
 import type { NodePlace } from '../manifests/manifests.js';
 import type { ObservedNode } from '../nodes/observed-node.js';
 import { updateNodes } from './batches.js';
@@ -30,10 +36,12 @@ export function planRollout(
     before = {},
     blueprints,
     changed: changedServices,
+    rehearsals = [],
   }: {
     readonly before?: Spec['services'] | undefined;
     readonly changed?: () => ReadonlySet<string>;
     readonly blueprints: BlueprintSet;
+    readonly rehearsals?: readonly Rehearsal__Output[];
   },
 ): PlanRollout {
   const policy = policyOf(spec.rollout);
@@ -54,13 +62,27 @@ export function planRollout(
   const touched = met.nodes.filter(({ batch }) => batch > 0);
   const batches: string[][] = Array.from({ length: touched.at(-1)?.batch ?? 0 }, () => []);
   for (const { node, batch } of touched) batches[batch - 1]?.push(node);
-  const { strategy, canary, onFailure } = policy;
+  const { strategy, canary, onFailure, watchMs = 0 } = policy;
   const { promoteAfterMs } = canary;
   const servicesOf = new Map(nodes.map(({ place, services }) => [place.name, services]));
   const changed = touched.map(({ node, batch }) => ({ node, batch, services: servicesOf.get(node) ?? [] }));
   const gate = planGate(spec.rollout ?? {});
   const watch = planWatch(spec, changed, blueprints);
-  return { strategy, batches, promoteAfterMs, atOnce: met.bound, onFailure, gate, ...watch };
+  const rehearsed = rehearsals.map(({ service, paths }) => ({
+    service,
+    paths: paths.map(({ host, path }) => host + path),
+  }));
+  return {
+    strategy,
+    batches,
+    promoteAfterMs,
+    atOnce: met.bound,
+    onFailure,
+    gate,
+    ...watch,
+    rehearsed,
+    watchMs,
+  };
 }
 
 /** Fields that don't affect the order of the nodes. */

@@ -1,5 +1,5 @@
 import { type NodeCount, parseDuration, type RolloutPolicy, type RolloutStrategy } from '@shoal/common';
-import { defaultNodeDeadline } from '../nodes/gate.js';
+import { defaultNodeDeadline, isGateOff } from '../nodes/gate.js';
 
 /** The `rollout` section of a spec with defaults filled in. Times are in milliseconds. */
 export interface Policy {
@@ -16,6 +16,12 @@ export interface Policy {
   readonly nodeDeadlineMs: number;
   readonly deadlineMs: number | null;
   readonly onFailure: 'undo' | 'stop';
+  /** How long changed services are watched after the end. Absent in rollouts of earlier versions. */
+  readonly watchMs?: number;
+  /** Accepted besides `rollout.gate.accept`. */
+  readonly accept?: readonly string[];
+  /** The watch is restoring a revision, so there is no gate. */
+  readonly isUndo?: true;
 }
 
 /** Fills in the defaults of a spec's `rollout` section. */
@@ -34,6 +40,7 @@ export function policyOf(rollout: RolloutPolicy = {}): Policy {
     nodeDeadlineMs: parseDuration(rollout.nodeDeadline ?? defaultNodeDeadline),
     deadlineMs: deadline === undefined ? null : parseDuration(deadline),
     onFailure: rollout.onFailure ?? 'undo',
+    watchMs: isGateOff(rollout) ? 0 : parseDuration(rollout.watch ?? '2m'),
   };
 }
 

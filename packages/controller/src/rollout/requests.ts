@@ -68,7 +68,7 @@ export function applyRequest(
     case 'resume':
       return { state: resume(before, state, at), targets: [] };
     case 'promote':
-      return { state: promote(before, state), targets: [] };
+      return { state: promote(before, state, observation), targets: [] };
     case 'retry':
       return retry(before, state, observation);
     case 'abort':
@@ -102,13 +102,18 @@ function resume(before: RolloutState, state: RolloutState, at: number): RolloutS
   return { ...state, status: 'running', pausedAt: null, deadlineAt: later };
 }
 
-function promote(before: RolloutState, state: RolloutState): RolloutState {
+function promote(before: RolloutState, state: RolloutState, { verdicts }: Observation): RolloutState {
   if (before.status !== 'awaiting-promotion') {
     const hint =
       before.status === 'paused'
         ? `Resume it first: shoal rollout resume --revision ${before.revision}`
         : `Show it: shoal rollout show --revision ${before.revision}`;
     throw refuse(before, 'rollout-not-awaiting-promotion', "it isn't waiting for promotion", hint);
+  }
+  if (verdicts?.doubt !== undefined) {
+    const { node, service } = verdicts.doubt;
+    const hint = `Wait until it recovers, or undo it: shoal rollout abort --revision ${before.revision}`;
+    throw refuse(before, 'rollout-canary-bad', `${service} on ${node} answers worse than before`, hint);
   }
   return { ...state, status: 'running', promoted: true, waits: '' };
 }
@@ -128,8 +133,9 @@ function retry(before: RolloutState, state: RolloutState, observation: Observati
   const { at } = observation;
   const nodes = before.nodes.map((node): RolloutNode => {
     if (node.status === 'succeeded' || node.status === 'offered') return node;
+    const { evidence: _, ...rest } = node;
     return {
-      ...node,
+      ...rest,
       status: 'pending',
       startedAt: null,
       deadlineAt: null,

@@ -136,7 +136,9 @@ export class Rollouts {
     this.#newest = { value: state, modRevision: result.revision };
     // Its suggested actions no longer apply.
     if (superseded !== undefined) {
-      events.publish(() => ({ type: 'rollout', rollout: rolloutView(superseded, state.revision) }));
+      // A restore by the watch has written its outcome together with the revision.
+      const last = state.policy.isUndo ? (await readRollout(store, superseded.revision))?.value : undefined;
+      events.publish(() => ({ type: 'rollout', rollout: rolloutView(last ?? superseded, state.revision) }));
     }
     if (isSuperseding) await this.#publishRevision(superseded.revision);
     events.publish(() => ({ type: 'rollout', rollout: rolloutView(state) }));

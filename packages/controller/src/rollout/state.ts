@@ -1,9 +1,11 @@
 import type {
+  EvidenceView,
   FailureView,
   RetryView,
   RolloutNodeStatus,
   RolloutRequestView,
   RolloutStatus,
+  WatchView,
 } from '@shoal/common';
 import type { ObservedNode, Presence } from '../nodes/observed-node.js';
 import type { TargetChange } from '../nodes/targets.js';
@@ -32,6 +34,8 @@ export interface RolloutNode {
    * What it is retrying, and until when that doesn't count against it (ms since the epoch); absent: nothing.
    */
   readonly retry?: RetryView & { readonly until: number };
+  /** See `RolloutNodeView.evidence`. */
+  readonly evidence?: readonly EvidenceView[];
 }
 
 /** Both clocks of the host at the same time. */
@@ -80,12 +84,30 @@ export interface RolloutState {
   readonly nodes: readonly RolloutNode[];
   /** The clocks when its times were last adjusted; null: not yet. */
   readonly clock: ClockReading | null;
+  /** The watch after it has succeeded; absent: none. */
+  readonly watch?: WatchView;
+}
+
+/** What clients get from a node that runs the revision. `watch`: that isn't known yet. */
+export type NodeVerdict =
+  | 'watch'
+  | { readonly evidence: readonly EvidenceView[] }
+  | { readonly failure: FailureView };
+
+/** What clients get from the changed nodes. */
+export interface Verdicts {
+  /** A node in progress that has none succeeds as soon as it runs the revision. */
+  readonly nodes: ReadonlyMap<string, NodeVerdict>;
+  /** A changed service that looks bad, although its change isn't proved to be the cause. Absent: none. */
+  readonly doubt?: { readonly node: string; readonly service: string };
 }
 
 /** All nodes of the cluster at one time (ms since the epoch). */
 export interface Observation {
   readonly at: number;
   readonly nodes: ReadonlyMap<string, ObservedNode>;
+  /** Default: none. */
+  readonly verdicts?: Verdicts | undefined;
 }
 
 /** The next state and the changed targets. */

@@ -91,7 +91,7 @@ t.test("a node that couldn't undo its changes isn't reported as restored", async
   world.change('a', { failed: null, settled: true });
   state = world.settle(state);
   t.match(state, { status: 'failed', undone: true });
-  t.match(rolloutView(state).message, 'Its changes were only partly undone: the rollback failed on a.');
+  t.match(rolloutView(state).message, "Its changes were only partly undone: a step couldn't be undone on a.");
   t.equal(revisionSummary(state, 1), 'revision 2 (failed, partly undone; nodes run 1)');
 
   const other = worldOf('b');

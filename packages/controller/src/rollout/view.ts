@@ -5,6 +5,7 @@ import {
   partly,
   type RolloutNodeView,
   type RolloutView,
+  type WatchView,
 } from '@shoal/common';
 import { promoteAt } from './machine.js';
 import { rolloutNotice } from './notice.js';
@@ -36,7 +37,13 @@ export function rolloutView(state: RolloutState, newest: number = state.revision
     notice,
     message: notice === null ? '' : `${noticeText(notice)}.`,
     nodes: state.nodes.map(nodeView),
+    ...(state.watch && { watch: newest > revision ? replaced(state.watch, newest) : state.watch }),
   };
+}
+
+function replaced(watch: WatchView, newest: number): WatchView {
+  const text = `revision ${newest} is newer`;
+  return watch.status === 'watching' ? { ...watch, status: 'interrupted', text } : watch;
 }
 
 function nodeView({

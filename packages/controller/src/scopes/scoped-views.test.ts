@@ -31,7 +31,10 @@ t.test('a dry run shows that another service would refuse the change, but not it
     { service: 'db', step: 'check', difference: '+theirs', problem: 'theirs' },
   ];
   const plan = scopedPlan(
-    { nodes: [{ node: 'b1', differences, refused: 'db/check: theirs' }] } as unknown as Plan,
+    {
+      nodes: [{ node: 'b1', differences, refused: 'db/check: theirs', services: ['db'] }],
+      rollout: { rehearsed: [{ service: 'db', paths: ['/theirs'] }] },
+    } as unknown as Plan,
     web,
   );
   t.notMatch(JSON.stringify(plan), 'theirs');

@@ -45,8 +45,9 @@ function scopedFailure(node: string, failure: FailureView, reach: Reach): Failur
 /** A rollout with the progress of all nodes, but only the messages in the scope. */
 export function scopedRollout(rollout: RolloutView, reach: Reach, mayAct: boolean): RolloutView {
   const nodes = rollout.nodes.map(
-    ({ retry, ...node }): RolloutNodeView => ({
+    ({ retry, evidence, ...node }): RolloutNodeView => ({
       ...node,
+      ...(evidence && { evidence: evidence.filter(({ service }) => reach.has(node.node, service)) }),
       failure: node.failure && scopedFailure(node.node, node.failure, reach),
       ...(retry !== undefined && reach.has(node.node, retry.service) ? { retry } : {}),
     }),
@@ -60,8 +61,12 @@ export function scopedRollout(rollout: RolloutView, reach: Reach, mayAct: boolea
     ...(quotesOthers && rollout.status === 'running' ? { text: `A node is retrying. ${hidden}` } : {}),
     ...(mayAct ? {} : { actions: [] }),
   };
+  const { watch } = rollout;
+  const isShown =
+    !watch?.service || nodes.every(({ node, batch }) => batch === 0 || reach.has(node, watch.service));
   return {
     ...rollout,
+    ...(watch && !isShown && { watch: { ...watch, text: hidden } }),
     nodes,
     possible: mayAct ? rollout.possible : [],
     notice,
@@ -93,7 +98,10 @@ export function scopedPlan(plan: Plan, reach: Reach): Plan {
       refused: refused === '' || reach.has(node, refused.split('/')[0]) ? refused : hidden,
     };
   });
-  return { ...plan, nodes };
+  const rehearsed = plan.rollout.rehearsed?.filter(({ service }) =>
+    nodes.every(({ node, services }) => !services.includes(service) || reach.has(node, service)),
+  );
+  return { ...plan, nodes, rollout: { ...plan.rollout, ...(rehearsed && { rehearsed }) } };
 }
 
 /** A certificate with only the services and nodes in the scope. */

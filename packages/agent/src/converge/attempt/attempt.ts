@@ -1,3 +1,4 @@
+import type { ServiceEvidence__Output } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
 import { withoutSupplied } from '../certificates/supplied.js';
 import { conflictReport, conflictsStep } from '../conflicts.js';
@@ -18,6 +19,7 @@ import { Judgments } from './judgments.js';
 import { serviceInForce } from './new-state.js';
 import { gateStep } from './observe.js';
 import { preflight } from './preflight.js';
+import { noteOldAnswers } from './rehearse.js';
 import { removeService } from './remove-service.js';
 import { isInForce, servicesToApply, servicesToRemove, stepsToApply } from './selection.js';
 import { ServiceChange } from './service-change.js';
@@ -28,9 +30,12 @@ import { StepFailed } from './step-failed.js';
 /**
  * Applies the rendered services to the host: first the preflight of all, then the steps and gate of each
  * service. Throws StepFailed or Superseded (the caller rolls back) or Interrupted (the next agent resumes).
- * Safe to run again with a journal that has entries.
+ * Safe to run again with a journal that has entries. Returns what shows that the changes are good.
  */
-export async function runAttempt(held: HeldRendering, attempt: AttemptContext): Promise<void> {
+export async function runAttempt(
+  held: HeldRendering,
+  attempt: AttemptContext,
+): Promise<ServiceEvidence__Output[]> {
   const { journal, host, progress } = attempt;
   const { begin } = journal;
   const before = host.state.current;
@@ -62,15 +67,19 @@ export async function runAttempt(held: HeldRendering, attempt: AttemptContext): 
       throwIfStopped(attempt.signals);
       await runStep(step, change, judgments);
     }
+    if (begin.purpose === 'manifest') await noteOldAnswers(service, attempt);
   }
   for (const service of removed) await removeService(service, attempt, meanwhile);
+  const evidence: ServiceEvidence__Output[] = [];
   for (const service of services) {
     const change = new ServiceChange(service, attempt, begin.purpose, meanwhile);
     await runService(change, before, judgments).finally(() => change.close());
+    if (journal.hasBegun(service.name)) evidence.push(change.seen());
     held.settled(service.name);
     // A later service may need this one, through a load balancer on this node.
     if (service !== services.at(-1)) attempt.watcher.introduce(serviceInForce(service));
   }
+  return evidence;
 }
 
 /**

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import type { Logger } from '@shoal/common';
+import { type Logger, redactTexts } from '@shoal/common';
 import type { TrafficReader } from '../../observe/traffic/window.js';
 import type { SecretStore } from '../../secrets/secret-store.js';
 import type { AgentStop } from '../agent-stop.js';
@@ -141,9 +141,10 @@ export class Attempts {
     const { begin } = journal;
     const held = await HeldRendering.create(begin.manifest, rendering);
     supply.applying(held.current.services);
-    await runAttempt(held, attempt);
+    const evidence = redactTexts(await runAttempt(held, attempt), this.#options.secrets.redactor);
     const before = host.state.current;
-    await host.state.update(newState(begin, held.current, before));
+    const state = newState(begin, held.current, before);
+    await host.state.update(begin.purpose === 'manifest' ? { ...state, evidence } : state);
     tried.succeeded(host.clock.now(), begin.revision < (before.running?.revision ?? 0));
     inForce.set(held.current.services);
     await cleanUpAfter(journal, logger);

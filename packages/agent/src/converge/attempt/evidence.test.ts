@@ -1,6 +1,5 @@
-import type { GatePolicy, ManifestService } from '@shoal/common';
+import type { GatePolicy, ManifestService, TrafficWindow } from '@shoal/common';
 import { type Test, t } from 'tap';
-import type { TrafficWindow } from '../../observe/traffic/window.js';
 import { change, goodMinute, type Scene, scene } from '../drain/scene.test.support.js';
 import { toyService } from '../harness.test.support.js';
 

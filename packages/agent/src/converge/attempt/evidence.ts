@@ -1,5 +1,5 @@
-import type { OpenTally, TrafficWindow } from '../../observe/traffic/window.js';
-import type { GateRules } from '../gate/judge.js';
+import type { GateRules, TrafficWindow } from '@shoal/common';
+import type { OpenTally } from '../../observe/traffic/window.js';
 import { proves } from '../gate/proof.js';
 import type { RenderedService } from '../render/rendered.js';
 import type { AttemptContext } from './attempt-context.js';

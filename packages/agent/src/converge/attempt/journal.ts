@@ -1,15 +1,16 @@
 import type { FileHandle } from 'node:fs/promises';
 import { mkdir, open, readFile, rename, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import type { GatePolicy, Manifest } from '@shoal/common';
+import type { GatePolicy, Manifest, TrafficWindow } from '@shoal/common';
 import { diskError, redactTexts, syncDirectory, writeFileAtomic } from '@shoal/common';
 import { bucketCount } from '@shoal/common/latency-buckets';
 import type { ProcessIdentity } from '../../host/proc-stat.js';
-import type { TrafficWindow } from '../../observe/traffic/window.js';
 import { type Discretion, isConfidential, openly } from '../discretion.js';
 import type { RenderedStep } from '../render/rendered.js';
 import type { Failure, ServiceInForce } from '../state.js';
+import type { ExecUndo } from '../steps/exec.js';
 import type { UndoRecord } from '../steps/index.js';
+import type { OldAnswers } from './rehearse.js';
 
 /** Why and with what an attempt was started. */
 export interface AttemptBegin {
@@ -79,6 +80,7 @@ type Entry =
   | { readonly kind: 'undoing'; readonly failure: Failure }
   | { readonly kind: 'draining' | 'undrained'; readonly service: string }
   | { readonly kind: 'traffic'; readonly service: string; readonly before: TrafficWindow }
+  | { readonly kind: 'answers'; readonly service: string; readonly answers: OldAnswers }
   | { readonly kind: 'resumed' }
   | ({ readonly kind: 'command' } & NotedCommand);
 
@@ -168,6 +170,16 @@ export class Journal {
     return this.begun().some((entry) => entry.service === service && (step ?? entry.step) === entry.step);
   }
 
+  /** The commands that ran and have no undo command, as `service/step`: of one service, or (default) of all. */
+  lastingSteps(of?: string): string[] {
+    return this.begun()
+      .filter(
+        ({ service, type, undo }) =>
+          (of ?? service) === service && type === 'exec' && (undo as ExecUndo).command === null,
+      )
+      .map(({ service, step }) => `${service}/${step}`);
+  }
+
   wasUndone(begun: BegunStep): boolean {
     return this.#entries.some(
       (entry) => entry.kind === 'undone' && entry.service === begun.service && entry.step === begun.step,
@@ -196,6 +208,13 @@ export class Journal {
     if (before === undefined || before.latency.length === bucketCount) return before;
     // An earlier version of the agent started the attempt, and counted latencies in other buckets.
     return { ...before, latency: [] };
+  }
+
+  /** How the service answered its rehearsal before it was changed; undefined if it wasn't asked. */
+  oldAnswers(service: string): OldAnswers | undefined {
+    return this.#entries
+      .filter((entry) => entry.kind === 'answers')
+      .find((entry) => entry.service === service)?.answers;
   }
 
   /** Set once the rollback has started: from then on the attempt can't continue. */

@@ -1,4 +1,5 @@
 import type { Rendering } from '../host-rendering.js';
+import { originsOf } from '../rehearsal/origins.js';
 import type { RenderedService } from '../render/rendered.js';
 import { notifyingFiles } from '../service-action.js';
 import type { ConvergeState, ServiceInForce } from '../state.js';
@@ -36,7 +37,9 @@ export function serviceInForce(service: RenderedService): ServiceInForce {
   const supervised = service.steps.some((step) => step.type === 'service');
   const files = notifyingFiles(service);
   const image = service.steps.find((step) => step.type === 'image')?.localName;
+  const origins = originsOf(service);
   const own = {
+    ...(origins.length === 0 ? {} : { origins }),
     ...(image === undefined ? {} : { image }),
     ...(confidential ? { confidential } : {}),
     ...(drain === undefined ? {} : { drain }),

@@ -1,7 +1,6 @@
-import type { LogSource } from '@shoal/common';
+import type { LogSource, TrafficWindow } from '@shoal/common';
 import { t } from 'tap';
 import { systemClock } from '../../host/clock.js';
-import type { TrafficWindow } from '../../observe/traffic/window.js';
 import { change, goodMinute, scene } from '../drain/scene.test.support.js';
 import { TriedTimes } from '../gate/tried-times.js';
 import type { HostAccess } from '../host-access.js';

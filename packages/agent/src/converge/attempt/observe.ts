@@ -1,7 +1,14 @@
-import { formatDuration } from '@shoal/common';
+import type { TrafficWindow } from '@shoal/common';
+import {
+  described,
+  formatDuration,
+  type GateRules,
+  gateRules,
+  type Judgment,
+  judge,
+  noRequests,
+} from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
-import type { TrafficWindow } from '../../observe/traffic/window.js';
-import { described, type GateRules, gateRules, type Judgment, judge } from '../gate/judge.js';
 import { together } from '../gate/tried-times.js';
 import type { HostAccess } from '../host-access.js';
 import type { RenderedService } from '../render/rendered.js';
@@ -21,8 +28,6 @@ export const gateStep = 'gate';
 const lookMs = 500;
 /** This share of the time is watched whatever the evidence: requests that run into a timeout fail late. */
 const leastShare = 0.3;
-
-const noRequests: TrafficWindow = { ms: 0, requests: 0, errors: 0, latency: [] };
 
 /**
  * The service's traffic until now, without rolled-back attempts; without any requests if it is new. Undefined if
@@ -48,7 +53,8 @@ export async function trafficBefore(
   return (await works(inForce, host)) ? before : undefined;
 }
 
-function reportsRequests({ logs }: Pick<RenderedService, 'logs'>): boolean {
+/** Whether one of its log sources reports requests. */
+export function reportsRequests({ logs }: Pick<RenderedService, 'logs'>): boolean {
   return logs.some(({ traffic }) => traffic !== undefined);
 }
 
@@ -68,7 +74,7 @@ export function refuseWorse(
 ): void {
   const before = attempt.journal.trafficBefore(name);
   if (before === undefined || attempt.drains.has(name)) return;
-  // It may still be starting, so only errors count.
+  // It may still be starting, so its latency has a wide limit.
   const rules = { ...gateRules(attempt.journal.begin.gate), comparesLatency: false };
   const judgment = judgeSince(since, name, before, attempt, rules);
   if (judgment.verdict === 'fail') throw new StepFailed(name, gateStep, new StepError(judgment.reason));
@@ -80,11 +86,11 @@ function judgeSince(
   before: TrafficWindow,
   { host, traffic }: Pick<AttemptContext, 'host' | 'traffic'>,
   rules: GateRules,
-): Judgment {
+): Judgment & { readonly requests: number } {
   const ms = host.clock.elapsed() - since;
   const now = host.clock.now();
   const after = traffic.window(name, now - ms, now) ?? noRequests;
-  return judge(before, { ...after, ms }, rules);
+  return { ...judge(before, { ...after, ms }, rules), requests: after.requests };
 }
 
 /** A service's change, when it has passed its health check. */
@@ -94,11 +100,21 @@ export interface HealthyChange {
   /** Since when requests reach the healthy service, by `Clock.elapsed`; undefined: from now on. */
   readonly usedSince: number | undefined;
   readonly evidence: Evidence;
+  /** A rehearsal has shown all that waiting for requests would. */
+  readonly isRehearsed: boolean;
+}
+
+/** The traffic of a change that passed. */
+export interface Observed {
+  /** The figures, as a sentence. */
+  readonly text: string;
+  readonly isEnough: boolean;
+  readonly warning?: string | undefined;
 }
 
 /**
  * Watches the changed service's health and traffic, and compares the traffic with that before the change.
- * Throws StepError if it got worse.
+ * Throws StepError if it got worse. Undefined if it isn't watched.
  */
 export async function observe(
   service: RenderedService,
@@ -106,15 +122,16 @@ export async function observe(
     AttemptContext,
     'journal' | 'host' | 'signals' | 'progress' | 'drains' | 'traffic' | 'observed' | 'watcher'
   >,
-  { isRestarted, usedSince, evidence }: HealthyChange,
+  { isRestarted, usedSince, evidence, isRehearsed }: HealthyChange,
   meanwhile: Meanwhile | undefined,
-): Promise<void> {
+): Promise<Observed | undefined> {
   const { journal, host, signals, progress, drains, observed, watcher } = attempt;
   const { clock, supervisor } = host;
   const { name } = service;
   const rules = gateRules(journal.begin.gate, isRestarted);
   const before = journal.trafficBefore(name);
-  if (rules.observeMs === 0 || before === undefined || drains.has(name)) return;
+  if (rules.observeMs === 0 || before === undefined || drains.has(name)) return undefined;
+  if (isRehearsed && rules.adapts) return { text: 'too few requests to compare', isEnough: false };
   observed.follow(service);
   watcher.introduce(serviceInForce(service));
   const time = formatDuration(Math.round(rules.observeMs));
@@ -139,14 +156,18 @@ export async function observe(
     if (unhealthyChecks > 1) throw new StepError(`no longer healthy: ${health.detail}`);
     const judgment = judgeSince(since, name, before, attempt, rules);
     if (judgment.verdict === 'fail') throw new StepError(judgment.reason);
-    if (judgment.verdict === 'pass') return progress.event(name, gateStep, 'done', judgment.reason);
+    const passed = (text: string, requests: number): Observed => {
+      progress.event(name, gateStep, 'done', text);
+      return { text, isEnough: requests >= Math.max(1, rules.minRequests), warning: judgment.warning };
+    };
+    if (judgment.verdict === 'pass') return passed(judgment.reason, judgment.requests);
     const tooEarlyMs = health.healthy ? since + leastShare * rules.observeMs - clock.elapsed() : lookMs;
     if (tooEarlyMs > 0) {
       await clock.sleep(Math.min(lookMs, Math.ceil(tooEarlyMs)), signals.wakes);
       continue;
     }
     const proof = evidence.proof(rules);
-    if (proof !== undefined) return progress.event(name, gateStep, 'done', described(before, proof, rules));
+    if (proof !== undefined) return passed(described(before, proof, rules), proof.requests);
     await evidence.wait(lookMs, rules);
   }
 }

@@ -1,8 +1,8 @@
-import { formatDuration } from '@shoal/common';
+import { formatDuration, gateRules, isIdle, type ServiceEvidence__Output } from '@shoal/common';
 import { isPreparation } from '../container/preparation.js';
 import { guardsOf } from '../drain/guards.js';
-import { gateRules } from '../gate/judge.js';
-import type { RenderedService, RenderedStep } from '../render/rendered.js';
+import type { RehearsalResult } from '../rehearsal/compare.js';
+import type { RenderedDrain, RenderedService, RenderedStep } from '../render/rendered.js';
 import { notifyingFiles } from '../service-action.js';
 import type { AttemptContext } from './attempt-context.js';
 import { disturbs } from './disturbs.js';
@@ -11,10 +11,20 @@ import { Evidence } from './evidence.js';
 import type { BetweenChecks } from './gate.js';
 import { handOver, handOverGuards } from './hand-over.js';
 import type { AttemptBegin } from './journal.js';
-import { observe, refuseWorse, trafficBefore } from './observe.js';
+import { type Observed, observe, refuseWorse, trafficBefore } from './observe.js';
+import { noteOldAnswers, rehearsalOf, rehearse } from './rehearse.js';
+import { seenOf } from './seen.js';
+
+/** After a reload, old workers may accept connections for this long, milliseconds. */
+const oldWorkersMs = 200;
+/**
+ * For a rehearsal of a service whose blueprint has no drain. Clients that don't use the load balancers keep coming, so
+ * the wait is short.
+ */
+const rehearsalDrain: RenderedDrain = { on: 'change', quietMs: 1000, settleMs: 4000, timeoutMs: 8000 };
 
 /**
- * The change of one service, and what happens around it: the service is drained before, released afterwards,
+ * The change of one service, and what happens around it: the service is drained before, rehearsed, released,
  * and its traffic is then compared.
  */
 export class ServiceChange implements BetweenChecks {
@@ -26,6 +36,9 @@ export class ServiceChange implements BetweenChecks {
   readonly #evidence: Evidence;
   #isDrainDecided = false;
   #isGuarded = false;
+  #isRestarted = false;
+  #rehearsal: RehearsalResult | undefined;
+  #observed: Observed | undefined;
   #followedAt = Number.NEGATIVE_INFINITY;
   /**
    * The old process: when it started (milliseconds since the epoch), and when it was last certainly available
@@ -48,12 +61,14 @@ export class ServiceChange implements BetweenChecks {
 
   /** Call this before a step changes the host. */
   async before(step: RenderedStep): Promise<void> {
-    const { name, drain, process } = this.service;
+    const { name, process } = this.service;
     await this.letOthersFollow();
     if (isPreparation(step, this.service)) return;
     await this.#noteProcess(step);
     await this.#noteTraffic();
+    if (this.purpose === 'manifest') await noteOldAnswers(this.service, this.attempt);
     if (this.#trustsTraffic) this.#evidence.expect();
+    const drain = this.#drain();
     // Hashing the files is only worth it if something may have to hand over.
     if (drain === undefined && guardsOf(name, this.attempt.host.state.current.services).length === 0) return;
     const future = { name, process, files: notifyingFiles(this.service) };
@@ -68,6 +83,13 @@ export class ServiceChange implements BetweenChecks {
     this.#isDrainDecided = true;
     await handOver(name, drain, 'restart', this.attempt);
     await drainService(name, drain, this.attempt, this.#meanwhile);
+  }
+
+  /** A service that load balancers are using leaves their pools for any change, so that it can be rehearsed there. */
+  #drain(): RenderedDrain | undefined {
+    const { drain } = this.service;
+    const isPooled = this.purpose === 'manifest' && rehearsalOf(this.service, this.attempt)?.drains === true;
+    return isPooled ? { ...(drain ?? rehearsalDrain), on: 'change' } : drain;
   }
 
   /** Calls `followNow` at most once a second, and only for a new manifest: other attempts are usually short. */
@@ -112,10 +134,32 @@ export class ServiceChange implements BetweenChecks {
     const { name } = this.service;
     if (this.purpose === 'manifest') refuseWorse(name, this.attempt, since);
     // A new process has to show that it stays up, which requests can't prove.
-    if (this.#trustsTraffic && (await this.#fateOfProcess()) === 'kept') this.#evidence.collect(since);
+    if (this.#trustsTraffic && (await this.#fateOfProcess()) === 'kept') {
+      this.#evidence.collect(since);
+      await this.#rehearseEarly(since);
+      if (this.#isRehearsed) return true;
+    }
     const rules = gateRules(this.attempt.journal.begin.gate);
     await this.#evidence.wait(ms, rules);
     return this.#evidence.proof(rules) !== undefined;
+  }
+
+  async #rehearseEarly(healthySince: number): Promise<void> {
+    const { host, signals, journal } = this.attempt;
+    if (this.#rehearsal !== undefined || journal.oldAnswers(this.service.name) === undefined) return;
+    await host.clock.sleep(Math.max(0, healthySince + oldWorkersMs - host.clock.elapsed()), signals.wakes);
+    this.#rehearsal = await rehearse(this.service, this.attempt);
+  }
+
+  /** Whether a rehearsal after a reload has passed, and no requests are expected that could show more. */
+  get #isRehearsed(): boolean {
+    const { journal } = this.attempt;
+    const before = journal.trafficBefore(this.service.name);
+    return (
+      this.#rehearsal?.found !== undefined &&
+      before !== undefined &&
+      isIdle(before, gateRules(journal.begin.gate))
+    );
   }
 
   whileUnhealthy(): Promise<void> {
@@ -126,6 +170,9 @@ export class ServiceChange implements BetweenChecks {
   async passed(healthySince: number | undefined): Promise<void> {
     const isRestarted = (await this.#fateOfProcess()) === 'replaced';
     if (isRestarted) this.#reportGap(healthySince);
+    this.#isRestarted = isRestarted;
+    const isRehearsed = this.#isRehearsed;
+    if (this.purpose === 'manifest') this.#rehearsal ??= await rehearse(this.service, this.attempt);
     const wasDrained = this.attempt.journal.draining().includes(this.service.name);
     await this.over();
     // For changed members and repairs there is nothing to compare: the configuration is the same.
@@ -133,10 +180,21 @@ export class ServiceChange implements BetweenChecks {
     if (wasDrained) await waitForReturn(this.service, this.attempt, this.#meanwhile);
     const change = {
       isRestarted,
+      isRehearsed,
       usedSince: wasDrained ? undefined : healthySince,
       evidence: this.#evidence,
     };
-    await observe(this.service, this.attempt, change, this.#meanwhile);
+    this.#observed = await observe(this.service, this.attempt, change, this.#meanwhile);
+  }
+
+  /** What was seen of a change that passed. */
+  seen(): ServiceEvidence__Output {
+    const seen = {
+      isRestarted: this.#isRestarted,
+      rehearsal: this.#rehearsal ?? {},
+      observed: this.#observed,
+    };
+    return seenOf(this.service, seen, this.attempt);
   }
 
   /** What became of the old process; undefined if there was none, or is none now. */

@@ -58,7 +58,9 @@ export async function undoAttempt(failure: Failure, attempt: AttemptContext): Pr
     await tried(begun.service, begun.step, () => reloadIfOverwritten(begun, attempt));
   }
   for (const service of journal.draining()) await undrainService(service, attempt);
-  if (problems.length === 0) return { ...failure, undone: true };
+  const lastingSteps = journal.lastingSteps();
+  if (problems.length === 0)
+    return { ...failure, undone: true, ...(lastingSteps.length > 0 && { lastingSteps }) };
   const message = `${failure.message.replace(/\.$/, '')}. Rollback failed: ${problems.join('; ')}`;
   return { ...failure, undone: false, message };
 }

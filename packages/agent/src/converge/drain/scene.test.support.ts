@@ -1,6 +1,6 @@
-import type { GatePolicy, ManifestService, MemberView, NodeReport } from '@shoal/common';
+import type { GatePolicy, ManifestService, MemberView, NodeReport, TrafficWindow } from '@shoal/common';
 import { until } from '@shoal/common/testing/until';
-import type { OpenTally, TrafficReader, TrafficWindow } from '../../observe/traffic/window.js';
+import type { OpenTally, TrafficReader } from '../../observe/traffic/window.js';
 import type { TestHost, Toy } from '../harness.test.support.js';
 import { manifestOf, member, startHost, toyService } from '../harness.test.support.js';
 

@@ -1,9 +1,8 @@
-import type { GatePolicy } from '@shoal/common';
+import type { GatePolicy, TrafficWindow } from '@shoal/common';
+import { type GateRules, gateRules, judge } from '@shoal/common';
 import { bucketCount, bucketOf } from '@shoal/common/latency-buckets';
 import t from 'tap';
 import { ServiceTraffic } from '../../observe/traffic/service-traffic.js';
-import type { TrafficWindow } from '../../observe/traffic/window.js';
-import { type GateRules, gateRules, judge } from './judge.js';
 import { TriedTimes, together } from './tried-times.js';
 
 /** `latencies`: share of the requests to seconds. */
@@ -32,6 +31,8 @@ t.test('what is asked for completes the defaults', (t) => {
     maxErrorRateIncrease: 0.01,
     maxLatencyIncrease: 0.5,
     minRequests: 20,
+    changedAnswers: 'warn',
+    accepted: [],
   });
   t.match(gateRules({ observeMs: 0, minRequests: 0, maxErrorRateIncrease: 0 }), {
     observeMs: 0,

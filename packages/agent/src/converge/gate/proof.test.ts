@@ -1,8 +1,8 @@
+import type { TrafficWindow } from '@shoal/common';
+import { gateRules } from '@shoal/common';
 import { bucketCount, bucketOf } from '@shoal/common/latency-buckets';
 import { seededRandom } from '@shoal/gossip/sim';
 import { t } from 'tap';
-import type { TrafficWindow } from '../../observe/traffic/window.js';
-import { gateRules } from './judge.js';
 import { proves } from './proof.js';
 
 /** Requests of 2 ms, of which `slow` took 200 ms. */

@@ -1,6 +1,6 @@
+import type { TrafficWindow } from '@shoal/common';
+import { allowedErrorRate, allowedLatency, type GateRules, paceOf, slowShare } from '@shoal/common';
 import { above } from '@shoal/common/latency-buckets';
-import type { TrafficWindow } from '../../observe/traffic/window.js';
-import { allowedErrorRate, allowedLatency, type GateRules, paceOf, slowShare } from './judge.js';
 
 /** Fewer requests, or a shorter time, prove nothing, however generous the limits are. */
 const leastRequests = 500;

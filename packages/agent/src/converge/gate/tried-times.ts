@@ -1,4 +1,5 @@
-import type { TrafficWindow } from '../../observe/traffic/window.js';
+import type { TrafficWindow } from '@shoal/common';
+import { sumOfWindows } from '@shoal/common';
 
 /** A period, milliseconds since the epoch. */
 export interface Stretch {
@@ -73,14 +74,6 @@ export class TriedTimes {
 
 /** Joins the traffic of several periods; undefined if one is unknown or there is none. */
 export function together(windows: readonly (TrafficWindow | undefined)[]): TrafficWindow | undefined {
-  const [first, ...others] = windows;
-  return others.reduce((sum, window) => {
-    if (sum === undefined || window === undefined) return undefined;
-    return {
-      ms: sum.ms + window.ms,
-      requests: sum.requests + window.requests,
-      errors: sum.errors + window.errors,
-      latency: Array.from(sum.latency, (count, bucket) => count + (window.latency[bucket] ?? 0)),
-    };
-  }, first);
+  const known = windows.filter((window) => window !== undefined);
+  return known.length === 0 || known.length < windows.length ? undefined : sumOfWindows(known, 'in turn');
 }

@@ -1,4 +1,4 @@
-import { cleanName } from './clean-name.js';
+import { cleanName, copied } from './clean-name.js';
 
 /** Stands for all names without a place. */
 export const otherNames = 'other';
@@ -101,9 +101,4 @@ export class FrequentNames {
 
 function isClearlyMore(count: number, other: number): boolean {
   return count > other * 1.25 + 5;
-}
-
-/** Part of a string keeps all of it in memory, here a whole log line. A copy doesn't. */
-function copied(name: string): string {
-  return Buffer.from(name).toString();
 }

@@ -9,6 +9,8 @@ export interface LoggedRequest {
   readonly seconds?: number | undefined;
   /** It was rejected because of the lease's limit. */
   readonly isRefused: boolean;
+  readonly method?: string | undefined;
+  readonly host?: string | undefined;
   readonly path?: string | undefined;
   /** The backend that answered, or a list of all that were tried. */
   readonly backend?: string | undefined;
@@ -68,6 +70,8 @@ function request(
     status: code,
     seconds: took === undefined || took < 0 ? undefined : took,
     isRefused: refused !== undefined && member(refused) === refusedWord,
+    method: textOf(member('method')),
+    host: textOf(member('host')),
     path: textOf(member(fields.path ?? 'path')),
     backend: textOf(member(fields.backend ?? 'upstream')),
     backendStatus: textOf(member(fields.backendStatus ?? 'upstreamStatus')),

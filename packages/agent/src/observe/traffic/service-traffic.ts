@@ -1,6 +1,6 @@
+import type { TrafficWindow } from '@shoal/common';
 import { bucketCount, bucketOf } from '@shoal/common/latency-buckets';
 import type { LoggedRequest } from './request-of-line.js';
-import type { TrafficWindow } from './window.js';
 
 /** How many seconds are kept. */
 export const keptSeconds: number = 300;

@@ -1,12 +1,20 @@
-import type { LogSource } from '@shoal/common';
-import { quantile } from '@shoal/common/latency-buckets';
+import type { TrafficWindow } from '@shoal/common';
+import {
+  type AnswersRequest__Output,
+  type AnswersResult,
+  type LogSource,
+  rehearsalAddress,
+} from '@shoal/common';
+import { quantile, toSparse } from '@shoal/common/latency-buckets';
 import type { ObservedService } from '../observed-service.js';
+import { AnswerLog } from './answer-log.js';
+import { PopularPaths } from './popular-paths.js';
 import { RequestGroups } from './request-groups.js';
 import { requestOfLine } from './request-of-line.js';
 import { ServiceTraffic } from './service-traffic.js';
 import { Tally } from './tally.js';
 import { UnsentTraffic } from './unsent-traffic.js';
-import type { OpenTally, TrafficReader, TrafficWindow } from './window.js';
+import type { OpenTally, TrafficReader } from './window.js';
 
 /** Log lines may be read this much later than written, milliseconds, so samples leave this time out. */
 const lateMs = 1000;
@@ -16,6 +24,8 @@ const longestSampleMs = 60_000;
 interface ObservedTraffic {
   readonly recent: ServiceTraffic;
   readonly groups: RequestGroups;
+  readonly answers: AnswerLog;
+  readonly paths: PopularPaths;
 }
 
 /**
@@ -46,7 +56,12 @@ export class Traffic implements TrafficReader {
     for (const name of this.#services.keys()) if (!names.has(name)) this.#services.delete(name);
     for (const name of names) {
       if (this.#services.has(name)) continue;
-      this.#services.set(name, { recent: new ServiceTraffic(), groups: new RequestGroups(this.#shown) });
+      this.#services.set(name, {
+        recent: new ServiceTraffic(),
+        groups: new RequestGroups(this.#shown),
+        answers: new AnswerLog(this.#shown),
+        paths: new PopularPaths(this.#shown),
+      });
     }
     const refusing = telling.filter(({ logs }) => logs.some((log) => log.traffic?.refused !== undefined));
     this.#refusing = new Set(refusing.map(({ service }) => service));
@@ -67,9 +82,11 @@ export class Traffic implements TrafficReader {
     if (observed === undefined || traffic === undefined) return;
     const now = this.#now();
     const request = requestOfLine(parser, text, traffic, now);
-    if (request === undefined) return;
+    if (request === undefined || request.client?.endsWith(rehearsalAddress)) return;
     const at = request.at ?? writtenAt ?? now;
     observed.recent.count(request, now, at);
+    observed.answers.add(request, Math.min(at, now));
+    observed.paths.count(request, now);
     this.#tallies.get(service)?.count(request, writtenAfter ?? writtenAt ?? now);
     this.unsent.count(service, request, at, now, observed.groups);
     if (request.isRefused) this.#refused += 1;
@@ -82,7 +99,27 @@ export class Traffic implements TrafficReader {
   }
 
   window(service: string, since: number, until: number): TrafficWindow | undefined {
-    return this.#services.get(service)?.recent.window(since, until);
+    const observed = this.#services.get(service);
+    if (observed === undefined) return undefined;
+    const [{ routes = [] } = {}] = observed.answers.windows([{ backend: '', since, until }], this.#now());
+    return { ...observed.recent.window(since, until), ...(routes.length > 0 && { routes }) };
+  }
+
+  /** What the controller asks about a service's requests. */
+  answers({ id, service, periods, paths }: AnswersRequest__Output): AnswersResult {
+    const observed = this.#services.get(service);
+    if (observed === undefined) return { id };
+    const now = this.#now();
+    const asked = periods.map((one) => ({
+      ...one,
+      since: now - one.sinceMsAgo,
+      until: now - one.untilMsAgo,
+    }));
+    const windows = observed.answers.windows(asked, now).map(({ latency, routes = [], ...counts }) => {
+      const { buckets, bucketCounts } = toSparse(latency);
+      return { ...counts, buckets: [...buckets], bucketCounts: [...bucketCounts], routes: [...routes] };
+    });
+    return { id, windows, paths: paths ? observed.paths.list(now) : [] };
   }
 
   lastSeen(service: string): number | undefined {

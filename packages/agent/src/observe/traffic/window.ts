@@ -1,15 +1,4 @@
-import type { LatencyCounts } from '@shoal/common/latency-buckets';
-
-/** The requests that a service answered in a period. Plain data. */
-export interface TrafficWindow {
-  /** Length of the period, milliseconds. */
-  readonly ms: number;
-  readonly requests: number;
-  /** Answered with 500 to 599. */
-  readonly errors: number;
-  /** Latencies of the requests that have one. */
-  readonly latency: LatencyCounts;
-}
+import type { TrafficWindow } from '@shoal/common';
 
 /** An exact count of requests that is under way. Until it is closed, the service's log is read without delay. */
 export interface OpenTally {

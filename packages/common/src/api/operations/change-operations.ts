@@ -8,6 +8,9 @@ import type {
 } from '../views/revision-views.js';
 import type { CommitOptions, ListLimit, NodeNames, RevisionNumber } from './inputs.js';
 
+/** @maxLength 500 @pattern ^/[!-~]*$ */
+type UrlPath = string;
+
 type SpecInput = {
   /** The spec as YAML (cluster.yaml). @maxLength 900000 */
   spec: string;
@@ -31,6 +34,8 @@ export interface ChangeOperations {
       CommitOptions & {
         /** Apply it even if it removes running services or reverts changes of others. */
         confirmed?: boolean;
+        /** Paths at and below which answers may move from 2xx to 3xx or 4xx, for this rollout only. @maxItems 100 */
+        accept?: readonly UrlPath[];
       };
     output: ApplyResult;
   };

@@ -22,7 +22,7 @@ export type ConvergeStateName = 'unknown' | 'idle' | 'converging' | 'gating' | '
 /** Why a change failed on a node. */
 export interface FailureView {
   readonly service: string;
-  /** Id of the step, or `health`, `gate`, `deadline`. */
+  /** Id of the step, or `health`, `rehearsal`, `gate`, `deadline`. */
   readonly step: string;
   readonly message: string;
   /** The last lines that the failed command printed. */
@@ -31,6 +31,8 @@ export interface FailureView {
   readonly undone: boolean;
   /** It failed before anything was changed, so there was nothing to roll back. */
   readonly untouched?: boolean;
+  /** Steps that ran and have no undo command, such as a migration, as `service/step`. Absent: none. */
+  readonly lastingSteps?: readonly string[];
 }
 
 /**

@@ -151,6 +151,17 @@ export interface PlanRollout {
   readonly watched?: readonly WatchedService[];
   /** Changed services whose traffic can't be checked. Empty if traffic isn't checked at all. */
   readonly unwatched: readonly UnwatchedService[];
+  /** Changed services that get requests before and after their change, if they serve HTTP. */
+  readonly rehearsed?: readonly RehearsedService[];
+  /** How long changed services are watched after the end, in milliseconds; 0 or absent: not at all. */
+  readonly watchMs?: Integer;
+}
+
+/** A changed service and the requests of its rehearsal. */
+export interface RehearsedService {
+  readonly service: string;
+  /** Each with the host name in front, if it has one. */
+  readonly paths: readonly string[];
 }
 
 /** A changed service whose traffic is checked for the same time on some nodes. */

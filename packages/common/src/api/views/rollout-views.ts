@@ -48,6 +48,36 @@ export interface RolloutNodeView {
   readonly failure: FailureView | null;
   /** Absent if nothing is retried. */
   readonly retry?: RetryView;
+  /** For each service that changed. Absent until the node has succeeded, and in rollouts of earlier versions. */
+  readonly evidence?: readonly EvidenceView[];
+}
+
+/** What shows that a service's change on a node is good. */
+export interface EvidenceView {
+  readonly service: string;
+  /** Clients' requests were compared. For a service without HTTP: its health check passed. */
+  readonly verified: boolean;
+  /** The evidence; if it isn't verified, first why not. */
+  readonly text: string;
+  /** What got worse without failing the change. Absent: nothing. */
+  readonly warning?: string;
+  /** See `FailureView.lastingSteps`. */
+  readonly lastingSteps?: readonly string[];
+}
+
+/** The watch over the changed services after a rollout has succeeded. */
+export interface WatchView {
+  /**
+   * `passed`: nothing went bad. `restored`: they went bad, and the revision before was restored. `alerted`: they are bad,
+   * but restoring wasn't safe. `recovered`: they were. `interrupted`: by a newer revision, or an outage of the
+   * controller.
+   */
+  readonly status: 'watching' | 'passed' | 'restored' | 'alerted' | 'recovered' | 'interrupted';
+  readonly until: Timestamp;
+  /** The service that went bad; empty: none. */
+  readonly service: string;
+  /** What was seen of it, or why the watch was interrupted; may be empty. */
+  readonly text: string;
 }
 
 /**
@@ -84,6 +114,8 @@ export interface RolloutView {
   /** The notice as one text; may be empty. */
   readonly message: string;
   readonly nodes: readonly RolloutNodeView[];
+  /** Absent: there is none. */
+  readonly watch?: WatchView;
   /** Only from `rollout.get`, while the canary runs the revision and no other node has started. */
   readonly canary?: CanaryView;
 }

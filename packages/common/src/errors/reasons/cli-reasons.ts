@@ -23,6 +23,7 @@ export const cliReasons = {
   'console-not-found': 'not_found',
   'local-agent-unreachable': 'unavailable',
   'rollout-failed': 'step_failed',
+  'rollout-went-bad': 'step_failed',
   'rollout-aborted': 'conflict',
   'rollout-superseded': 'conflict',
   'adoption-output-unwritable': 'invalid_input',

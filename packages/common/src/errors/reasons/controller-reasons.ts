@@ -177,6 +177,7 @@ export const controllerReasons = {
   'rollout-not-running': 'failed_precondition',
   'rollout-not-paused': 'failed_precondition',
   'rollout-not-awaiting-promotion': 'failed_precondition',
+  'rollout-canary-bad': 'failed_precondition',
   'rollout-nothing-to-retry': 'failed_precondition',
   'rollout-nothing-to-abort': 'failed_precondition',
   'rollout-already-undoing': 'failed_precondition',

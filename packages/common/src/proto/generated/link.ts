@@ -6,6 +6,11 @@ import type { AddControllerResponse as _shoal_v1_AddControllerResponse, AddContr
 import type { AddressRequest as _shoal_v1_AddressRequest, AddressRequest__Output as _shoal_v1_AddressRequest__Output } from './shoal/v1/AddressRequest.js';
 import type { AddressResult as _shoal_v1_AddressResult, AddressResult__Output as _shoal_v1_AddressResult__Output } from './shoal/v1/AddressResult.js';
 import type { AgentMessage as _shoal_v1_AgentMessage, AgentMessage__Output as _shoal_v1_AgentMessage__Output } from './shoal/v1/AgentMessage.js';
+import type { AnswersOfRoute as _shoal_v1_AnswersOfRoute, AnswersOfRoute__Output as _shoal_v1_AnswersOfRoute__Output } from './shoal/v1/AnswersOfRoute.js';
+import type { AnswersPeriod as _shoal_v1_AnswersPeriod, AnswersPeriod__Output as _shoal_v1_AnswersPeriod__Output } from './shoal/v1/AnswersPeriod.js';
+import type { AnswersRequest as _shoal_v1_AnswersRequest, AnswersRequest__Output as _shoal_v1_AnswersRequest__Output } from './shoal/v1/AnswersRequest.js';
+import type { AnswersResult as _shoal_v1_AnswersResult, AnswersResult__Output as _shoal_v1_AnswersResult__Output } from './shoal/v1/AnswersResult.js';
+import type { AnswersWindow as _shoal_v1_AnswersWindow, AnswersWindow__Output as _shoal_v1_AnswersWindow__Output } from './shoal/v1/AnswersWindow.js';
 import type { BatchAck as _shoal_v1_BatchAck, BatchAck__Output as _shoal_v1_BatchAck__Output } from './shoal/v1/BatchAck.js';
 import type { CertificateInUse as _shoal_v1_CertificateInUse, CertificateInUse__Output as _shoal_v1_CertificateInUse__Output } from './shoal/v1/CertificateInUse.js';
 import type { CertificateSupply as _shoal_v1_CertificateSupply, CertificateSupply__Output as _shoal_v1_CertificateSupply__Output } from './shoal/v1/CertificateSupply.js';
@@ -47,9 +52,12 @@ import type { PackageList as _shoal_v1_PackageList, PackageList__Output as _shoa
 import type { PackagePart as _shoal_v1_PackagePart, PackagePart__Output as _shoal_v1_PackagePart__Output } from './shoal/v1/PackagePart.js';
 import type { PackageQuery as _shoal_v1_PackageQuery, PackageQuery__Output as _shoal_v1_PackageQuery__Output } from './shoal/v1/PackageQuery.js';
 import type { PackageRequest as _shoal_v1_PackageRequest, PackageRequest__Output as _shoal_v1_PackageRequest__Output } from './shoal/v1/PackageRequest.js';
+import type { PopularPath as _shoal_v1_PopularPath, PopularPath__Output as _shoal_v1_PopularPath__Output } from './shoal/v1/PopularPath.js';
 import type { ProbeRequest as _shoal_v1_ProbeRequest, ProbeRequest__Output as _shoal_v1_ProbeRequest__Output } from './shoal/v1/ProbeRequest.js';
 import type { ProbeResult as _shoal_v1_ProbeResult, ProbeResult__Output as _shoal_v1_ProbeResult__Output } from './shoal/v1/ProbeResult.js';
 import type { ProgramsResult as _shoal_v1_ProgramsResult, ProgramsResult__Output as _shoal_v1_ProgramsResult__Output } from './shoal/v1/ProgramsResult.js';
+import type { Rehearsal as _shoal_v1_Rehearsal, Rehearsal__Output as _shoal_v1_Rehearsal__Output } from './shoal/v1/Rehearsal.js';
+import type { RehearsedPath as _shoal_v1_RehearsedPath, RehearsedPath__Output as _shoal_v1_RehearsedPath__Output } from './shoal/v1/RehearsedPath.js';
 import type { RenewRequest as _shoal_v1_RenewRequest, RenewRequest__Output as _shoal_v1_RenewRequest__Output } from './shoal/v1/RenewRequest.js';
 import type { RepairRequest as _shoal_v1_RepairRequest, RepairRequest__Output as _shoal_v1_RepairRequest__Output } from './shoal/v1/RepairRequest.js';
 import type { RepairResult as _shoal_v1_RepairResult, RepairResult__Output as _shoal_v1_RepairResult__Output } from './shoal/v1/RepairResult.js';
@@ -57,6 +65,7 @@ import type { RepairedStep as _shoal_v1_RepairedStep, RepairedStep__Output as _s
 import type { Retry as _shoal_v1_Retry, Retry__Output as _shoal_v1_Retry__Output } from './shoal/v1/Retry.js';
 import type { SealedSecret as _shoal_v1_SealedSecret, SealedSecret__Output as _shoal_v1_SealedSecret__Output } from './shoal/v1/SealedSecret.js';
 import type { ServiceCertificate as _shoal_v1_ServiceCertificate, ServiceCertificate__Output as _shoal_v1_ServiceCertificate__Output } from './shoal/v1/ServiceCertificate.js';
+import type { ServiceEvidence as _shoal_v1_ServiceEvidence, ServiceEvidence__Output as _shoal_v1_ServiceEvidence__Output } from './shoal/v1/ServiceEvidence.js';
 import type { ServiceReportRequest as _shoal_v1_ServiceReportRequest, ServiceReportRequest__Output as _shoal_v1_ServiceReportRequest__Output } from './shoal/v1/ServiceReportRequest.js';
 import type { ServiceReportResult as _shoal_v1_ServiceReportResult, ServiceReportResult__Output as _shoal_v1_ServiceReportResult__Output } from './shoal/v1/ServiceReportResult.js';
 import type { ServiceStatus as _shoal_v1_ServiceStatus, ServiceStatus__Output as _shoal_v1_ServiceStatus__Output } from './shoal/v1/ServiceStatus.js';
@@ -92,6 +101,11 @@ export interface ProtoGrpcType {
       AddressRequest: MessageTypeDefinition<_shoal_v1_AddressRequest, _shoal_v1_AddressRequest__Output>
       AddressResult: MessageTypeDefinition<_shoal_v1_AddressResult, _shoal_v1_AddressResult__Output>
       AgentMessage: MessageTypeDefinition<_shoal_v1_AgentMessage, _shoal_v1_AgentMessage__Output>
+      AnswersOfRoute: MessageTypeDefinition<_shoal_v1_AnswersOfRoute, _shoal_v1_AnswersOfRoute__Output>
+      AnswersPeriod: MessageTypeDefinition<_shoal_v1_AnswersPeriod, _shoal_v1_AnswersPeriod__Output>
+      AnswersRequest: MessageTypeDefinition<_shoal_v1_AnswersRequest, _shoal_v1_AnswersRequest__Output>
+      AnswersResult: MessageTypeDefinition<_shoal_v1_AnswersResult, _shoal_v1_AnswersResult__Output>
+      AnswersWindow: MessageTypeDefinition<_shoal_v1_AnswersWindow, _shoal_v1_AnswersWindow__Output>
       BatchAck: MessageTypeDefinition<_shoal_v1_BatchAck, _shoal_v1_BatchAck__Output>
       CertificateInUse: MessageTypeDefinition<_shoal_v1_CertificateInUse, _shoal_v1_CertificateInUse__Output>
       CertificateSupply: MessageTypeDefinition<_shoal_v1_CertificateSupply, _shoal_v1_CertificateSupply__Output>
@@ -145,9 +159,12 @@ export interface ProtoGrpcType {
       PackagePart: MessageTypeDefinition<_shoal_v1_PackagePart, _shoal_v1_PackagePart__Output>
       PackageQuery: MessageTypeDefinition<_shoal_v1_PackageQuery, _shoal_v1_PackageQuery__Output>
       PackageRequest: MessageTypeDefinition<_shoal_v1_PackageRequest, _shoal_v1_PackageRequest__Output>
+      PopularPath: MessageTypeDefinition<_shoal_v1_PopularPath, _shoal_v1_PopularPath__Output>
       ProbeRequest: MessageTypeDefinition<_shoal_v1_ProbeRequest, _shoal_v1_ProbeRequest__Output>
       ProbeResult: MessageTypeDefinition<_shoal_v1_ProbeResult, _shoal_v1_ProbeResult__Output>
       ProgramsResult: MessageTypeDefinition<_shoal_v1_ProgramsResult, _shoal_v1_ProgramsResult__Output>
+      Rehearsal: MessageTypeDefinition<_shoal_v1_Rehearsal, _shoal_v1_Rehearsal__Output>
+      RehearsedPath: MessageTypeDefinition<_shoal_v1_RehearsedPath, _shoal_v1_RehearsedPath__Output>
       RenewRequest: MessageTypeDefinition<_shoal_v1_RenewRequest, _shoal_v1_RenewRequest__Output>
       RepairRequest: MessageTypeDefinition<_shoal_v1_RepairRequest, _shoal_v1_RepairRequest__Output>
       RepairResult: MessageTypeDefinition<_shoal_v1_RepairResult, _shoal_v1_RepairResult__Output>
@@ -155,6 +172,7 @@ export interface ProtoGrpcType {
       Retry: MessageTypeDefinition<_shoal_v1_Retry, _shoal_v1_Retry__Output>
       SealedSecret: MessageTypeDefinition<_shoal_v1_SealedSecret, _shoal_v1_SealedSecret__Output>
       ServiceCertificate: MessageTypeDefinition<_shoal_v1_ServiceCertificate, _shoal_v1_ServiceCertificate__Output>
+      ServiceEvidence: MessageTypeDefinition<_shoal_v1_ServiceEvidence, _shoal_v1_ServiceEvidence__Output>
       ServiceReportRequest: MessageTypeDefinition<_shoal_v1_ServiceReportRequest, _shoal_v1_ServiceReportRequest__Output>
       ServiceReportResult: MessageTypeDefinition<_shoal_v1_ServiceReportResult, _shoal_v1_ServiceReportResult__Output>
       ServiceStatus: MessageTypeDefinition<_shoal_v1_ServiceStatus, _shoal_v1_ServiceStatus__Output>

@@ -529,6 +529,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       },
       message: { type: 'string', description: 'The notice as one text; may be empty.' },
       nodes: { type: 'array', items: { $ref: '#/components/schemas/RolloutNode' } },
+      watch: { $ref: '#/components/schemas/Watch', description: 'Absent: there is none.' },
       canary: {
         $ref: '#/components/schemas/Canary',
         description:
@@ -628,6 +629,12 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       },
       failure: { anyOf: [{ $ref: '#/components/schemas/Failure' }, { type: 'null' }] },
       retry: { $ref: '#/components/schemas/Retry', description: 'Absent if nothing is retried.' },
+      evidence: {
+        type: 'array',
+        items: { $ref: '#/components/schemas/Evidence' },
+        description:
+          'For each service that changed. Absent until the node has succeeded, and in rollouts of earlier versions.',
+      },
     },
     required: ['node', 'status', 'batch', 'previous', 'startedAt', 'endedAt', 'failure'],
     additionalProperties: false,
@@ -637,13 +644,19 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     type: 'object',
     properties: {
       service: { type: 'string' },
-      step: { type: 'string', description: 'Id of the step, or `health`, `gate`, `deadline`.' },
+      step: { type: 'string', description: 'Id of the step, or `health`, `rehearsal`, `gate`, `deadline`.' },
       message: { type: 'string' },
       output: { type: 'string', description: 'The last lines that the failed command printed.' },
       undone: { type: 'boolean', description: 'The node was rolled back.' },
       untouched: {
         type: 'boolean',
         description: 'It failed before anything was changed, so there was nothing to roll back.',
+      },
+      lastingSteps: {
+        type: 'array',
+        items: { type: 'string' },
+        description:
+          'Steps that ran and have no undo command, such as a migration, as `service/step`. Absent: none.',
       },
     },
     required: ['service', 'step', 'message', 'output', 'undone'],
@@ -661,6 +674,46 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       nextAt: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
     },
     required: ['service', 'step', 'message', 'attempt', 'nextAt'],
+    additionalProperties: false,
+  },
+  Evidence: {
+    description: "What shows that a service's change on a node is good.",
+    type: 'object',
+    properties: {
+      service: { type: 'string' },
+      verified: {
+        type: 'boolean',
+        description: "Clients' requests were compared. For a service without HTTP: its health check passed.",
+      },
+      text: { type: 'string', description: "The evidence; if it isn't verified, first why not." },
+      warning: { type: 'string', description: 'What got worse without failing the change. Absent: nothing.' },
+      lastingSteps: {
+        type: 'array',
+        items: { type: 'string' },
+        description: 'See `FailureView.lastingSteps`.',
+      },
+    },
+    required: ['service', 'verified', 'text'],
+    additionalProperties: false,
+  },
+  Watch: {
+    description: 'The watch over the changed services after a rollout has succeeded.',
+    type: 'object',
+    properties: {
+      status: {
+        type: 'string',
+        enum: ['watching', 'passed', 'restored', 'alerted', 'recovered', 'interrupted'],
+        description:
+          "`passed`: nothing went bad. `restored`: they went bad, and the revision before was restored. `alerted`: they are bad, but restoring wasn't safe. `recovered`: they were. `interrupted`: by a newer revision, or an outage of the controller.",
+      },
+      until: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+      service: { type: 'string', description: 'The service that went bad; empty: none.' },
+      text: {
+        type: 'string',
+        description: 'What was seen of it, or why the watch was interrupted; may be empty.',
+      },
+    },
+    required: ['status', 'until', 'service', 'text'],
     additionalProperties: false,
   },
   Canary: {
@@ -2040,6 +2093,16 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         description:
           "Changed services whose traffic can't be checked. Empty if traffic isn't checked at all.",
       },
+      rehearsed: {
+        type: 'array',
+        items: { $ref: '#/components/schemas/RehearsedService' },
+        description: 'Changed services that get requests before and after their change, if they serve HTTP.',
+      },
+      watchMs: {
+        type: 'integer',
+        description:
+          'How long changed services are watched after the end, in milliseconds; 0 or absent: not at all.',
+      },
     },
     required: ['strategy', 'batches', 'atOnce', 'promoteAfterMs', 'onFailure', 'gate', 'unwatched'],
     additionalProperties: false,
@@ -2093,6 +2156,20 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       },
     },
     required: ['service', 'why'],
+    additionalProperties: false,
+  },
+  RehearsedService: {
+    description: 'A changed service and the requests of its rehearsal.',
+    type: 'object',
+    properties: {
+      service: { type: 'string' },
+      paths: {
+        type: 'array',
+        items: { type: 'string' },
+        description: 'Each with the host name in front, if it has one.',
+      },
+    },
+    required: ['service', 'paths'],
     additionalProperties: false,
   },
   PlanCreate: {
@@ -2827,6 +2904,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       },
       message: { type: 'string', description: 'The notice as one text; may be empty.' },
       nodes: { type: 'array', items: { $ref: '#/components/schemas/RolloutNode' } },
+      watch: { $ref: '#/components/schemas/Watch', description: 'Absent: there is none.' },
       canary: {
         $ref: '#/components/schemas/Canary',
         description:
@@ -5179,6 +5257,13 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
         confirmed: {
           type: 'boolean',
           description: 'Apply it even if it removes running services or reverts changes of others.',
+        },
+        accept: {
+          type: 'array',
+          items: { type: 'string', maxLength: 500, pattern: '^/[!-~]*$' },
+          description:
+            'Paths at and below which answers may move from 2xx to 3xx or 4xx, for this rollout only.',
+          maxItems: 100,
         },
       },
       required: ['spec'],

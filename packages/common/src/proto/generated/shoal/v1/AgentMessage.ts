@@ -12,6 +12,7 @@ import type { ProbeResult as _shoal_v1_ProbeResult, ProbeResult__Output as _shoa
 import type { ProgramsResult as _shoal_v1_ProgramsResult, ProgramsResult__Output as _shoal_v1_ProgramsResult__Output } from '../../shoal/v1/ProgramsResult.js';
 import type { AddressResult as _shoal_v1_AddressResult, AddressResult__Output as _shoal_v1_AddressResult__Output } from '../../shoal/v1/AddressResult.js';
 import type { ServiceReportResult as _shoal_v1_ServiceReportResult, ServiceReportResult__Output as _shoal_v1_ServiceReportResult__Output } from '../../shoal/v1/ServiceReportResult.js';
+import type { AnswersResult as _shoal_v1_AnswersResult, AnswersResult__Output as _shoal_v1_AnswersResult__Output } from '../../shoal/v1/AnswersResult.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface AgentMessage {
@@ -62,9 +63,14 @@ export interface AgentMessage {
    * The answer to `ControllerMessage.service_report`.
    */
   'serviceReportResult'?: (_shoal_v1_ServiceReportResult | null);
+  /**
+   * The answer to `ControllerMessage.answers`.
+   */
+  'answersResult'?: (_shoal_v1_AnswersResult | null);
   '_probeResult'?: "probeResult";
   '_programsResult'?: "programsResult";
   '_serviceReportResult'?: "serviceReportResult";
+  '_answersResult'?: "answersResult";
   '_addressResult'?: "addressResult";
 }
 
@@ -116,8 +122,13 @@ export interface AgentMessage__Output {
    * The answer to `ControllerMessage.service_report`.
    */
   'serviceReportResult'?: (_shoal_v1_ServiceReportResult__Output | null);
+  /**
+   * The answer to `ControllerMessage.answers`.
+   */
+  'answersResult'?: (_shoal_v1_AnswersResult__Output | null);
   '_probeResult'?: "probeResult";
   '_programsResult'?: "programsResult";
   '_serviceReportResult'?: "serviceReportResult";
+  '_answersResult'?: "answersResult";
   '_addressResult'?: "addressResult";
 }

@@ -16,6 +16,7 @@ import type { AddressRequest as _shoal_v1_AddressRequest, AddressRequest__Output
 import type { HostNames as _shoal_v1_HostNames, HostNames__Output as _shoal_v1_HostNames__Output } from '../../shoal/v1/HostNames.js';
 import type { CertificateSupply as _shoal_v1_CertificateSupply, CertificateSupply__Output as _shoal_v1_CertificateSupply__Output } from '../../shoal/v1/CertificateSupply.js';
 import type { ServiceReportRequest as _shoal_v1_ServiceReportRequest, ServiceReportRequest__Output as _shoal_v1_ServiceReportRequest__Output } from '../../shoal/v1/ServiceReportRequest.js';
+import type { AnswersRequest as _shoal_v1_AnswersRequest, AnswersRequest__Output as _shoal_v1_AnswersRequest__Output } from '../../shoal/v1/AnswersRequest.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface ControllerMessage {
@@ -101,9 +102,11 @@ export interface ControllerMessage {
    */
   'supply'?: (_shoal_v1_CertificateSupply | null);
   'serviceReport'?: (_shoal_v1_ServiceReportRequest | null);
+  'answers'?: (_shoal_v1_AnswersRequest | null);
   '_probe'?: "probe";
   '_findPrograms'?: "findPrograms";
   '_serviceReport'?: "serviceReport";
+  '_answers'?: "answers";
   '_claim'?: "claim";
   '_address'?: "address";
   '_hostNames'?: "hostNames";
@@ -193,9 +196,11 @@ export interface ControllerMessage__Output {
    */
   'supply'?: (_shoal_v1_CertificateSupply__Output | null);
   'serviceReport'?: (_shoal_v1_ServiceReportRequest__Output | null);
+  'answers'?: (_shoal_v1_AnswersRequest__Output | null);
   '_probe'?: "probe";
   '_findPrograms'?: "findPrograms";
   '_serviceReport'?: "serviceReport";
+  '_answers'?: "answers";
   '_claim'?: "claim";
   '_address'?: "address";
   '_hostNames'?: "hostNames";

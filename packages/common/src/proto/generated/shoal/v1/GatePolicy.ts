@@ -1,5 +1,6 @@
 // Original file: shoal/v1/link.proto
 
+import type { Rehearsal as _shoal_v1_Rehearsal, Rehearsal__Output as _shoal_v1_Rehearsal__Output } from '../../shoal/v1/Rehearsal.js';
 
 /**
  * What the traffic of a changed service may look like, compared with that before the change.
@@ -26,6 +27,18 @@ export interface GatePolicy {
    * arrive that this wouldn't be enough either. After a reload, enough good requests end it early.
    */
   'adapts'?: (boolean);
+  /**
+   * What follows if answers move from 2xx to 3xx or 4xx: `stop`, or (default) `warn`.
+   */
+  'changedAnswers'?: (string);
+  /**
+   * Paths at and below which that is intended.
+   */
+  'accepted'?: (string)[];
+  /**
+   * Services without an entry aren't rehearsed.
+   */
+  'rehearsals'?: (_shoal_v1_Rehearsal)[];
   '_observeMs'?: "observeMs";
   '_maxErrorRateIncrease'?: "maxErrorRateIncrease";
   '_maxLatencyIncrease'?: "maxLatencyIncrease";
@@ -57,6 +70,18 @@ export interface GatePolicy__Output {
    * arrive that this wouldn't be enough either. After a reload, enough good requests end it early.
    */
   'adapts': (boolean);
+  /**
+   * What follows if answers move from 2xx to 3xx or 4xx: `stop`, or (default) `warn`.
+   */
+  'changedAnswers': (string);
+  /**
+   * Paths at and below which that is intended.
+   */
+  'accepted': (string)[];
+  /**
+   * Services without an entry aren't rehearsed.
+   */
+  'rehearsals': (_shoal_v1_Rehearsal__Output)[];
   '_observeMs'?: "observeMs";
   '_maxErrorRateIncrease'?: "maxErrorRateIncrease";
   '_maxLatencyIncrease'?: "maxLatencyIncrease";

@@ -62,9 +62,14 @@ export interface Hello {
    * The agent understands `process.container` in manifests.
    */
   'runsContainers'?: (boolean);
+  /**
+   * The agent understands `ControllerMessage.answers` and `GatePolicy.rehearsals`, and reports `NodeReport.evidence`.
+   */
+  'givesEvidence'?: (boolean);
   '_probes'?: "probes";
   '_adopts'?: "adopts";
   '_makesReports'?: "makesReports";
+  '_givesEvidence'?: "givesEvidence";
   '_takesCertificates'?: "takesCertificates";
   '_takesSigningKeys'?: "takesSigningKeys";
   '_runsContainers'?: "runsContainers";
@@ -131,9 +136,14 @@ export interface Hello__Output {
    * The agent understands `process.container` in manifests.
    */
   'runsContainers'?: (boolean);
+  /**
+   * The agent understands `ControllerMessage.answers` and `GatePolicy.rehearsals`, and reports `NodeReport.evidence`.
+   */
+  'givesEvidence'?: (boolean);
   '_probes'?: "probes";
   '_adopts'?: "adopts";
   '_makesReports'?: "makesReports";
+  '_givesEvidence'?: "givesEvidence";
   '_takesCertificates'?: "takesCertificates";
   '_takesSigningKeys'?: "takesSigningKeys";
   '_runsContainers'?: "runsContainers";

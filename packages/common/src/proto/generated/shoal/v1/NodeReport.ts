@@ -12,6 +12,7 @@ import type { Tasks as _shoal_v1_Tasks, Tasks__Output as _shoal_v1_Tasks__Output
 import type { Updates as _shoal_v1_Updates, Updates__Output as _shoal_v1_Updates__Output } from '../../shoal/v1/Updates.js';
 import type { HostState as _shoal_v1_HostState, HostState__Output as _shoal_v1_HostState__Output } from '../../shoal/v1/HostState.js';
 import type { SupplyReport as _shoal_v1_SupplyReport, SupplyReport__Output as _shoal_v1_SupplyReport__Output } from '../../shoal/v1/SupplyReport.js';
+import type { ServiceEvidence as _shoal_v1_ServiceEvidence, ServiceEvidence__Output as _shoal_v1_ServiceEvidence__Output } from '../../shoal/v1/ServiceEvidence.js';
 import type { Long } from '@grpc/proto-loader';
 
 /**
@@ -99,6 +100,10 @@ export interface NodeReport {
    * Absent: its services use neither supplied certificates nor challenges.
    */
   'supply'?: (_shoal_v1_SupplyReport | null);
+  /**
+   * Of the services that changed when the running manifest was applied. Comes whenever `running_hash` does.
+   */
+  'evidence'?: (_shoal_v1_ServiceEvidence)[];
   '_attempt'?: "attempt";
   '_host'?: "host";
   '_supply'?: "supply";
@@ -189,6 +194,10 @@ export interface NodeReport__Output {
    * Absent: its services use neither supplied certificates nor challenges.
    */
   'supply'?: (_shoal_v1_SupplyReport__Output | null);
+  /**
+   * Of the services that changed when the running manifest was applied. Comes whenever `running_hash` does.
+   */
+  'evidence': (_shoal_v1_ServiceEvidence__Output)[];
   '_attempt'?: "attempt";
   '_host'?: "host";
   '_supply'?: "supply";

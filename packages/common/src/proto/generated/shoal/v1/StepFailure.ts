@@ -24,6 +24,10 @@ export interface StepFailure {
    * True when it failed before anything of the host was changed: there was nothing to undo.
    */
   'untouched'?: (boolean);
+  /**
+   * Steps that ran and have no way to be undone, as `service/step`. They don't make `undone` false.
+   */
+  'lastingSteps'?: (string)[];
 }
 
 export interface StepFailure__Output {
@@ -49,4 +53,8 @@ export interface StepFailure__Output {
    * True when it failed before anything of the host was changed: there was nothing to undo.
    */
   'untouched': (boolean);
+  /**
+   * Steps that ran and have no way to be undone, as `service/step`. They don't make `undone` false.
+   */
+  'lastingSteps': (string)[];
 }

@@ -1,6 +1,10 @@
-import { formatDuration, type GatePolicy, gateDefaults } from '@shoal/common';
-import { above, quantile, total } from '@shoal/common/latency-buckets';
-import type { TrafficWindow } from '../../observe/traffic/window.js';
+import { formatDuration } from '../config/duration.js';
+import type { GatePolicy } from '../proto/index.js';
+import { gateDefaults } from '../spec/gate-defaults.js';
+import { riseOf } from './chance.js';
+import { changedAnswers, failedRoute } from './judge-routes.js';
+import { above, quantile, total } from './latency-buckets.js';
+import type { TrafficWindow } from './window.js';
 
 /** How a service's traffic is compared after a change. */
 export interface GateRules {
@@ -12,15 +16,19 @@ export interface GateRules {
   readonly maxErrorRateIncrease: number;
   /** Allowed relative increase of the 95th percentile. */
   readonly maxLatencyIncrease: number;
-  /** False if the latency isn't compared. */
+  /** False if only a latency far above the usual one counts. */
   readonly comparesLatency: boolean;
   /** Fewer requests aren't conclusive. */
   readonly minRequests: number;
+  /** What follows if answers move from 2xx to 3xx or 4xx. */
+  readonly changedAnswers: 'stop' | 'warn';
+  /** Paths at and below which that is intended. */
+  readonly accepted: readonly string[];
 }
 
 /**
  * The rules of an offer with defaults filled in. `isRestarted`: the change restarted the process. Many programs
- * are slow at first, so their latency is only compared if somebody has chosen how.
+ * are slow at first, so their latency has a wide limit unless somebody has chosen one.
  */
 export function gateRules(policy: GatePolicy | null | undefined, isRestarted: boolean = false): GateRules {
   const adapts = policy?.observeMs === undefined || policy.adapts === true;
@@ -31,13 +39,16 @@ export function gateRules(policy: GatePolicy | null | undefined, isRestarted: bo
     maxErrorRateIncrease: Number(policy?.maxErrorRateIncrease ?? gateDefaults.maxErrorRateIncrease),
     maxLatencyIncrease: Number(policy?.maxLatencyIncrease ?? gateDefaults.maxLatencyIncrease),
     minRequests: policy?.minRequests ?? gateDefaults.minRequests,
+    changedAnswers: policy?.changedAnswers === 'stop' ? 'stop' : 'warn',
+    accepted: policy?.accepted ?? [],
   };
 }
 
 /** `watch`: not decided yet. The reason is a sentence with the figures. */
-export type Judgment =
+export type Judgment = (
   | { readonly verdict: 'watch' }
-  | { readonly verdict: 'pass' | 'fail'; readonly reason: string };
+  | { readonly verdict: 'pass' | 'fail'; readonly reason: string }
+) & { readonly warning?: string };
 
 /** Seconds added to the allowed latency, for the noise of services that answer in less than a millisecond. */
 const latencyFloor = 0.005;
@@ -45,6 +56,8 @@ const latencyFloor = 0.005;
 export const slowShare: number = 0.05;
 /** A single bad request may be chance. */
 const leastBad = 2;
+/** See `riseOf`. The figures before a change vary by chance too. */
+const leastCertainty = 11;
 /**
  * If more requests than this share failed before a change, its latency isn't compared: errors are often answered
  * faster than requests that succeed, so a repair would seem to be slow.
@@ -56,19 +69,33 @@ const mostFailing = 0.05;
  * is certain, that is, even if all requests that are still expected succeed.
  */
 export function judge(before: TrafficWindow | undefined, after: TrafficWindow, rules: GateRules): Judgment {
-  const problem = errorProblem(before, after, rules) ?? latencyProblem(before, after, rules);
+  const problem =
+    errorProblem(before, after, rules) ??
+    latencyProblem(before, after, rules) ??
+    // An operator who allows that many errors doesn't expect single routes to be held to less.
+    (rules.maxErrorRateIncrease < 0.2 ? failedRoute(before, after) : undefined);
   if (problem !== undefined) return { verdict: 'fail', reason: problem };
-  if (after.ms < timeFor(before, after, rules)) return { verdict: 'watch' };
-  return { verdict: 'pass', reason: described(before, after, rules) };
+  const warning = changedAnswers(before, after, rules.accepted);
+  if (warning !== undefined && rules.changedAnswers === 'stop') return { verdict: 'fail', reason: warning };
+  if (after.ms < timeFor(before, after, rules)) return { verdict: 'watch', ...(warning && { warning }) };
+  return { verdict: 'pass', reason: described(before, after, rules), ...(warning && { warning }) };
+}
+
+/** Whether so few requests arrive that the longest default time wouldn't bring enough. */
+export function isIdle(before: TrafficWindow | undefined, rules: GateRules): boolean {
+  return paceOf(before?.requests, before) * 2 * rules.observeMs < rules.minRequests;
+}
+
+/** A latency that even a program that has just started shouldn't have, for one that was usual. In seconds. */
+export function farSlower(usual: number): number {
+  return 3 * usual + 0.5;
 }
 
 /** How long to watch in total, milliseconds, as far as it is known now. */
 function timeFor(before: TrafficWindow | undefined, after: TrafficWindow, rules: GateRules): number {
   const { observeMs, adapts, minRequests } = rules;
   if (!adapts || after.requests >= minRequests) return observeMs;
-  const longest = 2 * observeMs;
-  const pace = Math.max(paceOf(before?.requests, before), paceOf(after.requests, after));
-  return pace * longest < minRequests ? observeMs / 2 : longest;
+  return isIdle(before, rules) && isIdle(after, rules) ? observeMs / 2 : 2 * observeMs;
 }
 
 /** Requests per millisecond. */
@@ -81,12 +108,13 @@ export function allowedErrorRate(before: TrafficWindow | undefined, rules: GateR
   return errorRate(before) + rules.maxErrorRateIncrease;
 }
 
-/** The limit for the 95th percentile after a change, seconds; undefined if the latency isn't compared. */
+/** The limit for the latency after a change, seconds; undefined if it isn't compared. */
 export function allowedLatency(before: TrafficWindow | undefined, rules: GateRules): number | undefined {
-  if (!rules.comparesLatency || before === undefined || errorRate(before) > mostFailing) return undefined;
+  if (before === undefined || errorRate(before) > mostFailing) return undefined;
   const usual = quantile(before.latency, 0.95);
   if (usual === undefined || total(before.latency) < rules.minRequests) return undefined;
-  return usual * (1 + rules.maxLatencyIncrease) + latencyFloor;
+  const limit = usual * (1 + rules.maxLatencyIncrease) + latencyFloor;
+  return rules.comparesLatency ? limit : Math.max(limit, farSlower(usual));
 }
 
 function errorProblem(
@@ -99,6 +127,9 @@ function errorProblem(
   const allowed = allowedErrorRate(before, rules);
   const expected = requests + toCome(before?.requests, before, requests, after, rules);
   if (errors <= withChance(allowed * expected)) return undefined;
+  const had = { bad: before?.errors ?? 0, all: before?.requests ?? 0 };
+  if (had.all >= rules.minRequests && riseOf(had, { bad: errors, all: requests }) < leastCertainty)
+    return undefined;
   return (
     `${percent(errorRate(after))} of ${requests} requests failed in the ${watched(after)} after the change, ` +
     `${rateBefore(before)} before; the limit is ${percent(allowed)}`
@@ -129,7 +160,10 @@ function latencyProblem(
   if (before === undefined || allowed === undefined || timed < rules.minRequests) return undefined;
   const slow = above(after.latency, allowed);
   const expected = timed + toCome(total(before.latency), before, timed, after, rules);
-  if (slow < leastBad || slow <= withChance(slowShare * expected)) return undefined;
+  const share = rules.comparesLatency ? slowShare : 0.5;
+  if (slow < leastBad || slow <= withChance(share * expected)) return undefined;
+  const had = { bad: above(before.latency, allowed), all: total(before.latency) };
+  if (riseOf(had, { bad: slow, all: timed }) < leastCertainty) return undefined;
   return (
     `95 % of ${timed} requests took up to ${milliseconds(quantile(after.latency, 0.95))} in the ${watched(after)} after the change, ` +
     `up to ${milliseconds(quantile(before.latency, 0.95))} before; the limit is ${milliseconds(allowed)}`

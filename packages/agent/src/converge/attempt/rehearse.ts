@@ -1,0 +1,145 @@
+import { acceptWords, gateRules, isIdle, type Rehearsal } from '@shoal/common';
+import { StepError } from '../../host/step-error.js';
+import { type Backends, lostBackends, lostWords, readBackends } from '../rehearsal/backends.js';
+import {
+  type Compared,
+  differenceOf,
+  isRefused,
+  judgeRehearsal,
+  type RehearsalResult,
+  type Rehearsed,
+} from '../rehearsal/compare.js';
+import { originsOf, type Stage, stagesOf } from '../rehearsal/origins.js';
+import { send } from '../rehearsal/send.js';
+import type { RenderedService } from '../render/rendered.js';
+import type { AttemptContext } from './attempt-context.js';
+import { throwIfStopped } from './signals.js';
+import { StepFailed } from './step-failed.js';
+
+/** How the old version of a service answered. */
+export interface OldAnswers {
+  readonly requests: readonly Rehearsed[];
+  readonly backends: Backends;
+}
+
+/** Name of the rehearsal in events and failures. */
+const step = 'rehearsal';
+const atOnce = 4;
+/** No more requests are started after this time, milliseconds. */
+const longestMs = 10_000;
+/** How long worse replies are tried again, milliseconds: a program may need a moment, and no client waits if it is drained. */
+const patienceMs = { drained: 8000, usual: 1500 } as const;
+const againMs = 500;
+
+type Parts = Pick<AttemptContext, 'journal' | 'host' | 'signals' | 'progress' | 'drains' | 'facts'>;
+
+/** What the controller wants rehearsed, and where; undefined: nothing, or the service serves no HTTP. */
+export function rehearsalOf(
+  service: RenderedService,
+  { journal, host, facts }: Pick<Parts, 'journal' | 'host' | 'facts'>,
+): (Rehearsal & { readonly stages: readonly Stage[] }) | undefined {
+  const rehearsal = journal.begin.gate?.rehearsals?.find((one) => one.service === service.name);
+  if (rehearsal === undefined) return undefined;
+  const old = host.state.current.services.find(({ name }) => name === service.name)?.origins;
+  const stages = stagesOf(old, originsOf(service), rehearsal.backendPorts ?? [], facts().node.address);
+  return stages.length === 0 ? undefined : { ...rehearsal, stages };
+}
+
+/** Records how the old version answers, once. Call it before the service is touched. */
+export async function noteOldAnswers(service: RenderedService, attempt: Parts): Promise<void> {
+  const { journal, host } = attempt;
+  const { stages = [], paths = [] } = rehearsalOf(service, attempt) ?? {};
+  if (stages.length === 0 || journal.oldAnswers(service.name) !== undefined) return;
+  const old = host.state.current.services.find(({ name }) => name === service.name);
+  const wanted = paths.flatMap((path) => stages.map((stage) => ({ stage, ...path })));
+  const requests = await inTurns(wanted, attempt, async ({ stage, host = '', path = '/', pending }) => ({
+    question: { origin: stage.after, host, path },
+    // Whatever answers in the place of a new service isn't its old version.
+    before: old === undefined ? { status: 0, ms: 0 } : await send({ origin: stage.before, host, path }),
+    isPending: pending === true,
+  }));
+  const answers = { requests, backends: await readBackends(old?.metrics ?? []) };
+  await journal.append({ kind: 'answers', service: service.name, answers });
+}
+
+/** Sends the same requests to the new version. Throws StepFailed if it answers worse. */
+export async function rehearse(service: RenderedService, attempt: Parts): Promise<RehearsalResult> {
+  const { journal, progress } = attempt;
+  const { name } = service;
+  const old = journal.oldAnswers(name);
+  if (old === undefined || old.requests.length === 0) return {};
+  const rules = gateRules(journal.begin.gate);
+  const isChecked = old.requests.every(({ isPending }) => !isPending);
+  const closed = await closedPort(service, attempt);
+  const result = judgeRehearsal(await compare(old.requests, name, attempt), rules);
+  const problem =
+    result.problem ??
+    (isChecked ? await checkBackends(service, old.backends, attempt) : undefined) ??
+    (rules.changedAnswers === 'stop' ? closed : undefined);
+  if (problem !== undefined) throw new StepFailed(name, step, new StepError(problem));
+  progress.event(name, step, 'done', result.found?.replace(`${step}: `, '') ?? result.gap ?? '');
+  return closed === undefined ? result : { warning: closed, ...result };
+}
+
+async function compare(requests: readonly Rehearsed[], service: string, attempt: Parts): Promise<Compared[]> {
+  const { journal, host, signals, drains } = attempt;
+  const rules = gateRules(journal.begin.gate);
+  const end = host.clock.elapsed() + patienceMs[drains.has(service) ? 'drained' : 'usual'];
+  return inTurns(requests, attempt, async (request) => {
+    for (let tries = 1; ; tries += 1) {
+      const compared = { ...request, after: await send(request.question) };
+      // A redirect or a 404 is no sign of a program that is still starting.
+      const isSettled = differenceOf(compared) === 'changed' || host.clock.elapsed() >= end;
+      if (!isRefused(compared, rules) || (tries > 1 && isSettled)) return compared;
+      await host.clock.sleep(againMs, signals.wakes);
+      throwIfStopped(signals);
+    }
+  });
+}
+
+/** A server that has stopped meanwhile isn't the change's fault. */
+async function checkBackends(
+  { metrics }: RenderedService,
+  before: Backends,
+  { host, signals }: Parts,
+): Promise<string | undefined> {
+  for (const end = host.clock.elapsed() + 2 * patienceMs.usual; ; ) {
+    const after = await readBackends(metrics);
+    const lost: string[] = [];
+    for (const address of lostBackends(before, after).slice(0, atOnce)) {
+      if ((await host.probe({ url: `tcp://${address}`, timeoutMs: againMs })).healthy) lost.push(address);
+    }
+    if (lost.length === 0) return undefined;
+    if (host.clock.elapsed() >= end) return lostWords(lost, after);
+    await host.clock.sleep(againMs, signals.wakes);
+    throwIfStopped(signals);
+  }
+}
+
+/** Clients that don't come through a load balancer don't follow a service to another port. */
+async function closedPort(service: RenderedService, attempt: Parts): Promise<string | undefined> {
+  const { stages = [], backendPorts = [] } = rehearsalOf(service, attempt) ?? {};
+  const rules = gateRules(attempt.journal.begin.gate);
+  const before = attempt.journal.trafficBefore(service.name);
+  if (backendPorts.length > 0 || isIdle(before, rules) || rules.accepted.includes('/')) return undefined;
+  for (const { before: origin, after } of stages) {
+    if (origin === after || (await send({ origin, host: '', path: '/' })).status !== 0) continue;
+    return `${origin} no longer answers, and the service had ${before?.requests} requests in the last minute. ${acceptWords([])}`;
+  }
+  return undefined;
+}
+
+/** Works on a few items at a time. Those for which the time doesn't last are left out. */
+async function inTurns<Item, Result>(
+  items: readonly Item[],
+  { host: { clock }, signals }: Parts,
+  work: (item: Item) => Promise<Result>,
+): Promise<Result[]> {
+  const end = clock.elapsed() + longestMs;
+  const results: Result[] = [];
+  for (let first = 0; first < items.length && clock.elapsed() < end; first += atOnce) {
+    throwIfStopped(signals);
+    results.push(...(await Promise.all(items.slice(first, first + atOnce).map(work))));
+  }
+  return results;
+}

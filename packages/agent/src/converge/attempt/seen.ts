@@ -1,0 +1,51 @@
+import type { ServiceEvidence__Output } from '@shoal/common';
+import type { RehearsalResult } from '../rehearsal/compare.js';
+import { originsOf } from '../rehearsal/origins.js';
+import type { RenderedService } from '../render/rendered.js';
+import type { AttemptContext } from './attempt-context.js';
+import { type Observed, reportsRequests } from './observe.js';
+
+/** What the gate has seen of a change that passed. */
+export interface Seen {
+  readonly isRestarted: boolean;
+  readonly rehearsal: RehearsalResult;
+  readonly observed: Observed | undefined;
+}
+
+/** The evidence for the controller. */
+export function seenOf(
+  service: RenderedService,
+  { isRestarted, rehearsal, observed }: Seen,
+  { journal, drains }: Pick<AttemptContext, 'journal' | 'drains'>,
+): ServiceEvidence__Output {
+  const { name, health } = service;
+  const servesHttp = originsOf(service).length > 0 || reportsRequests(service) || journal.oldAnswers(name);
+  const found = [rehearsal.found, observed?.isEnough ? `traffic: ${observed.text}` : undefined];
+  const gaps = [
+    rehearsal.gap ?? (rehearsal.found ? undefined : 'no rehearsal'),
+    observed?.isEnough ? undefined : (observed?.text ?? unwatched(service, drains.has(name))),
+  ];
+  const own = servesHttp ? { found, gaps } : withoutHttp(health !== null);
+  const texts = (all: readonly (string | undefined)[]): string[] => all.filter((text) => text !== undefined);
+  const watched = observed === undefined ? '' : observed.isEnough ? 'enough' : 'few';
+  return {
+    service: name,
+    found: texts(own.found),
+    gaps: texts(own.gaps),
+    warnings: texts([rehearsal.warning, observed?.warning]),
+    traffic: servesHttp || health === null ? watched : 'none',
+    restarted: isRestarted,
+    lastingSteps: journal.lastingSteps(name),
+  };
+}
+
+function unwatched(service: RenderedService, isDrained: boolean): string {
+  if (isDrained) return 'it is drained';
+  return reportsRequests(service) ? "its traffic wasn't watched" : 'it has no access log';
+}
+
+function withoutHttp(hasHealth: boolean): Record<'found' | 'gaps', string[]> {
+  return hasHealth
+    ? { found: ['health check only: it has no known HTTP port'], gaps: [] }
+    : { found: [], gaps: ['it has no health check'] };
+}

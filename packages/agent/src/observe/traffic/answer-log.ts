@@ -1,0 +1,130 @@
+import { outcomeOf, type RouteAnswers, routeName, type TrafficWindow } from '@shoal/common';
+import { bucketCount, bucketOf, noLatencies } from '@shoal/common/latency-buckets';
+import { backendsOfRequest } from './backends-of-request.js';
+import { NumberedNames } from './numbered-names.js';
+import type { LoggedRequest } from './request-of-line.js';
+import { routeOfPath } from './route-of-path.js';
+import { keptSeconds } from './service-traffic.js';
+
+/** The requests that began in a period, milliseconds since the epoch. */
+export interface AnswerPeriod {
+  /** Only those that were passed on to this server. Empty: all. */
+  readonly backend: string;
+  readonly since: number;
+  readonly until: number;
+}
+
+/** 1.5 MB. Above 430 requests a second, it holds less than five minutes. */
+const mostEntries = 2 ** 17;
+/** Second; backend and route; flag, status and latency bucket. */
+const entryWords = 3;
+/** A backend failed, and the request went to another one. */
+const retried = 1 << 30;
+
+/** A service's latest requests, one by one, so that any period of any backend can be added up. */
+export class AnswerLog {
+  #entries = new Uint32Array(64 * entryWords);
+  /** Where the next entry goes. It replaces the oldest. */
+  #next = 0;
+  /** Entries up to this second were replaced. */
+  #lostUntil = 0;
+  readonly #backends = new NumberedNames(10_000);
+  readonly #routes: NumberedNames;
+
+  /** `shown`: how to show a name, without secrets. */
+  constructor(shown: (name: string) => string) {
+    this.#routes = new NumberedNames(200, shown);
+  }
+
+  /** `at`: when it was answered, milliseconds since the epoch. */
+  add(request: LoggedRequest, at: number): void {
+    const { status, seconds, path, method = '', host = '' } = request;
+    const second = Math.floor(at / 1000 - Math.floor(seconds ?? 0));
+    const plain = path === undefined ? undefined : routeOfPath(path);
+    const isServed = outcomeOf(status) === 'served';
+    const route = plain ? this.#routes.number(routeName(method, host, plain), second, isServed) : 0;
+    let backend = 0;
+    for (const call of backendsOfRequest(request)) {
+      const number = this.#backends.number(call.backend, second, true);
+      if (call.isLast) backend = number;
+      else this.#put(second, (number << 16) | route, retried | (call.status << 16) | bucketCount);
+    }
+    const bucket = seconds === undefined ? bucketCount : bucketOf(seconds);
+    this.#put(second, (backend << 16) | route, (status << 16) | bucket);
+  }
+
+  #put(second: number, names: number, answer: number): void {
+    const { length } = this.#entries;
+    if (this.#next === length) {
+      const isNeeded = second - (this.#entries[0] ?? 0) < keptSeconds && length < mostEntries * entryWords;
+      if (isNeeded) {
+        const larger = new Uint32Array(2 * length);
+        larger.set(this.#entries);
+        this.#entries = larger;
+      } else this.#next = 0;
+    }
+    this.#lostUntil = this.#entries[this.#next] || this.#lostUntil;
+    this.#entries[this.#next] = second;
+    this.#entries[this.#next + 1] = names;
+    this.#entries[this.#next + 2] = answer;
+    this.#next += entryWords;
+  }
+
+  /**
+   * The requests of each period, in whole seconds. A window is shorter if its start is no longer known. Each backend
+   * may occur once.
+   */
+  windows(periods: readonly AnswerPeriod[], now: number): TrafficWindow[] {
+    const known = Math.max(this.#lostUntil + 1, now / 1000 - keptSeconds);
+    const sums = periods.map(({ since, until }) => new Sum(Math.max(since / 1000, known), until / 1000));
+    const all = sums[periods.findIndex(({ backend }) => backend === '')];
+    const byBackend = new Map(
+      periods.map(({ backend }, index) => [this.#backends.find(backend), sums[index]]),
+    );
+    const entries = this.#entries;
+    for (let index = 0; index < entries.length; index += entryWords) {
+      const second = entries[index] ?? 0;
+      const names = entries[index + 1] ?? 0;
+      const answer = entries[index + 2] ?? 0;
+      if ((answer & retried) === 0) all?.add(second, names & 0xffff, answer);
+      byBackend.get(names >>> 16)?.add(second, names & 0xffff, answer & ~retried);
+    }
+    return sums.map((sum) => sum.window(this.#routes));
+  }
+}
+
+/** Adds up the entries of one period. */
+class Sum {
+  readonly #since: number;
+  readonly #until: number;
+  readonly #counts = { requests: 0, errors: 0, latency: noLatencies() };
+  readonly #routes = new Map<number, { -readonly [K in Exclude<keyof RouteAnswers, 'name'>]: number }>();
+
+  /** Seconds since the epoch. */
+  constructor(since: number, until: number) {
+    this.#since = since;
+    this.#until = until;
+  }
+
+  add(second: number, route: number, answer: number): void {
+    if (second < this.#since || second >= this.#until) return;
+    const counts = this.#counts;
+    const status = answer >>> 16;
+    const bucket = answer & 0xffff;
+    const outcome = outcomeOf(status);
+    counts.requests += 1;
+    if (outcome === 'failed') counts.errors += 1;
+    if (bucket < bucketCount) counts.latency[bucket] = (counts.latency[bucket] ?? 0) + 1;
+    if (route === 0 || outcome === undefined) return;
+    const answers = this.#routes.get(route) ?? { served: 0, refused: 0, failed: 0, status: 0 };
+    this.#routes.set(route, answers);
+    answers[outcome] += 1;
+    if (outcome === 'refused') answers.status = status;
+  }
+
+  window(names: NumberedNames): TrafficWindow {
+    const ms = Math.max(0, Math.round((this.#until - this.#since) * 1000));
+    const routes = [...this.#routes].map(([number, answers]) => ({ name: names.name(number), ...answers }));
+    return { ms, ...this.#counts, routes };
+  }
+}

@@ -1,0 +1,27 @@
+// Original file: shoal/v1/link.proto
+
+import type { AnswersOfRoute as _shoal_v1_AnswersOfRoute, AnswersOfRoute__Output as _shoal_v1_AnswersOfRoute__Output } from '../../shoal/v1/AnswersOfRoute.js';
+
+/**
+ * `TrafficWindow` in packages/common, with latencies as in `TrafficCounts`.
+ */
+export interface AnswersWindow {
+  'ms'?: (number);
+  'requests'?: (number);
+  'errors'?: (number);
+  'buckets'?: (number)[];
+  'bucketCounts'?: (number)[];
+  'routes'?: (_shoal_v1_AnswersOfRoute)[];
+}
+
+/**
+ * `TrafficWindow` in packages/common, with latencies as in `TrafficCounts`.
+ */
+export interface AnswersWindow__Output {
+  'ms': (number);
+  'requests': (number);
+  'errors': (number);
+  'buckets': (number)[];
+  'bucketCounts': (number)[];
+  'routes': (_shoal_v1_AnswersOfRoute__Output)[];
+}

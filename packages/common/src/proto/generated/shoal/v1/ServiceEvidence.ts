@@ -1,0 +1,66 @@
+// Original file: shoal/v1/link.proto
+
+
+/**
+ * What a node has seen of a service's change. Texts are for people.
+ */
+export interface ServiceEvidence {
+  'service'?: (string);
+  /**
+   * What shows that the change is good.
+   */
+  'found'?: (string)[];
+  /**
+   * Why there isn't more.
+   */
+  'gaps'?: (string)[];
+  /**
+   * What would have failed the change with `GatePolicy.changed_answers` = `stop`.
+   */
+  'warnings'?: (string)[];
+  /**
+   * `enough`: its own requests were compared; `few`: they were watched, but were too few; empty: they weren't watched;
+   * `none`: it serves no HTTP, so its health check is the evidence.
+   */
+  'traffic'?: (string);
+  /**
+   * The change restarted its process.
+   */
+  'restarted'?: (boolean);
+  /**
+   * As in `StepFailure`.
+   */
+  'lastingSteps'?: (string)[];
+}
+
+/**
+ * What a node has seen of a service's change. Texts are for people.
+ */
+export interface ServiceEvidence__Output {
+  'service': (string);
+  /**
+   * What shows that the change is good.
+   */
+  'found': (string)[];
+  /**
+   * Why there isn't more.
+   */
+  'gaps': (string)[];
+  /**
+   * What would have failed the change with `GatePolicy.changed_answers` = `stop`.
+   */
+  'warnings': (string)[];
+  /**
+   * `enough`: its own requests were compared; `few`: they were watched, but were too few; empty: they weren't watched;
+   * `none`: it serves no HTTP, so its health check is the evidence.
+   */
+  'traffic': (string);
+  /**
+   * The change restarted its process.
+   */
+  'restarted': (boolean);
+  /**
+   * As in `StepFailure`.
+   */
+  'lastingSteps': (string)[];
+}

@@ -1,0 +1,75 @@
+import { type LatencyCounts, merge, noLatencies } from './latency-buckets.js';
+
+/** How the requests for one route were answered. */
+export interface RouteAnswers {
+  /** As `routeName` makes it. */
+  readonly name: string;
+  readonly served: number;
+  readonly refused: number;
+  readonly failed: number;
+  /** The status of the last refused request; 0: there was none. */
+  readonly status: number;
+}
+
+/** The requests that a service answered in a period. Plain data. */
+export interface TrafficWindow {
+  /** Length of the period, milliseconds. */
+  readonly ms: number;
+  readonly requests: number;
+  /** Answered with 500 to 599. */
+  readonly errors: number;
+  /** Latencies of the requests that have one. */
+  readonly latency: LatencyCounts;
+  /** Only routes that were served lately, so a scanner's guesses aren't among them. Absent: unknown. */
+  readonly routes?: readonly RouteAnswers[];
+}
+
+/** A period of no length. */
+export const noRequests: TrafficWindow = { ms: 0, requests: 0, errors: 0, latency: [] };
+
+/**
+ * What a status means for the client. `refused`: a redirect or a client error. Undefined: it depends on the client's
+ * pace or patience, not on the service.
+ */
+export function outcomeOf(status: number): 'served' | 'refused' | 'failed' | undefined {
+  if (status >= 500) return 'failed';
+  if (status < 300 || status === 304) return 'served';
+  return status === 408 || status === 429 || status === 499 ? undefined : 'refused';
+}
+
+/** `GET shop.example/orders/{id}`. Method and host may be empty. */
+export function routeName(method: string, host: string, route: string): string {
+  return `${method}${method === '' ? '' : ' '}${host}${route}`;
+}
+
+/** Adds up periods that follow each other, or, with `side by side`, the same period at several places. */
+export function sumOfWindows(
+  windows: readonly TrafficWindow[],
+  how: 'in turn' | 'side by side',
+): TrafficWindow {
+  const sum = { ms: 0, requests: 0, errors: 0, latency: noLatencies() };
+  const routes = new Map<string, RouteAnswers>();
+  for (const window of windows) {
+    sum.ms = how === 'in turn' ? sum.ms + window.ms : Math.max(sum.ms, window.ms);
+    sum.requests += window.requests;
+    sum.errors += window.errors;
+    merge(sum.latency, window.latency);
+    for (const route of window.routes ?? []) {
+      const known = routes.get(route.name);
+      routes.set(route.name, known === undefined ? route : sumOfRoutes(route.name, [known, route]));
+    }
+  }
+  return routes.size === 0 ? sum : { ...sum, routes: [...routes.values()] };
+}
+
+/** Several routes as one. */
+export function sumOfRoutes(name: string, routes: readonly RouteAnswers[]): RouteAnswers {
+  const sum = { name, served: 0, refused: 0, failed: 0, status: 0 };
+  for (const route of routes) {
+    sum.served += route.served;
+    sum.refused += route.refused;
+    sum.failed += route.failed;
+    sum.status = route.status || sum.status;
+  }
+  return sum;
+}

@@ -1,0 +1,99 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { ManifestService, WatchView } from '@shoal/common';
+import type { Finding } from './finding.js';
+
+/** A changed service on one node, as the watch after the end sees it. */
+export interface Watched {
+  readonly node: string;
+  readonly service: string;
+  readonly finding: Finding;
+  /** There were requests before the change to compare with. */
+  readonly hasBaseline: boolean;
+  /** It has requests now. */
+  readonly isBusy: boolean;
+}
+
+/** What a rollout has changed on one node. */
+export interface NodeChange {
+  readonly node: string;
+  readonly before: readonly ManifestService[];
+  readonly after: readonly ManifestService[];
+  /** The steps that can't be undone, as `service/step`; undefined: unknown. */
+  readonly lasting: readonly string[] | undefined;
+}
+
+/** How long the watch goes on after its time while services are bad, ms. */
+export const alertMs: number = 3_600_000;
+/** How long a suspicion may delay the end of the watch, ms. */
+const overtimeMs = 30_000;
+
+/** Why the revision before must not be restored without a person; undefined: it may. */
+export function restoreObstacle(
+  onFailure: 'undo' | 'stop',
+  changes: readonly NodeChange[],
+): string | undefined {
+  if (onFailure !== 'undo') return 'rollout.onFailure is stop';
+  for (const { node, before, after, lasting } of changes) {
+    if (lasting === undefined) return `${node} didn't report whether its steps can be undone`;
+    if (lasting.length > 0) return `the step ${lasting[0]} can't be undone`;
+    for (const name of new Set([...after, ...before].map((service) => service.name))) {
+      const [old, now] = [before, after].map((services) => services.find((service) => service.name === name));
+      if (isDeepStrictEqual(old, now)) continue;
+      if (old === undefined) return `that would remove ${name} from ${node}`;
+      if (!isDeepStrictEqual(secretsOf(old), secretsOf(now))) return `that would change secrets of ${name}`;
+      if (hasData(old) || (now && hasData(now))) return `that would touch ${name}, which has data`;
+    }
+  }
+  return undefined;
+}
+
+function secretsOf(service: ManifestService | undefined): unknown[] {
+  return [service?.secrets, service?.certificates, service?.signingKeys];
+}
+
+/** Nodes that share state, a container's storage, or a unit with a directory for its state. */
+function hasData({ peers, process, params: { volumes }, steps }: ManifestService): boolean {
+  const stores = JSON.stringify(process.container === undefined ? [] : (volumes ?? []));
+  return (
+    peers !== undefined ||
+    /"(name|hostPath)":/.test(stores) ||
+    JSON.stringify(steps).includes('StateDirectory=')
+  );
+}
+
+/**
+ * The watch after another look. With the status `restored`, the caller has to do that. `obstacle`: see
+ * `restoreObstacle`.
+ */
+export function nextWatch(
+  watch: WatchView,
+  at: number,
+  all: readonly Watched[],
+  obstacle: () => string | undefined,
+): WatchView {
+  const having = (state: Finding['state']) => all.filter(({ finding }) => finding.state === state);
+  const [worst = having('doubt')[0]] = having('bad');
+  const isSuspected = having('suspect').length > 0;
+  if (worst === undefined) {
+    if (at < watch.until + (isSuspected ? overtimeMs : 0)) return watch;
+    if (watch.status === 'alerted') return isSuspected ? watch : { ...watch, status: 'recovered' };
+    const text = all.some(({ isBusy }) => isBusy) ? '' : 'there were too few requests to judge';
+    return { ...watch, status: 'passed', text };
+  }
+  const { node, service, finding } = worst;
+  const others = all.filter((one) => one.service === service && (one.isBusy || one.finding.state !== 'fine'));
+  const isMost = having('bad').filter((one) => one.service === service).length > others.length / 2;
+  // The same fault reaches the other nodes a moment later.
+  if (!isMost && isSuspected) return watch;
+  const why =
+    [
+      finding.state === 'doubt' && 'the change may not be the cause',
+      !isMost && 'most of its nodes are fine',
+      !worst.hasBaseline && 'there were no requests before the change to compare with',
+      at >= watch.until + overtimeMs && 'the time of the watch is over',
+    ].find((reason) => reason !== false) ?? obstacle();
+  const text = `${service} on ${node}: ${finding.text}`;
+  if (why === undefined) return { ...watch, status: 'restored', service, text };
+  const isKnown = watch.status === 'alerted' && watch.service === service;
+  return isKnown ? watch : { ...watch, status: 'alerted', service, text: `${text}. Not restored: ${why}` };
+}

@@ -1,0 +1,91 @@
+import { formatDuration, type GateRules, judge, paceOf, type TrafficWindow } from '@shoal/common';
+
+/** What the watch makes of a changed service on one node. */
+export interface Finding {
+  /**
+   * `suspect`: it looked bad, and later requests have to confirm that. `doubt`: it is bad, but something else may be the
+   * cause.
+   */
+  readonly state: 'fine' | 'suspect' | 'doubt' | 'bad';
+  /** Requests count from this time on, ms since the epoch. */
+  readonly since: number;
+  /** What is wrong; empty: nothing. */
+  readonly text: string;
+  /** Since when it hasn't been fine. */
+  readonly troubleAt?: number;
+}
+
+/** One look at it. */
+export interface Sight {
+  readonly at: number;
+  /** Undefined: none. */
+  readonly problem: string | undefined;
+  /** What else could cause that problem; undefined: nothing. */
+  readonly cause: string | undefined;
+  /** Its requests since `Finding.since`; undefined: unknown. */
+  readonly after: TrafficWindow | undefined;
+  /** It has just changed, so a problem needs no confirmation. */
+  readonly isFresh: boolean;
+}
+
+/** The requests of other backends in the same pool. */
+export interface Witnesses {
+  readonly before: TrafficWindow;
+  readonly after: TrafficWindow;
+}
+
+/** Time for a short disturbance to pass, and for the failure of something else to be noticed, ms. */
+export const confirmMs: number = 5000;
+/** A suspicion that nothing confirms within this time is dropped, ms. */
+const suspicionMs = { busy: 5000, quiet: 20_000 } as const;
+/** A backend must get no requests for this long, ms: its return to the pool takes a few seconds. */
+export const starvedMs: number = 15_000;
+
+/** Whether a backend gets no requests, although it had its share and the others still get theirs. */
+export function isStarving(
+  before: TrafficWindow | undefined,
+  after: TrafficWindow,
+  others: Witnesses | undefined,
+): boolean {
+  if (before === undefined || others === undefined || after.requests > 0) return false;
+  const [had, have] = [
+    paceOf(others.before.requests, others.before),
+    paceOf(others.after.requests, others.after),
+  ];
+  return had > 0 && paceOf(before.requests, before) * Math.min(1, have / had) * starvedMs >= 20;
+}
+
+/** The rules after a node's turn: judge what has happened, and allow for hosts that are busy for a while. */
+export function laterRules(rules: GateRules): GateRules {
+  return { ...rules, observeMs: 0, comparesLatency: false };
+}
+
+/** What is wrong with a service's requests; undefined: nothing. */
+export function trafficProblem(
+  before: TrafficWindow | undefined,
+  after: TrafficWindow,
+  rules: GateRules,
+  others?: Witnesses,
+): string | undefined {
+  const judgment = judge(before, after, rules);
+  if (judgment.verdict === 'fail') return judgment.reason;
+  if (after.ms < starvedMs || !isStarving(before, after, others)) return undefined;
+  const time = formatDuration(Math.round(after.ms / 1000) * 1000);
+  return `it answered no request in ${time}, while the other backends did; it had ${before?.requests} in the minute before the change`;
+}
+
+/** The finding after another look. */
+export function nextFinding(finding: Finding, { at, problem, cause, after, isFresh }: Sight): Finding {
+  const { state, since, troubleAt = at } = finding;
+  if (state === 'suspect' && at < since) return finding;
+  if (problem === undefined) {
+    const waitMs = (after?.requests ?? 0) >= 20 ? suspicionMs.busy : suspicionMs.quiet;
+    const isOpen = state === 'suspect' && at < since + waitMs;
+    return isOpen || state === 'fine' ? finding : { state: 'fine', since, text: '' };
+  }
+  if (cause !== undefined) return { state: 'doubt', since, text: `${problem}; but ${cause}`, troubleAt };
+  const isConfirmed = state === 'suspect' || state === 'bad' || (state === 'fine' && isFresh);
+  return isConfirmed
+    ? { state: 'bad', since, text: problem, troubleAt }
+    : { state: 'suspect', since: at + confirmMs, text: problem, troubleAt };
+}

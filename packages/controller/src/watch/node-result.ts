@@ -1,0 +1,74 @@
+import {
+  type EvidenceView,
+  type GateRules,
+  isIdle,
+  judge,
+  type ServiceEvidence__Output,
+  type TrafficWindow,
+} from '@shoal/common';
+import { type Finding, starvedMs } from './finding.js';
+
+/** What is known of a changed service on one node. */
+export interface Known {
+  readonly service: string;
+  /** Undefined: its agent is too old to report it. */
+  readonly own: ServiceEvidence__Output | undefined;
+  readonly rules: GateRules;
+  readonly finding: Finding;
+  /** Since the node reported the change as done, ms. */
+  readonly ms: number;
+  /** What its load balancers see. Absent: it has none, or they aren't asked. */
+  readonly pooled?:
+    | undefined
+    | {
+        readonly seenBy: string;
+        readonly gap: string;
+        /** Undefined: unknown so far. */
+        readonly before: TrafficWindow | undefined;
+        readonly after: TrafficWindow | undefined;
+        readonly isStarving: boolean;
+      };
+}
+
+/** The evidence for a change; undefined: its load balancers have to see more of it first. */
+export function evidenceOf(known: Known): EvidenceView | undefined {
+  const { service, own, finding } = known;
+  const pooled = own?.traffic === 'enough' ? {} : atBalancers(known);
+  if (finding.state !== 'fine' || pooled === undefined) return undefined;
+  const found = [...(own?.found ?? []), ...(pooled.found === undefined ? [] : [pooled.found])];
+  const gaps = [...(own?.gaps ?? ['its agent is too old to report evidence']), pooled.gap ?? ''];
+  const warning = [...(own?.warnings ?? []), pooled.warning].find(Boolean);
+  // A rehearsal can show that a change is bad, but says nothing of other requests.
+  const verified = pooled.found !== undefined || own?.traffic === 'enough' || own?.traffic === 'none';
+  const text = (verified ? found : [...gaps.filter(Boolean), ...found]).join('; ');
+  const { lastingSteps = [] } = own ?? {};
+  return {
+    service,
+    verified,
+    text,
+    ...(warning && { warning }),
+    ...(lastingSteps.length > 0 && { lastingSteps }),
+  };
+}
+
+function atBalancers({
+  own,
+  rules,
+  ms,
+  pooled,
+}: Known): { found?: string; gap?: string; warning?: string | undefined } | undefined {
+  if (pooled === undefined || rules.observeMs === 0) return {};
+  const { before, after, seenBy, gap } = pooled;
+  if (after === undefined) return gap === '' && ms < starvedMs ? undefined : { gap };
+  // The node has watched its own log for the time, or no requests are to be expected.
+  const isOver = rules.adapts || own?.traffic === 'few';
+  if (isOver && isIdle(before, rules) && after.requests === 0)
+    return { gap: `${seenBy} sent it no requests` };
+  const judgment = judge(before, after, rules);
+  const isEnough = after.requests >= rules.minRequests;
+  const longestMs = Math.max(2 * rules.observeMs, starvedMs) + starvedMs;
+  if (ms < longestMs && (judgment.verdict !== 'pass' || pooled.isStarving)) return undefined;
+  if (judgment.verdict !== 'pass') return { gap: `${seenBy} didn't report enough of its requests` };
+  const text = `${seenBy}: ${judgment.reason}`;
+  return isEnough ? { found: text, warning: judgment.warning } : { gap: text };
+}
