@@ -2,6 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { type BenchFlags, readArguments, UsageError } from './arguments.js';
 import { compareBalancers } from './balancers.js';
 import { compareChange } from './change.js';
+import { demoChange } from './demo-change.js';
 import { footprint } from './footprint.js';
 import { gossip } from './gossip.js';
 import { membersOf } from './gossip-options.js';
@@ -68,6 +69,13 @@ const benchmarks: Readonly<Record<string, Benchmark>> = {
     // It installs the lab's packages itself.
     needs: () => [rootUser, debian, networkNamespaces],
     run: compareChange,
+  },
+  'demo-change': {
+    summary:
+      "a changed page on the demo's three idle nodes, with and without rehearsals (2 minutes; --trials N)",
+    options: ['trials'],
+    needs: () => [program('nginx')],
+    run: demoChange,
   },
   footprint: {
     summary: 'memory and processor of idle agents, beside a bare Node (5 minutes; --seconds N)',

@@ -39,6 +39,15 @@ export const subjects: readonly Subject[] = [
     ],
   ),
   subject(
+    [
+      controller('watch/'),
+      agent('converge/rehearsal/ converge/attempt/ observe/traffic/'),
+      common('traffic/'),
+      docs('verification.md'),
+    ],
+    [lab('truth- alone/rolling-change.'), integration('traffic-gate. mixed-versions.')],
+  ),
+  subject(
     [agent('converge/ supervise/')],
     [
       lab('cluster. faults. drift. host-conflicts. blueprint. gateway-loss. alone/rolling-change.'),

@@ -7,6 +7,7 @@ import (
 	"flag"
 	"fmt"
 	"log"
+	"math/rand"
 	"net/http"
 	"os"
 	"os/signal"
@@ -72,6 +73,8 @@ func text() string {
 }
 
 func handler(text string) http.HandlerFunc {
+	var rules []rule
+	json.Unmarshal([]byte(setting("RULES", "[]")), &rules)
 	host, _ := os.Hostname()
 	about := map[string]string{"version": setting("VERSION", "none"), "text": text, "host": host}
 	return func(w http.ResponseWriter, r *http.Request) {
@@ -89,6 +92,9 @@ func handler(text string) http.HandlerFunc {
 		case "/eat":
 			eat(amount)
 		}
+		if r.URL.Path != "/healthz" {
+			status = misbehave(w, r, rules)
+		}
 		w.WriteHeader(status)
 		json.NewEncoder(w).Encode(about)
 		line, _ := json.Marshal(map[string]any{
@@ -97,6 +103,34 @@ func handler(text string) http.HandlerFunc {
 		})
 		fmt.Printf("%s\n", line)
 	}
+}
+
+// truth-cases.ts describes it.
+type rule struct {
+	Method, Path           string
+	Status                 int
+	Slow, Sometimes, Fused bool
+}
+
+func misbehave(w http.ResponseWriter, r *http.Request, rules []rule) int {
+	for _, one := range rules {
+		if !strings.HasPrefix(r.Method, one.Method) || !strings.HasPrefix(r.URL.Path, one.Path) {
+			continue
+		}
+		if _, missing := os.Stat("/run/fuse"); one.Fused && missing != nil || one.Sometimes && rand.Intn(16) >= 5 {
+			continue
+		}
+		if one.Slow {
+			time.Sleep(900 * time.Millisecond)
+			return http.StatusOK
+		}
+		if one.Status == 0 {
+			panic(http.ErrAbortHandler)
+		}
+		w.Header().Set("Location", "/login")
+		return one.Status
+	}
+	return http.StatusOK
 }
 
 // Counts processor time, so that the amount is the same on a busy machine.

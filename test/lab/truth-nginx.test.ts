@@ -1,0 +1,5 @@
+import t from 'tap';
+import { tryChanges } from './truth-changes.js';
+import { nginx } from './truth-subjects.js';
+
+t.test('bad changes are caught, and harmless ones pass', (t) => tryChanges(t, nginx, 0));
