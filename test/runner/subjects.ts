@@ -50,7 +50,7 @@ export const subjects: readonly Subject[] = [
   subject(
     [agent('converge/ supervise/')],
     [
-      lab('cluster. faults. drift. host-conflicts. blueprint. gateway-loss. alone/rolling-change.'),
+      lab('cluster. faults. drift. host-conflicts. blueprint. alone/gateway-loss. alone/rolling-change.'),
       lab('truth-power-cut.'),
       integration('bad-change. drift. restart-gap. secrets. first-steps.'),
     ],
@@ -70,7 +70,7 @@ export const subjects: readonly Subject[] = [
   subject(
     [['packages/gossip/'], agent('membership/'), controller('gossip-keys/')],
     [
-      lab('partition. gateway-loss. cluster. addresses. operate-networks.'),
+      lab('partition. alone/gateway-loss. cluster. addresses. operate-networks.'),
       integration('gossip-keys. bad-peers.'),
       ['test/interop/serf', 'bench/gossip.'],
     ],
@@ -156,7 +156,9 @@ export const subjects: readonly Subject[] = [
   subject(
     [blueprints('nginx haproxy'), ['bench/routing']],
     [
-      lab('edge- alone/edge- alone/rolling-change. alone/protection- gateway-loss. traffic. lease. cluster.'),
+      lab(
+        'edge- alone/edge- alone/rolling-change. alone/protection- alone/gateway-loss. traffic. lease. cluster.',
+      ),
       integration('restart-gap. drift. demo.'),
       agent('converge/'),
     ],

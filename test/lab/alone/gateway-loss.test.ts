@@ -1,10 +1,10 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import t, { type Test } from 'tap';
-import { type Cluster, createCluster } from './cluster.js';
-import type { Host } from './host.js';
-import { describeLoad, type LoadReport, startLabLoad } from './load.js';
+import { type Cluster, createCluster } from '../cluster.js';
+import type { Host } from '../host.js';
+import { describeLoad, type LoadReport, startLabLoad } from '../load.js';
 
-import { watchUpstream } from './upstream-watch.js';
+import { watchUpstream } from '../upstream-watch.js';
 
 // A gateway's host loses power under load while the controller is down: once behind load balancers run by
 // Shoal, and once on the same hosts behind plain nginx with static upstreams.
