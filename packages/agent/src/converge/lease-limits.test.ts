@@ -186,6 +186,16 @@ for (const [index, { blueprint, program, params }] of cases.entries()) {
     await until('the log to tell of all', () => toldAsRefused(host) >= refused);
     t.equal(toldAsRefused(host), refused, 'its log tells which requests the limit refused');
 
+    if (program !== undefined) {
+      const agent = new Agent({ localAddress: '127.83.72.1' });
+      const rehearsed = await Promise.all(Array.from({ length: 3 * limit }, () => ask(url, { agent })));
+      t.strictSame(
+        new Set(rehearsed.map(({ status }) => status)),
+        new Set([200]),
+        'rehearsals are let through',
+      );
+    }
+
     host.lease = { tier: 'premium', limits: {} };
     host.converger.factsChanged();
     const changed = digests();
