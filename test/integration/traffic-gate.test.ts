@@ -56,7 +56,11 @@ test('a change that makes requests fail is stopped on the first node', { timeout
   await t.test('the first node is rolled back, the others are not changed', async (t) => {
     const { code, stdout, stderr } = await apply(`${bad}\nrollout: { rehearsal: { enabled: false } }\n`);
     t.equal(code, 7, stdout + stderr);
-    t.match(stderr, /failed on node-1, service web, step gate: [\d.]+ % of \d+ requests failed in the /);
+    // The route is named if the gate decides before it has 20 requests.
+    t.match(
+      stderr,
+      /failed on node-1, service web, step gate: ([\d.]+ %|\d+) of \d+ requests failed (in the|for GET) /,
+    );
     const rollout = JSON.parse((await shoal(cwd, 'rollout', 'show', '--json')).stdout) as RolloutView;
     t.match(rollout, {
       status: 'failed',

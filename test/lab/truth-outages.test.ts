@@ -67,10 +67,7 @@ t.test('under load', async (t) => {
     const rollout = { strategy: 'canary', canary: { promote: '30s' }, gate: { observe: '20s' } };
     const { code, stderr } = await scene.apply({ rules: [{ method: 'POST', status: 500 }] }, { rollout });
     t.equal(code, 7);
-    t.match(
-      stderr,
-      /failed on web1, service web, step gate: lb on edge saw: .* requests (for POST .*)?failed/,
-    );
+    t.match(stderr, /failed on web1, service web, step gate: lb on edge saw: .* requests failed/);
   });
 
   await t.test(

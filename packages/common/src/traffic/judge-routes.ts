@@ -21,7 +21,7 @@ const leastWitnesses = 20;
 export function failedRoute(before: TrafficWindow | undefined, after: TrafficWindow): string | undefined {
   const pair = pairsOf(before, after).find((one) => hasRisen(one, 'failed'));
   if (pair === undefined) return undefined;
-  return `${share(pair.after, 'failed')} requests for ${pair.after.name} failed after the change, ${share(pair.before, 'failed')} before`;
+  return `${share(pair.after, 'failed')} requests failed for ${pair.after.name} after the change, ${share(pair.before, 'failed')} before`;
 }
 
 /**
