@@ -1,46 +1,22 @@
 import type { ChildProcess } from 'node:child_process';
 import { execFile, spawn } from 'node:child_process';
-import { copyFile, mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
+import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
+import { installDirectory, installInto, packagedNode, root } from './installed.js';
 import type { BenchOptions } from './main.js';
 import { childrenOf, sampleProcess } from './processes.js';
 import type { Figure, Report } from './report.js';
 import { machine } from './report.js';
 
-const root = new URL('../..', import.meta.url).pathname;
 const mebibyte = 1024 * 1024;
 /** A loopback network that no demo runs on unasked. */
 const network = '127.97.0';
 
-/** The Node.js that the packages contain. */
-async function packagedNode(): Promise<string> {
-  const runtime = (await import(`${root}scripts/package/node-runtime.mjs`)) as { packagedNode(): string };
-  return join(runtime.packagedNode(), 'bin/node');
-}
-
 async function versionOf(node: string): Promise<string> {
   const { stdout } = await promisify(execFile)(node, ['-p', 'process.versions.node']);
   return stdout.trim();
-}
-
-/** The files of the Debian packages, bundles and wrapper alike, where the wrapper finds them. Returns the wrapper: what a user's host runs. */
-async function installInto(directory: string, node: string): Promise<string> {
-  const { bundleProgram } = (await import(`${root}scripts/package/program.mjs`)) as {
-    bundleProgram(directory: string): Promise<unknown>;
-  };
-  await bundleProgram(directory);
-  // The program reads it there.
-  const licenseKeys = 'trusted-license-keys.json';
-  await copyFile(join(root, 'packages/common', licenseKeys), join(directory, licenseKeys));
-  await symlink(node, join(directory, 'node'));
-  const packaged = await readFile(join(root, 'deploy/debian/shoal/shoal.sh'), 'utf8');
-  const wrapper = packaged.replace(/^library=.*$/m, `library='${directory}'`);
-  if (wrapper === packaged) throw new Error('deploy/debian/shoal/shoal.sh has no line "library=..."');
-  const command = join(directory, 'shoal');
-  await writeFile(command, wrapper, { mode: 0o755 });
-  return command;
 }
 
 function startDemo(command: string, directory: string): ChildProcess {
@@ -72,10 +48,7 @@ async function stopped(child: ChildProcess): Promise<void> {
 /** Resident memory and processor time of idle agents (gossip of four, stats and logs on) beside a bare Node that does nothing, in the same run. */
 export async function footprint(options: BenchOptions): Promise<Report> {
   const seconds = options.seconds ?? 300;
-  // Below node_modules, where the controller's bundle finds lmdb.
-  const cache = join(root, 'node_modules/.cache/shoal');
-  await mkdir(cache, { recursive: true });
-  const directory = await mkdtemp(join(cache, 'footprint-'));
+  const directory = await installDirectory();
   const node = process.env['SHOAL_BENCH_NODE'] ?? (await packagedNode());
   const bare = spawn(node, ['-e', 'setInterval(() => {}, 1 << 30)'], { stdio: 'ignore' });
   const demo = startDemo(await installInto(directory, node), directory);

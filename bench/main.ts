@@ -72,7 +72,7 @@ const benchmarks: Readonly<Record<string, Benchmark>> = {
   },
   'demo-change': {
     summary:
-      "a changed page on the demo's three idle nodes, with and without rehearsals (2 minutes; --trials N)",
+      "a changed page on the demo's three idle nodes, with and without rehearsals (3 minutes; --trials N)",
     options: ['trials'],
     needs: () => [program('nginx')],
     run: demoChange,
