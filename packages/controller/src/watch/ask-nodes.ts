@@ -1,6 +1,6 @@
-import { isIPv6 } from 'node:net';
 import {
   type AnswersResult__Output,
+  formatAddress,
   listed,
   type PopularPath__Output,
   parseAddress,
@@ -93,7 +93,7 @@ export class NodeQuestions {
     const address = this.#parts.nodes.reportedAddress(node);
     if (!address) return [];
     const { host } = parseAddress(address, 0);
-    return [`${isIPv6(host) ? `[${host}]` : host}:${port}`];
+    return [formatAddress({ host, port })];
   }
 
   async #ask(

@@ -1,5 +1,4 @@
-import { isIPv6 } from 'node:net';
-import { plainAddress } from '@shoal/common';
+import { formatAddress, plainAddress } from '@shoal/common';
 import type { RenderedService } from '../render/rendered.js';
 
 /** Ports that are for Shoal or for other nodes, not for clients. */
@@ -44,10 +43,8 @@ export function stagesOf(
   backendPorts: readonly string[],
   address: string,
 ): Stage[] {
-  const urlOf = ({ protocol, host, port }: Omit<Origin, 'name'>): string => {
-    const plain = host || address;
-    return `${protocol}://${isIPv6(plain) ? `[${plain}]` : plain}:${port}`;
-  };
+  const urlOf = ({ protocol, host, port }: Omit<Origin, 'name'>): string =>
+    `${protocol}://${formatAddress({ host: host || address, port })}`;
   const pooled = backendPorts.map((text): Stage => {
     const [scheme, port] = text.split(':');
     const url = urlOf({ protocol: scheme === 'https' ? 'https' : 'http', host: '', port: Number(port) });
