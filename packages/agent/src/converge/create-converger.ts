@@ -119,8 +119,9 @@ function watchedHost(
     processChanged: (service) => watcher.processChanged(service),
     processOutput: (service, line) => listener.processOutput(service, secrets.redactor.text(line)),
   });
-  const revive = async (service: ServiceInForce): Promise<void> => {
-    if (supervisor.kind === 'systemd') await reviveService(service, { run, isIdle, logger: options.logger });
+  const revive = async (service: ServiceInForce, isRunning: boolean): Promise<void> => {
+    if (supervisor.kind === 'systemd')
+      await reviveService(service, isRunning, { run, isIdle, logger: options.logger });
   };
   const watcher = new ServiceWatcher({ supervisor, probe, clock, listener, revive });
   const state = new StateFile(paths.state, secrets);

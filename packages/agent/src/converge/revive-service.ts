@@ -5,10 +5,11 @@ import type { ServiceInForce } from './state.js';
 
 /**
  * Starts those units of a service again that systemd gave up on. Does nothing unless `isIdle`, because files may be
- * half changed. Never rejects.
+ * half changed. `isRunning`: its main unit is known to run. Never rejects.
  */
 export async function reviveService(
   { name: service, supervised, process, units }: ServiceInForce,
+  isRunning: boolean,
   {
     run,
     isIdle,
@@ -18,6 +19,7 @@ export async function reviveService(
   const main = supervised && process.unit !== undefined ? [process.unit] : [];
   try {
     for (const unit of new Set([...units.filter((unit) => unit.endsWith('.service')), ...main])) {
+      if (isRunning && main.includes(unit)) continue;
       // Other units may be enabled without having to run.
       const states = main.includes(unit) ? (['failed', 'inactive'] as const) : (['failed'] as const);
       if (isIdle() && (await reviveUnit(run, unit, states, isIdle)))

@@ -37,7 +37,7 @@ export interface ServiceWatcherOptions {
   readonly clock: Clock;
   readonly listener: ConvergeListener;
   /** Called regularly for each service, to start what is down. Never rejects. */
-  readonly revive: (service: ServiceInForce) => Promise<void>;
+  readonly revive: (service: ServiceInForce, isRunning: boolean) => Promise<void>;
 }
 
 /** Watches health and processes of the services in force, and reports changes. */
@@ -163,7 +163,7 @@ export class ServiceWatcher {
     while (!stop.signal.aborted) {
       await this.#clock.sleep(processIntervalMs, stop.signal);
       if (!stop.signal.aborted) await this.#lookAtProcess(watched);
-      if (!stop.signal.aborted) await this.#revive(watched.service);
+      if (!stop.signal.aborted) await this.#revive(watched.service, watched.status.state === 'running');
     }
   }
 
