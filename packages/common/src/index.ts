@@ -193,6 +193,7 @@ export * from './time/long-timer.js';
 export * from './time/time-left.js';
 export * from './time/utc-time.js';
 export * from './traffic/accept.js';
+export { divergence } from './traffic/chance.js';
 export * from './traffic/judge.js';
 export * from './traffic/rehearsal.js';
 export * from './traffic/window.js';

@@ -11,7 +11,11 @@ export interface Sample {
 export function riseOf(before: Sample, after: Sample): number {
   if (before.all === 0 || after.all === 0 || after.bad / after.all <= before.bad / before.all) return 0;
   const share = (before.bad + after.bad) / (before.all + after.all);
+  return 2 * (divergence(before, share) + divergence(after, share));
+}
+
+/** How far a sample is from an expected share of bad requests: its size times their Kullback-Leibler divergence. */
+export function divergence({ bad, all }: Sample, share: number): number {
   const part = (seen: number, expected: number): number => (seen <= 0 ? 0 : seen * Math.log(seen / expected));
-  const of = ({ bad, all }: Sample): number => part(bad, share * all) + part(all - bad, (1 - share) * all);
-  return 2 * (of(before) + of(after));
+  return part(bad, share * all) + part(all - bad, (1 - share) * all);
 }

@@ -10,7 +10,7 @@ import type {
   ServiceStatusView,
   StepFailure__Output,
 } from '@shoal/common';
-import { leaseStates } from '@shoal/common';
+import { leaseStates, mostServicesOnNode } from '@shoal/common';
 import { type SupplyInUse, supplyOf } from './supply-report.js';
 import { type TaskReport, tasksOf } from './task-report.js';
 import { type UpdateReport, updatesOf } from './update-report.js';
@@ -140,14 +140,13 @@ function certificatesOf({
   };
 }
 
-/** The most services of a node, and the longest sentence about one, in characters. */
-const maxEvidence = 200;
+/** The longest sentence about a service, in characters. */
 const longestEvidence = 1000;
 
 function evidenceOf(evidence: MeasuredState['evidence'] = []): Pick<MeasuredState, 'evidence'> {
   const cut = (texts: readonly string[]) => texts.slice(0, 10).map((text) => text.slice(0, longestEvidence));
   const kept = evidence
-    .slice(0, maxEvidence)
+    .slice(0, mostServicesOnNode)
     .map((one) => ({ ...one, found: cut(one.found), gaps: cut(one.gaps), warnings: cut(one.warnings) }));
   return kept.length === 0 ? {} : { evidence: kept };
 }

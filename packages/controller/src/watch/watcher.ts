@@ -85,8 +85,15 @@ export class Watcher {
     next: RevisionContent,
     services: Iterable<string>,
   ): Promise<Rehearsal__Output[]> {
+    return this.#rehearsals(await this.#topology(from), new Topology(next), services);
+  }
+
+  async #rehearsals(
+    old: Topology | undefined,
+    topology: Topology,
+    services: Iterable<string>,
+  ): Promise<Rehearsal__Output[]> {
     const { nodes, now } = this.#parts;
-    const [old, topology] = [await this.#topology(from), new Topology(next)];
     const asking = { questions: this.#questions, places: nodes.places(), now: now() };
     const planned = [...services].map(async (service) => {
       const unasked = planRehearsal(service, old, topology, { paths: [], arePooled: false });
@@ -102,18 +109,13 @@ export class Watcher {
     if (state.status === 'undoing') this.#noteBad(state);
     if (state.policy.isUndo && !isRolloutEnded(state.status)) this.#undoneAt = now();
     if (this.#watch?.revision === revision) return this.#watch;
-    const [content, old] = [await manifests.content(revision), await this.#topology(from)];
+    const [topology, old] = [new Topology(await manifests.content(revision)), await this.#topology(from)];
     const changed = touchedServices(
       nodes.places().map((place) => [manifests.at(place, from), manifests.at(place, revision)] as const),
     );
-    const rehearsals = await this.rehearsals(from, content, changed);
+    const rehearsals = await this.#rehearsals(old, topology, changed);
     if (now() - this.#undoneAt > taintedMs) this.#goodUntil = new Map();
-    const own = {
-      questions: this.#questions,
-      old,
-      topology: new Topology(content),
-      goodUntil: new Map(this.#goodUntil),
-    };
+    const own = { questions: this.#questions, old, topology, goodUntil: new Map(this.#goodUntil) };
     this.#watch = new ChangeWatch(revision, { ...this.#parts, ...own, changed, rehearsals });
     return this.#watch;
   }

@@ -1,5 +1,12 @@
-import type { TrafficWindow } from '@shoal/common';
-import { allowedErrorRate, allowedLatency, type GateRules, paceOf, slowShare } from '@shoal/common';
+import {
+  allowedErrorRate,
+  allowedLatency,
+  divergence,
+  type GateRules,
+  paceOf,
+  slowShare,
+  type TrafficWindow,
+} from '@shoal/common';
 import { above } from '@shoal/common/latency-buckets';
 
 /** Fewer requests, or a shorter time, prove nothing, however generous the limits are. */
@@ -26,9 +33,6 @@ export function proves(before: TrafficWindow | undefined, after: TrafficWindow, 
 
 /** Whether `bad` of `all` are too few to come from a true share of `limit` or more, by Chernoff's bound. */
 function isBelow(limit: number, bad: number, all: number): boolean {
-  const share = bad / all;
-  if (share >= limit) return false;
-  if (limit >= 1) return true;
-  const part = (seen: number, assumed: number) => (seen === 0 ? 0 : seen * Math.log(seen / assumed));
-  return Math.exp(-all * (part(share, limit) + part(1 - share, 1 - limit))) <= doubt;
+  if (bad / all >= limit) return false;
+  return limit >= 1 || Math.exp(-divergence({ bad, all }, limit)) <= doubt;
 }
