@@ -47,6 +47,7 @@ export const subjects: readonly Subject[] = [
     ],
     [lab('truth- alone/rolling-change.'), integration('traffic-gate. mixed-versions.')],
   ),
+  subject([agent('observe/tail/')], [lab('truth-logs.')]),
   subject(
     [agent('converge/ supervise/')],
     [

@@ -1,5 +1,6 @@
 import t from 'tap';
 import { type Changes, IdentityCluster, javaOptions, password, user } from '../identity.js';
+import { assertLogsKept, files, journal } from '../kept-logs.js';
 
 // The blueprint keycloak on one node: bad input, the adoption of a stand-alone server, and realms that people also change.
 
@@ -192,6 +193,24 @@ t.test(
     t.equal(await node.mainPid('keycloak-id'), pid);
   },
 );
+
+t.test('no log line is lost or stored twice through a rotation, a restart and a power cut', (t) => {
+  const access = '/var/log/shoal-keycloak/id/access';
+  const logs = [
+    { host: node, service: 'id', source: 'keycloak', print: journal('keycloak-id') },
+    { host: node, service: 'id', source: 'access', print: files(access) },
+  ];
+  return assertLogsKept(t, cluster, logs, async () => {
+    await identity.works();
+    // Keycloak renames the file like this at midnight.
+    await node.exec(`mv ${access}.log ${access}.2026-01-01.log && journalctl --rotate`);
+    await node.exec('systemctl restart keycloak-id', { timeoutMs: 600_000 });
+    await identity.works();
+    await node.powerCut();
+    await node.boot();
+    await identity.works();
+  });
+});
 
 t.test('the public name can be changed', async (t) => {
   const host = 'login.example.com';
