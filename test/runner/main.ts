@@ -20,6 +20,7 @@ npm run test:lab [-- WORD...]      Run the tests on systemd hosts. Needs root an
 npm run test:changed [-- WORD...]  Run the tests of all three that a change touches.
 
 WORD            Run only files with this in their name; with a slash, in their path. Print what they measured.
+                With test:lab, also the files outside of the lab whose name begins with WORD-.
 --except WORD   Leave out such files.
 --list          Print the files instead of running them.
 --record        Write the times of the files that passed to test/durations.txt.
@@ -62,7 +63,9 @@ async function main(): Promise<void> {
 
   const listed = parseDurations(readFileSync(durations, 'utf8'));
   const all = catalog(sourceFiles(), listed);
-  const ofSuite = all.filter(({ kind }) => kinds.includes(kind));
+  // An acceptance can have parts that need no hosts.
+  const isPart = ({ path }: TestFile) => suite === 'lab' && words.some((word) => path.includes(`/${word}-`));
+  const ofSuite = all.filter((file) => kinds.includes(file.kind) || isPart(file));
   const excepted = filesNamed(all, flags.except ?? []);
   const files = (words.length > 0 ? filesNamed(ofSuite, words) : ofSuite).filter(
     (one) => !excepted.includes(one),
