@@ -222,3 +222,22 @@ t.test('the controller registers itself once, and again for a new token', async 
     'secrets and tokens are stored encrypted',
   );
 });
+
+t.test('an e-mail address gives no role while the provider says that it is not verified', async (t) => {
+  const world = await SsoWorld.start(t);
+  await world.restart({ roleClaim: 'email', roles: [{ value: 'boss@example.com', role: 'admin' }] });
+  const set = (claims: object) => world.provider.people.set('eve', { email: 'boss@example.com', ...claims });
+  for (const isVerified of [false, 'false']) {
+    set({ email_verified: isVerified });
+    t.equal((await world.logIn('eve')).error, 'sso-no-role');
+  }
+  for (const claims of [{ email_verified: true }, { email_verified: 'true' }, {}]) {
+    set(claims);
+    t.has(await (await world.logIn('eve')).user(), { role: 'admin' });
+  }
+  const eve = await world.logIn('eve');
+  set({ email_verified: false });
+  world.laterMs += 61_000;
+  await world.check();
+  t.equal((await eve.open('whoami')).status, 401, 'an open session ends');
+});

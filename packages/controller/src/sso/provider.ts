@@ -46,6 +46,15 @@ async function find(reader: ClaimReader, path: string): Promise<{ value?: unknow
   return {};
 }
 
+/** People can enter any address or number at many providers. One that isn't verified matches no rule. */
+async function findRoles(reader: ClaimReader, path: string): ReturnType<typeof find> {
+  const found = await find(reader, path);
+  if (found.value === undefined || !['email', 'phone_number'].includes(path)) return found;
+  // Amazon Cognito's user info has the value as a string.
+  const { value: isVerified = true } = await find(reader, `${path}_verified`);
+  return String(isVerified) === 'true' ? found : { ...found, value: { unverified: found.value } };
+}
+
 function once<T>(read: () => Promise<T>): () => Promise<T> {
   let result: Promise<T> | undefined;
   return () => (result ??= read());
@@ -85,7 +94,7 @@ export class Provider {
     // With a nonce, the library demands an ID token.
     const { sub: subject } = tokens.claims() as oidc.IDToken;
     const reader = await this.#readerOf(tokens, subject);
-    const { value: roles, source: roleSource } = await find(reader, this.#settings.roleClaim);
+    const { value: roles, source: roleSource } = await findRoles(reader, this.#settings.roleClaim);
     const name = (await find(reader, this.#settings.nameClaim)).value ?? (await find(reader, 'email')).value;
     const { id_token: idToken = '', access_token: accessToken, refresh_token: refreshToken } = tokens;
     return { grant: { subject, idToken, accessToken, refreshToken, roleSource }, name, roles };
@@ -97,7 +106,7 @@ export class Provider {
    */
   async currentRoles(grant: Grant, keep: (renewed: Grant) => void): Promise<unknown> {
     const reader = await this.#renew(grant, keep);
-    const { value } = await find(reader, this.#settings.roleClaim);
+    const { value } = await findRoles(reader, this.#settings.roleClaim);
     if (value !== undefined) return value;
     // A missing claim only means "no roles" if it is missing where it used to be.
     const needed = grant.roleSource ?? (grant.refreshToken === undefined ? 'userInfo' : undefined);
