@@ -89,10 +89,31 @@ function formsOf(value: string): Set<string> {
     forms.add(encodeURIComponent(text));
   }
   for (const text of [value, trimmed]) {
+    for (const form of percentEncodings(text)) forms.add(form);
     const bytes = Buffer.from(text, 'utf8');
     // Without padding, which other text could follow.
     forms.add(bytes.toString('base64').replace(/=+$/, ''));
     forms.add(bytes.toString('base64url'));
   }
   return forms;
+}
+
+/**
+ * What encoders leave as it is, besides letters, digits and `-_.`: PHP; Go and Python; Python for paths; Java and HTML
+ * forms; .NET; JavaScript for a part and for a whole URL; browsers in a query.
+ */
+const unencoded = ['', '~', '~/', '*', '*!()', "~*!()'", "~*!()';/?:@&=+$,#", '~*!();/?:@&=+$,[]{}|\\^`%'];
+
+function* percentEncodings(text: string): Generator<string> {
+  for (const kept of unencoded) {
+    for (const letters of ['toUpperCase', 'toLowerCase'] as const) {
+      const encoded = text.replace(/[^\w.-]/gu, (character) =>
+        kept.includes(character)
+          ? character
+          : Buffer.from(character).toString('hex')[letters]().replace(/../g, '%$&'),
+      );
+      yield encoded;
+      yield encoded.replaceAll('%20', '+');
+    }
+  }
 }

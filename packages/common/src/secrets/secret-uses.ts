@@ -45,17 +45,21 @@ function secretParameters(blueprint: Blueprint): string[] {
   );
 }
 
-/** Any plain text within a secret parameter, or within a secret part of one, is reported. */
+const privateKey = /-----BEGIN [A-Z ]*PRIVATE KEY-----/;
+
+/** Any plain text within a secret parameter, or within a secret part of one, is reported. So is any private key. */
 function plainValues(service: string, { path, params }: ParamLayer, blueprint: Blueprint): string[] {
   return Object.entries(blueprint.parameters).flatMap(([name, schema]) => {
     const key = keyIn(params, name, schema);
     if (key === undefined) return [];
-    return schemaPlaces(schema, params[key], [key])
-      .filter((place) => place.schema['secret'] === true && isPlain(place))
-      .map(
-        (place) =>
-          `${['services', service, ...path, ...place.path].join('.')} is a secret, but the spec contains it as plain text; use { secret: NAME } (shoal secret set NAME)`,
-      );
+    const marked = schemaPlaces(schema, params[key], [key]).filter(
+      (place) => place.schema['secret'] === true && isPlain(place),
+    );
+    const hasKey = marked.length === 0 && [...textsOf(params[key])].some((text) => privateKey.test(text));
+    return (hasKey ? [{ path: [key] }] : marked).map(
+      (place) =>
+        `${['services', service, ...path, ...place.path].join('.')} is a secret, but the spec contains it as plain text; use { secret: NAME } (shoal secret set NAME)`,
+    );
   });
 }
 

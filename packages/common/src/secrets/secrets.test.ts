@@ -161,6 +161,22 @@ t.test('values are taken out of texts in all forms that are known', (t) => {
   t.end();
 });
 
+t.test('values are hidden in the percent-encodings of usual clients', (t) => {
+  const value = `a b"~*/!'{ü`;
+  const redactor = createRedactor([{ name: 'key', value }]);
+  for (const [client, encoded] of Object.entries({
+    form: new URLSearchParams({ k: value }).toString().slice(2),
+    browser: new URL(`http://host/?${value}`).search.slice(1),
+    encodeURI: encodeURI(value),
+    'Python quote': 'a%20b%22~%2A/%21%27%7B%C3%BC',
+    'Python quote_plus': 'a+b%22~%2A%2F%21%27%7B%C3%BC',
+    'PHP urlencode': 'a+b%22%7E%2A%2F%21%27%7B%C3%BC',
+    'lower case': 'a+b%22%7e*%2f!%27%7b%c3%bc',
+  }))
+    t.equal(redactor.text(`/?k=${encoded}&b`), '/?k=[secret key]&b', client);
+  t.end();
+});
+
 t.test('references are found at any depth, and nothing else is one', (t) => {
   const value = {
     a: { secret: 'one' },
@@ -329,4 +345,28 @@ t.test('plain text for a secret part of a parameter is warned of', async (t) => 
   };
   t.match(warnings('hunter2'), [/^services\.app\.params\.registry\.password is a secret/]);
   t.same(warnings('{ secret: a }'), []);
+});
+
+t.test('a private key in the spec is warned of, wherever it is and whatever the schema says', async (t) => {
+  const builtin = await loadBlueprints([builtinBlueprintsDir()]);
+  const warnings = (blueprint: string, params: object) => {
+    const spec = { cluster: 'c', services: { lb: { blueprint, nodes: 'all', params } } };
+    return secretWarnings(parseSpec(JSON.stringify(spec), 's'), builtin).filter((one) =>
+      /plain text/.test(one),
+    );
+  };
+  const [certificate, key] = ['-----BEGIN CERTIFICATE-----\nx\n', '-----BEGIN EC PRIVATE KEY-----\nMARK\n'];
+  for (const blueprint of ['haproxy', 'nginx-lb', 'nginx-lb@1.4.0']) {
+    const found = warnings(blueprint, { tlsCertificate: certificate, tlsKey: key });
+    t.same(
+      found.map((one) => one.split(' ')[0]),
+      ['services.lb.params.tlsKey'],
+      blueprint,
+    );
+    t.match(warnings(blueprint, { tlsCertificate: certificate + key }), [
+      /params.tlsCertificate is a secret/,
+    ]);
+  }
+  t.match(warnings('adopted-nginx', { files: { '/etc/a.key': key } }), [/params.files is a secret/]);
+  t.same(warnings('nginx-lb', { tlsCertificate: certificate, tlsKey: '/etc/ssl/private/a.key' }), []);
 });
