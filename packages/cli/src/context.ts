@@ -3,7 +3,7 @@ import type { ControllerClient } from './client/client.js';
 import { withConnection } from './client/client.js';
 import { findTarget } from './client/find-target.js';
 import type { Palette } from './output/text.js';
-import { palette } from './output/text.js';
+import { jsonLine, palette, writeTo } from './output/text.js';
 
 /** Flags that every command takes. */
 export interface GlobalFlags {
@@ -45,21 +45,19 @@ function interruption(): AbortSignal {
 export function contextOf(command: Command): CommandContext {
   const flags = command.optsWithGlobals<GlobalFlags>();
   const json = flags.json === true;
-  const print = (text: string): void => {
-    process.stdout.write(text);
-  };
+  const print = (text: string): void => writeTo(process.stdout, text);
   const errorPaint = palette(process.stderr);
   let signal: AbortSignal | undefined;
   return {
     json,
     paint: palette(process.stdout),
     print,
-    note: (text) => process.stderr.write(`${text}\n`),
+    note: (text) => writeTo(process.stderr, `${text}\n`),
     progress: (text) => {
-      if (!json) process.stderr.write(text(errorPaint));
+      if (!json) writeTo(process.stderr, text(errorPaint));
     },
-    show: (value, table) => print(json ? `${JSON.stringify(value, null, 2)}\n` : table(value)),
-    showLine: (value, line) => print(json ? `${JSON.stringify(value)}\n` : line(value)),
+    show: (value, table) => print(json ? jsonLine(value, 2) : table(value)),
+    showLine: (value, line) => print(json ? jsonLine(value) : line(value)),
     withClient: async (use, options) => withConnection(await findTarget(flags), use, options),
     get interrupted() {
       signal ??= interruption();

@@ -2,7 +2,7 @@ import { errorStatus, formatProblems, ShoalError } from '@shoal/common';
 import type { Command } from 'commander';
 import { CommanderError } from 'commander';
 import type { Palette } from './output/text.js';
-import { palette } from './output/text.js';
+import { jsonLine, palette, writeTo } from './output/text.js';
 
 /** An error as text: each problem with its position on its own line, then the hint. */
 export function explainError(error: ShoalError, paint: Palette = palette(process.stderr)): string {
@@ -72,8 +72,8 @@ export async function runProgram(program: Command, argv: readonly string[]): Pro
   } catch (thrown) {
     if (thrown instanceof CommanderError) return thrown.exitCode === 0 ? 0 : 2;
     const error = ShoalError.from(thrown);
-    if (argv.includes('--json')) process.stderr.write(`${JSON.stringify({ error })}\n`);
-    else process.stderr.write(explainError(error));
+    if (argv.includes('--json')) process.stderr.write(jsonLine({ error }));
+    else writeTo(process.stderr, explainError(error));
     if (error.code === 'internal' && thrown instanceof Error) process.stderr.write(`${thrown.stack ?? ''}\n`);
     return errorStatus[error.code].exit;
   }

@@ -69,8 +69,9 @@ async function traffic(context: CommandContext, flags: TrafficFlags): Promise<vo
     }
     const signal = context.interrupted;
     while (!signal.aborted) {
-      const start = process.stdout.isTTY === true ? clear : '\n';
-      context.showLine(await ask(client, flags), (view) => start + table(view));
+      const view = await ask(client, flags);
+      if (!context.json) process.stdout.write(process.stdout.isTTY === true ? clear : '\n');
+      context.showLine(view, table);
       await delay(watchMs, undefined, { signal }).catch(() => undefined);
     }
   });

@@ -6,7 +6,7 @@ import { rotateQuestion, waitedForLines, waitHint } from './gossip-keys.js';
 import { logLineText } from './log-line.js';
 import { fieldsText, histogramText } from './log-summaries.js';
 import { formatTable } from './table.js';
-import { ago, lasting, palette, printable, shortHash } from './text.js';
+import { ago, jsonLine, lasting, palette, printable, shortHash, writeTo } from './text.js';
 
 const plain = palette({ isTTY: false });
 const colored = palette({ isTTY: true }, {});
@@ -159,4 +159,20 @@ test('a histogram shows even one line, and values of fields cannot control the t
     fieldsText([{ field: 'path', isOrigin: false, lines: 4, distinct: 2, values }], 4),
     'FIELD  LINES  SHARE  VALUE\npath       3  75.0%  /a\\u000a\\u001b\n           1  25.0%  (1 more)\n',
   );
+});
+
+test('a terminal gets no control characters except colors, and a pipe gets the exact text', async (t) => {
+  const written = (isTTY: boolean, text: string): string => {
+    let all = '';
+    writeTo({ isTTY, write: (part) => (all += part) }, text);
+    return all;
+  };
+  const spec = '# \u001b]0;title\u0007\u001b[8mhidden\u009b2J\rover\r\n';
+  t.equal(written(true, spec), '# \\x1b]0;title\\x07\\x1b[8mhidden\\x9b2J\\x0dover\r\n');
+  t.equal(written(false, spec), spec);
+  const colored = Object.values(palette({ isTTY: true }, {}))
+    .map((paint) => paint('a\tb\n'))
+    .join('');
+  t.equal(written(true, colored), colored);
+  t.same(JSON.parse(written(true, jsonLine({ spec }))), { spec });
 });

@@ -74,6 +74,24 @@ export function printable(text: string): string {
   return out;
 }
 
+/** The colors of a palette, and Windows line ends. */
+const harmless = new RegExp(`(${escapeCharacter}\\[(?:[012]|3[123])m|\r\n)`);
+
+/** Writes a text. On a terminal, control characters are shown instead of obeyed; pipes and files get it unchanged. */
+export function writeTo(
+  stream: { isTTY?: boolean | undefined; write(text: string): unknown },
+  text: string,
+): void {
+  const parts = stream.isTTY === true ? text.split(harmless) : undefined;
+  stream.write(parts?.map((part, index) => (index % 2 === 1 ? part : printable(part))).join('') ?? text);
+}
+
+/** JSON and a line end. It also escapes the control characters that JSON allows, because terminals obey them. */
+export function jsonLine(value: unknown, indent?: number): string {
+  const escaped = (char: string): string => `\\u00${char.charCodeAt(0).toString(16)}`;
+  return `${JSON.stringify(value, null, indent)}\n`.replace(/[\x7f-\x9f]/g, escaped);
+}
+
 /** A warning from the controller, as one line. */
 export function warningText(warning: string, paint: Palette): string {
   return `${paint.warn('warning:')} ${printable(warning)}`;
