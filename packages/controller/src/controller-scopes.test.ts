@@ -302,3 +302,10 @@ t.test('only secrets in the scope are suggested for a misspelled name', async (t
   await removal(web, 'web-b1-kye', 'Did you mean "web-b1-key"?');
   await removal(admin, 'payment-providr', 'Did you mean "payment-provider"?');
 });
+
+t.test("a scope's status has no notices about API tokens", async (t) => {
+  const gone: Actor = { name: 'gus', role: 'admin', door: 'http', credential: { kind: 'session', id: '1' } };
+  await call(gone, 'api-token.create', { name: 'deploy-prod', role: 'viewer' });
+  t.match(JSON.stringify(await call(admin, 'status.get', {})), 'deploy-prod was issued by gus');
+  t.notMatch(JSON.stringify(await call(web, 'status.get', {})), /deploy-prod|gus/);
+});

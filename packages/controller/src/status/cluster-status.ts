@@ -135,7 +135,10 @@ export class ClusterStatus {
   }
 }
 
+/** Names each part, so that a new one doesn't compile until somebody has decided what a scope may see of it. */
 function within(parts: StatusComponents, reach: Reach): StatusComponents {
+  const { cluster, startedAt, license, holds, rollouts, listControllers, takeover } = parts;
+  const { gossipKeys, upgrades, vault, now } = parts;
   const sources = scopedSources(parts, reach);
   const copies = {
     notices: () => parts.nodes.copies.notices().filter(({ subject }) => reach.touches(subject.name)),
@@ -144,7 +147,19 @@ function within(parts: StatusComponents, reach: Reach): StatusComponents {
     .all()
     .map((drain) => ({ ...drain, services: scopedDrains(drain.node, drain.services, reach) }));
   return {
-    ...parts,
+    ...{
+      cluster,
+      startedAt,
+      license,
+      holds,
+      rollouts,
+      listControllers,
+      takeover,
+      gossipKeys,
+      upgrades,
+      vault,
+      now,
+    },
     ...sources,
     nodes: { ...sources.nodes, copies },
     drains: { all: () => drained.filter(({ services }) => services.length > 0) },
@@ -154,6 +169,9 @@ function within(parts: StatusComponents, reach: Reach): StatusComponents {
     backups: { view: () => parts.backups.view(), notices: () => [] },
     // A destination's error can quote log lines of any node.
     exports: { notices: () => [] },
+    // These name users, API tokens and entries of the audit log.
+    accessNotices: async () => [],
+    auditKeeper: { notices: () => [] },
   };
 }
 
