@@ -30,7 +30,11 @@ async function problemsOfSpec(text: string): Promise<string[]> {
 }
 
 async function problems(blueprint: string, params: Params): Promise<string[]> {
-  const services = { web: { blueprint: 'nginx', nodes: [] }, lb: { blueprint, nodes: 'all', params } };
+  const services = {
+    web: { blueprint: 'nginx', nodes: [] },
+    portless: { blueprint: 'blocklist', nodes: [] },
+    lb: { blueprint, nodes: 'all', params },
+  };
   const found = await problemsOfSpec(JSON.stringify({ cluster: 'test', services }));
   return found.map((problem) => problem.replace(/^\S+ services\.lb\.params\./, ''));
 }
@@ -47,7 +51,10 @@ const refused: readonly (readonly [Params, string | RegExp])[] = [
     { ...tcp({ listenPort: 5000, backend: 'web' }), backends: { web: { ...web, primaryOnly: true } } },
     /^backends.web.primaryOnly: needs checkPath/,
   ],
-  [{ service: 'web' }, 'missing parameter "backendPort": the TCP port of service "web" on its nodes'],
+  [
+    { service: 'portless' },
+    'missing parameter "backendPort": the TCP port of service "portless" on its nodes',
+  ],
   [{ ...site({ backend: 'web' }), port: 80 }, /^port: .* the load balancer's own port is listenPort/],
   [{ ...site({ backend: 'web' }), paths: [{ path: '/a', ...web }] }, 'paths only work together with service'],
   [{ ...web, proxyProtocol: true }, 'proxyProtocol: PROXY protocol needs trustedProxies'],
@@ -137,6 +144,7 @@ services:
     `${balancer} accepts both names of the backends' port, and routes that overlap in part`,
     async (t) => {
       t.same(await problems(balancer, web), []);
+      t.same(await problems(balancer, { service: 'web' }), [], 'or neither');
       t.same(await problems(balancer, { service: 'web', backendPort: 8080 }), []);
       const paths = [
         { path: '/a', exact: true },
