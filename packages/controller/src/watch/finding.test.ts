@@ -80,6 +80,7 @@ t.test("a node without a log of its own waits for its load balancers' view", (t)
     undefined,
     'a set time holds',
   );
+  t.equal(evidenceOf(known({ ...idle, before: traffic(0, 0) })), undefined, 'forgotten is not idle');
   t.match(evidenceOf(known({ gap: "edge isn't connected" })), {
     verified: false,
     text: /edge isn't connected$/,

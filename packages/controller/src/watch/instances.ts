@@ -26,7 +26,9 @@ export interface Instance {
   readonly service: string;
   readonly own: ServiceEvidence__Output | undefined;
   readonly rules: GateRules;
-  /** The end of the minute that it is compared with, and when its change was done; ms since the epoch. */
+  /** The end of the minute that it is compared with, ms since the epoch. Earlier than its turn after a bad revision. */
+  goodUntil: number;
+  /** When its turn began, and when its change was done. */
   readonly startedAt: number;
   readonly changedAt: number;
   /** Crashes that it had by then. */
@@ -117,14 +119,21 @@ async function askBaselines(
   service: string,
   instances: readonly Instance[],
   isPooled: boolean,
-  { questions, old }: LookComponents,
+  parts: LookComponents,
 ): Promise<void> {
+  const { questions, old } = parts;
   const missing = instances.filter(({ before }) => before === undefined);
   if (missing.length === 0) return;
-  const periods = missing.map(({ node, startedAt }) => minuteBefore(node, startedAt));
+  const periods = missing.map(({ node, goodUntil }) => minuteBefore(node, goodUntil));
   const pooled = isPooled && old ? await questions.atBalancers(old, service, periods) : undefined;
   const { windows } = pooled ?? (await questions.atNodes(service, periods));
   for (const instance of missing) instance.before = windows.get(instance.node);
+  // Agents remember five minutes at most, and a series of bad revisions can take longer.
+  const forgotten = missing.filter(
+    ({ before, goodUntil, startedAt }) => before && before.ms < windowMs / 2 && goodUntil < startedAt,
+  );
+  for (const one of forgotten) Object.assign(one, { goodUntil: one.startedAt, before: undefined });
+  await askBaselines(service, forgotten, isPooled, parts);
 }
 
 function minuteBefore(node: string, at: number): Period {
@@ -145,11 +154,11 @@ async function askWitnesses(
   const names = topology.nodesOf(service, nodes.places()).map(({ name }) => name);
   const asked = names.slice(-mostWitnesses);
   const at = now();
-  const startedAt = Math.min(...silent.map((one) => one.startedAt));
+  const goodUntil = Math.min(...silent.map((one) => one.goodUntil));
   // Only the last seconds, because all clients may have left meanwhile.
   const [had, have] = await Promise.all(
     [
-      asked.map((node) => minuteBefore(node, startedAt)),
+      asked.map((node) => minuteBefore(node, goodUntil)),
       asked.map((node) => ({ node, since: at - 5000, until: at })),
     ].map((periods) => questions.atBalancers(topology, service, periods)),
   );

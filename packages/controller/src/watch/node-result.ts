@@ -62,7 +62,7 @@ function atBalancers({
   if (after === undefined) return gap === '' && ms < starvedMs ? undefined : { gap };
   // The node has watched its own log for the time, or no requests are to be expected.
   const isOver = rules.adapts || own?.traffic === 'few';
-  if (isOver && isIdle(before, rules) && after.requests === 0)
+  if (isOver && before?.ms !== 0 && isIdle(before, rules) && after.requests === 0)
     return { gap: `${seenBy} sent it no requests` };
   const judgment = judge(before, after, rules);
   const isEnough = after.requests >= rules.minRequests;

@@ -1,0 +1,63 @@
+import { gateRules, type TrafficWindow } from '@shoal/common';
+import t from 'tap';
+import type { Period } from './ask-nodes.js';
+import { type Instance, type LookComponents, lookAt } from './instances.js';
+
+const now = 3_600_000;
+const turnAt = now - 20_000;
+
+/** A load balancer that remembers five minutes, with ten requests a second. Since the node's turn, a tenth fails. */
+function windowOf({ since, until }: Period): TrafficWindow {
+  const ms = Math.max(0, until - Math.max(since, now - 300_000));
+  return { ms, requests: ms / 100, errors: since >= turnAt ? ms / 1000 : 0, latency: [] };
+}
+
+/** Looks at a node that last ran a good revision at this time. Returns what was found, and the periods asked for. */
+async function look(goodUntil: number): Promise<{ instance: Instance; asked: number[] }> {
+  const asked: number[] = [];
+  const topology = { httpPools: () => [], needs: () => [], nodesOf: () => [] };
+  const parts = {
+    nodes: { places: () => [], measured: () => undefined, connection: () => ({}) },
+    questions: {
+      answers: async () => true,
+      atNodes: async () => ({ windows: new Map(), seenBy: '' }),
+      atBalancers: async (_topology: unknown, _service: string, periods: readonly Period[]) => {
+        asked.push(...periods.map(({ until }) => until));
+        return { windows: new Map(periods.map((one) => [one.node, windowOf(one)])), seenBy: 'lb on edge' };
+      },
+    },
+    old: topology,
+    topology,
+    isUnchanged: () => false,
+    now: () => now,
+  } as unknown as LookComponents;
+  const instance: Instance = {
+    node: 'web1',
+    service: 'app',
+    own: undefined,
+    rules: gateRules({ observeMs: 10_000, adapts: true }),
+    goodUntil,
+    startedAt: turnAt,
+    changedAt: turnAt,
+    restarts: 0,
+    isFresh: true,
+    finding: { state: 'fine', since: turnAt, text: '' },
+    after: windowOf({ node: 'web1', since: turnAt, until: now }),
+  };
+  await lookAt('app', [instance], parts);
+  return { instance, asked };
+}
+
+t.test('after a bad revision, a change is compared with the time before that one', async (t) => {
+  const { instance, asked } = await look(now - 120_000);
+  t.same(asked, [now, now - 120_000]);
+  t.match(instance.finding, { state: 'bad', text: '10 % of 200 requests failed' });
+});
+
+t.test(
+  'if the agents have forgotten that time, it is compared with the minute before its turn',
+  async (t) => {
+    const { instance } = await look(now - 600_000);
+    t.match(instance.finding, { state: 'bad', text: /10 % of 200 requests failed.* 0 % of 600 before/ });
+  },
+);
