@@ -54,6 +54,8 @@ export type Judgment = (
 const latencyFloor = 0.005;
 /** The share of requests that may take longer than the allowed latency. */
 export const slowShare: number = 0.05;
+/** The same for the wide limit: while a restarted program is observed, and after that. */
+const farSlowerShare = { starting: 0.5, later: 0.2 } as const;
 /** A single bad request may be chance. */
 const leastBad = 2;
 /** See `riseOf`. The figures before a change vary by chance too. */
@@ -160,7 +162,8 @@ function latencyProblem(
   if (before === undefined || allowed === undefined || timed < rules.minRequests) return undefined;
   const slow = above(after.latency, allowed);
   const expected = timed + toCome(total(before.latency), before, timed, after, rules);
-  const share = rules.comparesLatency ? slowShare : 0.5;
+  const { starting, later } = farSlowerShare;
+  const share = rules.comparesLatency ? slowShare : rules.observeMs > 0 ? starting : later;
   if (slow < leastBad || slow <= withChance(share * expected)) return undefined;
   const had = { bad: above(before.latency, allowed), all: total(before.latency) };
   if (riseOf(had, { bad: slow, all: timed }) < leastCertainty) return undefined;

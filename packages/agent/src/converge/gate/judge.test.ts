@@ -119,6 +119,17 @@ t.test('traffic after a change is judged by that before', (t) => {
   t.end();
 });
 
+t.test('a third of the requests may be far slower right after a restart, but not later', (t) => {
+  const after = traffic(10_000, 300, 0, [
+    [0.33, 0.9],
+    [0.67, 0.002],
+  ]);
+  const restarted = gateRules({ observeMs: 10_000, adapts: true }, true);
+  t.equal(judge(busy, after, restarted).verdict, 'pass');
+  t.equal(judge(busy, after, { ...restarted, observeMs: 0 }).verdict, 'fail');
+  t.end();
+});
+
 t.test('too few requests before a change set no limit for its latency', (t) => {
   const after = traffic(5000, 2500, 0, [[1, 1]]);
   t.equal(judge(traffic(60_000, 19, 0, [[1, 0.002]]), after, rules).verdict, 'pass');
