@@ -6,7 +6,8 @@ export class LongTimer {
   #timer: NodeJS.Timeout | undefined;
 
   constructor(call: () => void, ms: number) {
-    this.#wait(call, ms);
+    // Node.js prints a warning for a negative delay.
+    this.#wait(call, Math.max(0, ms));
   }
 
   #wait(call: () => void, ms: number): void {
