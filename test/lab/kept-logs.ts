@@ -16,8 +16,8 @@ type Counts = ReadonlyMap<string, number>;
 /** Prints a unit's journal. */
 export const journal = (unit: string): string => `journalctl --all --quiet --output cat --unit ${unit}`;
 
-/** Prints the files that match a pattern, and those that they were rotated to. */
-export const files = (pattern: string): string => `zcat -f ${pattern}*`;
+/** Prints the files that match a pattern, and those that they were rotated to. HAProxy's begin with zeros then. */
+export const files = (pattern: string): string => `zcat -f ${pattern}* | tr -d '\\0'`;
 
 function count(text: string): Counts {
   const counts = new Map<string, number>();

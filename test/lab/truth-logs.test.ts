@@ -145,6 +145,9 @@ t.test('no line is lost or stored twice through two rotations and a restart', (t
     for (let round = 0; round < 2; round += 1) {
       await onAllNodes(() => 'logrotate --force /etc/logrotate.conf && journalctl --rotate');
       await useAll();
+      // A file that is empty at each look of the agent shows no sign of a rotation.
+      const mark = ['logs', '--source', 'postgresql', '--grep', `mark${marks}`];
+      await lab.waitFor(async () => (await cluster.shoal(mark)).stdout.includes('ERROR'), { what: 'a line' });
     }
     await onAllNodes((node) => `systemctl restart ${unitsOn(node).join(' ')}`);
     await useAll();
