@@ -104,6 +104,12 @@ t.test('one apply sets up three bare hosts', { bail: true }, async (t) => {
 
 t.test('steady logins succeed, and are counted and logged', async (t) => {
   await settled();
+  // Three cold servers on two cores can't keep up with the steady rate.
+  const isWarm = async () => {
+    const reports = await Promise.all([...nodes, ...nodes].map(() => identity.logIn()));
+    return reports.every(({ medianSeconds }) => medianSeconds < 2);
+  };
+  for (const _ of nodes) await lab.waitFor(isWarm, { what: 'fast logins', timeoutMs: 300_000 });
   const steady = await during(t, 'steady', () => new Promise((resolve) => setTimeout(resolve, 15_000)));
   t.equal(steady.failed, 0);
   await t.rejects(identity.logIn({ username: 'nobody' }), /password: status/);

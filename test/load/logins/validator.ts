@@ -14,6 +14,8 @@ export class Validator {
 
   constructor(options: LoginOptions) {
     this.#options = options;
+    // All checks wait for this answer, so it must not get caught in the fault that is measured.
+    if (options.perSecond > 0) void this.#keys();
   }
 
   /** Throws if the keys can't be fetched. */
