@@ -38,18 +38,20 @@ export function parameterMistakes(schema: ParameterSchema, value: unknown, base:
   const places = schemaPlaces(schema, value, []);
   const [certificates, keys] = [referencesAmong(places), keyReferencesAmong(places)];
   if (secrets.length + certificates.length + keys.length === 0) return mistakesOf(schema, value, base);
-  const isAmong = (references: readonly PlacedReference[], { path }: Mistake) =>
-    references.some((reference) => pointer([...base, ...reference.path]) === pointer(path));
+  const among = (references: readonly PlacedReference[]) =>
+    new Set(references.map(({ path }) => pointer([...base, ...path])));
+  const [atSecrets, atCertificates, atKeys] = [among(secrets), among(certificates), among(keys)];
   const nameOf = ({ name }: PlacedReference) => name;
   const texts = replaceReferences(replaceCertificates(value, [...certificates, ...keys], nameOf), nameOf);
-  return mistakesOf(schema, texts, base).flatMap((mistake) => {
+  return mistakesOf(schema, texts, base, (mistake) => {
     const found = (what: string) => [
       { ...mistake, message: mistake.message.replace(/found (a string|string ").*$/, `found ${what}`) },
     ];
     if (mistake.part === 'key') return [mistake];
-    if (isAmong(secrets, mistake)) return mistake.keyword === 'type' ? found('a secret, which is text') : [];
-    if (isAmong(certificates, mistake)) return mistake.keyword === 'enum' ? found('a certificate') : [];
-    if (isAmong(keys, mistake)) return mistake.keyword === 'enum' ? found('a signing key') : [];
+    const place = pointer(mistake.path);
+    if (atSecrets.has(place)) return mistake.keyword === 'type' ? found('a secret, which is text') : [];
+    if (atCertificates.has(place)) return mistake.keyword === 'enum' ? found('a certificate') : [];
+    if (atKeys.has(place)) return mistake.keyword === 'enum' ? found('a signing key') : [];
     return [mistake];
   });
 }
@@ -67,13 +69,18 @@ export function withReferencesAsText(blueprint: Pick<Blueprint, 'parameters'>, p
   return replaceReferences(withKeys, ({ name }) => `{ secret: ${name} }`);
 }
 
-function mistakesOf(schema: ParameterSchema, value: unknown, base: DocumentPath): Mistake[] {
+function mistakesOf(
+  schema: ParameterSchema,
+  value: unknown,
+  base: DocumentPath,
+  revise?: (mistake: Mistake) => Mistake[],
+): Mistake[] {
   let validator = validators.get(schema);
   if (validator === undefined) {
     validator = compileSchema(schema);
     validators.set(schema, validator);
   }
-  return findMistakes(validator, value, base);
+  return findMistakes(validator, value, base, undefined, revise);
 }
 
 /** Checks a parameter's schema, including its default. `base`: the path of the schema. */

@@ -1,4 +1,4 @@
-import type { CST, Document, LineCounter, Parser } from 'yaml';
+import type { Alias, CST, Document, LineCounter, Node, Parser } from 'yaml';
 import { loadYaml } from './lazy.js';
 
 /** Maximum nesting depth. Code that walks much deeper documents would exhaust the stack. */
@@ -12,7 +12,13 @@ export const maxYamlDepth = 100;
  */
 export function composeYaml(text: string, lineCounter: LineCounter): Document.Parsed {
   const { Composer, Parser, YAMLParseError } = loadYaml();
-  const composer = new Composer({ lineCounter, prettyErrors: false, stringKeys: true, merge: true });
+  const composer = new Composer({
+    lineCounter,
+    prettyErrors: false,
+    stringKeys: true,
+    merge: true,
+    uniqueKeys: false,
+  });
   lineCounter.addNewLine(0);
   const tokens = shallowTokens(new Parser(lineCounter.addNewLine), text);
   let first: Document.Parsed | undefined;
@@ -24,7 +30,33 @@ export function composeYaml(text: string, lineCounter: LineCounter): Document.Pa
     }
     first = document as Document.Parsed;
   }
+  checkKeysAndLinkAliases(first as Document.Parsed);
   return first as Document.Parsed;
+}
+
+/**
+ * Does in one pass what takes the library quadratic time: it compares each key with all earlier ones, and walks
+ * the whole document for each alias.
+ */
+function checkKeysAndLinkAliases(document: Document.Parsed): void {
+  const { isAlias, isMap, isScalar, visit, YAMLParseError } = loadYaml();
+  const anchors = new Map<string, Exclude<Node, Alias>>();
+  visit(document, {
+    Node(_key, node) {
+      if (isAlias(node)) {
+        const [target, resolve] = [anchors.get(node.source), node.resolve.bind(node)];
+        // With a context, the library also counts the alias against its limit.
+        node.resolve = (_document, context) => (context ? resolve(document, context) : target);
+      } else if (node.anchor) anchors.set(node.anchor, node);
+      if (!isMap(node)) return;
+      const seen = new Set<unknown>();
+      for (const { value, range } of node.items.map(({ key }) => key).filter(isScalar)) {
+        const [start = 0] = range ?? [];
+        if (seen.has(value)) document.errors.push(new YAMLParseError([start, start], 'DUPLICATE_KEY', ''));
+        seen.add(value);
+      }
+    },
+  });
 }
 
 /** Like `parser.parse`, but throws if the nesting is too deep, because the composer is recursive. */

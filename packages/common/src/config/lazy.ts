@@ -6,9 +6,12 @@ import { createRequire } from 'node:module';
  * bundle, the bundler resolves the literal `require`; an ES module has none.
  */
 
+let yaml: typeof import('yaml') | undefined;
+
 /** The yaml library, loaded at first use. */
 export function loadYaml(): typeof import('yaml') {
-  return typeof require === 'function' ? require('yaml') : createRequire(import.meta.url)('yaml');
+  yaml ??= typeof require === 'function' ? require('yaml') : createRequire(import.meta.url)('yaml');
+  return yaml as typeof import('yaml');
 }
 
 /** Ajv for JSON Schema 2020-12, loaded at first use. */

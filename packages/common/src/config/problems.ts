@@ -2,6 +2,14 @@ import type { ErrorReason } from '../errors/reasons.js';
 import type { ErrorCode, Problem, ShoalErrorOptions } from '../errors/shoal-error.js';
 import { ShoalError } from '../errors/shoal-error.js';
 
+/** How many problems an error lists. */
+const mostProblems = 100;
+
+/** Whether a check can stop, because it has found more problems than an error lists. */
+export function hasEnoughProblems({ length }: readonly unknown[]): boolean {
+  return length > mostProblems;
+}
+
 /** One problem as a line of text: `cluster.yaml:4:7: unknown key "blueprnt" in services.web`. */
 export function formatProblem(problem: Problem): string {
   const at = problem.position;
@@ -15,18 +23,21 @@ export function formatProblems(error: ShoalError): string {
 
 /**
  * One error for several problems, sorted by position. Its message is the first problem and the number of
- * others.
+ * others. It lists at most 100, and its hint says if there are more.
  */
 export function problemsError(
   problems: readonly Problem[],
   cause: ErrorReason | ErrorCode = 'content-invalid',
   options: Omit<ShoalErrorOptions, 'problems'> = {},
 ): ShoalError {
-  const sorted = [...problems].sort(byPosition);
+  const sorted = [...problems].sort(byPosition).slice(0, mostProblems);
   const [first] = sorted;
-  const more = sorted.length > 1 ? ` (and ${sorted.length - 1} more)` : '';
+  const isCut = hasEnoughProblems(problems);
+  const others = isCut ? `at least ${mostProblems}` : sorted.length - 1;
+  const more = sorted.length > 1 ? ` (and ${others} more)` : '';
   const message = first === undefined ? 'invalid input' : `${formatProblem(first)}${more}`;
-  return new ShoalError(cause, message, { ...options, problems: sorted });
+  const cut = isCut && { hint: 'Not all problems are shown. Fix these, then try again.' };
+  return new ShoalError(cause, message, { ...cut, ...options, problems: sorted });
 }
 
 function byPosition(a: Problem, b: Problem): number {

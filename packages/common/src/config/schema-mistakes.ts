@@ -1,6 +1,7 @@
 import type { ErrorObject } from 'ajv/dist/2020.js';
 import { candidatesFor, describeMistake, duplicateIndex } from './describe-mistake.js';
 import { nearest } from './nearest.js';
+import { hasEnoughProblems } from './problems.js';
 import type { Validator } from './validator.js';
 import type { DocumentPath } from './yaml-document.js';
 
@@ -18,21 +19,26 @@ export interface Mistake {
 const wrappers: ReadonlySet<string> = new Set(['if', 'allOf', '$ref', 'dependentSchemas', 'propertyNames']);
 
 /**
- * All mistakes in a value, one for each thing to correct, in the order of the schema's checks. `base`: the
- * path of the value in its document. `nameOf`: formats paths in messages.
+ * The mistakes in a value, one for each thing to correct, in the order of the schema's checks, until there are
+ * more than an error lists. `base`: the path of the value in its document. `nameOf`: formats paths in messages.
+ * `revise`: changes a mistake, or drops it before it counts.
  */
 export function findMistakes(
   validator: Pick<Validator<unknown>, 'errors'>,
   value: unknown,
   base: DocumentPath = [],
   nameOf?: (path: DocumentPath) => string,
+  revise: (mistake: Mistake) => Mistake[] = (mistake) => [mistake],
 ): Mistake[] {
   const errors = validator.errors(value);
   const shadowed = alternativesOf(errors);
+  const unknownKeys = unknownKeysByPlace(errors);
   const mistakes: Mistake[] = [];
   const seen = new Set<string>();
   for (const error of errors) {
-    if (wrappers.has(error.keyword) || isShadowed(error, shadowed) || isExplained(error, errors)) continue;
+    if (hasEnoughProblems(mistakes)) break;
+    if (wrappers.has(error.keyword) || isShadowed(error, shadowed)) continue;
+    if (isExplained(error, unknownKeys.get(error.instancePath) ?? [])) continue;
     const path = [...base, ...pathOf(error, value)];
     const mistake = {
       ...placeOf(error, path),
@@ -40,7 +46,7 @@ export function findMistakes(
       keyword: error.keyword,
     };
     const key = JSON.stringify([mistake.path, mistake.message]);
-    if (!seen.has(key)) mistakes.push(mistake);
+    if (!seen.has(key)) mistakes.push(...revise(mistake));
     seen.add(key);
   }
   return mistakes;
@@ -48,12 +54,23 @@ export function findMistakes(
 
 /** Schema paths of alternatives (`anyOf`, `oneOf`) whose parent schema describes what is expected. */
 function alternativesOf(errors: readonly ErrorObject[]): readonly string[] {
-  return errors
+  const paths = errors
     .filter(
       ({ keyword, parentSchema }) =>
         /^(anyOf|oneOf)$/.test(keyword) && parentSchema?.['expected'] !== undefined,
     )
     .map(({ schemaPath }) => `${schemaPath}/`);
+  return [...new Set(paths)];
+}
+
+function unknownKeysByPlace(errors: readonly ErrorObject[]): ReadonlyMap<string, readonly ErrorObject[]> {
+  const byPlace = new Map<string, ErrorObject[]>();
+  for (const error of errors.filter(({ keyword }) => keyword === 'additionalProperties')) {
+    const here = byPlace.get(error.instancePath) ?? [];
+    here.push(error);
+    byPlace.set(error.instancePath, here);
+  }
+  return byPlace;
 }
 
 function isShadowed(error: ErrorObject, alternatives: readonly string[]): boolean {
@@ -64,15 +81,13 @@ function isShadowed(error: ErrorObject, alternatives: readonly string[]): boolea
  * Whether another error already covers this one: a missing key next to a misspelling of it, or a missing
  * discriminator that `required` reports.
  */
-function isExplained(error: ErrorObject, errors: readonly ErrorObject[]): boolean {
+function isExplained(error: ErrorObject, unknownKeys: readonly ErrorObject[]): boolean {
   if (error.keyword === 'discriminator') return error.params['tagValue'] === undefined;
   if (error.keyword !== 'required') return false;
-  return errors.some(
+  return unknownKeys.some(
     (other) =>
-      other.keyword === 'additionalProperties' &&
-      other.instancePath === error.instancePath &&
       nearest(String(other.params['additionalProperty']), candidatesFor(other)) ===
-        error.params['missingProperty'],
+      error.params['missingProperty'],
   );
 }
 

@@ -1,9 +1,10 @@
+import { setImmediate } from 'node:timers/promises';
 import type { Blueprint } from '../blueprint/blueprint.js';
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
 import { withReferencesAsText } from '../blueprint/parameters.js';
 import { formatPath } from '../config/describe-mistake.js';
 import { isMapping } from '../config/is-mapping.js';
-import { problemsError } from '../config/problems.js';
+import { hasEnoughProblems, problemsError } from '../config/problems.js';
 import { pointer } from '../config/validate.js';
 import type { DocumentPath, YamlDocument } from '../config/yaml-document.js';
 import { messageOf } from '../errors/message-of.js';
@@ -56,7 +57,7 @@ function pathIn(value: unknown, words: readonly string[]): DocumentPath {
 
 /**
  * Runs the `checks` of the blueprints in a spec that `checkSpec` has accepted. Throws `invalid_input` with
- * every problem and its position in `source`, the spec's document.
+ * the first problems and their positions in `source`, the spec's document.
  */
 export async function runBlueprintChecks(
   spec: Spec,
@@ -65,11 +66,15 @@ export async function runBlueprintChecks(
   source: YamlDocument,
 ): Promise<void> {
   const problems = [];
+  const names = Object.keys(spec.services);
   for (const [name, service] of Object.entries(spec.services)) {
     const blueprint = blueprints.get(service.blueprint);
     if (blueprint?.checks === undefined) continue;
+    // Rendering never waits, so hundreds of services would hold up everything else.
+    await setImmediate();
     const complete = withBackendPort(service, spec, blueprints);
-    for (const failed of await failedOnNodes(blueprint, complete, nodes, Object.keys(spec.services))) {
+    for (const failed of await failedOnNodes(blueprint, complete, nodes, names)) {
+      if (hasEnoughProblems(problems)) throw problemsError(problems, 'spec-invalid');
       const path = ['services', name, ...failed.path];
       const position = source.positionOf(path, failed.path.length === 0 ? 'key' : 'value');
       problems.push({ message: `${formatPath(path)}: ${failed.message}`, path: pointer(path), position });

@@ -5,7 +5,7 @@ import { parameterMistakes } from '../blueprint/parameters.js';
 import { type CertificateSurroundings, certificateFindings } from '../certificates/check-certificates.js';
 import { formatPath } from '../config/describe-mistake.js';
 import { didYouMean, meantOrKnown } from '../config/nearest.js';
-import { problemsError } from '../config/problems.js';
+import { hasEnoughProblems, problemsError } from '../config/problems.js';
 import { pointer } from '../config/validate.js';
 import type { DocumentPath, YamlDocument } from '../config/yaml-document.js';
 import type { Problem } from '../errors/shoal-error.js';
@@ -48,8 +48,8 @@ export interface SpecSurroundings {
 type Report = (path: DocumentPath, message: string, part?: 'key' | 'value') => void;
 
 /**
- * Checks everything in a spec that depends on blueprints and nodes. Throws `invalid_input` with every problem
- * and its position in `source`, the parsed document: unknown names and versions, dependency cycles, invalid
+ * Checks everything in a spec that depends on blueprints and nodes. Throws `invalid_input` with the first
+ * problems and their positions in `source`, the parsed document: unknown names and versions, dependency cycles, invalid
  * values, missing parameters, and unusable certificates. Returns warnings about certificates that the running
  * revision uses in the same way.
  */
@@ -66,6 +66,7 @@ export function checkSpec(
     (list: Problem[]): Report =>
     (path, message, part = 'value') => {
       list.push({ message, path: pointer(path), position: source.positionOf(path, part) });
+      if (hasEnoughProblems(problems)) throw problemsError(problems, 'spec-invalid');
     };
   const report = reportTo(problems);
   const hasController = surroundings.certificates !== undefined;

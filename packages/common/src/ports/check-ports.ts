@@ -1,6 +1,7 @@
+import { setImmediate } from 'node:timers/promises';
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
 import { parameterPlaces } from '../blueprint/schema-places.js';
-import { problemsError } from '../config/problems.js';
+import { hasEnoughProblems, problemsError } from '../config/problems.js';
 import { pointer } from '../config/validate.js';
 import type { DocumentPath, YamlDocument } from '../config/yaml-document.js';
 import type { Problem } from '../errors/shoal-error.js';
@@ -36,6 +37,7 @@ export async function checkPorts(
 ): Promise<void> {
   const problems: Problem[] = [];
   for (const clash of await clashesOf(spec, blueprints, nodes)) {
+    if (hasEnoughProblems(problems)) break;
     const { first, second, port } = clash;
     const path = await placeOf(spec, blueprints, clash);
     const names = clash.nodes.map(({ name }) => name);
@@ -65,6 +67,8 @@ async function clashesOf(
   for (const node of nodes) {
     const placed = services.filter(({ service }) => runsOn(service, node));
     if (placed.length < 2) continue;
+    // Rendering never waits, so many nodes would hold up everything else.
+    await setImmediate();
     const [clashes = [], others = []] = await Promise.all(
       supervisors.map(async (supervisor) => {
         const ports = placed.map(async ({ name, ports }) => ({
@@ -74,9 +78,10 @@ async function clashesOf(
         return clashesOn(node, await Promise.all(ports));
       }),
     );
+    const certain = new Set(others.map(keyOf));
     for (const clash of clashes) {
       const key = keyOf(clash);
-      if (!others.some((other) => keyOf(other) === key)) continue;
+      if (!certain.has(key)) continue;
       const known = found.get(key);
       if (known === undefined) found.set(key, clash);
       else known.nodes.push(node);

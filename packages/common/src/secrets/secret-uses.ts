@@ -15,6 +15,8 @@ import { isSecretReference, secretReferences } from './references.js';
  * secret.
  */
 export function secretWarnings(spec: Spec, blueprints: BlueprintSet): string[] {
+  // Searching a blueprint's templates is slow, and most of its services have the same secret parameters.
+  const exposed = new Map<string, readonly string[]>();
   const warnings = Object.entries(spec.services).flatMap(([name, service]) => {
     const blueprint = blueprints.get(service.blueprint);
     if (blueprint === undefined) return [];
@@ -24,11 +26,13 @@ export function secretWarnings(spec: Spec, blueprints: BlueprintSet): string[] {
         [...secretReferences(value)].length > 0 ? [parameter] : [],
       ),
     );
+    const secrets = new Set([...secretParameters(blueprint), ...given]);
+    const key = [service.blueprint, ...secrets].join(' ');
+    const texts = exposed.get(key) ?? exposures(blueprint, secrets);
+    exposed.set(key, texts);
     return [
       ...layers.flatMap((layer) => plainValues(name, layer, blueprint)),
-      ...exposures(blueprint, new Set([...secretParameters(blueprint), ...given])).map(
-        (text) => `services.${name}: ${text}`,
-      ),
+      ...texts.map((text) => `services.${name}: ${text}`),
     ];
   });
   return [...new Set(warnings)];

@@ -34,14 +34,15 @@ export function renameNodes(given: string, names: ReadonlyMap<string, string>): 
   const text = withPlainLineEnds(given.replace(/^\uFEFF/, ''));
   const references = referencesIn(text, names);
   if (references.length === 0) return given;
-  return references.reduceRight((edited, { name, scalar }) => {
+  const unquoted = new Set([...names.values()].filter((name) => loadYaml().parse(name) === name));
+  let done = 0;
+  const pieces = references.map(({ name, scalar }) => {
     const [start = 0, end = 0] = scalar.range ?? [];
-    return (
-      edited.slice(0, start) +
-      writtenLike(text.slice(start, end), names.get(name) ?? name) +
-      edited.slice(end)
-    );
-  }, text);
+    const before = text.slice(done, start);
+    done = end;
+    return before + writtenLike(text.slice(start, end), names.get(name) ?? name, unquoted);
+  });
+  return pieces.join('') + text.slice(done);
 }
 
 interface Reference {
@@ -49,31 +50,38 @@ interface Reference {
   readonly scalar: Scalar;
 }
 
-/** Gives each candidate a unique value in turn, and looks where in the spec that value arrives. */
+/**
+ * Gives the candidates unique values, and looks where in the spec those arrive. Keys take turns by their depth,
+ * because a changed key hides what is below it.
+ */
 function referencesIn(text: string, names: ReadonlyMap<string, string>): Reference[] {
   const { parseDocument, visit } = loadYaml();
-  const document = parseDocument(text, { merge: true });
-  const mark = randomUUID();
-  const found: Reference[] = [];
+  const document = parseDocument(text, { merge: true, uniqueKeys: false });
+  const prefix = randomUUID();
+  const candidates: (Reference & { readonly mark: string; readonly turn: number })[] = [];
   visit(document, {
-    Scalar(_, scalar) {
-      const { value } = scalar;
-      const name = String(value);
-      if (!names.has(name)) return;
-      scalar.value = mark;
-      const spec: Spec = { services: {}, ...document.toJS({ maxAliasCount: -1 }) };
-      scalar.value = value;
-      if (!namedNodes(spec).has(mark)) return;
-      if (JSON.stringify(withoutNodes(spec)).includes(mark)) {
-        const message = `An anchor in the spec uses "${name}" both as a node and as another value`;
-        throw new ShoalError('node-rename-blocked', message, {
-          hint: 'Replace its aliases by their values, apply the spec, and try again.',
-        });
-      }
-      found.push({ name, scalar });
+    Scalar(key, scalar, path) {
+      const [name, mark] = [String(scalar.value), `${prefix}-${candidates.length}`];
+      if (names.has(name)) candidates.push({ name, scalar, mark, turn: key === 'key' ? path.length : 0 });
     },
   });
-  return found;
+  const [asNodes, asOthers] = [new Set<string>(), new Set<string>()];
+  for (const turn of new Set(candidates.map((one) => one.turn))) {
+    const marked = candidates.filter((one) => one.turn === turn);
+    for (const { scalar, mark } of marked) scalar.value = mark;
+    const spec: Spec = { services: {}, ...document.toJS({ maxAliasCount: -1 }) };
+    for (const { scalar, name } of marked) scalar.value = name;
+    for (const node of namedNodes(spec)) asNodes.add(node);
+    for (const [mark] of JSON.stringify(withoutNodes(spec)).matchAll(new RegExp(`${prefix}-\\d+`, 'g')))
+      asOthers.add(mark);
+  }
+  const found = candidates.filter(({ mark }) => asNodes.has(mark));
+  const shared = found.find(({ mark }) => asOthers.has(mark));
+  if (shared === undefined) return found;
+  const message = `An anchor in the spec uses "${shared.name}" both as a node and as another value`;
+  throw new ShoalError('node-rename-blocked', message, {
+    hint: 'Replace its aliases by their values, apply the spec, and try again.',
+  });
 }
 
 function withoutNodes({ cluster, services, rollout }: Spec): unknown {
@@ -87,7 +95,7 @@ function withoutNodes({ cluster, services, rollout }: Spec): unknown {
 }
 
 /** Keeps the quotes of `source`, and adds them to names such as `007`. A block scalar includes its line end. */
-function writtenLike(source: string, name: string): string {
-  const quote = /^['"]/.exec(source)?.[0] ?? (loadYaml().parse(name) === name ? '' : '"');
+function writtenLike(source: string, name: string, unquoted: ReadonlySet<string>): string {
+  const quote = /^['"]/.exec(source)?.[0] ?? (unquoted.has(name) ? '' : '"');
   return `${quote}${name}${quote}${source.slice(source.trimEnd().length)}`;
 }

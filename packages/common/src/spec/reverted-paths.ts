@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { formatPath } from '../config/describe-mistake.js';
 import { isMapping } from '../config/is-mapping.js';
 import { canonicalJson } from '../identity/canonical-json.js';
@@ -12,6 +13,17 @@ export type Transition<T> = readonly [before: T | undefined, after: T | undefine
  */
 export function revertedPaths(theirs: Transition<Spec>, ours: Transition<Spec>): string[] {
   return reverted(theirs, ours, []);
+}
+
+/** Both specs without the services that are equal in them, which make no difference to `revertedPaths`. */
+export function changedParts(before: Spec, after: Spec): readonly [before: Spec, after: Spec] {
+  const own = (spec: Spec, other: Spec): Spec => ({
+    ...spec,
+    services: Object.fromEntries(
+      Object.entries(spec.services).filter(([name, one]) => !isDeepStrictEqual(one, other.services[name])),
+    ),
+  });
+  return [own(before, after), own(after, before)];
 }
 
 function reverted(theirs: Transition<unknown>, ours: Transition<unknown>, path: readonly string[]): string[] {
