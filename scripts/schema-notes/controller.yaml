@@ -36,6 +36,10 @@ blueprints:
 apply: What happens to changes of the spec.
 apply.unconfirmed: "For an unconfirmed change that removes running services or reverts changes of others: `stop` refuses it, `warn` continues. Default: `stop`; `warn` in clusters that are older than this setting."
 apply.changedAnswers: "For a change after which answers move from 2xx to 3xx or 4xx: `stop` fails it, `warn` continues. Default: `stop`; `warn` in clusters that are older than this setting."
+images: Images of containers.
+images.allowedRegistries:
+  description: "The registries that specs can use, with their ports as in the names of images. An empty list allows only archives. Default: all."
+  examples: [[docker.io, "registry.example:5000"]]
 log: The controller's own log.
 log.level: Least severe messages that are written.
 retention: "How much is kept: what is older goes, and the oldest beyond the size."

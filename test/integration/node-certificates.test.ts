@@ -94,7 +94,7 @@ t.test('services get their certificates, and new versions without a rollout', { 
 
   const create = { certificates: { inner: { hosts: ['web.internal'] } } };
   const dryRun = async (spec: string) => {
-    const plan = await parts.planner.plan({ spec, file: 'cluster.yaml', onNodes: true });
+    const plan = await parts.planner.plan({ spec, file: 'cluster.yaml', onNodes: true }, admin);
     t.match(plan.nodes, [{ note: /^$/, differences: [{ step: 'config' }] }, { note: /^$/ }]);
     t.notOk(
       plan.nodes.some(({ differences }) => differences.some(({ problem }) => problem)),

@@ -143,7 +143,7 @@ async function validate(fetchSet: () => Promise<string>, signal: AbortSignal) {
 }
 
 await t.test('a plan stores nothing, and apply creates the first key', async (t) => {
-  const plan = await parts.planner.plan({ spec, file: 'cluster.yaml', onNodes: true });
+  const plan = await parts.planner.plan({ spec, file: 'cluster.yaml', onNodes: true }, admin);
   t.strictSame(
     plan.nodes.map(({ note, differences }) => [
       note,

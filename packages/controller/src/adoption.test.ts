@@ -19,7 +19,7 @@ async function scene(t: Test) {
   for (const agent of all) agent.programs = [nginx];
   const { adoptions } = controller.parts;
   const adopt = async (node: string) => {
-    const plan = await adoptions.plan({ node });
+    const plan = await adoptions.plan({ node }, admin);
     await ended(controller, (await adoptions.apply({ node, specHash: plan.specHash }, admin)).revision);
     return plan;
   };
@@ -29,7 +29,7 @@ async function scene(t: Test) {
 t.test('a proposal keeps comments, hides passwords and stores nothing', async (t) => {
   const { controller, adoptions } = await scene(t);
   await apply(controller, '# Ours\ncluster: shoal # here\nservices: {}\n');
-  const plan = await adoptions.plan({ node: 'a' });
+  const plan = await adoptions.plan({ node: 'a' }, admin);
   t.match(plan.spec, /^# Ours\ncluster: shoal # here\n.*nginx.conf: \|\n/s);
   t.notMatch(JSON.stringify(plan), 'hunter2');
   t.same(await controller.parts.secrets.list(), []);
@@ -72,13 +72,13 @@ t.test('the spec carries any text exactly', async (t) => {
   ];
   const files = Object.fromEntries(texts.map((text, index) => [`/etc/nginx/${index}`, text]));
   a.programs = [{ ...nginx, files }];
-  const { spec } = await adoptions.plan({ node: 'a' });
+  const { spec } = await adoptions.plan({ node: 'a' }, admin);
   t.strictSame(parseSpec(spec, 'f').services['nginx']?.params?.['files'], files);
 });
 
 t.test('nothing is committed if the host changed, has a problem, or has an old agent', async (t) => {
   const { controller, adoptions, a } = await scene(t);
-  const { specHash } = await adoptions.plan({ node: 'a' });
+  const { specHash } = await adoptions.plan({ node: 'a' }, admin);
   const refused = (reason: string) =>
     t.rejects(adoptions.apply({ node: 'a', specHash }, admin), { name: 'ShoalError', reason });
   a.programs = [{ ...nginx, files: { '/etc/nginx/nginx.conf': 'edited' } }];

@@ -25,7 +25,7 @@ t.test('an agent that would misread a reference never gets the manifest', async 
   const [a] = (await agents(t, controller, ['a'])) as [FakeAgent];
   await parts.certificates.issue({ name: 'db', hosts: ['db.internal'] }, admin);
   const message = /^The agent on a is too old for the certificates of service "web". Upgrade it first/;
-  await t.rejects(parts.planner.plan({ spec, file: 'cluster.yaml', onNodes: false }), { message });
+  await t.rejects(parts.planner.plan({ spec, file: 'cluster.yaml', onNodes: false }, admin), { message });
   await ended(controller, (await apply(controller, spec)).revision);
   t.match(await parts.rollouts.get(1), { status: 'failed', nodes: [{ failure: { message } }] });
   t.strictSame(a.offers, []);

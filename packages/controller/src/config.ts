@@ -80,6 +80,8 @@ export interface ControllerConfig {
   /** Directories of blueprints besides the built-in ones. */
   readonly blueprints: readonly string[];
   readonly apply: { readonly unconfirmed?: 'stop' | 'warn'; readonly changedAnswers?: 'stop' | 'warn' };
+  /** `allowedRegistries`: hosts, with their ports, as in the names of images. Default: all. */
+  readonly images?: { readonly allowedRegistries?: readonly string[] };
   /** `required`: local users can't log in with a password alone. */
   readonly secondFactor: { readonly required: boolean };
   readonly log: { readonly level: string };
@@ -190,6 +192,16 @@ export const controllerConfigSchema: JsonSchema = {
     }),
     blueprints: { type: 'array', items: text },
     apply: section({ unconfirmed: { enum: ['stop', 'warn'] }, changedAnswers: { enum: ['stop', 'warn'] } }),
+    images: section({
+      allowedRegistries: {
+        type: 'array',
+        items: {
+          ...text,
+          pattern: '^([A-Za-z0-9][A-Za-z0-9.-]*|\\[[0-9A-Fa-f:]+\\])(:[0-9]{1,5})?$',
+          expected: 'a host as in the names of images, such as docker.io or registry.example:5000',
+        },
+      },
+    }),
     secondFactor: section({ required: { type: 'boolean' } }),
     log: section({ level: { enum: ['trace', 'debug', 'info', 'warn', 'error', 'fatal', 'silent'] } }),
     retention: section({

@@ -198,7 +198,7 @@ t.test('a licensed feature needs a license to start, but not to keep running', a
   };
   await t.rejects(apply(controller, spec('one')), refusal);
   await t.rejects(
-    controller.parts.planner.plan({ spec: spec('one'), file: 'cluster.yaml', onNodes: false }),
+    controller.parts.planner.plan({ spec: spec('one'), file: 'cluster.yaml', onNodes: false }, admin),
     refusal,
   );
   const limits = { sites: 1, nodes: 10, features: ['waf'], service: {} };

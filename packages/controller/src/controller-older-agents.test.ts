@@ -1,7 +1,7 @@
 import { until } from '@shoal/common/testing/until';
 import t from 'tap';
 import { startController } from './controller.js';
-import { agents, fixture, options } from './controller.test.support.js';
+import { admin, agents, fixture, options } from './controller.test.support.js';
 import type { FakeAgent } from './link/fake-agent.test.support.js';
 
 t.test('an agent that would ignore a container is refused', async (t) => {
@@ -12,7 +12,7 @@ t.test('an agent that would ignore a container is refused', async (t) => {
   // A digest needs no registry.
   const image = `127.0.0.1/app@sha256:${'a'.repeat(64)}`;
   const spec = `cluster: shoal\nservices: { app: { blueprint: container, nodes: [a], params: { image: "${image}" } } }`;
-  const plan = () => planner.plan({ spec, file: 'cluster.yaml', onNodes: false });
+  const plan = () => planner.plan({ spec, file: 'cluster.yaml', onNodes: false }, admin);
   await t.resolves(plan());
   agent.disconnect();
   await until('the link to close', () => !nodes.view('a').connected);

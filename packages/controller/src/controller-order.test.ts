@@ -1,5 +1,5 @@
 import t from 'tap';
-import { agents, apply, ended, fixture, start } from './controller.test.support.js';
+import { admin, agents, apply, ended, fixture, start } from './controller.test.support.js';
 
 const specOf = (app: string, body: string): string => `cluster: shoal
 services:
@@ -15,7 +15,7 @@ t.test('plan and rollout change an application before its balancer, also beside 
   await apply(controller, specOf('app', 'one'));
   await ended(controller, 1);
   for (const spec of [specOf('app', 'two'), specOf('feeds', 'three')]) {
-    const plan = await planner.plan({ spec, file: 'cluster.yaml', onNodes: false });
+    const plan = await planner.plan({ spec, file: 'cluster.yaml', onNodes: false }, admin);
     t.same(plan.rollout?.batches.flat(), ['web1', 'web2', 'edge']);
     const { revision } = await apply(controller, spec);
     await ended(controller, revision);

@@ -68,7 +68,7 @@ t.test('a set is stored with its revision, also if only the set is missing', asy
 });
 
 t.test('an agent that would misread a reference is refused', async (t) => {
-  await t.rejects(planner.plan({ ...specOf('login: {}', { a: signs }), onNodes: false }), {
+  await t.rejects(planner.plan({ ...specOf('login: {}', { a: signs }), onNodes: false }, admin), {
     message: /^The agent on a is too old for the signing keys of service "a". Upgrade it first/,
   });
 });

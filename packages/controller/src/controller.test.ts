@@ -184,7 +184,7 @@ t.test('a plan shows what would change, with a dry run on the nodes on request',
   const controller = await start(t, fixture(t));
   const { planner } = controller.parts;
   const [a] = (await agents(t, controller, ['a', 'b'])) as [FakeAgent];
-  const first = await planner.plan({ spec: specOf('one'), file: 'c.yaml', onNodes: false });
+  const first = await planner.plan({ spec: specOf('one'), file: 'c.yaml', onNodes: false }, admin);
   t.match(first, {
     basedOn: 0,
     nodes: [
@@ -197,18 +197,21 @@ t.test('a plan shows what would change, with a dry run on the nodes on request',
   a.disconnect();
   await until('a is disconnected', () => !controller.parts.nodes.view('a').connected);
   await controller.parts.nodeChanges.drain('b', 'web', admin);
-  const plan = await planner.plan({ spec: specOf('two'), file: 'c.yaml', onNodes: true });
+  const plan = await planner.plan({ spec: specOf('two'), file: 'c.yaml', onNodes: true }, admin);
   t.match(plan.nodes, [
     { node: 'a', action: 'change', services: ['web'], note: 'not connected', differences: [] },
     { node: 'b', action: 'change', note: '', differences: [{ step: 'conf', difference: '+new' }] },
   ]);
   t.match(plan.warnings, ['drained by an operator: b (web); it is changed like any other node']);
   t.equal(plan.basedOn, 1);
-  const same = await planner.plan({ spec: specOf('one'), file: 'c.yaml', onNodes: true });
+  const same = await planner.plan({ spec: specOf('one'), file: 'c.yaml', onNodes: true }, admin);
   t.match(same, { changes: [], text: '', warnings: [], nodes: [{ action: 'same' }, { action: 'same' }] });
-  t.match(await planner.plan({ spec: 'cluster: shoal\nservices: {}\n', file: 'c.yaml', onNodes: false }), {
-    nodes: [{ action: 'remove', services: ['web'] }, {}],
-  });
+  t.match(
+    await planner.plan({ spec: 'cluster: shoal\nservices: {}\n', file: 'c.yaml', onNodes: false }, admin),
+    {
+      nodes: [{ action: 'remove', services: ['web'] }, {}],
+    },
+  );
   t.equal((await controller.parts.revisions.list(5)).length, 1, 'nothing was committed');
 });
 
@@ -236,7 +239,7 @@ t.test(
     const { planner } = controller.parts;
     const [, b] = (await agents(t, controller, ['a', 'b'])) as [FakeAgent, FakeAgent];
     const plan = (body: string): Promise<Plan> =>
-      planner.plan({ spec: specOf(body), file: 'c.yaml', onNodes: false });
+      planner.plan({ spec: specOf(body), file: 'c.yaml', onNodes: false }, admin);
     t.equal((await plan('one')).against, 'no revision yet');
     await apply(controller, specOf('one'));
     await ended(controller, 1);

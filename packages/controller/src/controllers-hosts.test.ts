@@ -23,7 +23,7 @@ t.test(
     ];
     a.sendReport({ host: { naming: {} } });
     const { adoptions, nodeNames } = first.parts;
-    const plan = await adoptions.plan({ node: 'a' });
+    const plan = await adoptions.plan({ node: 'a' }, admin);
     await adoptions.apply({ node: 'a', specHash: plan.specHash }, admin);
     await ended(first, 1);
     const hash = first.parts.nodes.view('a').desired?.hash;

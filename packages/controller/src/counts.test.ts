@@ -11,7 +11,7 @@ t.test('a plan says where and why, and the rollout follows it', async (t) => {
   const { controller, running, settled } = await countedCluster(t, four);
   const { planner, specChanges, revisions, services } = controller.parts;
   const spec = specWith({ lb: 'nodes: [a]', cron: 'nodes: [b], params: { port: 1 }', api: 'count: 2' });
-  const plan = await planner.plan({ spec, file, onNodes: false });
+  const plan = await planner.plan({ spec, file, onNodes: false }, admin);
   const changes = [
     { node: 'c', action: 'start', reason: 'it runs the fewest services' },
     { node: 'd', action: 'start', reason: 'it runs the fewest services' },
@@ -31,7 +31,7 @@ t.test('a plan says where and why, and the rollout follows it', async (t) => {
     { path: 'services.api.count' },
     { path: 'instances of api', before: ['c', 'd'], after: ['b', 'c', 'd'] },
   ]);
-  t.match((await planner.plan({ spec, file, onNodes: false })).losses, [
+  t.match((await planner.plan({ spec, file, onNodes: false }, admin)).losses, [
     { text: /removes the service api from b/ },
   ]);
   await specChanges.restore({ revision: 1 }, admin);
@@ -86,18 +86,21 @@ t.test('a list of nodes becomes a count without a move, and a move starts before
   const { planner, specChanges } = controller.parts;
   await apply(controller, specWith({ api: 'nodes: [a]' }));
   await settled(1);
-  const counted = await planner.plan({ spec: specWith({ api: 'count: 1' }), file, onNodes: false });
+  const counted = await planner.plan({ spec: specWith({ api: 'count: 1' }), file, onNodes: false }, admin);
   t.match(counted, { placement: [{ nodes: ['a'] }], rollout: { batches: { length: 0 } } });
 
-  const grown = await planner.plan({
-    spec: specWith({ api: 'count: 2, params: { port: 81 }' }),
-    file,
-    onNodes: false,
-  });
+  const grown = await planner.plan(
+    {
+      spec: specWith({ api: 'count: 2, params: { port: 81 }' }),
+      file,
+      onNodes: false,
+    },
+    admin,
+  );
   t.same(grown.rollout.batches, [['b'], ['a']], 'a new instance serves before the old one restarts');
 
   const spec = specWith({ api: 'count: 1, nodes: [d]' });
-  const plan = await planner.plan({ spec, file, onNodes: false });
+  const plan = await planner.plan({ spec, file, onNodes: false }, admin);
   t.same(plan.rollout.batches, [['d'], ['a']]);
   t.equal(plan.losses, undefined, 'a move needs no confirmation');
   await specChanges.apply({ spec, file, reason: '' }, admin);

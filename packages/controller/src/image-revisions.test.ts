@@ -30,7 +30,7 @@ t.test('a revision keeps its image when the tag moves', { skip }, async (t) => {
 
   const scaled = (await revisions.get()).spec;
   const moved = [{ kind: 'changed', path: `image ${image} of web`, before: first, after: second }];
-  t.same((await planner.plan({ spec: scaled, file, onNodes: false })).changes, moved);
+  t.same((await planner.plan({ spec: scaled, file, onNodes: false }, admin)).changes, moved);
   t.match(await apply(controller, scaled), { revision: 3, changed: true });
   await settled(3);
   t.same([digestOn('a'), digestOn('b')], [second, second]);

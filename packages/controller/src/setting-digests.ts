@@ -30,6 +30,7 @@ export function settingDigests(config: ControllerConfig): Record<string, string>
     'gossip.encrypt': gossip.encrypt,
     'gossip.rotateOnRemoval': gossip.rotateOnRemoval,
     'http.publicUrl': config.http.publicUrl,
+    'images.allowedRegistries': config.images?.allowedRegistries?.toSorted(),
     leaseTtl: config.leaseTtlMs,
     license: config.license !== undefined,
     'retention.audit': retention.audit,

@@ -72,7 +72,7 @@ t.test('an expired certificate blocks a new use, but no other change', { skip },
   aheadMs = 25 * 3_600_000;
   const expired = /^cluster.yaml:\d:\d+: certificate "shop" expired on .*shoal certificate add shop FILE/;
   const fix = { web: `${shop}, body: fixed` };
-  t.match(await planner.plan({ ...specOf(fix), onNodes: false }), { warnings: [expired] });
+  t.match(await planner.plan({ ...specOf(fix), onNodes: false }, admin), { warnings: [expired] });
   t.match(await apply(fix), { changed: true, warnings: [expired] });
   await t.rejects(apply({ ...fix, blog: shop }), { message: expired });
   await apply({ web: '' });

@@ -60,7 +60,7 @@ await secrets.set('own', 'my own value', admin);
 const before = await versions();
 
 t.test('a plan lists what is missing, gives nodes throwaway values, and stores nothing', async (t) => {
-  t.same((await planner.plan({ ...first, onNodes: true })).create, missing);
+  t.same((await planner.plan({ ...first, onNodes: true }, admin)).create, missing);
   const check = agent?.received.findLast((message) => message.check !== null)?.check;
   t.match(check, {
     secrets: [{ name: 'password' }],
@@ -119,7 +119,7 @@ t.test('an apply creates what is missing, audits it, and shows no value', async 
 
 t.test('what exists is never changed or deleted', async (t) => {
   const created = await versions();
-  t.equal((await planner.plan({ ...first, onNodes: false })).create, undefined);
+  t.equal((await planner.plan({ ...first, onNodes: false }, admin)).create, undefined);
   t.match(await apply(first), { changed: false });
   await apply(specOf('', { web: '' }));
   await ended(controller, (await specChanges.restore({ revision: 1 }, admin)).revision);

@@ -6,6 +6,7 @@ import {
   type TrustedLicenseKeys,
 } from '@shoal/common';
 import { Adoptions } from './adoption/adoptions.js';
+import { createAuditLog } from './audit/audit.js';
 import type { LibraryComponents } from './blueprints/blueprint-library.js';
 import { BlueprintLibrary } from './blueprints/blueprint-library.js';
 import { CertificateDelivery } from './certificate-delivery/certificate-delivery.js';
@@ -49,10 +50,12 @@ import { RolloutDriver } from './rollout/driver.js';
 import { Rollouts } from './rollout/rollouts.js';
 import { StepEvents } from './rollout/step-events.js';
 import type { Roster } from './roster/roster.js';
+import { createDisclose } from './scopes/disclose.js';
 import { Scopes } from './scopes/scopes.js';
 import { KeySetStore } from './signing-keys/key-set-store.js';
 import { SerialQueue } from './store/serial-queue.js';
 import type { Store } from './store/store.js';
+import type { Disclose } from './vault/disclosure.js';
 import { openSealingKey } from './vault/sealing-key.js';
 import { Secrets } from './vault/secrets.js';
 import { Vault } from './vault/vault.js';
@@ -61,7 +64,7 @@ import { Watcher } from './watch/watcher.js';
 export interface StateComponents {
   readonly config: Pick<
     ControllerConfig,
-    'leaseTtlMs' | 'license' | 'certificateTtlMs' | 'gossip' | 'dataDir' | 'apply'
+    'leaseTtlMs' | 'license' | 'certificateTtlMs' | 'gossip' | 'dataDir' | 'apply' | 'images'
   >;
   /** Undefined with the embedded store. */
   readonly roster?: Pick<Roster, 'members'> | undefined;
@@ -118,6 +121,7 @@ export interface ControllerState {
   readonly certificateDelivery: CertificateDelivery;
   readonly secrets: Secrets;
   readonly scopes: Scopes;
+  readonly disclose: Disclose;
 }
 
 function createEnrolment(
@@ -273,8 +277,10 @@ export async function openState(parts: StateComponents, stops: Parts): Promise<C
   const creations = new Creations({ vault, certificateStore, logger });
   const absences = new Absences({ nodes, membership, monotonic: () => performance.now() });
   const placer = new Placer({ nodes, drains, absences, rollouts, manifests });
-  const imagePins = new ImagePins({ archives: new ImageArchives(parts.repository) });
-  const resolver = new SpecResolver({ placer, imagePins, nodes, rollouts, manifests, vault });
+  const scopes = new Scopes({ manifests, nodes, targets, rollouts, vault, certificateStore });
+  const disclose = createDisclose({ vault, scopes, audit: createAuditLog(store), now });
+  const imagePins = new ImagePins({ archives: new ImageArchives(parts.repository), ...config.images });
+  const resolver = new SpecResolver({ placer, imagePins, nodes, rollouts, manifests, disclose });
   const planner = new SpecPlanner({
     watcher,
     resolver,
@@ -289,7 +295,6 @@ export async function openState(parts: StateComponents, stops: Parts): Promise<C
     creations,
     drains,
   });
-  const scopes = new Scopes({ manifests, nodes, targets, rollouts, vault, certificateStore });
   const commits = new Commits({
     resolver,
     creations,
@@ -378,5 +383,6 @@ export async function openState(parts: StateComponents, stops: Parts): Promise<C
     certificateDelivery,
     secrets,
     scopes,
+    disclose,
   };
 }

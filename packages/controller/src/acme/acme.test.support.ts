@@ -7,6 +7,7 @@ import type { Test } from 'tap';
 import { CertificateStore } from '../certificates/certificate-store.js';
 import { MemoryStore } from '../store/memory-store.js';
 import type { Store } from '../store/store.js';
+import type { Disclose } from '../vault/disclosure.js';
 import { Acme, type AcmeComponents } from './acme.js';
 import type { AnswerChallenges } from './challenge-hosts.js';
 
@@ -40,7 +41,7 @@ export async function startAcme(t: Test, ca: TestCa, parts: Partial<AcmeComponen
   const acme = new Acme({
     store,
     certificateStore: certificates,
-    vault: { reveal: () => '' },
+    disclose: disclosing(''),
     sealingKey,
     dnsProviders: [],
     answerChallenges: async () => ({ answering: ['lb1'], missing: [] }),
@@ -74,7 +75,7 @@ export async function startAcme(t: Test, ca: TestCa, parts: Partial<AcmeComponen
         agreeTerms: true,
         ...input,
       };
-      acme.order(order, 'ada');
+      await acme.order(order, { name: 'ada', role: 'operator', door: 'grpc' });
       return steps(order.name);
     },
     async renew() {
@@ -105,4 +106,9 @@ export async function startBalancer(
       return { answering: ['lb1'], missing: [] };
     },
   };
+}
+
+/** Every secret has this value. */
+export function disclosing(value: string): Disclose {
+  return async () => ({ has: () => true, allows: () => true, reveal: async () => value });
 }

@@ -6,12 +6,13 @@ import {
   ShoalError,
   utcTime,
 } from '@shoal/common';
+import type { Actor } from '../audit/actor.js';
 import { type CertificateStore, validateCertificateName } from '../certificates/certificate-store.js';
 import type { DnsProvider } from '../config/acme-settings.js';
 import { putJson } from '../store/json.js';
 import { keys } from '../store/keys.js';
 import type { Store } from '../store/store.js';
-import type { Vault } from '../vault/vault.js';
+import type { Disclose } from '../vault/disclosure.js';
 import { Accounts } from './accounts.js';
 import { CaConnection, type CaTiming } from './ca-connection.js';
 import { type AnswerChallenges, ChallengeHosts } from './challenge-hosts.js';
@@ -28,7 +29,7 @@ import { blockedUntil, newRenewal, type Renewal, replacing, viewOfRenewal } from
 export interface AcmeComponents {
   readonly store: Store;
   readonly certificateStore: CertificateStore;
-  readonly vault: Pick<Vault, 'reveal'>;
+  readonly disclose: Disclose;
   /** The vault's key, or why it can't be used. */
   readonly sealingKey: Buffer | ShoalError;
   readonly dnsProviders: readonly DnsProvider[];
@@ -112,11 +113,15 @@ export class Acme {
    * Starts an order; `follow` has its outcome. It replaces a certificate of that name only if it succeeds.
    * @throws ShoalError `invalid_input`, `conflict`, `failed_precondition`
    */
-  order(input: OperationInput<'certificate.order'>, by: string): void {
+  async order(input: OperationInput<'certificate.order'>, actor: Actor): Promise<void> {
     const { name } = input;
     validateCertificateName(name);
     const settings = orderSettingsOf(input, this.#parts.dnsProviders);
-    const job = { name, settings, registration: registrationOf(input, this.#parts.vault), by };
+    const secrets = await this.#parts.disclose(actor);
+    const registration = await registrationOf(input, (secret) =>
+      secrets.reveal({ name: secret, purpose: 'acme-binding', to: settings.directory }),
+    );
+    const job = { name, settings, registration, by: actor.name };
     void this.#runs.start(job, (progress) => this.#attempt(job, progress));
   }
 

@@ -10,7 +10,7 @@ import { startEtcd, takeFence } from '../etcd/etcd.test.support.js';
 import { EtcdStore } from '../etcd/etcd-store.js';
 import { keys } from '../store/keys.js';
 import type { Store } from '../store/store.js';
-import { startAcme, startBalancer } from './acme.test.support.js';
+import { disclosing, startAcme, startBalancer } from './acme.test.support.js';
 import { type Pebble, randomLoopback, startPebble } from './pebble.test.support.js';
 
 const hour = 3_600_000;
@@ -237,8 +237,8 @@ t.test('external account binding takes its key from a secret, and stores none', 
   const key = randomBytes(32).toString('base64url');
   const strict = await startPebble(t, { httpPort, bindings: { 'kid-1': key } });
   await strict.dns('set-default-ipv4', { ip: host });
-  const vault = { reveal: () => `${key}\n` };
-  const { order, certificates, store } = await startAcme(t, strict, { answerChallenges, vault });
+  const disclose = disclosing(`${key}\n`);
+  const { order, certificates, store } = await startAcme(t, strict, { answerChallenges, disclose });
   await t.rejects(order(), { reason: 'acme-binding-missing', message: /requires external account binding$/ });
   await t.rejects(order({ eabKeyId: 'kid-1', eabKey: randomBytes(32).toString('base64url') }), {
     reason: 'acme-refused',

@@ -1,12 +1,11 @@
 import { type OperationInput, ShoalError } from '@shoal/common';
-import type { Vault } from '../vault/vault.js';
 import type { Registration } from './accounts.js';
 
 /** What an order provides for the account. @throws ShoalError `invalid_input`, `secret-unknown` */
-export function registrationOf(
+export async function registrationOf(
   { email, agreeTerms, eabKeyId, eabKey, eabSecret }: OperationInput<'certificate.order'>,
-  vault: Pick<Vault, 'reveal'>,
-): Registration {
+  secret: (name: string) => Promise<string>,
+): Promise<Registration> {
   const keys = [eabKey, eabSecret].filter((source) => source !== undefined);
   if (keys.length !== (eabKeyId === undefined ? 0 : 1)) {
     throw new ShoalError(
@@ -18,7 +17,7 @@ export function registrationOf(
     );
   }
   if (eabKeyId === undefined) return { email, agreeTerms };
-  const hmacKey = (eabSecret === undefined ? (eabKey ?? '') : vault.reveal(eabSecret)).trim();
+  const hmacKey = (eabSecret === undefined ? (eabKey ?? '') : await secret(eabSecret)).trim();
   if (!/^[\w+/-]+=*$/.test(hmacKey)) {
     throw new ShoalError('acme-order-invalid', "The key for external account binding isn't base64url", {
       hint: 'Use the key exactly as the CA shows it.',

@@ -44,8 +44,8 @@ export class Adoptions {
    * Reads the node and tries the proposal there, without changing anything.
    * @throws ShoalError `not_found`, `unavailable`, `failed_precondition`
    */
-  async plan(request: Request): Promise<AdoptionPlan> {
-    return (await this.#prepare(request)).plan;
+  async plan(request: Request, actor: Actor): Promise<AdoptionPlan> {
+    return (await this.#prepare(request, actor)).plan;
   }
 
   /**
@@ -53,7 +53,7 @@ export class Adoptions {
    * @throws ShoalError like `plan`; `conflict` if the plan is no longer the same
    */
   async apply(request: OperationInput<'adoption.apply'>, actor: Actor): Promise<ApplyResult> {
-    const { plan, secrets } = await this.#prepare(request);
+    const { plan, secrets } = await this.#prepare(request, actor);
     const { node, spec, basedOn, programs } = plan;
     if (plan.specHash !== request.specHash) {
       throw new ShoalError(
@@ -75,7 +75,10 @@ export class Adoptions {
     return this.#parts.specChanges.apply({ spec, file, reason, basedOn, confirmed: true }, actor);
   }
 
-  async #prepare(request: Request): Promise<{ plan: AdoptionPlan; secrets: Proposal['secrets'] }> {
+  async #prepare(
+    request: Request,
+    actor: Actor,
+  ): Promise<{ plan: AdoptionPlan; secrets: Proposal['secrets'] }> {
     const { nodes, revisions, vault, clusterName } = this.#parts;
     const node = nodes.view(request.node);
     const { adoptable, warnings } = select(await nodes.session(node.name).findPrograms(), request);
@@ -84,7 +87,7 @@ export class Adoptions {
     const base = before || editYaml('', { cluster: clusterName, services: {} });
     const { spec, trial, programs, secrets } = propose(base, adoptable, { node, vault });
     const tried =
-      programs.length === 0 ? { differences: [], warnings: [] } : await this.#dryRun(trial, node.name);
+      programs.length === 0 ? { differences: [], warnings: [] } : await this.#dryRun(trial, node.name, actor);
     const plan = {
       node: node.name,
       programs,
@@ -98,8 +101,12 @@ export class Adoptions {
     return { plan, secrets };
   }
 
-  async #dryRun(spec: string, name: string): Promise<Pick<AdoptionPlan, 'differences' | 'warnings'>> {
-    const { nodes } = await this.#parts.planner.plan({ spec, file, onNodes: true, nodes: [name] });
+  async #dryRun(
+    spec: string,
+    name: string,
+    actor: Actor,
+  ): Promise<Pick<AdoptionPlan, 'differences' | 'warnings'>> {
+    const { nodes } = await this.#parts.planner.plan({ spec, file, onNodes: true, nodes: [name] }, actor);
     const { differences = [], note = '' } = nodes.find(({ node }) => node === name) ?? {};
     const problems = [
       note,

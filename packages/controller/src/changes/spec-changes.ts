@@ -218,6 +218,6 @@ export class SpecChanges {
     const creation = creations.prepare(spec, actor.name);
     const wanted = { spec, blueprints, secrets: newestSecrets(spec, creation) };
     const secrets = await scopes.admit(wanted, actor, { created: creation.missing });
-    return resolver.pin({ content: { ...wanted, secrets }, text, scope: actor.scope });
+    return resolver.pin({ content: { ...wanted, secrets }, text, scope: actor.scope }, actor);
   }
 }

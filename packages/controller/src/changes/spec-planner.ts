@@ -8,11 +8,11 @@ import {
   type PlanCreate,
   type PlanNode,
   parseSpec,
-  type Scope,
   ShoalError,
   type Spec,
   unknownServiceWarnings,
 } from '@shoal/common';
+import type { Actor } from '../audit/actor.js';
 import type { CertificateDelivery } from '../certificate-delivery/certificate-delivery.js';
 import type { CompiledManifest, SpecCompiler } from '../manifests/compiler.js';
 import { diffImages } from '../manifests/diff-decisions.js';
@@ -69,8 +69,6 @@ export interface SpecPlannerComponents {
 interface PlanRequest extends SpecText {
   readonly onNodes: boolean;
   readonly nodes?: readonly string[];
-  readonly author?: string;
-  readonly scope?: Scope | undefined;
   /** For callers with a scope: see `Scopes.hiddenNames`. */
   readonly hidden?: HiddenNames | undefined;
   /** For callers with a scope: see `Scopes.admit`. */
@@ -89,7 +87,7 @@ export class SpecPlanner {
    * With `onNodes`, the nodes do a dry run; `nodes` limits that to some of them.
    * @throws ShoalError like `SpecChecker.check`, `not_found` for an unknown node
    */
-  async plan(input: PlanRequest): Promise<Plan> {
+  async plan(input: PlanRequest, actor: Actor): Promise<Plan> {
     const { checker, revisions, nodes, manifests, rollouts, creations } = this.#parts;
     const { spec, blueprints, warnings } = await checker.check(input, input.hidden);
     const { latest, active } = (await revisions.head()).value;
@@ -101,11 +99,11 @@ export class SpecPlanner {
     // Throws for unknown nodes.
     for (const name of input.nodes ?? []) nodes.view(name);
     const isAsked = (name: string): boolean => input.onNodes && (input.nodes?.includes(name) ?? true);
-    const creation = creations.prepare(spec, input.author ?? '');
+    const creation = creations.prepare(spec, actor.name);
     const wanted = { spec, blueprints, secrets: newestSecrets(spec, creation) };
     const secrets = (await input.admit?.(wanted, creation.missing)) ?? wanted.secrets;
-    const open = { content: { ...wanted, secrets }, text: input, scope: input.scope };
-    const pins = await this.#parts.resolver.pin(open);
+    const open = { content: { ...wanted, secrets }, text: input, scope: actor.scope };
+    const pins = await this.#parts.resolver.pin(open, actor);
     const places = await this.#parts.resolver.place(open);
     const content = withDecisions(open.content, { ...pins, ...places });
     const compiler = manifests.compiler(content);
@@ -115,7 +113,7 @@ export class SpecPlanner {
         this.#planNode(place, manifest, isAsked(place.name), creation, content.spec),
       ),
     );
-    const losses = await this.#parts.losses.of(content, input.author ?? '');
+    const losses = await this.#parts.losses.of(content, actor.name);
     const forSecrets = planSecrets(
       spec,
       blueprints,

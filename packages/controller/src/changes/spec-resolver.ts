@@ -14,6 +14,7 @@ import {
   type Spec,
   withPlacement,
 } from '@shoal/common';
+import type { Actor } from '../audit/actor.js';
 import type { ImagePins } from '../images/image-pins.js';
 import type { Manifests, RevisionContent } from '../manifests/manifests.js';
 import type { Nodes } from '../nodes/nodes.js';
@@ -21,7 +22,7 @@ import type { Placer } from '../placement/placer.js';
 import type { Rollouts } from '../rollout/rollouts.js';
 import { wantedRevision } from '../rollout/wanted-revision.js';
 import { withFuturePlaces } from '../scopes/spec-effect.js';
-import type { Vault } from '../vault/vault.js';
+import type { Disclose } from '../vault/disclosure.js';
 import type { SpecText } from './spec-checker.js';
 
 export interface SpecResolverComponents {
@@ -30,7 +31,7 @@ export interface SpecResolverComponents {
   readonly nodes: Pick<Nodes, 'places' | 'addressedPlaces' | 'facts'>;
   readonly rollouts: Pick<Rollouts, 'head' | 'newest'>;
   readonly manifests: Pick<Manifests, 'content'>;
-  readonly vault: Pick<Vault, 'newest' | 'reveal'>;
+  readonly disclose: Disclose;
 }
 
 /** A checked spec as it was written, and the scope of its author. */
@@ -97,20 +98,24 @@ export class SpecResolver {
   }
 
   /**
-   * Asks registries, and sends them passwords: the author must be allowed to use the spec's secrets.
-   * @throws ShoalError `invalid_input` for images that can't be used
+   * Asks registries, and sends them the passwords that the author may use.
+   * @throws ShoalError `invalid_input` for images that can't be used, `permission_denied`
    */
-  async pin(wanted: Unresolved): Promise<Pins> {
-    const { imagePins, nodes, vault } = this.#parts;
+  async pin(wanted: Unresolved, author: Actor): Promise<Pins> {
+    const { imagePins, nodes, disclose } = this.#parts;
     const { spec, blueprints, secrets } = wanted.content;
     if (!hasContainers(spec, blueprints)) return { warnings: [] };
     const previous = await this.#currentImages();
+    const disclosure = await disclose(author);
     const { images, warnings } = await imagePins.pin(
       {
         spec,
         blueprints,
         nodes: nodes.places().map((place) => ({ ...place, architecture: nodes.facts(place.name)['arch'] })),
-        secret: (name) => (vault.newest(name) === undefined ? undefined : vault.reveal(name, secrets[name])),
+        secrets: {
+          ...disclosure,
+          reveal: (use) => disclosure.reveal({ ...use, version: secrets[use.name] }),
+        },
         previous,
       },
       parseYaml(wanted.text.spec, wanted.text.file),

@@ -29,15 +29,22 @@ export function createPins(parts: Partial<ImagePinsComponents> = {}): ImagePins 
 
 export interface PinOptions extends Partial<PinInput> {
   readonly pins?: ImagePins;
+  /** The value of a secret. Default: there are none. */
+  readonly secret?: (name: string) => string;
 }
 
 /** Pins the spec with these lines below `services`, by default for one amd64 node. */
 export function pinServices(lines: readonly string[], options: PinOptions = {}): Promise<PinnedSpec> {
-  const { pins = createPins(), ...input } = options;
+  const { pins = createPins(), secret, ...input } = options;
   const document = parseYaml(['services:', ...lines].join('\n  '), 'cluster.yaml');
   const nodes = [{ name: 'n1', site: 'a', architecture: 'x64' }];
   const spec = document.value as Spec;
-  return pins.pin({ spec, blueprints, nodes, secret: () => undefined, previous: {}, ...input }, document);
+  const secrets: PinInput['secrets'] = {
+    has: () => secret !== undefined,
+    allows: () => true,
+    reveal: async ({ name }) => secret?.(name) ?? '',
+  };
+  return pins.pin({ spec, blueprints, nodes, secrets, previous: {}, ...input }, document);
 }
 
 /** The lines of a service. As the first one, it has its image at 6:14, and its registry at 7:17. */

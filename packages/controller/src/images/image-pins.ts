@@ -13,6 +13,7 @@ import {
   type RevisionImages,
   type YamlDocument,
 } from '@shoal/common';
+import type { Disclosure } from '../vault/disclosure.js';
 import type { Architectures } from './image-manifest.js';
 import { type Patience, Registries } from './registries.js';
 import { RegistryError } from './registry-error.js';
@@ -23,6 +24,8 @@ export interface ImagePinsComponents {
     find(reference: ImageReference): Promise<PinnedImage | undefined>;
     all(): Promise<readonly { readonly name: string }[]>;
   };
+  /** Hosts, with their ports, as in the names of images. Default: all. */
+  readonly allowedRegistries?: readonly string[] | undefined;
   /** For a name without an earlier pin, and with one. Default: 20 s with 2 retries; 5 s without retries. */
   readonly patience?: { readonly first: Patience; readonly again: Patience };
 }
@@ -30,6 +33,7 @@ export interface ImagePinsComponents {
 export interface PinInput extends ImageSources {
   /** The pins of the revision before, by service. */
   readonly previous: RevisionImages;
+  readonly secrets: Disclosure;
 }
 
 export interface PinnedSpec {
@@ -51,6 +55,7 @@ interface Task extends WantedImage {
 
 /** What the lookups for one spec share. */
 interface Round {
+  readonly secrets: Disclosure;
   readonly known: ReadonlySet<string>;
   /** By registry. After a timeout, names that have an earlier pin don't wait for it again. */
   readonly timeouts: Map<string, RegistryError>;
@@ -77,20 +82,26 @@ export class ImagePins {
 
   /**
    * Pins each name: to an archive, else to the digest in the name, else to what its registry answers, else to its
-   * previous pin with a warning.
-   * @throws ShoalError `spec-image-unusable` or `registry-unavailable`, with positions in `document`
+   * previous pin with a warning. A name keeps its pin if its login has a secret that the caller may not use.
+   * @throws ShoalError `spec-image-unusable` or `registry-unavailable`, with positions in `document`; like `Disclosure.reveal`
    */
   async pin(input: PinInput, document: YamlDocument): Promise<PinnedSpec> {
     const { wanted, mistakes } = await wantedImages(input);
     if (mistakes.length > 0) throw problemsError(problemsOf(mistakes, document), 'spec-image-unusable');
-    const tasks = wanted.map((image): Task => {
+    const { secrets } = input;
+    const all = wanted.map((image): Task => {
       const name = formatImageReference(image.reference);
       return { ...image, name, earlier: input.previous[image.service]?.[name] };
     });
+    const isKept = ({ earlier, login }: Task) =>
+      earlier !== undefined && !login.secrets.every(secrets.allows);
+    const tasks = all.filter((task) => !isKept(task));
     const pins = Object.values(input.previous).flatMap((images) => Object.values(images));
-    const round = { known: new Set(pins.map(({ digest }) => digest)), timeouts: new Map() };
+    const round = { secrets, known: new Set(pins.map(({ digest }) => digest)), timeouts: new Map() };
     const archived = (await this.#parts.archives.all()).map(({ name }) => name);
     const { images, warnings, errors } = decide(tasks, await this.#findAll(tasks, round), archived);
+    for (const { service, name, earlier } of all.filter(isKept))
+      images[service] = { [name]: earlier as PinnedImage, ...images[service] };
     if (errors.length === 0) return { images, warnings: problemsOf(warnings, document).map(formatProblem) };
     const isOutage = errors.every((error) => error.isOutage);
     throw problemsError(
@@ -103,7 +114,7 @@ export class ImagePins {
   async #findAll(tasks: readonly Task[], round: Round): Promise<Map<Task, Found | RegistryError>> {
     const groups = new Map<string, Task[]>();
     for (const task of tasks) {
-      const key = JSON.stringify([task.name, task.access]);
+      const key = JSON.stringify([task.name, task.login.key]);
       groups.set(key, [...(groups.get(key) ?? []), task]);
     }
     const results = new Map<Task, Found | RegistryError>();
@@ -119,13 +130,25 @@ export class ImagePins {
     return results;
   }
 
-  async #find({ reference, access, earlier }: Task, round: Round): Promise<Found | RegistryError> {
-    const { archives, patience = defaultPatience } = this.#parts;
+  async #find({ reference, login, earlier }: Task, round: Round): Promise<Found | RegistryError> {
+    const { archives, allowedRegistries, patience = defaultPatience } = this.#parts;
     const archived = await archives.find(reference);
     if (archived !== undefined) return foundIn(archived);
+    // Before the digest, because nodes would connect too.
+    const forbidden = forbiddenRegistry(reference, allowedRegistries);
+    if (forbidden !== undefined) return forbidden;
     if (reference.digest !== undefined) return foundIn({ digest: reference.digest });
     const timeout = round.timeouts.get(reference.registry);
     if (timeout !== undefined && earlier !== undefined) return timeout;
+    const values = new Map<string, string>();
+    for (const name of login.secrets)
+      values.set(
+        name,
+        await round.secrets.reveal({ name, purpose: 'registry-login', to: reference.registry }),
+      );
+    const access = await login.access(values);
+    if (typeof access === 'string')
+      return new RegistryError('refused', `The login is invalid: ${access.replace(/\.?$/, '.')}`);
     const options = { access, known: round.known, ...(earlier ? patience.again : patience.first) };
     try {
       const { digest, architectures } = await this.#registries.resolve(reference, options);
@@ -136,6 +159,19 @@ export class ImagePins {
       return thrown;
     }
   }
+}
+
+function forbiddenRegistry(
+  { registry }: ImageReference,
+  allowed: readonly string[] | undefined,
+): RegistryError | undefined {
+  if (allowed === undefined || allowed.some((one) => one.toLowerCase() === registry.toLowerCase()))
+    return undefined;
+  const others = allowed.length === 0 ? 'an archive (shoal image add)' : listed(allowed, 5);
+  return new RegistryError(
+    'forbidden',
+    `The registry ${registry} isn't allowed. Use ${others}, or ask an administrator to add it to images.allowedRegistries in controller.yaml.`,
+  );
 }
 
 function foundIn(pin: PinnedImage): Found {

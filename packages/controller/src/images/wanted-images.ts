@@ -24,6 +24,7 @@ import {
   usedVariables,
   withReferencesAsText,
 } from '@shoal/common';
+import type { Disclosure } from '../vault/disclosure.js';
 
 export interface ImageNode extends NodePlace {
   /** As Node.js or Debian names it. Default: unknown, so it isn't checked. */
@@ -36,8 +37,7 @@ export interface ImageSources {
   readonly spec: Spec;
   readonly blueprints: BlueprintSet;
   readonly nodes: readonly ImageNode[];
-  /** The value of a secret. */
-  readonly secret: (name: string) => string | undefined;
+  readonly secrets: Pick<Disclosure, 'has'>;
 }
 
 /** A message about a place in the spec. */
@@ -46,11 +46,21 @@ export interface Finding {
   readonly message: string;
 }
 
+/** How to connect to a registry, without the values of secrets. */
+export interface Login {
+  /** The same for equal logins. */
+  readonly key: string;
+  /** The names of the secrets that it needs. */
+  readonly secrets: readonly string[];
+  /** The access with these values of its secrets, or what is wrong with it. */
+  access(values: ReadonlyMap<string, string>): Promise<RegistryAccess | string>;
+}
+
 /** An image that a service needs on the nodes that have the same parameters. */
 export interface WantedImage {
   readonly service: string;
   readonly reference: ImageReference;
-  readonly access: RegistryAccess;
+  readonly login: Login;
   readonly nodes: readonly ImageNode[];
   /** Where the spec sets the name. */
   readonly path: DocumentPath;
@@ -65,6 +75,8 @@ interface Variant extends ResolvedParams {
   readonly nodes: readonly ImageNode[];
 }
 
+const pemStart = '-----BEGIN CERTIFICATE-----';
+
 /** The images of a spec's containers, and the mistakes in their names and registry settings. */
 export async function wantedImages(
   sources: ImageSources,
@@ -76,7 +88,7 @@ export async function wantedImages(
     const container = blueprint?.process?.container;
     if (blueprint === undefined || container === undefined) continue;
     for (const variant of variantsOf(name, service, blueprint, sources.nodes)) {
-      const found = await wantedBy(variant, container, sources.secret);
+      const found = await wantedBy(variant, container, sources.secrets);
       if ('message' in found) mistakes.push(found);
       else wanted.push(found);
     }
@@ -116,7 +128,7 @@ function variantsOf(
 async function wantedBy(
   variant: Variant,
   { image, registry = '' }: ContainerDefinition,
-  secret: ImageSources['secret'],
+  known: ImageSources['secrets'],
 ): Promise<WantedImage | Finding> {
   const { name: service, nodes, params } = variant;
   const path = placeOf(variant, await parametersIn(image, params)) ?? ['services', service, 'blueprint'];
@@ -124,17 +136,25 @@ async function wantedBy(
   if (typeof reference === 'string') return { path, message: reference };
   const used = await parametersIn(registry, params);
   const accessPath = placeOf(variant, used) ?? path;
-  const values = new Map(
-    [...secretReferences(used.map((key) => params[key]))].map(({ name }) => [name, secret(name)]),
-  );
-  const [missing] = [...values].find(([, value]) => value === undefined) ?? [];
+  const given = used.map((key) => params[key]);
+  const secrets = [...new Set([...secretReferences(given)].map(({ name }) => name))];
+  const missing = secrets.find((name) => !known.has(name));
   if (missing !== undefined)
     return { path: accessPath, message: `no such secret "${missing}". Set it: shoal secret set ${missing}` };
   // The error of a template can contain its values, so it isn't shown.
-  const text = await render(variant, registry, (name) => values.get(name) ?? '').catch(() => undefined);
-  const access = parseAccess(text);
-  if (typeof access === 'string') return { path: accessPath, message: access };
-  return { service, reference, access, nodes, path, accessPath };
+  const textWith = (secret: (name: string) => string) =>
+    render(variant, registry, secret).catch(() => undefined);
+  // The placeholder is valid for every member. If a secret holds the JSON itself, only its value can be checked.
+  const sample = await textWith(() => pemStart);
+  const checked = parseAccess(sample);
+  if (typeof checked === 'string' && (secrets.length === 0 || jsonObject(sample ?? '') !== undefined))
+    return { path: accessPath, message: checked };
+  const login: Login = {
+    key: secrets.length === 0 ? JSON.stringify(checked) : JSON.stringify([registry, given]),
+    secrets,
+    access: async (values) => parseAccess(await textWith((name) => values.get(name) ?? '')),
+  };
+  return { service, reference, login, nodes, path, accessPath };
 }
 
 /** The name, or what is wrong with it. It is rendered without the values of secrets. */
@@ -172,7 +192,7 @@ function parseAccess(text: string | undefined): RegistryAccess | string {
   const access: RegistryAccess = Object.fromEntries(given);
   if (access.password !== undefined && access.username === undefined)
     return 'the registry has a `password` but no `username`. Set both.';
-  if (access.ca?.includes('-----BEGIN CERTIFICATE-----') === false)
+  if (access.ca?.includes(pemStart) === false)
     return "the registry's `ca` must be the text of a certificate in PEM format";
   return access;
 }

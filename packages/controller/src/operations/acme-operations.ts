@@ -20,7 +20,7 @@ export const acmeOperations: Rows<AcmeOperations> = {
       }),
     },
     run: async (input, { parts, actor }) => {
-      parts.acme.order(input, actor.name);
+      await parts.acme.order(input, actor);
       return { name: input.name };
     },
   },

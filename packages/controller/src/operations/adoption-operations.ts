@@ -10,7 +10,7 @@ export const adoptionOperations: Rows<AdoptionOperations> = {
     stream: false,
     http: { method: 'POST', path: '/nodes/:node/adoption/plan' },
     audit: { input: (input) => input },
-    run: (input, { parts }) => parts.adoptions.plan(input),
+    run: (input, { parts, actor }) => parts.adoptions.plan(input, actor),
   },
   'adoption.apply': {
     name: 'adoption.apply',

@@ -19,13 +19,15 @@ export const changeOperations: Rows<ChangeOperations> = {
     stream: false,
     http: { method: 'POST', path: '/spec/plan' },
     run: ({ spec, file = 'cluster.yaml', onNodes = false, nodes }, { parts, actor }) =>
-      parts.planner.plan({
-        spec,
-        file,
-        onNodes,
-        author: actor.name,
-        ...(nodes === undefined ? {} : { nodes }),
-      }),
+      parts.planner.plan(
+        {
+          spec,
+          file,
+          onNodes,
+          ...(nodes === undefined ? {} : { nodes }),
+        },
+        actor,
+      ),
   },
   'spec.apply': {
     name: 'spec.apply',

@@ -2,7 +2,7 @@ import type { OperationParts } from './parts.js';
 
 /** Orders that contact no CA. */
 export const fakeAcme: OperationParts['acme'] = {
-  order: () => undefined,
+  order: async () => undefined,
   async *follow() {
     yield { text: 'Contacting the CA at ca.example' };
   },

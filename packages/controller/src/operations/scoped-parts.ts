@@ -103,7 +103,7 @@ function specParts(
   const { caller } = reach;
   return {
     planner: {
-      async plan(input) {
+      async plan(input, actor) {
         for (const node of input.nodes ?? []) reach.check({ site: nodes.view(node).site });
         const asked =
           input.nodes ??
@@ -114,10 +114,7 @@ function specParts(
         const admit = (content: RevisionContent, created: PlanCreate | undefined) =>
           scopes.admit(content, caller, { created });
         const hidden = await scopes.hiddenNames(caller);
-        return scopedPlan(
-          await planner.plan({ ...input, nodes: asked, admit, hidden, scope: reach.scope }),
-          reach,
-        );
+        return scopedPlan(await planner.plan({ ...input, nodes: asked, admit, hidden }, actor), reach);
       },
       removalWarnings: (node) => planner.removalWarnings(node),
     },

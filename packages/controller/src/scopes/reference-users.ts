@@ -1,6 +1,11 @@
 import {
+  type Blueprint,
+  canonicalJson,
   certificateReferences,
   inScope,
+  type Params,
+  paramLayers,
+  resolveLayers,
   resolveParams,
   runsOn,
   type Scope,
@@ -33,6 +38,59 @@ export function referenceUsers(
   return users;
 }
 
+/**
+ * The names that `after` refers to where no revision in `before` does, also if no node gets them: a registry can,
+ * or a node that joins later. A service without nodes isn't judged by its effect, so any edit of it counts.
+ */
+export function addedReferences(
+  kind: ReferenceKind,
+  before: readonly RevisionContent[],
+  after: RevisionContent,
+  nodes: readonly NodePlace[],
+): string[] {
+  const places = withFuturePlaces(nodes, [after]);
+  return Object.entries(after.spec.services).flatMap(([service, definition]) => {
+    const text = canonicalJson(definition);
+    if (
+      before.some(
+        ({ spec }) => Object.hasOwn(spec.services, service) && canonicalJson(spec.services[service]) === text,
+      )
+    )
+      return [];
+    const isRunning = places.some((place) => runsOn(definition, place));
+    const known = new Set(
+      isRunning ? before.flatMap((content) => writtenIn(kind, content, service)).map(({ key }) => key) : [],
+    );
+    return writtenIn(kind, after, service).flatMap(({ key, name }) => (known.has(key) ? [] : name));
+  });
+}
+
+/** The references in each of a service's `params`, `perSite` and `perNode`. */
+function writtenIn(
+  kind: ReferenceKind,
+  { spec, blueprints }: RevisionContent,
+  service: string,
+): { key: string; name: string }[] {
+  const definition = Object.hasOwn(spec.services, service) ? spec.services[service] : undefined;
+  const blueprint = definition && blueprints.get(definition.blueprint);
+  if (definition === undefined || blueprint === undefined) return [];
+  return paramLayers(definition).flatMap((layer) =>
+    namesIn(kind, blueprint, resolveLayers(blueprint, [layer]).params).map((name) => ({
+      key: JSON.stringify([layer.path, name]),
+      name,
+    })),
+  );
+}
+
+/** The confidential things of one kind that these parameters refer to. */
+export function namesIn(kind: ReferenceKind, blueprint: Blueprint, params: Params): string[] {
+  if (kind === 'signing key')
+    return signingKeyReferences(blueprint, params).flatMap(({ name, isPublic }) => (isPublic ? [] : name));
+  const references =
+    kind === 'secret' ? [...secretReferences(params)] : certificateReferences(blueprint, params);
+  return references.map(({ name }) => name);
+}
+
 function usesOf(
   kind: ReferenceKind,
   { spec, blueprints }: RevisionContent,
@@ -41,14 +99,11 @@ function usesOf(
   return Object.entries(spec.services).flatMap(([service, definition]) => {
     const blueprint = blueprints.get(definition.blueprint);
     if (blueprint === undefined) return [];
-    const referencesAt = byPlacement(definition, (place) => {
-      const params = resolveParams(blueprint, definition, place);
-      if (kind === 'signing key')
-        return signingKeyReferences(blueprint, params).filter(({ isPublic }) => !isPublic);
-      return kind === 'secret' ? [...secretReferences(params)] : certificateReferences(blueprint, params);
-    });
+    const referencesAt = byPlacement(definition, (place) =>
+      namesIn(kind, blueprint, resolveParams(blueprint, definition, place)),
+    );
     return places
       .filter((place) => runsOn(definition, place))
-      .flatMap((place) => referencesAt(place).map(({ name }) => ({ name, service, site: place.site })));
+      .flatMap((place) => referencesAt(place).map((name) => ({ name, service, site: place.site })));
   });
 }

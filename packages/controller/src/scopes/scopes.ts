@@ -23,7 +23,12 @@ import type { Rollouts } from '../rollout/rollouts.js';
 import type { Vault } from '../vault/vault.js';
 import { type Caller, outsideScope } from './outside-scope.js';
 import { Reach } from './reach.js';
-import { type ReferenceKind, type ReferenceUsers, referenceUsers } from './reference-users.js';
+import {
+  addedReferences,
+  type ReferenceKind,
+  type ReferenceUsers,
+  referenceUsers,
+} from './reference-users.js';
 import { changesOutside, changesOutsideAt, noContent } from './spec-effect.js';
 
 /** How many things a refusal names. */
@@ -94,8 +99,15 @@ export class Scopes {
     const isOwn = (kind: ReferenceKind, name: string): boolean =>
       (kind === 'secret' && (isRestore || created?.secrets.includes(name) === true)) ||
       this.#setter(kind, name) === caller.name;
+    const places = this.#parts.nodes.places();
+    const before = await Promise.all(current.map((revision) => this.#content(revision)));
     const foreign = (kind: ReferenceKind, present: ReferenceUsers): string[] =>
-      [...referenceUsers(kind, scope, [content], this.#parts.nodes.places()).inside.keys()]
+      [
+        ...new Set([
+          ...referenceUsers(kind, scope, [content], places).inside.keys(),
+          ...addedReferences(kind, before, content, places),
+        ]),
+      ]
         .filter((name) => !present.inside.has(name))
         .filter((name) => present.outside.has(name) || !isOwn(kind, name))
         .map((name) => `${kind} ${name}`);

@@ -47,7 +47,7 @@ export interface VaultComponents {
 
 /**
  * Stores secrets and their values. Values stay encrypted in memory, and are only decrypted to encrypt them
- * for a node, or to create an account at an ACME CA.
+ * for a node, or for a `Disclosure`.
  */
 export class Vault {
   readonly #parts: VaultComponents;
@@ -103,7 +103,7 @@ export class Vault {
   }
 
   /**
-   * A value for the controller's own use, by default the newest.
+   * A value, by default the newest. It checks no rights and leaves no record, so only `createDisclose` may call it.
    * @throws ShoalError `not_found`, `failed_precondition`
    */
   reveal(name: string, version: string | undefined = this.newest(name)): string {
