@@ -57,6 +57,7 @@ import { SerialQueue } from './store/serial-queue.js';
 import type { Store } from './store/store.js';
 import type { Disclose } from './vault/disclosure.js';
 import { openSealingKey } from './vault/sealing-key.js';
+import { SecretHistory } from './vault/secret-history.js';
 import { Secrets } from './vault/secrets.js';
 import { Vault } from './vault/vault.js';
 import { Watcher } from './watch/watcher.js';
@@ -257,7 +258,7 @@ export async function openState(parts: StateComponents, stops: Parts): Promise<C
   const library = new BlueprintLibrary({
     store,
     ...parts.blueprintDirs,
-    used: () => usedBlueprints(revisions),
+    used: () => usedBlueprints(revisions, manifests),
     queue,
     now,
   });
@@ -326,12 +327,14 @@ export async function openState(parts: StateComponents, stops: Parts): Promise<C
     queue,
     now,
   });
+  const secretHistory = new SecretHistory(revisions);
   const secrets = new Secrets({
     store,
     vault,
     revisions,
     places: () => nodes.places(),
-    blueprintsOf: (revision) => manifests.blueprintsOf(revision),
+    manifests,
+    history: secretHistory,
     queue,
     logger,
   });

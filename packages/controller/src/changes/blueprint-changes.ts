@@ -3,9 +3,9 @@ import {
   type BlueprintSet,
   blueprintHash,
   type LoadedBlueprint,
-  parseSpec,
   type Spec,
 } from '@shoal/common';
+import type { Manifests } from '../manifests/manifests.js';
 import type { Revisions } from '../manifests/revisions.js';
 
 /** A spec with the blueprints that it refers to. */
@@ -36,11 +36,14 @@ function nameAtVersion({ name, version }: LoadedBlueprint): string {
 }
 
 /** The hash of the blueprint of each service in the newest revision. */
-export async function usedBlueprints(revisions: Revisions): Promise<Readonly<Record<string, string>>> {
+export async function usedBlueprints(
+  revisions: Revisions,
+  manifests: Pick<Manifests, 'content'>,
+): Promise<Readonly<Record<string, string>>> {
   const { latest } = (await revisions.head()).value;
   if (latest === 0) return {};
   const record = await revisions.record(latest);
-  const services = Object.entries(parseSpec(record.spec, record.file).services);
+  const services = Object.entries((await manifests.content(latest)).spec.services);
   return Object.fromEntries(
     services.flatMap(([service, { blueprint }]) => {
       const hash = record.blueprints[blueprint];

@@ -1,8 +1,10 @@
 import { setImmediate } from 'node:timers/promises';
 import {
+  changedParts,
   type Loss,
   listed,
   type NodePlace,
+  parseSpec,
   revertedPaths,
   runsOn,
   ShoalError,
@@ -20,7 +22,7 @@ const noneStays =
   ' None of its nodes stays, so the new ones start without their data. To keep it, add them first, then remove the old ones.';
 
 export interface LossesComponents {
-  readonly revisions: Pick<Revisions, 'head' | 'record' | 'view'>;
+  readonly revisions: Pick<Revisions, 'head' | 'pages' | 'view'>;
   readonly manifests: Pick<Manifests, 'content'>;
   readonly nodes: Pick<Nodes, 'places' | 'measured'>;
   /** What happens to a change with losses that nobody confirmed. */
@@ -30,6 +32,8 @@ export interface LossesComponents {
 /** Finds what an outdated file would take away: running services, and the changes of others. */
 export class Losses {
   readonly #parts: LossesComponents;
+  /** What recent revisions changed, by the numbers of the revision before and after. */
+  readonly #changes = new Map<string, readonly [Spec, Spec]>();
 
   constructor(parts: LossesComponents) {
     this.#parts = parts;
@@ -102,33 +106,56 @@ export class Losses {
   /** The revisions back to the author's last one, newest first. Failed ones are left out: they didn't take effect. */
   async #history(author: string): Promise<RevisionRecord[]> {
     const { revisions } = this.#parts;
-    const { latest } = (await revisions.head()).value;
     const history: RevisionRecord[] = [];
-    for (let number = latest; number >= Math.max(1, latest - mostRevisions); number -= 1) {
-      const record = await revisions.record(number);
-      if ((await revisions.view(record)).status === 'failed') continue;
-      history.push(record);
-      if (record.author === author) break;
+    let [expected, left] = [0, mostRevisions + 1];
+    for await (const page of revisions.pages({ reverse: true })) {
+      for (const record of page) {
+        // Beyond a removed revision, it isn't known who changed what.
+        if (left === 0 || (expected > 0 && record.number !== expected)) return history;
+        [expected, left] = [record.basedOn, left - 1];
+        if ((await revisions.view(record)).status === 'failed') continue;
+        history.push(record);
+        if (record.author === author) return history;
+      }
     }
     return history;
   }
 
-  async #reverts({ spec, blueprints }: SpecWithBlueprints, author: string): Promise<Loss[]> {
-    // Using the other name of a parameter reverts nothing.
-    const comparable = async (revision: number | undefined): Promise<Spec | undefined> => {
-      if (!revision) return undefined;
-      return withNamesOf(asWritten(await this.#parts.manifests.content(revision)).spec, spec, blueprints);
-    };
-    const history = await this.#history(author);
-    const current = await comparable(history[0]?.number);
-    const next = withNamesOf(spec, spec, blueprints);
-    const reported = new Set<string>();
-    const losses: Loss[] = [];
-    for (const [index, record] of history.slice(0, -1).entries()) {
+  /** What each revision of a history changed, except the oldest. */
+  async *#changesIn(
+    history: readonly RevisionRecord[],
+  ): AsyncGenerator<[RevisionRecord, readonly [Spec, Spec]]> {
+    let parsed: Spec | undefined;
+    for (const [index, record] of history.entries()) {
+      const before = history[index + 1];
+      if (before === undefined) return;
       // Parsing many specs must not hold up the agents' connections.
       await setImmediate();
-      const theirs = [await comparable(history[index + 1]?.number), await comparable(record.number)] as const;
-      const paths = revertedPaths(theirs, [current, next]).filter((path) => !reported.has(path));
+      const key = `${before.number} ${record.number}`;
+      let change = this.#changes.get(key);
+      if (change === undefined) {
+        const after = parsed ?? parseSpec(record.spec, record.file);
+        parsed = parseSpec(before.spec, before.file);
+        change = changedParts(parsed, after);
+        if (this.#changes.size >= 2 * mostRevisions) this.#changes.clear();
+        this.#changes.set(key, change);
+      } else parsed = undefined;
+      yield [record, change];
+    }
+  }
+
+  async #reverts({ spec, blueprints }: SpecWithBlueprints, author: string): Promise<Loss[]> {
+    // Using the other name of a parameter reverts nothing.
+    const comparable = (one: Spec): Spec => withNamesOf(one, spec, blueprints);
+    const history = await this.#history(author);
+    if (history[0] === undefined) return [];
+    const current = asWritten(await this.#parts.manifests.content(history[0].number)).spec;
+    const ours = changedParts(comparable(current), comparable(spec));
+    const reported = new Set<string>();
+    const losses: Loss[] = [];
+    for await (const [record, [before, after]] of this.#changesIn(history)) {
+      const theirs = [comparable(before), comparable(after)] as const;
+      const paths = revertedPaths(theirs, ours).filter((path) => !reported.has(path));
       if (paths.length === 0) continue;
       for (const path of paths) reported.add(path);
       const reason = record.reason === '' ? '' : ` (${JSON.stringify(record.reason.slice(0, 80))})`;

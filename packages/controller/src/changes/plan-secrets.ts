@@ -1,6 +1,6 @@
 import type { BlueprintSet, PlanSecret, Spec } from '@shoal/common';
 import { secretWarnings } from '@shoal/common';
-import { servicesOf } from '../manifests/changed-secrets.js';
+import { servicesBySecret } from '../manifests/changed-secrets.js';
 import { secretsOf } from '../vault/secrets.js';
 import type { Vault } from '../vault/vault.js';
 
@@ -23,6 +23,7 @@ export function planSecrets(
   const renewed = secretsOf(spec).filter(
     (name) => before[name] !== undefined && before[name] !== vault.newest(name),
   );
-  const secrets = renewed.map((name) => ({ name, services: servicesOf(spec, name) }));
+  const users = servicesBySecret(spec);
+  const secrets = renewed.map((name) => ({ name, services: users.get(name) ?? [] }));
   return { secrets, warnings: secretWarnings(spec, blueprints) };
 }

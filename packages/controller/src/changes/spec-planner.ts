@@ -1,13 +1,10 @@
 import {
-  type BlueprintChange,
-  type BlueprintSet,
   drainedWords,
   type FailureView,
   type HiddenNames,
   type Plan,
   type PlanCreate,
   type PlanNode,
-  parseSpec,
   ShoalError,
   type Spec,
   unknownServiceWarnings,
@@ -25,7 +22,7 @@ import {
   type SecretVersions,
   withDecisions,
 } from '../manifests/manifests.js';
-import type { RevisionRecord, Revisions } from '../manifests/revisions.js';
+import type { Revisions } from '../manifests/revisions.js';
 import { unifiedDiff } from '../manifests/unified-diff.js';
 import { agentTooOld } from '../nodes/agent-too-old.js';
 import { CutTags } from '../nodes/cut-tags.js';
@@ -92,8 +89,7 @@ export class SpecPlanner {
     const { spec, blueprints, warnings } = await checker.check(input, input.hidden);
     const { latest, active } = (await revisions.head()).value;
     const before = latest === 0 ? undefined : await revisions.record(latest);
-    const old = before === undefined ? undefined : parseSpec(before.spec, before.file);
-    await manifests.prepare(latest);
+    const old = latest === 0 ? undefined : asWritten(await manifests.content(latest));
     // Where the rollout will start from. It differs from the latest revision after a failure.
     await manifests.prepare(active);
     // Throws for unknown nodes.
@@ -128,8 +124,8 @@ export class SpecPlanner {
         rollouts.newest === undefined
           ? 'no revision yet'
           : revisionSummary(rollouts.newest, rollouts.head.active),
-      blueprints: await this.#blueprintChanges(before, spec, blueprints),
-      changes: [...diffSpecs(old, spec), ...diffImages(before?.images, pins.images)],
+      blueprints: blueprintChanges(old, { spec, blueprints }),
+      changes: [...diffSpecs(old?.spec, spec), ...diffImages(before?.images, pins.images)],
       text: unifiedDiff(
         before?.spec ?? '',
         input.spec,
@@ -208,17 +204,6 @@ export class SpecPlanner {
     const changed = new Set(planned.filter(({ action }) => action !== 'same').map(({ node }) => node));
     const words = drainedWords(this.#parts.drains.all().filter(({ node }) => changed.has(node)));
     return words === undefined ? [] : [words];
-  }
-
-  async #blueprintChanges(
-    before: RevisionRecord | undefined,
-    spec: Spec,
-    blueprints: BlueprintSet,
-  ): Promise<readonly BlueprintChange[]> {
-    if (before === undefined) return [];
-    const old = parseSpec(before.spec, before.file);
-    const known = await this.#parts.manifests.blueprintsOf(before.number);
-    return blueprintChanges({ spec: old, blueprints: known }, { spec, blueprints });
   }
 
   async #planNode(

@@ -7,18 +7,23 @@ export function changedSecrets(
   before: Readonly<Record<string, string>> = {},
   after: Readonly<Record<string, string>> = {},
 ): SecretChange[] {
+  const users = servicesBySecret(spec);
   return Object.entries(after).flatMap(([name, version]) => {
     const old = before[name];
     if (old === undefined || old === version) return [];
-    return [{ name, services: servicesOf(spec, name), before: old, after: version }];
+    return [{ name, services: users.get(name) ?? [], before: old, after: version }];
   });
 }
 
-/** Services of the spec that use the secret. */
-export function servicesOf(spec: Spec, name: string): string[] {
-  return Object.entries(spec.services)
-    .filter(([, { params, perSite, perNode }]) =>
-      [...secretReferences([params, perSite, perNode])].some((reference) => reference.name === name),
-    )
-    .map(([service]) => service);
+/** The services of the spec that use each secret, by its name. */
+export function servicesBySecret(spec: Spec): ReadonlyMap<string, string[]> {
+  const users = new Map<string, string[]>();
+  for (const [service, { params, perSite, perNode }] of Object.entries(spec.services)) {
+    for (const { name } of secretReferences([params, perSite, perNode])) {
+      const own = users.get(name) ?? [];
+      if (own.at(-1) !== service) own.push(service);
+      users.set(name, own);
+    }
+  }
+  return users;
 }

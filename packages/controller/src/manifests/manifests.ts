@@ -205,12 +205,6 @@ export class Manifests {
     return this.#contents.get(revision)?.spec;
   }
 
-  /** The revision's blueprints as committed. */
-  async blueprintsOf(revision: number): Promise<BlueprintSet> {
-    await this.prepare(revision);
-    return this.#contents.get(revision)?.blueprints ?? setOf(new Map());
-  }
-
   /** The complete signed manifest. */
   sign({ manifest, content }: CompiledManifest): SignedDocument {
     return signPayload(manifestPayload(manifest, content), this.#privateKeyPem);

@@ -1,3 +1,4 @@
+import { setImmediate } from 'node:timers/promises';
 import type {
   Placement,
   RevisionDetail,
@@ -8,13 +9,16 @@ import type {
   RolloutStatus,
 } from '@shoal/common';
 import { isRolloutEnded, parseSpec, ShoalError } from '@shoal/common';
-import { decodeJson, getJson, type Stored } from '../store/json.js';
+import { decodeJson, getJson, pagesUnder, type Stored } from '../store/json.js';
 import { keys } from '../store/keys.js';
 import type { Store } from '../store/store.js';
 import { changedSecrets } from './changed-secrets.js';
 import { diffImages, diffPlacements } from './diff-decisions.js';
 import { diffSpecs } from './diff-specs.js';
 import { unifiedDiff } from './unified-diff.js';
+
+/** How many revisions are read at once: each can have 1 MiB. */
+const pageSize = 20;
 
 /** A revision as stored, key `revisions/<number>`. It never changes. */
 export interface RevisionRecord {
@@ -97,8 +101,28 @@ export class Revisions {
 
   /** Newest first. */
   async list(limit: number): Promise<readonly RevisionView[]> {
-    const entries = await this.#store.list(keys.revisions, { limit, reverse: true });
-    return Promise.all(entries.map((entry) => this.view(decodeJson<RevisionRecord>(entry))));
+    const views: RevisionView[] = [];
+    for await (const page of this.pages({ reverse: true, limit })) {
+      views.push(...(await Promise.all(page.slice(0, limit - views.length).map((one) => this.view(one)))));
+      if (views.length >= limit) break;
+    }
+    return views;
+  }
+
+  /** The stored revisions a few at a time, and at most `limit`. Default: from the oldest. */
+  async *pages(range: {
+    after?: number;
+    reverse?: boolean;
+    limit?: number;
+  }): AsyncGenerator<RevisionRecord[]> {
+    const { after, reverse = false, limit = pageSize } = range;
+    const options = {
+      reverse,
+      limit: Math.min(limit, pageSize),
+      ...(after && { after: keys.revision(after) }),
+    };
+    for await (const page of pagesUnder(this.#store, keys.revisions, options))
+      yield page.map(decodeJson<RevisionRecord>);
   }
 
   /** Default: the newest. @throws ShoalError `not_found` */
@@ -123,7 +147,9 @@ export class Revisions {
     const first = from ?? after.basedOn;
     const before = first === 0 ? undefined : await this.record(first);
     const beforeSpec = before === undefined ? undefined : parseSpec(before.spec, before.file);
+    await setImmediate();
     const afterSpec = parseSpec(after.spec, after.file);
+    await setImmediate();
     return {
       from: first,
       to: last,

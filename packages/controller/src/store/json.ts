@@ -1,5 +1,6 @@
+import { setImmediate } from 'node:timers/promises';
 import { ShoalError } from '@shoal/common';
-import type { Entry, Store, Transaction, Write } from './store.js';
+import type { Entry, ListOptions, Store, Transaction, Write } from './store.js';
 
 /** A JSON value in the store, with the store revision for compare-and-set (0: absent). */
 export interface Stored<T> {
@@ -25,18 +26,22 @@ export async function getJson<T>(store: Store, key: string): Promise<Stored<T> |
   return entry === undefined ? undefined : { value: decodeJson<T>(entry), modRevision: entry.modRevision };
 }
 
-/** All entries under a prefix, in the order of their keys, a page at a time. */
+/**
+ * All entries under a prefix, in the order of their keys, a page at a time. `limit`: the size of a page. Other
+ * work runs between pages.
+ */
 export async function* pagesUnder(
   store: Pick<Store, 'list'>,
   prefix: string,
+  { limit = 1000, after: start, ...order }: ListOptions = {},
 ): AsyncGenerator<readonly Entry[]> {
-  const limit = 1000;
-  let after: string | undefined;
+  let after = start;
   for (;;) {
-    const page = await store.list(prefix, { limit, ...(after === undefined ? {} : { after }) });
+    const page = await store.list(prefix, { ...order, limit, ...(after === undefined ? {} : { after }) });
     yield page;
     after = page.at(-1)?.key;
     if (page.length < limit) return;
+    await setImmediate();
   }
 }
 

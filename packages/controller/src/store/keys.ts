@@ -58,7 +58,6 @@ export const keys = {
   secret: (name: string): string => `secrets/${name}`,
   secretValues: 'secret-values/',
   secretValue: (name: string, version: string): string => `secret-values/${name}/${version}`,
-  allSecretUses: 'secret-uses/',
   secretUses: (name: string): string => `secret-uses/${name}/`,
   certificates: 'certificates/',
   certificate: (name: string): string => `certificates/${name}`,

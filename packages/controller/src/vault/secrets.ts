@@ -1,12 +1,13 @@
-import type { BlueprintSet, Logger, SecretView, Spec } from '@shoal/common';
-import { parseSpec, resolveParams, runsOn, ShoalError, secretReferences, withPlacement } from '@shoal/common';
+import type { Logger, SecretView, Spec } from '@shoal/common';
+import { resolveParams, runsOn, ShoalError, secretReferences } from '@shoal/common';
 import type { Actor } from '../audit/actor.js';
-import type { NodePlace } from '../manifests/manifests.js';
+import type { Manifests, NodePlace } from '../manifests/manifests.js';
 import type { Revisions } from '../manifests/revisions.js';
-import { decodeJson, listJson, numberKey, pagesUnder, putJson } from '../store/json.js';
+import { listJson, numberKey, putJson } from '../store/json.js';
 import { keys } from '../store/keys.js';
 import type { SerialQueue } from '../store/serial-queue.js';
 import type { Store, Write } from '../store/store.js';
+import type { SecretHistory, Span } from './secret-history.js';
 import type { Vault } from './vault.js';
 
 /** Records that a revision uses this version of a secret, key `secret-uses/<name>/<revision>`. */
@@ -15,12 +16,16 @@ interface SecretUse {
   readonly version: string;
 }
 
+/** The services that use each secret, by its name. */
+type Users = ReadonlyMap<string, SecretView['usedBy']>;
+
 export interface SecretsComponents {
   readonly store: Store;
   readonly vault: Vault;
   readonly revisions: Revisions;
   readonly places: () => readonly NodePlace[];
-  readonly blueprintsOf: (revision: number) => Promise<BlueprintSet>;
+  readonly manifests: Pick<Manifests, 'content'>;
+  readonly history: SecretHistory;
   /** Shared with commits, so that a version isn't deleted while a commit starts to use it. */
   readonly queue: SerialQueue;
   readonly logger: Logger;
@@ -89,22 +94,18 @@ export class Secrets {
       const uses = await this.#uses(name);
       await vault.set(name, value, actor.name, new Set(uses.map(({ version }) => version)));
       logger.info({ secretName: name, version: vault.newest(name), by: actor.name }, 'secret set');
-      return this.#view(name, uses, (await revisions.head()).value.latest);
+      const { latest } = (await revisions.head()).value;
+      const spans = uses.map(({ revision, version }) => ({ version, first: revision, last: revision }));
+      return this.#view(name, spans, latest, await this.#users(latest));
     });
   }
 
   async list(): Promise<readonly SecretView[]> {
-    const { store, vault, revisions } = this.#parts;
+    const { vault, revisions, history } = this.#parts;
     const { latest } = (await revisions.head()).value;
-    // All at once, because each read can be a request over the network.
-    const uses = new Map(vault.names().map((name): [string, SecretUse[]] => [name, []]));
-    for await (const page of pagesUnder(store, keys.allSecretUses)) {
-      for (const entry of page) {
-        const name = entry.key.slice(keys.allSecretUses.length, entry.key.lastIndexOf('/'));
-        uses.get(name)?.push(decodeJson<SecretUse>(entry));
-      }
-    }
-    return Promise.all([...uses].map(([name, own]) => this.#view(name, own, latest)));
+    const users = await this.#users(latest);
+    const spans = await history.read();
+    return vault.names().map((name) => this.#view(name, spans.get(name) ?? [], latest, users));
   }
 
   /**
@@ -130,7 +131,7 @@ export class Secrets {
     const uses = await this.#uses(name);
     const using = uses.map(({ revision }) => revision);
     if (using.includes(latest) && !force) {
-      const { usedBy } = await this.#view(name, uses, latest);
+      const usedBy = (await this.#users(latest)).get(name) ?? [];
       const services = usedBy.map(({ service }) => service).join(', ');
       throw new ShoalError(
         'secret-in-use',
@@ -145,39 +146,44 @@ export class Secrets {
     return using;
   }
 
-  async #view(name: string, uses: readonly SecretUse[], latest: number): Promise<SecretView> {
+  #view(name: string, spans: readonly Span[], latest: number, users: Users): SecretView {
     const { vault } = this.#parts;
     const version = vault.newest(name) ?? '';
     const { createdAt = 0, createdBy = '' } = vault.value(name, version) ?? {};
     // Values deleted by a forced removal stay missing for their revisions, even if a new secret has the same
     // name.
-    const kept = uses.filter((use) => vault.value(name, use.version) !== undefined);
-    const newest = uses.find(({ revision }) => revision === latest);
+    const kept = spans.filter((span) => vault.value(name, span.version) !== undefined);
+    const revisions: number[] = [];
+    for (const { first, last } of kept) for (let one = first; one <= last; one += 1) revisions.push(one);
+    const newest = spans.findLast(({ first, last }) => first <= latest && latest <= last);
     return {
       name,
       version,
       createdAt,
       createdBy,
-      usedBy: newest === undefined ? [] : await this.#usersOf(name, latest),
+      usedBy: newest === undefined ? [] : (users.get(name) ?? []),
       isPending: newest !== undefined && newest.version !== version,
-      revisions: kept.map(({ revision }) => revision),
+      revisions,
     };
   }
 
-  async #usersOf(name: string, revision: number): Promise<SecretView['usedBy']> {
-    const record = await this.#parts.revisions.record(revision);
-    const blueprints = await this.#parts.blueprintsOf(revision);
-    const { services } = withPlacement(parseSpec(record.spec, record.file), record.placement);
-    return Object.entries(services).flatMap(([service, definition]) => {
+  async #users(revision: number): Promise<Users> {
+    const users = new Map<string, SecretView['usedBy']>();
+    if (revision === 0) return users;
+    const { spec, blueprints, secrets } = await this.#parts.manifests.content(revision);
+    const places = Object.keys(secrets).length === 0 ? [] : this.#parts.places();
+    for (const [service, definition] of Object.entries(spec.services)) {
       const blueprint = blueprints.get(definition.blueprint);
-      if (blueprint === undefined) return [];
-      const nodes = this.#parts.places().filter((place) => {
-        if (!runsOn(definition, place)) return false;
-        const params = resolveParams(blueprint, definition, place);
-        return [...secretReferences(params)].some((reference) => reference.name === name);
-      });
-      return nodes.length === 0 ? [] : [{ service, nodes: nodes.map((place) => place.name) }];
-    });
+      if (blueprint === undefined) continue;
+      const nodesBySecret = new Map<string, Set<string>>();
+      for (const place of places.filter((one) => runsOn(definition, one))) {
+        for (const { name } of secretReferences(resolveParams(blueprint, definition, place)))
+          nodesBySecret.set(name, (nodesBySecret.get(name) ?? new Set<string>()).add(place.name));
+      }
+      for (const [name, nodes] of nodesBySecret)
+        users.set(name, [...(users.get(name) ?? []), { service, nodes: [...nodes] }]);
+    }
+    return users;
   }
 
   /** Sorted by revision. */
