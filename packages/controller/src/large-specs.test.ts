@@ -33,7 +33,8 @@ t.test('requests parse no spec per secret or per revision', async (t) => {
   await library.list();
   t.equal(parses(), 0, 'secret.set and blueprint.list');
 
-  const plan = () => planner.plan({ spec: withSecrets('v2'), file: 'x.yaml', onNodes: false, author: 'bo' });
+  const plan = () =>
+    planner.plan({ spec: withSecrets('v2'), file: 'x.yaml', onNodes: false }, { ...admin, name: 'bo' });
   const reverts = [{ kind: 'revert', text: /what ann changed in revision 3 .*services\.s21\.params\.body/ }];
   t.match((await plan()).losses, reverts);
   t.ok(parses() <= 21, "a new author's first plan reads each revision once");
@@ -45,7 +46,7 @@ t.test('a spec with thousands of mistakes is refused with the first ones', async
   const { planner } = (await start(t, fixture(t))).parts;
   const keys = numbers(1000).map((number) => `      k${number}: 1\n`);
   const spec = `cluster: shoal\nservices:\n  app:\n    blueprint: web\n    nodes: []\n    params:\n${keys.join('')}`;
-  const error = await planner.plan({ spec, file: 'x.yaml', onNodes: false }).catch((thrown) => thrown);
+  const error = await planner.plan({ spec, file: 'x.yaml', onNodes: false }, admin).catch((thrown) => thrown);
   t.match(error, {
     reason: 'spec-invalid',
     message: /^x\.yaml:7:7: unknown parameter "k1" .*\(and at least 100 more\)$/,
