@@ -1,0 +1,19 @@
+import type { OperationInput, OperationName, OperationOutput } from '@shoal/common';
+import type { Actor } from './audit/actor.js';
+import type { RunningController } from './controller.js';
+import { logger } from './controller.test.support.js';
+import { createDispatcher } from './operations/dispatcher.js';
+import type { ControllerState } from './state.js';
+
+/** Calls an operation with all checks, and with the controller's own audit log. */
+export type Call = <N extends OperationName>(
+  actor: Actor,
+  name: N,
+  input: OperationInput<N>,
+) => Promise<OperationOutput<N>>;
+
+export function callerOf({ parts }: RunningController): Call {
+  const { store } = parts as unknown as ControllerState;
+  const dispatcher = createDispatcher({ parts, store, logger, now: Date.now });
+  return (actor, name, input) => dispatcher.call(name, input, actor, new AbortController().signal) as never;
+}
