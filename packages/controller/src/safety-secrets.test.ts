@@ -90,18 +90,24 @@ t.test("a container without nodes can't send another team's secret to a registry
   t.same(await usesBy(bea), []);
 });
 
-t.test("a reference can't be left for an administrator's plan, or for a node that joins later", async (t) => {
-  const bea = operator('bea', { services: ['app'] });
-  const app = base()['app'] as Service;
-  for (const planted of [
-    container([], 'other-team'),
-    { ...app, perSite: { rome: login('other-team') } },
-    { ...app, perNode: { ...app.perNode, gone: login('other-team') } },
-  ]) {
-    const spec = specOf({ ...base(), app: planted });
-    await t.rejects(call(bea, 'spec.apply', { spec, confirmed: true }), { code: 'permission_denied' });
-  }
-});
+t.test(
+  "a reference can't be left for an administrator's plan, or where the service doesn't run yet",
+  async (t) => {
+    const bea = operator('bea', { services: ['app'] });
+    const app = base()['app'] as Service;
+    for (const planted of [
+      container([], 'other-team'),
+      { ...app, perSite: { paris: login('other-team') } },
+      { ...app, perNode: { ...app.perNode, p1: login('other-team') } },
+    ]) {
+      const spec = specOf({ ...base(), app: planted });
+      await t.rejects(call(bea, 'spec.apply', { spec, confirmed: true }), {
+        code: 'permission_denied',
+        reason: 'outside-scope',
+      });
+    }
+  },
+);
 
 t.test("a plan sends only the caller's own logins, and records each", async (t) => {
   await reset();
