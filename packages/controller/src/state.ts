@@ -327,14 +327,13 @@ export async function openState(parts: StateComponents, stops: Parts): Promise<C
     queue,
     now,
   });
-  const secretHistory = new SecretHistory(revisions);
   const secrets = new Secrets({
     store,
     vault,
     revisions,
     places: () => nodes.places(),
     manifests,
-    history: secretHistory,
+    history: new SecretHistory(revisions),
     queue,
     logger,
   });

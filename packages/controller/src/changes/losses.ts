@@ -110,7 +110,7 @@ export class Losses {
     let [expected, left] = [0, mostRevisions + 1];
     for await (const page of revisions.pages({ reverse: true })) {
       for (const record of page) {
-        // Beyond a removed revision, it isn't known who changed what.
+        // Beyond a missing revision, it isn't known who changed what.
         if (left === 0 || (expected > 0 && record.number !== expected)) return history;
         [expected, left] = [record.basedOn, left - 1];
         if ((await revisions.view(record)).status === 'failed') continue;

@@ -109,7 +109,7 @@ export class Revisions {
     return views;
   }
 
-  /** The stored revisions a few at a time, and at most `limit`. Default: from the oldest. */
+  /** All stored revisions, in pages of at most `limit`. Default: from the oldest. */
   async *pages(range: {
     after?: number;
     reverse?: boolean;

@@ -13,7 +13,9 @@ export interface Span {
  */
 export class SecretHistory {
   readonly #revisions: Pick<Revisions, 'pages'>;
-  #known = { after: 0, spans: new Map<string, Span[]>() };
+  readonly #spans = new Map<string, Span[]>();
+  /** The last revision that was read. */
+  #after = 0;
 
   constructor(revisions: Pick<Revisions, 'pages'>) {
     this.#revisions = revisions;
@@ -21,20 +23,14 @@ export class SecretHistory {
 
   /** By name, oldest first. */
   async read(): Promise<ReadonlyMap<string, readonly Span[]>> {
-    const known = this.#known;
-    for await (const page of this.#revisions.pages({ after: known.after })) {
+    for await (const page of this.#revisions.pages({ after: this.#after })) {
       // Another request may have read them in the meantime.
-      for (const record of page.filter(({ number }) => number > known.after)) {
-        add(known.spans, record);
-        known.after = record.number;
+      for (const record of page.filter(({ number }) => number > this.#after)) {
+        add(this.#spans, record);
+        this.#after = record.number;
       }
     }
-    return known.spans;
-  }
-
-  /** Call it when revisions were removed. */
-  forget(): void {
-    this.#known = { after: 0, spans: new Map() };
+    return this.#spans;
   }
 }
 
