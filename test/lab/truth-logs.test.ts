@@ -145,6 +145,10 @@ t.test('no line is lost or stored twice through two rotations and a restart', (t
     for (let round = 0; round < 2; round += 1) {
       await onAllNodes(() => 'logrotate --force /etc/logrotate.conf && journalctl --rotate');
       await useAll();
+      for (const node of ['edge', 'gateway']) {
+        const isReopened = () => lab.host(node).exec('test -s /var/log/nginx/access.log');
+        await lab.waitFor(isReopened, { what: `nginx on ${node} to write to its new log` });
+      }
       // A file that is empty at each look of the agent shows no sign of a rotation.
       const mark = ['logs', '--source', 'postgresql', '--grep', `mark${marks}`];
       await lab.waitFor(async () => (await cluster.shoal(mark)).stdout.includes('ERROR'), { what: 'a line' });
@@ -156,6 +160,8 @@ t.test('no line is lost or stored twice through two rotations and a restart', (t
 
 t.test('nor through a power cut', (t) =>
   assertLogsKept(t, cluster, logs, async () => {
+    // This agent finds the next lines only in the journal of the boot before.
+    await lab.host('box').exec('systemctl stop shoal-agent');
     await useAll();
     await Promise.all(cluster.nodes.map((node) => node.powerCut()));
     await Promise.all(cluster.nodes.map((node) => node.boot()));

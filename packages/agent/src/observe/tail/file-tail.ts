@@ -6,7 +6,7 @@ import { asFilePosition, type FilePosition, freeKey, isInodeOf } from './fingerp
 import { keepLooking } from './keep-looking.js';
 import type { LineSink } from './line-sink.js';
 import { LogFile } from './log-file.js';
-import { findCopy, findFile, rotatedNames, sendTruncated } from './rotated-files.js';
+import { findCopy, findFile, mayStillGrow, rotatedNames, sendTruncated } from './rotated-files.js';
 import { TailedFile } from './tailed-file.js';
 
 /** Options of a tail. */
@@ -20,7 +20,7 @@ export interface FileTailOptions {
   readonly busyMs?: number;
   /** Longest wait between two checks of an idle file, milliseconds. Default 2000. */
   readonly quietMs?: number;
-  /** A renamed file is closed after this time without new data, milliseconds. Default 10000. */
+  /** A renamed file is closed after this time without new data, unless its successor is empty, milliseconds. Default 10000. */
   readonly drainMs?: number;
   /** Whether somebody waits for the next lines, so that a busy file is checked more often. Default: never. */
   readonly isAwaited?: () => boolean;
@@ -229,7 +229,8 @@ export class FileTail {
 
   async #drain(log: LogFile): Promise<boolean> {
     if (await this.#read(log)) return true;
-    if (this.#options.now() - log.grownAt < this.#options.drainMs) return false;
+    const { path, now, drainMs } = this.#options;
+    if (now() - log.grownAt < drainMs || (await mayStillGrow(path, log.file.position))) return false;
     await log.finish(this.#abort.signal);
     await this.#options.sink.mark({ [log.key]: null });
     await log.file.close();

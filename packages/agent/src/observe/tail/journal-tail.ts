@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { setTimeout as pause } from 'node:timers/promises';
 import { jsonObject } from '@shoal/common';
 import type { Logger } from 'pino';
-import { LineSplitter } from '../../host/line-splitter.js';
+import { LineSplitter, type SplitLine } from '../../host/line-splitter.js';
 import type { Position } from '../spool/entry.js';
 import { containerLines } from './container-lines.js';
 import type { LineSink, SourceLine } from './line-sink.js';
@@ -73,7 +73,9 @@ export class JournalTail {
   /** Reads until journalctl exits, and returns the reason. */
   async #follow(): Promise<string> {
     const { command, unit, container, key, sink } = this.#options;
-    const args = journalArguments(unit, sink.positions(key).get(key), sink.since, container);
+    const position = sink.positions(key).get(key);
+    const args = journalArguments(unit, position, sink.since, container);
+    const isNew = ({ text }: SplitLine) => position === undefined || cursorOf(text) !== position['c'];
     const lineOf = container === undefined ? (entry: string) => journalLine(entry, key) : containerLines(key);
     const child = spawn(command, args, { stdio: ['ignore', 'pipe', 'pipe'] });
     const stop = () => child.kill('SIGTERM');
@@ -91,6 +93,7 @@ export class JournalTail {
       for await (const chunk of child.stdout) {
         const lines = splitter
           .push(chunk as Buffer)
+          .filter(isNew)
           .flatMap(({ text, isCut }) => (isCut ? cutJournalLine(text, key) : lineOf(text)) ?? []);
         if (lines.length > 0) await sink.append(lines, this.#abort.signal);
         if ((chunk as Buffer).length < fullBytes) await this.#wait(gatherMs);
@@ -105,7 +108,7 @@ export class JournalTail {
 
 /**
  * Arguments for journalctl: from the known cursor, or everything since `since` (milliseconds since the
- * epoch).
+ * epoch). The cursor's own entry is included, because `--after-cursor` skips another one if that entry is gone.
  */
 export function journalArguments(
   unit: string,
@@ -117,9 +120,9 @@ export function journalArguments(
   ],
 ): string[] {
   const cursor = position?.['c'];
-  const from =
-    typeof cursor === 'string' ? `--after-cursor=${cursor}` : `--since=@${Math.floor(since / 1000)}`;
-  return ['--follow', '--no-tail', '--all', '--quiet', '--output=json', ...selection, from];
+  const from = typeof cursor === 'string' ? `--cursor=${cursor}` : `--since=@${Math.floor(since / 1000)}`;
+  // `--follow` leaves out earlier boots, unless `--boot` comes after it.
+  return ['--follow', '--boot=all', '--no-tail', '--all', '--quiet', '--output=json', ...selection, from];
 }
 
 const levels = ['emergency', 'alert', 'critical', 'error', 'warning', 'notice', 'info', 'debug'];
@@ -150,8 +153,12 @@ function cutJournalLine(entry: string, key: string): SourceLine {
   const [, text = '', bytes] =
     /"MESSAGE" ?: ?(?:"((?:[^"\\]|\\u\w{4}|\\[^u]){0,65536})|\[([\d, ]*\d))/.exec(entry) ?? [];
   const message = jsonObject(bytes === undefined ? `{"m":"${text}"}` : `{"m":[${bytes}]}`)?.['m'];
-  const cursor = /"__CURSOR" ?: ?"([^"]+)"/.exec(entry)?.[1];
+  const cursor = cursorOf(entry);
   return { text: messageText(message) ?? '', isCut: true, ...(cursor && { key, position: { c: cursor } }) };
+}
+
+function cursorOf(entry: string): string | undefined {
+  return /"__CURSOR" ?: ?"([^"]+)"/.exec(entry)?.[1];
 }
 
 /** journalctl prints text that isn't UTF-8 as an array of bytes. */

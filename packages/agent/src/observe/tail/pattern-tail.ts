@@ -5,7 +5,7 @@ import { asFilePosition, type FilePosition, freeKey, isInodeOf } from './fingerp
 import { keepLooking } from './keep-looking.js';
 import { LogFile, restMs } from './log-file.js';
 import { type FoundFile, MatchingFiles } from './matching-files.js';
-import { findFile, rotatedNames, sendTruncated } from './rotated-files.js';
+import { findFile, mayStillGrow, rotatedNames, sendTruncated } from './rotated-files.js';
 import { TailedFile } from './tailed-file.js';
 
 /** An idle file is closed after this time, milliseconds. */
@@ -276,7 +276,7 @@ export class PatternTail {
     }
     await this.#read(known);
     if (known.quietSince === undefined || known.position !== position) known.quietSince = now();
-    const isDone = now() - known.quietSince >= drainMs;
+    const isDone = now() - known.quietSince >= drainMs && !(await mayStillGrow(path, known.position));
     if (isDone || this.#open > mostOpen) await this.#close(known, isDone);
     if (!isDone) return;
     this.#known.delete(inode);

@@ -20,6 +20,11 @@ export async function rotatedNames(
   return names.filter((name) => name.startsWith(start)).map((name) => join(directory, name));
 }
 
+/** A program writes to its renamed log until it is told to reopen it, which a new file with content proves. */
+export async function mayStillGrow(path: string, renamed: FilePosition | undefined): Promise<boolean> {
+  return (renamed?.o ?? 0) > 0 && (await stat(path).catch(() => undefined))?.size === 0;
+}
+
 /** Opens the candidate in which the position was taken. */
 export async function findFile(
   candidates: readonly string[],

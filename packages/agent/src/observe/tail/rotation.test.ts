@@ -53,6 +53,25 @@ t.test('renamed files are read to their end, even if too many are active to stay
   t.strictSame(sink.texts.sort(), names.flatMap((name) => [1, 2, 3].map((n) => `${name} ${n}`)).sort());
 });
 
+for (const name of ['a.log', '*.log']) {
+  t.test(`${name}: a renamed file is followed until its program writes to the new one`, async (t) => {
+    const file = join(t.testdir({ 'a.log': 'one\n' }), 'a.log');
+    const sink = new MemorySink();
+    let time = 0;
+    tail(t, file.replace(/a\.log$/, name), sink, { now: () => (time += 100) });
+    await until('the first line', () => sink.lines.length === 1);
+    renameSync(file, `${file}.1`);
+    writeFileSync(file, '');
+    const rotatedAt = time;
+    await until('many quiet looks', () => time > rotatedAt + 10_000);
+    appendFileSync(`${file}.1`, 'two\n');
+    await until('the late line', () => sink.lines.length === 2);
+    appendFileSync(file, 'three\n');
+    await until('the old file to be closed', () => sink.lines.length === 3 && sink.known.size === 1);
+    t.strictSame(sink.texts, ['one', 'two', 'three']);
+  });
+}
+
 for (const name of ['a.log', '*.log', 'a.log*']) {
   t.test(`${name}: no line is lost in a copytruncate while the agent is stopped`, async (t) => {
     const directory = t.testdir({ 'a.log': 'one\n' });

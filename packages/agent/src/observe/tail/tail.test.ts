@@ -264,7 +264,7 @@ t.test('the journal is read from a cursor, and its reader is restarted', async (
     '--unit=nginx.service',
     '--since=@1700000000',
   ]);
-  t.equal(journalArguments('n', { c: 's=1;i=2' }, 0).at(-1), '--after-cursor=s=1;i=2');
+  t.equal(journalArguments('n', { c: 's=1;i=2' }, 0).at(-1), '--cursor=s=1;i=2');
   const entry = {
     MESSAGE: 'hello',
     __CURSOR: 'c1',
@@ -287,7 +287,9 @@ t.test('the journal is read from a cursor, and its reader is restarted', async (
   const script = `#!/bin/sh
 echo "$@" >> ${directory}/calls
 n=$(wc -l < ${directory}/calls)
-echo '{"MESSAGE":"line '$n'","__CURSOR":"c'$n'","__REALTIME_TIMESTAMP":"1700000000000000"}'
+for i in $(seq $((n > 1 ? n - 1 : 1)) $n); do
+  echo '{"MESSAGE":"line '$i'","__CURSOR":"c'$i'","__REALTIME_TIMESTAMP":"1700000000000000"}'
+done
 `;
   await writeFile(command, script);
   await chmod(command, 0o755);
@@ -300,7 +302,7 @@ echo '{"MESSAGE":"line '$n'","__CURSOR":"c'$n'","__REALTIME_TIMESTAMP":"17000000
   t.strictSame(sink.texts.slice(0, 2), ['line 1', 'line 2']);
   const calls = (await readFile(join(directory, 'calls'), 'utf8')).split('\n');
   t.match(calls[0], /--since=@0$/);
-  t.match(calls[1], /--after-cursor=c1$/);
+  t.match(calls[1], /--cursor=c1$/);
   await rm(command);
 });
 
