@@ -19,6 +19,7 @@ import {
   program,
   rootUser,
 } from './needs.js';
+import { operations } from './operations.js';
 import { propagation, sizesOf } from './propagation.js';
 import type { Report } from './report.js';
 import { formatReport } from './report.js';
@@ -108,6 +109,13 @@ const benchmarks: Readonly<Record<string, Benchmark>> = {
       freeSpace(2.5 * Math.max(...logSizes(flags))),
     ],
     run: compareLogs,
+  },
+  operations: {
+    summary:
+      'processor time of every operation, at a usual size and at ten times that (10 minutes; --trials N)',
+    options: ['trials'],
+    needs: () => [],
+    run: operations,
   },
   propagation: {
     summary:

@@ -78,6 +78,9 @@ audit.syslog.keyFile: File with the client certificate's key.
 retention.events: What happened in the cluster (shoal events).
 retention.events.age: How old they get.
 retention.events.count: Maximum number of events.
+retention.revisions: Which revisions are removed. Without it, all are kept.
+retention.revisions.age: How old they get.
+retention.revisions.count: Maximum number of revisions.
 license:
   {
     description: File with the cluster's license; read again by itself when it changes.,

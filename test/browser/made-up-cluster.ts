@@ -29,6 +29,10 @@ function statusOf(trouble: Trouble, nodes: readonly NodeView[]): StatusView {
       destination: '/var/backups/shoal',
       nextAt: Date.now() + day,
     },
+    dataBackups: [
+      { service: 'db', state: 'ok', lastAt: Date.now() - 120 * minute },
+      { service: 'shop', state: 'unmanaged', lastAt: null },
+    ],
     nodes: { ok: nodes.filter(({ status }) => status === 'ok').length },
     ...{ leases: {}, drained: [], rollout: null, notices: noticesOf(trouble), warnings: [] },
   };

@@ -98,6 +98,14 @@ test('the age of the last good backup is shown', options, async (t) => {
   t.same(problems, []);
 });
 
+test('services with data show the age of their backups', options, async (t) => {
+  const { page, problems } = await visit(t, madeUpCluster('backend'), '/services');
+  t.match(await page.getByText('Last backup of db').textContent(), /2 ?h.* ago/);
+  t.match(await page.getByText('Last backup of shop').textContent(), "doesn't back up volumes");
+  await checkLooks(t, page, 'data-backups');
+  t.same(problems, []);
+});
+
 test('the timeline is live and has filters', options, async (t) => {
   const { page, controller, problems } = await visit(t, madeUpCluster('backend'), '/events');
   const events = page.getByRole('list', { name: 'Events, newest first' });

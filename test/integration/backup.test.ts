@@ -50,7 +50,10 @@ t.test('a backup is saved, checked and shown in the status', async (t) => {
   shoal('secret set first', 'hunter2hunter2');
   t.match(shoal('backup --output cluster.age'), { status: 0, stdout: /Saved and checked: cluster.age/ });
   t.equal((await stat(join(cwd, 'cluster.age'))).mode & 0o777, 0o600);
-  t.match(shoal('status').stdout, /backup +last good one .*, no schedule\n.*key was never exported/s);
+  t.match(
+    shoal('status').stdout,
+    /backup +controller: last good one .*, no schedule\n.*key was never exported/s,
+  );
   await writeFile(join(cwd, 'key'), shoal('backup key').stdout);
   t.notMatch(shoal('status').stdout, /never exported/);
   t.match(shoal('backup verify cluster.age --key key'), { status: 0, stdout: /secrets +1\n/ });

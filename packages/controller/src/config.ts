@@ -58,6 +58,15 @@ export interface EventRetentionConfig {
   readonly count: number;
 }
 
+/** Which revisions are removed: those over either limit. Without limits, all are kept. */
+export interface RevisionRetentionConfig {
+  readonly ageMs?: number;
+  readonly count?: number;
+}
+
+/** How many of the newest revisions are always kept. */
+export const leastRevisions = 10;
+
 /**
  * The complete configuration: `controller.yaml`, environment and flags over defaults. See
  * docs/configuration-controller.md.
@@ -91,6 +100,7 @@ export interface ControllerConfig {
     readonly traffic: RetentionConfig;
     readonly audit: RetentionConfig;
     readonly events: EventRetentionConfig;
+    readonly revisions?: RevisionRetentionConfig;
   };
   /** Upper limit for the term of leases; undefined: from the license. */
   readonly leaseTtlMs: number | undefined;
@@ -130,6 +140,7 @@ interface ConfigFile
     readonly traffic: RetentionFile;
     readonly audit: RetentionFile;
     readonly events: { readonly age: string; readonly count: number };
+    readonly revisions?: { readonly age?: string; readonly count?: number };
   };
   readonly leaseTtl?: string;
   readonly certificateTtl: string;
@@ -210,6 +221,7 @@ export const controllerConfigSchema: JsonSchema = {
       traffic: retention,
       audit: retention,
       events: eventRetention,
+      revisions: section({ age: duration, count: { type: 'integer', minimum: leastRevisions } }),
     }),
     license: { ...text, pattern: '^/', expected: 'an absolute path' },
     leaseTtl: duration,
@@ -342,6 +354,8 @@ export async function readControllerConfig(sources: ControllerConfigSources): Pr
     underAttack,
     ...rest
   } = read;
+  const { age, count } = kept.revisions ?? {};
+  const revisions = { ...(age && { ageMs: parseDuration(age) }), ...(count && { count }) };
   return {
     ...rest,
     http: readHttpSettings(read.http),
@@ -351,6 +365,7 @@ export async function readControllerConfig(sources: ControllerConfigSources): Pr
       traffic: retentionOf('retention.traffic', kept.traffic),
       audit: retentionOf('retention.audit', kept.audit),
       events: { ageMs: parseDuration(kept.events.age), count: kept.events.count },
+      ...((age ?? count) && { revisions }),
     },
     leaseTtlMs: leaseTtl === undefined ? undefined : atLeast('leaseTtl', leaseTtl, '1m'),
     certificateTtlMs: atLeast('certificateTtl', certificateTtl, '1h'),

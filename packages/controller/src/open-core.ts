@@ -48,6 +48,7 @@ import { Packages } from './packages/packages.js';
 import { pauseOnLapse } from './pause-on-lapse.js';
 import { Recovery } from './recovery/recovery.js';
 import { CanaryComparison } from './rollout/canary-traffic.js';
+import { RevisionKeeper } from './rollout/revision-keeper.js';
 import type { Leadership } from './roster/leadership.js';
 import { openState } from './state.js';
 import { ClusterStatus } from './status/cluster-status.js';
@@ -170,6 +171,14 @@ export async function openCore(foundation: Foundation, leadership: Leadership, s
   await stops.start('moves of instances', mover);
   state.watcher.start(() => isPaused() || !leadership.isHeld());
   stops.add('watch of changes', () => state.watcher.stop());
+  const revisionKeeper = new RevisionKeeper({
+    ...state,
+    retention: retention.revisions,
+    isPaused: () => isPaused() || !leadership.isHeld(),
+    logger,
+    now,
+  });
+  await stops.start('old revisions', revisionKeeper);
   const configFile = configFileOf(options);
   const backups = new Backups({ config, configFile, isPaused, store, cluster, timeline, logger, now });
   await stops.start('backups', backups);

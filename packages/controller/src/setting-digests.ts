@@ -35,6 +35,7 @@ export function settingDigests(config: ControllerConfig): Record<string, string>
     license: config.license !== undefined,
     'retention.audit': retention.audit,
     'retention.events': retention.events,
+    'retention.revisions': retention.revisions,
     secondFactor,
     sso,
     underAttack: config.underAttack,

@@ -121,6 +121,7 @@ export interface ControllerState {
   readonly keySetStore: KeySetStore;
   readonly certificateDelivery: CertificateDelivery;
   readonly secrets: Secrets;
+  readonly secretHistory: SecretHistory;
   readonly scopes: Scopes;
   readonly disclose: Disclose;
 }
@@ -327,13 +328,14 @@ export async function openState(parts: StateComponents, stops: Parts): Promise<C
     queue,
     now,
   });
+  const secretHistory = new SecretHistory(revisions);
   const secrets = new Secrets({
     store,
     vault,
     revisions,
     places: () => nodes.places(),
     manifests,
-    history: new SecretHistory(revisions),
+    history: secretHistory,
     queue,
     logger,
   });
@@ -384,6 +386,7 @@ export async function openState(parts: StateComponents, stops: Parts): Promise<C
     keySetStore,
     certificateDelivery,
     secrets,
+    secretHistory,
     scopes,
     disclose,
   };

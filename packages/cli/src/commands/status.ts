@@ -4,7 +4,7 @@ import type { Command } from 'commander';
 import { askAgent } from '../client/agent-socket.js';
 import type { CommandContext } from '../context.js';
 import { action } from '../context.js';
-import { backupLine } from '../output/backup.js';
+import { backupLine, dataBackupLine } from '../output/backup.js';
 import { licenseLine } from '../output/license.js';
 import { localStatusText } from '../output/local-status.js';
 import { noticeLine } from '../output/notice-line.js';
@@ -33,7 +33,8 @@ function statusText(s: StatusView, paint: Palette): string {
     lines.push(
       `leases      ${leases.map(([state, count]) => `${count} ${paintStatus(state, paint)}`).join(', ')}`,
     );
-  if (s.backup !== undefined) lines.push(`backup      ${backupLine(s.backup)}`);
+  if (s.backup !== undefined) lines.push(`backup      controller: ${backupLine(s.backup)}`);
+  for (const one of s.dataBackups ?? []) lines.push(`            ${dataBackupLine(one)}`);
   for (const { node, services, by, at } of s.drained.slice(0, shownDrained)) {
     const what = services.includes('*') ? 'all services' : services.map(printable).join(', ');
     const who = `${by === null ? '' : `, by ${printable(by)}`}${at === null ? '' : `, ${lasting(at)}`}`;

@@ -1,5 +1,6 @@
-import type { BackupContentView, BackupFileView, BackupStatusView } from '@shoal/common';
+import type { BackupContentView, BackupFileView, BackupStatusView, DataBackupView } from '@shoal/common';
 import { formatBytes } from '@shoal/common';
+import { noBackupText } from '@shoal/common/words';
 import { formatTable } from './table.js';
 import { ago, left, localTime, printable } from './text.js';
 
@@ -8,6 +9,11 @@ export function backupLine({ lastGoodAt, nextAt }: BackupStatusView): string {
   const last = lastGoodAt === null ? 'none yet (shoal backup)' : `last good one ${ago(lastGoodAt)}`;
   if (nextAt === null) return lastGoodAt === null ? last : `${last}, no schedule`;
   return `${last}, next ${nextAt > Date.now() ? `in ${left(nextAt)}` : 'now'}`;
+}
+
+/** The line of a service with data in `shoal status`. */
+export function dataBackupLine({ service, state, lastAt }: DataBackupView): string {
+  return `${printable(service)}: ${lastAt === null ? noBackupText(state) : `last one ${ago(lastAt)}`}`;
 }
 
 /** What a backup holds. */

@@ -4,6 +4,7 @@
  */
 
 export * from './alike-nodes.js';
+export * from './backup-words.js';
 export * from './capitalized.js';
 export * from './container-metrics.js';
 export * from './drained-words.js';

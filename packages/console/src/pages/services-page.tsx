@@ -2,6 +2,7 @@ import type { JSX } from 'preact';
 import { ServiceTable } from '../services/service-table.js';
 import { useServices } from '../services/use-services.js';
 import type { PageProps } from '../shell.js';
+import { DataBackupLines } from '../ui/backup-line.js';
 import { Link } from '../ui/link.js';
 import { ErrorNotice } from '../ui/notice.js';
 import { Loading, Page } from '../ui/page.js';
@@ -22,6 +23,7 @@ export function ServicesPage(_: PageProps): JSX.Element {
         </UnlessScoped>
       )}
       {services !== undefined && services.length > 0 && <ServiceTable services={services} withNotices />}
+      <DataBackupLines />
     </Page>
   );
 }

@@ -1,7 +1,22 @@
+import { noBackupText } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { cluster } from '../state/cluster.js';
 import { useStore } from '../state/store.js';
 import { Time } from './text.js';
+
+/** The services that hold data, with the age of their backups. */
+export function DataBackupLines(): JSX.Element {
+  const backups = useStore(cluster, (state) => state.status?.dataBackups);
+  return (
+    <>
+      {backups?.map(({ service, state, lastAt }) => (
+        <p key={service} class="hint">
+          Last backup of {service}: <Time at={lastAt} none={noBackupText(state)} />.
+        </p>
+      ))}
+    </>
+  );
+}
 
 /** The age of the last good backup, and where scheduled ones go. */
 export function BackupLine(): JSX.Element | null {

@@ -10,6 +10,7 @@ import {
   type HiddenNames,
   isRolloutEnded,
   namedNodes,
+  noticeText,
   parseYaml,
   presentNames,
   renamedSince,
@@ -23,6 +24,7 @@ import {
   withDefaultNodes,
   type YamlDocument,
 } from '@shoal/common';
+import { faultNotices } from '../blueprints/known-faults.js';
 import type { CertificateStore } from '../certificates/certificate-store.js';
 import type { LicenseKeeper } from '../license/license-keeper.js';
 import type { Manifests, RevisionContent } from '../manifests/manifests.js';
@@ -90,7 +92,8 @@ export class SpecChecker {
     await checkPorts(spec, blueprints, nodes.addressedPlaces(), document);
     await this.#checkFeatures({ spec, blueprints }, document);
     const texts = [...document.oddTexts(), ...warnings].map(formatProblem);
-    return { spec, blueprints, warnings: [...texts, ...backendPortWarnings(spec, blueprints)] };
+    const faults = faultNotices({ spec, blueprints }).map(noticeText);
+    return { spec, blueprints, warnings: [...texts, ...faults, ...backendPortWarnings(spec, blueprints)] };
   }
 
   /**

@@ -68,6 +68,8 @@ export function asWritten({ spec, written = spec, blueprints, secrets }: Revisio
 const keptBytes = 256 * 1024 * 1024;
 /** How many revisions have cached manifests. */
 const keptRevisions = 32;
+/** How many revisions stay prepared besides those that are needed. */
+const spareRevisions = 16;
 /** How many blueprints are cached. */
 const keptBlueprints = 200;
 
@@ -100,6 +102,7 @@ export class Manifests {
   readonly #revisions: Revisions;
   readonly #clusterId: string;
   readonly #privateKeyPem: string;
+  /** The most recently prepared is the last. */
   readonly #contents = new Map<number, RevisionContent>();
   /** By revision. */
   readonly #compilers = new Map<number, { readonly compiler: SpecCompiler; lastUse: number }>();
@@ -114,9 +117,9 @@ export class Manifests {
     this.#privateKeyPem = cluster.privateKeyPem;
   }
 
-  /** Reads a revision's content, which `at` needs. */
+  /** Reads a revision's content, which `at` needs. It stays prepared until `evict` drops it. */
   async prepare(revision: number): Promise<void> {
-    if (revision === 0 || this.#contents.has(revision)) return;
+    if (revision === 0 || this.#touch(revision)) return;
     const record = await this.#revisions.record(revision);
     const byName = new Map<string, LoadedBlueprint>();
     for (const [name, hash] of Object.entries(record.blueprints)) {
@@ -128,6 +131,28 @@ export class Manifests {
     const spec = parseSpec(record.spec, record.file);
     const { secrets = {} } = record;
     this.#contents.set(revision, withDecisions({ spec, blueprints: setOf(byName), secrets }, record));
+  }
+
+  /** Marks a revision as just prepared; false if it isn't prepared. */
+  #touch(revision: number): boolean {
+    const content = this.#contents.get(revision);
+    if (content === undefined) return false;
+    this.#contents.delete(revision);
+    this.#contents.set(revision, content);
+    return true;
+  }
+
+  /** Drops revisions from memory, except the `needed` ones and a few that were prepared or needed last. */
+  evict(needed: ReadonlySet<number>): void {
+    for (const revision of needed) this.#touch(revision);
+    const spare = [...this.#contents.keys()].filter((revision) => !needed.has(revision));
+    for (const revision of spare.slice(0, -spareRevisions)) this.forget(revision);
+  }
+
+  /** Drops a revision from memory. */
+  forget(revision: number): void {
+    this.#contents.delete(revision);
+    this.#compilers.delete(revision);
   }
 
   async #blueprint(hash: string): Promise<LoadedBlueprint | undefined> {

@@ -54,6 +54,12 @@ export interface Head {
   readonly active: number;
 }
 
+/** What retention has removed, key `spec/removed`. */
+export interface Removed {
+  /** The highest number. Some lower ones may still exist. */
+  readonly through: number;
+}
+
 function statusOf(
   number: number,
   rollout: { readonly status: RolloutStatus } | undefined,
@@ -80,6 +86,19 @@ export class Revisions {
     );
   }
 
+  /** The error for a missing revision if retention has removed it; otherwise undefined. */
+  async removal(number: number): Promise<ShoalError | undefined> {
+    const { through = 0 } = (await getJson<Removed>(this.#store, keys.removedRevisions))?.value ?? {};
+    if (number < 1 || number > through) return undefined;
+    return new ShoalError(
+      'revision-removed',
+      `Revision ${number} was removed by retention.revisions in controller.yaml`,
+      {
+        hint: 'Older backups still contain it. List the remaining ones: shoal revision ls',
+      },
+    );
+  }
+
   /** @throws ShoalError `not_found` */
   async record(number: number): Promise<RevisionRecord> {
     const stored = await getJson<RevisionRecord>(this.#store, keys.revision(number));
@@ -89,7 +108,8 @@ export class Revisions {
       latest === 0
         ? 'Create the first one: shoal apply cluster.yaml'
         : `The newest is ${latest}: shoal revision ls`;
-    throw new ShoalError('revision-unknown', `There is no revision ${number}`, { hint });
+    const removal = await this.removal(number);
+    throw removal ?? new ShoalError('revision-unknown', `There is no revision ${number}`, { hint });
   }
 
   async view(record: RevisionRecord): Promise<RevisionView> {

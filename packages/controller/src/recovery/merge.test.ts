@@ -64,3 +64,11 @@ t.test('the spec of a backup is applied with the names that the nodes have now',
   );
   t.hasStrict(next.wanted, { number: 3, spec: spec('b') });
 });
+
+t.test("a revision that retention has removed doesn't return as the newest", async (t) => {
+  const side = (...numbers: number[]) => ({
+    [keys.head]: { latest: 3, active: 3 },
+    ...Object.fromEntries(numbers.map((number) => [keys.revision(number), { number, createdAt: number }])),
+  });
+  t.same(Object.fromEntries(merged(side(3), side(1, 2, 3))), side(1, 2, 3));
+});

@@ -57,10 +57,15 @@ export function hasSameSecretsKey(local: Snapshot, copy: Snapshot): boolean {
 function* mergeRevisions(next: Snapshot, copy: Snapshot, numbers: Map<number, number>): Generator<string> {
   const present = next.under<RevisionRecord>(keys.revisions);
   let { latest } = next.head;
-  for (const record of copy.under<RevisionRecord>(keys.revisions)) {
-    const same = present.find(
-      ({ createdAt, specHash }) => createdAt === record.createdAt && specHash === record.specHash,
-    );
+  const records = copy.under<RevisionRecord>(keys.revisions);
+  const sameAs = (record: RevisionRecord) =>
+    present.find(({ createdAt, specHash }) => createdAt === record.createdAt && specHash === record.specHash);
+  const lastShared = records.findLast((record) => sameAs(record)?.number === record.number)?.number ?? 0;
+  for (const record of records) {
+    // Retention has removed it here. It is older than what both sides share, so it must not become the newest.
+    const isRemoved = record.number < lastShared && !next.has(keys.revision(record.number));
+    if (isRemoved) next.set(keys.revision(record.number), record);
+    const same = isRemoved ? record : sameAs(record);
     const number = same?.number ?? Math.max(record.number, latest + 1);
     numbers.set(record.number, number);
     const rollout = copy.value<Header>(keys.rollout(record.number));

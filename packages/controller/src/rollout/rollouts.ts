@@ -16,7 +16,7 @@ import { rolloutView } from './view.js';
 
 export interface RolloutsComponents {
   readonly store: Store;
-  readonly revisions: Pick<Revisions, 'head' | 'record' | 'view'>;
+  readonly revisions: Pick<Revisions, 'head' | 'record' | 'view' | 'removal'>;
   readonly manifests: Pick<Manifests, 'prepare'>;
   readonly targets: Targets;
   readonly nodes: Pick<Nodes, 'targetsChanged'>;
@@ -73,10 +73,10 @@ export class Rollouts {
    * @throws ShoalError `not_found`
    */
   async get(revision?: number): Promise<RolloutView & { readonly events: readonly StepEventView[] }> {
-    const { store, queue, stepEvents } = this.#parts;
+    const { store, queue, stepEvents, revisions } = this.#parts;
     // Read in the queue, so that callers who see a step of the rollout also see its targets.
     const stored = await queue.run(() => readRollout(store, revision ?? this.#head.latest));
-    if (stored === undefined) throw noRollout(revision);
+    if (stored === undefined) throw (await revisions.removal(revision ?? 0)) ?? noRollout(revision);
     const rollout = rolloutView(stored.value, this.#head.latest);
     return { ...rollout, events: await stepEvents.list(rollout.revision) };
   }

@@ -71,6 +71,7 @@ class Controller {
     for (const name of cluster.agents.keys()) this.awaySince.set(name, cluster.tick);
     const manifests = { prepare: async () => undefined, at: compiled, spec: () => undefined };
     const revisions = {
+      removal: async () => undefined,
       head: async () => ({ value: await cluster.head(), modRevision: 0 }),
       record: async (number: number) => ({ number }) as never,
       view: async () => ({}) as RevisionView,

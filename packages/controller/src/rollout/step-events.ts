@@ -7,6 +7,8 @@ import type { Store } from '../store/store.js';
 const keptPerRollout = 5000;
 /** Longest text of an event, in characters. */
 const longestText = 8192;
+/** For how many rollouts the number of events stays in memory. */
+const keptCounts = 100;
 const flushIntervalMs = 1000;
 /** Size of the events in one stored value, in characters. */
 const chunkChars = 200_000;
@@ -81,6 +83,7 @@ export class StepEvents {
     const entries = await this.#store.list(keys.rolloutEvents(revision), { limit: 10_000 });
     const events = entries.reduce((sum, entry) => sum + decodeJson<unknown[]>(entry).length, 0);
     const count = { events, chunks: entries.length };
+    if (this.#counts.size >= keptCounts) this.#counts.delete(Math.min(...this.#counts.keys()));
     this.#counts.set(revision, count);
     return count;
   }

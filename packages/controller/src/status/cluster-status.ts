@@ -10,11 +10,13 @@ import {
 import type { Alerts } from '../alerts/alerts.js';
 import type { AuditKeeper } from '../audit/audit-keeper.js';
 import type { Backups } from '../backup/backups.js';
+import { faultNotices } from '../blueprints/known-faults.js';
 import type { Exports } from '../export/exports.js';
 import type { GossipKeys } from '../gossip-keys/gossip-keys.js';
 import type { LicenseKeeper } from '../license/license-keeper.js';
 import { type RefusedRequests, refusedNotices, refusedRequests } from '../license/refused-requests.js';
 import type { Maintenance } from '../maintenance/maintenance.js';
+import type { Manifests } from '../manifests/manifests.js';
 import { certificateNotices } from '../nodes/certificate-ends.js';
 import { type DrainRequests, drainNotices } from '../nodes/drain-requests.js';
 import type { Holds } from '../nodes/holds.js';
@@ -31,6 +33,7 @@ import type { Takeover } from '../takeover/takeover.js';
 import type { StatStorage } from '../telemetry/storage.js';
 import type { Upgrades } from '../upgrade/upgrades.js';
 import type { Vault } from '../vault/vault.js';
+import { dataBackupNotices, dataBackups } from './data-backups.js';
 import { hostNotices } from './host-notices.js';
 import { nodeNotices } from './node-notices.js';
 import { rotationNotices } from './rotation-notice.js';
@@ -44,6 +47,7 @@ export interface StatusComponents {
   readonly holds: Pick<Holds, 'notices'>;
   readonly drains: Pick<DrainRequests, 'all'>;
   readonly rollouts: Pick<Rollouts, 'newest' | 'head'>;
+  readonly manifests: Pick<Manifests, 'content'>;
   readonly maintenance: Pick<Maintenance, 'notices'>;
   readonly listControllers: () => ControllersView;
   readonly takeover: Pick<Takeover, 'view'>;
@@ -72,14 +76,20 @@ export class ClusterStatus {
   /** `reach`: only these nodes and services; `rollout` stays complete. */
   async view(reach?: Reach): Promise<StatusView> {
     if (reach !== undefined) return new ClusterStatus(within(this.#parts, reach)).view();
-    const { cluster, startedAt, license, nodes, drains, rollouts, stats, now } = this.#parts;
+    const { cluster, startedAt, license, nodes, drains, rollouts, manifests, stats, now } = this.#parts;
     const refusals = await refusedRequests(stats, now());
     const access = await this.#parts.accessNotices();
+    const running = rollouts.head.active === 0 ? undefined : await manifests.content(rollouts.head.active);
     const views = nodes.views();
+    const data = running === undefined ? [] : dataBackups(running, views, stats.latest(), now());
+    const seen = new Set(views.flatMap(({ services }) => services.map(({ service }) => service)));
+    const faults =
+      running === undefined ? [] : faultNotices(running).filter(({ subject }) => seen.has(subject.name));
     const licensed = license.view();
     const { newest, head } = rollouts;
     const listed = this.#parts.listControllers();
-    const notices = [...listed.notices, ...this.#notices(views, refusals, access)];
+    const others = [...dataBackupNotices(data, now()), ...faults, ...access];
+    const notices = [...listed.notices, ...this.#notices(views, refusals, others)];
     return {
       clusterId: cluster.id,
       clusterName: cluster.name,
@@ -92,6 +102,7 @@ export class ClusterStatus {
       leases: countWords(views.flatMap(({ lease }) => lease?.state ?? [])),
       drained: drains.all(),
       backup: this.#parts.backups.view(),
+      dataBackups: data,
       ...(listed.store === 'etcd' ? { controllers: listed.controllers } : {}),
       rollout: newest === undefined ? null : rolloutView(newest),
       notices,
@@ -102,7 +113,7 @@ export class ClusterStatus {
   #notices(
     views: readonly NodeView[],
     refusals: readonly RefusedRequests[],
-    access: readonly Notice[],
+    others: readonly Notice[],
   ): Notice[] {
     const { nodes, rollouts, gossipKeys, vault, alerts, now } = this.#parts;
     const controller = this.#parts.takeover.view();
@@ -126,7 +137,7 @@ export class ClusterStatus {
       ...this.#parts.upgrades.notices(views),
       ...refusedNotices(refusals, views),
       ...drainNotices(views),
-      ...access,
+      ...others,
       ...this.#parts.backups.notices(),
       ...this.#parts.exports.notices(),
       ...rotationNotices(gossipKeys.view(), at),
@@ -138,7 +149,7 @@ export class ClusterStatus {
 /** Names each part, so that a new one doesn't compile until somebody has decided what a scope may see of it. */
 function within(parts: StatusComponents, reach: Reach): StatusComponents {
   const { cluster, startedAt, license, holds, rollouts, listControllers, takeover } = parts;
-  const { gossipKeys, upgrades, vault, now } = parts;
+  const { gossipKeys, manifests, upgrades, vault, now } = parts;
   const sources = scopedSources(parts, reach);
   const copies = {
     notices: () => parts.nodes.copies.notices().filter(({ subject }) => reach.touches(subject.name)),
@@ -155,6 +166,7 @@ function within(parts: StatusComponents, reach: Reach): StatusComponents {
     listControllers,
     takeover,
     gossipKeys,
+    manifests,
     upgrades,
     vault,
     now,

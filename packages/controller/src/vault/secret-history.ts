@@ -32,6 +32,17 @@ export class SecretHistory {
     }
     return this.#spans;
   }
+
+  /** Leaves out a revision that was removed from the store. */
+  forget({ number, secrets = {} }: RevisionRecord): void {
+    const without = (span: Span): Span[] =>
+      [
+        { ...span, last: Math.min(span.last, number - 1) },
+        { ...span, first: Math.max(span.first, number + 1) },
+      ].filter(({ first, last }) => first <= last);
+    for (const name of Object.keys(secrets))
+      this.#spans.set(name, this.#spans.get(name)?.flatMap(without) ?? []);
+  }
 }
 
 function add(spans: Map<string, Span[]>, { number, secrets = {} }: RevisionRecord): void {

@@ -3,7 +3,7 @@ import { resolveParams, runsOn, ShoalError, secretReferences } from '@shoal/comm
 import type { Actor } from '../audit/actor.js';
 import type { Manifests, NodePlace } from '../manifests/manifests.js';
 import type { Revisions } from '../manifests/revisions.js';
-import { listJson, numberKey, putJson } from '../store/json.js';
+import { listJson, putJson } from '../store/json.js';
 import { keys } from '../store/keys.js';
 import type { SerialQueue } from '../store/serial-queue.js';
 import type { Store, Write } from '../store/store.js';
@@ -74,7 +74,7 @@ export function checkKept(
 /** The writes that record which versions a revision uses. Those versions are kept as long as the revision. */
 export function useWrites(versions: Readonly<Record<string, string>>, revision: number): Write[] {
   return Object.entries(versions).map(([name, version]) =>
-    putJson(`${keys.secretUses(name)}${numberKey(revision)}`, { revision, version }),
+    putJson(keys.secretUse(name, revision), { revision, version }),
   );
 }
 

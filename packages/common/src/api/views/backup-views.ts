@@ -29,7 +29,18 @@ export interface BackupView extends BackupContentView, BackupFileView {
   readonly sha256: string;
 }
 
-/** How current the backups are. */
+/** A service that holds data, with its newest backup. */
+export interface DataBackupView {
+  readonly service: string;
+  /**
+   * `late`: two backups were missed; `unknown`: no node reports its backups; `unmanaged`: Shoal doesn't back up its
+   * volumes.
+   */
+  readonly state: 'ok' | 'late' | 'none' | 'unknown' | 'unmanaged';
+  readonly lastAt: Timestamp | null;
+}
+
+/** How current the controller's backups are. */
 export interface BackupStatusView {
   /** When the last backup that passed its check was made; null: never. */
   readonly lastGoodAt: Timestamp | null;

@@ -1,5 +1,5 @@
 import type { Tier } from '../../license/tiers.js';
-import type { BackupStatusView } from './backup-views.js';
+import type { BackupStatusView, DataBackupView } from './backup-views.js';
 import type { ListedController } from './controller-view.js';
 import type { GossipKeysView } from './gossip-key-views.js';
 import type { LicenseChange, LicenseView } from './license-views.js';
@@ -104,6 +104,8 @@ export interface StatusView {
   readonly drained: readonly DrainedNode[];
   /** Absent from older controllers. */
   readonly backup?: BackupStatusView;
+  /** Absent from older controllers. */
+  readonly dataBackups?: readonly DataBackupView[];
   /** Absent with the embedded store. */
   readonly controllers?: readonly ListedController[];
   readonly rollout: RolloutView | null;

@@ -142,6 +142,7 @@ export const controllerReasons = {
   'enrolment-busy': 'unavailable',
   'revision-none': 'not_found',
   'revision-unknown': 'not_found',
+  'revision-removed': 'not_found',
   'revision-race': 'conflict',
   'spec-too-large': 'invalid_input',
   'spec-other-cluster': 'invalid_input',

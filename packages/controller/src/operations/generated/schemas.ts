@@ -50,6 +50,11 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         description: 'Sorted by node.',
       },
       backup: { $ref: '#/components/schemas/BackupStatus', description: 'Absent from older controllers.' },
+      dataBackups: {
+        type: 'array',
+        items: { $ref: '#/components/schemas/DataBackup' },
+        description: 'Absent from older controllers.',
+      },
       controllers: {
         type: 'array',
         items: { $ref: '#/components/schemas/ListedController' },
@@ -410,7 +415,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     additionalProperties: false,
   },
   BackupStatus: {
-    description: 'How current the backups are.',
+    description: "How current the controller's backups are.",
     type: 'object',
     properties: {
       lastGoodAt: {
@@ -433,6 +438,27 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       },
     },
     required: ['lastGoodAt', 'destination', 'nextAt'],
+    additionalProperties: false,
+  },
+  DataBackup: {
+    description: 'A service that holds data, with its newest backup.',
+    type: 'object',
+    properties: {
+      service: { type: 'string' },
+      state: {
+        type: 'string',
+        enum: ['ok', 'late', 'none', 'unknown', 'unmanaged'],
+        description:
+          "`late`: two backups were missed; `unknown`: no node reports its backups; `unmanaged`: Shoal doesn't back up its volumes.",
+      },
+      lastAt: {
+        anyOf: [
+          { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+          { type: 'null' },
+        ],
+      },
+    },
+    required: ['service', 'state', 'lastAt'],
     additionalProperties: false,
   },
   ListedController: {

@@ -1,0 +1,111 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import type { OperationOutput } from '@shoal/common';
+import { loggedIn } from '@shoal/controller/testing/callers';
+import { type Cell, cells } from '@shoal/controller/testing/two-sites';
+import type { Test } from 'tap';
+import { type LargeCluster, largeCluster, type Size } from './cluster.js';
+
+const tests = new URL('../../../test/dist/integration', import.meta.url).pathname;
+const { cases } = (await import(
+  `${tests}/rights-cases.js`
+)) as typeof import('../../test/integration/rights-cases.js');
+const { restDoor } = (await import(
+  `${tests}/rights-doors.js`
+)) as typeof import('../../test/integration/rights-doors.js');
+const { documentedRows } = (await import(
+  `${tests}/rights-table.js`
+)) as typeof import('../../test/integration/rights-table.js');
+
+/** What a request costs, with the work that it starts. */
+export interface Cost {
+  readonly processorMs: number;
+  /** The longest time in which the event loop didn't turn. */
+  readonly blockedMs: number;
+  readonly isRefused: boolean;
+}
+
+/** How long work after the answer is still counted, ms. */
+const afterMs = 50;
+
+/** The costs of each operation's requests, in the order in which they were sent. */
+export async function measureOperations(size: Size, trials: number): Promise<Map<string, Cost[]>> {
+  const directory = mkdtempSync(join(tmpdir(), 'shoal-bench-'));
+  const stops: (() => unknown)[] = [];
+  const testdir = (files: object): string => writeTree(directory, files);
+  try {
+    const world = await largeCluster({ testdir, teardown: stops.push.bind(stops) } as unknown as Test, size);
+    return await askAll(world, size, trials);
+  } finally {
+    for (const stop of stops.reverse()) await stop();
+    rmSync(directory, { recursive: true });
+  }
+}
+
+function writeTree(path: string, content: object | string): string {
+  if (typeof content === 'string') writeFileSync(path, content);
+  else {
+    mkdirSync(path, { recursive: true });
+    for (const [name, inner] of Object.entries(content)) writeTree(join(path, name), inner);
+  }
+  return path;
+}
+
+async function askAll(
+  world: LargeCluster,
+  { revisions }: Size,
+  trials: number,
+): Promise<Map<string, Cost[]>> {
+  const rows = new Map(documentedRows().map((row) => [row.name, row]));
+  const headers = { 'x-shoal-csrf': '1', cookie: '' };
+  const door = restDoor(world.controller.addresses.http, headers);
+  const logIn = async () => {
+    headers.cookie = `shoal_session=${(await loggedIn(world.controller, 'boss', { role: 'admin' })).cookie}`;
+  };
+  const ask = (name: string, input: Record<string, unknown>, isStream = false) =>
+    door.ask({ row: rows.get(name) as never, input, ...(isStream && { isEnough: () => true }) });
+  await logIn();
+  const { operations } = (await ask('operations.list', {})).outputs[0] as OperationOutput<'operations.list'>;
+  const large: Record<string, object> = {
+    'revision.diff': { from: 0, to: revisions },
+    'spec.restore': { revision: revisions },
+  };
+  const costs = new Map<string, Cost[]>();
+  for (const [name, { input: given, aim, logsOut, reports }] of Object.entries(cases)) {
+    const isStream = operations.some((one) => one.name === name && one.stream);
+    for (let trial = 0; trial < trials; trial += 1) {
+      const aimed = given ?? (await aim?.(cells[0] as Cell, world));
+      const spec = typeof aimed?.['spec'] === 'string' && { spec: world.enlarge(aimed['spec']) };
+      if (reports) await world.report();
+      const cost = await costOf(() => ask(name, { ...aimed, ...spec, ...large[name] }, isStream));
+      costs.set(name, [...(costs.get(name) ?? []), cost]);
+      if (logsOut) await logIn();
+    }
+  }
+  door.close();
+  return costs;
+}
+
+/** Time without the processor, as on a busy machine, doesn't count as blocked; nor does the work of other threads. */
+async function costOf(request: () => Promise<{ readonly error?: unknown }>): Promise<Cost> {
+  const look = () => {
+    const { user, system } = process.cpuUsage();
+    return { at: performance.now(), used: (user + system) / 1000 };
+  };
+  await pause(afterMs);
+  const first = look();
+  let [last, blockedMs] = [first, 0];
+  const turn = () => {
+    const next = look();
+    blockedMs = Math.max(blockedMs, Math.min(next.at - last.at, next.used - last.used));
+    last = next;
+  };
+  const timer = setInterval(turn, 10);
+  const { error } = await request();
+  await pause(afterMs);
+  clearInterval(timer);
+  turn();
+  return { processorMs: last.used - first.used, blockedMs, isRefused: error !== undefined };
+}

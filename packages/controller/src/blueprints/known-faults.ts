@@ -1,0 +1,29 @@
+import { compareVersions, createNotice, type Notice } from '@shoal/common';
+import type { RevisionContent } from '../manifests/manifests.js';
+
+/** Blueprint, the first version with the fault, the first without it, and what goes wrong. */
+const faults: readonly (readonly [name: string, since: string, fixedIn: string, text: string])[] = [
+  ['haproxy', '1.0.0', '1.5.0', 'a restart overwrites the access log'],
+  ['nginx', '1.1.0', '1.5.0', "logrotate can't make it reopen its logs on Debian"],
+  ['nginx-lb', '1.1.0', '1.5.0', "logrotate can't make it reopen its logs on Debian"],
+];
+
+/** A notice for each service whose version of a built-in blueprint has known faults. */
+export function faultNotices({ spec, blueprints }: Pick<RevisionContent, 'spec' | 'blueprints'>): Notice[] {
+  return Object.entries(spec.services).flatMap(([service, { blueprint: written }]) => {
+    const { name, version = '' } = blueprints.get(written) ?? {};
+    const texts = faults
+      .filter(([of]) => of === name)
+      .filter(
+        ([, since, fixedIn]) => compareVersions(since, version) <= 0 && compareVersions(version, fixedIn) < 0,
+      )
+      .map(([, , , text]) => text);
+    if (texts.length === 0) return [];
+    const remedy = written === name ? 'Apply the spec again' : `Remove @${version} from the spec`;
+    return createNotice({
+      code: 'blueprint-faulty',
+      subject: { kind: 'service', name: service },
+      text: `${service} uses ${name}@${version}, in which ${texts.join(', and ')}. ${remedy} to get the corrected version`,
+    });
+  });
+}

@@ -1,0 +1,28 @@
+import t from 'tap';
+import { expiredRevisions, neededRevisions } from './revision-retention.js';
+import type { RolloutNode } from './state.js';
+
+const stored = [1, 2, 3, ...Array.from({ length: 10 }, (_, index) => 500 + index)].map((revision) => ({
+  revision,
+  startedAt: revision,
+}));
+
+t.test('revisions over either limit expire, but never the ten newest', async (t) => {
+  t.same(expiredRevisions(stored, {}, 1000), []);
+  t.same(expiredRevisions(stored, { count: 12 }, 1000), [1], "skipped numbers don't count");
+  t.same(expiredRevisions(stored, { count: 12, ageMs: 997 }, 1000), [1, 2]);
+  t.same(expiredRevisions(stored, { ageMs: 0 }, 1000), [1, 2, 3]);
+  t.same(expiredRevisions(stored.slice(0, 9), { ageMs: 0 }, 1000), []);
+});
+
+t.test('what nodes run, and what a rollout or its undo uses, is needed', async (t) => {
+  const needed = neededRevisions({
+    head: { latest: 1, active: 2 },
+    newest: { from: 3, carried: { a: 4 }, nodes: [{ previous: 5 }, { previous: 0 }] as RolloutNode[] },
+    nodes: [
+      { target: { node: 'a', revision: 6, good: 7 }, running: 8 },
+      { target: undefined, running: undefined },
+    ],
+  });
+  t.same([...needed], [1, 2, 3, 4, 5, 6, 7, 8]);
+});
