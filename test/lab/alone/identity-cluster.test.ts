@@ -49,6 +49,7 @@ async function during(
   const busy = Math.round(100 - (100 * (idle - before.idle)) / (all - before.all));
   t.comment(`${what}: ${describeLogins(report)}; ${report.seconds.toFixed(0)} s, processor ${busy} %`);
   t.equal(report.refused, 0, 'no valid token is refused');
+  t.ok(report.succeeded > 0, 'some logins succeed');
   return report;
 }
 
