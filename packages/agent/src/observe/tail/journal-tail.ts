@@ -54,7 +54,10 @@ export class JournalTail {
     const { signal } = this.#abort;
     let isReported = false;
     while (!signal.aborted) {
-      const reason = await this.#follow().catch((error: unknown) => String(error));
+      // `--follow` leaves out earlier boots, and in some versions `--boot=all` doesn't change that.
+      const reason = await this.#read([])
+        .then(() => this.#read(['--follow']))
+        .catch((error: unknown) => String(error));
       if (signal.aborted) return;
       if (!isReported)
         this.#options.logger.warn(
@@ -71,13 +74,14 @@ export class JournalTail {
   }
 
   /** Reads until journalctl exits, and returns the reason. */
-  async #follow(): Promise<string> {
+  async #read(flags: readonly string[]): Promise<string> {
+    this.#abort.signal.throwIfAborted();
     const { command, unit, container, key, sink } = this.#options;
     const position = sink.positions(key).get(key);
     const args = journalArguments(unit, position, sink.since, container);
     const isNew = ({ text }: SplitLine) => position === undefined || cursorOf(text) !== position['c'];
     const lineOf = container === undefined ? (entry: string) => journalLine(entry, key) : containerLines(key);
-    const child = spawn(command, args, { stdio: ['ignore', 'pipe', 'pipe'] });
+    const child = spawn(command, [...flags, ...args], { stdio: ['ignore', 'pipe', 'pipe'] });
     const stop = () => child.kill('SIGTERM');
     this.#abort.signal.addEventListener('abort', stop);
     const ended = new Promise<string>((resolve) => {
@@ -121,8 +125,7 @@ export function journalArguments(
 ): string[] {
   const cursor = position?.['c'];
   const from = typeof cursor === 'string' ? `--cursor=${cursor}` : `--since=@${Math.floor(since / 1000)}`;
-  // `--follow` leaves out earlier boots, unless `--boot` comes after it.
-  return ['--follow', '--boot=all', '--no-tail', '--all', '--quiet', '--output=json', ...selection, from];
+  return ['--no-tail', '--all', '--quiet', '--output=json', ...selection, from];
 }
 
 const levels = ['emergency', 'alert', 'critical', 'error', 'warning', 'notice', 'info', 'debug'];

@@ -302,7 +302,8 @@ done
   t.strictSame(sink.texts.slice(0, 2), ['line 1', 'line 2']);
   const calls = (await readFile(join(directory, 'calls'), 'utf8')).split('\n');
   t.match(calls[0], /--since=@0$/);
-  t.match(calls[1], /--cursor=c1$/);
+  t.notMatch(calls[0], '--follow', 'earlier boots are read first');
+  t.match(calls[1], /^--follow .*--cursor=c1$/);
   await rm(command);
 });
 
