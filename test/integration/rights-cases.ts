@@ -191,6 +191,7 @@ export const cases: Readonly<Record<string, Case>> = {
   'host.probe': { input: { probes: [] } },
   'node.check-removal': { input: { name: 'b1' } },
   'node.retry': failing(/node-unknown/, nobody),
+  'node.approve-move': failing(/node-unknown/, { ...nobody, site: 'paris' }),
   'node.remove': failing(/node-unknown/, nobody),
   'node.rename': failing(/node-unknown/, { ...nobody, newName: 'somebody' }),
   'node.readdress': failing(/node-unknown/, { ...nobody, address: 'auto' }),

@@ -205,7 +205,6 @@ export async function openState(parts: StateComponents, stops: Parts): Promise<C
     now,
     ...(parts.gossipKeySettleMs === undefined ? {} : { settleMs: parts.gossipKeySettleMs }),
   });
-  const moves = new NodeMoves({ store, nodes, growth, license, logger });
   const stepEvents = new StepEvents(store, logger);
   stops.add('step events', () => stepEvents.stop());
   stops.add('gossip keys', () => gossipKeys.stop());
@@ -222,6 +221,7 @@ export async function openState(parts: StateComponents, stops: Parts): Promise<C
     checkStart: () => maintenance.checkNoRun(),
     logger,
   });
+  const moves = new NodeMoves({ ...parts, nodes, growth, license, manifests, targets, rollouts });
   const enrolment = createEnrolment(parts, {
     nodes,
     leases,

@@ -46,6 +46,7 @@ const argumentKinds: Readonly<Record<string, readonly (NameKind | 'contexts' | '
   'node show': ['nodes'],
   'host remove': ['nodes'],
   'node rm': ['nodes'],
+  'node approve-move': ['nodes'],
   'node rename': ['nodes'],
   'node readdress': ['nodes'],
   'node drain': ['nodes'],

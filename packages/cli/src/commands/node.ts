@@ -76,7 +76,7 @@ function nodeDetail(n: NodeView, paint: Palette): string {
       'status',
       `${paintStatus(n.status, paint)} (link ${n.connected ? 'up' : 'down'}, gossip ${n.member ?? 'unknown'})`,
     ],
-    ['site', n.site],
+    ['site', n.pendingSite ? `${n.site} (its move to ${n.pendingSite} needs approval)` : n.site],
     ['address', n.address || '-'],
     ...(n.chosenAddress === undefined ? [] : [['chosen address', printable(n.chosenAddress)]]),
     ...(n.formerNames === undefined ? [] : [['former names', n.formerNames.join(', ')]]),
@@ -109,7 +109,7 @@ function nodeDetail(n: NodeView, paint: Palette): string {
   return n.failed === null ? body : `${body}\n${failureLines(n.name, n.failed.failure, paint)}`;
 }
 
-/** `shoal node ls|show|drain|undrain|rename|readdress|rm`. */
+/** `shoal node ls|show|drain|undrain|rename|readdress|approve-move|rm`. */
 export function addNodeCommands(program: Command): void {
   const node = program.command('node').description('Manage the nodes of the cluster');
   node
@@ -134,6 +134,15 @@ export function addNodeCommands(program: Command): void {
     );
   addDrainCommands(node);
   addNameCommands(node);
+  node
+    .command('approve-move <name> <site>')
+    .description("Let a node move to the site that it reports, and get that site's secrets")
+    .action(
+      action(async (context: CommandContext, name: string, site: string) => {
+        const moved = await context.withClient((client) => client.call('node.approve-move', { name, site }));
+        context.show(moved, (n) => `moved ${n.name} to site ${n.site}\n`);
+      }),
+    );
   node
     .command('rm <name>')
     .description(

@@ -13,7 +13,7 @@ function tokenTable(tokens: readonly TokenView[]): string {
     { heading: 'EXPIRES', cell: (t) => localTime(t.expiresAt) },
     { heading: 'CREATED', cell: (t) => ago(t.createdAt) },
     { heading: 'BY', cell: (t) => t.createdBy },
-    { heading: 'FOR', cell: (t) => t.for ?? 'nodes' },
+    { heading: 'FOR', cell: (t) => t.for ?? (t.site === undefined ? 'nodes' : `nodes at ${t.site}`) },
   ]);
 }
 
@@ -27,14 +27,16 @@ export function addTokenCommands(program: Command): void {
     .description('Create a join token and print it; it is shown only once')
     .option('--ttl <duration>', 'How long the token is valid, e.g. 30m, 24h', '1h')
     .option('--uses <count>', 'How many hosts can join with the token (1 to 1000)', positiveInteger, 1)
+    .option('--site <name>', 'Admit only nodes of this site')
     .action(
-      action(async (context, flags: { ttl: string; uses: number }) => {
+      action(async (context, flags: { ttl: string; uses: number; site?: string }) => {
         const made = await context.withClient((client) => client.call('token.create', flags));
         context.show(made, (t) => `${t.token}\n`);
         if (!context.json) {
           context.note(
             `Valid for ${made.uses === 1 ? 'one host' : `${made.uses} hosts`} until ${localTime(made.expiresAt)}. ` +
-              'Add it to /etc/shoal/agent.yaml on the host: cluster: { controller: HOST:9898, token: ... }',
+              'Add it to /etc/shoal/agent.yaml on the host: cluster: { controller: HOST:9898, token: ... }' +
+              (made.site === undefined ? '' : `, and node: { site: ${made.site} }`),
           );
         }
       }),

@@ -5,7 +5,7 @@ import type { DropinStep, FileStep, Step } from '../blueprint/step.js';
 import { referencesAmong, replaceCertificates } from '../certificates/certificate-references.js';
 import { keyIn, type ParamLayer, paramLayers, resolveLayers } from '../manifest/resolve-params.js';
 import { keyReferencesAmong } from '../signing-keys/key-references.js';
-import type { Spec } from '../spec/spec.js';
+import type { Params, Spec } from '../spec/spec.js';
 import { isSecretReference, secretReferences } from './references.js';
 
 /** Warnings for users and authors of blueprints about the use of secret parameters. */
@@ -51,20 +51,26 @@ function secretParameters(blueprint: Blueprint): string[] {
 
 const privateKey = /-----BEGIN [A-Z ]*PRIVATE KEY-----/;
 
-/** Any plain text within a secret parameter, or within a secret part of one, is reported. So is any private key. */
-function plainValues(service: string, { path, params }: ParamLayer, blueprint: Blueprint): string[] {
-  return Object.entries(blueprint.parameters).flatMap(([name, schema]) => {
+type PlainPlace = Pick<SchemaPlace, 'path' | 'value'>;
+
+/** The places with plain text within a secret parameter, or within a secret part of one, or with a private key. */
+export function plainSecrets(blueprint: Blueprint, params: Params): PlainPlace[] {
+  return Object.entries(blueprint.parameters).flatMap(([name, schema]): PlainPlace[] => {
     const key = keyIn(params, name, schema);
     if (key === undefined) return [];
     const marked = schemaPlaces(schema, params[key], [key]).filter(
       (place) => place.schema['secret'] === true && isPlain(place),
     );
     const hasKey = marked.length === 0 && [...textsOf(params[key])].some((text) => privateKey.test(text));
-    return (hasKey ? [{ path: [key] }] : marked).map(
-      (place) =>
-        `${['services', service, ...path, ...place.path].join('.')} is a secret, but the spec contains it as plain text; use { secret: NAME } (shoal secret set NAME)`,
-    );
+    return hasKey ? [{ path: [key], value: params[key] }] : marked;
   });
+}
+
+function plainValues(service: string, { path, params }: ParamLayer, blueprint: Blueprint): string[] {
+  return plainSecrets(blueprint, params).map(
+    (place) =>
+      `${['services', service, ...path, ...place.path].join('.')} is a secret, but the spec contains it as plain text; use { secret: NAME } (shoal secret set NAME)`,
+  );
 }
 
 function isPlain({ schema, value }: SchemaPlace): boolean {

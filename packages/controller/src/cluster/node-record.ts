@@ -14,6 +14,8 @@ export interface NodeCertificate {
 /** A node as stored, key `nodes/<name>`. */
 export interface NodeRecord extends NamedNode {
   readonly site: string;
+  /** The site that its agent reports, if moving there needs approval. */
+  readonly pendingSite?: string;
   readonly enrolledAt: number;
   readonly agentVersion: string;
   /**

@@ -82,6 +82,7 @@ export class Enrolment {
       const repeated = present !== undefined && isSameRequest(present.value, request);
       const token = await tokens.find(request.secret, repeated);
       if (repeated) return this.renew(name, request.csrPem, gossipSeeds);
+      checkTokenSite(token.value, place.site);
       if (name === controllerName || present !== undefined) throw nameTaken(name);
       await this.#parts.checkName?.(name);
       growth.check(place);
@@ -165,6 +166,17 @@ function hashesOf({ secret, csrPem }: EnrollRequest__Output): { secret: string; 
 function isSameRequest({ enrolledBy }: NodeRecord, request: EnrollRequest__Output): boolean {
   const { secret, csr } = hashesOf(request);
   return enrolledBy?.secret === secret && enrolledBy.csr === csr;
+}
+
+function checkTokenSite({ id, site: bound }: TokenRecord, site: string): void {
+  if (bound === undefined || bound === site) return;
+  throw new ShoalError(
+    'join-token-other-site',
+    `The join token ${id} is for site "${bound}", but this node has site "${site}"`,
+    {
+      hint: `Set node.site in agent.yaml, or create another token: shoal token create --site ${site}`,
+    },
+  );
 }
 
 function checkRequest(request: EnrollRequest__Output, clusterId: string): void {

@@ -8,6 +8,7 @@ import {
   type TokenView,
 } from '@shoal/common';
 import { isLinkValid, type Link } from '../access/links.js';
+import { checkSiteName } from '../cluster/node-record.js';
 import { getJson, listJson, putJson, type Stored, updateJson } from '../store/json.js';
 import { keys } from '../store/keys.js';
 import { isRestored } from '../store/restored.js';
@@ -26,6 +27,8 @@ export interface TokenRecord {
   readonly revokedAt: number | null;
   /** Absent: it is for nodes. */
   readonly for?: 'controller';
+  /** The only site at which nodes can join with it. Absent: any. */
+  readonly site?: string;
   /** Hash of the secret of the new controller that used it. */
   readonly usedBy?: string;
   /** A controller's token ends with its creator's rights. */
@@ -44,6 +47,7 @@ export function tokenView(record: TokenRecord, now: number): TokenView {
     usesLeft: uses - used,
     state: stateOf(record, now),
     ...(record.for && { for: record.for }),
+    ...(record.site && { site: record.site }),
   };
 }
 
@@ -97,14 +101,16 @@ export class Tokens {
     this.#now = now;
   }
 
-  /** The token is only returned here and can't be shown again. */
+  /** The token is only returned here and can't be shown again. @throws ShoalError `site-name-invalid` */
   async create(options: {
     ttlMs: number;
     uses: number;
     createdBy: string;
+    site?: string | undefined;
     for?: 'controller';
     origin?: TokenRecord['origin'];
   }): Promise<TokenView & { token: string }> {
+    if (options.site !== undefined) checkSiteName(options.site);
     const secret = randomBytes(24).toString('base64url');
     const now = this.#now();
     const record: TokenRecord = {
@@ -116,6 +122,7 @@ export class Tokens {
       uses: options.uses,
       used: 0,
       revokedAt: null,
+      ...(options.site && { site: options.site }),
       ...(options.for && { for: options.for, origin: options.origin }),
     };
     await this.#store.transact({ writes: [putJson(keys.token(record.secretHash), record)] });

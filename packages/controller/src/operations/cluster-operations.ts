@@ -55,9 +55,9 @@ export const clusterOperations: Rows<ClusterOperations> = {
     role: 'admin',
     stream: false,
     http: { method: 'POST', path: '/tokens' },
-    audit: { input: ({ ttl = '1h', uses = 1 }) => ({ ttl, uses }) },
-    run: ({ ttl = '1h', uses = 1 }, { parts, actor }) =>
-      parts.tokens.create({ ttlMs: ttlOf(ttl), uses, createdBy: actor.name }),
+    audit: { input: ({ ttl = '1h', uses = 1, site }) => ({ ttl, uses, ...(site && { site }) }) },
+    run: ({ ttl = '1h', uses = 1, site }, { parts, actor }) =>
+      parts.tokens.create({ ttlMs: ttlOf(ttl), uses, ...(site && { site }), createdBy: actor.name }),
   },
   'token.list': {
     name: 'token.list',
@@ -124,6 +124,18 @@ export const clusterOperations: Rows<ClusterOperations> = {
     run: async ({ name }, { parts }) => ({
       retried: await parts.driver.retryNode(parts.nodes.view(name).name),
     }),
+  },
+  'node.approve-move': {
+    name: 'node.approve-move',
+    summary: "Let a node move to the site that it reports, and get that site's secrets",
+    role: 'admin',
+    stream: false,
+    http: { method: 'POST', path: '/nodes/:name/approve-move' },
+    audit: { input: ({ name, site }) => ({ name, site }) },
+    run: async ({ name, site }, { parts, actor }) => {
+      await parts.moves.approve(name, site, actor);
+      return parts.nodes.view(name);
+    },
   },
   'node.remove': {
     name: 'node.remove',

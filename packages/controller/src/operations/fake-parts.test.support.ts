@@ -64,7 +64,7 @@ function fakeCluster(
   note: Note,
 ): Pick<
   OperationParts,
-  'status' | 'license' | 'tokens' | 'nodes' | 'nodeChanges' | 'nodeNames' | 'membership'
+  'status' | 'license' | 'tokens' | 'nodes' | 'nodeChanges' | 'moves' | 'nodeNames' | 'membership'
 > {
   return {
     status: {
@@ -141,6 +141,7 @@ function fakeCluster(
         return !keepGossipKey;
       },
     },
+    moves: { approve: async () => undefined },
     nodeNames: {
       rename: async (_, name) => ({ name, revision: 2, warnings: [] }),
       readdress: async (name, address) => ({ name, address, previous: node.address }),

@@ -17,6 +17,7 @@ import type { SpecPlanner } from '../changes/spec-planner.js';
 import type { AdminCredentialsKeeper } from '../cli-login/admin-credentials.js';
 import type { CliLogins } from '../cli-login/cli-logins.js';
 import type { Membership } from '../cluster/membership.js';
+import type { NodeMoves } from '../enrol/node-moves.js';
 import type { Tokens } from '../enrol/tokens.js';
 import type { GossipKeys } from '../gossip-keys/gossip-keys.js';
 import type { HostChecks } from '../host-check/host-checks.js';
@@ -59,6 +60,7 @@ export interface OperationParts {
     session(name: string): Pick<Session, 'members' | 'repair'>;
   };
   readonly nodeChanges: Pick<NodeChanges, 'drain' | 'undrain' | 'remove'>;
+  readonly moves: Pick<NodeMoves, 'approve'>;
   readonly nodeNames: Pick<NodeNames, 'rename' | 'readdress'>;
   readonly membership: Pick<Membership, 'members'>;
   readonly gossipKeys: Pick<

@@ -29,6 +29,7 @@ const inputs: Readonly<Record<string, Record<string, unknown>>> = {
   'api-token.revoke': { name: 'ci' },
   'node.get': { name: 'web1' },
   'node.drain': { name: 'web1', service: 'web' },
+  'node.approve-move': { name: 'web1', site: 'paris' },
   'node.retry': { name: 'web1' },
   'node.undrain': { name: 'web1' },
   'node.rename': { name: 'web1', newName: 'web2' },

@@ -83,7 +83,7 @@ function writtenIn(
 }
 
 /** The confidential things of one kind that these parameters refer to. */
-function namesIn(kind: ReferenceKind, blueprint: Blueprint, params: Params): string[] {
+export function namesIn(kind: ReferenceKind, blueprint: Blueprint, params: Params): string[] {
   if (kind === 'signing key')
     return signingKeyReferences(blueprint, params).flatMap(({ name, isPublic }) => (isPublic ? [] : name));
   const references =

@@ -22,6 +22,7 @@ export function nodeNotices(node: NodeView, now: number): Notice[] {
     ...reachDraft(node),
     ...healthDraft(node),
     ...driftDraft(node),
+    ...moveDraft(node),
   ].map((draft) => createNotice({ ...draft, subject: { kind: 'node', name } }));
 }
 
@@ -88,4 +89,12 @@ function driftDraft({ name, drifts, connected }: NodeView): Draft[] {
   const steps = drifts.map(({ service, step }) => `${service}/${step}`);
   const actions = [seeAction(`shoal drift ${name}`, `/nodes/${name}`)];
   return [{ code: 'node-drifted', text: `Node ${name} has drifted: ${listed(steps, 1)}`, actions }];
+}
+
+function moveDraft({ name, site, pendingSite }: NodeView): Draft[] {
+  if (pendingSite === undefined) return [];
+  const text = `Node ${name} reports site ${pendingSite}, where it would get new secrets. It stays at site ${site} until an administrator approves the move`;
+  const command = `shoal node approve-move ${name} ${pendingSite}`;
+  const actions = [{ code: 'approve-move', text: 'If you moved it, approve', command, link: null }];
+  return [{ code: 'node-move-pending', text, actions }];
 }

@@ -107,7 +107,7 @@ export class Join {
 
   async #createToken(): Promise<string> {
     const { id, token } = await this.#job.ask(() =>
-      this.#cluster.call('token.create', { ttl: tokenTtl, uses: 1 }),
+      this.#cluster.call('token.create', { ttl: tokenTtl, uses: 1, site: this.#check.site }),
     );
     this.#tokenIds.push(id);
     return token;

@@ -23,6 +23,8 @@ export interface ClusterOperations {
       ttl?: string;
       /** How many nodes can join with it. @minimum 1 @maximum 1000 @default 1 */
       uses?: Integer;
+      /** The only site at which nodes can join with it. Default: any. */
+      site?: Name;
     };
     output: NewTokenView;
   };
@@ -54,6 +56,15 @@ export interface ClusterOperations {
       /** Where the spec still names the node. Absent: nowhere. */
       warnings?: readonly string[];
     };
+  };
+  /** A node that reports another site keeps its old one until this is called, if the move gives it secrets. */
+  'node.approve-move': {
+    input: {
+      name: Name;
+      /** The node's `pendingSite`. */
+      site: Name;
+    };
+    output: NodeView;
   };
   'node.check-removal': { input: { name: Name }; output: { warnings: readonly string[] } };
   /**

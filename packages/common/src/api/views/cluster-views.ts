@@ -21,6 +21,8 @@ export interface TokenView {
   readonly state: 'active' | 'expired' | 'used' | 'revoked';
   /** Absent: it is for nodes. */
   readonly for?: 'controller';
+  /** The only site at which nodes can join with it. Absent: any. */
+  readonly site?: string;
 }
 
 /** A new join token. */

@@ -871,6 +871,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       uses: { type: 'integer' },
       state: { type: 'string', enum: ['active', 'expired', 'used', 'revoked'] },
       for: { const: 'controller', description: 'Absent: it is for nodes.' },
+      site: { type: 'string', description: 'The only site at which nodes can join with it. Absent: any.' },
       token: { type: 'string', description: 'The token itself. No other response contains it.' },
     },
     required: ['id', 'createdAt', 'createdBy', 'expiresAt', 'usesLeft', 'uses', 'state', 'token'],
@@ -888,6 +889,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       uses: { type: 'integer' },
       state: { type: 'string', enum: ['active', 'expired', 'used', 'revoked'] },
       for: { const: 'controller', description: 'Absent: it is for nodes.' },
+      site: { type: 'string', description: 'The only site at which nodes can join with it. Absent: any.' },
     },
     required: ['id', 'createdAt', 'createdBy', 'expiresAt', 'usesLeft', 'uses', 'state'],
     additionalProperties: false,
@@ -968,6 +970,10 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       lease: {
         anyOf: [{ $ref: '#/components/schemas/NodeLease' }, { type: 'null' }],
         description: "Null if the agent doesn't report it or has never connected.",
+      },
+      pendingSite: {
+        type: 'string',
+        description: 'The site that its agent reports, if moving there needs `node.approve-move`.',
       },
       retry: { $ref: '#/components/schemas/Retry', description: 'Absent if nothing is retried.' },
       updates: {
@@ -1922,6 +1928,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       uses: { type: 'integer' },
       state: { type: 'string', enum: ['active', 'expired', 'used', 'revoked'] },
       for: { const: 'controller', description: 'Absent: it is for nodes.' },
+      site: { type: 'string', description: 'The only site at which nodes can join with it. Absent: any.' },
       token: { type: 'string', description: 'The token itself. No other response contains it.' },
       addresses: {
         type: 'array',
@@ -4497,6 +4504,12 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
           maximum: 1000,
           default: 1,
         },
+        site: {
+          type: 'string',
+          minLength: 1,
+          maxLength: 200,
+          description: 'The only site at which nodes can join with it. Default: any.',
+        },
       },
       additionalProperties: false,
     },
@@ -4626,6 +4639,20 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
       required: ['name', 'gossipKey'],
       additionalProperties: false,
     },
+  },
+  'node.approve-move': {
+    description:
+      'A node that reports another site keeps its old one until this is called, if the move gives it secrets.',
+    input: {
+      type: 'object',
+      properties: {
+        name: { type: 'string', minLength: 1, maxLength: 200 },
+        site: { type: 'string', minLength: 1, maxLength: 200, description: "The node's `pendingSite`." },
+      },
+      required: ['name', 'site'],
+      additionalProperties: false,
+    },
+    output: { $ref: '#/components/schemas/Node' },
   },
   'node.check-removal': {
     input: {
