@@ -1,7 +1,10 @@
+import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
+import { get } from 'node:http';
 import { join } from 'node:path';
+import { json } from 'node:stream/consumers';
 import { type RunningAgent, startAgent } from '@shoal/agent';
-import { gossipKeyFingerprint } from '@shoal/common';
+import { gossipKeyFingerprint, type MemberView } from '@shoal/common';
 import type { Test } from 'tap';
 
 /** Agents in this process, each with its own loopback address. */
@@ -41,6 +44,13 @@ export class Agents {
   async stop(name: string): Promise<void> {
     await this.#running.get(name)?.stop();
     this.#running.delete(name);
+  }
+
+  /** The gossip as a node sees it, also without the controller. */
+  async members(name: string): Promise<MemberView[]> {
+    const socketPath = join(this.#directory, name, 'agent.sock');
+    const [answer] = await once(get({ socketPath, path: '/members', agent: false }), 'response');
+    return ((await json(answer)) as { members: MemberView[] }).members;
   }
 
   /** Fingerprints of the keys on a node's disk, the primary one first. */

@@ -1,4 +1,5 @@
 import { execFile, spawn } from 'node:child_process';
+import { existsSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -87,7 +88,16 @@ async function operate(t: Test, directory: string, network: string, programs: Pr
     const logged = async () => (await shoal('logs', '--node', `node${number}`)).includes(`?${body}`);
     await until(`the request in the logs of node${number}`, logged, patiently);
   }
-  t.match(await shoal('status'), /2 ok/);
+  const status = await shoal('status');
+  t.match(status, /2 ok/);
+  if (programs.controller === current) t.match(status, 'The list of enrolled nodes is missing on node2.');
+  // After a rollback of the controller, a kept list would never get new nodes.
+  const list = join(directory, `node${programs.agents.indexOf(current) + 1}`, 'node-list.json');
+  t.equal(
+    existsSync(list),
+    programs.controller === current,
+    'this agent has a list only from this controller',
+  );
   if (programs.command !== current) return;
   const agentFile = join(directory, 'node1.yaml');
   // Its exit code can be 7, because alerts about the last shutdown take time to end.
@@ -106,6 +116,6 @@ t.test('versions one release apart work together', { skip }, async (t) => {
     (t) => operate(t, directory, network, { command: old, controller: current, agents: [current, old] }),
   );
   await t.test('the previous controller again, as after a rollback', (t) =>
-    operate(t, directory, network, { command: current, controller: old, agents: [old, current] }),
+    operate(t, directory, network, { command: current, controller: old, agents: [current, old] }),
   );
 });

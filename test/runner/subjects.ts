@@ -72,7 +72,7 @@ export const subjects: readonly Subject[] = [
     [['packages/gossip/'], agent('membership/'), controller('gossip-keys/')],
     [
       lab('partition. alone/gateway-loss. cluster. addresses. operate-networks.'),
-      integration('gossip-keys. bad-peers.'),
+      integration('gossip-keys. bad-peers. safety-pools.'),
       ['test/interop/serf', 'bench/gossip.'],
     ],
   ),

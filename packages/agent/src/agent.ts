@@ -123,6 +123,8 @@ export class Agent {
     if (source.mode === 'standalone') await telemetry.delete();
     else {
       await membership.load();
+      running.add('node list', () => membership.nodeList.saved());
+      if (identity.current !== undefined) await membership.nodeList.load(identity.current.clusterId);
       membership.usePools(lease.demands.pools);
       running.add('logs', () => telemetry.close());
       await telemetry.open();

@@ -14,6 +14,7 @@ export function templateFacts(
     node: { ...node, address: parseAddress(membership.address, 0).host },
     facts,
     members: membership.nodes(),
+    enrolled: membership.nodeList.nodes,
     membersFrozen: lease.demands.pools === 'frozen',
     isRejoining: membership.isRejoining,
     lease: lease.demands.grant,

@@ -113,6 +113,7 @@ export * from './license/verify-license.js';
 export * from './log/logger.js';
 export { timeOfMembers } from './log-lines/json-line.js';
 export * from './log-lines/parse-line.js';
+export * from './identity/node-list.js';
 export * from './manifest/blueprint-checks.js';
 export * from './manifest/change-ranks.js';
 export * from './manifest/check-spec.js';

@@ -322,7 +322,7 @@ export async function openCore(foundation: Foundation, leadership: Leadership, s
       packages,
       now,
     }),
-    nodeNames: openNames({ ...state, membership, timeline, logger }, stops),
+    nodeNames: openNames({ ...state, ...cluster.signingKey, membership, timeline, logger }, stops),
     bans: clusterBans({ ...state, membership, bans }),
     canary: new CanaryComparison({ ...state, traffic, now }),
     services: new Services({ ...state, membership, stats, traffic, alerts, now }),

@@ -160,6 +160,12 @@ export class Connection {
       checkpoint: this.checkpoint,
       address: (request) => owner.address(request),
       hostNames: (names) => void this.#options.hostNames.receive(names),
+      nodeList: (list) => {
+        const isFirst = membership.nodeList.digest === '';
+        if (list === null) membership.nodeList.clear();
+        else membership.nodeList.receive(list, identity.enrolled);
+        if (isFirst && list !== null) this.link.reportChanged();
+      },
       ended: (error) => {
         if (error.reason === 'node-renamed') this.#renewal.renewNow();
         this.#enrollAgain.linkEnded(error, controller.address);

@@ -10,6 +10,7 @@ import type {
 } from '@shoal/common';
 import type { Supply } from '../certificates/supply.js';
 import type { Grant } from '../lease/lease-states.js';
+import type { Enrolled } from '../membership/enrolled.js';
 import type { BackendPorts } from '../membership/offline-backends.js';
 import type { ObservedService } from '../observe/observed-service.js';
 import type { SecretValue } from '../secrets/secret-store.js';
@@ -27,6 +28,8 @@ export interface TemplateFacts {
   readonly facts: Readonly<Record<string, string>>;
   /** Living members including this node, sorted by name; never empty. */
   readonly members: readonly MemberView[];
+  /** Limits remembered pools and proxies. Absent: this node has no list. */
+  readonly enrolled?: Enrolled | undefined;
   /** The members are from when this node left the gossip. Default: they are current. */
   readonly membersFrozen?: boolean;
   /** This node has started and hasn't found any of the members yet that it knew before. Default false. */

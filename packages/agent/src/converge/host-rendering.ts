@@ -66,7 +66,7 @@ export class HostRendering {
     const { state, paths } = host;
     const now = host.clock.elapsed();
     const facts = this.#options.facts();
-    const pools = new RenderedPools(state.current.pools);
+    const pools = new RenderedPools(state.current.pools, facts.enrolled);
     const sizes: Record<string, number> = {};
     let changesInMs = Number.POSITIVE_INFINITY;
     const sizeOf: SizeOf = (service, members) => {
@@ -78,7 +78,13 @@ export class HostRendering {
     };
     const proxies = new Map<string, ProxyNode>();
     const proxiesOn: ProxiesOn = (selectors, members) => {
-      const nodes = this.#proxies.ask({ selectors, members, known: state.current.proxies, now });
+      const nodes = this.#proxies.ask({
+        selectors,
+        members,
+        known: state.current.proxies,
+        enrolled: facts.enrolled,
+        now,
+      });
       for (const node of nodes) proxies.set(node.name, node);
       return proxyAddresses(nodes);
     };

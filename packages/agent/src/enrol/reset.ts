@@ -12,6 +12,7 @@ const ofTheCluster = [
   'enrolling.json',
   'removed.json',
   'members.json',
+  'node-list.json',
   'lease.json',
   'spool',
   ...Object.values(checkpointFiles),

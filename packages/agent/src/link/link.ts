@@ -12,6 +12,7 @@ import {
   type LiveTraffic__Output,
   type Logger,
   type MemberView,
+  type NodeList__Output,
   type NodeReport,
   ShoalError,
   type SignedDocument__Output,
@@ -74,6 +75,8 @@ export interface LinkOptions {
   address?(request: AddressRequest__Output): Promise<AddressResult>;
   /** The nodes for /etc/hosts. Default: ignored. */
   hostNames?(names: HostNames__Output): void;
+  /** The enrolled nodes; null: this controller sends none. Default: ignored. */
+  nodeList?(list: NodeList__Output | null): void;
   seeds(seeds: readonly string[]): void;
   /** The controller removed the node from the cluster. */
   removed(): void;
@@ -284,6 +287,7 @@ export class ControllerLink {
       'linked to the controller',
     );
     this.#options.seeds(welcome.gossipSeeds);
+    if (!welcome.sendsNodeList) this.#options.nodeList?.(null);
     this.#options.connected(true);
   }
 
@@ -338,7 +342,8 @@ export class ControllerLink {
     }
   }
 
-  #serveNames({ address, hostNames }: ControllerMessage__Output): void {
+  #serveNames({ address, hostNames, nodeList }: ControllerMessage__Output): void {
+    if (nodeList) this.#options.nodeList?.(nodeList);
     if (hostNames) this.#options.hostNames?.(hostNames);
     const answer = address && this.#options.address?.(address);
     if (answer) void this.#answer('addressResult', answer);

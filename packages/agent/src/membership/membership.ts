@@ -16,7 +16,9 @@ import {
 import { Gossip, GossipError, type GossipOptions, type GossipStats, type Member } from '@shoal/gossip';
 import type { Pools } from '../lease/lease-states.js';
 import { ClaimListener } from './claim-listener.js';
+import { enrolledMembers, stillEnrolled } from './enrolled.js';
 import { type KnownMembers, loadKnownMembers, saveKnownMembers } from './known-members.js';
+import { NodeListKeeper } from './node-list-keeper.js';
 import { type BackendPorts, OfflineBackends } from './offline-backends.js';
 import { isRejoining, offlineNodes, type PoolQuestion, poolNodes } from './pool.js';
 import { ServiceNames } from './service-names.js';
@@ -58,6 +60,7 @@ const saveAfterMs = 2000;
  */
 export class Membership {
   readonly claims: ClaimListener;
+  readonly nodeList: NodeListKeeper;
   readonly #options: MembershipOptions;
   #known: KnownMembers = { peers: [], incarnation: 0, members: [] };
   #gossip: Gossip | undefined;
@@ -92,6 +95,12 @@ export class Membership {
     this.#formerName = options.formerNode;
     this.#advertise = options.advertise;
     this.claims = new ClaimListener(options.listen, options.logger);
+    this.nodeList = new NodeListKeeper(options.dataDir, options.logger, () => {
+      if (this.#gossip !== undefined) this.#watchOffline();
+      // Templates also get remembered pools, which can change although the present nodes don't.
+      this.#lastNodes = '';
+      this.#poolChanged();
+    });
   }
 
   /** Loads the members of an earlier run. Until then, and before `start`, only this node is a member. */
@@ -285,15 +294,17 @@ export class Membership {
   }
 
   #poolQuestion(): PoolQuestion {
+    const list = this.nodeList.nodes;
+    const members = this.#gossip?.members().map((member) => this.#serviceNames.complete(memberView(member)));
     return {
       self: this.#serviceNames.complete(this.#self()),
-      members: this.#gossip?.members().map((member) => this.#serviceNames.complete(memberView(member))),
+      members: members && enrolledMembers(members, list),
       hasMet: this.#hasMet,
-      known: this.#known.members,
+      known: stillEnrolled(this.#known.members, list),
       formerName: this.#formerName,
       serves: (member) => this.#offline.serves(member),
       pools: this.#pools,
-      frozen: this.#frozen,
+      frozen: this.#frozen && stillEnrolled(this.#frozen, list),
     };
   }
 

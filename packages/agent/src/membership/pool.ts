@@ -2,7 +2,7 @@ import { type MemberView, parseAddress } from '@shoal/common';
 import type { Pools } from '../lease/lease-states.js';
 import { keptMembers, neededMembers } from './kept-members.js';
 
-/** Everything that decides which nodes templates see. */
+/** Everything that decides which nodes templates see. With the controller's list, it only has nodes on that. */
 export interface PoolQuestion {
   readonly self: MemberView;
   /** This node's name before its last rename. */

@@ -282,6 +282,7 @@ class ControlLink implements SessionListener {
       gossipSeeds: [...gossipSeeds(this.#call.getHost())],
       reportIntervalS,
       logParsers: [...parserNames],
+      sendsNodeList: true,
     };
     this.#session.claim(this.#parts.takeover.claim);
     this.#session.welcome(welcome, isHeld ? [] : gossipKeys(), lease);

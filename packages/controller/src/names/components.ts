@@ -27,5 +27,7 @@ export interface NamesComponents {
   readonly timeline: Pick<Timeline, 'add'>;
   /** Shared with commits and rollouts. */
   readonly queue: SerialQueue;
+  /** The cluster's key for manifests. */
+  readonly privateKeyPem: string;
   readonly logger: Logger;
 }

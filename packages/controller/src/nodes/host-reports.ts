@@ -13,6 +13,8 @@ export interface HostCondition {
   readonly tcpOnly: readonly string[];
   /** Why /etc/hosts isn't up to date. Absent: it is. */
   readonly hostsProblem?: string;
+  /** Why its pools take any gossip member. Absent: it has the list of nodes, or has only just connected. */
+  readonly noNodeList?: 'too-old' | 'not-received';
 }
 
 interface Received {
@@ -49,6 +51,11 @@ export class HostReports {
     return this.#reports.get(node)?.latest.state.naming ?? undefined;
   }
 
+  /** Digest of its list of nodes; empty: none. Undefined if the node isn't connected, or its agent is too old. */
+  nodeList(node: string): string | undefined {
+    return this.#reports.get(node)?.latest.state.nodeList;
+  }
+
   forget(node: string): void {
     this.#reports.delete(node);
   }
@@ -60,7 +67,7 @@ export class HostReports {
     return [...this.#reports]
       .sort(([a], [b]) => (a < b ? -1 : 1))
       .map(([name, { latest, earlier }]) => {
-        const { dataDir, totalBytes, freeBytes, tcpOnly, naming } = latest.state;
+        const { dataDir, totalBytes, freeBytes, tcpOnly, naming, nodeList } = latest.state;
         // A delayed report looks like a clock that is behind, so the better of two counts.
         const aheadMs = earlier && nearerToZero(ahead(latest), ahead(earlier));
         return {
@@ -70,6 +77,8 @@ export class HostReports {
           disk: totalBytes === 0 ? undefined : { totalBytes, freeBytes },
           tcpOnly,
           ...(naming?.hostsProblem ? { hostsProblem: naming.hostsProblem } : {}),
+          ...(nodeList === undefined && { noNodeList: 'too-old' as const }),
+          ...(nodeList === '' && earlier && { noNodeList: 'not-received' as const }),
         };
       });
   }

@@ -185,6 +185,8 @@ export class Nodes extends NodeDirectory {
     if (hello !== undefined) {
       entry.facts = { agentVersion: hello.agentVersion, address: hello.gossipAddress, facts: hello.facts };
     }
+    const address = report.host?.gossipAddress;
+    if (address && entry.facts !== null) entry.facts = { ...entry.facts, address };
     if (report.host) this.hosts.reported(name, report.host);
     entry.measured = mergeReport(entry.measured, report);
     entry.dirty = true;

@@ -25,6 +25,7 @@ type Request = Pick<
   | 'answers'
   | 'address'
   | 'hostNames'
+  | 'nodeList'
 >;
 
 /**

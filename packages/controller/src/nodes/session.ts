@@ -14,6 +14,7 @@ import {
   type Hello__Output,
   type HostNames,
   type MemberView,
+  type NodeList,
   type NodeReport__Output,
   notProbed,
   type Offer,
@@ -428,6 +429,10 @@ export class Session {
 
   hostNames(hostNames: HostNames): void {
     this.#outbox.request({ hostNames });
+  }
+
+  nodeList(nodeList: NodeList): void {
+    this.#outbox.request({ nodeList });
   }
 
   async #ask(kind: Waiting['kind'], timeoutMs: number, send: (id: string) => void): Promise<Answer> {

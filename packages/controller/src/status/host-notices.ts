@@ -13,13 +13,14 @@ import { controllerName } from '../cluster/node-record.js';
 import type { HostCondition } from '../nodes/host-reports.js';
 import type { Member } from '../roster/roster.js';
 
-/** Full disks, wrong clocks, blocked UDP and outdated hosts files. */
+/** Full disks, wrong clocks, blocked UDP, outdated hosts files, and nodes without the list of nodes. */
 export function hostNotices(hosts: readonly HostCondition[]): Notice[] {
   return [
     ...hosts.flatMap(diskNotices),
     ...clockNotices(hosts),
     ...udpNotices(hosts),
     ...hostsFileNotices(hosts),
+    ...nodeListNotices(hosts),
   ];
 }
 
@@ -42,6 +43,26 @@ function hostsFileNotices(hosts: readonly HostCondition[]): Notice[] {
       code: 'hosts-file-outdated',
       subject: subjectOf(name),
       text: `/etc/hosts can't be updated on ${names}: ${plainText(hostsProblem, 200)}. Fix the file; agents retry every minute`,
+    }),
+  );
+}
+
+function nodeListNotices(hosts: readonly HostCondition[]): Notice[] {
+  const lacking = hosts.filter(({ noNodeList }) => noNodeList !== undefined);
+  const names = lacking.map(({ name }) => name);
+  const upgrade = {
+    code: 'upgrade',
+    text: 'Upgrade the agents',
+    command: 'shoal upgrade',
+    link: '/maintenance',
+  };
+  return names.slice(0, 1).map((name) =>
+    createNotice({
+      code: 'node-list-missing',
+      severity: 'info',
+      subject: subjectOf(name),
+      text: `The list of enrolled nodes is missing on ${listed(names, 3)}. Load balancers there accept any gossip member as a backend`,
+      actions: lacking.some(({ noNodeList }) => noNodeList === 'too-old') ? [upgrade] : [],
     }),
   );
 }

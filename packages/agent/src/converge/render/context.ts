@@ -87,7 +87,7 @@ export function templateContext(
 /**
  * Adds what a member's tags say. `host` is the address without the gossip port, which templates rarely need.
  */
-function templateMember(member: MemberView): TemplateMember {
+export function templateMember(member: MemberView): TemplateMember {
   const { address, tags } = member;
   return {
     ...member,

@@ -1,20 +1,25 @@
 import type { PoolMemory, TemplateMember } from '@shoal/common';
+import { type Enrolled, stillEnrolled } from '../../membership/enrolled.js';
 import type { BackendPorts } from '../../membership/offline-backends.js';
+import { templateMember } from './context.js';
 
 type Pools = Readonly<Record<string, readonly TemplateMember[]>>;
 
 /** The pools that templates receive in one rendering, and those in the rendering in force. */
 export class RenderedPools implements PoolMemory {
   readonly #inForce: Pools;
+  readonly #enrolled: Enrolled | undefined;
   readonly #received: Record<string, readonly TemplateMember[]> = {};
   readonly #ports: Record<string, readonly number[]> = {};
 
-  constructor(inForce: Pools) {
+  constructor(inForce: Pools, enrolled?: Enrolled) {
+    this.#enrolled = enrolled;
     this.#inForce = inForce;
   }
 
   last(service: string): readonly TemplateMember[] | undefined {
-    return Object.hasOwn(this.#inForce, service) ? this.#inForce[service] : undefined;
+    const pool = Object.hasOwn(this.#inForce, service) ? this.#inForce[service] : undefined;
+    return pool && this.#enrolled ? stillEnrolled(pool, this.#enrolled).map(templateMember) : pool;
   }
 
   took(service: string, pool: readonly TemplateMember[]): void {

@@ -45,6 +45,7 @@ import type { ManifestDeltaPart as _shoal_v1_ManifestDeltaPart, ManifestDeltaPar
 import type { MembersRequest as _shoal_v1_MembersRequest, MembersRequest__Output as _shoal_v1_MembersRequest__Output } from './shoal/v1/MembersRequest.js';
 import type { MembersResult as _shoal_v1_MembersResult, MembersResult__Output as _shoal_v1_MembersResult__Output } from './shoal/v1/MembersResult.js';
 import type { Naming as _shoal_v1_Naming, Naming__Output as _shoal_v1_Naming__Output } from './shoal/v1/Naming.js';
+import type { NodeList as _shoal_v1_NodeList, NodeList__Output as _shoal_v1_NodeList__Output } from './shoal/v1/NodeList.js';
 import type { NodeReport as _shoal_v1_NodeReport, NodeReport__Output as _shoal_v1_NodeReport__Output } from './shoal/v1/NodeReport.js';
 import type { Offer as _shoal_v1_Offer, Offer__Output as _shoal_v1_Offer__Output } from './shoal/v1/Offer.js';
 import type { OfferedPackage as _shoal_v1_OfferedPackage, OfferedPackage__Output as _shoal_v1_OfferedPackage__Output } from './shoal/v1/OfferedPackage.js';
@@ -152,6 +153,7 @@ export interface ProtoGrpcType {
       MembersRequest: MessageTypeDefinition<_shoal_v1_MembersRequest, _shoal_v1_MembersRequest__Output>
       MembersResult: MessageTypeDefinition<_shoal_v1_MembersResult, _shoal_v1_MembersResult__Output>
       Naming: MessageTypeDefinition<_shoal_v1_Naming, _shoal_v1_Naming__Output>
+      NodeList: MessageTypeDefinition<_shoal_v1_NodeList, _shoal_v1_NodeList__Output>
       NodeReport: MessageTypeDefinition<_shoal_v1_NodeReport, _shoal_v1_NodeReport__Output>
       Offer: MessageTypeDefinition<_shoal_v1_Offer, _shoal_v1_Offer__Output>
       OfferedPackage: MessageTypeDefinition<_shoal_v1_OfferedPackage, _shoal_v1_OfferedPackage__Output>

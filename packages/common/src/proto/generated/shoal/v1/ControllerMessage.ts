@@ -17,6 +17,7 @@ import type { HostNames as _shoal_v1_HostNames, HostNames__Output as _shoal_v1_H
 import type { CertificateSupply as _shoal_v1_CertificateSupply, CertificateSupply__Output as _shoal_v1_CertificateSupply__Output } from '../../shoal/v1/CertificateSupply.js';
 import type { ServiceReportRequest as _shoal_v1_ServiceReportRequest, ServiceReportRequest__Output as _shoal_v1_ServiceReportRequest__Output } from '../../shoal/v1/ServiceReportRequest.js';
 import type { AnswersRequest as _shoal_v1_AnswersRequest, AnswersRequest__Output as _shoal_v1_AnswersRequest__Output } from '../../shoal/v1/AnswersRequest.js';
+import type { NodeList as _shoal_v1_NodeList, NodeList__Output as _shoal_v1_NodeList__Output } from '../../shoal/v1/NodeList.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface ControllerMessage {
@@ -103,6 +104,10 @@ export interface ControllerMessage {
   'supply'?: (_shoal_v1_CertificateSupply | null);
   'serviceReport'?: (_shoal_v1_ServiceReportRequest | null);
   'answers'?: (_shoal_v1_AnswersRequest | null);
+  /**
+   * Sent if `HostState.node_list` is outdated, and when the list changes. The node keeps it on disk.
+   */
+  'nodeList'?: (_shoal_v1_NodeList | null);
   '_probe'?: "probe";
   '_findPrograms'?: "findPrograms";
   '_serviceReport'?: "serviceReport";
@@ -110,6 +115,7 @@ export interface ControllerMessage {
   '_claim'?: "claim";
   '_address'?: "address";
   '_hostNames'?: "hostNames";
+  '_nodeList'?: "nodeList";
   '_supply'?: "supply";
 }
 
@@ -197,6 +203,10 @@ export interface ControllerMessage__Output {
   'supply'?: (_shoal_v1_CertificateSupply__Output | null);
   'serviceReport'?: (_shoal_v1_ServiceReportRequest__Output | null);
   'answers'?: (_shoal_v1_AnswersRequest__Output | null);
+  /**
+   * Sent if `HostState.node_list` is outdated, and when the list changes. The node keeps it on disk.
+   */
+  'nodeList'?: (_shoal_v1_NodeList__Output | null);
   '_probe'?: "probe";
   '_findPrograms'?: "findPrograms";
   '_serviceReport'?: "serviceReport";
@@ -204,5 +214,6 @@ export interface ControllerMessage__Output {
   '_claim'?: "claim";
   '_address'?: "address";
   '_hostNames'?: "hostNames";
+  '_nodeList'?: "nodeList";
   '_supply'?: "supply";
 }

@@ -25,7 +25,17 @@ export interface HostState {
    * Absent: the agent can't be renamed or readdressed, and doesn't understand `ControllerMessage.host_names`.
    */
   'naming'?: (_shoal_v1_Naming | null);
+  /**
+   * Digest of the `NodeList` that the node has; empty: none. Absent: the agent doesn't understand `ControllerMessage.node_list`.
+   */
+  'nodeList'?: (string);
+  /**
+   * Where its gossip can be reached now. It replaces `Hello.gossip_address`, in which a name may not be resolved yet.
+   */
+  'gossipAddress'?: (string);
   '_naming'?: "naming";
+  '_nodeList'?: "nodeList";
+  '_gossipAddress'?: "gossipAddress";
 }
 
 /**
@@ -50,5 +60,15 @@ export interface HostState__Output {
    * Absent: the agent can't be renamed or readdressed, and doesn't understand `ControllerMessage.host_names`.
    */
   'naming'?: (_shoal_v1_Naming__Output | null);
+  /**
+   * Digest of the `NodeList` that the node has; empty: none. Absent: the agent doesn't understand `ControllerMessage.node_list`.
+   */
+  'nodeList'?: (string);
+  /**
+   * Where its gossip can be reached now. It replaces `Hello.gossip_address`, in which a name may not be resolved yet.
+   */
+  'gossipAddress'?: (string);
   '_naming'?: "naming";
+  '_nodeList'?: "nodeList";
+  '_gossipAddress'?: "gossipAddress";
 }

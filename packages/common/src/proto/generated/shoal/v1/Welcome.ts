@@ -16,6 +16,11 @@ export interface Welcome {
    * The controller finds the fields of log lines with these parsers itself: see `LogRecord.parser`.
    */
   'logParsers'?: (string)[];
+  /**
+   * Absent: the controller was rolled back to a version without `NodeList`, so the node drops its list.
+   */
+  'sendsNodeList'?: (boolean);
+  '_sendsNodeList'?: "sendsNodeList";
 }
 
 export interface Welcome__Output {
@@ -33,4 +38,9 @@ export interface Welcome__Output {
    * The controller finds the fields of log lines with these parsers itself: see `LogRecord.parser`.
    */
   'logParsers': (string)[];
+  /**
+   * Absent: the controller was rolled back to a version without `NodeList`, so the node drops its list.
+   */
+  'sendsNodeList'?: (boolean);
+  '_sendsNodeList'?: "sendsNodeList";
 }

@@ -1,0 +1,98 @@
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import {
+  type ListedNode,
+  type Logger,
+  readIfExists,
+  type SignedNodeList,
+  verifyNodeList,
+  writeFileAtomic,
+} from '@shoal/common';
+import { type Enrolled, withChange } from './enrolled.js';
+
+interface HeldList {
+  readonly clusterId: string;
+  readonly digest: string;
+  readonly nodes: Enrolled;
+}
+
+/** Keeps the controller's list of nodes, also on disk. It never expires, so an outage takes no node out of a pool. */
+export class NodeListKeeper {
+  readonly #path: string;
+  readonly #logger: Logger;
+  readonly #changed: () => void;
+  #held: HeldList | undefined;
+  #saving: Promise<void> = Promise.resolve();
+
+  constructor(dataDir: string, logger: Logger, changed: () => void) {
+    this.#path = join(dataDir, 'node-list.json');
+    this.#logger = logger;
+    this.#changed = changed;
+  }
+
+  /** Undefined: this node has no list. */
+  get nodes(): Enrolled | undefined {
+    return this.#held?.nodes;
+  }
+
+  /** Empty: this node has no list. */
+  get digest(): string {
+    return this.#held?.digest ?? '';
+  }
+
+  /** Loads the list of an earlier run in this cluster. Never rejects. */
+  async load(clusterId: string): Promise<void> {
+    try {
+      const text = await readIfExists(this.#path);
+      if (text === undefined) return;
+      const stored = JSON.parse(text) as Omit<HeldList, 'nodes'> & { nodes: [string, ListedNode][] };
+      if (stored.clusterId === clusterId) this.#held = { ...stored, nodes: new Map(stored.nodes) };
+    } catch (err) {
+      this.#logger.warn(
+        { err },
+        "the node list can't be read; pools take any member until the controller sends it",
+      );
+    }
+  }
+
+  /** Takes the controller's list, or changes to it. An invalid one is logged and ignored. */
+  receive(
+    signed: SignedNodeList,
+    trust: { readonly clusterId: string; readonly manifestPublicKeyPem: string },
+  ): void {
+    try {
+      const change = verifyNodeList(signed, trust.manifestPublicKeyPem);
+      // After a missed change, the old digest brings the whole list on the next connection.
+      const digest = change.base === '' || change.base === this.digest ? change.digest : this.digest;
+      if (digest !== '')
+        this.#use({ clusterId: trust.clusterId, digest, nodes: withChange(this.nodes, change) });
+    } catch (err) {
+      this.#logger.error({ err }, "the controller's node list was rejected; the previous one stays in force");
+    }
+  }
+
+  /** Drops the list, because the controller is too old to keep it current. */
+  clear(): void {
+    if (this.#held !== undefined) this.#use(undefined);
+  }
+
+  /** Resolves when nothing is being written. */
+  saved(): Promise<void> {
+    return this.#saving;
+  }
+
+  #use(held: HeldList | undefined): void {
+    this.#held = held;
+    this.#saving = this.#saving
+      .then(async () => {
+        if (held !== this.#held) return;
+        if (held === undefined) await rm(this.#path, { force: true });
+        else
+          await writeFileAtomic(this.#path, JSON.stringify({ ...held, nodes: [...held.nodes] }), {
+            mode: 0o600,
+          });
+      })
+      .catch((err: unknown) => this.#logger.warn({ err }, 'saving the node list failed'));
+    this.#changed();
+  }
+}
