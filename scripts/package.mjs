@@ -3,10 +3,11 @@
 //   --if-stale   do nothing when no input has changed since the last run
 //   --no-build   take packages/*/dist as it is
 //   --no-rpm     only make the Debian packages
+//   --sign KEY   sign the .deb files with a key from `shoal upgrade key create`; can be repeated
 //   --out DIR    write there instead of out/
 //   SHOAL_PACKAGE_VERSION=1.2.3   another version than package.json's, for trying upgrades
 //   SHOAL_LICENSE_KEYS=FILE       whose licenses count in this build: a list that `shoal license keygen --trust FILE` made
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -22,6 +23,7 @@ const { values: flags } = parseArgs({
     'if-stale': { type: 'boolean' },
     'no-build': { type: 'boolean' },
     'no-rpm': { type: 'boolean' },
+    sign: { type: 'string', multiple: true },
     out: { type: 'string', default: join(root, 'out') },
   },
 });
@@ -44,10 +46,19 @@ try {
   } else {
     await make(digest);
   }
+  if (flags.sign !== undefined) sign(flags.sign);
 } catch (error) {
   if (!(error instanceof UnusableLicenseKeys)) throw error;
   console.error(error.message);
   process.exitCode = 1;
+}
+
+function sign(keys) {
+  const debs = readdirSync(out).flatMap((name) => (name.endsWith('.deb') ? join(out, name) : []));
+  const words = ['upgrade', 'sign', ...debs, ...keys.flatMap((key) => ['--key', key])];
+  process.exitCode =
+    spawnSync(process.execPath, [join(root, 'packages/cli/bin/shoal.js'), ...words], { stdio: 'inherit' })
+      .status ?? 1;
 }
 
 async function make(digest) {
@@ -59,7 +70,7 @@ async function make(digest) {
   rmSync(staging, { recursive: true, force: true });
   mkdirSync(staging, { recursive: true });
   for (const name of readdirSync(out)) {
-    if (/\.(deb|rpm)$/.test(name) || name === '.inputs') rmSync(join(out, name));
+    if (/\.(deb|deb\.sig|rpm)$/.test(name) || name === '.inputs') rmSync(join(out, name));
   }
   const date = sourceDate();
   const built = [];

@@ -1,4 +1,4 @@
-import { type LinkClient, version } from '@shoal/common';
+import { type LinkClient, packageKeysFile, version } from '@shoal/common';
 import type { TaskHandler } from '../maintenance/task-handler.js';
 import { agentHost, downloadDirectory } from '../upgrade/agent-host.js';
 import { overLink } from '../upgrade/download.js';
@@ -17,6 +17,7 @@ export function taskHandlers(
       host,
       version,
       directory: downloadDirectory,
+      keysFile: packageKeysFile,
       fetchPart: overLink(client),
     });
   }

@@ -1,12 +1,16 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import {
+  checkSignatures,
+  followKeys,
   type HostUpgradeState,
   hostUpgradeFailure,
   isUpgrading,
   orderOf,
   packagesFor,
+  readPackageKeys,
   ShoalError,
   type UpgradeHost,
+  writePackageKeys,
 } from '@shoal/common';
 import type { TaskContext, TaskHandler } from '../maintenance/task-handler.js';
 import { downloadPackages, type FetchPart } from './download.js';
@@ -19,6 +23,8 @@ export interface UpgradeTaskOptions {
   /** For the downloaded packages. */
   readonly directory: string;
   readonly fetchPart: FetchPart;
+  /** See `packageKeysFile`. */
+  readonly keysFile: string;
 }
 
 const pollMs = 250;
@@ -35,7 +41,7 @@ export class UpgradeTask implements TaskHandler {
   }
 
   async prepare(task: TaskContext): Promise<{ readonly unchanged: string } | undefined> {
-    const { host, version, directory, fetchPart } = this.#options;
+    const { host, version, directory, fetchPart, keysFile } = this.#options;
     const order = orderOf(task.params);
     if (order.version === version) return { unchanged: `already runs version ${version}` };
     if (order.action === 'roll-back') return undefined;
@@ -49,7 +55,12 @@ export class UpgradeTask implements TaskHandler {
         },
       );
     }
-    await downloadPackages(packagesFor('shoal-agent', process.arch, order).found, directory, fetchPart, task);
+    const { found } = packagesFor('shoal-agent', process.arch, order);
+    const { keys: offered = [] } = order;
+    const own = await readPackageKeys(keysFile);
+    const next = followKeys(own, offered, checkSignatures(found, own.length > 0 ? own : offered));
+    if (next.join() !== own.join()) await writePackageKeys(keysFile, next);
+    await downloadPackages(found, directory, fetchPart, task);
     return undefined;
   }
 

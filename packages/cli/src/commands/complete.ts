@@ -67,6 +67,7 @@ const argumentKinds: Readonly<Record<string, readonly (NameKind | 'contexts' | '
   'api-token revoke': ['api-tokens'],
   'gossip-key use': ['nothing'],
   'gossip-key remove': ['nothing'],
+  'upgrade key rm': ['nothing'],
   'token revoke': ['nothing'],
   'secret set': ['secrets'],
   'secret rm': ['secrets'],

@@ -1,7 +1,10 @@
 import { hostname } from 'node:os';
 import {
+  noPackageKeyWarning,
   packageFileName,
+  packageKeysFile,
   parseDuration,
+  readPackageKeys,
   ShoalError,
   type StagedPackage,
   stagedDirectory,
@@ -15,6 +18,7 @@ import { batchSize } from '../output/maintenance.js';
 import { followUpgrade } from '../upgrade/follow-upgrade.js';
 import { stagePackages } from '../upgrade/stage-packages.js';
 import { planText, versionsText } from '../upgrade/text.js';
+import { addUpgradeKeyCommands } from './upgrade-keys.js';
 
 interface UpgradeFlags {
   readonly batch?: number | string;
@@ -57,7 +61,7 @@ async function stage(client: ControllerClient, files: readonly string[]): Promis
       hint: 'Wait for it: shoal upgrade show --follow',
     });
   }
-  return await stagePackages(files, stagedDirectory);
+  return await stagePackages(files, stagedDirectory, await readPackageKeys(packageKeysFile));
 }
 
 /** `hasFailed`: an error with the upgrade's result follows, so the text leaves it out. */
@@ -95,6 +99,7 @@ async function upgrade(context: CommandContext, files: string[], flags: UpgradeF
   await context.withClient(async (client) => {
     if (files.length > 0) await stage(client, files);
     const plan = await client.call('upgrade.plan', {});
+    for (const warning of plan.warnings ?? []) context.progress(() => `warning: ${warning}\n`);
     if (dryRun) return context.show(plan, planText);
     context.progress(() => `${planText(plan)}\n`);
     if (plan.from === plan.to && plan.nodes.every(({ status }) => status !== 'pending')) {
@@ -141,6 +146,8 @@ export function addUpgradeCommands(program: Command): void {
         const packages = await context.withClient((client) => stage(client, files));
         const lines = packages.map((one) => `${one.sha256}  ${packageFileName(one)}\n`);
         context.show(packages, () => lines.join(''));
+        if ((await readPackageKeys(packageKeysFile)).length === 0)
+          context.progress(() => `warning: ${noPackageKeyWarning}\n`);
         context.progress(() => 'Staged. To upgrade the cluster, run "shoal upgrade" or use the console.\n');
       }),
     );
@@ -156,4 +163,5 @@ export function addUpgradeCommands(program: Command): void {
         }),
       ),
     );
+  addUpgradeKeyCommands(command);
 }

@@ -5,6 +5,7 @@ import { chmod, mkdir, mkdtemp, open, readdir, rename, rm, stat } from 'node:fs/
 import { basename, join } from 'node:path';
 import { promisify } from 'node:util';
 import {
+  checkSignatures,
   diskError,
   packageFileName,
   plainText,
@@ -14,6 +15,7 @@ import {
   stagedIndex,
   writeFileAtomic,
 } from '@shoal/common';
+import { readSignature, withoutSignatures } from './signature-files.js';
 
 const mostBytes = 1024 ** 3;
 const shoalPackage = /^(shoal|shoal-agent|shoal-controller) (\d+\.\d+\.\d+[A-Za-z0-9.+~-]*) ([a-z0-9]+)$/;
@@ -22,11 +24,13 @@ const shoalPackage = /^(shoal|shoal-agent|shoal-controller) (\d+\.\d+\.\d+[A-Za-
  * Checks package files and copies them to the directory that the controller reads. They are added to staged
  * packages of the same version, and replace those of another one. If one is refused, nothing changes.
  *
+ * @param trusted - if there are keys, one of them must have signed each file
  * @returns all staged packages
  */
 export async function stagePackages(
   files: readonly string[],
   directory: string,
+  trusted: readonly string[] = [],
 ): Promise<readonly StagedPackage[]> {
   try {
     await mkdir(directory, { recursive: true });
@@ -34,10 +38,12 @@ export async function stagePackages(
     const incoming = await mkdtemp(join(directory, 'incoming-'));
     try {
       const added = new Map<string, StagedPackage>();
-      for (const file of files) {
+      for (const file of withoutSignatures(files)) {
         const one = await copyChecked(file, incoming);
-        added.set(packageFileName(one), one);
+        const signature = await readSignature(file);
+        added.set(packageFileName(one), { ...one, ...(signature && { signature }) });
       }
+      checkSignatures([...added.values()], trusted);
       return await publish(added, incoming, directory);
     } finally {
       await rm(incoming, { recursive: true, force: true });
@@ -75,7 +81,7 @@ async function publish(
 }
 
 /** Checks the copy, because the original could still change. */
-async function copyChecked(file: string, incoming: string): Promise<StagedPackage> {
+export async function copyChecked(file: string, incoming: string): Promise<StagedPackage> {
   const found = await stat(file).catch(() => undefined);
   if (found === undefined) throw new ShoalError('file-not-found', `No such file: ${file}`);
   if (!found.isFile()) throw invalid(file, "isn't a regular file");

@@ -14,6 +14,16 @@ export interface StagedPackage {
   readonly architecture: string;
   readonly bytes: number;
   readonly sha256: string;
+  /** Absent: it isn't signed. */
+  readonly signature?: PackageSignature;
+}
+
+/** The content of a package's `.sig` file. */
+export interface PackageSignature {
+  /** Canonical JSON. */
+  readonly statement: string;
+  /** Ed25519 over the statement, base64; one for each key. */
+  readonly signatures: readonly string[];
 }
 
 /** The file that lists the packages in a directory. */
@@ -62,6 +72,8 @@ export interface UpgradeOrder {
   /** Time for the new agent to pass its gate. */
   readonly seconds: number;
   readonly packages: readonly StagedPackage[];
+  /** The keys that the controller's host trusts. Default: none. */
+  readonly keys?: readonly string[] | undefined;
 }
 
 /** An order as the settings of a maintenance task. */
@@ -71,18 +83,27 @@ export function orderParams({
   version,
   seconds,
   packages,
+  keys = [],
 }: UpgradeOrder): Record<string, string> {
-  return { id, action, version, seconds: String(seconds), packages: JSON.stringify(packages) };
+  return {
+    id,
+    action,
+    version,
+    seconds: String(seconds),
+    packages: JSON.stringify(packages),
+    ...(keys.length > 0 && { keys: JSON.stringify(keys) }),
+  };
 }
 
 /** The reverse of `orderParams`. */
 export function orderOf(params: Readonly<Record<string, string>>): UpgradeOrder {
-  const { id = '', action, version = '', seconds, packages = '[]' } = params;
+  const { id = '', action, version = '', seconds, packages = '[]', keys } = params;
   return {
     id,
     action: action === 'roll-back' ? action : 'install',
     version,
     seconds: Number(seconds),
     packages: JSON.parse(packages) as StagedPackage[],
+    ...(keys !== undefined && { keys: JSON.parse(keys) as string[] }),
   };
 }

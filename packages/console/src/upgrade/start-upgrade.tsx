@@ -1,5 +1,6 @@
 import type { JSX } from 'preact';
 import { call } from '../api/operations.js';
+import { PlanWarnings } from '../editor/planned-rollout.js';
 import { useQuery } from '../lib/use-query.js';
 import { useRequest } from '../lib/use-request.js';
 import { Plan } from '../maintenance/start-update.js';
@@ -20,7 +21,7 @@ export function StartUpgrade({ version, onClose }: StartUpgradeProps): JSX.Eleme
   return (
     <Dialog title={`Upgrade Shoal to ${version}?`} onClose={onClose} closable={!busy}>
       <QueryResult query={plan} what="the plan">
-        {({ from, nodes }) => (
+        {({ from, nodes, warnings = [] }) => (
           <div class="form">
             <p>
               {from === version
@@ -29,6 +30,7 @@ export function StartUpgrade({ version, onClose }: StartUpgradeProps): JSX.Eleme
               The agents follow in batches, while their services keep running. If a host fails, the upgrade is
               rolled back.
             </p>
+            <PlanWarnings warnings={warnings} />
             <Plan nodes={nodes} />
             {error !== undefined && <ErrorNotice error={error} />}
             <div class="dialog-actions">

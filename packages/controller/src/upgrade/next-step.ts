@@ -18,6 +18,8 @@ export interface StoredUpgrade {
   /** Time for each new program to confirm that it works. */
   readonly seconds: number;
   readonly packages: readonly StagedPackage[];
+  /** The trusted keys when it started. Absent: an earlier version started it. */
+  readonly keys?: readonly string[];
   /** Number of agents that were connected at the start. */
   readonly connected: number;
   /** The newest store format that the old controller can read. */

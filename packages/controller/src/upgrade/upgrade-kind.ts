@@ -32,14 +32,14 @@ const installMs = 600_000;
  * `gateMs` extends those timers.
  */
 export function agentsRequest(
-  { view, seconds, packages, batch }: StoredUpgrade,
+  { view, seconds, packages, keys, batch }: StoredUpgrade,
   gateMs: number = 0,
 ): MaintenanceRequest {
   const trial = seconds + Math.ceil(gateMs / 1000);
   return {
     kind: 'upgrade',
     title: `Upgrade of the agents to ${view.to}`,
-    params: orderParams({ id: view.id, action: 'install', version: view.to, seconds: trial, packages }),
+    params: orderParams({ id: view.id, action: 'install', version: view.to, seconds: trial, packages, keys }),
     batch: batch.endsWith('%') ? batch : Number(batch),
     timeoutMs: installMs + trial * 1000,
   };

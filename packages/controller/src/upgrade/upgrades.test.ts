@@ -1,8 +1,14 @@
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import {
   createLogger,
+  createSigningKey,
   type HostUpgradeState,
   type MaintenanceRunView,
+  orderOf,
+  signPackage,
   type UpgradeHost,
+  writePackageKeys,
 } from '@shoal/common';
 import { until } from '@shoal/common/testing/until';
 import t, { type Test } from 'tap';
@@ -44,6 +50,7 @@ function createHost(t: Test) {
     const upgrades = new Upgrades({
       store,
       directory,
+      keysFile: join(directory, 'keys.json'),
       host,
       version,
       nodes: { views: () => [{ name: 'web1', agentVersion: '1.0.0', connected: true }] },
@@ -66,7 +73,7 @@ function createHost(t: Test) {
     await upgrades.open();
     return upgrades;
   };
-  return { world, store, open };
+  return { world, store, open, directory };
 }
 
 t.test(
@@ -162,3 +169,19 @@ for (const [when, obstacle] of [
     t.match((await third.versions()).upgrade?.message, /new leader c1, which lacks the packages/);
   });
 }
+
+t.test('once a key is trusted, only its packages are installed, and agents are given the key', async (t) => {
+  const { world, open, directory } = createHost(t);
+  const upgrades = await open('1.0.0');
+  t.match((await upgrades.plan()).warnings, [/No key is trusted/]);
+  const { privateKeyPem, publicKeyPem } = createSigningKey();
+  await writePackageKeys(join(directory, 'keys.json'), [publicKeyPem]);
+  await t.rejects(upgrades.start({ version: '2.0.0' }, ann), /shoal_2.0.0_amd64.deb isn't signed/);
+  t.equal(world.state, undefined);
+  const signed = packagesOf('2.0.0').map((one) => ({ ...one, signature: signPackage(one, [privateKeyPem]) }));
+  await writeFile(join(directory, 'index.json'), JSON.stringify(signed));
+  t.equal((await upgrades.plan()).warnings, undefined);
+  t.match(orderOf(world.run?.params ?? {}), { keys: [publicKeyPem], packages: signed });
+  await upgrades.start({ version: '2.0.0' }, ann);
+  t.equal(world.state?.phase, 'installing');
+});

@@ -1,12 +1,15 @@
 import { randomBytes } from 'node:crypto';
 import { hostname } from 'node:os';
 import {
+  checkSignatures,
   compareVersions,
   type Logger,
   messageOf,
   type NodeView,
   type Notice,
+  noPackageKeyWarning,
   type OperationInput,
+  readPackageKeys,
   readStagedPackages,
   ShoalError,
   type UpgradeHost,
@@ -46,6 +49,8 @@ export interface UpgradesComponents {
   readonly host: UpgradeHost | undefined;
   /** With the staged packages. */
   readonly directory: string;
+  /** See `packageKeysFile`. */
+  readonly keysFile: string;
   /** Of this process. */
   readonly version: string;
   readonly logger: Logger;
@@ -127,10 +132,11 @@ export class Upgrades {
   async plan(): Promise<UpgradePlanView> {
     const upgrade = await this.#draft({}, { name: '', door: 'grpc' });
     const { nodes } = await this.#parts.maintenance.plan(agentsRequest(upgrade));
-    return { from: upgrade.view.from, to: upgrade.view.to, nodes };
+    const { from, to } = upgrade.view;
+    return { from, to, nodes, ...(upgrade.keys?.length === 0 && { warnings: [noPackageKeyWarning] }) };
   }
 
-  /** @throws ShoalError `conflict` during another upgrade, maintenance or a rollout; like `checkStaged` */
+  /** @throws ShoalError `conflict` during another upgrade, maintenance or a rollout; like `checkStaged` and `checkSignatures` */
   start(input: OperationInput<'upgrade.start'>, actor: Requester): Promise<UpgradeView> {
     return this.#queue.run(async () => {
       const upgrade = await this.#draft(input, actor);
@@ -166,6 +172,8 @@ export class Upgrades {
     const packages = await readStagedPackages(directory);
     if (packages[0] !== undefined) checkControllers(this.#parts.roster?.members() ?? [], packages[0].version);
     const to = checkStaged(packages, { version, arch: process.arch, isPackaged: host !== undefined });
+    const trusted = await readPackageKeys(this.#parts.keysFile);
+    checkSignatures(packages, trusted);
     const view: UpgradeView = {
       id: randomBytes(8).toString('hex'),
       from: version,
@@ -183,6 +191,7 @@ export class Upgrades {
       batch,
       seconds: timeoutSeconds,
       packages,
+      keys: trusted,
       connected: this.#connected(),
       storeFormat,
     };

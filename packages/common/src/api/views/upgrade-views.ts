@@ -41,4 +41,6 @@ export interface UpgradePlanView {
   readonly to: string;
   /** In the order in which they would be upgraded. */
   readonly nodes: readonly MaintenanceNodeView[];
+  /** Absent if there are none. */
+  readonly warnings?: readonly string[];
 }

@@ -28,6 +28,8 @@ export const commonReasons = {
   'image-archive-missing': 'not_found',
   'image-command-impossible': 'failed_precondition',
   'upgrade-package-missing': 'not_found',
+  'upgrade-package-untrusted': 'failed_precondition',
+  'upgrade-keys-unusable': 'failed_precondition',
   'upgrade-impossible': 'failed_precondition',
   'upgrade-in-progress': 'conflict',
   'upgrade-failed': 'step_failed',

@@ -3898,6 +3898,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         items: { $ref: '#/components/schemas/MaintenanceNode' },
         description: 'In the order in which they would be upgraded.',
       },
+      warnings: { type: 'array', items: { type: 'string' }, description: 'Absent if there are none.' },
     },
     required: ['from', 'to', 'nodes'],
     additionalProperties: false,
