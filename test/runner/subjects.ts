@@ -128,6 +128,7 @@ export const subjects: readonly Subject[] = [
     [
       lab('operate-upgrade- alone/operate-upgrade. operate-system-update. controllers-upgrade.'),
       integration('mixed-versions.'),
+      cli('upgrade/sign-packages.'),
     ],
   ),
   subject(
