@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../docs/schemas/blueprint.schema.json
 name: redis
-version: 1.0.0
+version: 1.1.0
 description: Redis with replicas, failover by Sentinel, TLS and backups
 checks: checks.liquid
 

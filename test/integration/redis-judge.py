@@ -85,6 +85,46 @@ class Election(unittest.TestCase):
             self.winner(*(restarted(name, None) for name in ALL))
 
 
+class Versions(unittest.TestCase):
+    """`c` has the newer Redis."""
+
+    def mixed(self, *states: State) -> list[State]:
+        return [replace(state, version="8.0.2" if state.name == "c" else "7.0.15") for state in states]
+
+    def winner(self, *states: State) -> str:
+        return judge.successor(self.mixed(*states), ALL, True).name
+
+    def test_only_major_and_minor_versions_that_are_known_count(self) -> None:
+        pairs = [("7.2.0", "7.0.15"), ("10.0.0", "8.0.2"), ("7.0.15", "7.0.2"), ("7.0.15", "8.0.2"), ("8.0.2", "")]
+        found = [bool(judge.copy_problem(node("a", version=source), [node("b", version=target)])) for source, target in pairs]
+        self.assertEqual(found, [True, True, False, False, False])
+
+    def test_a_switchover_to_it_is_refused_unless_the_older_nodes_leave(self) -> None:
+        with self.assertRaisesRegex(Refused, r"c runs Redis 8.0.2, whose data a \(7.0.15\), b \(7.0.15\) can't load"):
+            judge.heir(self.mixed(*HEALTHY), "a", "c", [])
+        self.assertEqual(judge.heir(self.mixed(replace(PRIMARY, is_leaving=True), node("c")), "a", None, []).name, "c")
+
+    def test_an_older_replica_that_kept_up_is_elected(self) -> None:
+        self.assertEqual(self.winner(restarted("a", None), node("b", lag=3), node("c", position=[5, 101], lag=2)), "b")
+
+    def test_the_former_primary_is_elected_before_one_that_did_not(self) -> None:
+        self.assertEqual(self.winner(restarted("a", [5, 90]), node("b", lag=9), node("c", position=[5, 900], lag=2)), "a")
+
+    def test_nobody_is_promoted_while_only_it_has_the_newest_data(self) -> None:
+        states = [node("b", is_linked=False, lag=14), node("c", is_linked=False, misses_primary=True, position=[5, 900], lag=5)]
+        with self.assertRaisesRegex(Refused, "c runs Redis 8.0.2, .* has the newest data"):
+            self.winner(*states)
+        self.assertEqual([judge.may_lead(state, self.mixed(*states)) for state in self.mixed(*states)], [False, False])
+
+    def test_it_is_elected_if_no_other_node_has_data(self) -> None:
+        self.assertEqual(self.winner(restarted("a", None), restarted("b", None), node("c")), "c")
+
+    def test_warnings(self) -> None:
+        self.assertIn("7.0.15 on a, 7.0.15 on b, 8.0.2 on c", judge.version_warning(self.mixed(*HEALTHY)))
+        self.assertIsNone(judge.version_warning(self.mixed(*HEALTHY[:2])))
+        self.assertIn("newer Redis", judge.failover_problem(self.mixed(PRIMARY, node("b", problem="late"), node("c")), ALL))
+
+
 class Agreement(unittest.TestCase):
     def test_a_primary_and_its_replicas_leave_no_majority_to_others(self) -> None:
         self.assertEqual([(judge.quorum(n), judge.needed_replicas(n)) for n in range(1, 6)], [(1, 0), (2, 0), (2, 1), (3, 1), (3, 2)])

@@ -8,6 +8,8 @@ from typing import Any
 from kit_host import Refused
 
 MAX_CLOCK_DIFFERENCE = 10
+# Each node measures its lag once a second, so equal lags can differ by this much.
+LAG_PRECISION = 2
 
 
 @dataclass(frozen=True)
@@ -20,6 +22,8 @@ class State:
     lineage: str = ""
     # primary, replica or loading; None if Redis doesn't answer.
     role: str | None = None
+    # Of Redis, such as 7.0.15. Empty if unknown.
+    version: str = ""
     follows: str | None = None
     is_linked: bool = False
     # Addresses of the replicas that it lists. A dead one stays for a minute.
@@ -31,6 +35,8 @@ class State:
     position: list[int] | None = None
     # The position is exact, because Redis has run since it was measured.
     is_exact: bool = False
+    # Redis has deleted its data in memory for a copy that failed. Its files still have the former data.
+    is_emptied: bool = False
     # The primary's address according to its Sentinel, and the epoch of that choice.
     primary: str = ""
     epoch: int = 0
@@ -100,6 +106,38 @@ def with_data(states: Collection[State]) -> list[State]:
     return sorted(found, key=lambda state: (state.position, state.role == "primary", state.name), reverse=True)
 
 
+def release(state: State) -> list[int]:
+    """Major and minor version. Each can have a file format that earlier ones can't read."""
+    return [int(number) for number in state.version.split(".")[:2] if number]
+
+
+def copy_problem(source: State, states: Collection[State]) -> str | None:
+    """Why some of these nodes can't copy the data of `source`."""
+    older = sorted(f"{state.name} ({state.version})" for state in states if [] < release(state) < release(source) and not state.is_leaving)
+    return f"{source.name} runs Redis {source.version}, whose data {', '.join(older)} can't load" if older else None
+
+
+def version_warning(states: Collection[State]) -> str | None:
+    known = sorted((state.name, state.version) for state in states if state.version)
+    if not any(copy_problem(state, states) for state in states):
+        return None
+    versions = ", ".join(f"{version} on {name}" for name, version in known)
+    return f"the nodes run different versions of Redis ({versions}). Upgrade the older ones; until then, only they can become the primary"
+
+
+def trails(state: State, other: State) -> bool:
+    """Whether it lacks more of the other's data than the last moment before a primary was lost."""
+    if not state.position or state.position >= other.position:
+        return not state.position
+    return state.position[0] < other.position[0] or state.lag is None or other.lag is None or state.lag > other.lag + LAG_PRECISION
+
+
+def may_lead(own: State, states: Collection[State]) -> bool:
+    """Whether the versions allow Sentinel to promote it. Sentinel doesn't compare it with nodes that are too new to lead."""
+    too_new = [state for state in with_data(states) if state.role == "replica" and copy_problem(state, states)]
+    return not copy_problem(own, states) and not any(trails(own, state) for state in too_new)
+
+
 def is_promotable(states: Collection[State], lag: float | None, max_lag: float) -> bool:
     """Whether Sentinel may promote a replica with this lag. It doesn't know of restarted nodes' data, or of restores."""
     return lag is not None and lag <= max_lag and not any(state.is_restoring for state in states)
@@ -129,17 +167,24 @@ def successor(states: Collection[State], members: Collection[str], is_overdue: b
         raise Refused(f"{', '.join(missing)} may have newer data")
     # Positions from before a restart were saved at different moments. Within an epoch, the primary was ahead.
     if former in candidates and not best.is_exact and former.position[0] == best.position[0]:
-        return former
-    return best
+        best = former
+    problem = copy_problem(best, states)
+    older = [state for state in candidates if not copy_problem(state, states)]
+    if not problem or not (older or missing):
+        return best
+    for state in older:
+        if not trails(state, best) or (state is former and state.position[0] == best.position[0]):
+            return state
+    raise Refused(f"{problem}, and it has the newest data. Start the former primary, or upgrade Redis on the older nodes")
 
 
 def heir(states: Collection[State], primary: str, wanted: str | None, draining: Collection[str]) -> State:
     """The replica for a planned switchover."""
     others = [state for state in states if state.name != primary and wanted in (None, state.name)]
-    fit = [state for state in others if state.is_linked and not state.problem and not state.is_leaving]
+    fit = [state for state in others if state.is_linked and not state.problem and not state.is_leaving and not copy_problem(state, states)]
     if fit:
         return min(fit, key=lambda state: (state.name in draining, round(state.lag or 0), state.name))
-    reasons = "; ".join(f"{state.name}: {state.problem or 'it is leaving or not connected'}" for state in others)
+    reasons = "; ".join(copy_problem(state, states) or f"{state.name}: {state.problem or 'it is leaving or not connected'}" for state in others)
     raise Refused(reasons or (f"{wanted} isn't a node that answers" if wanted else "no replica answers"))
 
 
@@ -156,6 +201,8 @@ def failover_problem(states: Collection[State], members: Collection[str]) -> str
     fit = {state.address for state in others if state.is_linked and not state.problem}
     if not fit:
         return "no replica is up to date"
+    if all(copy_problem(state, others) for state in others if state.address in fit):
+        return "only replicas with a newer Redis are up to date"
     addresses = {state.address for state in voters}
     if not all(fit & set(state.replicas) and addresses <= {state.address, *state.sentinels} for state in voters):
         return "the Sentinels haven't found all nodes yet"

@@ -1,6 +1,7 @@
 """This node's settings, and its Redis and Sentinel."""
 
 import hashlib
+from contextlib import suppress
 from functools import cache
 from pathlib import Path
 from typing import Any
@@ -63,6 +64,12 @@ class Server:
             return self("INFO")
         except Refused:
             return {}
+
+    def shut_down(self) -> None:
+        """systemd starts it again."""
+        # It closes the connection instead of answering.
+        with suppress(Refused):
+            self("SHUTDOWN", "NOSAVE")
 
 
 REDIS = Server("Redis")

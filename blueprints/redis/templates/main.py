@@ -38,6 +38,7 @@ def status(_: Namespace) -> Rows:
         return {
             "node": name,
             "role": state.role,
+            "version": state.version or None,
             "lagSeconds": None if state.lag is None else round(state.lag, 1),
             "sentinel": "tilt" if state.is_tilted else "running" if state.has_sentinel else "down",
             "knownSentinels": len(state.sentinels) + 1 if state.has_sentinel else None,

@@ -7,7 +7,6 @@ from typing import Any
 
 import backups
 import judge
-import sentinel
 import start
 import switchover
 from kit_host import Refused, disk_problem, read, seconds_of
@@ -68,7 +67,7 @@ class Monitor:
         if certificate != MEMORY.all().get("sentinelCertificate") and not any(state.is_switching for state in self._node.states):
             # Sentinel can only read it at its start. The nodes take turns.
             time.sleep(3 * sum(name < NODE for name in self._node.group.members))
-            sentinel.restart()
+            SENTINEL.shut_down()
 
     def _back_up(self) -> None:
         try:
@@ -97,6 +96,7 @@ class Monitor:
         found = [
             is_short and "writes are refused, because too few replicas are connected",
             own.role == "primary" and len(members) > 1 and no_failover and f"no failover is possible: {no_failover}",
+            own.role == "primary" and judge.version_warning(states),
             own.is_tilted and "Sentinel is in TILT mode, because the clock jumped or the host stalled",
             *(f"{name} has the data of another Redis service" for name in node.group.foreign),
             *judge.clock_warnings(states),

@@ -11,7 +11,7 @@ import start
 from group import Group
 from judge import Lag, State
 from kit_host import Refused, read, seconds_of
-from local import ADDRESS, MEMORY, NODE, PORT, REDIS, SENTINEL, SERVICE, SETTINGS, secret, sha256
+from local import ADDRESS, MEMORY, NODE, PORT, REDIS, SENTINEL, SERVICE, SETTINGS, USER, secret, sha256
 
 FAILOVER_AFTER: int = SETTINGS["failoverAfter"]
 
@@ -20,6 +20,11 @@ def role_in(info: dict[str, Any]) -> str | None:
     if not info:
         return None
     return "loading" if info["loading"] else "primary" if info["role"] == "master" else "replica"
+
+
+def has_dropped_data(info: dict[str, Any]) -> bool:
+    """Redis turns its AOF off before it deletes its data for a copy, and on when the copy is loaded. Its offset stays."""
+    return info.get("master_link_status") == "down" and not info["aof_enabled"]
 
 
 def max_lag() -> int:
@@ -48,20 +53,23 @@ class Node:
 
     def state(self) -> State:
         info, facts, now = REDIS.info(), sentinel.facts(), time.monotonic()
-        is_exact = self._current is not None and self._current[0] == info.get("run_id")
+        is_exact = self._current is not None and self._current[0] == info.get("run_id") and not has_dropped_data(info)
+        is_emptied = has_dropped_data(info) and not info["loading"]
         offset = info.get("master_repl_offset", 0)
         return State(
             name=NODE,
             address=ADDRESS,
             lineage=sha256(f"lineage {secret()}"),
             role=role_in(info),
+            version=str(info.get("redis_version", "")),
             follows=info.get("master_host"),
             is_linked=info.get("master_link_status") == "up",
             attached=[replica["ip"] for name, replica in info.items() if re.fullmatch(r"slave\d+", name)],
             stream=str(info.get("master_replid", "")),
             offset=offset,
-            position=[self._current[1], offset] if is_exact else MEMORY.all().get("position"),
+            position=[self._current[1], offset] if is_exact else None if is_emptied else MEMORY.all().get("position"),
             is_exact=is_exact,
+            is_emptied=is_emptied,
             **sentinel.choice(),
             **facts | {"is_switching": self.is_switching or facts.get("is_switching", False)},
             must_forget=self.group.must_forget,
@@ -84,6 +92,10 @@ class Node:
     def _steer(self) -> str | None:
         # This node is asked first. So a primary that answers later can't be one that has just handed over to it.
         own = self.state()
+        if own.role and not own.is_exact:
+            # Before the survey, which can take almost as long as Sentinel needs to replace a lost primary.
+            self._current = None
+            REDIS("CONFIG SET", "replica-priority", 0)
         self.states = states = self.group.survey(own)
         latest, primary, members = judge.newest(states), judge.primary_of(states), len(self.group.members)
         self._note_agreement(states, members)
@@ -101,9 +113,15 @@ class Node:
         REDIS("CONFIG SET", "min-replicas-to-write", judge.needed_replicas(members), "tls-port", port)
         if not primary:
             # No marks arrive during an ordinary failover either, so that time is added.
-            if not judge.is_promotable(states, own.lag, max_lag() + 2 * FAILOVER_AFTER):
+            if not judge.is_promotable(states, own.lag, max_lag() + 2 * FAILOVER_AFTER) or not judge.may_lead(own, states):
                 REDIS("CONFIG SET", "replica-priority", 0)
+            if own.is_emptied:
+                print("restarting Redis with its files, because a failed copy has emptied it")
+                REDIS.shut_down()
+                return "a failed copy has emptied Redis, and there is no primary"
             return self._elect(states)
+        # Sentinel also tells Redis whom to follow. Without the user's name, it can't log in there and copy.
+        REDIS("CONFIG SET", "masteruser", "" if judge.copy_problem(primary, [own]) else USER)
         problem = self._lead(latest.epoch) if primary is own else self._follow(own, primary, latest.epoch)
         return problem or (None if own.has_sentinel else "Sentinel doesn't answer")
 
@@ -142,9 +160,14 @@ class Node:
                 self._note_current(info, epoch)
         lag = self._lag.seconds(now) if self._current and self._current[0] == info["run_id"] else None
         limit = max_lag()
-        REDIS("CONFIG SET", "replica-priority", 100 if judge.is_promotable(self.states, lag, limit) and not own.is_leaving else 0)
+        is_fit = not own.is_leaving and not has_dropped_data(info) and not judge.copy_problem(own, self.states)
+        REDIS("CONFIG SET", "replica-priority", 100 if is_fit and judge.is_promotable(self.states, lag, limit) else 0)
         if lag is not None and lag <= limit:
             return None
+        if not own.is_linked and (problem := judge.copy_problem(primary, [own])):
+            return f"the primary {problem}. Upgrade Redis on {NODE}"
+        if own.is_emptied:
+            return f"the replica has no data, because its copy of {primary.name} failed"
         if info.get("master_sync_in_progress"):
             return f"the replica is copying the data of {primary.name}"
         return f"the replica {'does not keep up with' if own.is_linked else 'is not connected to'} {primary.name}"
@@ -153,7 +176,8 @@ class Node:
         if self._current != (info["run_id"], epoch):
             self._current, self._saved_at = (info["run_id"], epoch), float("-inf")
         # After a full copy, the files have the former data until they are rewritten.
-        if time.monotonic() - self._saved_at > 5 and not info["aof_rewrite_in_progress"] and not info["aof_rewrite_scheduled"]:
+        is_on_disk = info["aof_enabled"] and info["aof_last_write_status"] == "ok"
+        if time.monotonic() - self._saved_at > 5 and is_on_disk and not info["aof_rewrite_in_progress"] and not info["aof_rewrite_scheduled"]:
             self._saved_at = time.monotonic()
             MEMORY.remember(position=[epoch, info["master_repl_offset"]])
 
@@ -181,6 +205,8 @@ class Node:
         """Makes this node the primary, in a new epoch."""
         with self.lock:
             epoch = judge.next_epoch(NODE, self.group.survey(self.state())) + skipped_epochs
+            if has_dropped_data(REDIS("INFO")):
+                raise Refused(f"a failed copy has emptied {NODE}. Try again when it has loaded its files")
             print(f"becoming the primary in epoch {epoch}")
             REDIS("REPLICAOF", "NO", "ONE")
             self._note_current(REDIS("INFO"), epoch)

@@ -49,18 +49,9 @@ def adopt(epoch: int, primary: str) -> None:
             words = (others[0]["ip"], others[0]["port"], others[0]["runid"], epoch, SERVICE, primary, PORT, epoch)
             SENTINEL("PUBLISH", "__sentinel__:hello", ",".join(map(str, words)))
         else:
-            restart()
+            SENTINEL.shut_down()
     except Refused:
         # It gets the choice when it starts.
-        pass
-
-
-def restart() -> None:
-    """systemd starts it again."""
-    try:
-        SENTINEL("SHUTDOWN")
-    except Refused:
-        # It closes the connection instead of answering.
         pass
 
 

@@ -128,7 +128,7 @@ def run_redis() -> None:
         f"dir {DATA}",
         "appendonly yes",
         f"maxmemory {limit}",
-        f"masteruser {USER}",
+        # The monitor adds masteruser when it has compared the versions.
         f"masterauth {secret()}",
         f"replicaof {ADDRESS} 0",
         "replica-priority 0",

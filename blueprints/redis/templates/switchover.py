@@ -2,12 +2,13 @@
 
 import time
 from concurrent.futures import ThreadPoolExecutor
+from dataclasses import replace
 
 import judge
 from group import state_at
 from judge import State
 from kit_host import Refused, wait_for
-from local import CALLS, NODE, PORT, REDIS
+from local import CALLS, COMMAND, NODE, PORT, REDIS
 from node import Node
 
 # Until load balancers have noticed, clients would reach a replica.
@@ -41,7 +42,7 @@ def swap_roles(node: Node, heir: State) -> None:
         node.is_switching = False
 
 
-def switch(node: Node, wanted: str | None) -> str:
+def switch(node: Node, wanted: str | None, is_removal: bool = False) -> str:
     """Returns the new primary."""
     with node.lock:
         node.steer()
@@ -49,7 +50,7 @@ def switch(node: Node, wanted: str | None) -> str:
         if judge.primary_of(states) is not states[0]:
             raise Refused(f"{NODE} isn't the primary")
         try:
-            heir = judge.heir(states, NODE, wanted, node.group.draining)
+            heir = judge.heir([replace(states[0], is_leaving=is_removal), *states[1:]], NODE, wanted, node.group.draining)
             mark = REDIS("INFO")["master_repl_offset"]
             wait_for(lambda: state_at(heir.address).offset >= mark, 3, f"{heir.name} to receive a new mark", interval=0.05)
             swap_roles(node, heir)
@@ -77,7 +78,9 @@ def hand_over(node: Node, is_removal: bool) -> str:
     if (own.is_linked or primary is own) and len(fit) <= judge.needed_replicas(len(members) - is_removal):
         unfit = sorted({*members} - {NODE} - {state.name for state in fit})
         raise Refused(f"writes would stop without {NODE}. Repair or remove {', '.join(unfit)} first")
-    done = f"switched over to {switch(node, None)}" if primary is own else "it is a replica"
+    if own.is_linked and not is_removal and (problem := judge.copy_problem(primary, [own])):
+        raise Refused(f"the primary {problem} after a restart. First run: {COMMAND} switchover {NODE}")
+    done = f"switched over to {switch(node, None, is_removal)}" if primary is own else "it is a replica"
     if is_removal:
         # The mark ends by itself, in case the removal is cancelled.
         node.leaving_until = time.monotonic() + 120
@@ -96,7 +99,7 @@ def force(node: Node, is_confirmed: bool) -> str:
         if any(state.is_linked for state in node.states):
             raise Refused("a replica is still connected to the primary, so only that node's monitor is down")
         for state in judge.with_data(node.states):
-            if state.position > (own.position or []):
+            if state.position > (own.position or []) and not (own.position and judge.copy_problem(state, [own])):
                 raise Refused(f"{state.name} has newer data than {NODE}. Choose that node")
         if not is_confirmed:
             raise Refused(f"Writes that {NODE} doesn't have will be lost on all nodes. Nothing was changed; to continue, add --yes")
