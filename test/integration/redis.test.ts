@@ -33,3 +33,12 @@ t.test("the blueprint's program decides correctly", { skip: needs('python3') }, 
   const { status, stderr } = python([join(root, 'test/integration/redis-judge.py')], 'redis');
   t.equal(status, 0, stderr);
 });
+
+t.test('in simulated elections, an emptied node never leads', { skip: needs('python3') }, async (t) => {
+  const simulation = join(root, 'test/integration/redis-elections.py');
+  const { status, stdout, stderr } = python([simulation, '1', '20'], 'redis');
+  t.equal(status, 0, stderr);
+  t.comment(stdout.trim());
+  // The same histories must show the fault in the version that had it.
+  t.match(python([simulation, '1', '20'], 'redis-1.0.0').stderr, /leads without its data/);
+});
