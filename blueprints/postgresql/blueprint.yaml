@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../docs/schemas/blueprint.schema.json
 name: postgresql
-version: 1.0.0
+version: 1.1.0
 description: PostgreSQL with replicas, automatic failover and backups, by Patroni, etcd and pgBackRest
 checks: checks.liquid
 
@@ -20,6 +20,11 @@ parameters:
     expected: a host name in lower case
     default: postgresql.internal
     description: The name in the certificate. The nodes recognize each other by it, and clients can verify it
+  majorVersion:
+    type: integer
+    enum: [0, 15, 16, 17, 18]
+    default: 0
+    description: Installs this version of PostgreSQL. With 0, a service keeps its version, and a new one gets its first host's
   databases:
     type: object
     maxProperties: 100
@@ -74,6 +79,14 @@ parameters:
     propertyNames:
       pattern: "^[a-z][a-z0-9-]{0,62}$"
       expected: a repository option of pgBackRest without "repo-", such as path or s3-bucket
+    properties: &credentials
+      s3-key: &credential { type: [string, integer], pattern: "^[^\\r\\n]+$", expected: one line of text, secret: true }
+      s3-key-secret: *credential
+      s3-token: *credential
+      s3-sse-customer-key: *credential
+      azure-key: *credential
+      cipher-pass: *credential
+      sftp-private-key-passphrase: *credential
     additionalProperties:
       type: [string, integer]
       pattern: "^[^\\r\\n]+$"
@@ -106,6 +119,7 @@ parameters:
       repository:
         type: object
         propertyNames: { pattern: "^[a-z][a-z0-9-]{0,62}$" }
+        properties: *credentials
         additionalProperties: { type: [string, integer], pattern: "^[^\\r\\n]+$" }
         description: Its backupRepository
       time:
@@ -177,7 +191,11 @@ steps:
     path: /etc/postgresql-common/createcluster.d/shoal.conf
     content: |
       create_main_cluster = false
-  - { id: postgresql, type: package, name: postgresql }
+  - { id: postgresql, type: package, name: postgresql, when: params.majorVersion == 0 }
+  - { id: postgresql-15, type: package, name: postgresql-15, when: params.majorVersion == 15 }
+  - { id: postgresql-16, type: package, name: postgresql-16, when: params.majorVersion == 16 }
+  - { id: postgresql-17, type: package, name: postgresql-17, when: params.majorVersion == 17 }
+  - { id: postgresql-18, type: package, name: postgresql-18, when: params.majorVersion == 18 }
   - { id: etcd, type: package, name: etcd-server }
   - { id: etcd-library, type: package, name: python3-etcd }
   - { id: stunnel, type: package, name: stunnel4 }
@@ -244,9 +262,12 @@ steps:
       - sh
       - -c
       - |
-        server=$(ls -v /usr/lib/postgresql/*/bin/postgres 2> /dev/null | tail -n 1)
+        version=$(cat "$1/data/PG_VERSION" 2> /dev/null || echo "$2")
+        server=$(ls -v /usr/lib/postgresql/$version/bin/postgres 2> /dev/null | tail -n 1)
         [ -z "$server" ] || "$server" -C port -D / -c config_file="$0" > /dev/null
       - "{{ staged }}"
+      - "{{ home }}"
+      - "{% if params.majorVersion == 0 %}*{% else %}{{ params.majorVersion }}{% endif %}"
     notify: restart
   - {
       id: patroni-yaml,
@@ -279,7 +300,20 @@ steps:
       notify: restart,
     }
   # These are read each time that they are needed.
-  - { id: current, type: file, path: "{{ config }}/current.json", template: current.json.liquid }
+  - id: current
+    type: file
+    path: "{{ config }}/current.json"
+    template: current.json.liquid
+    validate:
+      - sh
+      - -c
+      - |
+        version=$(cat "$0/data/PG_VERSION" 2> /dev/null) || exit 0
+        case $1 in 0 | "$version") exit 0 ;; esac
+        echo "majorVersion is $1, but the data is from PostgreSQL $version. The blueprint doesn't upgrade data. Set majorVersion: $version"
+        exit 1
+      - "{{ home }}"
+      - "{{ params.majorVersion }}"
   - id: databases
     type: file
     path: "{{ config }}/databases.json"

@@ -13,8 +13,10 @@ from judge import (
     due_backup,
     failover_loss,
     keeps_majority,
+    major_version,
     primary_of,
     takeover_problem,
+    version_warning,
 )
 
 PRIMARY = Sample("a", "7", True, 2, 100, {"b": "sync"})
@@ -27,6 +29,18 @@ class Judge(unittest.TestCase):
         self.assertEqual(takeover_problem(replace(REPLICA, position=90), PRIMARY), "is 10 bytes behind a")
         self.assertEqual(takeover_problem(REPLICA, replace(PRIMARY, senders={})), "doesn't stream from a")
         self.assertIn("another database", takeover_problem(replace(REPLICA, system_id="8"), PRIMARY) or "")
+
+    def test_data_keeps_its_major_version(self) -> None:
+        self.assertEqual([major_version(*given, [15, 17]) for given in [(15, None), (15, 15), (None, 15), (None, None)]], [15, 15, 15, 17])
+        with self.assertRaisesRegex(Refused, "needs PostgreSQL 15, but this host has 17"):
+            major_version(15, None, [17])
+        with self.assertRaisesRegex(Refused, "majorVersion is 17, but the data is from PostgreSQL 15"):
+            major_version(15, 17, [15, 17])
+
+    def test_versions_that_differ_from_those_of_the_primary_are_named(self) -> None:
+        own = {"PostgreSQL": "15.8", "Patroni": "4.0.5"}
+        self.assertIn("(Patroni 4.0.5 here, 3.0.2 on a)", version_warning(own, "a", own | {"Patroni": "3.0.2"}))
+        self.assertEqual([version_warning(own, "a", theirs) for theirs in (own, {})], [None, None])
 
     def test_of_two_primaries_the_newer_one_counts(self) -> None:
         self.assertIs(primary_of([replace(PRIMARY, name="c", timeline=1), REPLICA, PRIMARY]), PRIMARY)

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { compileManifest, loadBlueprints } from '@shoal/common';
+import { compileManifest, loadBlueprints, secretWarnings } from '@shoal/common';
 import { needs } from '@shoal/common/testing/needs';
 import t from 'tap';
 import { checkedSpec } from './checked-spec.js';
@@ -39,6 +39,18 @@ t.test('mistakes in the spec are refused', async (t) => {
   await t.rejects(checked('[a]', 'settings: { max_connections: 5 }'), /use the parameter maxConnections/);
   await t.rejects(checked('[a]', 'databases: { postgres: { password: x } }'), /reserves this name/);
   await t.rejects(checked('[a]', 'restore: { service: old }'), /needs service and repository/);
+  await t.rejects(checked('[a]', 'majorVersion: 14'), /majorVersion/);
+});
+
+t.test("a repository's keys as plain text are warned about", async (t) => {
+  const repository = '{ type: s3, s3-bucket: b, s3-key: k, s3-key-secret: s }';
+  const params = `backupRepository: ${repository}, restore: { service: old, repository: ${repository} }`;
+  t.same(
+    secretWarnings(await checked('[a]', params), blueprints).map((text) => text.split(' ')[0]),
+    ['backupRepository', 'restore.repository'].flatMap((place) =>
+      ['s3-key', 's3-key-secret'].map((key) => `services.db.params.${place}.${key}`),
+    ),
+  );
 });
 
 t.test("the blueprint's program decides correctly", { skip: needs('python3') }, async (t) => {

@@ -38,6 +38,16 @@ def patroni(address: str, method: str, path: str, body: Any = None, timeout: flo
     return request(method, url, body, timeout, Authorization=f"Basic {login}")
 
 
+def versions(address: str) -> dict[str, str]:
+    """Of the programs that run on a node, by name. Empty if it doesn't answer."""
+    try:
+        status = json.loads(patroni(address, "GET", "/patroni")[1])
+        major, minor = divmod(status["server_version"], 10000)
+        return {"PostgreSQL": f"{major}.{minor}", "Patroni": status["patroni"]["version"]}
+    except (Refused, KeyError):
+        return {}
+
+
 def encode(text: str) -> str:
     return b64encode(text.encode()).decode()
 

@@ -32,6 +32,7 @@ def create(password: str) -> None:
     if source:
         print(f"restoring the backup of {source['service']}", flush=True)
         backups.fetch(source, str(STAGED))
+        host.remember(version=int((STAGED / "PG_VERSION").read_text()))
     else:
         print("creating a new database", flush=True)
         options = ["--data-checksums", "--encoding=UTF8", "--locale=C.UTF-8", "--auth=peer"]
@@ -75,12 +76,15 @@ def finish(data: Path, password: str) -> None:
 
 
 def copy(primary: str, address: str) -> None:
+    host.remember(version=int(database.Server(primary, address).query("show server_version_num")[0][0]) // 10000)
+    # pg_basebackup would copy the data of an older version too, which the server then can't read.
+    programs = host.programs()
     print(f"copying the data from {primary}", flush=True)
     shutil.rmtree(STAGED, ignore_errors=True)
     where = " ".join(f"{key}={value}" for key, value in database.login(address).items())
     options = ["--wal-method=stream", "--checkpoint=fast", "--no-password"]
     environment = os.environ | {"PGPASSWORD": host.state()["password"]}
-    host.run(host.programs() / "pg_basebackup", "-D", STAGED, "-d", where, *options, env=environment)
+    host.run(programs / "pg_basebackup", "-D", STAGED, "-d", where, *options, env=environment)
     (STAGED / "standby.signal").touch()
     # Patroni would take a copy that has never run for a crashed primary, and repair it so that it can't stream.
     with offline_server(STAGED):

@@ -9,7 +9,7 @@ from functools import lru_cache
 from pathlib import Path
 from typing import Any
 
-from judge import Refused, disk_problem
+from judge import Refused, disk_problem, major_version
 
 CONFIG = Path(__file__).resolve().parent.parent
 
@@ -27,6 +27,7 @@ COMMAND = f"postgresql-{SERVICE}"
 HOME = Path(settings["home"])
 DATA = HOME / "data"
 ETCD_DATA = HOME / "etcd"
+PROGRAMS = Path("/usr/lib/postgresql")
 CERTIFICATE = str(CONFIG / "node.pem")
 AUTHORITY = str(CONFIG / "ca.pem")
 
@@ -36,7 +37,8 @@ def state() -> dict[str, Any]:
     What this node remembers.
 
     membership: "first", "joined" or "left"; password: the superuser's; hosts: where to find the others;
-    configured: the shared settings that it published last; peers: the nodes in the spec when it last tidied up.
+    configured: the shared settings that it published last; peers: the nodes in the spec when it last tidied up;
+    version: the major version of the service's data.
     """
     try:
         return json.loads((HOME / "state.json").read_text())
@@ -83,12 +85,15 @@ def has_data() -> bool:
     return (DATA / "PG_VERSION").exists()
 
 
+def version() -> int:
+    """The major version to run. A node whose data was deleted needs the same one for its next copy."""
+    existing = int((DATA / "PG_VERSION").read_text()) if has_data() else state().get("version")
+    installed = [int(float(path.parent.parent.name)) for path in PROGRAMS.glob("*/bin/postgres")]
+    return major_version(existing, read("current.json").get("majorVersion"), installed)
+
+
 def programs() -> Path:
-    """Those of the data's major version, or else the newest."""
-    root = Path("/usr/lib/postgresql")
-    if has_data():
-        return root / (DATA / "PG_VERSION").read_text().strip() / "bin"
-    return max((path.parent for path in root.glob("*/bin/postgres")), key=lambda path: float(path.parent.name))
+    return PROGRAMS / str(version()) / "bin"
 
 
 def run(*command: str | Path, **options: Any) -> str:

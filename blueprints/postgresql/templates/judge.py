@@ -82,6 +82,23 @@ def failover_loss(candidate: Sample, replicas: list[Sample], lost: str, last_pos
     return f"Writes that only {lost} has will be lost, even confirmed ones: {amount}. {lost} discards them when it returns."
 
 
+def major_version(existing: int | None, wanted: int | None, installed: Collection[int]) -> int:
+    """The version to run. `existing`: that of the service's data, if it has any. `wanted`: the parameter."""
+    if existing and wanted and existing != wanted:
+        raise Refused(f"majorVersion is {wanted}, but the data is from PostgreSQL {existing}. Set majorVersion: {existing}")
+    version = existing or wanted or max(installed, default=0)
+    if version not in installed:
+        found = " and ".join(map(str, sorted(installed))) or "none"
+        raise Refused(f"the service needs PostgreSQL {version}, but this host has {found}. Set majorVersion: {version}, and add a package source that has postgresql-{version}")
+    return version
+
+
+def version_warning(own: dict[str, str], primary: str, theirs: dict[str, str]) -> str | None:
+    """The versions are by the program's name."""
+    differing = [f"{name} {version} here, {theirs[name]} on {primary}" for name, version in own.items() if theirs.get(name, version) != version]
+    return f"the nodes run different versions ({'; '.join(differing)}). Upgrade the older ones" if differing else None
+
+
 def disk_problem(path: str, free: int, total: int, is_read_only: bool) -> str | None:
     """PostgreSQL stops when it can't create another WAL file."""
     if is_read_only:

@@ -29,6 +29,8 @@ def prepare() -> None:
     etcd = find(peer_addresses())
     if etcd is None:
         require_first()
+        # From a failed attempt to join a service that is gone.
+        host.remember(version=None)
         password = secrets.token_urlsafe(32)
         first_data.create(password)
         host.remember(membership="first", password=password)

@@ -7,9 +7,9 @@ from threading import Thread
 import backups
 import host
 import switchover
-from api import Etcd, patroni
+from api import Etcd, patroni, versions
 from database import Server
-from judge import Lag, Lasting, Refused, Sample, due_backup, primary_of, seconds_of
+from judge import Lag, Lasting, Refused, Sample, due_backup, primary_of, seconds_of, version_warning
 
 WARN_AFTER_SECONDS = 30
 # How often Patroni is asked whether a primary is still the leader. A demotion shows earlier, in PostgreSQL itself.
@@ -189,6 +189,8 @@ class Monitor:
                 ]
                 if own.is_primary:
                     self._inspector.mark()
+                elif address := self.members.get(primary := self._primary):
+                    passing.append(version_warning(versions(host.ADDRESS), primary, versions(address)))
         finally:
             lasting = self._lasting.filter(time.monotonic(), list(filter(None, passing)), WARN_AFTER_SECONDS)
             self.warnings = [*filter(None, certain), *lasting]

@@ -65,6 +65,7 @@ def patroni() -> None:
     if host.state().get("configured") != shared_settings():
         own.put("config", json.dumps(shared_settings()))
         host.remember(configured=shared_settings())
+    host.remember(version=host.version())
     password = host.state()["password"]
     environment = {f"PATRONI_{part}_PASSWORD": password for part in ("SUPERUSER", "REPLICATION", "RESTAPI")}
     environment |= {"PATRONI_RESTAPI_USERNAME": "shoal", "PATRONI_POSTGRESQL_BIN_DIR": str(host.programs())}
