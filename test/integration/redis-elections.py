@@ -212,7 +212,7 @@ class World:
             seen["emptied folders"] += 1
 
     def sentinels(self):
-        """They promote the replica with the highest offset whose priority isn't 0, and redirect the others."""
+        """They promote the newest replica whose priority isn't 0, and redirect the others."""
         running = self.running()
         epoch, name = max((host.memory["choice"] for host in running), default=[0, "a"])
         primary = self.hosts[name].redis
