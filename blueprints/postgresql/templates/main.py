@@ -22,7 +22,7 @@ def hand_over() -> None:
 
 # For the blueprint's steps and units.
 INTERNAL = {
-    "load": lambda: None,
+    "load": membership.check_start,
     "is-member": lambda: int(not membership.is_member()),
     "is-tidy": lambda: int(not membership.is_tidy()),
     "prepare": membership.prepare,

@@ -75,6 +75,12 @@ def require_same_data(etcd: Etcd) -> None:
         raise Refused(f"{host.DATA} holds another database (system identifier {ours}, but the service has {theirs}). Move {host.HOME} away, or remove this node from the service")
 
 
+def check_start() -> None:
+    """A node that once ran the service alone is still a member of its own etcd, and would become a second primary."""
+    if etcd := find(peer_addresses()):
+        require_same_data(etcd)
+
+
 def is_tidy() -> bool:
     return host.state().get("peers") == host.read("current.json")["all"]
 
