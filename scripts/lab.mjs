@@ -28,8 +28,11 @@ const lab = (name) => import(join(root, 'test/dist/lab', name));
 /** What takes minutes is made here, because a test's time is limited. Keys are parts of the files' names. */
 const slowParts = {
   'hosts-rpm': async () => (await lab('rpm-layer.js')).ensureRpmLayer(),
-  'identity-|truth-logs': async () => (await lab('postgresql-layer.js')).ensurePostgresqlLayers(),
-  'directory-|truth-logs': async () => (await lab('directory-lab.js')).ensureDirectoryLayers(),
+  'identity-|truth-logs|safety-postgresql': async () =>
+    (await lab('postgresql-layer.js')).ensurePostgresqlLayers(),
+  'directory-|truth-logs|safety-redis': async () => (await lab('directory-lab.js')).ensureDirectoryLayers(),
+  'safety-postgresql': async () => (await lab('postgresql-layer.js')).ensurePostgresqlLayers('trixie'),
+  'safety-redis': async () => (await lab('directory-lab.js')).ensureDirectoryLayers('trixie'),
   'protection-|truth-logs': async () => (await lab('protection-layer.js')).ensureProtectionLayers(),
   'truth-': async () => (await lab('truth-scene.js')).ensureCaddyLayer(),
   'containers-|truth-': async () => (await lab('containers-images.js')).buildImage({ version: '1' }),

@@ -9,9 +9,12 @@ import {
   statSync,
   writeFileSync,
 } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { basename, join, resolve } from 'node:path';
 import { run } from './command.js';
 import { waitFor } from './wait-for.js';
+
+/** Debian 12 and 13. */
+export type Suite = 'bookworm' | 'trixie';
 
 /** The definition of the base. A change creates a new base next to the old one. */
 const recipe = {
@@ -47,13 +50,25 @@ export function cacheDirectory(): string {
 }
 
 /**
- * The directory with the file system of all hosts. The first call builds it, which takes about a minute and
+ * The directory with the file system of a release's hosts. The first call builds it, which takes about a minute and
  * needs the network. Simultaneous calls share one build.
  * @throws Error if the build fails (not root, a tool is missing, no network)
  */
-export async function ensureBase(log: (line: string) => void = () => {}): Promise<string> {
-  const key = createHash('sha256').update(JSON.stringify(recipe)).digest('hex').slice(0, 12);
-  return await cached(`base-${key}`, (base) => build(base, log));
+export async function ensureBase(
+  log: (line: string) => void = () => {},
+  suite: Suite = 'bookworm',
+): Promise<string> {
+  const key = createHash('sha256')
+    .update(JSON.stringify({ ...recipe, suite }))
+    .digest('hex')
+    .slice(0, 12);
+  return await cached(`base-${key}`, (base) => build(base, suite, log));
+}
+
+/** All directories of a disk, joined by ":". Layers lie on Debian 12, unless they end with another base. */
+export async function withBase(layers?: string): Promise<string> {
+  if (layers === undefined) return await ensureBase();
+  return basename(layers).startsWith('base-') ? layers : `${layers}:${await ensureBase()}`;
 }
 
 /** A directory in the cache. If it is missing, one process calls `make`, which must create it atomically. */
@@ -88,7 +103,7 @@ function takeLock(path: string): boolean {
   }
 }
 
-async function build(base: string, log: (line: string) => void): Promise<void> {
+async function build(base: string, suite: Suite, log: (line: string) => void): Promise<void> {
   const tree = `${base}.partial`;
   // Left by an interrupted build; debootstrap mounts these.
   for (const mount of ['proc', 'sys']) await run(['umount', '--lazy', join(tree, mount)], { check: false });
@@ -99,11 +114,11 @@ async function build(base: string, log: (line: string) => void): Promise<void> {
     return (await run(argv, { timeoutMs: 600_000, env })).stdout;
   };
   await step(
-    `Building a Debian ${recipe.suite} host in ${base} (once)`,
+    `Building a Debian ${suite} host in ${base} (once)`,
     'debootstrap',
     '--variant=minbase',
     `--include=${recipe.installed}`,
-    recipe.suite,
+    suite,
     tree,
   );
   await fillRepository(tree, step);

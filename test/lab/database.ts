@@ -36,15 +36,16 @@ export class DatabaseCluster {
     this.#client = cluster.lab.host('lb');
   }
 
-  /** All hosts share /mnt/backups. Only db1 lacks the database's packages. */
-  static async start(): Promise<DatabaseCluster> {
+  /** All hosts share /mnt/backups. Only db1 lacks the database's packages. `newer`: hosts with Debian 13. */
+  static async start(newer: readonly string[] = []): Promise<DatabaseCluster> {
     const backups = sharedBackups();
     const nodes = ['db1', 'db2', 'db3', 'db4', 'lb'];
     const installed = await ensurePostgresqlLayers();
-    const layers = {
+    const layers: Record<string, string> = {
       ...Object.fromEntries(nodes.map((name) => [name, installed])),
       db1: await ensureDatabaseLayer(),
     };
+    for (const name of newer) layers[name] = await ensurePostgresqlLayers('trixie');
     const cluster = await createCluster({ nodes, layers, shared: { '/mnt/backups': backups } });
     await cluster.shoal(['secret', 'set', 'app'], { input: password });
     await cluster.shoal(['certificate', 'add', 'db', '--cluster', '--host', 'postgresql.internal']);
@@ -164,9 +165,12 @@ function login(address: string, port: number): string[] {
   return ['env', ...Object.entries(variables).map(([name, value]) => `${name}=${value}`)];
 }
 
-/** A spec with the database and its load balancer. `more`: further services, as YAML. */
-export function databaseSpec(parts: { nodes?: string; settings?: string; more?: string } = {}): string {
+/** A spec with the database and its load balancer. `params` replaces the backups. `more`: further services, as YAML. */
+export function databaseSpec(
+  parts: { nodes?: string; settings?: string; params?: string; more?: string } = {},
+): string {
   const { nodes = 'db1, db2, db3', settings = '{}', more = '' } = parts;
+  const { params = 'backupRepository: { path: /mnt/backups }' } = parts;
   return `cluster: shoal
 rollout: { strategy: all-at-once, nodeDeadline: 10m }
 services:
@@ -176,7 +180,7 @@ services:
     params:
       certificate: { certificate: db }
       databases: { app: { password: { secret: app } } }
-      backupRepository: { path: /mnt/backups }
+      ${params}
       maxLag: 10s
       settings: ${settings}
   lb:

@@ -1,4 +1,5 @@
 import type { StatusView } from '@shoal/common';
+import type { Suite } from './base.js';
 import { type Cluster, createCluster } from './cluster.js';
 import type { Host } from './host.js';
 import { ensurePreinstalledLayers, ensureRepositoryLayer } from './repository-layer.js';
@@ -46,8 +47,8 @@ export interface Subject {
 }
 
 /** The layers of a host with the packages in its repository, and of one that has them installed. */
-export async function ensureDirectoryLayers(): Promise<{ bare: string; installed: string }> {
-  const bare = await ensureRepositoryLayer('directory', packages);
+export async function ensureDirectoryLayers(suite?: Suite): Promise<{ bare: string; installed: string }> {
+  const bare = await ensureRepositoryLayer('directory', packages, suite);
   return {
     bare,
     installed: await ensurePreinstalledLayers('directory-installed', bare, { packages, units }),
@@ -64,14 +65,19 @@ export class DirectoryLab {
     this.app = cluster.lab.host('app');
   }
 
-  /** `bare`: the nodes on which the blueprints have to install their packages. */
-  static async start(nodes: readonly string[], bare: readonly string[] = []): Promise<DirectoryLab> {
+  /** `bare`: the nodes on which the blueprints have to install their packages. `newer`: those with Debian 13. */
+  static async start(
+    nodes: readonly string[],
+    bare: readonly string[] = [],
+    newer: readonly string[] = [],
+  ): Promise<DirectoryLab> {
     const backups = sharedBackups();
     const made = await ensureDirectoryLayers();
     const all = [...nodes, 'app'];
     const layers = Object.fromEntries(
       all.map((name) => [name, bare.includes(name) ? made.bare : made.installed]),
     );
+    for (const name of newer) layers[name] = (await ensureDirectoryLayers('trixie')).installed;
     return new DirectoryLab(await createCluster({ nodes: all, layers, shared: { '/mnt/backups': backups } }));
   }
 

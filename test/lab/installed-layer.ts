@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { cacheDirectory, cached, ensureBase } from './base.js';
+import { cacheDirectory, cached, withBase } from './base.js';
 import { run } from './command.js';
 import { packageFiles, packagesDirectory, type ShoalPackage } from './shoal.js';
 
@@ -18,7 +18,7 @@ export async function ensureInstalledLayer(
   below?: string,
 ): Promise<string> {
   const under = below === undefined ? [] : [below];
-  const base = [...under, await ensureBase()].join(':');
+  const base = await withBase(below);
   const directory = packagesDirectory();
   const files = packageFiles(directory, ...packages);
   const builds = files.map((file) => [directory, file, statSync(join(directory, file)).mtimeMs]);

@@ -1,4 +1,4 @@
-import { cacheDirectory, ensureBase } from './base.js';
+import { cacheDirectory, withBase } from './base.js';
 import { Fabric } from './fabric.js';
 import { fetchFrom, type LabRequest, type LabResponse } from './fetch.js';
 import { Host } from './host.js';
@@ -57,7 +57,6 @@ export async function createLab(options: LabOptions): Promise<Lab> {
   if (process.getuid?.() !== 0)
     throw new Error('the lab needs root: it makes namespaces, mounts and containers');
   sweepDeadRuns();
-  const base = await ensureBase();
   const names = hostNames(options.hosts);
   const record = registerRun(cacheDirectory(), names, options.containers ?? false);
   const remove = onExit(() => removeRun(record));
@@ -71,10 +70,7 @@ export async function createLab(options: LabOptions): Promise<Lab> {
       '127.0.0.1 localhost',
       '',
     ].join('\n');
-    for (const host of hosts) {
-      const layer = options.layers?.[host.name];
-      await host.create(layer === undefined ? base : `${layer}:${base}`, etcHosts);
-    }
+    for (const host of hosts) await host.create(await withBase(options.layers?.[host.name]), etcHosts);
     await Promise.all(hosts.map((host) => host.boot()));
     return assemble(hosts, fabric, remove);
   } catch (error) {

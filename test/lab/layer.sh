@@ -12,10 +12,11 @@ mount -t overlay overlay -o "lowerdir=$base,upperdir=$work/upper,workdir=$work/o
 
 apt_install() { chroot "$root" apt-get -q -y -o Dpkg::Options::=--force-unsafe-io install "$@"; }
 
-# The same from Debian's mirror, which the hosts can't reach later.
+# The same from Debian's mirror, which the hosts can't reach later. PACKAGE/SUITE is from another release.
 apt_install_online() {
   cp /etc/resolv.conf "$root/etc/resolv.conf"
-  echo "deb http://deb.debian.org/debian bookworm main" > "$root/etc/apt/sources.list.d/debian.list"
+  suites="$(. "$root/etc/os-release" && echo "$VERSION_CODENAME") $(printf '%s\n' "$@" | sed -n 's|.*/||p')"
+  printf 'deb http://deb.debian.org/debian %s main\n' $suites > "$root/etc/apt/sources.list.d/debian.list"
   chroot "$root" apt-get -q update
   apt_install "$@"
   : > "$root/etc/resolv.conf"

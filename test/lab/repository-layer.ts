@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { cached, ensureBase } from './base.js';
+import { cached, ensureBase, type Suite, withBase } from './base.js';
 import { run } from './command.js';
 
 const scripts = join(import.meta.dirname, '../../lab');
@@ -20,13 +20,21 @@ const databasePackages = [
  * A layer for `createLab` whose package repository also has these packages. The first call builds it, which needs the
  * network.
  */
-export async function ensureRepositoryLayer(name: string, packages: readonly string[]): Promise<string> {
-  return await ensureLayer(name, 'repository-layer.sh', await ensureBase(), packages);
+export async function ensureRepositoryLayer(
+  name: string,
+  packages: readonly string[],
+  suite?: Suite,
+): Promise<string> {
+  const base = await ensureBase(undefined, suite);
+  const layer = await ensureLayer(name, 'repository-layer.sh', base, packages);
+  return suite === undefined ? layer : `${layer}:${base}`;
 }
 
 /** The repository has what the blueprints `postgresql` and `keycloak` install. */
-export function ensureDatabaseLayer(): Promise<string> {
-  return ensureRepositoryLayer('database', databasePackages);
+export function ensureDatabaseLayer(suite?: Suite): Promise<string> {
+  // A host that was upgraded to Debian 13 still has this one.
+  const former = suite === 'trixie' ? ['postgresql-15/bookworm'] : [];
+  return ensureRepositoryLayer('database', [...databasePackages, ...former], suite);
 }
 
 /**
@@ -38,7 +46,7 @@ export async function ensurePreinstalledLayers(
   repository: string,
   { packages, units }: { readonly packages: readonly string[]; readonly units: readonly string[] },
 ): Promise<string> {
-  const lower = `${repository}:${await ensureBase()}`;
+  const lower = await withBase(repository);
   const installed = await ensureLayer(name, 'preinstalled-layer.sh', lower, [units.join(' '), ...packages]);
   return `${installed}:${repository}`;
 }

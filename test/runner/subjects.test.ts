@@ -22,7 +22,11 @@ function labFor(changed: string): string[] {
 }
 
 t.test('a change selects the labs of its subject, and no others', async (t) => {
-  t.strictSame(labFor('blueprints/redis/blueprint.yaml'), ['directory-cluster', 'directory-redis']);
+  t.strictSame(labFor('blueprints/redis/blueprint.yaml'), [
+    'directory-cluster',
+    'directory-redis',
+    'safety-redis',
+  ]);
   t.strictSame(labFor('docs/decisions/README.md'), []);
   const rollout = labFor('packages/controller/src/rollout/machine.ts');
   for (const name of ['rollout-crash', 'rolling-change', 'cluster', 'faults'])

@@ -196,11 +196,11 @@ export const subjects: readonly Subject[] = [
   ),
   subject(
     [blueprints('postgresql/')],
-    [lab('identity-database. alone/identity-'), integration('postgresql. python.')],
+    [lab('identity-database. alone/identity- safety-postgresql.'), integration('postgresql. python.')],
   ),
   subject(
     [blueprints('redis'), ['blueprint-kit/1/']],
-    [lab('directory-redis. directory-cluster.'), integration('redis. python.')],
+    [lab('directory-redis. directory-cluster. safety-redis.'), integration('redis. python.')],
   ),
   subject(
     [blueprints('openldap'), ['blueprint-kit/1/']],
