@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../docs/schemas/blueprint.schema.json
 name: openldap
-version: 1.0.0
+version: 1.1.0
 description: OpenLDAP servers that all take writes and replicate with each other, with TLS and backups
 checks: checks.liquid
 
@@ -49,6 +49,10 @@ parameters:
     additionalProperties: { type: string, minLength: 1 }
     default: {}
     description: Custom schemas, each the text of a .schema or .ldif file. They load in the order of their names
+  memberOf:
+    type: boolean
+    default: false
+    description: Provide the attribute memberOf, from the groups of the classes groupOfNames and groupOfUniqueNames
   indexes:
     type: object
     propertyNames: { pattern: "^[A-Za-z][A-Za-z0-9-]*$", expected: an attribute's name }
@@ -215,6 +219,7 @@ steps:
       template: first_data.py,
       notify: restart,
     }
+  - { id: foreign-py, type: file, path: "{{ program }}/foreign.py", template: foreign.py, notify: restart }
   - {
       id: importing-py,
       type: file,

@@ -1,14 +1,32 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
+import type { NeedName } from '@shoal/common/testing/needs';
 
-/** Runs the system's Python. It can import the program of this blueprint, and the kit. */
+/** Runs the system's Python, after the words of `wrapper`. It can import the program of this blueprint, and the kit. */
 export function python(
   args: readonly string[],
   blueprint = '',
+  wrapper: readonly string[] = [],
 ): { status: number | null; stdout: string; stderr: string } {
   const folders = [join('blueprints', blueprint, 'templates'), 'blueprint-kit/1'];
   const env = {
     PYTHONPATH: folders.map((folder) => join(import.meta.dirname, '../../..', folder)).join(':'),
   };
-  return spawnSync('/usr/bin/python3', ['-B', ...args], { encoding: 'utf8', env });
+  const [program = '', ...rest] = [...wrapper, '/usr/bin/python3', '-B', ...args];
+  return spawnSync(program, rest, { encoding: 'utf8', env });
+}
+
+/** What `pythonOnNodes` needs. */
+export const nodesNeed: readonly NeedName[] = [
+  'python3',
+  'mount',
+  'network-namespace',
+  'iproute2',
+  'openssl',
+];
+
+/** Runs tests that use peer_nodes.py. They only reach their own loopback, and all their processes end with them. */
+export function pythonOnNodes(file: string, blueprint: string): ReturnType<typeof python> {
+  const wrapper = '/usr/bin/unshare --mount --net --pid --mount-proc --kill-child'.split(' ');
+  return python([join(import.meta.dirname, '../../integration', file)], blueprint, wrapper);
 }

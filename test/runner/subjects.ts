@@ -204,7 +204,7 @@ export const subjects: readonly Subject[] = [
   ),
   subject(
     [blueprints('openldap'), ['blueprint-kit/1/']],
-    [lab('directory-openldap. directory-cluster.'), integration('openldap. python.')],
+    [lab('directory-openldap. directory-cluster.'), integration('openldap. openldap-servers. python.')],
   ),
   subject(
     [blueprints('files/'), ['blueprint-kit/1/']],

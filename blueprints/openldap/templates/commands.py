@@ -58,13 +58,13 @@ def lag() -> Rows:
 def import_file(given: Namespace) -> None:
     with open(given.file, "rb") if given.file != "-" else sys.stdin.buffer as file:
         node.drop_root()
-        importing.load(records(lines_of(file, given.encoding)), may_replace=given.replace, is_whole=False, is_dry=given.dry_run)
+        importing.load(records(lines_of(file, given.encoding)), may_replace=given.replace, is_whole=False, is_dry=given.dry_run, accepts_unusable=given.accept_unusable_passwords)
 
 
 def restore(given: Namespace) -> int:
     with open(given.file, "rb") as file:
         node.drop_root()
-        importing.load(records(lines_of(file)), may_replace=True, is_whole=True, is_dry=not given.yes)
+        importing.load(records(lines_of(file)), may_replace=True, is_whole=True, is_dry=not given.yes, accepts_unusable=True)
     if not given.yes:
         print("To make these changes on all servers, add --yes.")
     return int(not given.yes)

@@ -15,10 +15,11 @@ from ldap.controls.simple import ManageDSAITControl, RelaxRulesControl
 from ldap.filter import escape_filter_chars
 from ldap.schema import AttributeType
 
+import foreign
 import node
 import server
 import tools
-from directory import OWN_KEY, SUFFIX_KEY, Directory, Entry, connect, depth_of, is_below, parent_of, reason, storable, text_of
+from directory import OWN_KEY, SUFFIX_KEY, Directory, Entry, connect, depth_of, is_below, key_of, parent_of, reason, storable, text_of
 from kit_host import Refused, read
 from ldif_text import Record
 
@@ -26,17 +27,26 @@ from ldif_text import Record
 KEPT = ("entryUUID", "createTimestamp", "creatorsName")
 RELAXED = [RelaxRulesControl(), ManageDSAITControl()]
 UNCHANGED = "Nothing was changed."
+ADMIN_KEY = key_of(f"cn=admin,{node.SUFFIX}")
+ADVICE = {"memberof": "Set the parameter memberOf: true, or remove it", "aci": "Write its rules in the parameter access, and remove it"}
 
 
 def content(entry: Entry) -> dict[str, list[bytes]]:
     return {name.lower(): sorted(values) for name, values in entry.items() if name not in KEPT}
 
 
+def counted(counts: Counter) -> str:
+    return ", ".join(f"{name} ({count})" for name, count in sorted(counts.items()))
+
+
 class Import:
     """The file is kept in a database on disk, so it can be larger than memory, and in any order."""
 
-    def __init__(self, local: Directory, store: sqlite3.Connection) -> None:
-        self._local, self._store = local, store
+    def __init__(self, local: Directory, store: sqlite3.Connection, accepts_unusable: bool) -> None:
+        self._local, self._store, self._accepts_unusable = local, store, accepts_unusable
+        # By attribute, and by password scheme.
+        self._left_out: Counter = Counter()
+        self._unusable: Counter = Counter()
         self._schema, self._key_of = local.schema(), local.keys()
         self._types: dict[str, AttributeType | None] = {}
         self._mistakes = tools.Mistakes()
@@ -57,17 +67,41 @@ class Import:
     def _line_of(self, key: str) -> int | None:
         return (self._store.execute("select line from entries where key = ?", (key,)).fetchone() or [None])[0]
 
+    def _check_password(self, line: int, dn: str, password: bytes) -> None:
+        if scheme := foreign.unusable_scheme(password):
+            self._unusable[scheme] += 1
+            (print if self._accepts_unusable else self._mistakes.add)(f"line {line}: {dn}: can't check its password: {scheme}")
+
     def _entry_of(self, record: Record) -> Entry | None:
         entry: Entry = {}
+        passwords, lock = [], None
         for line, description, value in record.values:
             name, separator, options = description.partition(";")
             if name not in self._types:
                 self._types[name] = self._schema.get_obj(AttributeType, name)
             kind = self._types[name]
+            if kind and kind.names[0] == "userPassword":
+                if key_of(record.dn) == ADMIN_KEY:
+                    print(f"line {line}: {record.dn}: its userPassword is left out. The administrator's password is the parameter adminPassword")
+                    continue
+                passwords.append((line, value))
             if kind and (kind.usage == 0 or kind.names[0] in KEPT):
                 entry.setdefault(f"{kind.names[0]}{separator}{options}", []).append(value.strip() if kind.names[0] == "objectClass" else value)
+            elif foreign.LOCKS.fullmatch(name) and value.strip().lower() != b"false":
+                lock = f"line {line}: {record.dn}: this server ignores {name}, so the user could log in. Remove the userPassword, or this line"
+                self._left_out[name] += 1
+            elif foreign.LOCKS.fullmatch(name) or foreign.BOOKKEEPING.fullmatch(name) or (kind and name.lower() == "memberof"):
+                self._left_out[name] += 1
             elif not kind and name.lower() not in ("entrycsn", "contextcsn"):
-                return self._mistakes.add(f"line {line}: unknown attribute {name}. Add it to the parameter schemas, or remove it")
+                advice = ADVICE.get(name.lower(), "Add it to the parameter schemas, or remove it")
+                return self._mistakes.add(f"line {line}: unknown attribute {name}. {advice}")
+        if lock and passwords:
+            self._mistakes.add(lock)
+        for line, password in passwords:
+            self._check_password(line, record.dn, password)
+        if not passwords and key_of(record.dn) == ADMIN_KEY and "objectClass" in entry:
+            # This class requires a password.
+            entry["objectClass"] = [name for name in entry["objectClass"] if name.lower() != b"simplesecurityobject"]
         # Like slapd when it adds an entry.
         for name, text, _ in ldap.dn.str2dn(record.dn)[0]:
             if kind := self._schema.get_obj(AttributeType, name):
@@ -93,7 +127,16 @@ class Import:
     def check(self, records: Iterable[Record], conf: Path) -> None:
         for dn, why in tools.violations(conf, self._stored(records)):
             self._mistakes.add(f"line {self._line_of(self._key_of(dn))}: {dn}: {why}")
-        self._mistakes.refuse(UNCHANGED)
+        ending = UNCHANGED
+        if self._unusable:
+            total = f"Passwords that this server can't check: {self._unusable.total()}, with {counted(self._unusable)}. Those users need new ones."
+            if self._accepts_unusable:
+                print(total)
+            else:
+                ending = f"{total} To import them anyway, add --accept-unusable-passwords.\n{UNCHANGED}"
+        self._mistakes.refuse(ending)
+        if self._left_out:
+            print(f"Left out, because a server maintains them: {counted(self._left_out)}.")
         if not self._store.execute("select 1 from entries").fetchone():
             raise Refused(f"The file has no entries. {UNCHANGED}")
 
@@ -160,11 +203,11 @@ class Import:
                 earlier = server.own_newest()
 
 
-def load(records: Iterable[Record], *, may_replace: bool, is_whole: bool, is_dry: bool) -> None:
+def load(records: Iterable[Record], *, may_replace: bool, is_whole: bool, is_dry: bool, accepts_unusable: bool) -> None:
     with tools.scratch() as scratch, connect() as local, closing(sqlite3.connect(f"{scratch}/entries")) as store:
         if not is_dry and node.progress.all().get("phase") != "open":
             raise Refused(f"This server isn't open to clients, so it takes no changes. See: {node.COMMAND} status")
-        job = Import(local, store)
+        job = Import(local, store, accepts_unusable)
         try:
             job.check(records, tools.checked_conf(read("definition.json"), Path(scratch)))
             counts = job.plan(may_replace, is_whole)

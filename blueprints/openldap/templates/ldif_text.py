@@ -12,6 +12,8 @@ from dataclasses import dataclass, field
 from kit_host import Refused
 
 LINE = re.compile(r"([A-Za-z0-9][A-Za-z0-9._;-]*):([:<]?) *(.*)", re.DOTALL)
+# The version, and what ldapsearch prints after each page of its result.
+BETWEEN_ENTRIES = ("version", "search", "result", "control", "pagedresults")
 
 
 @dataclass
@@ -100,5 +102,7 @@ def records(lines: Iterable[str]) -> Iterator[Record]:
                 record = Record(number, value.decode().rstrip(" ") if not value.endswith(b"\\ ") else value.decode())
             except UnicodeError:
                 raise Refused(f"line {number}: the dn isn't valid UTF-8") from None
-        elif word != "version":
+        elif word == "result" and (code := value.partition(b" ")[0]) != b"0":
+            raise Refused(f"line {number}: ldapsearch ended with the result {code.decode(errors='replace')[:4]}, so the file is incomplete")
+        elif word not in BETWEEN_ENTRIES:
             raise Refused(f'line {number}: expected "dn:" at the start of an entry, found {name}')

@@ -39,6 +39,7 @@ one = command.add("import", "Check an LDIF file, then add its entries", commands
 one.add_argument("file", help="LDIF, plain or gzip; - for standard input")
 one.add_argument("--dry-run", action="store_true", help="only check, and count the changes")
 one.add_argument("--replace", action="store_true", help="overwrite entries that exist with other values")
+one.add_argument("--accept-unusable-passwords", action="store_true", help="also import password hashes that this server can't check, and list them")
 one.add_argument("--encoding", choices=["utf-8", "latin-1", "windows-1252"], default="utf-8", help="of the file (default: utf-8)")
 
 one = command.add("export", "Write all entries as LDIF", commands.export)

@@ -10,6 +10,13 @@ from ldif_text import unfolded, value_of
 # The monitor database gives it a password without an entry in the users' data.
 REPLICATOR = "cn=replicator,cn=Monitor"
 
+# Computed for each search. The overlay memberof stores its values, and doesn't work with replication.
+MEMBER_OF = (
+    "overlay dynlist",
+    "dynlist-attrset groupOfURLs memberURL member+memberOf@groupOfNames",
+    "dynlist-attrset groupOfURLs memberURL uniqueMember+memberOf@groupOfUniqueNames",
+)
+
 # In the order in which they depend on each other.
 STATEMENTS = {
     "objectidentifier": ("olcobjectidentifier",),
@@ -53,7 +60,11 @@ def quoted(text: object) -> str:
 def definition_lines(definition: dict[str, Any], folder: Path, database: tuple[str, ...] = ()) -> list[tuple[str, str]]:
     """Lines for the schema and the database, each with its place in the spec. `database`: lines before the access rules."""
     lines = [("", f"moduleload {name}") for name in ("back_mdb", "syncprov", "argon2", "pw-sha2")]
-    lines += [(f"standardSchemas: {name}", f"include /etc/ldap/schema/{name}.schema") for name in ("core", *definition["standardSchemas"])]
+    standard = ["core", *definition["standardSchemas"]]
+    if definition.get("memberOf"):
+        lines.append(("memberOf", "moduleload dynlist"))
+        standard.append("dyngroup")
+    lines += [(f"standardSchemas: {name}", f"include /etc/ldap/schema/{name}.schema") for name in dict.fromkeys(standard)]
     for name, text in sorted(definition["schemas"].items()):
         try:
             lines += [(f"schemas.{name}: line {number}", statement) for number, statement in schema_statements(text)]
@@ -77,6 +88,8 @@ def server_text(definition: dict[str, Any], folder: Path, *, server_id: str, con
         f"readonly {'on' if is_frozen else 'off'}",
         f'limits dn.exact="{REPLICATOR}" size=unlimited time=unlimited',
         f'access to * by dn.exact="{REPLICATOR}" read by * break',
+        # slapd would also accept the password of an entry with the administrator's name.
+        f"access to dn.exact={admin} attrs=userPassword by * none",
         f"access to dn.subtree={quoted(f'cn=shoal,{suffix}')} by * none",
     )
     lines = [
@@ -94,6 +107,7 @@ def server_text(definition: dict[str, Any], folder: Path, *, server_id: str, con
         *(line for _, line in definition_lines(definition, folder, database)),
         "overlay syncprov",
         "syncprov-checkpoint 100 1",
+        *(MEMBER_OF if definition.get("memberOf") else ()),
         "database frontend",
         "password-hash {ARGON2}",
         # Only on the local socket: the administrator's password must not give control of the process.

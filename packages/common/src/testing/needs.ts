@@ -42,6 +42,7 @@ export type NeedName =
   | 'rsyslog'
   | 'serf'
   | 'skopeo'
+  | 'slapd'
   | 'ssh'
   | 'sshd'
   | 'tcsh'
@@ -142,6 +143,7 @@ export const knownNeeds: Readonly<Record<NeedName, Need>> = {
   rsyslog: debian('rsyslog rsyslog-gnutls', '/usr/sbin/rsyslogd', '/var/lib/dpkg/info/rsyslog-gnutls.list'),
   serf: debian('serf', 'serf'),
   skopeo: debian('skopeo', 'skopeo'),
+  slapd: debian('slapd ldap-utils python3-ldap', '/usr/sbin/slapd', 'ldapsearch', pythonModule('ldap')),
   ssh: debian('openssh-client', 'ssh', 'ssh-keygen'),
   sshd: debian('openssh-server openssh-client', '/usr/sbin/sshd', 'ssh'),
   tcsh: debian('tcsh', '/bin/tcsh'),

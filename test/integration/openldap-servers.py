@@ -1,0 +1,192 @@
+"""The blueprint openldap with real servers. Run by openldap-servers.test.ts."""
+
+import shutil
+import unittest
+from pathlib import Path
+from urllib.parse import quote
+
+from peer_nodes import ENVIRONMENT, HOSTNAME, Node, OnNodes, run, setUpModule  # noqa: F401
+
+SUFFIX = "dc=example,dc=org"
+ADMIN = f"cn=admin,{SUFFIX}"
+# Of the password "secret".
+SSHA = "{SSHA}tCNGqyJLk/uvKpCa4vga5GB2gWoxMjM0NTY3OA=="
+BCRYPT = "$2b$08$abcdefghijklmnopqrstuuKxCcvB7KZ7.BpDoK0bh6qM7Dl1/xiJa"
+PBKDF2 = "{PBKDF2-SHA256}10000$MTIzNDU2NzgxMjM0NTY3OA$eWf5ci5d3yrniVEdN1X1T/JyPQHtMmBxWWYzPtUw0yY"
+OLD_ADMIN = f"""dn: {ADMIN}
+objectClass: simpleSecurityObject
+objectClass: organizationalRole
+cn: admin
+userPassword: {SSHA}
+
+"""
+
+
+def person(name, *lines):
+    own = [f"dn: uid={name},{SUFFIX}", "objectClass: inetOrgPerson", f"cn: {name}", f"sn: {name}"]
+    return "\n".join([*own, *lines, "", ""])
+
+
+class Server(Node):
+    def __init__(self, root, name, address):
+        super().__init__(root, name, address)
+        self.home, runtime = self.root / "home", Path(f"/run/openldap-{address}")
+        self.data, self.socket = self.home / "data", f"ldapi://{quote(f'{runtime}/ldapi', safe='')}"
+        for folder in (self.home, runtime):
+            folder.mkdir()
+            shutil.chown(folder, "openldap", "openldap")
+        names = {"service": address, "node": name, "address": address, "hostname": HOSTNAME}
+        ports = {"listenPort": 3890, "tlsPort": 6360, "healthPort": 8000, "peerPort": 8001}
+        more = {"home": str(self.home), "suffix": SUFFIX, "replication": True, "maxLag": "20s"}
+        self.write("settings.json", names | ports | more | {"replicationPort": 8002})
+        self.write("jobs.json", {"cleaner": {}, "compareEvery": "1h"})
+        self.write("admin.json", {"digest": "1", "password": "from the spec"})
+        self.define()
+
+    def define(self, **changes):
+        schemas = {"standardSchemas": ["cosine", "nis", "inetorgperson"], "schemas": {}}
+        access = ["to attrs=userPassword by anonymous auth by * none", "to * by users read"]
+        more = {"suffix": SUFFIX, "indexes": {}, "access": access, "sizeLimit": 500, "maxGigabytes": 1}
+        self.write("definition.json", schemas | more | changes)
+
+    def start(self):
+        super().start("run-monitor", "run-server")
+
+    def load(self, text, *options):
+        return self.command("import", "-", *options, input=text)
+
+    def ldap(self, program, *args, **options):
+        return run(program, "-QY", "EXTERNAL", "-H", self.socket, *args, **options)
+
+    def values(self, attribute, where="(objectClass=*)"):
+        found = self.ldap("ldapsearch", "-LLL", "-b", SUFFIX, where, attribute).stdout.splitlines()
+        return sorted(line.partition(": ")[2] for line in found if line.startswith(f"{attribute}:"))
+
+    def admits(self, dn, password):
+        url, trust = f"ldaps://{self.address}:6360", {"LDAPTLS_CACERT": str(self.root / "ca.pem")}
+        environment = {"PATH": ENVIRONMENT["PATH"]} | trust
+        return run("ldapwhoami", "-xH", url, "-D", dn, "-w", password, env=environment).returncode == 0
+
+
+class OnServers(OnNodes):
+    def started(self, *names, **definition):
+        servers = [self.add(Server, name) for name in names]
+        for server in servers:
+            server.define(**definition)
+            self.deploy(server, *servers)
+            self.healthy(server)
+        return servers
+
+    def deploy(self, server, *spec):
+        """The blueprint's last steps."""
+        self.announce(*spec)
+        if server.command("has-data").returncode:
+            self.succeeds(server.command("prepare"))
+        server.start()
+        self.announce(*spec)
+
+
+class Imports(OnServers):
+    def test_the_administrator_only_has_the_password_of_the_spec(self):
+        (server,) = self.started("a")
+        output = self.succeeds(server.load(OLD_ADMIN.replace("dn: cn=admin", "dn: CN=Admin")))
+        self.assertFalse(server.admits(ADMIN, "secret"))
+        self.assertRegex(output, "CN=Admin.*userPassword.*adminPassword")
+        self.assertEqual(server.values("userPassword"), [])
+        self.succeeds(server.ldap("ldapdelete", ADMIN))
+        self.succeeds(server.ldap("ldapadd", input=OLD_ADMIN))
+        self.assertFalse(server.admits(ADMIN, "secret"), "also if the entry already has one")
+        self.assertTrue(server.admits(ADMIN, "from the spec"))
+
+    def test_passwords_that_the_server_cannot_check_are_refused_by_name(self):
+        (server,) = self.started("a")
+        bad = {"pbkdf2": PBKDF2, "bcrypt": f"{{BCRYPT}}{BCRYPT}", "bare": BCRYPT, "sasl": "{SASL}ann"}
+        bad |= {"apache": "{CRYPT}$apr1$salt$VEpBc9VHGUKwI9.yg13Iu0", "braces": "{hunter2}secret"}
+        good = {"plain": "secret", "crypt": f"{{CRYPT}}{BCRYPT}", "lower": SSHA.replace("SSHA", "ssha")}
+        for scheme in "SHA SSHA MD5 SMD5 SHA256 SSHA256 SHA384 SSHA384 SHA512 SSHA512 ARGON2".split():
+            modules = ["-o", "module-load=argon2" if scheme == "ARGON2" else "module-load=pw-sha2"]
+            good[scheme] = run("slappasswd", *modules, "-nh", f"{{{scheme}}}", "-s", "secret").stdout
+        text = "".join(person(name, f"userPassword: {value}") for name, value in (bad | good).items())
+
+        def named(output):
+            self.assertNotRegex(output, "hunter2|abcdefgh|MTIzNDU2")
+            return {name for name in bad | good if f"uid={name}," in output}
+
+        refusal = self.refused(server.load(text))
+        self.assertEqual(named(refusal), set(bad))
+        self.assertRegex(refusal, r"line 5: uid=pbkdf2,.*\{PBKDF2-SHA256\}")
+        self.assertIn("can't check: 6", refusal)
+        self.assertEqual(server.values("uid"), [])
+        self.assertEqual(named(self.succeeds(server.load(text, "--accept-unusable-passwords"))), set(bad))
+        self.assertEqual(
+            {one for one in bad | good if server.admits(f"uid={one},{SUFFIX}", "secret")}, set(good)
+        )
+        self.succeeds(server.command("export", self.root / "backup"))
+        restored = self.succeeds(server.command("restore", self.root / "backup", "--yes"))
+        self.assertEqual(named(restored), set(bad), "a restore only reports them")
+
+    def test_bookkeeping_of_other_servers_is_left_out_but_a_lock_is_not(self):
+        (server,) = self.started("a")
+        uuid, password = "7f0c1c52-0a51-4a55-9d57-1c0f5f6f2a01", f"userPassword: {SSHA}"
+        opendj = ["pwdChangedTime: 20240101120000.123Z", "ds-sync-hist: dn:0000018cc4e5c0001a2b00000001:add"]
+        opendj += [f"entryUUID: {uuid}", "creatorsName: cn=Directory Manager,cn=Root DNs,cn=config"]
+        text = person("dj", *opendj) + person(
+            "ns", password, "nsUniqueId: 1", "nsAccountLock: false", opendj[0]
+        )
+        output = self.succeeds(server.load(text))
+        self.assertRegex(output, r"ds-sync-hist \(1\).*pwdChangedTime \(2\)")
+        self.assertEqual(server.values("entryUUID", "(uid=dj)"), [uuid])
+        for lock in (
+            "ds-pwp-account-disabled: true",
+            "nsAccountLock: TRUE",
+            "pwdAccountLockedTime: 000001010000Z",
+        ):
+            self.assertRegex(
+                self.refused(server.load(person("gone", lock, password))), "uid=gone,.* could log in"
+            )
+        self.succeeds(server.load(person("gone", "nsAccountLock: true")))
+        self.assertIn("unknown attribute shoeSize", self.refused(server.load(person("x", "shoeSize: 9"))))
+
+    def test_the_output_of_ldapsearch_is_read_unless_the_search_failed(self):
+        (server,) = self.started("a")
+        self.succeeds(server.load(person("ann") + person("bob") + person("eve")))
+        for options in ([], ["-L"], ["-LLL"], ["-E", "pr=2/noprompt"], ["-E", "pr=2/noprompt", "*", "+"]):
+            found = server.ldap("ldapsearch", "-b", SUFFIX, *options[:2], "(uid=*)", *options[2:]).stdout
+            self.assertIn("3 unchanged", self.succeeds(server.load(found)), options)
+        cut = server.ldap("ldapsearch", "-b", SUFFIX, "-z", "2", "(uid=*)").stdout
+        self.assertRegex(self.refused(server.load(cut)), "result 4.*incomplete")
+
+    def test_member_of_follows_the_groups_on_all_servers_and_is_not_stored(self):
+        staff, unique = f"cn=staff,{SUFFIX}", f"cn=unique,{SUFFIX}"
+        text = person("mo", f"memberOf: {staff}") + person("other")
+        text += f"dn: {staff}\nobjectClass: groupOfNames\nmember: uid=mo,{SUFFIX}\n\n"
+        text += f"dn: {unique}\nobjectClass: groupOfUniqueNames\nuniqueMember: uid=mo,{SUFFIX}\n\n"
+        (a,) = self.started("a")
+        self.assertIn("memberOf: true", self.refused(a.load(text)))
+        a.stop()
+        b = self.add(Server, "b")
+        for server in (a, b):
+            server.define(memberOf=True)
+            self.deploy(server, a, b)
+            self.healthy(server)
+        self.assertIn("memberOf (1)", self.succeeds(a.load(text)))
+        self.until(lambda: b.values("memberOf", "(uid=mo)") == [staff, unique])
+        self.assertEqual(b.values("uid", f"(memberOf={staff})"), ["mo"])
+        self.succeeds(b.ldap("ldapdelete", staff))
+        self.until(lambda: a.values("memberOf") == [unique])
+        self.assertNotIn("memberOf", a.command("export").stdout + b.command("export").stdout)
+        self.succeeds(a.command("compare"))
+
+    def test_a_schema_with_a_text_rule_for_a_boolean_is_refused_with_its_line(self):
+        server = self.add(Server, "a")
+        rule = "EQUALITY caseIgnoreMatch SYNTAX 1.3.6.1.4.1.1466.115.121.1.7"
+        text = f"dn: cn=schema\nattributeTypes: ( 1.3.6.1.4.1.32473.9 NAME 'isShown' {rule} )\n"
+        self.announce(server)
+        server.define(schemas={"ox": text})
+        self.assertRegex(self.refused(server.command("prepare")), "schemas.ox: line 2: .*caseIgnoreMatch")
+        server.define(schemas={"ox": text.replace("caseIgnoreMatch", "booleanMatch")})
+        self.succeeds(server.command("prepare"))
+
+
+if __name__ == "__main__":
+    unittest.main()
