@@ -92,6 +92,7 @@ def import_realm(file: Path) -> None:
     if not isinstance(realm.get("realm"), str):
         raise Refused(f'{file} isn\'t a realm file: it has no "realm"')
     definition.exported_by(str(file), realm, settings["version"])
+    definition.need_real_secrets(str(file), realm, settings["moreOptions"])
     if realm["realm"] in realms.names(api):
         raise Refused(f"The realm {realm['realm']} exists. Nothing was changed")
     realms.create(api, realm)

@@ -1,9 +1,15 @@
 """Reads the definition of a realm. No I/O."""
 
 import json
+import re
+from collections.abc import Iterator
 from typing import Any
 
+from compare import MASK
 from judge import Refused
+
+# As in checks.liquid. Elsewhere, ${...} is a key of a translation, or a mapper's template.
+SECRET_PLACE = re.compile(r"(secret|password|credential|private\.?key|secret\.(key|rotated)|api\.key|secretdata|\.credentials\[\d+\]\.value)(\[\d+\])?$", re.IGNORECASE)
 
 
 def parse(source: str, text: str) -> dict[str, Any]:
@@ -34,6 +40,30 @@ def exported_by(source: str, realm: dict[str, Any], server: str) -> int:
     if not first.isdigit() or int(first) > own:
         raise Refused(f"{source} is from Keycloak {realm['keycloakVersion']}, which {server} can't read")
     return int(first)
+
+
+def texts(value: Any, place: str = "") -> Iterator[tuple[str, str]]:
+    """Each text with its place, such as clients[app].secret."""
+    if isinstance(value, str):
+        yield place, value
+    elif isinstance(value, dict):
+        for key, inner in value.items():
+            yield from texts(inner, f"{place}.{key}" if place else key)
+    elif isinstance(value, list):
+        for index, entry in enumerate(value):
+            names = [entry.get(key) for key in ("clientId", "alias", "username", "name")] if isinstance(entry, dict) else []
+            yield from texts(entry, f"{place}[{next(filter(None, names), index)}]")
+
+
+def need_real_secrets(source: str, realm: dict[str, Any], options: dict[str, Any]) -> None:
+    """The admin API takes a mask or a placeholder as the secret itself. `options`: the parameter `settings`."""
+    has_vault = any("vault" in name for name in options)
+
+    def is_placeholder(text: str) -> bool:
+        return bool(re.fullmatch(r"\$(\{.*\}|\(.*\))", text)) and not (has_vault and text.startswith("${vault."))
+
+    if places := [place for place, text in texts(realm) if text == MASK or (is_placeholder(text) and SECRET_PLACE.search(place))]:
+        raise Refused(f"{source} has masks or placeholders instead of secrets. Write the real values, or remove these: {', '.join(places)}")
 
 
 def of(name: str, given: dict[str, Any] | str, server: str, command: str) -> dict[str, Any]:

@@ -17,6 +17,7 @@ def definitions(settings: dict[str, Any], wanted: dict[str, Any]) -> dict[str, d
     found = {}
     for name, realm in wanted["realms"].items():
         found[name] = definition.of(name, realm.get("definition", {}), settings["version"], host.COMMAND)
+        definition.need_real_secrets(f"realms.{name}.definition", found[name], settings["moreOptions"])
         if mistake := name in wanted["keys"] and keys.mistake(name, wanted["keys"][name], found[name]):
             raise Refused(mistake)
     return found

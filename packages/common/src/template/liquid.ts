@@ -3,6 +3,7 @@ import { isMapping } from '../config/is-mapping.js';
 import { meantOrKnown } from '../config/nearest.js';
 import { runInSlices } from './run-in-slices.js';
 import { servingFilter } from './serving-filter.js';
+import { textsFilter } from './texts-filter.js';
 
 /** Size limit of a template, in characters. */
 export const maxTemplateLength: number = 1024 * 1024;
@@ -56,6 +57,7 @@ async function load(): Promise<LiquidEngine> {
   delete engine.filters['sample'];
   engine.registerFilter('serving', servingFilter);
   engine.registerFilter('did_you_mean', didYouMeanFilter);
+  engine.registerFilter('texts', textsFilter);
   return { module, engine };
 }
 
