@@ -24,6 +24,14 @@ def view(own=A, others=(B, C), proved="bc", members="bc"):
     return View(own, list(others), set(members), set(proved), 20, "openldap-x")
 
 
+class Versions(unittest.TestCase):
+    def test_a_partner_with_another_one_is_a_warning(self):
+        own = replace(A, version="2.5")
+        self.assertEqual(judge.warnings(view(own, [replace(B, version="2.5"), C])), [])
+        (warning,) = judge.warnings(view(own, [replace(B, version="2.6"), C]))
+        self.assertIn("b runs OpenLDAP 2.6, and this node 2.5", warning)
+
+
 class Lag(unittest.TestCase):
     def test_is_the_age_of_the_oldest_missing_change(self):
         arrivals = Arrivals()

@@ -1,5 +1,6 @@
 """The blueprint openldap with real servers. Run by openldap-servers.test.ts."""
 
+import json
 import shutil
 import unittest
 from pathlib import Path
@@ -186,6 +187,84 @@ class Imports(OnServers):
         self.assertRegex(self.refused(server.command("prepare")), "schemas.ox: line 2: .*caseIgnoreMatch")
         server.define(schemas={"ox": text.replace("caseIgnoreMatch", "booleanMatch")})
         self.succeeds(server.command("prepare"))
+
+
+class Data(OnServers):
+    def filled(self, *names):
+        servers = self.started(*names)
+        self.succeeds(servers[0].load(person("ann") + person("bob")))
+        self.until(lambda: all(server.values("uid") == ["ann", "bob"] for server in servers))
+        return servers
+
+    def before_old_node(self):
+        """The service was removed, and returns with a new node in front of the one that has the data."""
+        (old,) = self.filled("old")
+        old.stop()
+        new = self.add(Server, "new")
+        self.deploy(new, new, old)
+        self.healthy(new)
+        return new, old
+
+    def test_the_empty_directory_of_a_new_first_node_gives_way(self):
+        new, old = self.before_old_node()
+        self.deploy(old, new, old)
+        self.until(lambda: new.values("uid") == ["ann", "bob"])
+        self.healthy(new, old)
+        self.succeeds(new.load(person("eve")))
+        self.until(lambda: old.values("uid") == ["ann", "bob", "eve"])
+
+    def test_two_directories_with_entries_are_both_kept(self):
+        new, old = self.before_old_node()
+        self.succeeds(new.load(person("eve")))
+        self.deploy(old, new, old)
+        self.until(lambda: "new has another directory" in old.health())
+        self.assertEqual((new.values("uid"), old.values("uid")), (["eve"], ["ann", "bob"]))
+        self.assertFalse(old.admits(ADMIN, "from the spec"))
+
+    def test_a_node_that_lost_its_data_starts_no_empty_directory(self):
+        (server,) = self.filled("a")
+        server.stop()
+        shutil.rmtree(server.data)
+        self.announce(server)
+        self.assertIn("had a directory", self.refused(server.command("prepare")))
+        (server.home / "memory.json").unlink()
+        server.write("peers.json", {"all": ["a", "b"], "online": {}})
+        self.assertIn("b may have the directory", self.refused(server.command("prepare")))
+        self.announce(server)
+        self.succeeds(server.command("prepare"))
+
+    def test_a_server_whose_files_are_gone_is_no_source(self):
+        a, b = self.filled("a", "b")
+        (a.data / "data.mdb").unlink()
+        self.until(lambda: "data.mdb is missing" in a.health())
+        shutil.rmtree(a.data)
+        self.until(lambda: "this node has no data" in b.command("status").stdout)
+        c = self.add(Server, "c")
+        self.announce(a, b, c)
+        self.assertIn("Copying the directory from b", self.succeeds(c.command("prepare")))
+
+    def test_an_emptied_or_outdated_database_stays_closed_and_deletes_nothing(self):
+        a, b = self.started("a", "b")
+        a.stop()
+        snapshot = (a.data / "data.mdb").read_bytes()
+        a.start()
+        self.healthy(a, b)
+        self.succeeds(a.load(person("ann")))
+        self.until(lambda: b.values("uid") == ["ann"])
+        for content, problem in ((snapshot, "data is older"), (b"", "missing or empty")):
+            a.stop()
+            (a.data / "data.mdb").write_bytes(content)
+            a.start()
+            self.until(lambda problem=problem: problem in a.health())
+            self.assertFalse(a.admits(ADMIN, "from the spec"))
+        self.succeeds(a.command("copy"))
+        self.healthy(a, b)
+        self.assertEqual((a.values("uid"), b.values("uid")), (["ann"], ["ann"]))
+
+    def test_the_status_has_the_version_of_slapd(self):
+        (server,) = self.started("a")
+        (row,) = json.loads(server.command("status", "--json").stdout)
+        self.assertIn(f"slapd {row['version']}.", run("slapd", "-VV").stdout)
 
 
 if __name__ == "__main__":

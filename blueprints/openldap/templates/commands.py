@@ -27,6 +27,7 @@ def status() -> Rows:
                 "server": name,
                 "id": state and int(state.id, 16),
                 "state": state and ("replication off" if state.phase == "off" else state.phase),
+                "version": state and state.version,
                 "lagSeconds": round(max(state.lags.values()), 1) if state and state.lags else None,
                 "clockSeconds": round(own.clocks.get(name, 0), 1) if own and state else None,
                 "problem": state.problem if state else "its monitor doesn't answer",

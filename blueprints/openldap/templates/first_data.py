@@ -26,7 +26,8 @@ def has_data() -> bool:
 
 def has_entries() -> bool:
     """Besides the suffix. slapd may run or not."""
-    if not (has_data() and node.CONF.exists() and (node.DATA / "data.mdb").exists()):
+    file = node.DATA / "data.mdb"
+    if not (has_data() and node.CONF.exists() and file.exists() and file.stat().st_size):
         return False
     with tools.dump() as text:
         return sum(line.startswith(b"dn:") for line in text) > 1
@@ -72,7 +73,8 @@ def snapshot(source: Directory) -> Iterator[tuple[str, Entry]]:
 
 def copy() -> None:
     """With a new server ID: the others would never send back the changes of the old one."""
-    address, state = wait_for(lambda: next((one for one in other_states() if one[1].serves), None), 30, "a healthy server to copy from", 1)
+    sources = wait_for(lambda: [one for one in other_states() if one[1].serves], 30, "a healthy server to copy from", 1)
+    address, state = min(sources, key=lambda one: one[1].is_empty)
     print(f"Copying the directory from {state.name}")
     # At random, so that nodes that join at the same time need no agreement.
     server_id = secrets.choice(free_ids(used for _, other in other_states() for used in (other.id, *other.vector)))
@@ -99,6 +101,8 @@ def prepare() -> None:
         copy()
     elif silent:
         raise Refused(f"{', '.join(silent)} may have the directory, but can't be reached. Start it, or remove it from the service's nodes")
+    elif "healthyAt" in node.memory.all():
+        raise Refused(f"this node had a directory, but {node.DATA} is gone. Restore that folder. To start an empty directory, delete {node.HOME}/memory.json")
     else:
         kind, value, _ = ldap.dn.str2dn(node.SUFFIX)[0][0]
         top = {"objectClass": [SUFFIX_CLASSES[kind.lower()]], kind: [value.encode()]}

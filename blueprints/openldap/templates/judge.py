@@ -50,6 +50,10 @@ class State:
     providers: list[str] = field(default_factory=list)
     # Its vector before an agreement that it has just added.
     before: Vector | None = None
+    # Whether the suffix is its only entry.
+    is_empty: bool = False
+    # Of the slapd that runs, such as 2.5.
+    version: str | None = None
 
     @property
     def runs(self) -> bool:
@@ -101,12 +105,25 @@ class View:
         return len(self.absent) * 2 > len(self.members) + 1
 
 
+def replacing(view: View) -> list[State]:
+    """The servers of another directory with entries, if this one's has none: a new first node can't know of them."""
+    if not all(state.is_empty for state in (view.own, *view.partners)):
+        return []
+    return [other for other in view.others if other.origin != view.own.origin and other.vector and not other.is_empty]
+
+
+def gives_way(other: State, own: State) -> bool:
+    return other.origin != own.origin and other.is_empty and not own.is_empty
+
+
 def damage(view: View, now: float) -> str | None:
     """Why the other servers would ignore or miss this one's writes."""
     own, rebuild = view.own, f"{view.command} rebuild --yes"
-    strangers = [other.name for other in view.others if other.serves and other.origin != own.origin]
+    if holders := replacing(view):
+        return f"this node's directory is empty. It will copy the one on {holders[0].name} when that server is healthy"
+    strangers = [other.name for other in view.others if other.serves and other.origin != own.origin and not gives_way(other, own)]
     if strangers and (own.phase != "open" or len(strangers) > len(view.partners) + 1):
-        return f"{strangers[0]} has another directory. To replace this node's with it: {rebuild}"
+        return f"{strangers[0]} has another directory. Export the entries that only this node has. Then, to replace them with that directory: {rebuild}"
     for other in view.partners:
         if other.id == own.id:
             return f"{other.name} has the same server ID. On one of them, run: {rebuild}"
@@ -153,6 +170,11 @@ def warnings(view: View) -> list[str]:
     return [
         *(f"replication is off on {other.name}" for other in view.others if other.phase == "off"),
         *(f"no replication with {name}: its server doesn't answer, or has another directory" for name in sorted(view.absent)),
+        *(
+            f"{other.name} runs OpenLDAP {other.version}, and this node {own.version}; upgrade the older one"
+            for other in view.partners
+            if other.version and other.version != own.version
+        ),
         *(f"changes from {name} are late" for name, lag in sorted(own.lags.items()) if lag > view.max_lag),
         *(
             f"the clock of {name} is {'ahead of' if offset > 0 else 'behind'} this node's; see: {view.command} status"

@@ -1,6 +1,8 @@
 """Measures this server, keeps its agreements, and runs the regular jobs."""
 
 import os
+import re
+import signal
 import time
 from contextlib import closing
 from dataclasses import asdict, replace
@@ -43,6 +45,11 @@ def write_mark(local: Directory, server_id: str) -> None:
 
 def marks_of(local: Directory) -> Vector:
     return {text_of(entry, "cn"): text_of(entry, "entryCSN") for _, entry in local.search(["cn", "entryCSN"], base=node.OWN_BRANCH)}
+
+
+def version_of(local: Directory) -> str | None:
+    found = re.search(r"\d+\.\d+", text_of(local.get("cn=Monitor", ["monitoredInfo"]) or {}, "monitoredInfo"))
+    return found and found[0]
 
 
 def figures_of(local: Directory) -> dict[str, float]:
@@ -91,13 +98,20 @@ class Monitor:
         self._contacts.refresh()
         progress = node.progress.all()
         is_on = node.SETTINGS["replication"]
-        own = State(node.NAME, node.identity()["id"], node.origin(), progress.get("phase", "down"))
+        try:
+            own = State(node.NAME, node.identity()["id"], node.origin(), progress.get("phase", "down"))
+            node.need_database()
+        except Refused as refusal:
+            # slapd keeps working with deleted files.
+            self._view, self._own = None, self._own and State(node.NAME, self._own.id, self._own.origin, "down", problem=str(refusal))
+            return Measurement(str(refusal))
         if progress.get("process") != self._process:
             self._process, self._started_at = progress.get("process"), time.monotonic()
             for contact in self._contacts.all.values():
                 contact.arrivals = Arrivals()
         try:
             with self._measuring.use() as local:
+                own = replace(own, is_empty=local.is_empty(), version=version_of(local))
                 return self._measure(local, own) if is_on else self._measure_off(local, own)
         except Refused as refusal:
             self._view, self._own = None, replace(own, phase="down" if is_on else "off", problem=str(refusal))
@@ -116,7 +130,7 @@ class Monitor:
         for contact in self._contacts.all.values():
             if contact.name not in lags:
                 contact.arrivals = Arrivals()
-        known = node.memory.all().get("members", {}) | {state.name: state.phase != "off" for _, state in answers}
+        known = node.memory.all().get("members", {}) | {state.name: state.phase != "off" and not judge.gives_way(state, own) for _, state in answers}
         members = {name: known[name] for name in read("peers.json")["all"] if name in known}
         node.memory.remember(members=members)
         clocks = {contact.name: contact.clock for contact, _ in answers}
@@ -150,6 +164,13 @@ class Monitor:
             return None
         return waiting if view.absent and not view.partners else "it is catching up with the other servers"
 
+    def _give_way(self, own: State, holders: list[State]) -> None:
+        """It closes first, so that no client writes to the directory that is replaced."""
+        if own.phase == "open":
+            os.kill(node.progress.all()["pid"], signal.SIGTERM)
+        elif own.phase == "starting" and any(state.serves for state in holders):
+            node.progress.remember(mustCopy=self._process)
+
     def _measure(self, local: Directory, own: State) -> Measurement:
         has_asked_all = all(contact.was_asked for contact in self._contacts.all.values())
         view = self._look(local, own)
@@ -172,6 +193,8 @@ class Monitor:
         problem = damage or outdated or (judge.standstill(view) if own.phase == "open" else f"slapd is {own.phase}")
         self._own = replace(view.own, problem=problem)
         self._view = replace(view, own=self._own)
+        if holders := judge.replacing(view):
+            self._give_way(own, holders)
         if not problem and abs(time.time() - node.memory.all().get("healthyAt", 0)) > 300:
             node.memory.remember(healthyAt=time.time())
         figures = figures_of(local) | {"replication": 1, "cleaned_entries_total": self._cleaned}

@@ -49,6 +49,13 @@ def identity() -> dict[str, Any]:
         raise Refused(f"this node has no data. To copy it from another node: {COMMAND} rebuild --yes") from None
 
 
+def need_database() -> None:
+    """slapd would start an empty one."""
+    file = DATA / "data.mdb"
+    if not file.exists() or not file.stat().st_size:
+        raise Refused(f"{file} is missing or empty. To copy it from another node: {COMMAND} rebuild --yes")
+
+
 def origin() -> str:
     return hashlib.sha256(identity()["password"].encode()).hexdigest()[:16]
 

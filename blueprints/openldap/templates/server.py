@@ -32,7 +32,7 @@ def slapd(*urls: str) -> list[str]:
 def enter(phase: str) -> str:
     """Returns a word that is new for each process."""
     word = secrets.token_hex(8)
-    node.progress.remember(phase=phase, process=word)
+    node.progress.remember(phase=phase, process=word, pid=os.getpid())
     return word
 
 
@@ -48,8 +48,7 @@ def without_clients() -> Iterator[subprocess.Popen]:
 def configure() -> None:
     first_data.use_fresh()
     identity, definition = node.identity(), read("definition.json")
-    if not (node.DATA / "data.mdb").exists():
-        raise Refused(f"{node.DATA}/data.mdb is missing. To copy it from another node: {node.COMMAND} rebuild --yes")
+    node.need_database()
     hashes = tools.hashed(read("admin.json")["password"]), tools.hashed(identity["password"])
     is_frozen = not node.SETTINGS["replication"]
     write(node.CONF, server_text(definition, node.DATA, server_id=identity["id"], config=CONFIG, uid=os.getuid(), gid=os.getgid(), hashes=hashes, is_frozen=is_frozen))
@@ -73,6 +72,9 @@ def start() -> None:
         while node.progress.all().get("mayOpen") != word:
             if process.poll() is not None:
                 raise Refused(f"slapd ended with code {process.returncode}")
+            if node.progress.all().get("mustCopy") == word:
+                # The next start uses the copy.
+                return first_data.copy()
             time.sleep(0.2)
     enter("open")
     host = bracketed(node.ADDRESS)
