@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../docs/schemas/blueprint.schema.json
 name: files
-version: 1.0.0
+version: 1.1.0
 description: Folders that are the same on all nodes, either from the spec or written on any node and replicated by Syncthing
 checks: checks.liquid
 
@@ -82,6 +82,9 @@ parameters:
         merge:
           type: boolean
           description: "A node that joins a shared folder can bring its own files. Default: false"
+        mayBeEmptied:
+          type: boolean
+          description: "Deleting all files of a shared folder at once needs no confirmation. Default: false"
       required: [path]
       additionalProperties: false
     examples:
@@ -183,6 +186,7 @@ steps:
   - { id: archives-py, type: file, path: "{{ program }}/archives.py", template: archives.py, notify: restart }
   - { id: backups-py, type: file, path: "{{ program }}/backups.py", template: backups.py, notify: restart }
   - { id: commands-py, type: file, path: "{{ program }}/commands.py", template: commands.py, notify: restart }
+  - { id: emptied-py, type: file, path: "{{ program }}/emptied.py", template: emptied.py, notify: restart }
   - {
       id: hand-over-py,
       type: file,

@@ -53,6 +53,13 @@ class Health(unittest.TestCase):
         self.assertEqual([unchanged.seconds("key", value, now) for now, value in enumerate("aaab")], [0, 1, 2, 0])
 
 
+class Versions(unittest.TestCase):
+    def test_a_peer_with_another_one_is_a_warning(self):
+        self.assertIsNone(GOOD.version_problem("1.19"))
+        self.assertIsNone(replace(GOOD, version="1.19").version_problem("1.19"))
+        self.assertIn("b runs Syncthing 1.29, and this node 1.19", replace(GOOD, version="1.29").version_problem("1.19"))
+
+
 class Membership(unittest.TestCase):
     def test_only_the_first_node_brings_files(self) -> None:
         self.assertIsNone(join_problem({"b": False}))

@@ -86,6 +86,8 @@ t.test('deletions and overwrites can be undone on the node that made them', asyn
   await on('n1', 'echo two > case');
   await settled();
   await on('n1', 'rm -r ./*');
+  await health('n1', /^503 .*was emptied/);
+  await on('n1', 'files-folders confirm-deletions uploads --yes');
   await settled();
   t.match(await on('n1', 'files-folders undelete uploads .'), /Restored \d+ files/);
   await settled();

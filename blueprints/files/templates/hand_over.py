@@ -8,7 +8,7 @@ import syncthing
 from judge import lagging
 from kit_host import Refused
 from kit_peers import Peer
-from settings import ADDRESS, CALLS, MEMORY, NODE, Folder, folders, others
+from settings import ADDRESS, CALLS, COMMAND, MEMORY, NODE, Folder, folders, others
 
 # Syncthing allocates memory for a whole page.
 PAGE = 10_000
@@ -26,6 +26,14 @@ def receives(peer: Peer, folder: Folder, own_id: str) -> bool:
         if peer.address:
             hello = CALLS.ask(peer.address, "leaving", {"name": NODE, "id": own_id, "address": ADDRESS}, timeout=2)
             return hello["works"] and folder.name in hello["receives"]
+    return False
+
+
+def has_lost(peer: Peer, folder: Folder) -> bool:
+    """Its index still lists the files."""
+    with suppress(OSError, Refused):
+        if peer.address:
+            return folder.name in CALLS.ask(peer.address, "hello", timeout=2).get("lost", [])
     return False
 
 
@@ -64,5 +72,8 @@ def leave() -> None:
     for folder in folders(shared=True):
         if MEMORY.all().get("devices") and (problem := shared.ignoring(folder)):
             raise Refused(f"folder {folder.name}: {problem}")
+        staying = [peer for peer in others() if peer.runs or not peer.is_online]
+        if staying and not shared.absence(folder) and all(has_lost(peer, folder) for peer in staying):
+            raise Refused(f"{staying[0].name} has lost the folder {folder.name}, and only this node has it. First run there: {COMMAND} rejoin {folder.name}")
     hand_over(80)
     MEMORY.remember(hasLeft=True)

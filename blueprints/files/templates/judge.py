@@ -38,11 +38,18 @@ class Link:
     has_delivered: bool
     # How far its clock is ahead.
     clock_offset: float | None
+    # Of its Syncthing, such as 1.19.
+    version: str | None = None
 
     def problem(self, max_lag: float) -> str | None:
         if self.excuse:
             return f"{self.peer} {self.excuse}"
         return f"no changes arrive from {self.peer}" if self.silence > max_lag else None
+
+    def version_problem(self, own: str | None) -> str | None:
+        if own and self.version and own != self.version:
+            return f"{self.peer} runs Syncthing {self.version}, and this node {own}; upgrade the older one"
+        return None
 
     def clock_problem(self) -> str | None:
         if abs(self.clock_offset or 0) <= MAX_CLOCK_OFFSET:

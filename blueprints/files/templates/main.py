@@ -7,6 +7,7 @@ from pathlib import Path
 
 import backups
 import commands
+import emptied
 import prepare
 import shared
 import syncthing
@@ -27,6 +28,11 @@ def resolve(given: Namespace) -> None:
     folder = folder_named(given.folder)
     shared.resolve(folder, commands.relative(folder, given.copy), given.keep == "copy")
     print(f"Resolved. The other version is listed by: {COMMAND} deleted {folder.name}")
+
+
+def run_syncthing() -> None:
+    emptied.before_start()
+    syncthing.start()
 
 
 command = Command(COMMAND, f"Inspect and operate the folders of the service {SERVICE}")
@@ -61,6 +67,9 @@ parser.add_argument("--since", type=duration, default="1h", help="in a directory
 
 parser = command.add("rejoin", "Fill a lost shared folder from the other nodes", lambda given: shared.rejoin(folder_named(given.folder)))
 parser.add_argument("folder")
+parser = command.add("confirm-deletions", "Delete the files of an emptied folder on all nodes", lambda given: emptied.confirm(folder_named(given.folder)))
+parser.add_argument("folder")
+parser.add_argument("--yes", action="store_true", required=True, help="confirm that the folder was emptied on purpose")
 parser = command.add("repair", "Undo changes to a versioned folder", lambda given: prepare.repair(folder_named(given.folder, shared=False)))
 parser.add_argument("folder")
 
@@ -79,7 +88,7 @@ command.main(
         "undo": prepare.undo,
         "hand-over": lambda: leave() if os.environ.get("SHOAL_CHANGE") == "removal" else None,
         "flush": lambda: hand_over(10),
-        "run-syncthing": syncthing.start,
+        "run-syncthing": run_syncthing,
         "run-monitor": lambda: Monitor().run(),
     }
 )

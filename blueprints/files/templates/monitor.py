@@ -8,6 +8,7 @@ from dataclasses import astuple
 from typing import Any
 
 import backups
+import emptied
 import sets
 import shared
 import syncthing
@@ -40,6 +41,9 @@ class Monitor:
     def __init__(self) -> None:
         self._unchanged = Unchanged()
         self._id: str | None = None
+        self._version: str | None = None
+        # By folder, whether no node has ever had a file in it.
+        self._is_unused: dict[str, bool] = {}
         self._answered_at = time.monotonic()
         self._works = False
         self._marked_at = float("-inf")
@@ -65,7 +69,10 @@ class Monitor:
             "time": time.time(),
             "works": self._works and time.monotonic() - self._marked_at < 5,
             "peers": [device.id for device in self._devices],
+            "version": self._version,
             "joined": list(joined()),
+            "unused": [name for name, is_unused in self._is_unused.items() if is_unused],
+            "lost": [row["folder"] for row in self._rows if row["state"] == "stopped"],
             "receives": [row["folder"] for row in self._rows if row["kind"] == "shared" and not row["problem"]],
         }
 
@@ -98,6 +105,7 @@ class Monitor:
         digest, now = current()["digest"], time.monotonic()
         try:
             self._id = syncthing.ask("system/status")["myID"]
+            self._version = ".".join(syncthing.ask("system/version")["version"].lstrip("v").split(".")[:2])
             connections = syncthing.ask("system/connections")["connections"]
         except OSError as error:
             raise Refused(f"Syncthing doesn't answer: {error}") from error
@@ -129,7 +137,7 @@ class Monitor:
     def _link(self, peer: str, hello: dict[str, Any] | None) -> Link:
         excuse, mark = self._excuse(peer), (mark_of(peer), self._busy_at.get(peer))
         silence = self._unchanged.seconds(("mark", peer), (mark, bool(excuse)), time.monotonic())
-        return Link(peer, excuse, silence, mark != (self._first_marks.get(peer), None), hello and hello["offset"])
+        return Link(peer, excuse, silence, mark != (self._first_marks.get(peer), None), hello and hello["offset"], hello and hello.get("version"))
 
     def _shared(self, folder: Folder, has_all_sources: bool, max_lag: float) -> dict[str, object]:
         row: dict[str, object] = {"folder": folder.name, "kind": "shared", "path": str(folder.path)}
@@ -154,6 +162,7 @@ class Monitor:
             with suppress(Refused, TimeoutError):
                 syncthing.ask("db/scan", "POST", timeout=1, folder=folder.name)
         self._sequences = self._sequences | {folder.name: status["sequence"]}
+        self._is_unused = self._is_unused | {folder.name: not status["globalTotalItems"]}
         position = (status["needBytes"], status["needTotalItems"], status["sequence"], has_all_sources)
         still_for = self._unchanged.seconds(("folder", folder.name), position, now)
         reasons = [one["error"] for one in failed or []]
@@ -200,7 +209,7 @@ class Monitor:
         return Measurement(problem, self._warnings(links, max_lag), self._figures(links))
 
     def _warnings(self, links: list[Link], max_lag: float) -> list[str]:
-        found = [text for link in links for text in (link.problem(max_lag), link.clock_problem())]
+        found = [text for link in links for text in (link.problem(max_lag), link.clock_problem(), link.version_problem(self._version))]
         for row in self._rows:
             name = f"folder {row['folder']}"
             if row["kind"] == "versioned":
@@ -278,6 +287,7 @@ class Monitor:
         return [
             {
                 "peer": link.peer,
+                "version": link.version,
                 "lagSeconds": None if link.excuse else round(link.silence, 1),
                 "clockOffsetSeconds": link.clock_offset and round(link.clock_offset, 1) + 0,
                 "problem": link.problem(max_lag) or link.clock_problem(),
@@ -297,7 +307,7 @@ class Monitor:
         answers = {"hello": self.hello, "leaving": self.leaving, "status": status, "peers": self.peer_rows}
         CALLS.serve(ADDRESS, answers | {"versions": kept_versions, "bring-back": bring_back})
         pauses = {self.greet: 1, self.mark: 2, self.configure: 1, self.inspect: 3, self.rescan: 30, self.back_up: 10, expire: 600}
-        for job, seconds in pauses.items():
+        for job, seconds in (pauses | {emptied.Guard().look: 0.25}).items():
             repeat(job, seconds)
         serve(ADDRESS, FIXED["healthPort"], "files", watch, {"provided": self.provided})
 

@@ -17,16 +17,28 @@ from settings import CALLS, COMMAND, MEMORY, NODE, SERVICE, USER, Folder, joined
 
 VERSIONS = ".stversions"
 MARKERS = ".stfolder"
+# Ends the marker's name while emptied.py holds the folder.
+HELD = ".held"
 
 
 def has_joined(folder: Folder) -> bool:
     return folder.name in joined()
 
 
+def is_held(folder: Folder) -> bool:
+    entry = joined().get(folder.name)
+    return bool(entry and tree.facts_of(folder.path, entry["marker"] + HELD))
+
+
 def absence(folder: Folder) -> str | None:
     """Why the folder can't be used on this node."""
     if (entry := joined().get(folder.name)) is None:
         return f"this node has lost its index. Run: {COMMAND} rejoin {folder.name}"
+    if is_held(folder):
+        return (
+            f"{folder.path} was emptied. To get the files back, run: {COMMAND} rejoin {folder.name}. "
+            f"To delete them on all nodes: {COMMAND} confirm-deletions {folder.name} --yes"
+        )
     if not tree.facts_of(folder.path, entry["marker"]):
         return (
             f"{folder.path} was emptied, replaced or unmounted. Mount it again, or run: {COMMAND} rejoin {folder.name}. "
@@ -51,7 +63,7 @@ def must_join(folder: Folder) -> bool:
     connections = syncthing.connections()
     if connections is None and MEMORY.all().get("hasLeft"):
         return True
-    if absence(folder):
+    if absence(folder) and not is_held(folder):
         # At the same path, its disk may only be unmounted.
         return connections is None and joined()[folder.name]["path"] != str(folder.path)
     # A host that was removed while it was dead doesn't know that it left.
@@ -67,7 +79,8 @@ def need_present(folder: Folder) -> None:
 def peer_has(peer: Peer, folder: Folder) -> bool | None:
     with suppress(OSError, Refused):
         if peer.address:
-            return folder.name in CALLS.ask(peer.address, "hello")["joined"]
+            hello = CALLS.ask(peer.address, "hello")
+            return folder.name in hello["joined"] and folder.name not in hello.get("unused", [])
     return False if peer.is_online and not peer.runs else None
 
 

@@ -45,6 +45,7 @@ export type NeedName =
   | 'slapd'
   | 'ssh'
   | 'sshd'
+  | 'syncthing'
   | 'tcsh'
   | 'zip'
   | 'zsh'
@@ -146,6 +147,7 @@ export const knownNeeds: Readonly<Record<NeedName, Need>> = {
   slapd: debian('slapd ldap-utils python3-ldap', '/usr/sbin/slapd', 'ldapsearch', pythonModule('ldap')),
   ssh: debian('openssh-client', 'ssh', 'ssh-keygen'),
   sshd: debian('openssh-server openssh-client', '/usr/sbin/sshd', 'ssh'),
+  syncthing: debian('syncthing', '/usr/bin/syncthing'),
   tcsh: debian('tcsh', '/bin/tcsh'),
   zip: debian('zip unzip', 'zip', 'unzip'),
   zsh: debian('zsh', '/bin/zsh'),
