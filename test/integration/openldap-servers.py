@@ -266,6 +266,11 @@ class Data(OnServers):
         (row,) = json.loads(server.command("status", "--json").stdout)
         self.assertIn(f"slapd {row['version']}.", run("slapd", "-VV").stdout)
 
+    def test_tls_before_1_2_is_refused(self):
+        (server,) = self.started("a")
+        client = ["openssl", "s_client", "-connect", f"{server.address}:6360", "-cipher", "ALL:@SECLEVEL=0"]
+        self.assertEqual([run(*client, flag, input="").returncode for flag in ("-tls1_1", "-tls1_2")], [1, 0])
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -45,8 +45,26 @@ class Node:
         request = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes".split()
         signer = ["-CA", root / "ca.pem", "-CAkey", root / "ca.key"]
         if not (root / "ca.pem").exists():
-            run(*request, "-subj", "/CN=ca", "-out", signer[1], "-keyout", signer[3], check=True)
-        names = ["-subj", "/CN=node", "-addext", f"subjectAltName=DNS:{HOSTNAME},IP:{address}"]
+            run(
+                *request,
+                "-subj",
+                "/CN=ca",
+                "-addext",
+                "keyUsage=keyCertSign",
+                "-out",
+                signer[1],
+                "-keyout",
+                signer[3],
+                check=True,
+            )
+        names = [
+            "-subj",
+            "/CN=node",
+            "-addext",
+            "basicConstraints=CA:FALSE",
+            "-addext",
+            f"subjectAltName=DNS:{HOSTNAME},IP:{address}",
+        ]
         run(*request, *signer, *names, "-out", certificate, "-keyout", key, check=True)
         (self.root / "node.pem").write_text(certificate.read_text() + key.read_text())
         shutil.copy(root / "ca.pem", self.root)

@@ -12,6 +12,8 @@ import time
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 
+import ldap
+
 import first_data
 import node
 import tools
@@ -51,7 +53,8 @@ def configure() -> None:
     node.need_database()
     hashes = tools.hashed(read("admin.json")["password"]), tools.hashed(identity["password"])
     is_frozen = not node.SETTINGS["replication"]
-    write(node.CONF, server_text(definition, node.DATA, server_id=identity["id"], config=CONFIG, uid=os.getuid(), gid=os.getgid(), hashes=hashes, is_frozen=is_frozen))
+    library = ldap.get_option(ldap.OPT_X_TLS_PACKAGE)
+    write(node.CONF, server_text(definition, node.DATA, server_id=identity["id"], config=CONFIG, uid=os.getuid(), gid=os.getgid(), hashes=hashes, is_frozen=is_frozen, tls_library=library))
     # An index that is configured but not built hides entries from searches.
     built = node.DATA / "indexes.json"
     if json.loads(built.read_text()) != definition["indexes"]:

@@ -79,7 +79,7 @@ def definition_lines(definition: dict[str, Any], folder: Path, database: tuple[s
     return lines + [(f"access[{index}]", f"access {' '.join(rule.splitlines())}") for index, rule in enumerate(definition["access"])]
 
 
-def server_text(definition: dict[str, Any], folder: Path, *, server_id: str, config: Path, uid: int, gid: int, hashes: tuple[str, str], is_frozen: bool) -> str:
+def server_text(definition: dict[str, Any], folder: Path, *, server_id: str, config: Path, uid: int, gid: int, hashes: tuple[str, str], is_frozen: bool, tls_library: str) -> str:
     """`hashes`: of the passwords of the administrator and the replicator."""
     suffix = definition["suffix"]
     admin = quoted(f"cn=admin,{suffix}")
@@ -97,7 +97,8 @@ def server_text(definition: dict[str, Any], folder: Path, *, server_id: str, con
         "loglevel none",
         f"TLSCertificateFile {config}/node.pem",
         f"TLSCertificateKeyFile {config}/node.pem",
-        "TLSCipherSuite NORMAL:-VERS-TLS1.0:-VERS-TLS1.1",
+        # Debian 12 has GnuTLS, which ignores TLSProtocolMin. Debian 13 has OpenSSL, which refuses these names.
+        "TLSCipherSuite NORMAL:-VERS-TLS1.0:-VERS-TLS1.1" if tls_library == "GnuTLS" else "TLSProtocolMin 3.3",
         "security ssf=128",
         "localSSF 256",
         # A client or consumer that stopped reading would keep a thread for ever.
