@@ -4,7 +4,7 @@ import json
 import shutil
 import unittest
 
-from peer_nodes import HOSTNAME, Node, OnNodes, run, setUpModule  # noqa: F401
+from peer_nodes import HOSTNAME, Node, OnNodes, run
 
 FILES = [".htaccess", "a", "b", "deep/c"]
 

@@ -6,7 +6,7 @@ import unittest
 from pathlib import Path
 from urllib.parse import quote
 
-from peer_nodes import ENVIRONMENT, HOSTNAME, Node, OnNodes, run, setUpModule  # noqa: F401
+from peer_nodes import ENVIRONMENT, HOSTNAME, Node, OnNodes, run
 
 SUFFIX = "dc=example,dc=org"
 ADMIN = f"cn=admin,{SUFFIX}"

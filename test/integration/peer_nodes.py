@@ -30,12 +30,6 @@ def run(*command, **options):
     return subprocess.run(command, text=True, **options)
 
 
-def setUpModule():
-    assert os.getpid() == 1, "expected namespaces of its own"
-    run("ip", "link", "set", "lo", "up", check=True)
-    run("mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", "/run", check=True)
-
-
 class Node:
     def __init__(self, root, name, address):
         self.name, self.address, self.root = name, address, root / name
@@ -126,6 +120,12 @@ class Node:
 
 
 class OnNodes(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        assert os.getpid() == 1, "expected namespaces of its own"
+        run("ip", "link", "set", "lo", "up", check=True)
+        run("mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", "/run", check=True)
+
     def setUp(self):
         self.root = Path(self.enterContext(tempfile.TemporaryDirectory(dir="/run")))
         self.root.chmod(0o755)
