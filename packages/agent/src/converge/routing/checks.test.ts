@@ -188,6 +188,33 @@ t.test('wrong protection is refused', async (t) => {
   }
 });
 
+t.test("extraConfig that can't hold together with Shoal's settings is refused", async (t) => {
+  const admin = routes({ path: '/admin', backend: 'web' });
+  const paths = { ...web, paths: [{ path: '/admin', ...web, rewrite: '/' }] };
+  const proxy = { upstreams: ['127.0.0.1:1'] };
+  const cases: readonly (readonly [string, Params, string, RegExp?])[] = [
+    ['nginx-lb', admin, 'location /admin { deny all; }', /route \/admin .* write "location \^~ \/admin"/],
+    ['nginx-lb', admin, 'gzip on; location\t"/admin/users"{ deny all; }', /route \/admin/],
+    ['nginx-lb', admin, 'location /ad { deny all; }', /route \/admin/],
+    ['nginx-lb', admin, 'location ^~ /admin { deny all; }\n# gzip on; location /admin {}'],
+    ['nginx-lb', admin, 'location /administrator { deny all; } location = /admin { deny all; }'],
+    ['nginx-lb', paths, 'location ^~ /admin { deny all; }', /paths\[0\]/],
+    ['nginx-lb', paths, 'location /admin/users { deny all; }'],
+    ['nginx-lb', web, 'include /etc/nginx/proxy_params;', /proxy_params/],
+    ['nginx', proxy, 'location /a { include proxy_params; }', /proxy_params/],
+    ['nginx', proxy, '# include proxy_params;'],
+    ['nginx', {}, 'location /a { include proxy_params; }'],
+    ['haproxy', web, 'http-request  allow if { src 10.0.0.0/8 }', /http-request deny unless/],
+    ['haproxy', web, 'timeout client 5s\n  backend own', /starts a new section/],
+    ['haproxy', paths, 'http-request deny if { path_beg /admin/users }', /paths\[0\] rewrites \/admin/],
+    ['haproxy', paths, '# backend own\nhttp-request deny if { path_beg /administrator }'],
+  ];
+  for (const [blueprint, params, extraConfig, expected] of cases) {
+    const found = await problems(blueprint, { ...params, extraConfig });
+    t.match(found.join('\n'), expected ?? /^$/, extraConfig);
+  }
+});
+
 t.test('both have the same words and the same checks', async (t) => {
   const shared = (balancer: Balancer) => {
     const { parameters = {}, checks } = blueprints.get(balancer) ?? {};
