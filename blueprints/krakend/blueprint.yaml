@@ -1,5 +1,5 @@
 name: krakend
-version: 1.4.0
+version: 1.5.0
 description: KrakenD API gateway (Community Edition)
 
 parameters:
@@ -314,11 +314,10 @@ parameters:
     description: Files and connections that the process may have open
   environment:
     type: object
-    additionalProperties:
-      { type: string, pattern: '^[^"\\\n]*$', expected: a text without quotes and backslashes }
+    additionalProperties: { type: string, pattern: '^[^\u0000]*$', expected: a text without NUL }
     propertyNames: { pattern: "^[A-Z_][A-Z0-9_]*$" }
     default: {}
-    description: More environment variables of the process
+    description: More environment variables of the process; they can be secrets
   signingKey:
     type: string
     pattern: "^$"
@@ -348,7 +347,8 @@ checks: checks.liquid
 # `configuration` wins over the other parameters, here as in KrakenD.
 variables:
   # Proxies whose word about the client counts.
-  trusted: "{{ params.trustedProxies | concat: proxies | uniq | join: ' ' }}"
+  trusted: "{{ params.configuration.extra_config.router.trusted_proxies | default: nil | concat: params.trustedProxies | concat: proxies | uniq | join: ' ' }}"
+  environmentFile: "{{ service.directory }}/environment"
   address: "{% if params.listenOn == 'node' %}{{ node.address }}{% endif %}"
   listenIp: "{{ params.configuration.listen_ip | default: address }}"
   host: "{% if listenIp == '' or listenIp == '0.0.0.0' or listenIp == '::' %}127.0.0.1{% elsif listenIp contains ':' %}[{{ listenIp }}]{% else %}{{ listenIp }}{% endif %}"
@@ -378,6 +378,16 @@ steps:
     type: directory
     path: /etc/krakend
     when: supervisor == 'systemd'
+  # Between double quotes, systemd and the shell have the same rules.
+  - id: environment
+    type: file
+    path: "{{ environmentFile }}"
+    mode: "0600"
+    content: |
+      {% for variable in params.environment -%}
+      {{ variable[0] }}="{{ variable[1] | replace: '\\', '\\\\' | replace: '"', '\\"' | replace: '$', '\\$' | replace: '`', '\\`' }}"
+      {% endfor -%}
+    notify: restart
   - id: dropin
     type: dropin
     unit: krakend.service
@@ -436,7 +446,7 @@ steps:
 
 process:
   unit: krakend.service
-  command: [krakend, run, -c, "{{ config }}"]
+  command: [sh, -ac, '. "$1" && exec krakend run -c "$2"', krakend, "{{ environmentFile }}", "{{ config }}"]
   environment:
     USAGE_DISABLE: "1"
   stopSignal: SIGTERM

@@ -171,6 +171,7 @@ export const subjects: readonly Subject[] = [
       lab('alone/rolling-change. hosts-adopt.'),
       integration('restart-gap.'),
       agent('converge/krakend'),
+      lab('safety-krakend.'),
       ['test/interop/krakend.'],
     ],
   ),

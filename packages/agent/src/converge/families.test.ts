@@ -46,7 +46,7 @@ t.test('listenPort and its former name give the service that the version before 
   for (const before of ['krakend@1.1.0', 'krakend@1.2.0']) {
     const { digest, ports } = await render(before, { port: 8081 }, confined);
     for (const params of [{ port: 8081 }, { listenPort: 8081 }])
-      t.match(await render(before.replace(/@.*/, ''), params, confined), { digest, ports }, before);
+      t.match(await render('krakend@1.4.0', params, confined), { digest, ports }, before);
   }
 });
 

@@ -171,3 +171,17 @@ function fetchStatus(url: string): Promise<{ status: number }> {
     }).on('error', reject);
   });
 }
+
+t.test('variables arrive as they are, from a private file', { skip }, async (t) => {
+  const directory = t.testdir();
+  const wrapper = join(directory, 'wrapper');
+  const script = `#!/bin/sh\nprintf %s "$KEY" > ${directory}/$1\nexec ${program()} "$@"\n`;
+  writeFileSync(wrapper, script, { mode: 0o755 });
+  installKrakend(t, wrapper);
+  const host = await startHost(t, { dataDir: join(directory, 'data'), address: '127.40.7.6' });
+  const KEY = ' pa"ss\\q\\\n$HOME `true` %n \'#\r\né\\';
+  const params = { port: 8306, metricsPort: 0, listenOn: 'node', environment: { KEY } };
+  t.match(await host.converge(krakendManifest(1, params)), { failedHash: '', failure: null });
+  t.equal(readFileSync(join(directory, 'run'), 'utf8'), KEY);
+  t.equal(statSync(join(directory, 'data/services/gateway/environment')).mode & 0o777, 0o600);
+});

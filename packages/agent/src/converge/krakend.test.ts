@@ -1,7 +1,15 @@
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Params } from '@shoal/common';
-import { checkSpec, formatProblems, loadBlueprints, parseSpec, parseYaml, ShoalError } from '@shoal/common';
+import {
+  checkSpec,
+  failedChecks,
+  formatProblems,
+  loadBlueprints,
+  parseSpec,
+  parseYaml,
+  ShoalError,
+} from '@shoal/common';
 import { t } from 'tap';
 import { endpoint, krakendManifest } from './krakend.test.support.js';
 import { renderManifest } from './render/render-manifest.js';
@@ -33,7 +41,7 @@ async function rendered(
     },
   );
   if (service === undefined) throw new Error('no service');
-  const file = service.steps.find((step) => step.type === 'file');
+  const file = service.steps.find(({ id }) => id.endsWith('config'));
   if (file?.type !== 'file') throw new Error('no file');
   return { service, config: JSON.parse(file.content) as Record<string, unknown> };
 }
@@ -117,7 +125,7 @@ t.test('parameters become KrakenD’s configuration', async (t) => {
       'telemetry/metrics': { collection_time: '10s', listen_address: '127.0.0.1:8090' },
       router: {
         remote_ip_headers: ['X-Forwarded-For'],
-        trusted_proxies: [],
+        forwarded_by_client_ip: false,
         logger_skip_paths: ['/__health'],
       },
     },
@@ -146,7 +154,7 @@ t.test('parameters become KrakenD’s configuration', async (t) => {
   });
   t.equal(service.health?.url, 'http://127.0.0.1:8080/__health');
   t.strictSame(service.metrics, [{ type: 'krakend', url: 'http://127.0.0.1:8090/__stats' }]);
-  const file = service.steps.find((step) => step.type === 'file');
+  const file = service.steps.find(({ id }) => id.endsWith('config'));
   t.match(file, { mode: 0o600, notify: 'restart' });
 });
 
@@ -158,7 +166,7 @@ t.test(
       3,
       'systemd',
     );
-    const config = service.steps.find((step) => step.type === 'file');
+    const config = service.steps.find(({ id }) => id === 'config');
     t.match(config, { path: '/etc/krakend/krakend.json', owner: 'krakend', mode: 0o600, notify: 'restart' });
     const dropin = service.steps.find((step) => step.type === 'dropin');
     t.match(dropin, { unit: 'krakend.service', notify: 'restart', content: /^# Package 2\.13\.8-1:/m });
@@ -167,7 +175,7 @@ t.test(
       'TimeoutStopSec=25',
       'LogRateLimitIntervalSec=0',
       'Environment="USAGE_DISABLE=1"',
-      'Environment="A=50%%"',
+      'EnvironmentFile=-/.*/environment',
     ]) {
       t.match(dropin, { content: new RegExp(`^${line}$`, 'm') });
     }
@@ -212,6 +220,25 @@ t.test('an own configuration wins, its endpoints and extra_config are added', as
   t.strictSame(empty.config['endpoints'], []);
   t.notOk(JSON.stringify(empty.config).includes('telemetry/metrics'));
   t.strictSame(empty.service.metrics, [], 'what is off is not asked for');
+});
+
+t.test('only listed proxies are trusted, also if the configuration has a list', async (t) => {
+  const router = async (own: Params, trustedProxies: string[] = []) => {
+    const { config } = await rendered({ trustedProxies, configuration: { extra_config: { router: own } } });
+    return (config['extra_config'] as { router: Params }).router;
+  };
+  t.has(await router({ trusted_proxies: [] }), { forwarded_by_client_ip: false });
+  const both = await router({ trusted_proxies: ['10.0.0.7'] }, ['10.1.0.0/16']);
+  t.strictSame(
+    [both['trusted_proxies'], both['forwarded_by_client_ip']],
+    [['10.0.0.7', '10.1.0.0/16'], undefined],
+  );
+  const krakend = blueprints.get('krakend');
+  const configuration = { extra_config: { router: { forwarded_by_client_ip: true } } };
+  const failed = (trustedProxies: string[]) =>
+    krakend && failedChecks(krakend, { signingKey: '', configuration, trustedProxies }, []);
+  t.match(await failed([]), [{ message: /every client could choose its address/ }]);
+  t.same(await failed(['10.0.0.7']), []);
 });
 
 t.test('health and metrics are read where an own configuration puts them', async (t) => {
