@@ -163,6 +163,7 @@ parameters:
       files, of which each client gets the one for the name it asks for, or a text; without it there is no HTTPS
   tlsKey:
     type: string
+    secret: true
     pattern: "^(|[\\s\\S]*-----BEGIN [\\s\\S]+)$"
     expected: a private key in PEM (a secret)
     default: ""

@@ -175,6 +175,7 @@ parameters:
     description: Certificate with its chain for HTTPS, its path on the host or its text; without it there is no HTTPS
   tlsKey:
     type: string
+    secret: true
     pattern: "^(|/[^;{}'\"]+|[\\s\\S]*-----BEGIN [\\s\\S]+)$"
     expected: a path, or a private key in PEM (a secret)
     default: ""

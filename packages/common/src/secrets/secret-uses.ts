@@ -49,6 +49,7 @@ function secretParameters(blueprint: Blueprint): string[] {
   );
 }
 
+const pem = '-----BEGIN';
 const privateKey = /-----BEGIN [A-Z ]*PRIVATE KEY-----/;
 
 type PlainPlace = Pick<SchemaPlace, 'path' | 'value'>;
@@ -74,6 +75,9 @@ function plainValues(service: string, { path, params }: ParamLayer, blueprint: B
 }
 
 function isPlain({ schema, value }: SchemaPlace): boolean {
+  // A parameter for PEM may name a file instead.
+  if (String(schema['pattern']).includes(pem) && typeof value === 'string' && value.startsWith('/'))
+    return false;
   const places = schemaPlaces(schema, value, []);
   const references = [...referencesAmong(places), ...keyReferencesAmong(places)];
   return holdsPlainText(replaceCertificates(value, references, () => ''));
@@ -180,7 +184,11 @@ function usedIn(blueprint: Blueprint, secrets: ReadonlySet<string>): UsedIn {
     ]);
   // Repeat this once per variable, to follow all indirect uses.
   for (let round = 0; round < entries.length; round += 1) {
-    for (const [variable, text] of entries) variables.set(variable, namesOf(text));
+    for (const [variable, text] of entries) {
+      // A variable that tests a parameter for PEM holds the path of its file.
+      const isPath = (name: string) => text.includes(`if params.${name} contains '${pem}'`);
+      variables.set(variable, new Set([...namesOf(text)].filter((name) => !isPath(name))));
+    }
   }
   return (value) => [...new Set([...textsOf(value)].flatMap((text) => [...namesOf(text)]))];
 }

@@ -370,3 +370,12 @@ t.test('a private key in the spec is warned of, wherever it is and whatever the 
   t.match(warnings('adopted-nginx', { files: { '/etc/a.key': key } }), [/params.files is a secret/]);
   t.same(warnings('nginx-lb', { tlsCertificate: certificate, tlsKey: '/etc/ssl/private/a.key' }), []);
 });
+
+t.test('tlsKey is a secret parameter, and no warning is left once it refers to a secret', async (t) => {
+  const builtin = await loadBlueprints([builtinBlueprintsDir()]);
+  for (const blueprint of ['haproxy', 'nginx-lb']) {
+    t.equal(builtin.get(blueprint)?.parameters['tlsKey']?.secret, true);
+    const services = { lb: { blueprint, nodes: 'all', params: { tlsKey: { secret: 'key' } } } };
+    t.same(secretWarnings(parseSpec(JSON.stringify({ cluster: 'c', services }), 's'), builtin), []);
+  }
+});
