@@ -97,7 +97,11 @@ export function createParts(basis: AgentBasis, seams: AgentSeams): AgentParts {
     facts: () => ({ ...templateFacts(parts, facts), health: healthFacts(config, basis.healthAddress()) }),
     listener: {
       reportChanged: publishState,
-      stepEvent: (event) => source.connection?.link.stepEvent(event),
+      stepEvent: (event) => {
+        // Nobody follows the events of a repair.
+        if (event.kind === 'warning') logger.warn({ service: event.service, step: event.step }, event.text);
+        source.connection?.link.stepEvent(event);
+      },
       observedChanged: (services) => telemetry.observe(services),
       backendPorts: (ports) => membership.useBackendPorts(ports),
       processOutput: (service, line) => telemetry.processOutput(service, line),

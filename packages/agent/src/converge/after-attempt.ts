@@ -10,6 +10,7 @@ import type { Postponed } from './postponement.js';
 import type { Progress } from './progress.js';
 import { observedServices } from './report.js';
 import type { ServiceWatcher } from './service-watcher.js';
+import { deleteSecretFiles } from './written/delete-secrets.js';
 
 export interface AfterAttemptOptions {
   readonly host: HostAccess;
@@ -72,9 +73,12 @@ export class AfterAttempt {
     progress.event({ revision, hash: offer.hash, service, step, kind: 'retrying', text });
   }
 
-  /** Deletes values that neither the manifest in force nor the last offered one needs. */
+  /** Deletes the secret files of removed services, and values that neither the manifest in force nor the last offered one needs. */
   async #deleteSecrets(offered: Manifest | undefined): Promise<void> {
     const { host, secrets, logger } = this.#options;
+    await deleteSecretFiles(host).catch((error: unknown) => {
+      logger.error({ err: error }, 'files with secrets of a removed service could not be deleted');
+    });
     secrets.keepFor([host.state.current.manifest, offered]);
     await secrets.save().catch((error: unknown) => {
       logger.error({ err: error }, 'unused secrets could not be deleted; they stay encrypted on disk');

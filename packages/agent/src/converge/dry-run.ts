@@ -26,7 +26,7 @@ export async function dryRun(
     if (services.some((service) => service.name === name)) continue;
     const difference = process.adopted
       ? `release ${name}; it keeps running`
-      : `stop ${name}; its files are kept`;
+      : `stop ${name}; its data and its files without secrets are kept`;
     differences.push({ service: name, step: 'remove', difference });
   }
   for (const service of services) {

@@ -15,6 +15,7 @@ import type { KeptImage } from './images/kept-images.js';
 import type { ProxyNode } from './proxy-nodes.js';
 import type { Origin } from './rehearsal/origins.js';
 import type { Follows, Published, RenderedDrain, RenderedHealth, RenderedReport } from './render/rendered.js';
+import type { WrittenFiles } from './written/written-files.js';
 
 /** Digest of each file that requires a reload or restart when it changes, by path. */
 export type NotifyingFiles = Readonly<
@@ -109,6 +110,8 @@ export interface ConvergeState {
   readonly drained: readonly string[];
   /** The images that Shoal fetched, and hasn't removed yet. Absent: none. */
   readonly images?: readonly KeptImage[];
+  /** Absent in files of earlier versions. */
+  readonly written?: WrittenFiles;
   /** Of the services that changed when the manifest in force was applied. Absent in files of earlier versions. */
   readonly evidence?: readonly ServiceEvidence__Output[];
   /** Id of the last finished attempt. If its files still exist, they only have to be deleted. */

@@ -13,12 +13,16 @@ const mostFiles = 500;
 const largestFile = 4 * 1024 * 1024;
 
 /** The file or link at a path; undefined if there is none. Throws a StepError for anything else. */
-export async function fileAt(path: string): Promise<AdoptedFile | undefined> {
+export async function fileAt(
+  path: string,
+  mostBytes: number = largestFile,
+): Promise<AdoptedFile | undefined> {
   const stat = await statOf(path);
   if (stat === undefined) return undefined;
   if (stat.isSymbolicLink()) return { path, link: await readlink(path) };
   if (!stat.isFile()) throw new StepError(`${path} isn't a regular file`);
-  if (stat.size > largestFile) throw new StepError(`${path} is too large for a spec`);
+  if (stat.size > mostBytes)
+    throw new StepError(`${path} is too large: it has more than ${mostBytes / 2 ** 20} MiB`);
   return { path, ...decodeFile(await readFile(path)), mode: stat.mode & 0o7777 };
 }
 

@@ -1,3 +1,4 @@
+import type { Redactor } from '@shoal/common';
 import type { TrafficReader } from '../../observe/traffic/window.js';
 import type { TemplateFacts } from '../converger.js';
 import type { Drains } from '../drain/drains.js';
@@ -22,5 +23,6 @@ export interface AttemptContext {
   readonly traffic: TrafficReader;
   readonly tried: TriedTimes;
   readonly observed: Pick<ObservedChanges, 'follow'>;
+  readonly redactor: () => Redactor;
   readonly facts: () => TemplateFacts;
 }

@@ -1,7 +1,7 @@
 import type { Phase, Progress } from '../progress.js';
 import type { AttemptBegin } from './journal.js';
 
-export type StepEventKind = 'started' | 'output' | 'unchanged' | 'done' | 'failed' | 'undone';
+export type StepEventKind = 'started' | 'output' | 'warning' | 'unchanged' | 'done' | 'failed' | 'undone';
 
 /** Reports the progress of one attempt. */
 export class AttemptProgress {

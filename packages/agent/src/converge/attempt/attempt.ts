@@ -9,6 +9,7 @@ import type { RenderedService, RenderedStep } from '../render/rendered.js';
 import { notifyingFiles } from '../service-action.js';
 import type { ConvergeState } from '../state.js';
 import { applyStep, checkStep, prepareStep } from '../steps/run-step.js';
+import { keepEdits } from '../written/edits.js';
 import type { AttemptContext } from './attempt-context.js';
 import { disturbs } from './disturbs.js';
 import { forgetIfDrifted } from './forget-if-drifted.js';
@@ -69,7 +70,10 @@ export async function runAttempt(
     }
     if (begin.purpose === 'manifest') await noteOldAnswers(service, attempt);
   }
-  for (const service of removed) await removeService(service, attempt, meanwhile);
+  for (const service of removed) {
+    const isReplaced = held.current.services.some(({ name }) => name === service.name);
+    await removeService(service, attempt, meanwhile, isReplaced);
+  }
   const evidence: ServiceEvidence__Output[] = [];
   for (const service of services) {
     const change = new ServiceChange(service, attempt, begin.purpose, meanwhile);
@@ -190,6 +194,8 @@ async function runStep(step: RenderedStep, change: ServiceChange, judgments: Jud
     await change.before(step);
     progress.event(service.name, step.id, 'started', before.difference);
     if (!journal.hasBegun(service.name, step.id)) {
+      for (const text of await keepEdits(step, service.name, host))
+        progress.event(service.name, step.id, 'warning', text);
       const undo = await prepareStep(step, context);
       const { id, type, timeoutMs } = step;
       const limit = timeoutMs === undefined ? {} : { timeoutMs };

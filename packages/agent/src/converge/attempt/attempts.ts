@@ -15,6 +15,7 @@ import type { Progress } from '../progress.js';
 import type { ServiceWatcher } from '../service-watcher.js';
 import type { Failure } from '../state.js';
 import { handlerOf } from '../steps/index.js';
+import { withoutDigests, withWritten } from '../written/written-files.js';
 import { runAttempt } from './attempt.js';
 import type { AttemptContext } from './attempt-context.js';
 import { AttemptProgress } from './attempt-progress.js';
@@ -24,6 +25,7 @@ import { confidentialServices, Journal } from './journal.js';
 import { newState } from './new-state.js';
 import { ObservedChanges } from './observed-changes.js';
 import { waitForOrphan } from './orphan.js';
+import { isInForce, isLater } from './selection.js';
 import { attemptSignals, Interrupted, neverSuperseded, Superseded } from './signals.js';
 import { StepFailed } from './step-failed.js';
 import { undoAttempt } from './undo.js';
@@ -139,15 +141,29 @@ export class Attempts {
     const { rendering, inForce, supply, logger } = this.#options;
     const { journal, host, tried } = attempt;
     const { begin } = journal;
+    await this.#recallWritten();
     const held = await HeldRendering.create(begin.manifest, rendering);
     supply.applying(held.current.services);
     const evidence = redactTexts(await runAttempt(held, attempt), this.#options.secrets.redactor);
     const before = host.state.current;
-    const state = newState(begin, held.current, before);
+    const applied = held.current.services.filter((service) => !isLater(service, begin));
+    const written = withWritten(before.written ?? {}, applied, attempt.redactor());
+    const state = { ...newState(begin, held.current, before), written };
     await host.state.update(begin.purpose === 'manifest' ? { ...state, evidence } : state);
     tried.succeeded(host.clock.now(), begin.revision < (before.running?.revision ?? 0));
     inForce.set(held.current.services);
     await cleanUpAfter(journal, logger);
+  }
+
+  /** An earlier version of the agent didn't record what it wrote, so that is rendered again. */
+  async #recallWritten(): Promise<void> {
+    const { host, rendering, secrets } = this.#options;
+    const before = host.state.current;
+    if (before.written !== undefined || before.manifest === null) return;
+    const services = (await rendering.render(before.manifest).catch(() => undefined))?.services ?? [];
+    const paths = withoutDigests(withWritten({}, services, secrets.redactor));
+    const same = services.filter((service) => isInForce(service, before));
+    await host.state.update({ written: withWritten(paths, same, secrets.redactor) });
   }
 
   async #rollBack(journal: Journal, failure: Failure): Promise<Outcome> {
@@ -190,6 +206,7 @@ export class Attempts {
       traffic,
       tried: this.#tried,
       observed: new ObservedChanges(host.state, listener),
+      redactor: () => this.#options.secrets.redactor,
       facts,
     };
   }

@@ -1,5 +1,6 @@
 import { changeUnit, showUnit } from '../../supervise/systemctl.js';
 import type { ServiceInForce } from '../state.js';
+import { keepEditsOfRemoved } from '../written/edits.js';
 import type { AttemptContext } from './attempt-context.js';
 import { disturbs } from './disturbs.js';
 import { drainService, type Meanwhile } from './drain.js';
@@ -14,12 +15,14 @@ const step = 'remove';
 /**
  * Removes a service that is no longer in the manifest or now uses another unit: stops its process, and stops
  * and disables the units that it enabled. Files and packages stay, because others may use them and operators
- * may need them. An adopted process keeps running.
+ * may need them; those with secrets are deleted after the attempt. An adopted process keeps running.
+ * `isReplaced`: the service stays, with another unit.
  */
 export async function removeService(
   service: ServiceInForce,
   attempt: AttemptContext,
   meanwhile: Meanwhile,
+  isReplaced: boolean,
 ): Promise<void> {
   const { journal, host, signals, progress, watcher } = attempt;
   const { state, supervisor } = host;
@@ -37,13 +40,17 @@ export async function removeService(
     watcher.changing(name);
     if (supervised && !process.adopted) await supervisor.stop(process);
     for (const unit of units) await disableUnit(name, unit, attempt);
+    for (const warning of isReplaced ? [] : await keepEditsOfRemoved(name, host, attempt.redactor()))
+      progress.event(name, step, 'warning', warning);
     const { [name]: _, ...applied } = state.current.applied;
     await state.update({ applied });
     progress.event(
       name,
       step,
       'done',
-      `${process.adopted ? 'it keeps running' : 'stopped'}; files and packages are kept`,
+      process.adopted
+        ? 'it keeps running; files and packages are kept'
+        : 'stopped; data, packages and files without secrets are kept',
     );
   } catch (thrown) {
     if (thrown instanceof Interrupted || thrown instanceof Superseded) throw thrown;
