@@ -1,5 +1,5 @@
 name: container
-version: 1.0.0
+version: 1.1.0
 description: Runs any image with podman
 
 parameters:
@@ -90,6 +90,12 @@ parameters:
     enum: [host, bridge]
     default: host
     description: The host's network, or one of its own with published ports
+  hostname:
+    type: string
+    pattern: "^([A-Za-z0-9][A-Za-z0-9.-]{0,62})?$"
+    expected: a host name of letters, digits, '.' and '-'
+    default: ""
+    description: Host name in the container; empty, the host's, or shoal-SERVICE with the network `bridge`
   port:
     type: integer
     minimum: 0
@@ -236,6 +242,7 @@ process:
     files: "{{ params.files | json }}"
     volumes: "{{ params.volumes | json }}"
     network: "{{ params.network }}"
+    hostname: "{{ params.hostname }}"
     ports: |
       {% if params.network == 'bridge' %}[
         {% if params.port > 0 %}

@@ -148,6 +148,7 @@ process.container.ports[].address: "IP address of the host. Default: all IPv4 ad
 process.container.ports[].protocol: { description: tcp or udp., default: tcp }
 process.container.user: "USER or USER:GROUP in the container. Default: the image's."
 process.container.workingDirectory: "In the container. Default: the image's."
+process.container.hostname: "In the container. Default: the host's, or shoal-SERVICE with the network bridge."
 process.container.memory: { description: "Memory limit. Default: none.", examples: [512MiB] }
 process.container.cpus: "Limit of processor time, in cores. Default: none."
 process.container.pids: { description: Limit of processes and threads., default: 4096 }

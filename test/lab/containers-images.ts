@@ -24,6 +24,8 @@ export interface ImageOptions {
   readonly architecture?: string;
   /** More variables, such as `MODE`. */
   readonly environment?: Readonly<Record<string, string>>;
+  /** The paths of its `VOLUME` lines. */
+  readonly volumes?: readonly string[];
 }
 
 /** An image in an archive on this machine; `host.copyIn` takes its `file`. */
@@ -60,7 +62,11 @@ export async function buildImage(options: ImageOptions): Promise<TestImage> {
     created: '2025-01-01T00:00:00Z',
     architecture: options.architecture ?? (process.arch === 'x64' ? 'amd64' : process.arch),
     os: 'linux',
-    config: { Entrypoint: ['/bin/web'], Env: Object.entries(variables).map((pair) => pair.join('=')) },
+    config: {
+      Entrypoint: ['/bin/web'],
+      Env: Object.entries(variables).map((pair) => pair.join('=')),
+      Volumes: options.volumes && Object.fromEntries(options.volumes.map((path) => [path, {}])),
+    },
     rootfs: { type: 'layers', diff_ids: [`sha256:${sha256(layer)}`] },
   });
   const files = (format === 'oci-archive' ? ociFiles : dockerFiles)(name, config, layer);

@@ -1,6 +1,6 @@
 import type { Test } from 'tap';
 import { type Cluster, createCluster } from './cluster.js';
-import { buildImage, type ServiceAnswer } from './containers-images.js';
+import { buildImage, type ImageOptions, type ServiceAnswer } from './containers-images.js';
 import { ensureContainersLayers } from './containers-layer.js';
 import { startRegistry } from './containers-registry.js';
 import type { Host } from './host.js';
@@ -24,7 +24,7 @@ export interface OneNode {
 export const webUnit = 'shoal-container-web.service';
 
 /** Starts the cluster and a registry. They end with the test. */
-export async function startOneNode(t: Test): Promise<OneNode> {
+export async function startOneNode(t: Test, options: Partial<ImageOptions> = {}): Promise<OneNode> {
   const { installed } = await ensureContainersLayers();
   const layers = { registry: installed, node: installed };
   const cluster = await createCluster({ nodes: ['node'], spares: ['registry'], containers: true, layers });
@@ -35,7 +35,7 @@ export async function startOneNode(t: Test): Promise<OneNode> {
   const { lab } = cluster;
   const node = lab.host('node');
   const { username, password, ca, push } = await startRegistry(lab.host('registry'));
-  const { name: image } = await push(await buildImage({ version: '1' }), 'web:1');
+  const { name: image } = await push(await buildImage({ version: '1', ...options }), 'web:1');
   await cluster.shoal(['secret', 'set', 'registry'], { input: password });
   const registry = { username, password: { secret: 'registry' }, ca };
   const timeoutMs = 120_000;

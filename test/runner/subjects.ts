@@ -226,7 +226,7 @@ export const subjects: readonly Subject[] = [
       docs('images.md'),
       lab('containers-service/'),
     ],
-    [lab('containers-')],
+    [lab('containers- safety-containers.')],
   ),
 
   // The project itself. `npm test` checks the other documents.

@@ -71,7 +71,8 @@ function contentDigest(step: Extract<RenderedStep, { readonly notify: unknown }>
     case 'link':
       return sha256(step.target);
     case 'dropin':
-    case 'file':
       return sha256(step.content);
+    case 'file':
+      return sha256(step.essential ?? step.content);
   }
 }

@@ -44,6 +44,7 @@ export interface ContainerDefinition {
   readonly files?: string | Readonly<Record<string, string>>;
   readonly volumes?: string | readonly (string | Readonly<Record<string, Scalar>>)[];
   readonly network?: string;
+  readonly hostname?: string;
   readonly ports?: string | readonly (string | Readonly<Record<string, Scalar>>)[];
   readonly user?: string;
   readonly workingDirectory?: string;

@@ -52,6 +52,7 @@ const settings = {
     ),
   },
   user: matching('^\\w[\\w.-]*(:\\w[\\w.-]*)?$', 'USER or USER:GROUP, as names or numbers'),
+  hostname: matching('^[A-Za-z0-9][A-Za-z0-9.-]{0,62}$', "a host name of letters, digits, '.' and '-'"),
   workingDirectory: matching('^/[^\\u0000]*$', 'an absolute path'),
   memory: size,
   cpus: { type: 'number', minimum: 0, maximum: 4096 },

@@ -38,6 +38,8 @@ export interface ContainerSettings {
   readonly volumes?: readonly ContainerVolume[];
   /** Default `host`. */
   readonly network?: 'host' | 'bridge';
+  /** Default: the host's, or the container's name with the network `bridge`. */
+  readonly hostname?: string;
   readonly ports?: readonly PublishedPort[];
   readonly user?: string;
   readonly workingDirectory?: string;

@@ -16,7 +16,9 @@ export async function forgetIfDrifted(step: RenderedStep, service: string, state
   const applied = state.current.applied[service];
   const known = applied?.files[step.path];
   if (applied === undefined || known === undefined) return;
-  if ((await digestThere(step)) === known.digest) return;
+  const there = await digestThere(step);
+  if (there === known.digest) return;
+  if (step.type === 'file' && step.essential !== undefined && there === sha256(step.content)) return;
   const { [step.path]: _, ...files } = applied.files;
   await state.update({ applied: { ...state.current.applied, [service]: { ...applied, files } } });
 }

@@ -8,6 +8,7 @@ import {
   type PublishedPort,
 } from '@shoal/common';
 import { execLine } from './exec-line.js';
+import { podmanRun } from './image-volumes.js';
 
 /** A file of the service's directory that the container reads. */
 export interface MountedFile {
@@ -46,13 +47,13 @@ const backoff = [
 ].join('; ');
 
 /**
- * The systemd unit that runs a container. A change of this text restarts the containers of all users when they
- * upgrade their agents.
+ * The systemd unit that runs a container. A change of its `essential` text restarts the containers of all users when
+ * they upgrade their agents. What only the `whole` text has applies from their next start.
  *
  * The container gets copies of its files. A bind mount keeps showing a file that was replaced by renaming, so a
  * reload overwrites the copies in place. Anyone can read them, but only root can enter their directory on the host.
  */
-export function containerUnit(plan: ContainerPlan): string {
+export function containerUnit(plan: ContainerPlan, part: 'whole' | 'essential'): string {
   const { service, settings, files, stopTimeoutMs } = plan;
   const [name, identifier] = [containerName(service), containerIdentifier(service)];
   const copies = `/run/${identifier}`;
@@ -101,7 +102,7 @@ export function containerUnit(plan: ContainerPlan): string {
     'LogRateLimitBurst=300000',
     `ExecStartPre=-${execLine(['sh', '-c', backoff, 'sh', `${copies}/delay`, `${identifier}.service`])}`,
     ...copy('install', '-m', '0444').map((line) => `ExecStartPre=${line}`),
-    `ExecStart=${execLine(runCommand(plan, copies, stopSeconds), ' \\\n  ')}`,
+    `ExecStart=${execLine(runCommand(plan, copies, stopSeconds, part === 'whole'), ' \\\n  ')}`,
     ...reload.map((line) => `ExecReload=${line}`),
     `ExecStop=-${execLine([...podman, 'stop', '--ignore', name])}`,
     // `--volumes` only removes those without a name.
@@ -113,16 +114,17 @@ export function containerUnit(plan: ContainerPlan): string {
   ].join('\n');
 }
 
-function runCommand(plan: ContainerPlan, copies: string, stopSeconds: number): string[] {
+function runCommand(plan: ContainerPlan, copies: string, stopSeconds: number, isWhole: boolean): string[] {
   const { service, settings, image, files, facts } = plan;
   const { entrypoint = [], command = [], environment = {}, volumes = [], ports = [], memory } = settings;
   const option = (name: string, value: string | number | boolean | undefined) =>
     value ? [`--${name}=${value}`] : [];
+  // crun refuses hosts with both versions of cgroups.
+  const program = [...podman, ...(facts['cgroups'] === 'v1' ? ['--runtime=runc'] : [])];
+  // Not the service's own name: in the container, that would hide a host with this name.
+  const hostname = isWhole && settings.network === 'bridge' ? containerName(service).slice(0, 63) : undefined;
   return [
-    ...podman,
-    // crun refuses hosts with both versions of cgroups.
-    ...(facts['cgroups'] === 'v1' ? ['--runtime=runc'] : []),
-    'run',
+    ...podmanRun(program, image, isWhole ? volumes : []),
     `--name=${containerName(service)}`,
     // A power cut leaves the last container behind.
     '--replace',
@@ -147,6 +149,7 @@ function runCommand(plan: ContainerPlan, copies: string, stopSeconds: number): s
     ...option('workdir', settings.workingDirectory),
     ...option('read-only', settings.readOnly),
     `--network=${settings.network ?? 'host'}`,
+    ...option('hostname', settings.hostname ?? hostname),
     ...ports.map(publishOption),
     ...volumes.map((volume) => volumeOption(service, volume)),
     ...files.map(({ source, path }) => `--volume=${copies}/${basename(source)}:${path}:ro,Z`),

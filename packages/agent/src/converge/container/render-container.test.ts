@@ -16,6 +16,7 @@ import { oneService } from '../one-service.test.support.js';
 import { templateContext } from '../render/context.js';
 import { renderService } from '../render/render-service.js';
 import type { RenderedService } from '../render/rendered.js';
+import { notifyingFiles } from '../service-action.js';
 
 interface Options {
   /** In place of the blueprint's own. */
@@ -199,3 +200,19 @@ t.test("the blueprint's checks find mistakes before any node does", async (t) =>
     t.match(failed?.map(({ path, message }) => `${path.join('.')} ${message}`).join('\n'), expected);
   }
 });
+
+t.test(
+  'a lasting host name and lasting image volumes restart no container of an earlier release',
+  async (t) => {
+    const params = { network: 'bridge', volumes: [{ name: 'data', path: '/db' }] };
+    const digestOf = (service: RenderedService) => Object.values(notifyingFiles(service))[0]?.digest;
+    // Of the unit that ef3ba15e writes.
+    const released = 'def013de08773a12b42e20d0ced5f60b82c852c11aef5bf5d2c0b12ea2f17eaa';
+    const usual = await render(params);
+    t.match(unitOf(usual), /--image-volume=ignore.*--hostname=shoal-web /s);
+    t.equal(digestOf(usual), released);
+    const named = await render({ ...params, hostname: 'mq1' });
+    t.match(unitOf(named), '--hostname=mq1 ');
+    t.not(digestOf(named), released);
+  },
+);

@@ -43,14 +43,15 @@ export function renderContainer(
   const unit = `${containerIdentifier(service.name)}.service`;
   const files = filesOf(settings, service.directory, supplied);
   const stopTimeoutMs = parseDuration(settings.stopTimeout ?? '30s');
-  const content = containerUnit({
+  const plan = {
     service: service.name,
     settings,
     image: image.localName,
     files: files.map(({ mount }) => mount),
     stopTimeoutMs,
     facts,
-  });
+  };
+  const texts = { content: containerUnit(plan, 'whole'), essential: containerUnit(plan, 'essential') };
   const mounts = (settings.volumes ?? []).flatMap(({ hostPath }) => hostPath ?? []);
   const afterPackages = own.findLastIndex(({ type }) => type === 'package') + 1;
   const path = `/etc/systemd/system/${unit}`;
@@ -61,7 +62,7 @@ export function renderContainer(
       image,
       ...own.slice(afterPackages, -1),
       // A rollback restores the unit last, so systemd can't restart the old one with the new files.
-      { type: 'file', id: 'container.unit', path, content, mode: 0o644, mounts, notify: 'restart' },
+      { type: 'file', id: 'container.unit', path, ...texts, mode: 0o644, mounts, notify: 'restart' },
       ...files.map(({ step }) => step),
       { type: 'unit', id: 'container.enable', unit, enabled: true },
       ...own.slice(-1),

@@ -42,6 +42,8 @@ export interface RenderedFile extends RenderedBase, Owner {
   readonly path: string;
   readonly content: string;
   readonly mode: number;
+  /** Only a change of this text reloads or restarts the process. Default: `content`. */
+  readonly essential?: string;
   /** The file's validation, rendered once the staged copy has a path. */
   readonly validate?: ValidateCommand;
   /** For a container's unit: the host's files and directories that it mounts. They must be safe too. */
