@@ -60,6 +60,7 @@ class Monitor:
         self._conflicts: dict[str, tuple[int | None, int]] = {}
         self._inspectors: dict[str, sets.Inspector] = {}
         self._drift: dict[str, int] = {}
+        self._backup_figures: dict[str, float] = {}
         self._ignoring: set[str] = set()
 
     def hello(self, _: object = None) -> dict[str, Any]:
@@ -230,6 +231,7 @@ class Monitor:
         names |= {"conflicts": "conflicts", "failed": "failed_items"}
         figures = {series(name, "folder", row["folder"]): row[key] for row in self._rows for key, name in names.items() if key in row}
         figures |= {series("drifted_items", "folder", name): count for name, count in self._drift.items()}
+        figures |= self._backup_figures
         for link in links:
             figures[series("peer_up", "peer", link.peer)] = not link.excuse
             figures[series("lag_seconds", "peer", link.peer)] = link.silence
@@ -259,6 +261,8 @@ class Monitor:
     def back_up(self) -> None:
         """Waits a while for folders that are being filled: such a backup would push out a complete one."""
         rows = [row for row in self._rows if row["kind"] == "shared"]
+        newest = max((at.timestamp() for at, _, _ in backups.store().all()), default=0)
+        self._backup_figures = {"last_backup_timestamp_seconds": newest} if rows else {}
         is_due = bool(rows) and backups.store().is_due(seconds_of(current()["backupEvery"]))
         is_connected = self._links == [] or any(link.has_delivered for link in self._links or [])
         is_complete = is_connected and all(row["state"] == "up to date" for row in rows)

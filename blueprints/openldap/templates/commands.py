@@ -3,6 +3,7 @@
 import gzip
 import shutil
 import sys
+import time
 from argparse import Namespace
 from pathlib import Path
 from typing import IO
@@ -111,6 +112,7 @@ def back_up() -> None:
     finally:
         node.drop_root()
         node.memory.remember(backupProblem=problem)
+    node.memory.remember(backupAt=time.time())
 
 
 def back_up_if_due() -> None:

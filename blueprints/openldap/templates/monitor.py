@@ -198,6 +198,8 @@ class Monitor:
         if not problem and abs(time.time() - node.memory.all().get("healthyAt", 0)) > 300:
             node.memory.remember(healthyAt=time.time())
         figures = figures_of(local) | {"replication": 1, "cleaned_entries_total": self._cleaned}
+        if backed_up_at := node.memory.all().get("backupAt"):
+            figures["last_backup_timestamp_seconds"] = backed_up_at
         figures |= {series("lag_seconds", "from", name): lag for name, lag in view.own.lags.items()}
         figures |= {series("clock_offset_seconds", "peer", name): offset for name, offset in view.own.clocks.items()}
         warnings = [

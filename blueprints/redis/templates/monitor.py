@@ -50,6 +50,7 @@ class Monitor:
         self._provided: str | None = None
         self._certificate: str | None = None
         self._backup_problem: str | None = None
+        self._backed_up_at: float | None = None
         self._since: dict[str, float] = {}
 
     def _provide(self) -> None:
@@ -74,6 +75,7 @@ class Monitor:
             if not self._node.problem and backups.store().is_due(seconds_of(read("current.json")["backupEvery"])):
                 if backups.is_worth_saving(backups.present_keys()):
                     print(f"made the backup {backups.make(is_scheduled=True)}")
+            self._backed_up_at = max((at.timestamp() for at, _, _ in backups.store().all()), default=0)
             self._backup_problem = None
         except (Refused, OSError) as error:
             self._backup_problem = f"backups fail: {error}"
@@ -114,6 +116,7 @@ class Monitor:
             "sentinel_tilt": own.is_tilted,
             "clock_difference_seconds": max(abs(state.ahead) for state in states),
             **({} if own.lag is None else {"replication_lag_seconds": own.lag}),
+            **({} if self._backed_up_at is None else {"last_backup_timestamp_seconds": self._backed_up_at}),
         }
         problem = node.problem
         if problem and node.group.foreign:

@@ -4,6 +4,16 @@ import type { RevisionContent } from '../manifests/manifests.js';
 /** Blueprint, the first version with the fault, the first without it, and what goes wrong. */
 const faults: readonly (readonly [name: string, since: string, fixedIn: string, text: string])[] = [
   ['haproxy', '1.0.0', '1.5.0', 'a restart overwrites the access log'],
+  ['files', '1.0.0', '1.1.0', 'emptying a shared folder on one node deletes its files on all'],
+  ['keycloak', '1.0.0', '1.1.0', "the mask in an exported realm becomes a client's secret"],
+  ['krakend', '1.0.0', '1.5.0', 'clients can choose their address if no proxy is listed'],
+  ['krakend', '1.0.0', '1.5.0', 'every user of the host can read its environment'],
+  ['openldap', '1.0.0', '1.1.0', 'an imported administrator keeps the old password'],
+  ['openldap', '1.0.0', '1.1.0', 'a node that lost its data can start an empty directory'],
+  ['postgresql', '1.0.0', '1.1.0', 'a node that once ran it alone can start as a second primary'],
+  ['redis', '1.0.0', '1.1.0', 'a replica that lost its keys can be elected'],
+  ['nginx', '1.0.0', '1.5.0', "a proxy_set_header in extraConfig removes Shoal's headers"],
+  ['nginx-lb', '1.0.0', '1.5.0', "a proxy_set_header in extraConfig removes Shoal's headers"],
   ['nginx', '1.1.0', '1.5.0', "logrotate can't make it reopen its logs on Debian"],
   ['nginx-lb', '1.1.0', '1.5.0', "logrotate can't make it reopen its logs on Debian"],
 ];

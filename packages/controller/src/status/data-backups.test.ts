@@ -53,7 +53,7 @@ t.test('each service with data is listed, and a missing or late backup gives a w
       .map(({ text }) => text)
       .sort(),
     [
-      /^The last backup of late is 4 hours old/,
+      /^The last backup of late is 4 h old/,
       /^bare holds data, but has no backup/,
       /^fresh holds data, but has no backup/,
     ],
