@@ -80,7 +80,13 @@ parameters:
       pattern: "^[a-z][a-z0-9-]{0,62}$"
       expected: a repository option of pgBackRest without "repo-", such as path or s3-bucket
     properties: &credentials
-      s3-key: &credential { type: [string, integer], pattern: "^[^\\r\\n]+$", expected: one line of text, secret: true }
+      s3-key:
+        &credential {
+          type: [string, integer],
+          pattern: "^[^\\r\\n]+$",
+          expected: one line of text,
+          secret: true,
+        }
       s3-key-secret: *credential
       s3-token: *credential
       s3-sse-customer-key: *credential
