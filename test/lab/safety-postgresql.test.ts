@@ -66,3 +66,28 @@ t.test('restarts and power cuts lose nothing', async (t) => {
     await lab.host(node).boot();
   }
 });
+
+t.test('emptied nodes that start first create no database, and copy in the same version', async (t) => {
+  await database.settled('db2');
+  t.match(await database.command('db2', 'switchover', 'db2'), { code: 0 });
+  const lost = await lostDuring('two emptied nodes, and a power cut of the primary', async () => {
+    await lab.host('db2').powerCut();
+    for (const node of ['db1', 'db3'])
+      await lab.host(node).exec(`systemctl stop postgresql-db && rm -r ${home}/data`);
+    for (const node of ['db1', 'db3']) await lab.host(node).exec('systemctl start --no-block postgresql-db');
+    await until('the lack of a primary to be reported', async () =>
+      (await database.command('db1', 'status')).stderr.includes('the primary db2 is lost'),
+    );
+    t.match(await database.command('db1', 'failover', 'db1', '--yes'), { code: 1 });
+    await lab.host('db2').boot();
+    t.match(await database.settled('db2'), { primary: 'db2' });
+  });
+  t.equal(lost, 0);
+});
+
+t.test('a first node that has lost all its files creates no database while the others are off', async (t) => {
+  await Promise.all(['db2', 'db3'].map((node) => lab.host(node).powerCut()));
+  await lab.host('db1').exec(`systemctl stop postgresql-db && rm -r ${home}/*`);
+  t.match(await database.command('db1', 'prepare'), { code: 1, stderr: /^db2 (is offline|may run this)/ });
+  t.notMatch((await lab.host('db1').exec(['ls', home])).stdout, /^data/m);
+});
