@@ -24,7 +24,8 @@ export async function largeCluster(t: Test, size: Size): Promise<LargeCluster> {
   const more: Record<string, object> = {};
   for (let index = 0; index < size.services; index += 1) {
     const node = ['b1', 'b2', 'p1'][index % 3] as string;
-    const [usual, own] = [`usual-${index}`, `own-${index}`];
+    // A cluster can have 1,000 secrets, and this one already has five.
+    const [usual, own] = [`usual-${index}`, `own-${Math.max(index, 5)}`];
     for (const name of [usual, own]) await secrets.set(name, `the value of ${name}`, admin);
     const perNode = { [node]: { key: { secret: own } } };
     more[`app-${index}`] = { blueprint: 'web', nodes: [node], params: { key: { secret: usual } }, perNode };
