@@ -7,7 +7,7 @@ import {
   utimesSync,
   writeFileSync,
 } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { createLogger } from '@shoal/common';
 import { until } from '@shoal/common/testing/until';
 import t, { type Test } from 'tap';
@@ -26,10 +26,12 @@ function tail(t: Test, path: string, sink: MemorySink, more: Partial<FileTailOpt
   return made;
 }
 
-/** Runs a tail until it has sent this line. */
+/** Runs a tail until it has sent this line, and knows the copies that it matches: it would send those again. */
 async function readUpTo(t: Test, path: string, sink: MemorySink, line: string): Promise<void> {
   const made = tail(t, path, sink);
   await until(line, () => sink.texts.includes(line));
+  if (path.endsWith('*'))
+    await until('the copies', () => sink.known.size >= readdirSync(dirname(path)).length);
   await made.stop();
 }
 
