@@ -119,6 +119,7 @@ export * from './manifest/change-ranks.js';
 export * from './manifest/check-spec.js';
 export * from './manifest/compile-manifest.js';
 export * from './manifest/compressed-content.js';
+export * from './manifest/dormant-services.js';
 export type * from './manifest/host-task.js';
 export type * from './manifest/manifest.js';
 export * from './manifest/manifest-content.js';

@@ -32,7 +32,7 @@ import type { SpecText } from './spec-checker.js';
 import type { Places, SpecResolver } from './spec-resolver.js';
 
 export interface CommitsComponents {
-  readonly resolver: Pick<SpecResolver, 'place' | 'keepForeign'>;
+  readonly resolver: Pick<SpecResolver, 'place' | 'keepForeign' | 'dormant'>;
   readonly creations: Creations;
   readonly losses: Pick<Losses, 'check'>;
   readonly scopes: Pick<Scopes, 'admit'>;
@@ -157,7 +157,7 @@ export class Commits {
     input: Change,
     content: RevisionContent,
     { scope }: Author,
-  ): Promise<{ decisions: Pick<RevisionRecord, 'placement' | 'images'>; places: Places }> {
+  ): Promise<{ decisions: Pick<RevisionRecord, 'placement' | 'images' | 'dormant'>; places: Places }> {
     const { resolver } = this.#parts;
     const open = { content, text: input, scope, isGenerated: input.isGenerated };
     const places = input.placement
@@ -165,7 +165,9 @@ export class Commits {
       : await resolver.place(open);
     const { placement } = places;
     const images = input.images && (await resolver.keepForeign(input.images, open));
-    return { decisions: { ...(placement && { placement }), ...(images && { images }) }, places };
+    const decisions = { ...(placement && { placement }), ...(images && { images }) };
+    const dormant = await resolver.dormant(withDecisions(content, decisions).spec);
+    return { decisions: { ...decisions, ...(dormant && { dormant }) }, places };
   }
 
   /** @throws ShoalError `conflict` that names the authors of newer revisions */

@@ -152,6 +152,7 @@ export class SpecPlanner {
         }),
         {
           before: manifests.spec(active)?.services,
+          dormant: manifests.dormant(active),
           blueprints,
           rehearsals,
           changed: () =>

@@ -2,6 +2,8 @@ import type { RevisionImages } from '@shoal/common';
 import {
   type BlueprintSet,
   checkPorts,
+  type DormantServices,
+  dormantServices,
   hasCounts,
   inScope,
   type Placement,
@@ -139,6 +141,14 @@ export class SpecResolver {
       ];
     });
     return Object.fromEntries(kept);
+  }
+
+  /** The dormant services once this spec, with its placement, has replaced the running one. Undefined: none. */
+  async dormant(spec: Spec): Promise<DormantServices | undefined> {
+    const { rollouts, manifests, nodes } = this.#parts;
+    if (rollouts.head.active === 0) return undefined;
+    const dormant = dormantServices(await manifests.content(rollouts.head.active), spec, nodes.places());
+    return Object.keys(dormant).length === 0 ? undefined : dormant;
   }
 
   /** Instances that must stay can't give way to a service that takes their port. */

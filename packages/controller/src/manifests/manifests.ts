@@ -1,5 +1,6 @@
 import type {
   BlueprintSet,
+  DormantServices,
   LoadedBlueprint,
   NamedNode,
   Placement,
@@ -39,6 +40,7 @@ export interface RevisionContent {
   readonly written?: Spec;
   readonly placement?: Placement;
   readonly images?: RevisionImages;
+  readonly dormant?: DormantServices;
   readonly blueprints: BlueprintSet;
   readonly secrets: SecretVersions;
 }
@@ -46,13 +48,14 @@ export interface RevisionContent {
 /** Adds what the controller has decided to the content of a spec as it was written. */
 export function withDecisions(
   content: RevisionContent,
-  { placement, images }: Pick<RevisionContent, 'placement' | 'images'>,
+  { placement, images, dormant }: Pick<RevisionContent, 'placement' | 'images' | 'dormant'>,
 ): RevisionContent {
   const { spec } = content;
   return {
     ...content,
     ...(placement && { spec: withPlacement(spec, placement), written: spec, placement }),
     ...(images && { images }),
+    ...(dormant && { dormant }),
   };
 }
 
@@ -228,6 +231,11 @@ export class Manifests {
   /** The spec of a prepared revision. */
   spec(revision: number): Spec | undefined {
     return this.#contents.get(revision)?.spec;
+  }
+
+  /** Those of a prepared revision. */
+  dormant(revision: number): DormantServices | undefined {
+    return this.#contents.get(revision)?.dormant;
   }
 
   /** The complete signed manifest. */

@@ -1,5 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import type {
+  DormantServices,
   Placement,
   RevisionDetail,
   RevisionDiff,
@@ -44,6 +45,8 @@ export interface RevisionRecord {
   readonly placement?: Placement;
   /** By service. Absent: none has a container. */
   readonly images?: RevisionImages;
+  /** Absent: none. */
+  readonly dormant?: DormantServices;
 }
 
 /** The current revisions, key `spec/head`. */

@@ -1,4 +1,4 @@
-import { canonicalJson, changeRanks, ShoalError, type Spec } from '@shoal/common';
+import { canonicalJson, changeRanks, holdersFirst, ShoalError, type Spec } from '@shoal/common';
 import type { CompiledManifest } from '../manifests/compiler.js';
 import type { Manifests, NodePlace } from '../manifests/manifests.js';
 import type { InstanceChange } from '../nodes/observed-node.js';
@@ -50,7 +50,7 @@ export function summarizeChange(options: {
   readonly revision: number;
   readonly from: number;
   readonly places: readonly NodePlace[];
-  readonly manifests: Pick<Manifests, 'at' | 'spec'>;
+  readonly manifests: Pick<Manifests, 'at' | 'spec' | 'dormant'>;
 }): ChangeSummary {
   const { key, revision, from, places, manifests } = options;
   let known: ReadonlySet<string> | undefined;
@@ -61,9 +61,10 @@ export function summarizeChange(options: {
     return known;
   };
   const servicesAt = (number: number): Spec['services'] => manifests.spec(number)?.services ?? {};
+  const ranks = changeRanks(servicesAt(from), servicesAt(revision), places, touched);
   return {
     key,
-    ranks: changeRanks(servicesAt(from), servicesAt(revision), places, touched),
+    ranks: holdersFirst(ranks, manifests.dormant(from), servicesAt(revision), places),
     instances: instanceChanges(servicesAt(from), servicesAt(revision), places),
     touched,
   };

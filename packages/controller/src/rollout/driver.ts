@@ -33,7 +33,7 @@ const retryMs = 2000;
 export interface DriverComponents {
   readonly rollouts: Rollouts;
   readonly revisions: Pick<Revisions, 'record'>;
-  readonly manifests: Pick<Manifests, 'prepare' | 'at' | 'spec'>;
+  readonly manifests: Pick<Manifests, 'prepare' | 'at' | 'spec' | 'dormant'>;
   readonly targets: Targets;
   readonly nodes: Pick<Nodes, 'places' | 'place' | 'measured' | 'observe' | 'onChange'>;
   /** The driver runs in it, so that commits, observations and removals never overlap. */

@@ -1,6 +1,8 @@
 import {
   type BlueprintSet,
   changeRanks,
+  type DormantServices,
+  holdersFirst,
   type PlanRollout,
   type Rehearsal__Output,
   type Spec,
@@ -27,30 +29,29 @@ export interface NodeForPlan {
 
 /**
  * Predicts the rollout of a spec with the current nodes, by the same rules that a real rollout uses.
- * `before`: the services of the revision that it replaces. `changed`: see `changeRanks`.
+ * `before`, `dormant`: the services of the revision that it replaces. `changed`: see `changeRanks`.
  */
 export function planRollout(
   spec: Spec,
   nodes: readonly NodeForPlan[],
   {
     before = {},
+    dormant,
     blueprints,
     changed: changedServices,
     rehearsals = [],
   }: {
     readonly before?: Spec['services'] | undefined;
+    readonly dormant?: DormantServices | undefined;
     readonly changed?: () => ReadonlySet<string>;
     readonly blueprints: BlueprintSet;
     readonly rehearsals?: readonly Rehearsal__Output[];
   },
 ): PlanRollout {
   const policy = policyOf(spec.rollout);
-  const ranks = changeRanks(
-    before,
-    spec.services,
-    nodes.map(({ place }) => place),
-    changedServices,
-  );
+  const places = nodes.map(({ place }) => place);
+  const byNeeds = changeRanks(before, spec.services, places, changedServices);
+  const ranks = holdersFirst(byNeeds, dormant, spec.services, places);
   const observed = new Map(
     nodes.map(({ place, services: _, ...node }) => [
       place.name,
