@@ -43,17 +43,17 @@ async function lease(node: Host): Promise<LeaseStatus> {
 }
 
 /** Sends more requests than the free tier allows. Returns the number of successful responses per second. */
-async function measure(cluster: Cluster, target: string): Promise<{ served: number; report: LoadReport }> {
-  const load = startLabLoad(cluster.lab, {
-    targets: [target],
-    requestsPerSecond: aboveLimit,
-    mix,
-    fresh: 0,
-    connections: 10,
-  });
-  await delay(10_000);
-  const report = await load.stop();
-  return { served: (report.requests - report.strictFailures) / report.seconds, report };
+function measure(cluster: Cluster, target: string): Promise<{ served: number; report: LoadReport }> {
+  const options = { targets: [target], requestsPerSecond: aboveLimit, mix, fresh: 0, connections: 10 };
+  const once = async () => {
+    const load = startLabLoad(cluster.lab, { ...options, opening: 10 });
+    await delay(10_000);
+    const report = await load.stop();
+    // Requests that pile up while the machine stands still exceed the burst, so such a run doesn't show the rate.
+    if (report.latencyMs.max > 700) throw new Error(describeLoad(report));
+    return { served: (report.requests - report.strictFailures) / report.seconds, report };
+  };
+  return cluster.lab.waitFor(once, { what: '10 s of load without a pause', timeoutMs: 180_000 });
 }
 
 t.test('leases expire while the controller is down, and recover with it', async (t) => {
@@ -82,7 +82,7 @@ t.test('leases expire while the controller is down, and recover with it', async 
   };
   await lab.waitFor(shortLeases, { what: 'leases of a minute', timeoutMs: 60_000 });
   const free = await measure(cluster, `http://${gateway.address}:8080`);
-  t.equal(free.report.strictFailures, 0, 'the license limits nothing');
+  t.equal(free.report.strictFailures, 0, `the license limits nothing: ${describeLoad(free.report)}`);
   t.comment(`with a lease: ${free.served.toFixed(0)} of ${aboveLimit} requests/s served`);
 
   const below = { targets: [`http://${balancer.address}:8000`], requestsPerSecond: belowLimit, mix };

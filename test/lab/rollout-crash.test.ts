@@ -131,11 +131,14 @@ const ended = (): Promise<RolloutView> =>
   cluster.ask<RolloutView>('rollout', 'show', '--revision', String(revision));
 
 /** Follows the rollout like an operator, even while the controller is down. */
-function follow(): Promise<CommandResult> {
-  return cluster.shoal(['rollout', 'watch', '--revision', String(revision)], {
-    check: false,
-    timeoutMs: 120_000,
-  });
+async function follow(): Promise<CommandResult> {
+  const watch = () =>
+    cluster.shoal(['rollout', 'watch', '--revision', String(revision)], { check: false, timeoutMs: 120_000 });
+  const first = await watch();
+  // A command that starts after the kill waits only 15 s, and a restart on a busy machine can take longer.
+  if (first.code !== 6 || !first.stderr.includes('Retrying for 15 s')) return first;
+  await cluster.lab.waitFor(ended, { what: 'the controller', timeoutMs: 120_000 });
+  return watch();
 }
 
 function succeeded(t: Test, round: number, view: RolloutView, seen: readonly Seen[]): void {

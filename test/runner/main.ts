@@ -34,7 +34,7 @@ const suites: Readonly<Record<string, readonly Kind[]>> = {
   changed: ['shared', 'own', 'slow', 'lab'],
 };
 const durations = join(root, 'test/durations.txt');
-const parallelism = { lab: positive('SHOAL_LAB_JOBS', 3), others: positive('SHOAL_TEST_JOBS', 4) };
+const parallelism = { lab: positive('SHOAL_LAB_JOBS', 2), others: positive('SHOAL_TEST_JOBS', 4) };
 
 /** Files in the order of their importance, and those that should run. */
 interface Choice {

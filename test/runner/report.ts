@@ -2,7 +2,7 @@ import type { Outcome } from './outcome.js';
 import type { JobResult } from './run-job.js';
 
 /** The whole output stays in the job's log. */
-const shown = { failures: 5, lines: 60 };
+const shown = { failures: 5, lines: 60, characters: 600 };
 
 /** `4 min 5 s` */
 export function formatSeconds(seconds: number): string {
@@ -33,6 +33,12 @@ export function failureLines({ outcomes, stderr, log }: JobResult): string[] {
   return [...details, ...errors.map((line) => `  | ${line}`), `${more}All output: ${log}`, ''];
 }
 
+/** A failure in one line, without its stack and source. */
+function gist(failure: string): string {
+  const withoutPlaces = failure.replace(/^(at|stack|source):.*\n( .*\n?)*/gm, '');
+  return withoutPlaces.replace(/\s+/g, ' ').trim().slice(0, shown.characters);
+}
+
 /** The end of a run: why tests were skipped, which files failed, and the totals as the last line. */
 export function summaryLines(outcomes: readonly Outcome[], seconds: number): string[] {
   const reasons = new Map<string, number>();
@@ -41,7 +47,7 @@ export function summaryLines(outcomes: readonly Outcome[], seconds: number): str
   const failed = outcomes.filter(({ failures }) => failures.length > 0);
   return [
     ...[...reasons].sort().map(([reason, count]) => `Skipped ${count}: ${reason}`),
-    ...failed.map(({ path }) => `Failed: ${path}`),
+    ...failed.map(({ path, failures }) => `Failed: ${path}: ${gist(failures[0] ?? '')}`),
     `${outcomes.length} ${outcomes.length === 1 ? 'file' : 'files'} in ${formatSeconds(seconds)}`,
     totals(outcomes),
   ];

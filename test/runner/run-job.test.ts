@@ -41,6 +41,7 @@ t.test('each file in a shared process has its own hooks, results and figures', a
   ]);
   const summary = summaryLines(result.outcomes, 61);
   t.equal(summary[0], 'Skipped 1: needs x');
+  t.match(summary[1], /^Failed: \S+\/2\.mjs: outer > inner > one is two .*-2 \+1$/);
   t.strictSame(summary.slice(-2), ['7 files in 1 min 1 s', '4 passed, 4 failed, 1 skipped']);
   t.match(failureLines(result)[0], /^FAILED \S+\/2\.mjs: outer > inner > one is two$/);
 });
