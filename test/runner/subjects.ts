@@ -205,11 +205,17 @@ export const subjects: readonly Subject[] = [
   ),
   subject(
     [blueprints('openldap'), ['blueprint-kit/1/']],
-    [lab('directory-openldap. directory-cluster.'), integration('openldap. openldap-servers. python.')],
+    [
+      lab('directory-openldap. directory-cluster. safety-directory.'),
+      integration('openldap. openldap-servers. python.'),
+    ],
   ),
   subject(
     [blueprints('files/'), ['blueprint-kit/1/']],
-    [lab('directory-files. directory-cluster.'), integration('files. files-nodes. python.')],
+    [
+      lab('directory-files. directory-cluster. safety-directory.'),
+      integration('files. files-nodes. python.'),
+    ],
   ),
   subject(
     [

@@ -1,8 +1,7 @@
 import t from 'tap';
 import { admin, agents, apply, blueprint, ended, start } from './controller.test.support.js';
 
-const specOn = (nodes: string) =>
-  `cluster: shoal\nservices:\n  db: {blueprint: web, nodes: ${nodes}}\n`;
+const specOn = (nodes: string) => `cluster: shoal\nservices:\n  db: {blueprint: web, nodes: ${nodes}}\n`;
 
 for (const [what, absence] of [
   ['was removed', 'cluster: shoal\nservices: {}\n'],
@@ -22,9 +21,13 @@ for (const [what, absence] of [
     await rollOut(specOn('[c]'));
     await rollOut(absence);
     await rollOut(`${absence}# An unrelated revision.\n`);
-    const text = { spec: specOn('all'), file: 'cluster.yaml', onNodes: false };
+    const text = { spec: specOn('[a, b, c]'), file: 'cluster.yaml', onNodes: false };
     t.same((await controller.parts.planner.plan(text, admin)).rollout?.batches, [['c'], ['a'], ['b']]);
-    t.same(await rollOut(specOn('all')), ['c', 'a', 'b']);
-    t.same(await rollOut(specOn('all, params: {body: next}')), ['a', 'b', 'c'], 'later changes go by name');
+    t.same(await rollOut(specOn('[a, b, c]')), ['c', 'a', 'b']);
+    t.same(
+      await rollOut(specOn('[a, b, c], params: {body: next}')),
+      ['a', 'b', 'c'],
+      'later changes go by name',
+    );
   });
 }
