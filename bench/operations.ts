@@ -24,6 +24,8 @@ export async function operations({ trials = 3, version, progress }: BenchOptions
     blockedMs: Math.max(...costs.map(({ blockedMs }) => blockedMs)),
     isRefused: costs.every(({ isRefused }) => isRefused),
   }));
+  const refused = rows.filter(({ isRefused }) => isRefused).map(({ name }) => name);
+  progress(`Only refusals were measured of: ${refused.join(', ')}`);
   const growing = rows.toSorted((a, b) => b.value / b.peer - a.value / a.peer).slice(0, shown);
   const blocking = rows.toSorted((a, b) => b.blockedMs - a.blockedMs).slice(0, shown);
   const figures: Figure[] = [
@@ -52,7 +54,7 @@ export async function operations({ trials = 3, version, progress }: BenchOptions
       large: sizeText(large),
       'revisions with all services': largeRevisions,
       operations: rows.length,
-      'of which only refusals were measured': rows.filter(({ isRefused }) => isRefused).length,
+      'of which only refusals were measured': refused.length,
       trials,
     },
     figures,

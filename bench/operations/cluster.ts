@@ -21,7 +21,7 @@ export async function largeCluster(t: Test, size: Size): Promise<LargeCluster> {
   const world = await twoSites(t);
   const { revisions, secrets } = world.controller.parts;
   const { spec: small } = await revisions.get();
-  const more: Record<string, object> = {};
+  const more: Record<string, object> = { counted: { blueprint: 'web', nodes: ['b1', 'p1'], count: 1 } };
   for (let index = 0; index < size.services; index += 1) {
     const node = ['b1', 'b2', 'p1'][index % 3] as string;
     // A cluster can have 1,000 secrets, and this one already has five.

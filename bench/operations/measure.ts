@@ -27,8 +27,15 @@ export interface Cost {
   readonly isRefused: boolean;
 }
 
-/** How long work after the answer is still counted, ms. */
-const afterMs = 50;
+function usedMs(): number {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1000;
+}
+
+/** Waits until the work that a request has started is done: less than 10 ms of processor time in 100 ms. */
+async function quiet(): Promise<void> {
+  for (let before = Number.NEGATIVE_INFINITY; usedMs() - before >= 10; await pause(100)) before = usedMs();
+}
 
 /** The costs of each operation's requests, in the order in which they were sent. */
 export async function measureOperations(size: Size, trials: number): Promise<Map<string, Cost[]>> {
@@ -68,10 +75,13 @@ async function askAll(
     door.ask({ row: rows.get(name) as never, input, ...(isStream && { isEnough: () => true }) });
   await logIn();
   const { operations } = (await ask('operations.list', {})).outputs[0] as OperationOutput<'operations.list'>;
-  const large: Record<string, object> = {
-    'revision.diff': { from: 0, to: revisions },
+  // Where the request of the rights tests would be refused, or would miss the large parts.
+  const large = (trial: number): Record<string, object> => ({
+    'revision.diff': { from: revisions - 1, to: revisions },
     'spec.restore': { revision: revisions },
-  };
+    'service.scale': { name: 'counted', count: 2 - (trial % 2) },
+    'node.rename': { name: trial === 0 ? 'b2' : `b2-${trial - 1}`, newName: `b2-${trial}` },
+  });
   const costs = new Map<string, Cost[]>();
   for (const [name, { input: given, aim, logsOut, reports }] of Object.entries(cases)) {
     const isStream = operations.some((one) => one.name === name && one.stream);
@@ -79,7 +89,7 @@ async function askAll(
       const aimed = given ?? (await aim?.(cells[0] as Cell, world));
       const spec = typeof aimed?.['spec'] === 'string' && { spec: world.enlarge(aimed['spec']) };
       if (reports) await world.report();
-      const cost = await costOf(() => ask(name, { ...aimed, ...spec, ...large[name] }, isStream));
+      const cost = await costOf(() => ask(name, { ...aimed, ...spec, ...large(trial)[name] }, isStream));
       costs.set(name, [...(costs.get(name) ?? []), cost]);
       if (logsOut) await logIn();
     }
@@ -90,11 +100,8 @@ async function askAll(
 
 /** Time without the processor, as on a busy machine, doesn't count as blocked; nor does the work of other threads. */
 async function costOf(request: () => Promise<{ readonly error?: unknown }>): Promise<Cost> {
-  const look = () => {
-    const { user, system } = process.cpuUsage();
-    return { at: performance.now(), used: (user + system) / 1000 };
-  };
-  await pause(afterMs);
+  const look = () => ({ at: performance.now(), used: usedMs() });
+  await quiet();
   const first = look();
   let [last, blockedMs] = [first, 0];
   const turn = () => {
@@ -104,7 +111,7 @@ async function costOf(request: () => Promise<{ readonly error?: unknown }>): Pro
   };
   const timer = setInterval(turn, 10);
   const { error } = await request();
-  await pause(afterMs);
+  await quiet();
   clearInterval(timer);
   turn();
   return { processorMs: last.used - first.used, blockedMs, isRefused: error !== undefined };

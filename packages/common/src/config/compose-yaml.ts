@@ -3,14 +3,15 @@ import { loadYaml } from './lazy.js';
 
 /** Maximum nesting depth. Code that walks much deeper documents would exhaust the stack. */
 export const maxYamlDepth = 100;
+const lexemesAtOnce = 10_000;
 
 /**
  * Composes the first document of a text. A second document is an error with the code `MULTIPLE_DOCS`. Merge
- * keys (`<<: *name`) are supported.
+ * keys (`<<: *name`) are supported. It yields every few milliseconds, where the caller may pause.
  *
  * @throws RangeError if the nesting exceeds `maxYamlDepth`, with the offset as `cause`
  */
-export function composeYaml(text: string, lineCounter: LineCounter): Document.Parsed {
+export function* composeYaml(text: string, lineCounter: LineCounter): Generator<void, Document.Parsed> {
   const { Composer, Parser, YAMLParseError } = loadYaml();
   const composer = new Composer({
     lineCounter,
@@ -20,7 +21,7 @@ export function composeYaml(text: string, lineCounter: LineCounter): Document.Pa
     uniqueKeys: false,
   });
   lineCounter.addNewLine(0);
-  const tokens = shallowTokens(new Parser(lineCounter.addNewLine), text);
+  const tokens = yield* shallowTokens(new Parser(lineCounter.addNewLine), text);
   let first: Document.Parsed | undefined;
   for (const document of composer.compose(tokens, true, text.length)) {
     if (first !== undefined) {
@@ -60,12 +61,16 @@ function checkKeysAndLinkAliases(document: Document.Parsed): void {
 }
 
 /** Like `parser.parse`, but throws if the nesting is too deep, because the composer is recursive. */
-function* shallowTokens(parser: Parser, text: string): Generator<CST.Token, void> {
+function* shallowTokens(parser: Parser, text: string): Generator<void, CST.Token[]> {
+  const tokens: CST.Token[] = [];
+  let count = 0;
   for (const lexeme of new (loadYaml().Lexer)().lex(text)) {
-    yield* parser.next(lexeme);
+    tokens.push(...parser.next(lexeme));
+    count += 1;
+    if (count % lexemesAtOnce === 0) yield;
     if (parser.stack.length > maxYamlDepth + 1) {
       throw new RangeError('nested too deeply', { cause: parser.offset });
     }
   }
-  yield* parser.end();
+  return [...tokens, ...parser.end()];
 }

@@ -1,3 +1,4 @@
+import { setImmediate } from 'node:timers/promises';
 import type { LineCounter } from 'yaml';
 import type { Problem, SourcePosition } from '../errors/shoal-error.js';
 import { ShoalError } from '../errors/shoal-error.js';
@@ -39,7 +40,25 @@ const maxAliasCount = 100;
  * every problem and its position: syntax errors, duplicate keys, unknown tags, several documents, more than 4
  * MiB, or too many aliases.
  */
-export function parseYaml(given: string, file: string): YamlDocument {
+export function parseYaml(text: string, file: string): YamlDocument {
+  const steps = parseSteps(text, file);
+  for (;;) {
+    const step = steps.next();
+    if (step.done) return step.value;
+  }
+}
+
+/** `parseYaml` for a process that must keep answering: other work runs between the parts of a long text. */
+export async function parseYamlInTurns(text: string, file: string): Promise<YamlDocument> {
+  const steps = parseSteps(text, file);
+  for (;;) {
+    const step = steps.next();
+    if (step.done) return step.value;
+    await setImmediate();
+  }
+}
+
+function* parseSteps(given: string, file: string): Generator<void, YamlDocument> {
   const bytes = Buffer.byteLength(given);
   if (bytes > maxYamlBytes) {
     throw new ShoalError(
@@ -51,7 +70,7 @@ export function parseYaml(given: string, file: string): YamlDocument {
   const lines = new (loadYaml().LineCounter)();
   const problemOf = ({ message, offset }: Remark) => ({ message, position: at(file, lines, offset) });
   try {
-    const document = composeYaml(text, lines);
+    const document = yield* composeYaml(text, lines);
     const found = [...document.errors, ...document.warnings];
     if (found.length > 0) throw problemsError(syntaxRemarks(found, text).map(problemOf), 'yaml-invalid');
     const reference = badReference(document);

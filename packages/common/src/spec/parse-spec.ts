@@ -1,7 +1,7 @@
 import { validate } from '../config/validate.js';
 import type { Validator } from '../config/validator.js';
 import { compileSchema } from '../config/validator.js';
-import { parseYaml } from '../config/yaml-document.js';
+import { parseYaml, parseYamlInTurns } from '../config/yaml-document.js';
 import type { Spec } from './spec.js';
 import { specSchema } from './spec-schema.js';
 
@@ -11,6 +11,11 @@ export const specValidator: Validator<Spec> = compileSchema<Spec>(specSchema);
 /** Parses a spec. Throws `invalid_input` with every problem and its position. */
 export function parseSpec(text: string, file: string): Spec {
   return withDefaultNodes(validate(parseYaml(text, file), specValidator, 'spec-invalid'));
+}
+
+/** `parseSpec` with `parseYamlInTurns`. */
+export async function parseSpecInTurns(text: string, file: string): Promise<Spec> {
+  return withDefaultNodes(validate(await parseYamlInTurns(text, file), specValidator, 'spec-invalid'));
 }
 
 /** Fills in `nodes`, which a valid service with a count can leave out. */

@@ -4,7 +4,7 @@ import {
   type Loss,
   listed,
   type NodePlace,
-  parseSpec,
+  parseSpecInTurns,
   revertedPaths,
   runsOn,
   ShoalError,
@@ -134,8 +134,8 @@ export class Losses {
       const key = `${before.number} ${record.number}`;
       let change = this.#changes.get(key);
       if (change === undefined) {
-        const after = parsed ?? parseSpec(record.spec, record.file);
-        parsed = parseSpec(before.spec, before.file);
+        const after = parsed ?? (await parseSpecInTurns(record.spec, record.file));
+        parsed = await parseSpecInTurns(before.spec, before.file);
         change = changedParts(parsed, after);
         if (this.#changes.size >= 2 * mostRevisions) this.#changes.clear();
         this.#changes.set(key, change);

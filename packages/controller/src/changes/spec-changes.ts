@@ -4,7 +4,7 @@ import {
   type HiddenNames,
   type OperationInput,
   type Placement,
-  parseSpec,
+  parseSpecInTurns,
   type RolloutStrategy,
   ShoalError,
   type Spec,
@@ -129,7 +129,7 @@ export class SpecChanges {
       accept: ['/'],
       audited: { operation: 'spec.restore', input: { restored: revision, accept: undefined } },
     };
-    const spec = parseSpec(change.spec, file);
+    const spec = await parseSpecInTurns(change.spec, file);
     await checker.checkStored({ ...content, spec }, change, hidden);
     return this.#parts.commits.commit(change, spec, content.blueprints, actor);
   }
@@ -144,7 +144,7 @@ export class SpecChanges {
     actor: Actor,
   ): Promise<number> {
     const { blueprints, secrets, images } = await this.#parts.manifests.content(edit.basedOn);
-    const spec = parseSpec(edit.spec, edit.file);
+    const spec = await parseSpecInTurns(edit.spec, edit.file);
     const change = { ...edit, secrets, images, confirmed: true, createsNothing: true };
     return (await this.#parts.commits.commit(change, spec, blueprints, actor)).revision;
   }
@@ -162,7 +162,7 @@ export class SpecChanges {
       const { spec: before, file, images } = await revisions.record(base);
       const content = asWritten(await manifests.content(base));
       if (resolver.foreign(content, actor.scope).has(name)) throw outsideScope(actor, `service ${name}`);
-      const text = withCount({ spec: checker.withPresentNames(before, base), file }, name, count);
+      const text = await withCount({ spec: checker.withPresentNames(before, base), file }, name, count);
       const change: Change = {
         ...options,
         spec: text,
@@ -177,7 +177,7 @@ export class SpecChanges {
       };
       const applied = await this.#parts.commits.commit(
         change,
-        parseSpec(text, file),
+        await parseSpecInTurns(text, file),
         content.blueprints,
         actor,
       );

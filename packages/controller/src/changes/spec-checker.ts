@@ -12,6 +12,7 @@ import {
   namedNodes,
   noticeText,
   parseYaml,
+  parseYamlInTurns,
   presentNames,
   renamedSince,
   renameNodes,
@@ -78,7 +79,7 @@ export class SpecChecker {
     if (Buffer.byteLength(text) > longestSpec) {
       throw new ShoalError('spec-too-large', `${file}: a spec can have at most ${longestSpec} bytes`);
     }
-    const document = parseYaml(text, file);
+    const document = await parseYamlInTurns(text, file);
     const spec = withDefaultNodes(validate(document, specValidator));
     if (spec.cluster !== clusterName) {
       const message = `cluster: this is cluster "${clusterName}", but the spec is for "${spec.cluster}"`;
@@ -105,7 +106,7 @@ export class SpecChecker {
     { spec: text, file }: SpecText,
     hidden?: HiddenNames,
   ): Promise<void> {
-    const document = parseYaml(text, file);
+    const document = await parseYamlInTurns(text, file);
     checkSpec(content.spec, content.blueprints, this.#surroundings(await this.#running(), hidden), document);
     await runBlueprintChecks(content.spec, content.blueprints, this.#parts.nodes.places(), document);
     await this.#checkFeatures(content, document);

@@ -1,3 +1,4 @@
+import { setImmediate } from 'node:timers/promises';
 import {
   drainedWords,
   type FailureView,
@@ -103,7 +104,10 @@ export class SpecPlanner {
     const places = await this.#parts.resolver.place(open);
     const content = withDecisions(open.content, { ...pins, ...places });
     const compiler = manifests.compiler(content);
+    // With hundreds of services, each of these steps takes tens of milliseconds.
+    await setImmediate();
     const next = nodes.places().map((place) => compiled(place, compiler));
+    await setImmediate();
     const planned = await Promise.all(
       next.map(([place, manifest]) =>
         this.#planNode(place, manifest, isAsked(place.name), creation, content.spec),

@@ -8,7 +8,7 @@ import {
   inScope,
   type Placement,
   type PlanPlacement,
-  parseYaml,
+  parseYamlInTurns,
   problemsError,
   runsOn,
   type Scope,
@@ -90,7 +90,7 @@ export class SpecResolver {
       const message = refused.map(({ service, text }) => `Service ${service}: ${text}`).join('. ');
       throw new ShoalError('spec-no-place', message, { hint });
     }
-    const document = parseYaml(wanted.text.spec, wanted.text.file);
+    const document = await parseYamlInTurns(wanted.text.spec, wanted.text.file);
     const problems = refused.map(({ service, text }) => ({
       message: `services.${service}.count: ${text}`,
       path: `/services/${service}/count`,
@@ -120,7 +120,7 @@ export class SpecResolver {
         },
         previous,
       },
-      parseYaml(wanted.text.spec, wanted.text.file),
+      await parseYamlInTurns(wanted.text.spec, wanted.text.file),
     );
     return { images: await this.keepForeign(images, wanted), warnings };
   }
@@ -165,7 +165,7 @@ export class SpecResolver {
       spec,
       content.blueprints,
       this.#parts.nodes.addressedPlaces(),
-      parseYaml(text.spec, text.file),
+      await parseYamlInTurns(text.spec, text.file),
     );
   }
 

@@ -1,13 +1,18 @@
+import { setImmediate } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
-import { meantOrKnown, parseSpec, ShoalError, setInYaml } from '@shoal/common';
+import { meantOrKnown, parseSpecInTurns, ShoalError, setInYaml } from '@shoal/common';
 import type { SpecText } from './spec-checker.js';
 
 /**
  * The text of a spec with another count for one service. Comments and layout stay.
  * @throws ShoalError `not_found`, or `failed_precondition` if the service has no count of its own
  */
-export function withCount({ spec: text, file }: SpecText, name: string, count: number): string {
-  const spec = parseSpec(text, file);
+export async function withCount(
+  { spec: text, file }: SpecText,
+  name: string,
+  count: number,
+): Promise<string> {
+  const spec = await parseSpecInTurns(text, file);
   const service = Object.hasOwn(spec.services, name) ? spec.services[name] : undefined;
   if (service === undefined) {
     const meant = meantOrKnown(name, Object.keys(spec.services));
@@ -18,9 +23,11 @@ export function withCount({ spec: text, file }: SpecText, name: string, count: n
     throw new ShoalError('service-not-scalable', `Service ${name} has no count: it runs on all its nodes`, {
       hint,
     });
+  await setImmediate();
   const edited = setInYaml(text, ['services', name, 'count'], String(count));
   const expected = { ...spec, services: { ...spec.services, [name]: { ...service, count } } };
-  if (edited !== undefined && isDeepStrictEqual(parseSpec(edited, file), expected)) return edited;
+  if (edited !== undefined && isDeepStrictEqual(await parseSpecInTurns(edited, file), expected))
+    return edited;
   throw new ShoalError('service-not-scalable', `YAML anchors prevent changing only the count of ${name}`, {
     hint,
   });

@@ -12,7 +12,7 @@ import {
   blueprintHash,
   manifestHead,
   manifestPayload,
-  parseSpec,
+  parseSpecInTurns,
   ShoalError,
   signDocument,
   signPayload,
@@ -131,7 +131,7 @@ export class Manifests {
         throw new ShoalError('internal', `Blueprint ${name} of revision ${revision} is not in the store`);
       byName.set(name, blueprint);
     }
-    const spec = parseSpec(record.spec, record.file);
+    const spec = await parseSpecInTurns(record.spec, record.file);
     const { secrets = {} } = record;
     this.#contents.set(revision, withDecisions({ spec, blueprints: setOf(byName), secrets }, record));
   }

@@ -1,4 +1,3 @@
-import { setImmediate } from 'node:timers/promises';
 import type {
   DormantServices,
   Placement,
@@ -9,7 +8,7 @@ import type {
   RevisionView,
   RolloutStatus,
 } from '@shoal/common';
-import { isRolloutEnded, parseSpec, ShoalError } from '@shoal/common';
+import { isRolloutEnded, parseSpecInTurns, ShoalError } from '@shoal/common';
 import { decodeJson, getJson, pagesUnder, type Stored } from '../store/json.js';
 import { keys } from '../store/keys.js';
 import type { Store } from '../store/store.js';
@@ -169,10 +168,8 @@ export class Revisions {
     const after = await this.record(last);
     const first = from ?? after.basedOn;
     const before = first === 0 ? undefined : await this.record(first);
-    const beforeSpec = before === undefined ? undefined : parseSpec(before.spec, before.file);
-    await setImmediate();
-    const afterSpec = parseSpec(after.spec, after.file);
-    await setImmediate();
+    const beforeSpec = before === undefined ? undefined : await parseSpecInTurns(before.spec, before.file);
+    const afterSpec = await parseSpecInTurns(after.spec, after.file);
     return {
       from: first,
       to: last,
