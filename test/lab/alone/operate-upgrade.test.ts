@@ -109,9 +109,23 @@ t.test('a broken build is rolled back on every host that got it', async (t) => {
   t.comment(`rolled back on all ${got.length} hosts that got it: ${got.join(', ')}`);
 });
 
-t.test('the cluster is upgraded to a higher version', async (t) => {
-  const { code, stdout, stderr } = await underLoad(t, 'good', commands('--yes'));
+t.test('once a key is trusted, unsigned packages are refused', async (t) => {
+  const signing = procedure('Sign the packages', { '1.2.0': nextVersion, 'sudo ': '' });
+  await inBuild(
+    'good',
+    `mkdir /root/signed && cp *.deb /root/signed && cd /root/signed\n${signing('trust')}`,
+  );
+  const { code, stderr } = await inBuild('good', commands('--yes'), false);
+  t.not(code, 0);
+  t.match(stderr, "isn't signed, and this host only accepts signed packages");
+  await allRun(t, version);
+});
+
+t.test('the cluster is upgraded to a higher version, and the agents take the key', async (t) => {
+  const { code, stdout, stderr } = await underLoad(t, 'good', `cd /root/signed\n${commands('--yes')}`);
   t.equal(code, 0, stderr + stdout);
   await allRun(t, nextVersion);
+  const trusted = (await cluster.controller.read('/root/signed/release.pem.pub')).split('\n')[1] ?? 'no key';
+  for (const node of cluster.nodes) t.match(await node.read('/etc/shoal/package-keys.json'), trusted);
   t.match((await cluster.shoal(['upgrade'])).stdout, 'Nothing to upgrade');
 });
