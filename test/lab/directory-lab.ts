@@ -106,6 +106,17 @@ ${parts.map(({ services }) => services.trimEnd().replace(/^/gm, '  ')).join('\n'
     });
   }
 
+  /** Waits until `shoal status` shows a backup of the service, and returns that line. */
+  backupLine(service: string): Promise<string> {
+    const line = new RegExp(`${service}: last one .*`);
+    const find = async () => line.exec((await this.cluster.shoal(['status'])).stdout)?.[0];
+    return this.cluster.lab.waitFor(find, {
+      what: `a backup of ${service}`,
+      timeoutMs: 180_000,
+      intervalMs: 2000,
+    });
+  }
+
   /** The last lines of these units' logs, for failed tests. */
   async journals(units: string): Promise<string> {
     const script = `journalctl -u "${units}" -n 40 --no-pager | cut -c 1-300`;

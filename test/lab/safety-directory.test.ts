@@ -46,3 +46,8 @@ t.test('an emptied folder is reported, and filled again', async (t) => {
   await files.settled(nodes);
   t.same([await listing(n1), await listing(n2)], ['a\nb\nc\n', 'a\nb\nc\n']);
 });
+
+t.test('the status shows the age of their backups', async (t) => {
+  for (const service of ['ldap', 'folders']) t.match(await directory.backupLine(service), /\d+[sm].* ago$/);
+  t.comment((await directory.cluster.shoal(['status'])).stdout);
+});

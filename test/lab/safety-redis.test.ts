@@ -58,6 +58,10 @@ t.test('restarts, and a power cut of the newer node, lose nothing', async (t) =>
   t.equal(seen.lost, 0);
 });
 
+t.test('the status shows the age of its backup', async (t) => {
+  t.match(await directory.backupLine('cache'), /\d+[sm].* ago$/);
+});
+
 t.test('the older replica replaces a primary that loses power', async (t) => {
   const { primary, replica } = await roles();
   const seen = await redis.loadDuring(() => lab.host(primary).powerCut(), [replica, 'n3']);
