@@ -87,8 +87,9 @@ t.test('emptied nodes that start first create no database, and copy in the same 
 });
 
 t.test('a first node that has lost all its files creates no database while the others are off', async (t) => {
+  // The agent would start the service again when its peers leave the gossip.
+  await lab.host('db1').exec(`systemctl stop shoal-agent postgresql-db && rm -r ${home}/*`);
   await Promise.all(['db2', 'db3'].map((node) => lab.host(node).powerCut()));
-  await lab.host('db1').exec(`systemctl stop postgresql-db && rm -r ${home}/*`);
   t.match(await database.command('db1', 'prepare'), { code: 1, stderr: /^db2 (is offline|may run this)/ });
   t.notMatch((await lab.host('db1').exec(['ls', home])).stdout, /^data/m);
 });
