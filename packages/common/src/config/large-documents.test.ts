@@ -4,7 +4,7 @@ import { parameterMistakes } from '../blueprint/parameters.js';
 import { ShoalError } from '../errors/shoal-error.js';
 import { parseSpec } from '../spec/parse-spec.js';
 import { renameNodes } from '../spec/rename-nodes.js';
-import { parseYaml } from './yaml-document.js';
+import { parseYaml, parseYamlInTurns } from './yaml-document.js';
 
 const lines = (count: number, line: (index: number) => string): string =>
   Array.from({ length: count }, (_, index) => `${line(index)}\n`).join('');
@@ -49,4 +49,20 @@ t.test("renaming a node doesn't convert the spec once for each mention", async (
   const conversions = t.capture(Document.prototype, 'toJS', Document.prototype.toJS);
   t.equal(renameNodes(on('a'), new Map([['a', 'b']])), on('b'));
   t.ok(conversions().length < 10);
+});
+
+t.test('other work runs while a long text is parsed in turns', async (t) => {
+  let turns = 0;
+  const count = (): void => {
+    turns += 1;
+    next = setImmediate(count);
+  };
+  let next = setImmediate(count);
+  t.teardown(() => clearImmediate(next));
+  const text = lines(10_000, (index) => `k${index}: ${index}`);
+  const document = await parseYamlInTurns(text, 'long.yaml');
+  t.ok(turns >= 5, `${turns} turns`);
+  t.match(document.value, { k0: 0, k9999: 9999 });
+  t.match(document.positionOf(['k9999']), { line: 10_000, column: 8 });
+  await t.rejects(parseYamlInTurns(`${text}k7: 1\n`, 'long.yaml'), { message: /^long\.yaml:10001:1: / });
 });
