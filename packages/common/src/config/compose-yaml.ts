@@ -1,4 +1,5 @@
 import type { Alias, CST, Document, LineCounter, Node, Parser } from 'yaml';
+import type { Steps } from '../time/steps.js';
 import { loadYaml } from './lazy.js';
 
 /** Maximum nesting depth. Code that walks much deeper documents would exhaust the stack. */
@@ -7,11 +8,11 @@ const lexemesAtOnce = 10_000;
 
 /**
  * Composes the first document of a text. A second document is an error with the code `MULTIPLE_DOCS`. Merge
- * keys (`<<: *name`) are supported. It yields every few milliseconds, where the caller may pause.
+ * keys (`<<: *name`) are supported.
  *
  * @throws RangeError if the nesting exceeds `maxYamlDepth`, with the offset as `cause`
  */
-export function* composeYaml(text: string, lineCounter: LineCounter): Generator<void, Document.Parsed> {
+export function* composeYaml(text: string, lineCounter: LineCounter): Steps<Document.Parsed> {
   const { Composer, Parser, YAMLParseError } = loadYaml();
   const composer = new Composer({
     lineCounter,
@@ -31,6 +32,7 @@ export function* composeYaml(text: string, lineCounter: LineCounter): Generator<
     }
     first = document as Document.Parsed;
   }
+  if (text.length > lexemesAtOnce) yield;
   checkKeysAndLinkAliases(first as Document.Parsed);
   return first as Document.Parsed;
 }
@@ -61,7 +63,7 @@ function checkKeysAndLinkAliases(document: Document.Parsed): void {
 }
 
 /** Like `parser.parse`, but throws if the nesting is too deep, because the composer is recursive. */
-function* shallowTokens(parser: Parser, text: string): Generator<void, CST.Token[]> {
+function* shallowTokens(parser: Parser, text: string): Steps<CST.Token[]> {
   const tokens: CST.Token[] = [];
   let count = 0;
   for (const lexeme of new (loadYaml().Lexer)().lex(text)) {

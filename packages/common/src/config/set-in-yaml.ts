@@ -1,3 +1,5 @@
+import { atOnce, inTurns, type Steps } from '../time/steps.js';
+import { composeYaml } from './compose-yaml.js';
 import { loadYaml } from './lazy.js';
 import type { DocumentPath } from './yaml-document.js';
 
@@ -6,8 +8,21 @@ import type { DocumentPath } from './yaml-document.js';
  * rest of the text as it is. Undefined if the mapping is empty, missing, or reached through an alias.
  */
 export function setInYaml(text: string, path: DocumentPath, value: string): string | undefined {
-  const { isMap, isNode, parseDocument } = loadYaml();
-  const mapping = parseDocument(text, { merge: true }).getIn(path.slice(0, -1), true);
+  return atOnce(setSteps(text, path, value));
+}
+
+/** `setInYaml`, but other work runs between the parts of a long text. */
+export function setInYamlInTurns(
+  text: string,
+  path: DocumentPath,
+  value: string,
+): Promise<string | undefined> {
+  return inTurns(setSteps(text, path, value));
+}
+
+function* setSteps(text: string, path: DocumentPath, value: string): Steps<string | undefined> {
+  const { isMap, isNode, LineCounter } = loadYaml();
+  const mapping = (yield* composeYaml(text, new LineCounter())).getIn(path.slice(0, -1), true);
   if (!isMap(mapping)) return undefined;
   const key = String(path.at(-1));
   const present = mapping.get(key, true);

@@ -1,8 +1,8 @@
-import { setImmediate } from 'node:timers/promises';
 import type { LineCounter } from 'yaml';
 import type { Problem, SourcePosition } from '../errors/shoal-error.js';
 import { ShoalError } from '../errors/shoal-error.js';
 import { withPlainLineEnds } from '../text/decode-text.js';
+import { atOnce, inTurns, type Steps } from '../time/steps.js';
 import { composeYaml, maxYamlDepth } from './compose-yaml.js';
 import { loadYaml } from './lazy.js';
 import { problemsError } from './problems.js';
@@ -41,24 +41,15 @@ const maxAliasCount = 100;
  * MiB, or too many aliases.
  */
 export function parseYaml(text: string, file: string): YamlDocument {
-  const steps = parseSteps(text, file);
-  for (;;) {
-    const step = steps.next();
-    if (step.done) return step.value;
-  }
+  return atOnce(parseSteps(text, file));
 }
 
-/** `parseYaml` for a process that must keep answering: other work runs between the parts of a long text. */
-export async function parseYamlInTurns(text: string, file: string): Promise<YamlDocument> {
-  const steps = parseSteps(text, file);
-  for (;;) {
-    const step = steps.next();
-    if (step.done) return step.value;
-    await setImmediate();
-  }
+/** `parseYaml`, but other work runs between the parts of a long text. */
+export function parseYamlInTurns(text: string, file: string): Promise<YamlDocument> {
+  return inTurns(parseSteps(text, file));
 }
 
-function* parseSteps(given: string, file: string): Generator<void, YamlDocument> {
+function* parseSteps(given: string, file: string): Steps<YamlDocument> {
   const bytes = Buffer.byteLength(given);
   if (bytes > maxYamlBytes) {
     throw new ShoalError(

@@ -1,6 +1,5 @@
-import { setImmediate } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
-import { meantOrKnown, parseSpecInTurns, ShoalError, setInYaml } from '@shoal/common';
+import { meantOrKnown, parseSpecInTurns, ShoalError, setInYamlInTurns } from '@shoal/common';
 import type { SpecText } from './spec-checker.js';
 
 /**
@@ -23,8 +22,7 @@ export async function withCount(
     throw new ShoalError('service-not-scalable', `Service ${name} has no count: it runs on all its nodes`, {
       hint,
     });
-  await setImmediate();
-  const edited = setInYaml(text, ['services', name, 'count'], String(count));
+  const edited = await setInYamlInTurns(text, ['services', name, 'count'], String(count));
   const expected = { ...spec, services: { ...spec.services, [name]: { ...service, count } } };
   if (edited !== undefined && isDeepStrictEqual(await parseSpecInTurns(edited, file), expected))
     return edited;

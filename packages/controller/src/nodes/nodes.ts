@@ -20,6 +20,8 @@ const repeatOffersMs = 10_000;
 const never = Number.NEGATIVE_INFINITY;
 /** How many nodes get offers before other work gets its turn: about 10 ms of work. */
 const offersAtOnce = 40;
+/** An offer with hundreds of secrets takes this long. */
+const longestTurnMs = 25;
 
 /** Keeps the directory current: handles records, connections and reports, and sends nodes their targets. */
 export class Nodes extends NodeDirectory {
@@ -221,8 +223,12 @@ export class Nodes extends NodeDirectory {
 
   /** Handles the nodes in groups, so that offers can be sent and answers received in between. */
   async #eachInTurns(names: readonly string[], act: (name: string) => void): Promise<void> {
+    let since = performance.now();
     for (const [index, name] of names.entries()) {
-      if (index > 0 && index % offersAtOnce === 0) await nextTurn();
+      if (index > 0 && (index % offersAtOnce === 0 || performance.now() - since > longestTurnMs)) {
+        await nextTurn();
+        since = performance.now();
+      }
       act(name);
     }
   }
