@@ -80,7 +80,6 @@ async function askAll(
     'revision.diff': { from: revisions - 1, to: revisions },
     'spec.restore': { revision: revisions },
     'service.scale': { name: 'counted', count: 2 - (trial % 2) },
-    'node.rename': { name: trial === 0 ? 'b2' : `b2-${trial - 1}`, newName: `b2-${trial}` },
   });
   const costs = new Map<string, Cost[]>();
   for (const [name, { input: given, aim, logsOut, reports }] of Object.entries(cases)) {

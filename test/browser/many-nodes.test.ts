@@ -14,9 +14,9 @@ test('charts show time and values under the pointer, after a tap, and as a table
   const plot = (of: Page) => region(of, 'Traffic').locator('.chart-plot');
   const readings = (of: Page) => region(of, 'Traffic').locator('.chart-reading');
   await plot(page).first().hover();
-  await readings(page).nth(2).waitFor();
+  await readings(page).nth(3).waitFor();
   t.match(await readings(page).first().textContent(), /^\d\d:\d\d:\d\drequests \d+\/s/);
-  t.match(await readings(page).nth(2).textContent(), /p50 .* ms.*p99 .* ms/, 'all charts show the same time');
+  t.match(await readings(page).nth(3).textContent(), /p50 .* ms.*p99 .* ms/, 'all charts show the same time');
   t.ok((await table(page, 'Requests').getByRole('row').count()) > 10, 'there is a table for screen readers');
   const phone = await browser.newContext({ viewport: { width: 390, height: 800 }, hasTouch: true });
   const touched = await phone.newPage();
