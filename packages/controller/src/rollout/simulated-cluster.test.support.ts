@@ -69,7 +69,12 @@ class Controller {
     this.#cluster = cluster;
     this.#killAt = killAt;
     for (const name of cluster.agents.keys()) this.awaySince.set(name, cluster.tick);
-    const manifests = { prepare: async () => undefined, at: compiled, spec: () => undefined, dormant: () => undefined };
+    const manifests = {
+      prepare: async () => undefined,
+      at: compiled,
+      spec: () => undefined,
+      dormant: () => undefined,
+    };
     const revisions = {
       removal: async () => undefined,
       head: async () => ({ value: await cluster.head(), modRevision: 0 }),
