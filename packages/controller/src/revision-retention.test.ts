@@ -29,9 +29,12 @@ async function commitRevisions(t: Test, controller: RunningController, last: num
 }
 
 const removed = ({ parts }: RunningController, revision: number) =>
-  until(`revision ${revision} is removed`, async () =>
-    (await parts.revisions.list(100)).every(({ number }) => number !== revision),
-  );
+  until(`revision ${revision} is removed`, async () => {
+    const stored = (await parts.revisions.list(100)).map(({ number }) => number);
+    // The store shows a transaction just before its writer continues.
+    const used = (await parts.secrets.list()).flatMap(({ revisions }) => revisions);
+    return ![...stored, ...used].includes(revision);
+  });
 
 async function checkRemoved(t: Test, controller: RunningController): Promise<void> {
   const { revisions, rollouts, specChanges, secrets, planner } = controller.parts;

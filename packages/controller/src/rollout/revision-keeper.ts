@@ -24,7 +24,7 @@ export interface RevisionKeeperComponents {
   readonly rollouts: Pick<Rollouts, 'head' | 'newest' | 'onCommit'>;
   readonly nodes: Pick<Nodes, 'places' | 'measured'>;
   readonly targets: Pick<Targets, 'get'>;
-  readonly secretHistory: Pick<SecretHistory, 'forget'>;
+  readonly secretHistory: Pick<SecretHistory, 'read' | 'forget'>;
   /** Shared with commits and rollouts, so that nothing starts to need a revision while it is removed. */
   readonly queue: SerialQueue;
   /** Undefined: the store keeps all revisions. */
@@ -88,6 +88,8 @@ export class RevisionKeeper {
     if (isPaused() || this.#needed().has(revision)) return;
     const record = await getJson<RevisionRecord>(store, keys.revision(revision));
     if (record === undefined) return;
+    // Otherwise a request that is still reading the revision could add it after it is forgotten.
+    await secretHistory.read();
     const { secrets = {}, specHash } = record.value;
     const gone = [keys.revision(revision), keys.rollout(revision)];
     for (const name of Object.keys(secrets)) gone.push(keys.secretUse(name, revision));
