@@ -72,10 +72,13 @@ t.test('emptied nodes that start first create no database, and copy in the same 
   await database.settled('db2');
   t.match(await database.command('db2', 'switchover', 'db2'), { code: 0 });
   const lost = await lostDuring('two emptied nodes, and a power cut of the primary', async () => {
+    const emptied = [lab.host('db1'), lab.host('db3')];
+    const onBoth = (script: string) => Promise.all(emptied.map((host) => host.exec(script)));
+    // An agent starts a stopped service again when one of its peers leaves the gossip.
+    await onBoth('systemctl kill --signal=STOP shoal-agent');
     await lab.host('db2').powerCut();
-    for (const node of ['db1', 'db3'])
-      await lab.host(node).exec(`systemctl stop postgresql-db && rm -r ${home}/data`);
-    for (const node of ['db1', 'db3']) await lab.host(node).exec('systemctl start --no-block postgresql-db');
+    await onBoth(`systemctl stop postgresql-db && rm -r ${home}/data`);
+    await onBoth('systemctl start --no-block postgresql-db; systemctl kill --signal=CONT shoal-agent');
     await until('the lack of a primary to be reported', async () =>
       (await database.command('db1', 'status')).stderr.includes('the primary db2 is lost'),
     );
@@ -87,8 +90,7 @@ t.test('emptied nodes that start first create no database, and copy in the same 
 });
 
 t.test('a first node that has lost all its files creates no database while the others are off', async (t) => {
-  // The agent would start the service again when its peers leave the gossip.
-  await lab.host('db1').exec(`systemctl stop shoal-agent postgresql-db && rm -r ${home}/*`);
+  await lab.host('db1').exec(`systemctl stop shoal-agent && systemctl stop postgresql-db && rm -r ${home}/*`);
   await Promise.all(['db2', 'db3'].map((node) => lab.host(node).powerCut()));
   t.match(await database.command('db1', 'prepare'), { code: 1, stderr: /^db2 (is offline|may run this)/ });
   t.notMatch((await lab.host('db1').exec(['ls', home])).stdout, /^data/m);
