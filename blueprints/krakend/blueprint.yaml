@@ -118,8 +118,9 @@ parameters:
           additionalProperties: false
           description: "Over all gateways; default, the parameter `rateLimit`"
           properties:
-            maxRate: { type: number, minimum: 0, description: Requests a second }
-            clientMaxRate: { type: number, minimum: 0, description: Requests a second of each client }
+            maxRate: { type: number, minimum: 0, description: "Requests a second; 0: no limit" }
+            clientMaxRate:
+              { type: number, minimum: 0, description: "Requests a second of each client; 0: no limit" }
             strategy:
               { type: string, enum: [ip, header, param], description: "What tells clients apart; default ip" }
             key: { type: string, description: Header or path parameter for `strategy` }
@@ -222,8 +223,9 @@ parameters:
     type: object
     additionalProperties: false
     properties:
-      maxRate: { type: number, minimum: 0, description: Requests a second }
-      clientMaxRate: { type: number, minimum: 0, description: Requests a second of each client }
+      maxRate: { type: number, minimum: 0, description: "Requests a second; 0: no limit" }
+      clientMaxRate:
+        { type: number, minimum: 0, description: "Requests a second of each client; 0: no limit" }
       strategy:
         { type: string, enum: [ip, header, param], description: "What tells clients apart; default ip" }
       key: { type: string, description: Header or path parameter for `strategy` }
@@ -413,6 +415,7 @@ steps:
       - -c
       # Nothing is to be judged by before the package is there; the step itself asks again then.
       # `-t` serves all endpoints for a second, without their token checks: only in a network that nobody can reach.
+      # KrakenD's schema refuses a host in `listen_address`, although the program takes one, so it gets a copy without.
       - |
         command -v krakend > /dev/null || exit 0
         alone=
@@ -421,7 +424,11 @@ steps:
             if unshare $flags true 2> /dev/null; then alone="unshare $flags"; break; fi
           done
         fi
-        exec $alone krakend check -c "$1" ${alone:+-t} ${3:+-s "$3"}
+        [ -n "$3" ] || exec $alone krakend check -c "$1" ${alone:+-t}
+        copy=$(mktemp -d) || exit
+        trap 'rm -r "$copy"' EXIT
+        sed -E 's/("listen_address": ?")[^"]*:/\1:/g' "$1" > "$copy/krakend.json"
+        $alone krakend check -c "$copy/krakend.json" ${alone:+-t} -s "$3"
       - krakend
       - "{{ staged }}"
       - "{% if params.testRoutes %}-t{% endif %}"

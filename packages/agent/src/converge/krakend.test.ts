@@ -1,3 +1,5 @@
+import { spawnSync } from 'node:child_process';
+import { chmodSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Params } from '@shoal/common';
@@ -43,7 +45,7 @@ async function rendered(
   if (service === undefined) throw new Error('no service');
   const file = service.steps.find(({ id }) => id.endsWith('config'));
   if (file?.type !== 'file') throw new Error('no file');
-  return { service, config: JSON.parse(file.content) as Record<string, unknown> };
+  return { service, config: JSON.parse(file.content) as Record<string, unknown>, text: file.content };
 }
 
 t.test('protection limits the time and the size of headers, unless the configuration does', async (t) => {
@@ -87,6 +89,130 @@ t.test('a lease limits each endpoint: the smaller of its own rate and the leaseâ
   const without = (await rendered(params)).config['endpoints'] as typeof endpoints;
   t.strictSame(without[0]?.extra_config, {}, 'no limit in the lease, none is added');
   t.strictSame(without[3], raw);
+});
+
+/** The limit of each endpoint on one gateway. `granted`: the lease's requests a second. */
+async function routerLimits(params: Params, granted = 0, nodes = 1): Promise<unknown[]> {
+  const { config, text } = await rendered(params, nodes, 'process', { requestsPerSecond: granted });
+  // Unlike JSON.parse, it refuses a key that is there twice.
+  parseYaml(text, 'krakend.json');
+  const endpoints = config['endpoints'] as readonly { extra_config: Params }[];
+  return endpoints.map(({ extra_config: extra }) => extra['qos/ratelimit/router']);
+}
+
+const rawWith = (limit: Params) => ({ endpoint: '/a', extra_config: { 'qos/ratelimit/router': limit } });
+const extraWith = (limit: Params) => ({ ...endpoint, extra: { 'qos/ratelimit/router': limit } });
+
+t.test('a lease limits requests a second, whatever period an own limit has', async (t) => {
+  const client = { client_max_rate: 600, client_capacity: 600, strategy: 'header', key: 'X-User' };
+  const cases: readonly (readonly [own: Params, changed: Params])[] = [
+    [
+      { ...client, every: '1h' },
+      { max_rate: 360_000, capacity: 100 },
+    ],
+    [
+      { ...client, max_rate: 0 },
+      { max_rate: 100, capacity: 100 },
+    ],
+    [{ max_rate: 0 }, { max_rate: 100, capacity: 100 }],
+    [
+      { max_rate: -1, capacity: 0 },
+      { max_rate: 100, capacity: 100 },
+    ],
+    [
+      { max_rate: 5000, capacity: 5000 },
+      { max_rate: 100, capacity: 100 },
+    ],
+    [{ max_rate: 3000, every: '1m' }, {}],
+    [{ max_rate: 0.5, capacity: 200 }, {}],
+    [{ max_rate: 9000, capacity: 7, every: '1m' }, { max_rate: 6000 }],
+    ...Object.entries({
+      '1h30m': 540_000,
+      '1.5s': 150,
+      '2500ms': 250,
+      '10ms': 100,
+      '5us': 100,
+      '1d': 100,
+    }).map(([every, rate]) => [{ every }, { max_rate: rate, capacity: 100 }] as const),
+  ];
+  for (const [own, changed] of cases) {
+    const params = {
+      rateLimit: { maxRate: 9 },
+      endpoints: [extraWith(own)],
+      configuration: { endpoints: [rawWith(own)] },
+    };
+    const capped = { ...own, ...changed };
+    t.strictSame(await routerLimits(params, 100), [capped, capped], JSON.stringify(own));
+    t.strictSame(await routerLimits(params), [own, own]);
+  }
+});
+
+t.test('a rate of 0 is no limit, and one with decimals is not rounded', async (t) => {
+  const limits = [{ maxRate: 0, clientMaxRate: 0 }, { clientMaxRate: 0.1 }, { maxRate: 2.5 }];
+  const params = {
+    rateLimit: { maxRate: 9 },
+    endpoints: limits.map((rateLimit) => ({ ...endpoint, rateLimit })),
+  };
+  const slow = { client_max_rate: 0.1, client_capacity: 1, strategy: 'ip' };
+  const cap = { max_rate: 100, capacity: 100 };
+  t.strictSame(await routerLimits(params), [undefined, slow, { max_rate: 2.5, capacity: 2 }]);
+  t.strictSame(await routerLimits(params, 100, 2), [
+    cap,
+    { ...cap, ...slow, client_max_rate: 0.05 },
+    { max_rate: 1.25, capacity: 1 },
+  ]);
+  const own = { 'qos/ratelimit/proxy': { max_rate: 7, capacity: 7 } };
+  const backends = [{ maxRate: 0 }, { maxRate: 0.5 }, { maxRate: 3, extra: own }].map((one) => ({
+    urlPattern: '/',
+    ...one,
+  }));
+  const { text } = await rendered({ endpoints: [{ path: '/x', backends }] }, 2);
+  const { endpoints } = parseYaml(text, 'krakend.json').value as { endpoints: { backend: Params[] }[] };
+  t.strictSame(
+    endpoints[0]?.backend.map((backend) => backend['extra_config']),
+    [undefined, { 'qos/ratelimit/proxy': { max_rate: 0.25, capacity: 1 } }, own],
+  );
+});
+
+t.test('a limit by header or path parameter is refused without its key', async (t) => {
+  const krakend = blueprints.get('krakend');
+  const places = async (more: Params) => {
+    const [rateLimit, own] = [
+      { clientMaxRate: 5, ...more },
+      { client_max_rate: 5, ...more },
+    ];
+    const endpoints = [endpoint, { ...endpoint, rateLimit }, extraWith(own)];
+    const params = {
+      signingKey: '',
+      trustedProxies: [],
+      rateLimit,
+      endpoints,
+      configuration: { endpoints: [rawWith(own)] },
+    };
+    return (krakend && (await failedChecks(krakend, params, [])))?.map(({ path }) => path.join('.'));
+  };
+  const all = ['rateLimit', 'endpoints.1', 'endpoints.2', 'configuration.endpoints.0.extra_config'];
+  t.same(await places({ strategy: 'header' }), all);
+  t.same(await places({ strategy: 'param', key: '' }), all);
+  t.same(await places({ strategy: 'header', key: 'X-User' }), []);
+  t.same(await places({ strategy: 'ip' }), []);
+  t.same(await places({}), []);
+});
+
+t.test('with a schema, the check sees no host in the address of the statistics', async (t) => {
+  const { service, text } = await rendered({ schema: '/schema.json', testRoutes: false });
+  const cwd = t.testdir({
+    'staged.json': text,
+    krakend: '#!/bin/sh\ncat "$3"; [ "$4 $5" != "-s /schema.json" ] || exit 7',
+  });
+  chmodSync(join(cwd, 'krakend'), 0o755);
+  const step = service.steps.find(({ id }) => id.endsWith('config'));
+  const [shell = '', ...words] =
+    (step?.type === 'file' && (await step.validate?.render({ 'own-config': 'staged.json' }))) || [];
+  const env = { PATH: `${cwd}:/usr/bin:/bin`, TMPDIR: cwd };
+  const { status, stdout } = spawnSync(shell, words, { cwd, env, encoding: 'utf8' });
+  t.same([status, stdout], [7, text.replace('"127.0.0.1:8090"', '":8090"')]);
+  t.same(readdirSync(cwd), ['krakend', 'staged.json'], 'the copy is removed');
 });
 
 t.test('parameters become KrakenDâ€™s configuration', async (t) => {
@@ -236,7 +362,12 @@ t.test('only listed proxies are trusted, also if the configuration has a list', 
   const krakend = blueprints.get('krakend');
   const configuration = { extra_config: { router: { forwarded_by_client_ip: true } } };
   const failed = (trustedProxies: string[]) =>
-    krakend && failedChecks(krakend, { signingKey: '', configuration, trustedProxies }, []);
+    krakend &&
+    failedChecks(
+      krakend,
+      { signingKey: '', rateLimit: {}, endpoints: [], configuration, trustedProxies },
+      [],
+    );
   t.match(await failed([]), [{ message: /every client could choose its address/ }]);
   t.same(await failed(['10.0.0.7']), []);
 });
