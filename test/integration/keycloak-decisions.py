@@ -8,6 +8,7 @@ import compare
 import definition
 import judge
 import keys
+import realms
 from judge import Refused
 
 SPEC = {
@@ -77,6 +78,21 @@ class Comparing(unittest.TestCase):
         self.assertEqual(compare.patched(LIVE, changes), LIVE | {"smtpServer": {"port": 587, "password": compare.MASK}})
         self.assertEqual(LIVE, before)
 
+    def test_a_mail_server_that_moves_gets_its_password_again(self) -> None:
+        def sent(changed: dict) -> str:
+            spec = SPEC | {"smtpServer": SPEC["smtpServer"] | changed}
+            return compare.patched(LIVE, compare.differences(spec, LIVE, RECORD), spec)["smtpServer"]["password"]
+
+        self.assertEqual([sent({"port": 587}), sent({"fromDisplayName": "Shop"})], ["one", compare.MASK])
+
+    def test_a_move_that_would_delete_the_password_is_refused(self) -> None:
+        spec = {"smtpServer": {"port": 587}}
+        moved = realms.Comparison(LIVE, RECORD, compare.differences(spec, LIVE, RECORD))
+        realms.refuse_conflicts("shop", spec, moved, False, "26.7.4")
+        realms.refuse_conflicts("shop", SPEC, moved, False, "26.8.0")
+        with self.assertRaisesRegex(Refused, "deletes smtpServer.password.*Add it to the definition"):
+            realms.refuse_conflicts("shop", spec, moved, False, "26.10.0")
+
 
 class Reading(unittest.TestCase):
     def refused(self, given: object, pattern: str) -> None:
@@ -90,6 +106,7 @@ class Reading(unittest.TestCase):
         self.refused('{"a":\n}', "isn't JSON: line 2, column 1")
         self.refused("[{}, {}]", "must be one realm")
         self.refused({"clients": [{"name": "x"}]}, "entries have clientId")
+        self.refused({"groups": [{"name": "a", "subGroups": [{"name": "b", "subGroups": ["c"]}]}]}, "subGroups of b must be")
         self.refused({"clients": [{"clientId": "x"}] * 2}, "two clients have the same clientId")
 
     def test_reads_files_as_editors_save_them(self) -> None:

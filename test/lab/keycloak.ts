@@ -16,6 +16,8 @@ const javaOptions =
 /** A real Keycloak in development mode, with an empty database. */
 export interface Keycloak {
   readonly url: string;
+  /** Of the administrative client `shoal`. */
+  readonly clientSecret: string;
   /** Calls the admin API below `/admin/realms`, and throws if that fails. */
   admin<T>(method: string, path: string, body?: unknown): Promise<T>;
   /** With SIGKILL. */
@@ -52,6 +54,8 @@ export async function startKeycloak(t: Test, host: string): Promise<Keycloak> {
       DBUS_SYSTEM_BUS_ADDRESS: `unix:path=${home}/no-bus`,
       KC_BOOTSTRAP_ADMIN_USERNAME: admin.username,
       KC_BOOTSTRAP_ADMIN_PASSWORD: admin.password,
+      KC_BOOTSTRAP_ADMIN_CLIENT_ID: 'shoal',
+      KC_BOOTSTRAP_ADMIN_CLIENT_SECRET: admin.password,
     },
   });
   let log = '';
@@ -73,6 +77,7 @@ export async function startKeycloak(t: Test, host: string): Promise<Keycloak> {
   await until('Keycloak to start', isReady, { timeoutMs: 450_000, intervalMs: 1000 });
   return {
     url,
+    clientSecret: admin.password,
     kill,
     async admin<T>(method: string, path: string, body?: unknown) {
       const headers = {

@@ -192,8 +192,13 @@ export const subjects: readonly Subject[] = [
       blueprints('keycloak/ jwks/'),
       controller('signing-keys/ key-rotation/'),
       ['examples/identity-cluster/'],
+      lab('keycloak-realms.py'),
     ],
-    [lab('alone/identity-'), integration('keycloak. signing-keys. python.'), agent('converge/jwks.')],
+    [
+      lab('alone/identity- outside-keycloak.'),
+      integration('keycloak. signing-keys. python.'),
+      agent('converge/jwks.'),
+    ],
   ),
   subject(
     [blueprints('postgresql/')],

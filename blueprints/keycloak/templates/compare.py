@@ -104,6 +104,16 @@ def entries(realm: dict[str, Any]) -> Iterator[tuple[str, Path, dict[str, Any]]]
     for place in places:
         for entry in at(realm, place) or []:
             yield mark(f"{place} {entry.get('username') or entry.get('alias') or entry.get('name')}"), place, entry
+    for group in realm.get("groups", []):
+        for entry in subgroups(group, f"/{group['name']}"):
+            yield mark(f"subgroup {entry['path']}"), ("subGroups",), entry
+
+
+def subgroups(group: dict[str, Any], path: str) -> Iterator[dict[str, Any]]:
+    """At all depths, parents first, each with its path."""
+    for inner in group.get("subGroups") or []:
+        yield inner | {"path": f"{path}/{inner['name']}"}
+        yield from subgroups(inner, f"{path}/{inner['name']}")
 
 
 def additions(wanted: dict[str, Any], record: dict[str, Any]) -> dict[str, Any]:
@@ -176,7 +186,13 @@ def changed_sections(wanted: dict[str, Any], record: dict[str, Any]) -> list[str
     return [name for name in ONLY_AT_CREATION if name in wanted and record.get("sections", {}).get(name) != mark(wanted[name])]
 
 
-def patched(live: dict[str, Any], changes: list[Difference]) -> dict[str, Any]:
+def mail_secrets(live: dict[str, Any], changes: list[Difference]) -> list[str]:
+    """The masked keys of smtpServer that Keycloak 26.8 deletes with these changes, unless it gets their values again."""
+    is_moved = any(one.path[:1] == ("smtpServer",) and not one.path[-1].endswith("DisplayName") for one in changes)
+    return [key for key, value in live.get("smtpServer", {}).items() if is_moved and value == MASK]
+
+
+def patched(live: dict[str, Any], changes: list[Difference], wanted: dict[str, Any] = {}) -> dict[str, Any]:
     """The whole object: Keycloak resets some of the fields that a request leaves out."""
     result = json.loads(json.dumps(live))
     for one in changes:
@@ -185,4 +201,6 @@ def patched(live: dict[str, Any], changes: list[Difference]) -> dict[str, Any]:
             place[key] = place.get(key) or {}
             place = place[key]
         place[one.path[-1]] = one.wanted
+    for key in mail_secrets(live, changes):
+        result["smtpServer"][key] = at(wanted, ("smtpServer", key)) or MASK
     return result

@@ -83,6 +83,12 @@ def of(name: str, given: dict[str, Any] | str, server: str, command: str) -> dic
             raise Refused(f"{source}: {section} must be a list whose entries have {key}")
         if len({item[key] for item in items}) < len(items):
             raise Refused(f"{source}: two {section} have the same {key}")
+    groups = list(realm.get("groups", []))
+    for group in groups:
+        inner = group.get("subGroups") or []
+        if not isinstance(inner, list) or not all(isinstance(item, dict) and isinstance(item.get("name"), str) for item in inner):
+            raise Refused(f"{source}: subGroups of {group['name']} must be a list whose entries have name")
+        groups += inner
     roles = realm.get("roles", {})
     lists = [roles.get("realm", []), *roles.get("client", {}).values()] if isinstance(roles, dict) and isinstance(roles.get("client", {}), dict) else [None]
     if not all(isinstance(items, list) and all(isinstance(item, dict) for item in items) for items in lists):

@@ -34,7 +34,7 @@ def validate(settings: dict[str, Any], wanted: dict[str, Any], api: admin.Admin 
         realm = wanted["realms"][name]
         found = api and applied.get(f"realm {name}") != mark(realm) and realms.compared(api, name, defined)
         if found:
-            realms.refuse_conflicts(name, defined, found, realm.get("overwrite", False))
+            realms.refuse_conflicts(name, defined, found, realm.get("overwrite", False), settings["version"])
 
 
 def provide(settings: dict[str, Any], wanted: dict[str, Any], reset: bool = False) -> float:
@@ -62,7 +62,7 @@ def provide(settings: dict[str, Any], wanted: dict[str, Any], reset: bool = Fals
             if applied.get(f"realm {name}") != mark(realm):
                 # If this fails halfway, the rollback has to apply the former definition again.
                 note(f"realm {name}", None)
-                is_new = realms.apply(api, name, defined, reset or realm.get("overwrite", False))
+                is_new = realms.apply(api, name, defined, reset or realm.get("overwrite", False), settings["version"])
                 note(f"realm {name}", mark(realm))
         except Refused as refusal:
             refusals.append(str(refusal))
