@@ -37,7 +37,7 @@ const layers = {
     ['peers'],
     ['etcd'],
     ['roster'],
-    ['store', 'syslog'],
+    ['store', 'syslog', 'outgoing'],
     ['config'],
   ],
   agent: [

@@ -35,6 +35,7 @@ import {
   readExportSettings,
 } from './config/export-settings.js';
 import { type HttpSettings, publicHttpProperties, readHttpSettings } from './config/http-settings.js';
+import { checkProxySettings, type ProxySettings, proxySchema } from './config/proxy-settings.js';
 import { readSsoSettings, type SsoFile, type SsoSettings, ssoSchema } from './config/sso-settings.js';
 import { checkEtcdSettings, type StoreSettings, storeSchema } from './config/store-settings.js';
 import { syslogTarget } from './config/syslog-settings.js';
@@ -107,6 +108,7 @@ export interface ControllerConfig {
   /** Path of a license file, used in addition to installed licenses. */
   readonly license?: string;
   readonly certificateTtlMs: number;
+  readonly proxy?: ProxySettings;
   readonly audit?: AuditSettings;
   readonly sso?: SsoSettings;
   readonly acme?: AcmeSettings;
@@ -226,6 +228,7 @@ export const controllerConfigSchema: JsonSchema = {
     license: { ...text, pattern: '^/', expected: 'an absolute path' },
     leaseTtl: duration,
     certificateTtl: duration,
+    proxy: proxySchema,
     audit: auditSchema,
     sso: ssoSchema,
     acme: acmeSchema,
@@ -342,6 +345,7 @@ export async function readControllerSettings(
 export async function readControllerConfig(sources: ControllerConfigSources): Promise<ControllerConfig> {
   const read = await readLayers(sources);
   if (read.audit?.syslog !== undefined) syslogTarget(read.audit.syslog, 'audit.syslog');
+  if (read.proxy !== undefined) checkProxySettings(read.proxy);
   if (read.store?.etcd !== undefined) checkEtcdSettings(read.store.etcd);
   const {
     leaseTtl,
@@ -370,10 +374,10 @@ export async function readControllerConfig(sources: ControllerConfigSources): Pr
     leaseTtlMs: leaseTtl === undefined ? undefined : atLeast('leaseTtl', leaseTtl, '1m'),
     certificateTtlMs: atLeast('certificateTtl', certificateTtl, '1h'),
     ...(sso && { sso: readSsoSettings(sso) }),
-    ...(acme && { acme: readAcmeSettings(acme) }),
+    ...(acme && { acme: readAcmeSettings(acme, read.proxy) }),
     alerts: readAlertSettings(alerts),
     backup: readBackupSettings(read.backup),
-    ...(exported && { export: readExportSettings(exported) }),
+    ...(exported && { export: readExportSettings(exported, read.proxy) }),
     ...(underAttack && { underAttack: readUnderAttackSettings(underAttack) }),
   };
 }

@@ -70,6 +70,7 @@ export async function openAccess({
   const proxies = new Proxies(config.http.trustedProxies, now);
   const sealingKey = await openSealingKey(config.dataDir, store);
   const sso = await openSingleSignOn(config.sso, {
+    proxy: config.proxy,
     store,
     users,
     sessions,

@@ -10,7 +10,7 @@ interface Components
   extends ControllerState,
     Pick<AcmeComponents, 'sealingKey' | 'isPaused'>,
     Pick<CertificatesComponents, 'timeline'> {
-  readonly config: Pick<ControllerConfig, 'acme'>;
+  readonly config: Pick<ControllerConfig, 'acme' | 'proxy'>;
   readonly logger: Logger;
   readonly now: () => number;
 }
@@ -22,6 +22,7 @@ export async function openCertificates(
 ): Promise<{ certificates: Certificates; acme: Acme }> {
   const acme = new Acme({
     ...parts,
+    proxy: parts.config.proxy,
     dnsProviders: parts.config.acme?.dnsProviders ?? [],
     answerChallenges: (challenges, signal) => parts.certificateDelivery.answerChallenges(challenges, signal),
     checkHosts: async (certificate) => checkCovers(certificate, await revisionsInUse(parts)),

@@ -227,6 +227,7 @@ export async function openCore(foundation: Foundation, leadership: Leadership, s
   await stops.start('signing keys', signingKeys);
   const underAttack = await UnderAttack.open({
     settings: config.underAttack,
+    proxy: config.proxy,
     nodes: state.nodes,
     isPaused: () => isPaused() || !leadership.isHeld(),
     cluster,
@@ -252,7 +253,7 @@ export async function openCore(foundation: Foundation, leadership: Leadership, s
     },
     isMuted: () => takeover.role !== 'active' || !leadership.isHeld(),
     settings: config.alerts,
-    receivers: createReceivers(config.alerts.receivers, now),
+    receivers: createReceivers(config.alerts.receivers, now, config.proxy),
     cluster,
     console: () => config.alerts.console?.replace(/\/+$/, '') ?? access.consoleAddress.url,
     traffic,

@@ -183,7 +183,7 @@ t.test('mistakes in the setup are explained, and files are read again without a 
   provider.metadata = { issuer: `${provider.issuer}/` };
   t.match(await world.check(), /the provider calls itself/);
   provider.metadata = { jwks_uri: `${provider.issuer.replace('https', 'http')}/keys` };
-  t.match(await world.check(), /"http:" not supported/);
+  t.match(await world.check(), /it doesn't use HTTPS/);
   t.ok(await ann.user(), 'none of this ends a session');
 });
 

@@ -65,7 +65,7 @@ import { Watcher } from './watch/watcher.js';
 export interface StateComponents {
   readonly config: Pick<
     ControllerConfig,
-    'leaseTtlMs' | 'license' | 'certificateTtlMs' | 'gossip' | 'dataDir' | 'apply' | 'images'
+    'leaseTtlMs' | 'license' | 'certificateTtlMs' | 'gossip' | 'dataDir' | 'apply' | 'images' | 'proxy'
   >;
   /** Undefined with the embedded store. */
   readonly roster?: Pick<Roster, 'members'> | undefined;
@@ -281,7 +281,11 @@ export async function openState(parts: StateComponents, stops: Parts): Promise<C
   const placer = new Placer({ nodes, drains, absences, rollouts, manifests });
   const scopes = new Scopes({ manifests, nodes, targets, rollouts, vault, certificateStore });
   const disclose = createDisclose({ vault, scopes, audit: createAuditLog(store), now });
-  const imagePins = new ImagePins({ archives: new ImageArchives(parts.repository), ...config.images });
+  const imagePins = new ImagePins({
+    archives: new ImageArchives(parts.repository),
+    ...config.images,
+    proxy: config.proxy,
+  });
   const resolver = new SpecResolver({ placer, imagePins, nodes, rollouts, manifests, disclose });
   const planner = new SpecPlanner({
     watcher,

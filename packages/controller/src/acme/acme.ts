@@ -9,6 +9,7 @@ import {
 import type { Actor } from '../audit/actor.js';
 import { type CertificateStore, validateCertificateName } from '../certificates/certificate-store.js';
 import type { DnsProvider } from '../config/acme-settings.js';
+import type { ProxySettings } from '../config/proxy-settings.js';
 import { putJson } from '../store/json.js';
 import { keys } from '../store/keys.js';
 import type { Store } from '../store/store.js';
@@ -33,6 +34,7 @@ export interface AcmeComponents {
   /** The vault's key, or why it can't be used. */
   readonly sealingKey: Buffer | ShoalError;
   readonly dnsProviders: readonly DnsProvider[];
+  readonly proxy?: ProxySettings | undefined;
   readonly answerChallenges: AnswerChallenges;
   /** Throws if services need the certificate for other hosts. */
   readonly checkHosts: (certificate: { name: string; hosts: readonly string[] }) => Promise<void>;
@@ -233,7 +235,7 @@ export class Acme {
   }
 
   #connect(settings: OrderSettings): CaConnection {
-    const { now, timing } = this.#parts;
-    return new CaConnection({ ...settings, signal: this.#stopping.signal, now, timing });
+    const { proxy, now, timing } = this.#parts;
+    return new CaConnection({ ...settings, proxy, signal: this.#stopping.signal, now, timing });
   }
 }

@@ -1,8 +1,9 @@
-import { once } from 'node:events';
-import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
-import { request } from 'node:https';
+import type { IncomingHttpHeaders } from 'node:http';
 import { setTimeout as delay } from 'node:timers/promises';
-import { clockLead, lengthOfTime, ShoalError, version } from '@shoal/common';
+import { clockLead, jsonObject, lengthOfTime, ShoalError } from '@shoal/common';
+import type { ProxySettings } from '../config/proxy-settings.js';
+import { OutgoingError } from '../outgoing/outgoing-error.js';
+import { send } from '../outgoing/send.js';
 import { answerError, type CaProblem, connectionError, invalidAnswer, typeOf } from './ca-error.js';
 import type { OrderSettings } from './order-settings.js';
 
@@ -31,6 +32,7 @@ export interface CaTiming {
 
 /** What a connection needs. */
 export interface CaConnectionOptions extends Pick<OrderSettings, 'directory' | 'directoryCa'> {
+  readonly proxy?: ProxySettings | undefined;
   readonly signal: AbortSignal;
   readonly now: () => number;
   /** Default: 30 s and 1 s. */
@@ -91,27 +93,32 @@ export class CaConnection {
   async #sendOnce(url: string, method: string, body: unknown): Promise<CaAnswer> {
     if (!String(url).startsWith('https://'))
       throw invalidAnswer("it has a URL that doesn't start with https://");
-    const { directoryCa, signal, now } = this.#options;
-    const timeout = AbortSignal.timeout(this.#timing.answerMs);
+    const { directoryCa, proxy, signal, now } = this.#options;
     const before = now();
     this.retryAfterMs = 0;
     try {
-      const sent = request(url, {
+      const {
+        status,
+        headers,
+        body: bytes,
+      } = await send(url, {
         method,
-        ca: directoryCa,
-        headers: { 'user-agent': `shoal/${version}`, 'content-type': 'application/jose+json' },
-        signal: AbortSignal.any([signal, timeout]),
+        headers: { 'content-type': 'application/jose+json' },
+        body: JSON.stringify(body),
+        proxy,
+        variables: 'like-https',
+        trust: { ca: directoryCa },
+        keepAlive: true,
+        timeoutMs: this.#timing.answerMs,
+        maxBytes: largestAnswer,
+        signal,
       });
-      // Errors after the headers also end the body, and are reported from there.
-      sent.on('error', () => undefined).end(JSON.stringify(body));
-      const [response] = (await once(sent, 'response')) as [IncomingMessage];
-      const { statusCode: status = 0, headers } = response;
       this.#readTimes(headers, before);
-      return { status, headers, data: await readBody(response) };
+      return { status, headers, data: jsonObject(bytes.toString()) ?? bytes.toString() };
     } catch (error) {
-      signal.throwIfAborted();
-      if (ShoalError.is(error)) throw error;
-      if (!timeout.aborted) throw connectionError(this.host, error);
+      if (!(error instanceof OutgoingError)) throw error;
+      if (error.failure === 'too-large') throw invalidAnswer(`it is larger than ${largestAnswer / 1024} KiB`);
+      if (error.failure !== 'timeout') throw connectionError(this.host, error);
       throw new ShoalError(
         'acme-timeout',
         `The CA at ${this.host} didn't answer within ${lengthOfTime(this.#timing.answerMs)}`,
@@ -129,18 +136,5 @@ export class CaConnection {
       ? Number(retryAfter) * 1000
       : Date.parse(retryAfter) - (remote || after);
     this.retryAfterMs = Math.max(0, waitMs || 0);
-  }
-}
-
-async function readBody(response: IncomingMessage): Promise<unknown> {
-  let text = '';
-  for await (const chunk of response.setEncoding('utf8')) {
-    text += chunk;
-    if (text.length > largestAnswer) throw invalidAnswer(`it is larger than ${largestAnswer / 1024} KiB`);
-  }
-  try {
-    return JSON.parse(text);
-  } catch {
-    return text;
   }
 }

@@ -2,8 +2,8 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { lengthOfTime, messageOf, ShoalError } from '@shoal/common';
 import { postJson } from '../alerts/delivery/post-json.js';
-import { readSecretFile } from '../alerts/delivery/secret-file.js';
 import type { DnsHook, DnsProvider } from '../config/acme-settings.js';
+import { readSecretFile } from '../config/secret-file.js';
 import { foreignText } from './ca-error.js';
 
 /** A TXT record. The name ends with a dot. */
@@ -14,7 +14,7 @@ export interface TxtRecord {
 
 /** Adds or removes a record. @throws ShoalError `acme-dns-hook-failed` */
 export async function callHook(
-  { name, hook, timeoutMs }: DnsProvider,
+  { name, hook, timeoutMs, proxy }: DnsProvider,
   action: 'present' | 'cleanup',
   record: TxtRecord,
   stopping: AbortSignal,
@@ -24,7 +24,7 @@ export async function callHook(
   try {
     signal.throwIfAborted();
     if ('command' in hook) await runCommand(hook.command, [action, record.fqdn, record.value], signal);
-    else await post(hook, action, record, signal);
+    else await post(hook, action, record, { proxy, timeoutMs, signal });
   } catch (error) {
     const why = timeout.aborted ? `it didn't finish within ${lengthOfTime(timeoutMs)}` : messageOf(error);
     throw new ShoalError(
@@ -66,9 +66,9 @@ async function post(
   { url, user, passwordFile }: Extract<DnsHook, { url: string }>,
   action: string,
   record: TxtRecord,
-  signal: AbortSignal,
+  options: Parameters<typeof postJson>[2],
 ): Promise<void> {
   const basicLogin =
     passwordFile && Buffer.from(`${user}:${await readSecretFile(passwordFile)}`).toString('base64');
-  await postJson(`${url.replace(/\/$/, '')}/${action}`, record, { basicLogin, signal });
+  await postJson(`${url.replace(/\/$/, '')}/${action}`, record, { ...options, basicLogin });
 }

@@ -9,7 +9,7 @@ import type { DnsProvider } from '../config/acme-settings.js';
 export interface OrderSettings {
   /** The URL of the CA's directory. */
   readonly directory: string;
-  /** PEM. Undefined: the CAs that Node.js trusts. */
+  /** PEM. Undefined: the CAs that the host trusts. */
   readonly directoryCa?: string | undefined;
   /** In lower case and ASCII. */
   readonly hosts: readonly string[];

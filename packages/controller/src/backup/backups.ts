@@ -35,7 +35,7 @@ import type { RestoredMark } from './write-data.js';
 
 /** What backups need. */
 export interface BackupComponents {
-  readonly config: Pick<ControllerConfig, 'dataDir' | 'backup' | 'license'>;
+  readonly config: Pick<ControllerConfig, 'dataDir' | 'backup' | 'license' | 'proxy'>;
   /** The path of `controller.yaml`, if one is used. */
   readonly configFile: string | undefined;
   readonly store: Store;
@@ -66,7 +66,7 @@ export class Backups {
 
   constructor(parts: BackupComponents) {
     this.#parts = parts;
-    this.#destination = createDestination(parts.config.backup, this.#stopping.signal);
+    this.#destination = createDestination(parts.config, this.#stopping.signal);
   }
 
   /** Starts the schedule. A backup that is due begins immediately. */

@@ -1,8 +1,10 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { messageOf, ShoalError } from '@shoal/common';
 import { S3mini } from 's3mini';
-import { readSecretFile } from '../alerts/delivery/secret-file.js';
 import type { S3Settings } from '../config/backup-settings.js';
+import type { ProxySettings } from '../config/proxy-settings.js';
+import { readSecretFile } from '../config/secret-file.js';
+import { asResponse, collect as collectAnswer, stream } from '../outgoing/send.js';
 import type { Bytes } from './archive.js';
 import type { Destination } from './destination.js';
 
@@ -25,15 +27,27 @@ async function collect(bytes: Bytes): Promise<Buffer> {
   return Buffer.concat(parts);
 }
 
-/** Repeats requests after network errors and overload. `fetch` itself gives up after five silent minutes. */
-function retryingFetch(signal: AbortSignal | undefined): typeof fetch {
-  return async (url, init) => {
-    const send = () =>
-      fetch(url, { ...init, redirect: 'manual', signal: AbortSignal.any(signal ? [signal] : []) });
+/** Repeats requests after network errors and overload. Each may be silent for five minutes. */
+function retryingFetch(proxy: ProxySettings | undefined, signal: AbortSignal | undefined): typeof fetch {
+  return async (url, { method = 'GET', headers, body } = {}) => {
+    const send = async () => {
+      const answer = await stream(String(url), {
+        method,
+        headers: Object.fromEntries(new Headers(headers)),
+        body: Buffer.isBuffer(body) ? body : undefined,
+        proxy,
+        variables: 'like-fetch',
+        timeoutMs: 300_000,
+        isTransfer: true,
+        maxBytes: largestMebibytes * 1024 * 1024,
+        signal,
+      });
+      // The library reads no other answer to its end.
+      return asResponse(method === 'GET' && answer.status === 200 ? answer : await collectAnswer(answer));
+    };
     for (const ms of retryDelaysMs) {
       const response = await send().catch(() => undefined);
       if (response !== undefined && response.status < 500 && response.status !== 429) return response;
-      await response?.body?.cancel();
       await delay(ms, undefined, { signal });
     }
     return send();
@@ -44,7 +58,7 @@ function explain(thrown: unknown, label: string): ShoalError {
   if (ShoalError.is(thrown)) return thrown;
   const { status, body = '', cause } = thrown as { status?: number; body?: string; cause?: unknown };
   if (status === undefined) {
-    const detail = messageOf(thrown instanceof TypeError ? (cause ?? thrown) : thrown).slice(0, 200);
+    const detail = messageOf(cause ?? thrown).slice(0, 300);
     return new ShoalError('backup-storage-unavailable', `The request to ${label} failed: ${detail}`, {
       hint: 'Check backup.s3.url and the network.',
     });
@@ -59,7 +73,11 @@ function explain(thrown: unknown, label: string): ShoalError {
 }
 
 /** Backups in S3-compatible storage. The secret key is read for each use, so it can be replaced any time. */
-export function s3Destination(settings: S3Settings, signal?: AbortSignal): Destination {
+export function s3Destination(
+  settings: S3Settings,
+  proxy?: ProxySettings,
+  signal?: AbortSignal,
+): Destination {
   const { url, accessKeyId, secretKeyFile, region = 'us-east-1' } = settings;
   const prefix = `${settings.prefix ?? ''}/`.replace(/\/+/g, '/').replace(/^\//, '');
   const label = `${url.replace(/\/$/, '')}/${prefix}`.slice(0, -1);
@@ -67,7 +85,13 @@ export function s3Destination(settings: S3Settings, signal?: AbortSignal): Desti
     try {
       const secretAccessKey = await readSecretFile(secretKeyFile);
       return await work(
-        new S3mini({ endpoint: url, region, accessKeyId, secretAccessKey, fetch: retryingFetch(signal) }),
+        new S3mini({
+          endpoint: url,
+          region,
+          accessKeyId,
+          secretAccessKey,
+          fetch: retryingFetch(proxy, signal),
+        }),
       );
     } catch (thrown) {
       throw explain(thrown, label);

@@ -29,7 +29,7 @@ export interface Source {
   close?(): Promise<void>;
 }
 
-type ConfigReader = () => Promise<Pick<ControllerConfig, 'dataDir' | 'backup'>>;
+type ConfigReader = () => Promise<Pick<ControllerConfig, 'dataDir' | 'backup' | 'proxy'>>;
 
 async function keyFor({ backup, keyFile }: BackupChoice, config: ConfigReader): Promise<BackupKey> {
   if (keyFile !== undefined) return readBackupKey(keyFile);
@@ -64,7 +64,7 @@ export async function openSource(choice: BackupChoice, config: ConfigReader): Pr
   const { backup } = choice;
   if (existsSync(storeFileIn(backup))) return { records: () => directoryRecords(backup) };
   const isName = !existsSync(backup) && parseBackupName(backup) !== undefined;
-  const destination = isName ? createDestination((await config()).backup) : undefined;
+  const destination = isName ? createDestination(await config()) : undefined;
   if (destination !== undefined) {
     const key = await keyFor(choice, config);
     return { key, records: () => readArchive(destination.read(backup), key, backup) };

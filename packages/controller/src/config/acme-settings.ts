@@ -7,6 +7,7 @@ import {
   parseDuration,
   ShoalError,
 } from '@shoal/common';
+import type { ProxySettings } from './proxy-settings.js';
 
 /** How TXT records are added and removed: as lego's providers `exec` and `httpreq` do it. */
 export type DnsHook =
@@ -17,6 +18,7 @@ export type DnsHook =
 export interface DnsProvider {
   readonly name: string;
   readonly hook: DnsHook;
+  readonly proxy?: ProxySettings | undefined;
   /** For each call of the hook. */
   readonly timeoutMs: number;
   /** How long the records may take to appear. */
@@ -81,7 +83,7 @@ export const acmeSchema: JsonSchema = {
 };
 
 /** @throws ShoalError `invalid_input` for a name that is used twice, or a timeout outside 1s to 30m */
-export function readAcmeSettings({ dnsProviders = [] }: AcmeFile): AcmeSettings {
+export function readAcmeSettings({ dnsProviders = [] }: AcmeFile, proxy?: ProxySettings): AcmeSettings {
   return {
     dnsProviders: dnsProviders.map((file, index) => {
       const { name, timeout = '1m', propagationTimeout = '2m', resolvers = [], ...hook } = file;
@@ -92,6 +94,7 @@ export function readAcmeSettings({ dnsProviders = [] }: AcmeFile): AcmeSettings 
       return {
         name,
         hook,
+        ...(proxy && { proxy }),
         resolvers,
         timeoutMs: timeoutOf(`${where}.timeout`, timeout),
         propagationTimeoutMs: timeoutOf(`${where}.propagationTimeout`, propagationTimeout),

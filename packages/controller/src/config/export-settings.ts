@@ -8,6 +8,7 @@ import {
   sizeSchema,
 } from '@shoal/common';
 import { checkUrl, httpUrlSchema } from './alert-settings.js';
+import type { ProxySettings } from './proxy-settings.js';
 import { facilities, syslogTarget, syslogUrlSchema } from './syslog-settings.js';
 import type { TlsFiles } from './tls-files.js';
 
@@ -48,6 +49,7 @@ export interface ExportSettings extends Options {
   readonly intervalMs: number;
   /** Most disk space for snapshots that weren't sent yet. */
   readonly spoolBytes: number;
+  readonly proxy?: ProxySettings | undefined;
 }
 
 const dataOf: Readonly<Record<Kind, readonly ExportData[]>> = {
@@ -171,10 +173,10 @@ function destinationOf(file: ExportFile, where: string): ExportSettings {
  *
  * @throws ShoalError `invalid_input`
  */
-export function readExportSettings(files: readonly ExportFile[]): ExportSettings[] {
+export function readExportSettings(files: readonly ExportFile[], proxy?: ProxySettings): ExportSettings[] {
   return files.map((file, index) => {
     if (files.findIndex(({ name }) => name === file.name) < index)
       throw new ShoalError('config-invalid', `export[${index}].name: ${file.name} is used twice`);
-    return destinationOf(file, `export[${index}]`);
+    return { ...destinationOf(file, `export[${index}]`), ...(proxy && { proxy }) };
   });
 }

@@ -13,6 +13,7 @@ import {
   type RevisionImages,
   type YamlDocument,
 } from '@shoal/common';
+import type { ProxySettings } from '../config/proxy-settings.js';
 import type { Disclosure } from '../vault/disclosure.js';
 import type { Architectures } from './image-manifest.js';
 import { type Patience, Registries } from './registries.js';
@@ -26,6 +27,7 @@ export interface ImagePinsComponents {
   };
   /** Hosts, with their ports, as in the names of images. Default: all. */
   readonly allowedRegistries?: readonly string[] | undefined;
+  readonly proxy?: ProxySettings | undefined;
   /** For a name without an earlier pin, and with one. Default: 20 s with 2 retries; 5 s without retries. */
   readonly patience?: { readonly first: Patience; readonly again: Patience };
 }
@@ -149,7 +151,12 @@ export class ImagePins {
     const access = await login.access(values);
     if (typeof access === 'string')
       return new RegistryError('refused', `The login is invalid: ${access.replace(/\.?$/, '.')}`);
-    const options = { access, known: round.known, ...(earlier ? patience.again : patience.first) };
+    const options = {
+      access,
+      proxy: this.#parts.proxy,
+      known: round.known,
+      ...(earlier ? patience.again : patience.first),
+    };
     try {
       const { digest, architectures } = await this.#registries.resolve(reference, options);
       return { pin: { digest }, architectures };

@@ -1,6 +1,6 @@
 import { lookup } from 'node:dns';
 import { BlockList, isIP, isIPv6, type LookupFunction } from 'node:net';
-import { RegistryError } from './registry-error.js';
+import { OutgoingError } from '../outgoing/outgoing-error.js';
 
 const local = new BlockList();
 local.addSubnet('0.0.0.0', 8);
@@ -18,11 +18,11 @@ export function isLocal(host: string): boolean {
 
 /**
  * The options of a request that keep it away from local addresses, whatever the host's name resolves to.
- * @throws RegistryError if the host is such an address
+ * @throws OutgoingError if the host is such an address
  */
 export function avoidLocal(host: string): { readonly lookup: LookupFunction } {
   const refusal = () =>
-    new RegistryError('unavailable', `The registry refers to ${host}, a local address of the controller.`);
+    new OutgoingError('guard', `The registry refers to ${host}, a local address of the controller.`);
   if (isLocal(host)) throw refusal();
   return {
     lookup: (name, options, done) =>

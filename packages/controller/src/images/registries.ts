@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { type ImageReference, jsonObject, type RegistryAccess } from '@shoal/common';
+import type { ProxySettings } from '../config/proxy-settings.js';
 import { isTemporary } from '../export/destinations/refusal.js';
 import {
   type Architectures,
@@ -27,6 +28,7 @@ export interface Patience {
 
 export interface ResolveOptions extends Patience {
   readonly access: RegistryAccess;
+  readonly proxy?: ProxySettings | undefined;
   /** Digests that were checked before. Their manifests aren't read again. */
   readonly known: ReadonlySet<string>;
 }
@@ -40,9 +42,9 @@ export class Registries {
 
   /** @throws RegistryError */
   async resolve(reference: ImageReference, options: ResolveOptions): Promise<ResolvedTag> {
-    const { access, known, timeoutMs, pausesMs } = options;
+    const { access, proxy, known, timeoutMs, pausesMs } = options;
     const signal = AbortSignal.timeout(timeoutMs);
-    const client = new RepositoryClient(reference, { access, pausesMs, signal });
+    const client = new RepositoryClient(reference, { access, proxy, pausesMs, signal });
     try {
       return await this.#resolve(client, reference.tag ?? 'latest', known);
     } catch (thrown) {

@@ -6,15 +6,10 @@ import {
   type NamedValue,
   plainText,
 } from '@shoal/common';
+import type { Answer } from '../outgoing/send.js';
 import { type Challenge, parseChallenge } from './challenge.js';
 import { RegistryError } from './registry-error.js';
-import {
-  type Connection,
-  ConnectionError,
-  type RegistryAnswer,
-  type RegistryRequest,
-  send,
-} from './registry-http.js';
+import { type Connection, ConnectionError, type RegistryRequest, send } from './registry-http.js';
 
 /**
  * The address of a repository in the distribution API.
@@ -50,7 +45,7 @@ export class RepositoryClient {
   }
 
   /** Returns an answer of any status. `path`: below the repository, such as `manifests/latest`. */
-  async ask(method: RegistryRequest['method'], path: string, accept: string): Promise<RegistryAnswer> {
+  async ask(method: RegistryRequest['method'], path: string, accept: string): Promise<Answer> {
     const answer = await this.#send(method, path, accept);
     // A host that the registry redirects to must not get the login.
     if (answer.status !== 401 || answer.url.origin !== this.#base.origin) return answer;
@@ -68,7 +63,7 @@ export class RepositoryClient {
   }
 
   /** The error for an answer other than 200. */
-  errorOf(answer: RegistryAnswer): RegistryError {
+  errorOf(answer: Answer): RegistryError {
     const { status } = answer;
     if (status === 404)
       return new RegistryError('missing', 'The registry has no such image or tag. Check the name.');
@@ -85,7 +80,7 @@ export class RepositoryClient {
   }
 
   /** With `insecure`, it tries HTTPS first and then HTTP, as podman does. */
-  async #send(method: RegistryRequest['method'], path: string, accept: string): Promise<RegistryAnswer> {
+  async #send(method: RegistryRequest['method'], path: string, accept: string): Promise<Answer> {
     const request = { method, url: new URL(path, this.#base), accept, authorization: this.#authorization };
     const mayBePlain = this.#connection.access.insecure && this.#isFirstRequest;
     this.#isFirstRequest = false;
@@ -123,7 +118,7 @@ export class RepositoryClient {
   }
 
   /** Only errors in the format of the distribution spec are shown, because the server could be anything. */
-  #detailOf({ body }: RegistryAnswer): string {
+  #detailOf({ body }: Answer): string {
     const errors = jsonObject(body.toString())?.['errors'];
     const [first]: unknown[] = Array.isArray(errors) ? errors : [];
     const { code, message } = isMapping(first) ? first : {};

@@ -2,6 +2,7 @@ import type { Logger, ShoalError } from '@shoal/common';
 import type { Sessions } from '../access/sessions.js';
 import type { Users } from '../access/users.js';
 import type { AuditLog } from '../audit/audit.js';
+import type { ProxySettings } from '../config/proxy-settings.js';
 import type { SsoSettings } from '../config/sso-settings.js';
 import type { Store } from '../store/store.js';
 
@@ -11,6 +12,7 @@ export const callbackPath = '/api/v1/sso/callback';
 /** What the parts of single sign-on work with. */
 export interface SsoComponents {
   readonly settings: SsoSettings;
+  readonly proxy?: ProxySettings | undefined;
   readonly store: Store;
   readonly users: Users;
   readonly sessions: Sessions;

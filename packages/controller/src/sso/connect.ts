@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { messageOf, readTextFile, ShoalError, splitPem } from '@shoal/common';
 import * as oidc from 'openid-client';
-import { readSecretFile } from '../alerts/delivery/secret-file.js';
+import { readSecretFile } from '../config/secret-file.js';
 import type { SsoSettings } from '../config/sso-settings.js';
 import type { SsoComponents } from './components.js';
 import { Provider } from './provider.js';
@@ -26,6 +26,7 @@ export async function connect(components: SsoComponents, stopping: AbortSignal):
   const isPlain = settings.issuer.startsWith('http:');
   const fetch = createProviderFetch({
     ca: caFile && (await readCertificates(caFile)),
+    proxy: components.proxy,
     isPlain,
     timeoutMs,
     stopping,

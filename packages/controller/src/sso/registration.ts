@@ -1,8 +1,8 @@
 import { ShoalError } from '@shoal/common';
 import { type ClientMetadata, type DiscoveryRequestOptions, dynamicClientRegistration } from 'openid-client';
 import { hashOf } from '../access/secrets.js';
-import { readSecretFile } from '../alerts/delivery/secret-file.js';
 import { byController } from '../audit/actor.js';
+import { readSecretFile } from '../config/secret-file.js';
 import { getJson, putJson } from '../store/json.js';
 import { keys } from '../store/keys.js';
 import { callbackPath, type SsoComponents } from './components.js';

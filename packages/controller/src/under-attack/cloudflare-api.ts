@@ -1,7 +1,7 @@
 import { jsonObject, lengthOfTime, plainText } from '@shoal/common';
 import type { CloudflareSettings } from '../config/under-attack-settings.js';
 import { Refusal } from './provider.js';
-import { type ProviderAnswer, request } from './request.js';
+import { type ProviderAnswer, type Route, request } from './request.js';
 
 /** Cloudflare blocks all calls for five minutes once its limit is exceeded. */
 const blockedMs = 300_000;
@@ -16,16 +16,15 @@ const unknownZoneCode = 7003;
  * @returns the level in the answer
  * @throws Refusal if Cloudflare did nothing; other errors leave that open
  */
-export async function securityLevel(
-  zone: CloudflareSettings,
-  signal: AbortSignal,
-  value?: string,
-): Promise<string> {
-  const answer = await request(`${zone.api}/zones/${zone.zone}/settings/security_level`, {
-    ...(value === undefined ? { method: 'GET' } : { method: 'PATCH', body: { value } }),
-    tokenFile: zone.tokenFile,
-    signal,
-  });
+export async function securityLevel(zone: CloudflareSettings, route: Route, value?: string): Promise<string> {
+  const answer = await request(
+    `${zone.api}/zones/${zone.zone}/settings/security_level`,
+    {
+      ...(value === undefined ? { method: 'GET' } : { method: 'PATCH', body: { value } }),
+      tokenFile: zone.tokenFile,
+    },
+    route,
+  );
   const { success, errors, result } = jsonObject(answer.text) ?? {};
   if (answer.status !== 200 || success !== true)
     throw errorOf(zone, answer, Array.isArray(errors) ? errors : []);

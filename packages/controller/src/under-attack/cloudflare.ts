@@ -11,7 +11,7 @@ export function createCloudflare(zone: CloudflareSettings): Provider {
     name: zone.name,
     kind: 'cloudflare',
     async align(attempt) {
-      const level = await securityLevel(zone, attempt.signal);
+      const level = await securityLevel(zone, attempt);
       await (attempt.attack === null ? restore : raise)(zone, level, attempt);
       return true;
     },
@@ -19,7 +19,7 @@ export function createCloudflare(zone: CloudflareSettings): Provider {
 }
 
 async function raise(zone: CloudflareSettings, level: string, attempt: Attempt): Promise<void> {
-  const { change, remember, report, checkActive, signal } = attempt;
+  const { change, remember, report, checkActive } = attempt;
   if (change?.phase === 'left-alone') return;
   const isRaised = level === underAttack;
   if (change === undefined ? isRaised : change.phase === 'on' && !isRaised) {
@@ -32,19 +32,19 @@ async function raise(zone: CloudflareSettings, level: string, attempt: Attempt):
   if (!isRaised) {
     await remember({ phase: 'requested', previous });
     checkActive();
-    await securityLevel(zone, signal, underAttack).catch(async (thrown: unknown) => {
+    await securityLevel(zone, attempt, underAttack).catch(async (thrown: unknown) => {
       // Otherwise a level that a person sets instead would count as Shoal's. An earlier request may still arrive.
       if (thrown instanceof Refusal && change === undefined) await remember(undefined);
       throw thrown;
     });
-    await verify(zone, underAttack, signal);
+    await verify(zone, underAttack, attempt);
   }
   await remember({ phase: 'on', previous });
   report(`is switched on; its security level was ${previous}`);
 }
 
 async function restore(zone: CloudflareSettings, level: string, attempt: Attempt): Promise<void> {
-  const { change, remember, report, checkActive, signal } = attempt;
+  const { change, remember, report, checkActive } = attempt;
   if (change === undefined) return;
   const { previous } = change;
   if (previous === undefined) return remember(undefined);
@@ -53,8 +53,8 @@ async function restore(zone: CloudflareSettings, level: string, attempt: Attempt
     // A full disk doesn't prevent switching off.
     await remember({ phase: 'requested', previous }).catch(() => undefined);
     checkActive();
-    await securityLevel(zone, signal, previous);
-    await verify(zone, previous, signal);
+    await securityLevel(zone, attempt, previous);
+    await verify(zone, previous, attempt);
   }
   await remember(undefined);
   if (level === underAttack || level === previous)
@@ -62,8 +62,8 @@ async function restore(zone: CloudflareSettings, level: string, attempt: Attempt
   else report(`is left alone: someone else set its security level to ${level}`);
 }
 
-async function verify(zone: CloudflareSettings, expected: string, signal: AbortSignal): Promise<void> {
-  const level = await securityLevel(zone, signal);
+async function verify(zone: CloudflareSettings, expected: string, attempt: Attempt): Promise<void> {
+  const level = await securityLevel(zone, attempt);
   if (level !== expected)
     throw new Error(`Cloudflare accepted the security level ${expected}, but still reports ${level}`);
 }

@@ -1,4 +1,5 @@
 import type { AttackView, ProtectionProviderView } from '@shoal/common';
+import type { Route } from './request.js';
 
 /** What Shoal has done at a provider and must undo. It is stored. */
 export interface Change {
@@ -9,7 +10,7 @@ export interface Change {
 }
 
 /** One attempt to bring a provider to the desired state. */
-export interface Attempt {
+export interface Attempt extends Route {
   /** Null: the protection should be off. */
   readonly attack: AttackView | null;
   readonly change: Change | undefined;
@@ -19,7 +20,6 @@ export interface Attempt {
   readonly report: (text: string) => void;
   /** Throws if this controller must no longer change anything. */
   readonly checkActive: () => void;
-  readonly signal: AbortSignal;
 }
 
 /** A protection service. */

@@ -1,17 +1,24 @@
-import { version } from '@shoal/common';
-import { failureOf } from '../alerts/delivery/post-json.js';
-import { readSecretFile } from '../alerts/delivery/secret-file.js';
+import { messageOf } from '@shoal/common';
+import type { ProxySettings } from '../config/proxy-settings.js';
+import { readSecretFile } from '../config/secret-file.js';
 import { retryAfterMs } from '../export/destinations/refusal.js';
+import { OutgoingError } from '../outgoing/outgoing-error.js';
+import { send } from '../outgoing/send.js';
 
 const timeoutMs = 15_000;
 const longestAnswer = 65_536;
+
+/** How the requests of one attempt are sent. */
+export interface Route {
+  readonly proxy?: ProxySettings | undefined;
+  readonly signal: AbortSignal;
+}
 
 interface ProviderRequest {
   readonly method: 'GET' | 'PATCH' | 'POST';
   readonly body?: object | undefined;
   /** Contains a bearer token. It is read each time, so a new token needs no restart. */
   readonly tokenFile: string | undefined;
-  readonly signal: AbortSignal;
 }
 
 export interface ProviderAnswer {
@@ -25,38 +32,27 @@ export interface ProviderAnswer {
 /** Sends JSON, and follows no redirect. Rejects without an answer; the message has no secrets. */
 export async function request(
   url: string,
-  { method, body, tokenFile, signal }: ProviderRequest,
+  { method, body, tokenFile }: ProviderRequest,
+  { proxy, signal }: Route,
 ): Promise<ProviderAnswer> {
   const token = tokenFile === undefined ? undefined : await readSecretFile(tokenFile);
-  const redact = (text: string): string => (token === undefined ? text : text.replaceAll(token, '***'));
-  const timeout = AbortSignal.timeout(timeoutMs);
-  try {
-    const response = await fetch(url, {
-      method,
-      headers: {
-        'content-type': 'application/json',
-        'user-agent': `shoal/${version}`,
-        ...(token === undefined ? {} : { authorization: `Bearer ${token}` }),
-      },
-      body: body === undefined ? null : JSON.stringify(body),
-      redirect: 'manual',
-      signal: AbortSignal.any([signal, timeout]),
-    });
-    const waitMs = retryAfterMs(response.headers.get('retry-after') ?? undefined, Date.now());
-    return { status: response.status, waitMs, text: redact(await startOf(response)) };
-  } catch (thrown) {
-    const why = redact(failureOf(thrown).replaceAll(url, 'its address'));
-    throw new Error(
-      timeout.aborted ? `no answer within ${timeoutMs / 1000} s` : `the request failed: ${why}`,
-    );
-  }
-}
-
-async function startOf({ body }: Response): Promise<string> {
-  let bytes = Buffer.alloc(0);
-  for await (const chunk of body ?? []) {
-    bytes = Buffer.concat([bytes, chunk]);
-    if (bytes.length >= longestAnswer) break;
-  }
-  return bytes.toString();
+  const answer = await send(url, {
+    method,
+    headers: {
+      'content-type': 'application/json',
+      ...(token === undefined ? {} : { authorization: `Bearer ${token}` }),
+    },
+    body: body && JSON.stringify(body),
+    proxy,
+    variables: 'like-fetch',
+    timeoutMs,
+    maxBytes: longestAnswer,
+    mayCut: true,
+    signal,
+  }).catch((thrown: unknown) => {
+    if (thrown instanceof OutgoingError && thrown.failure === 'timeout') throw thrown;
+    throw new Error(`the request failed: ${messageOf(thrown)}`);
+  });
+  const waitMs = retryAfterMs(answer.headers['retry-after'], Date.now());
+  return { status: answer.status, waitMs, text: answer.redact(answer.body.toString()) };
 }

@@ -1,4 +1,5 @@
 import { Backoff, type Logger, messageOf, type ProtectionProviderView } from '@shoal/common';
+import type { ProxySettings } from '../config/proxy-settings.js';
 import { type Change, type Provider, Refusal } from './provider.js';
 import type { StoredState } from './state.js';
 
@@ -11,6 +12,7 @@ export interface SwitcherComponents {
   readonly isPaused: () => boolean;
   readonly report: (text: string) => void;
   readonly checkMs: number;
+  readonly proxy?: ProxySettings | undefined;
   readonly signal: AbortSignal;
   readonly logger: Logger;
   /** Wall clock, ms since the epoch. */
@@ -79,7 +81,7 @@ export class Switcher {
   }
 
   async #align(): Promise<void> {
-    const { state, isPaused, report, checkMs, signal, now } = this.#parts;
+    const { state, isPaused, report, checkMs, proxy, signal, now } = this.#parts;
     const { id, name, kind } = this.provider;
     const wasAsked = await this.provider.align({
       attack: state.value.mode.attack,
@@ -93,6 +95,7 @@ export class Switcher {
       checkActive: () => {
         if (isPaused()) throw new Error('this controller is on hold');
       },
+      proxy,
       signal,
     });
     if (wasAsked) this.#answeredAt = now();

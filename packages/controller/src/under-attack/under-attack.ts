@@ -7,6 +7,7 @@ import {
   type UnderAttackView,
 } from '@shoal/common';
 import type { Condition } from '../alerts/condition.js';
+import type { ProxySettings } from '../config/proxy-settings.js';
 import type { UnderAttackSettings } from '../config/under-attack-settings.js';
 import type { Store } from '../store/store.js';
 import type { Timeline } from '../timeline/timeline.js';
@@ -24,6 +25,7 @@ const answerMs = 10_000;
 
 export interface UnderAttackComponents extends FloodSources {
   readonly settings: UnderAttackSettings | undefined;
+  readonly proxy?: ProxySettings | undefined;
   readonly cluster: { readonly name: string };
   readonly store: Store;
   /** While true, nothing is decided and no provider is called. */

@@ -1,5 +1,5 @@
-import { readSecretFile } from '../alerts/delivery/secret-file.js';
 import { addressOf } from '../alerts/delivery/webhook.js';
+import { readSecretFile } from '../config/secret-file.js';
 import type { ProviderHookSettings } from '../config/under-attack-settings.js';
 import { type Provider, Refusal } from './provider.js';
 import { type ProviderAnswer, request } from './request.js';
@@ -11,7 +11,8 @@ export function createProviderHook(settings: ProviderHookSettings, cluster: stri
     id: `webhook ${name}`,
     name,
     kind: 'webhook',
-    async align({ attack, change, remember, report, checkActive, signal }) {
+    async align(attempt) {
+      const { attack, change, remember, report, checkActive } = attempt;
       // Any request could trigger a webhook, so a check only reads its files.
       const url = await addressOf(settings);
       if (tokenFile !== undefined) await readSecretFile(tokenFile);
@@ -21,7 +22,7 @@ export function createProviderHook(settings: ProviderHookSettings, cluster: stri
       else await remember({ phase: 'requested' });
       checkActive();
       const body = { action: attack === null ? 'stop' : 'start', cluster, provider: name, attack };
-      const error = errorOf(await request(url, { method: 'POST', body, tokenFile, signal }), tokenFile);
+      const error = errorOf(await request(url, { method: 'POST', body, tokenFile }, attempt), tokenFile);
       if (error instanceof Refusal && change === undefined) await remember(undefined);
       if (error !== undefined) throw error;
       await remember(attack === null ? undefined : { phase: 'on' });

@@ -1,5 +1,6 @@
 import { plainText } from '@shoal/common';
 import type { ReceiverSettings } from '../../config/alert-settings.js';
+import type { ProxySettings } from '../../config/proxy-settings.js';
 import { postJson } from './post-json.js';
 import type { AlertMessage, Receiver, SentAlert } from './receiver.js';
 
@@ -37,11 +38,12 @@ export function alertmanagerBody(message: AlertMessage, now: number): readonly o
 export function createAlertmanager(
   { url, tokenFile }: Extract<ReceiverSettings, { readonly kind: 'alertmanager' }>,
   now: () => number,
+  proxy: ProxySettings | undefined,
 ): Receiver {
   const api = `${url.replace(/\/+$/, '')}/api/v2/alerts`;
   return {
     name: `alertmanager ${new URL(url).host}`,
     repeatMs,
-    send: (message, signal) => postJson(api, alertmanagerBody(message, now()), { tokenFile, signal }),
+    send: (message, signal) => postJson(api, alertmanagerBody(message, now()), { tokenFile, proxy, signal }),
   };
 }

@@ -1,8 +1,8 @@
 import { createRedactor, messageOf, parseAddress, ShoalError } from '@shoal/common';
 import type { ReceiverSettings } from '../../config/alert-settings.js';
+import { readSecretFile } from '../../config/secret-file.js';
 import { messageText, messageTitle } from './message-text.js';
 import type { Receiver } from './receiver.js';
-import { readSecretFile } from './secret-file.js';
 
 const smtpsPort = 465;
 

@@ -1,12 +1,17 @@
 import { messageOf, ShoalError } from '@shoal/common';
-import { readSecretFile } from './secret-file.js';
+import type { ProxySettings } from '../../config/proxy-settings.js';
+import { readSecretFile } from '../../config/secret-file.js';
+import { send } from '../../outgoing/send.js';
 
 interface PostOptions {
   /** Contains a bearer token. */
   readonly tokenFile?: string | undefined;
   /** `user:password`, as base64. */
   readonly basicLogin?: string | undefined;
+  readonly proxy: ProxySettings | undefined;
   readonly signal: AbortSignal;
+  /** Default: 30 s. */
+  readonly timeoutMs?: number;
 }
 
 /**
@@ -18,10 +23,10 @@ interface PostOptions {
 export async function postJson(
   url: string,
   body: unknown,
-  { tokenFile, basicLogin, signal }: PostOptions,
+  { tokenFile, basicLogin, ...rest }: PostOptions,
 ): Promise<void> {
   const token = tokenFile === undefined ? undefined : await readSecretFile(tokenFile);
-  const response = await fetch(url, {
+  const { status } = await send(url, {
     method: 'POST',
     headers: {
       'content-type': 'application/json',
@@ -29,19 +34,13 @@ export async function postJson(
       ...(basicLogin === undefined ? {} : { authorization: `Basic ${basicLogin}` }),
     },
     body: JSON.stringify(body),
-    // A redirected request would lose its body, or take the token elsewhere.
-    redirect: 'manual',
-    signal,
+    ...rest,
+    variables: 'like-fetch',
+    // The content doesn't matter, and may be endless.
+    maxBytes: 0,
+    mayCut: true,
   }).catch((thrown: unknown) => {
-    throw new ShoalError('alert-not-sent', failureOf(thrown));
+    throw new ShoalError('alert-not-sent', messageOf(thrown));
   });
-  // The content doesn't matter, and may be endless.
-  await response.body?.cancel().catch(() => undefined);
-  if (!response.ok) throw new ShoalError('alert-not-sent', `the server answered ${response.status}`);
-}
-
-/** `fetch` hides the reason in the cause. */
-export function failureOf(thrown: unknown): string {
-  const { cause } = thrown as { readonly cause?: unknown };
-  return messageOf(cause ?? thrown);
+  if (status >= 300) throw new ShoalError('alert-not-sent', `the server answered ${status}`);
 }

@@ -1,9 +1,10 @@
 import { ShoalError } from '@shoal/common';
 import type { ReceiverSettings } from '../../config/alert-settings.js';
+import type { ProxySettings } from '../../config/proxy-settings.js';
+import { readSecretFile } from '../../config/secret-file.js';
 import { messageText } from './message-text.js';
 import { postJson } from './post-json.js';
 import type { AlertMessage, Receiver } from './receiver.js';
-import { readSecretFile } from './secret-file.js';
 
 type WebhookSettings = Extract<ReceiverSettings, { readonly kind: 'webhook' }>;
 
@@ -39,13 +40,13 @@ export async function addressOf(settings: WebhookSettings): Promise<string> {
 }
 
 /** Posts messages as JSON, which Slack and Mattermost can show. */
-export function createWebhook(settings: WebhookSettings): Receiver {
+export function createWebhook(settings: WebhookSettings, proxy: ProxySettings | undefined): Receiver {
   const name = 'url' in settings ? new URL(settings.url).host : settings.urlFile;
   return {
     name: `webhook ${name}`,
     send: async (message, signal) => {
       const { tokenFile } = settings;
-      await postJson(await addressOf(settings), webhookBody(message), { tokenFile, signal });
+      await postJson(await addressOf(settings), webhookBody(message), { tokenFile, proxy, signal });
     },
   };
 }

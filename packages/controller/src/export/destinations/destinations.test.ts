@@ -129,10 +129,13 @@ t.test('secrets are read for each request, and stay out of errors', async (t) =>
     });
     return (await elasticsearchLogs(settings, origin)(lines, signal)).reason;
   };
-  t.equal(await send({ tokenFile: file }), 'the server answered 401: Bearer *** ***');
+  t.equal(await send({ tokenFile: file }), 'the server answered 401: Bearer [secret login] [secret login]');
   writeFileSync(file, 'second');
   await send({ apiKeyFile: file });
-  t.equal(await send({ user: 'ann', passwordFile: file }), 'the server answered 401: Basic *** ***');
+  t.equal(
+    await send({ user: 'ann', passwordFile: file }),
+    'the server answered 401: Basic [secret login] [secret login]',
+  );
   t.same(
     received.map(({ headers }) => headers.authorization),
     ['Bearer first', 'ApiKey second', `Basic ${btoa('ann:second')}`],

@@ -1,11 +1,10 @@
-import { request as httpRequest, type IncomingMessage } from 'node:http';
-import { request as httpsRequest } from 'node:https';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
-import { version } from '@shoal/common';
-import { readSecretFile } from '../../alerts/delivery/secret-file.js';
+import type { NamedValue } from '@shoal/common';
 import type { ExportSettings } from '../../config/export-settings.js';
+import { readSecretFile } from '../../config/secret-file.js';
 import { readTlsFiles } from '../../config/tls-files.js';
+import { send } from '../../outgoing/send.js';
 
 /** A request to a destination. */
 export interface Post {
@@ -34,12 +33,12 @@ const longestAnswer = 8 * 1024 * 1024;
 
 async function secretHeaders(
   settings: ExportSettings,
-): Promise<{ headers: Record<string, string>; secrets: string[] }> {
+): Promise<{ headers: Record<string, string>; secrets: NamedValue[] }> {
   const { headerFiles = {}, tokenFile, apiKeyFile, user, passwordFile } = settings;
-  const secrets: string[] = [];
+  const secrets: NamedValue[] = [];
   const read = async (file: string): Promise<string> => {
     const secret = await readSecretFile(file);
-    secrets.push(secret);
+    secrets.push({ name: 'login', value: secret });
     return secret;
   };
   const headers: Record<string, string> = {};
@@ -48,21 +47,9 @@ async function secretHeaders(
   if (apiKeyFile !== undefined) headers['authorization'] = `ApiKey ${await read(apiKeyFile)}`;
   if (passwordFile !== undefined) {
     const login = Buffer.from(`${user}:${await read(passwordFile)}`).toString('base64');
-    secrets.unshift(login);
     headers['authorization'] = `Basic ${login}`;
   }
   return { headers, secrets };
-}
-
-async function readBody(response: IncomingMessage): Promise<Buffer> {
-  const chunks: Buffer[] = [];
-  let bytes = 0;
-  for await (const chunk of response as AsyncIterable<Buffer>) {
-    chunks.push(chunk);
-    bytes += chunk.length;
-    if (bytes >= longestAnswer) break;
-  }
-  return Buffer.concat(chunks);
 }
 
 function addressOf({ url: base }: ExportSettings, { path, query = {} }: Post): URL {
@@ -74,37 +61,23 @@ function addressOf({ url: base }: ExportSettings, { path, query = {} }: Post): U
 
 /** Sends a request, and follows no redirect. Rejects without an answer. Files are read each time. */
 export async function post(settings: ExportSettings, what: Post): Promise<Answer> {
-  const { signal, timeoutMs = 30_000 } = what;
-  const url = addressOf(settings, what);
+  const { signal, timeoutMs } = what;
   const { headers: secret, secrets } = await secretHeaders(settings);
   const body =
     'content-encoding' in what.headers ? what.body : await promisify(gzip)(what.body, { level: 1 });
-  const own = { 'content-encoding': 'gzip', ...what.headers, 'content-length': Buffer.byteLength(body) };
-  const headers = { 'user-agent': `shoal/${version}`, ...settings.headers, ...secret, ...own };
-  const options = { method: 'POST', headers, signal, ...(await readTlsFiles(settings)) };
-  const request = (url.protocol === 'https:' ? httpsRequest : httpRequest)(url, options);
-  let timer: NodeJS.Timeout | undefined;
-  try {
-    return await new Promise<Answer>((resolve, reject) => {
-      timer = setTimeout(
-        () => request.destroy(new Error(`no answer within ${timeoutMs / 1000} s`)),
-        timeoutMs,
-      );
-      const redact = (text: string): string =>
-        secrets.reduce((rest, one) => rest.replaceAll(one, '***'), text);
-      request.on('error', reject).on('response', (response) => {
-        const head = {
-          status: response.statusCode ?? 0,
-          retryAfter: response.headers['retry-after'],
-          redact,
-        };
-        readBody(response).then((answer) => resolve({ ...head, body: answer }), reject);
-      });
-      request.end(body);
-    });
-  } finally {
-    clearTimeout(timer);
-    // A server can answer before it has read the body, and then never read it.
-    if (!request.writableFinished) request.destroy();
-  }
+  const answer = await send(addressOf(settings, what), {
+    method: 'POST',
+    headers: { ...settings.headers, ...secret, 'content-encoding': 'gzip', ...what.headers },
+    body,
+    proxy: settings.proxy,
+    variables: 'like-https',
+    trust: await readTlsFiles(settings),
+    keepAlive: true,
+    timeoutMs,
+    maxBytes: longestAnswer,
+    mayCut: true,
+    secrets,
+    signal,
+  });
+  return { ...answer, retryAfter: answer.headers['retry-after'] };
 }
