@@ -1,3 +1,4 @@
+import { isIPv4, isIPv6 } from 'node:net';
 import { messageOf, plainText } from '@shoal/common';
 import { listed } from '@shoal/common/words';
 import { parse } from 'csv-parse/sync';
@@ -8,6 +9,7 @@ const headings = {
   name: ['name', 'node', 'nodename'],
   host: ['host', 'hostname', 'server', 'servername'],
   address: ['address', 'ip', 'ipaddress', 'ssh', 'sshhost'],
+  ipv4: ['ipv4', 'ipv4address', 'primaryip', 'primaryipv4'],
   user: ['user', 'username', 'login', 'sshuser'],
   port: ['port', 'sshport'],
   site: ['site'],
@@ -28,9 +30,18 @@ function columnOf(cell: string): Column | undefined {
   return (Object.keys(headings) as Column[]).find((column) => headings[column].includes(word));
 }
 
+/** Whether the first line is a comment or has variables, and no row of a table follows it. */
+function isInventoryLine([first = '', ...below]: readonly string[], delimiter: string): boolean {
+  const marks = /^\s*;\s*\w+\W+\w|(^|\s)#|=|:(\s|$)/;
+  const row = below.find((line) => !/^\s*(#|$)/.test(line)) ?? '';
+  const [cell = '', ...more] = row.split(delimiter);
+  return marks.test(first) && (more.length === 0 || marks.test(cell) || /^\s*;\s/.test(row));
+}
+
 /** The line with the most known headings among the first 20, so that titles above it are skipped. */
 export function findHeader(text: string): Header | undefined {
-  const candidates = text.split('\n', 20).flatMap((content, index) =>
+  const lines = text.split('\n', 100);
+  const candidates = lines.slice(0, 20).flatMap((content, index) =>
     [',', ';', '\t', '|'].map((delimiter) => {
       const [cells = []] = parse(content.slice(0, 4096), {
         delimiter,
@@ -43,7 +54,8 @@ export function findHeader(text: string): Header | undefined {
   );
   return (
     candidates
-      .filter(({ known }) => known.some((column) => ['name', 'host', 'address'].includes(column)))
+      .filter(({ known }) => known.some((column) => ['name', 'host', 'address', 'ipv4'].includes(column)))
+      .filter(({ line, delimiter }) => !isInventoryLine(lines.slice(line - 1), delimiter))
       // Further down, a single word such as "server" is a host's name.
       .filter(({ line, cells }) => cells.length > 1 || line === 1)
       .sort((a, b) => b.known.length - a.known.length)[0]
@@ -75,10 +87,11 @@ export function csvEntries(
         'Put cells that contain the separator in double quotes.',
       );
     const cell = (column: Column): string => cells[columns.indexOf(column)]?.trim() ?? '';
+    const address = withoutPrefix(cell('address') || cell('ipv4'));
     return {
       line,
-      name: cell('name').toLowerCase() || (cell('address') && cell('host').toLowerCase()),
-      ssh: cell('address') || cell('host'),
+      name: cell('name').toLowerCase() || (address && cell('host').toLowerCase()),
+      ssh: address || cell('host'),
       user: cell('user'),
       // Spreadsheets may format whole numbers with decimals.
       port: cell('port').replace(/[.,]00?$/, ''),
@@ -86,6 +99,15 @@ export function csvEntries(
       fingerprint: cell('fingerprint'),
     };
   });
+}
+
+/** Address managers write `192.0.2.11/24`. The address of an IPv4 network keeps its prefix, and is refused later. */
+function withoutPrefix(text: string): string {
+  const [, address = '', bits] = /^(.+)\/(\d{1,3})$/.exec(text) ?? [];
+  if (!isIPv4(address)) return isIPv6(address) ? address : text;
+  const number = address.split('.').reduce((sum, part) => sum * 256 + Number(part), 0);
+  const hostBits = 32 - Number(bits);
+  return hostBits < 0 || (hostBits > 1 && number % 2 ** hostBits === 0) ? text : address;
 }
 
 function rowsOf(

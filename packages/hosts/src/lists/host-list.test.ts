@@ -37,6 +37,37 @@ t.test('a plain list has one host per line', async (t) => {
   ]);
 });
 
+t.test("an address manager's columns and prefixes give the address", async (t) => {
+  for (const text of [
+    'Name,IP Address\nweb-1,192.0.2.11/24',
+    'Hostname,FQDN,IPv4,OS\nweb-1,web-1.corp.example,192.0.2.11,Debian',
+    '#,name,ip,ipv4\n1,web-1,192.0.2.11,198.51.100.1',
+    ';name;ip\n;web-1;192.0.2.11',
+  ])
+    t.strictSame(read(text), ['web-1 192.0.2.11 -'], text);
+});
+
+t.test("an inventory's comments and variables are no headings", async (t) => {
+  for (const text of [
+    '# Roles: proxy, server, database\n[proxy]\nweb-1',
+    '; proxy, server\n; one, two\nweb-1',
+    '# host, server, name\nall:\n  hosts: { web-1: {}, }',
+    'web-1 # proxy, server',
+    '[a]\nweb-1 roles=proxy,server\n[a:vars]\nmore=a,b',
+    'all:\n  vars:\n    roles: [proxy, server, db]\n    more: [a, b]\n  hosts:\n    web-1:',
+  ])
+    t.strictSame(read(text), ['web-1 web-1 -'], text);
+});
+
+t.test('the group with the higher priority wins, and a jump host is reported', async (t) => {
+  const text =
+    '[a]\nweb-1\n[b]\nweb-1\n[a:vars]\nansible_group_priority=10\nansible_user=first\n' +
+    '[b:vars]\nansible_user=second\nansible_ssh_args=-o ProxyJump=ops@jump.example';
+  const warnings: string[] = [];
+  t.strictSame(read(text, { onWarning: (one) => warnings.push(one) }), ['web-1 first@web-1 -']);
+  t.match(warnings, [/ansible_ssh_args is ignored/]);
+});
+
 const ini = `localhost ansible_connection=local
 db_1 ansible_host=192.0.2.9 note="a # b" ansible_user='dba'
 [edge]
@@ -102,6 +133,10 @@ t.test('a bad list is refused with the place and the reason', async (t) => {
     ['name,ip\na,192.0.2.1\nb,192.0.2.1:22', 'b: same address as a'],
     ['a:1\na:2', 'two ports'],
     ['-v', 'address: expected'],
+    ['Name,IP\nweb-1,192.168.001.010', 'without leading zeros, found "192.168.001.010"'],
+    ['a ansible_host=10.1.2', 'four numbers'],
+    ['0x7f.0.0.1', 'four numbers'],
+    ['name,ip\na,192.0.2.0/24', 'found "192.0.2.0/24"'],
     ['a ansible_user=-v', 'user: expected'],
     ['ops:secret@a', /without a password, found "ops:..."$/],
     ['a ansible_host="{{ ip }}"', 'found "{{ ip }}"'],

@@ -30,13 +30,20 @@ const fields = {
 
 /** Variables that change how Ansible connects, and that Shoal doesn't follow. */
 const unsupported = [
+  'ansible_ssh_args',
   'ansible_ssh_common_args',
   'ansible_ssh_extra_args',
   'ansible_ssh_private_key_file',
   'ansible_private_key_file',
+  'ansible_paramiko_proxy_command',
 ];
 
-const relevant = [...Object.values(fields).flat(), ...unsupported, 'ansible_connection'];
+const relevant = [
+  ...Object.values(fields).flat(),
+  ...unsupported,
+  'ansible_connection',
+  'ansible_group_priority',
+];
 
 /** Copies the variables that matter here. Others, which may be secrets, aren't kept. */
 export function assignVariables(to: Variables, from: Readonly<Record<string, unknown>>): void {
@@ -121,11 +128,12 @@ export class Inventory {
     });
   }
 
-  /** In Ansible's order of precedence, lowest first: parents before children, then by name. */
+  /** In Ansible's order of precedence, lowest first: parents before children, then by priority and name. */
   #groupsOf(host: Host): string[] {
     const groups = new Set(['all', ...host.groups]);
     for (const name of groups) for (const parent of this.group(name).parents) groups.add(parent);
-    return [...groups].sort().sort((a, b) => this.#depth(a) - this.#depth(b));
+    const priority = (name: string) => Number(this.group(name).variables['ansible_group_priority'] ?? 1);
+    return [...groups].sort().sort((a, b) => this.#depth(a) - this.#depth(b) || priority(a) - priority(b));
   }
 
   #depth(name: string, level = 0): number {

@@ -1,4 +1,4 @@
-import { isIPv6 } from 'node:net';
+import { isIPv4, isIPv6 } from 'node:net';
 import { nodeNameExpected, nodeNamePattern, ShoalError } from '@shoal/common';
 import { escapeInvisible } from '@shoal/common/words';
 
@@ -53,6 +53,9 @@ export function parseTarget(input: TargetInput): Target {
 export function checkDestination({ host, user, port }: Target): void {
   if (!/^\w[\w.+-]{0,252}$/.test(host) && !isIPv6(host))
     throw invalid('address', 'a host name or an IP address', host);
+  // The resolver reads 010 as octal, and fills in missing parts.
+  if (/^((\d+|0x[\da-f]+)\.){1,3}(\d+|0x[\da-f]+)$/i.test(host) && !isIPv4(host))
+    throw invalid('address', 'four numbers from 0 to 255, without leading zeros', host);
   if (user !== undefined && !/^\w[\w.@+-]{0,127}$/.test(user)) throw invalid('user', 'a login name', user);
   if (port !== undefined && !(Number.isInteger(port) && port >= 1 && port <= 65_535))
     throw invalid('port', portExpected, String(port));
