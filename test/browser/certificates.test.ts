@@ -1,4 +1,7 @@
+import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
+import { createServer } from 'node:https';
+import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { needs } from '@shoal/common/testing/needs';
@@ -29,6 +32,7 @@ else {
       ['an ACME order is corrected, followed, renewed and restored', ordered],
       ['the list shows expiry and use, and a notice leads to the certificate', listed],
       ['a certificate in use is removed only after a confirmation', removed],
+      ['exactly the keys that Chromium refuses get a warning', warned],
     ],
     logInFirst,
     { settings: { acme: { dnsProviders: [{ name: 'zone', command, resolvers: [pebble.dnsServer] }] } } },
@@ -135,4 +139,27 @@ async function removed(t: Test, { page }: Story): Promise<void> {
   await press(dialog, 'Remove');
   await section(page, 'inner').waitFor();
   t.equal(await table(page, 'Certificates by name').getByRole('link', { name: 'shop' }).count(), 0);
+}
+
+async function warned(t: Test, story: Story): Promise<void> {
+  const { page, context } = story;
+  const visitor = await context.browser()?.newPage({ ignoreHTTPSErrors: true });
+  t.teardown(() => visitor?.close());
+  const curves = ['P-256', 'P-384', 'P-521'].map((curve) => `ec -pkeyopt ec_paramgen_curve:${curve}`);
+  for (const [index, key] of ['rsa:2048', ...curves, 'rsa-pss', 'ed448', 'ed25519'].entries()) {
+    const name = `key-${index}`;
+    const files = authority.issue(name, { key: `-newkey ${key}` });
+    const { warning } = await post<{ warning?: string }>(story, `/certificates/${name}`, { files });
+    const pair = { cert: authority.text(`${name}.pem`), key: authority.text(`${name}.key`) };
+    const server = createServer(pair, (_, response) => response.end('served'));
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    const url = `https://127.0.0.1:${(server.address() as AddressInfo).port}/`;
+    const failure = await visitor?.goto(url).then(() => undefined, String);
+    server.close().closeAllConnections();
+    t.equal(warning !== undefined, /ERR_SSL_/.test(failure ?? ''), `${key}: ${failure ?? 'served'}`);
+  }
+  await goTo(page, 'Certificates');
+  await page.getByRole('link', { name: 'key-6' }).click();
+  await page.getByText('Browsers refuse its key, Ed25519.').waitFor();
+  await checkLooks(t, page, 'certificate-warning');
 }

@@ -1,3 +1,4 @@
+import { domainToASCII } from 'node:url';
 import { ShoalError } from '@shoal/common';
 import { type Command, Option } from 'commander';
 import type { ControllerClient } from '../client/client.js';
@@ -60,7 +61,9 @@ function checkSource(files: readonly string[], flags: AddFlags): void {
 async function add(context: CommandContext, name: string, files: string[], flags: AddFlags): Promise<void> {
   checkSource(files, flags);
   checkAcmeFlags(flags);
-  const { host: hosts = [], days, passwordFile, useIn: service } = flags;
+  const { days, passwordFile, useIn: service } = flags;
+  // Only international names: the conversion would also change IP addresses with leading zeros.
+  const hosts = (flags.host ?? []).map((host) => (/[^ -~]/.test(host) && domainToASCII(host)) || host);
   const run = async (client: ControllerClient): Promise<void> => {
     if (service !== undefined) placesOf(await findService(client, service));
     if (flags.cluster) await client.call('certificate.issue', { name, hosts, ...(days && { days }) });
@@ -95,6 +98,7 @@ async function report(
     ? await waitForNodes(context, client, name, flags.timeout)
     : await client.call('certificate.get', { name });
   context.show(view, () => certificateSummary(view, Date.now()));
+  if (view.warning !== undefined) context.note(`warning: ${view.warning}\n`);
   if (view.usedBy.length > 0) return;
   context.progress(() => `No service uses it yet. In a spec, refer to it as { certificate: ${name} }\n`);
 }

@@ -83,6 +83,7 @@ export function certificateText(view: CertificateView, paint: Palette, now: numb
     ['expires', expiry(notAfter, now)],
     ['version', `${version}, by ${updatedBy}, ${ago(updatedAt, now)}`],
     ['SHA-256', chain[0]?.fingerprint ?? ''],
+    ['warning', view.warning ?? ''],
     ['used by', users.join(', ') || 'no service'],
     ...(acme === null ? [] : acmeFields(acme, now)),
   ];

@@ -17,9 +17,10 @@ import { nodeLooks, sourceWords } from './certificate-state.js';
 
 /** Everything that is known about a certificate, its problems first. */
 export function Details({ certificate }: { certificate: CertificateView }): JSX.Element {
-  const { name, source, issuer, hosts, chain, nodes, acme, updatedAt, updatedBy } = certificate;
+  const { name, source, issuer, hosts, chain, nodes, acme, updatedAt, updatedBy, warning } = certificate;
   return (
     <>
+      {warning !== undefined && <Notice tone="warn" title={warning} />}
       {acme !== null && <AcmeProblems acme={acme} />}
       <div class="columns">
         <Section title="Overview">

@@ -12,6 +12,7 @@ import {
 import type { Actor } from '../audit/actor.js';
 import type { NodePlace, RevisionContent } from '../manifests/manifests.js';
 import { SerialQueue } from '../store/serial-queue.js';
+import { browserWarning } from './browser-warning.js';
 import { type CertificateStore, validateCertificateName } from './certificate-store.js';
 import { certificateUsers, checkCovers } from './certificate-users.js';
 import { checkValidity } from './check-validity.js';
@@ -203,6 +204,7 @@ export class Certificates {
     const nodes = this.#parts.delivery.nodesOf(name);
     const chain = stored.source === 'cluster' ? [] : stored.details;
     const ends = nodes.flatMap(({ notAfter }) => notAfter ?? []);
+    const warning = browserWarning(chain);
     return {
       name,
       source,
@@ -212,6 +214,7 @@ export class Certificates {
       notAfter: stored.notAfter ?? (ends.length === 0 ? null : Math.min(...ends)),
       ...(stored.source === 'cluster' && { days: stored.days }),
       chain,
+      ...(warning && { warning }),
       updatedAt,
       updatedBy,
       usedBy,

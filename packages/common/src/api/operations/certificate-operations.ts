@@ -5,7 +5,7 @@ import type { NoInput } from './inputs.js';
 /** @pattern {@link secretNamePattern} @expected a certificate name: 1 to 63 characters from a-z, 0-9, '-', '.' and '_', starting with a letter or digit */
 export type CertificateName = string;
 
-/** @pattern ^([*][.])?[A-Za-z0-9:_][A-Za-z0-9.:_-]{0,250}$ @expected a host name or an IP address */
+/** @pattern ^([*][.])?[A-Za-z0-9:_][A-Za-z0-9.:_-]{0,250}$ @expected a host name (international names as xn--) or an IP address */
 type Host = string;
 
 /** Certificates that services use as `{ certificate: NAME }`. No operation returns a key. */

@@ -56,6 +56,8 @@ export interface CertificateView {
   readonly days?: Integer;
   /** The certificate itself, then its issuers. Empty for `cluster`. */
   readonly chain: readonly CertificateDetails[];
+  /** Set if browsers refuse one of the chain's keys. */
+  readonly warning?: string;
   readonly updatedAt: Integer;
   readonly updatedBy: string;
   readonly usedBy: readonly CertificateUse[];

@@ -13,6 +13,8 @@ const mostHosts = 1000;
 const mostBytes = 30_000;
 const serverUsages = ['1.3.6.1.5.5.7.3.1', '2.5.29.37.0'];
 const usableKey = /^(RSA(-PSS)? \d+|ECDSA P-\d+|Ed\d+)$/;
+/** The encoded OID of a prime field, which only a curve without a name has. */
+const explicitCurve = Buffer.from('06072a8648ce3d0101', 'hex');
 const leastRsaBits = 2048;
 const splitHint = 'Split the names over several certificates, or use a wildcard.';
 const weakHint =
@@ -78,8 +80,9 @@ function checkPurpose(what: string, certificate: X509Certificate, hosts: readonl
   }
 }
 
-function checkKey(what: string, { key }: Leaf): void {
-  const type = keyTypeOf(key);
+function checkKey(what: string, { key, value }: Leaf): void {
+  // Node.js reports such a curve under its name.
+  const type = value.raw.includes(explicitCurve) ? 'ECDSA with explicit parameters' : keyTypeOf(key);
   if (usableKey.test(type) && (key.asymmetricKeyDetails?.modulusLength ?? Infinity) >= leastRsaBits) return;
   throw new ShoalError('certificate-too-weak', `${what} has a key that servers or clients refuse: ${type}`, {
     hint: weakHint,

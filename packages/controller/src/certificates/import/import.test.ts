@@ -207,6 +207,26 @@ t.test('weak keys and signatures are refused', { skip }, async (t) => {
   const curve = '-newkey ec -pkeyopt ec_paramgen_curve:secp256k1';
   t.match(refusal(ca.issue('weak', { key: curve })), /^certificate-too-weak: .* ECDSA secp256k1/);
   t.match(refusal(ca.issue('weak', { more: '-sha1' })), /^certificate-too-weak: .* ca md too weak/);
+  const explicit = '-newkey ec -pkeyopt ec_paramgen_curve:P-256 -pkeyopt ec_param_enc:explicit';
+  t.match(refusal(ca.issue('weak', { key: explicit })), /^certificate-too-weak: .* explicit parameters/);
+});
+
+t.test('a right password is never called wrong', { skip }, async (t) => {
+  const password = 'Grüße€1';
+  ca.openssl(
+    `pkcs12 -export -in shop.pem -inkey shop.key -certfile intermediate.pem -certpbe PBE-SHA1-3DES -passout pass:${password} -out mixed.pfx`,
+  );
+  t.equal(read('mixed.pfx', { password }).key, ca.text('shop.key'));
+  t.match(refusal('mixed.pfx', { password: 'Grüße€2' }), /^certificate-password-wrong/);
+  for (const command of ['pkcs8 -topk8 -v1 PBE-MD5-DES', 'ec -des']) {
+    ca.openssl(`${command} -provider legacy -provider default -in shop.key -passout pass:old -out old.key`);
+    t.match(refusal('shop.pem old.key', { password: 'old' }), /outdated cipher.*\nConvert it/, command);
+  }
+});
+
+t.test("the README in certbot's folder is skipped", { skip }, async (t) => {
+  const readme = { name: 'live/shop/README', content: btoa('This directory has keys.\n') };
+  t.same(read([readme, ...shop]), read(shop));
 });
 
 t.test("certificates that aren't a server's are refused", { skip }, async (t) => {

@@ -40,8 +40,13 @@ export function readDer(bytes: Buffer, source: Source): Part[] {
 export function decryptKey(input: PrivateKeyInput, source: Source): KeyObject {
   try {
     return createPrivateKey({ ...input, passphrase: source.password ?? '' });
-  } catch {
-    throw notDecrypted(source);
+  } catch (thrown) {
+    if ((thrown as NodeJS.ErrnoException).code !== 'ERR_OSSL_EVP_UNSUPPORTED') throw notDecrypted(source);
+    throw unreadable(
+      source,
+      'is encrypted with an outdated cipher, such as DES or RC2',
+      'Convert it, and add the result: openssl pkey -provider legacy -provider default -in FILE -out converted.key',
+    );
   }
 }
 

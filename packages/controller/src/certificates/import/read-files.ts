@@ -36,6 +36,8 @@ function readFile(bytes: Buffer, source: Source): Part[] {
   if (compact === '') throw unreadable(source, 'is empty');
   // Kubernetes and cloud key vaults hand out whole files as base64.
   if (compact.length > 60 && base64.test(compact)) return readFile(Buffer.from(compact, 'base64'), source);
+  // certbot's folders have one.
+  if (/(^|[/\\])README(\.\w+)?$/i.test(source.file)) return [];
   throw unreadable(source, 'contains no certificate or key');
 }
 

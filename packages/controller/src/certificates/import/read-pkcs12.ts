@@ -11,6 +11,13 @@ function leaveUnparsed(): never {
 // signatures when it encodes them again. Only the reader's own process loads this module.
 Object.assign(forge.pki, { certificateFromAsn1: leaveUnparsed, privateKeyFromAsn1: leaveUnparsed });
 
+// AES needs the password as UTF-8, while the MAC and older ciphers need UTF-16. The library gives all the same.
+type GetCipher = (oid: string, params: unknown, password: string | undefined) => unknown;
+const { pbe } = forge.pki as unknown as { pbe: { getCipherForPBES2: GetCipher } };
+const { getCipherForPBES2 } = pbe;
+pbe.getCipherForPBES2 = (oid, params, password) =>
+  getCipherForPBES2(oid, params, forge.util.encodeUtf8(password ?? ''));
+
 /** The DER encoding of a parsed value. */
 export function derOf(value: forge.asn1.Asn1): Buffer {
   return Buffer.from(forge.asn1.toDer(value).getBytes(), 'binary');
@@ -27,22 +34,12 @@ export function readPkcs12(pfx: forge.asn1.Asn1, source: Source): Part[] {
 }
 
 function decrypt(pfx: forge.asn1.Asn1, source: Source): forge.pkcs12.Pkcs12Pfx {
-  const { password = '' } = source;
-  const withoutMac = { ...pfx, value: pfx.value.slice(0, 2) };
-  const attempts = [
-    () => forge.pkcs12.pkcs12FromAsn1(pfx, false, password),
-    // Programs encode an empty password in two ways. And AES needs the password as UTF-8 while the MAC needs
-    // UTF-16, but the library gives both the same.
-    password === ''
-      ? () => forge.pkcs12.pkcs12FromAsn1(pfx, false)
-      : () => forge.pkcs12.pkcs12FromAsn1(withoutMac, false, forge.util.encodeUtf8(password)),
-  ];
+  // Programs encode an empty password in two ways.
+  const attempts = source.password ? [source.password] : ['', undefined];
   const failures: string[] = [];
   for (const attempt of attempts) {
-    // Without a valid MAC, damaged content must not be read.
-    if (password !== '' && failures.some((failure) => failure.includes('MAC'))) break;
     try {
-      return attempt();
+      return forge.pkcs12.pkcs12FromAsn1(pfx, false, attempt);
     } catch (thrown) {
       failures.push(messageOf(thrown));
     }

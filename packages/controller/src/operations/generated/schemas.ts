@@ -2382,6 +2382,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         items: { $ref: '#/components/schemas/CertificateDetails' },
         description: 'The certificate itself, then its issuers. Empty for `cluster`.',
       },
+      warning: { type: 'string', description: "Set if browsers refuse one of the chain's keys." },
       updatedAt: { type: 'integer' },
       updatedBy: { type: 'string' },
       usedBy: { type: 'array', items: { $ref: '#/components/schemas/CertificateUse' } },
@@ -5668,7 +5669,7 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
           items: {
             type: 'string',
             pattern: '^([*][.])?[A-Za-z0-9:_][A-Za-z0-9.:_-]{0,250}$',
-            expected: 'a host name or an IP address',
+            expected: 'a host name (international names as xn--) or an IP address',
           },
           description: 'Refuse the certificate unless it is valid for these hosts.',
           maxItems: 1000,
@@ -5695,7 +5696,7 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
           items: {
             type: 'string',
             pattern: '^([*][.])?[A-Za-z0-9:_][A-Za-z0-9.:_-]{0,250}$',
-            expected: 'a host name or an IP address',
+            expected: 'a host name (international names as xn--) or an IP address',
           },
           description: "Host names and IP addresses, besides each node's own.",
           maxItems: 100,
