@@ -7,8 +7,8 @@ import { until } from '@shoal/common/testing/until';
 import t, { type Test } from 'tap';
 import { silent as logger } from '../telemetry/fixtures.test.support.js';
 import type { Destination } from './destinations/destination.js';
-import { otlpMetrics } from './destinations/otlp.js';
-import { origin, settingsOf, startServer } from './export.test.support.js';
+import { otlpLogs, otlpMetrics } from './destinations/otlp.js';
+import { lineOf, origin, settingsOf, startServer } from './export.test.support.js';
 import { exportNotices } from './export-notices.js';
 import { MetricSpool, packSnapshot } from './metric-spool.js';
 import { Sender } from './sender.js';
@@ -209,4 +209,29 @@ t.test('a server that is too slow for a batch gets smaller ones', async (t) => {
   const sender = send(t, source, slow, clock);
   await until('the batch is sent', () => source.isDone);
   t.match(sender.state, { sent: 4000, dropped: 0 });
+});
+
+t.test('a server that answers 503 to large requests gets smaller ones', async (t) => {
+  const source = oneBatch(4000);
+  const sender = send(t, source, async (items) =>
+    items.length > 600 ? { retry: items, isServerError: true } : {},
+  );
+  await until('the batch', () => source.isDone);
+  t.match(sender.state, { sent: 4000, dropped: 0 });
+});
+
+t.test('OTLP requests stay below 4 MiB, although fields repeat their lines', async (t) => {
+  const { url, received } = await startServer(t);
+  const path = 'p'.repeat(700);
+  const items = Array.from({ length: 4000 }, (_, index) => lineOf(index, { line: path, fields: { path } }));
+  const batches = [{ items, done: () => undefined }];
+  const sender = send(
+    t,
+    { backlogMs: 0, take: async () => batches.pop() },
+    otlpLogs(settingsOf({ otlp: url }), origin),
+  );
+  await until('all lines', () => sender.state.sent === 4000);
+  const sizes = received.map(({ body }) => body.length);
+  t.ok(sizes.length > 1 && Math.max(...sizes) < 4 * mib, sizes.join());
+  t.match(received[0]?.body.toString(), 'service.instance.id');
 });

@@ -37,6 +37,8 @@ export interface Gaps {
 }
 
 const mostItems = 5000;
+/** Repeated server errors don't shrink requests below this. */
+const fewItems = 100;
 const stepMs = 1000;
 const slowMs = 10_000;
 /** How long a request in progress can delay the stop, ms. If it is cut off, its items are sent again later. */
@@ -51,7 +53,7 @@ export class Sender<T> {
   readonly #cutOff = new AbortController();
   readonly #backoff = new Backoff();
   #running: Promise<void> | undefined;
-  /** Most items of a request. It is halved when one is too large or times out, and grows slowly. */
+  /** Most items of a request. It is halved when one is too large, times out or fails twice, and grows slowly. */
   #limit = mostItems;
   #sent = 0;
   #dropped = 0;
@@ -114,6 +116,8 @@ export class Sender<T> {
         this.#limit = Math.ceil(part.length / 2);
         continue;
       }
+      if (outcome.isServerError && this.#failure !== undefined && part.length > fewItems)
+        this.#limit = Math.ceil(part.length / 2);
       const { retry = [], dropped = outcome.isTooLarge ? 1 : 0, reason = '' } = outcome;
       this.#sent += part.length - retry.length - dropped;
       if (dropped > 0) this.#drop(dropped, reason);

@@ -8,6 +8,8 @@ export interface Outcome<T> {
   readonly retryAfterMs?: number;
   /** The request was too large, and nothing was accepted. */
   readonly isTooLarge?: boolean;
+  /** The server failed with a 5xx, which some also do for a request that is too large. */
+  readonly isServerError?: boolean;
   /** Why items weren't accepted. Contains no secrets. */
   readonly reason?: string;
 }

@@ -19,6 +19,9 @@ import { refusalOf } from './refusal.js';
 const scope = { name: 'shoal', version };
 const headers = { 'content-type': 'application/x-protobuf' };
 
+/** Collectors pass requests on by gRPC, whose usual limit is 4 MiB, and add to them. */
+const largestBody = 3 * 1024 * 1024;
+
 const isRetried = (status: number): boolean => [429, 502, 503, 504].includes(status);
 const hrTime = (ms: number): HrTime => [Math.floor(ms / 1000), Math.floor(ms % 1000) * 1_000_000];
 
@@ -50,6 +53,8 @@ function logRecords(lines: readonly LogLine[], origin: Origin): ReadableLogRecor
       resources.get(key) ??
       resourceFromAttributes({
         'service.name': service,
+        // Loki makes a stream of each instance, and refuses lines that are far behind their stream's newest.
+        'service.instance.id': node,
         'host.name': node,
         'shoal.cluster': origin.cluster.name,
       });
@@ -76,6 +81,7 @@ function logRecords(lines: readonly LogLine[], origin: Origin): ReadableLogRecor
 export function otlpLogs(settings: ExportSettings, origin: Origin): Destination<LogLine> {
   return async (lines, signal) => {
     const body = ProtobufLogsSerializer.serializeRequest(logRecords(lines, origin)) ?? '';
+    if (body.length > largestBody && lines.length > 1) return { isTooLarge: true };
     return outcomeOf(await post(settings, { path: '/v1/logs', headers, body, signal }), lines, (answer) => {
       const part = ProtobufLogsSerializer.deserializeResponse(answer).partialSuccess;
       return [part?.rejectedLogRecords, part?.errorMessage];
@@ -126,6 +132,7 @@ export function otlpMetrics(settings: ExportSettings, { cluster, controller }: O
     const metrics = [...byMetric].map(([metric, own]) => metricData(metric, own));
     const body =
       ProtobufMetricsSerializer.serializeRequest({ resource, scopeMetrics: [{ scope, metrics }] }) ?? '';
+    if (body.length > largestBody && points.length > 1) return { isTooLarge: true };
     return outcomeOf(
       await post(settings, { path: '/v1/metrics', headers, body, signal }),
       points,

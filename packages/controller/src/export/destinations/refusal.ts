@@ -39,5 +39,10 @@ export function refusalOf<T>(
   const reason = `the server answered ${status}${text && `: ${text}`}`;
   if (status === 413) return { isTooLarge: true, reason };
   if (!isRetried(status) && !isSetupError(status)) return { dropped: items.length, reason };
-  return { retry: items, retryAfterMs: retryAfterMs(retryAfter, Date.now()), reason };
+  return {
+    retry: items,
+    retryAfterMs: retryAfterMs(retryAfter, Date.now()),
+    reason,
+    ...(status >= 500 && { isServerError: true }),
+  };
 }
