@@ -170,8 +170,9 @@ alerts.receivers[].email:
 alerts.receivers[].smtp:
   { description: "Mail server. Port 465 uses TLS from the start.", examples: ["mail.example.com:587"] }
 alerts.receivers[].from: "Sender of e-mails. Default: the address in email."
-alerts.receivers[].user: Login at the mail server.
-alerts.receivers[].passwordFile: File with the password for the mail server. It is only sent encrypted.
+alerts.receivers[].helo: "Name in the greeting to the mail server. Default: the host's, or the sender's domain."
+alerts.receivers[].user: Login at the mail server or Alertmanager.
+alerts.receivers[].passwordFile: File with that user's password. It is only sent to a mail server encrypted.
 underAttack: Protection services that are asked for help in a flood.
 underAttack.threshold: "What counts as a flood. Default: the mode is only started by hand."
 underAttack.threshold.services:
@@ -225,3 +226,9 @@ export[].passwordFile: File with that user's password.
 export[].caFile: "File with the CA of the server's certificate. Default: the public CAs."
 export[].certificateFile: File with a client certificate, if the server requires one.
 export[].keyFile: File with the client certificate's key.
+proxy: "HTTP proxy for the requests to other systems. Default: the environment's variables."
+proxy.url: { description: Its address., examples: ["http://proxy.example.com:3128"] }
+proxy.user: User for basic authentication at the proxy.
+proxy.passwordFile: File with that user's password.
+proxy.except:
+  { description: "Domains, addresses and networks that are reached directly.", examples: [[corp.example]] }

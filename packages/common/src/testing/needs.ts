@@ -6,12 +6,19 @@ import { join } from 'node:path';
 const root = join(import.meta.dirname, '../../../..');
 
 /** What a script of this repository installs. */
-export type ScriptedName = 'krakend' | 'memberlist-peer' | 'packaged-node' | 'pebble' | 'python-tools';
+export type ScriptedName =
+  | 'etcd-3.6'
+  | 'krakend'
+  | 'memberlist-peer'
+  | 'packaged-node'
+  | 'pebble'
+  | 'python-tools';
 
 /** The name of something that a test may need. */
 export type NeedName =
   | ScriptedName
   | 'age'
+  | 'alertmanager'
   | 'apt'
   | 'bind'
   | 'binutils'
@@ -28,12 +35,14 @@ export type NeedName =
   | 'haproxy'
   | 'iproute2'
   | 'jq'
+  | 'knot'
   | 'logrotate'
   | 'nftables'
   | 'nginx'
   | 'nginx-stream'
   | 'openssl'
   | 'perl'
+  | 'postfix'
   | 'prometheus'
   | 'ps'
   | 'pyflakes'
@@ -104,6 +113,7 @@ const isRoot = () => process.getuid?.() === 0;
 const pythonModule = (name: string) => `/usr/lib/python3/dist-packages/${name}`;
 
 const scripted = {
+  'etcd-3.6': installedBy('scripts/etcd.mjs'),
   krakend: installedBy('scripts/krakend.mjs'),
   'memberlist-peer': installedBy('scripts/memberlist-peer.mjs'),
   'packaged-node': installedBy('scripts/packaged-node.mjs'),
@@ -114,6 +124,7 @@ const scripted = {
 /** All that tests may need beyond Node.js and the tools that every Linux has. */
 export const knownNeeds: Readonly<Record<NeedName, Need>> = {
   age: debian('age', 'age'),
+  alertmanager: debian('prometheus-alertmanager', 'prometheus-alertmanager'),
   apt: debian('apt', 'apt-get'),
   bind: debian('bind9 python3-dnspython', '/usr/sbin/named', pythonModule('dns')),
   binutils: debian('binutils', 'strip'),
@@ -130,12 +141,14 @@ export const knownNeeds: Readonly<Record<NeedName, Need>> = {
   haproxy: debian('haproxy socat', 'haproxy', 'socat'),
   iproute2: debian('iproute2', 'ip', 'ss'),
   jq: debian('jq', 'jq'),
+  knot: debian('knot python3-dnspython', '/usr/sbin/knotd', pythonModule('dns')),
   logrotate: debian('logrotate', 'logrotate'),
   nftables: debian('nftables', 'nft'),
   nginx: debian('nginx', 'nginx'),
   'nginx-stream': debian('libnginx-mod-stream', '/usr/lib/nginx/modules/ngx_stream_module.so'),
   openssl: debian('openssl', 'openssl'),
   perl: debian('perl-base', 'perl'),
+  postfix: debian('postfix', '/usr/lib/postfix/sbin/master'),
   prometheus: debian('prometheus', '/usr/bin/prometheus', 'promtool'),
   ps: debian('procps', 'ps'),
   pyflakes: debian('python3-pyflakes', pythonModule('pyflakes')),

@@ -8,19 +8,31 @@ import {
   ShoalError,
 } from '@shoal/common';
 
+interface Login {
+  readonly user: string;
+  readonly passwordFile: string;
+}
+
 /** Where alerts are sent. Secrets are in files, which are read for each message. */
 export type ReceiverSettings =
   /** `urlFile`: contains the address, if that is secret. `tokenFile`: contains a bearer token. */
   | { readonly kind: 'webhook'; readonly url: string; readonly tokenFile?: string }
   | { readonly kind: 'webhook'; readonly urlFile: string; readonly tokenFile?: string }
-  | { readonly kind: 'alertmanager'; readonly url: string; readonly tokenFile?: string }
+  | {
+      readonly kind: 'alertmanager';
+      readonly url: string;
+      readonly tokenFile?: string;
+      readonly login?: Login;
+    }
   | {
       readonly kind: 'email';
       readonly to: string;
       readonly from: string;
       /** The mail server, host:port. */
       readonly server: string;
-      readonly login?: { readonly user: string; readonly passwordFile: string };
+      /** The name with which Shoal greets it. */
+      readonly helo?: string;
+      readonly login?: Login;
     };
 
 /** When something is an alert, and who is notified. */
@@ -53,6 +65,7 @@ interface ReceiverFile {
   readonly email?: string;
   readonly smtp?: string;
   readonly from?: string;
+  readonly helo?: string;
   readonly user?: string;
   readonly passwordFile?: string;
 }
@@ -93,6 +106,7 @@ const receiver = {
     email: mailbox,
     smtp: { type: 'string', pattern: addressPattern, expected: addressExpected },
     from: mailbox,
+    helo: { type: 'string', pattern: '^[A-Za-z0-9.-]+$', expected: 'a host name' },
     user: { type: 'string', minLength: 1 },
     passwordFile: path,
   },
@@ -102,7 +116,8 @@ const receiver = {
     email: ['smtp'],
     smtp: ['email'],
     from: ['email'],
-    user: ['email', 'passwordFile'],
+    helo: ['email'],
+    user: ['passwordFile'],
     passwordFile: ['user'],
   },
 };
@@ -165,15 +180,27 @@ export function readAlertSettings(file: AlertsFile): AlertSettings {
 function receiverOf(file: ReceiverFile, where: string): ReceiverSettings {
   const { webhook, webhookFile, alertmanager, tokenFile, email, smtp = '', from, user, passwordFile } = file;
   const token = tokenFile === undefined ? {} : { tokenFile };
+  const login = user === undefined || passwordFile === undefined ? {} : { login: { user, passwordFile } };
+  if (user !== undefined && email === undefined && (alertmanager === undefined || tokenFile !== undefined))
+    throw new ShoalError(
+      'config-invalid',
+      `${where}.user: expected email, or alertmanager without tokenFile`,
+    );
   if (webhookFile !== undefined) return { kind: 'webhook', urlFile: webhookFile, ...token };
   if (webhook !== undefined) {
     return { kind: 'webhook', url: checkUrl(`${where}.webhook`, webhook), ...token };
   }
   if (alertmanager !== undefined) {
-    return { kind: 'alertmanager', url: checkUrl(`${where}.alertmanager`, alertmanager), ...token };
+    return { kind: 'alertmanager', url: checkUrl(`${where}.alertmanager`, alertmanager), ...token, ...login };
   }
-  const login = user === undefined || passwordFile === undefined ? {} : { login: { user, passwordFile } };
-  return { kind: 'email', to: email ?? '', from: from ?? email ?? '', server: smtp, ...login };
+  return {
+    kind: 'email',
+    to: email ?? '',
+    from: from ?? email ?? '',
+    server: smtp,
+    ...login,
+    ...(file.helo && { helo: file.helo }),
+  };
 }
 
 /** The pattern accepts some addresses that can't exist, such as `https://a:99999`. */

@@ -1,6 +1,7 @@
 import { plainText } from '@shoal/common';
 import type { ReceiverSettings } from '../../config/alert-settings.js';
 import type { ProxySettings } from '../../config/proxy-settings.js';
+import { readSecretFile } from '../../config/secret-file.js';
 import { postJson } from './post-json.js';
 import type { AlertMessage, Receiver, SentAlert } from './receiver.js';
 
@@ -21,7 +22,12 @@ function alertBody(alert: SentAlert, { cluster, console }: AlertMessage, now: nu
   const link = actions.find((action) => action.link !== null)?.link ?? '/';
   return {
     // They identify the alert, so they must not change while it is active.
-    labels: { alertname: alertName(code), cluster, severity, [subject.kind]: subject.name },
+    labels: {
+      alertname: alertName(code),
+      cluster,
+      severity,
+      [subject.kind.replaceAll('-', '_')]: subject.name,
+    },
     annotations: { summary: plainText(text, 600), description: commands.join('\n') },
     startsAt: new Date(at).toISOString(),
     endsAt: new Date(endedAt ?? now + silenceMs).toISOString(),
@@ -36,7 +42,7 @@ export function alertmanagerBody(message: AlertMessage, now: number): readonly o
 
 /** Sends alerts to Alertmanager, which groups and repeats them as it is configured. */
 export function createAlertmanager(
-  { url, tokenFile }: Extract<ReceiverSettings, { readonly kind: 'alertmanager' }>,
+  { url, tokenFile, login }: Extract<ReceiverSettings, { readonly kind: 'alertmanager' }>,
   now: () => number,
   proxy: ProxySettings | undefined,
 ): Receiver {
@@ -44,6 +50,10 @@ export function createAlertmanager(
   return {
     name: `alertmanager ${new URL(url).host}`,
     repeatMs,
-    send: (message, signal) => postJson(api, alertmanagerBody(message, now()), { tokenFile, proxy, signal }),
+    send: async (message, signal) => {
+      const both = login && `${login.user}:${await readSecretFile(login.passwordFile)}`;
+      const basicLogin = both && Buffer.from(both).toString('base64');
+      await postJson(api, alertmanagerBody(message, now()), { tokenFile, basicLogin, proxy, signal });
+    },
   };
 }

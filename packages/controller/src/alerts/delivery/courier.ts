@@ -118,12 +118,14 @@ export class Courier {
 
   /** Returns true if it has failed for so long that the message is given up. */
   #failed(thrown: unknown): boolean {
-    const { logger, now } = this.#parts;
+    const { logger, now, receiver } = this.#parts;
     const { since, failures } = this.#problem ?? { since: now(), failures: 0 };
     const message = messageOf(thrown);
     if (failures === 0) logger.warn({ receiver: this.name, reason: message }, 'alert not sent, will retry');
     this.#problem = { since, failures: failures + 1, message };
-    this.#pausedUntil = now() + Math.min(firstPauseMs * 2 ** Math.min(failures, 20), longestPauseMs);
+    // A receiver that expects repetitions would resolve its alerts during a longer pause.
+    const longestMs = receiver.repeatMs ?? longestPauseMs;
+    this.#pausedUntil = now() + Math.min(firstPauseMs * 2 ** Math.min(failures, 20), longestMs);
     return now() - since >= retryMs;
   }
 }

@@ -1,3 +1,4 @@
+import { hostname } from 'node:os';
 import { createRedactor, messageOf, parseAddress, ShoalError } from '@shoal/common';
 import type { ReceiverSettings } from '../../config/alert-settings.js';
 import { readSecretFile } from '../../config/secret-file.js';
@@ -8,7 +9,9 @@ const smtpsPort = 465;
 
 /** Sends messages by SMTP. A password is only sent to a server with a valid certificate. */
 export function createEmail(settings: Extract<ReceiverSettings, { readonly kind: 'email' }>): Receiver {
-  const { to, from, server, login } = settings;
+  const { to, from, server, login, helo } = settings;
+  // With a short host name, the library would greet as [127.0.0.1], which some relays refuse.
+  const name = helo ?? (hostname().includes('.') ? hostname() : from.slice(from.indexOf('@') + 1));
   const { host, port } = parseAddress(server);
   return {
     name: `email ${to}`,
@@ -19,6 +22,7 @@ export function createEmail(settings: Extract<ReceiverSettings, { readonly kind:
       const transport = createTransport({
         host,
         port,
+        name,
         secure: port === smtpsPort,
         requireTLS: login !== undefined,
         // Without a password, an unverified encryption is better than none.
