@@ -55,3 +55,8 @@ t.test('providers work, and explain their failures', { skip: needs('python3', 'b
   const { status, stderr } = python([script], 'dns-failover');
   t.equal(status, 0, stderr);
 });
+
+t.test('Knot DNS takes the updates too', { skip: needs('python3', 'knot') }, async (t) => {
+  const { status, stderr } = python([join(root, 'test/integration/dns-failover-knot.py')], 'dns-failover');
+  t.equal(status, 0, stderr);
+});

@@ -84,6 +84,7 @@ export const subjects: readonly Subject[] = [
     [controller('etcd/ election/ front/ peers/ roster/ moving/ takeover/'), docs('controllers.md')],
     [lab('controllers-'), integration('controllers- election. takeover.')],
   ),
+  subject([['test/interop/etcd/', 'scripts/etcd.mjs']], [controller('etcd/outside-etcd.')]),
   subject(
     [
       ['packages/hosts/'],

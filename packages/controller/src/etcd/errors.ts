@@ -14,6 +14,11 @@ export function isStaleToken(thrown: unknown): boolean {
   return /invalid auth token|revision (of auth store|in header) is old/.test(detailsOf(thrown));
 }
 
+/** Whether the user lacks the permission. */
+export function isDenied(thrown: unknown): boolean {
+  return detailsOf(thrown).includes('permission denied');
+}
+
 /** Whether a failed request may have been applied, or may still be. */
 export function mayHaveArrived(thrown: unknown): boolean {
   return !/^No connection established|^Name resolution failed|etcdserver: no leader/.test(detailsOf(thrown));

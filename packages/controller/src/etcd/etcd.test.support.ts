@@ -14,18 +14,18 @@ import type { Fence } from './writer.js';
 
 /** One process of etcd. */
 export class EtcdMember {
-  readonly #flags: readonly string[];
+  readonly #command: readonly string[];
   #process: ChildProcess | undefined;
   #output = '';
 
-  constructor(flags: readonly string[]) {
-    this.#flags = flags;
+  constructor(command: readonly string[]) {
+    this.#command = command;
   }
 
   /** Starts it with the data that it has. It answers once a majority is up. */
   async start(): Promise<void> {
     // setpriv ends it when the test's process ends, even by a crash.
-    this.#process = spawn('setpriv', ['--pdeathsig=KILL', 'etcd', ...this.#flags], {
+    this.#process = spawn('setpriv', ['--pdeathsig=KILL', ...this.#command], {
       stdio: ['ignore', 'ignore', 'pipe'],
       env: { PATH: process.env['PATH'], ...(process.arch === 'arm64' && { ETCD_UNSUPPORTED_ARCH: 'arm64' }) },
     });
@@ -75,16 +75,18 @@ export interface TestEtcdOptions {
   /** Default: 1. */
   readonly members?: number;
   readonly flags?: readonly string[];
+  /** Default: the `etcd` in PATH. */
+  readonly program?: string;
   /** Creates the files with which etcd serves TLS on an address. Clients use the same ones by default. */
   readonly tls?: (host: string) => Promise<CertificateFiles>;
 }
 
-/** Starts the `etcd` in PATH with its default limits, on a random loopback address, until the test ends. */
+/** Starts etcd with its default limits, on a random loopback address, until the test ends. */
 export async function startEtcd(
   t: { teardown(end: () => Promise<void>): void },
   options: TestEtcdOptions = {},
 ): Promise<TestEtcd> {
-  const { members: count = 1, flags = [] } = options;
+  const { members: count = 1, flags = [], program = 'etcd' } = options;
   const directory = await mkdtemp(join(tmpdir(), 'shoal-etcd-'));
   const host = `127.${randomInt(100, 250)}.${randomInt(256)}.${randomInt(1, 255)}`;
   const tls = await options.tls?.(host);
@@ -96,6 +98,7 @@ export async function startEtcd(
   const members = endpoints.map(
     (url, index) =>
       new EtcdMember([
+        program,
         `--name=m${index}`,
         `--data-dir=${directory}/m${index}`,
         `--listen-client-urls=${url}`,

@@ -1,9 +1,9 @@
 import type { Notice } from '@shoal/common';
 import type { EtcdClient } from './client.js';
 import type { Endpoint } from './endpoint.js';
-import { causeOf } from './errors.js';
+import { causeOf, isDenied } from './errors.js';
+import { readMetrics } from './metrics.js';
 import { type EtcdMeasurements, etcdNotices, type MemberHealth } from './notices.js';
-import { readQuota } from './quota.js';
 
 /** The state of etcd, and what people should know about it. */
 export interface EtcdHealth extends EtcdMeasurements {
@@ -12,23 +12,37 @@ export interface EtcdHealth extends EtcdMeasurements {
 
 const timeoutMs = 2000;
 
-async function ask(endpoint: Endpoint): Promise<MemberHealth> {
+type Status = Omit<MemberHealth, 'endpoint' | 'reachable'>;
+
+async function statusOf(endpoint: Endpoint): Promise<Status> {
+  const answer = await endpoint.call('Maintenance/Status', {}, timeoutMs, { local: true });
+  const { header, leader, version, sizeBytes, errors } = answer;
+  const full = errors.some((error) => error.includes('NOSPACE'));
+  return {
+    leader: leader === header.member,
+    version,
+    sizeBytes,
+    full,
+    problem: leader === 0 ? 'no leader' : null,
+  };
+}
+
+/** Some versions of etcd show their status only to root. A read proves the quorum, and the metrics have the rest. */
+async function statusByRead(endpoint: Endpoint, { connection, keys }: EtcdClient): Promise<Status> {
+  const [problem, { leader, version, sizeBytes, quotaBytes }] = await Promise.all([
+    endpoint.call('KV/Range', { from: keys.full('health') }, timeoutMs).then(() => null, causeOf),
+    readMetrics(endpoint.url, connection.credentials, timeoutMs),
+  ]);
+  return { leader, version, sizeBytes, full: (sizeBytes ?? 0) >= (quotaBytes ?? Infinity), problem };
+}
+
+async function ask(endpoint: Endpoint, client: EtcdClient): Promise<MemberHealth> {
   try {
-    const { header, leader, version, sizeBytes, errors } = await endpoint.call(
-      'Maintenance/Status',
-      {},
-      timeoutMs,
-      { local: true },
-    );
-    return {
-      endpoint: endpoint.url,
-      reachable: true,
-      leader: leader === header.member,
-      version,
-      sizeBytes,
-      full: errors.some((error) => error.includes('NOSPACE')),
-      problem: leader === 0 ? 'no leader' : null,
-    };
+    const status = await statusOf(endpoint).catch((thrown: unknown) => {
+      if (!isDenied(thrown)) throw thrown;
+      return statusByRead(endpoint, client);
+    });
+    return { endpoint: endpoint.url, reachable: true, ...status };
   } catch (thrown) {
     return {
       endpoint: endpoint.url,
@@ -42,11 +56,12 @@ async function ask(endpoint: Endpoint): Promise<MemberHealth> {
   }
 }
 
-/** Asks every endpoint, and picks up a renewed certificate. It writes nothing, never throws, and takes at most 4 s. */
-export async function health({ connection, writeTimes }: EtcdClient, now: number): Promise<EtcdHealth> {
+/** Asks every endpoint, and picks up a renewed certificate. It writes nothing, never throws, and takes at most 6 s. */
+export async function health(client: EtcdClient, now: number): Promise<EtcdHealth> {
+  const { connection, writeTimes } = client;
   await connection.reload();
   const { credentials, settings } = connection;
-  const members = await Promise.all(connection.endpoints.map(ask));
+  const members = await Promise.all(connection.endpoints.map((endpoint) => ask(endpoint, client)));
   const [largest] = members
     .filter(({ reachable }) => reachable)
     .sort((a, b) => (b.sizeBytes ?? 0) - (a.sizeBytes ?? 0));
@@ -54,7 +69,7 @@ export async function health({ connection, writeTimes }: EtcdClient, now: number
     members,
     quorum: members.some(({ problem }) => problem === null),
     sizeBytes: largest?.sizeBytes ?? null,
-    quotaBytes: largest ? await readQuota(largest.endpoint, credentials, timeoutMs) : null,
+    quotaBytes: largest ? (await readMetrics(largest.endpoint, credentials, timeoutMs)).quotaBytes : null,
     writeMs: writeTimes.median(performance.now()),
     certificateExpiresAt: credentials.expiresAt ?? null,
   };
