@@ -32,7 +32,7 @@ export function* composeYaml(text: string, lineCounter: LineCounter): Steps<Docu
     }
     first = document as Document.Parsed;
   }
-  if (text.length > lexemesAtOnce) yield;
+  yield;
   checkKeysAndLinkAliases(first as Document.Parsed);
   return first as Document.Parsed;
 }

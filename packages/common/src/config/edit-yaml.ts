@@ -1,5 +1,7 @@
 import type { Document } from 'yaml';
 import { withPlainLineEnds } from '../text/decode-text.js';
+import { atOnce, inTurns, type Steps } from '../time/steps.js';
+import { composeYaml } from './compose-yaml.js';
 import { loadYaml } from './lazy.js';
 
 /** The comment above a key may be about other things too, so it stays. */
@@ -23,11 +25,21 @@ function remove(document: Document, name: string): void {
  * @param changes values by dotted path; undefined removes a top-level key
  */
 export function editYaml(text: string, changes: Readonly<Record<string, unknown>>): string {
-  const { isMap, parseDocument, visit } = loadYaml();
+  return atOnce(editSteps(text, changes));
+}
+
+/** `editYaml`, but other work runs between the parts of a long text. */
+export function editYamlInTurns(text: string, changes: Readonly<Record<string, unknown>>): Promise<string> {
+  return inTurns(editSteps(text, changes));
+}
+
+function* editSteps(text: string, changes: Readonly<Record<string, unknown>>): Steps<string> {
+  const { isMap, LineCounter, parseDocument, visit } = loadYaml();
   const plain = withPlainLineEnds(text);
+  const parsed = yield* composeYaml(plain, new LineCounter());
   // A file may have only comments.
-  const isEmpty = !isMap(parseDocument(plain).contents);
-  const document = parseDocument(isEmpty ? '' : plain, { merge: true });
+  const isEmpty = !isMap(parsed.contents);
+  const document = isEmpty ? parseDocument('') : parsed;
   for (const [path, value] of Object.entries(changes)) {
     if (value === undefined) remove(document, path);
     else document.setIn(path.split('.'), typeof value === 'object' ? document.createNode(value) : value);
@@ -38,6 +50,7 @@ export function editYaml(text: string, changes: Readonly<Record<string, unknown>
       if (typeof node.value === 'string' && /^\s+$/.test(node.value)) node.type = 'QUOTE_DOUBLE';
     },
   });
+  yield;
   const options = { lineWidth: 0, doubleQuotedMinMultiLineLength: Number.POSITIVE_INFINITY };
   // People can't add lines to a file that has "{}".
   const edited = document.toString(options).replace(/^(\{\}|null)\n/m, '');

@@ -47,7 +47,7 @@ t.test('an alias means the last anchor before it', async (t) => {
 t.test("renaming a node doesn't convert the spec once for each mention", async (t) => {
   const on = (node: string) => specOf(50, `{blueprint: web, nodes: [${node}], perNode: {${node}: {a: a}}}`);
   const conversions = t.capture(Document.prototype, 'toJS', Document.prototype.toJS);
-  t.equal(renameNodes(on('a'), new Map([['a', 'b']])), on('b'));
+  t.equal(await renameNodes(on('a'), new Map([['a', 'b']])), on('b'));
   t.ok(conversions().length < 10);
 });
 

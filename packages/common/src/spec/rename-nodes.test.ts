@@ -22,16 +22,19 @@ rollout:
 const rename = (text: string, to: string) => renameNodes(text, new Map([['web', to]]));
 
 t.test('only references to the node change', async (t) => {
-  t.equal(rename(spec('web'), 'shop'), spec('shop'));
-  t.equal(rename(`\uFEFF${spec('web').replaceAll('\n', '\r\n')}`, 'shop'), spec('shop'));
+  t.equal(await rename(spec('web'), 'shop'), spec('shop'));
+  t.equal(await rename(`\uFEFF${spec('web').replaceAll('\n', '\r\n')}`, 'shop'), spec('shop'));
 });
 
 t.test('a name that looks like another type stays text', async (t) => {
   for (const name of ['007', 'true', 'null', '1.10', '1e3'])
-    t.strictSame([...namedNodes(parseSpec(rename(spec('web'), name), 'cluster.yaml'))], [name, 'web-2']);
+    t.strictSame(
+      [...namedNodes(parseSpec(await rename(spec('web'), name), 'cluster.yaml'))],
+      [name, 'web-2'],
+    );
 });
 
 t.test('an anchor that is also a parameter is refused', async (t) => {
   const shared = spec('web').replace('params: { body: web }', 'params: { hosts: *all }');
-  t.throws(() => rename(shared, 'shop'), { name: 'ShoalError', reason: 'node-rename-blocked' });
+  await t.rejects(rename(shared, 'shop'), { name: 'ShoalError', reason: 'node-rename-blocked' });
 });

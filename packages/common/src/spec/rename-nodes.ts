@@ -1,8 +1,10 @@
 import { randomUUID } from 'node:crypto';
 import type { Scalar } from 'yaml';
+import { composeYaml } from '../config/compose-yaml.js';
 import { loadYaml } from '../config/lazy.js';
 import { ShoalError } from '../errors/shoal-error.js';
 import { withPlainLineEnds } from '../text/decode-text.js';
+import { inTurns, type Steps } from '../time/steps.js';
 import type { Spec } from './spec.js';
 
 /** The nodes that a spec refers to by name. */
@@ -29,10 +31,10 @@ export function wordsInParams({ services }: Spec): Set<string> {
  * @param names new names by old ones
  * @throws ShoalError `failed_precondition` if an anchor shares a name with something that isn't a node
  */
-export function renameNodes(given: string, names: ReadonlyMap<string, string>): string {
+export async function renameNodes(given: string, names: ReadonlyMap<string, string>): Promise<string> {
   if (names.size === 0) return given;
   const text = withPlainLineEnds(given.replace(/^\uFEFF/, ''));
-  const references = referencesIn(text, names);
+  const references = await inTurns(referencesIn(text, names));
   if (references.length === 0) return given;
   const unquoted = new Set([...names.values()].filter((name) => loadYaml().parse(name) === name));
   let done = 0;
@@ -54,9 +56,9 @@ interface Reference {
  * Gives the candidates unique values, and looks where in the spec those arrive. Keys take turns by their depth,
  * because a changed key hides what is below it.
  */
-function referencesIn(text: string, names: ReadonlyMap<string, string>): Reference[] {
-  const { parseDocument, visit } = loadYaml();
-  const document = parseDocument(text, { merge: true, uniqueKeys: false });
+function* referencesIn(text: string, names: ReadonlyMap<string, string>): Steps<Reference[]> {
+  const { LineCounter, visit } = loadYaml();
+  const document = yield* composeYaml(text, new LineCounter());
   const prefix = randomUUID();
   const candidates: (Reference & { readonly mark: string; readonly turn: number })[] = [];
   visit(document, {
@@ -67,6 +69,7 @@ function referencesIn(text: string, names: ReadonlyMap<string, string>): Referen
   });
   const [asNodes, asOthers] = [new Set<string>(), new Set<string>()];
   for (const turn of new Set(candidates.map((one) => one.turn))) {
+    yield;
     const marked = candidates.filter((one) => one.turn === turn);
     for (const { scalar, mark } of marked) scalar.value = mark;
     const spec: Spec = { services: {}, ...document.toJS({ maxAliasCount: -1 }) };

@@ -85,7 +85,7 @@ export class Adoptions {
     const basedOn = (await revisions.head()).value.latest;
     const before = basedOn === 0 ? '' : (await revisions.record(basedOn)).spec;
     const base = before || editYaml('', { cluster: clusterName, services: {} });
-    const { spec, trial, programs, secrets } = propose(base, adoptable, { node, vault });
+    const { spec, trial, programs, secrets } = await propose(base, adoptable, { node, vault });
     const tried =
       programs.length === 0 ? { differences: [], warnings: [] } : await this.#dryRun(trial, node.name, actor);
     const plan = {

@@ -1,10 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
 import {
   type AdoptedProgram,
-  editYaml,
+  editYamlInTurns,
   type FoundProgram,
   type NodePlace,
-  parseSpec,
+  parseSpecInTurns,
   replaceReferences,
   runsOn,
   type ServiceSpec,
@@ -38,15 +38,19 @@ function adopts({ blueprint, params }: ServiceSpec, { program, unit }: FoundProg
 }
 
 /** Adds the programs to the text of a spec, and keeps its comments. */
-export function propose(spec: string, found: readonly FoundProgram[], surroundings: Surroundings): Proposal {
+export async function propose(
+  spec: string,
+  found: readonly FoundProgram[],
+  surroundings: Surroundings,
+): Promise<Proposal> {
   let proposal: Proposal = { spec, trial: spec, programs: [], secrets: {} };
-  for (const program of found) proposal = add(proposal, program, surroundings);
+  for (const program of found) proposal = await add(proposal, program, surroundings);
   return proposal;
 }
 
-function add(before: Proposal, found: FoundProgram, { node, vault }: Surroundings): Proposal {
+async function add(before: Proposal, found: FoundProgram, { node, vault }: Surroundings): Promise<Proposal> {
   const { program, unit, files } = found;
-  const { services } = parseSpec(before.spec, 'cluster.yaml');
+  const { services } = await parseSpecInTurns(before.spec, 'cluster.yaml');
   const adoptions = Object.entries(services).filter(([, service]) => adopts(service, found));
   // The spec already has this node if an earlier adoption was refused.
   const [earlier, refused] = adoptions.find(([, service]) => runsOn(service, node)) ?? [];
@@ -59,8 +63,8 @@ function add(before: Proposal, found: FoundProgram, { node, vault }: Surrounding
     const secrets = [...secretReferences(same?.params)].map(({ name }) => name);
     return {
       ...before,
-      spec: editYaml(before.spec, changes),
-      trial: editYaml(before.trial, changes),
+      spec: await editYamlInTurns(before.spec, changes),
+      trial: await editYamlInTurns(before.trial, changes),
       programs: [...before.programs, { ...summary, service: twin, joins: true, secrets }],
     };
   }
@@ -79,11 +83,11 @@ function add(before: Proposal, found: FoundProgram, { node, vault }: Surrounding
   });
   const missing = named.filter(({ name, value }) => !vault.holds(name, value));
   return {
-    spec: editYaml(
+    spec: await editYamlInTurns(
       before.spec,
       changes(Object.fromEntries(named.map(({ key, name }) => [key, { secret: name }]))),
     ),
-    trial: editYaml(before.trial, changes(found.secrets)),
+    trial: await editYamlInTurns(before.trial, changes(found.secrets)),
     programs: [
       ...before.programs,
       { ...summary, service, joins: false, secrets: named.map(({ name }) => name) },

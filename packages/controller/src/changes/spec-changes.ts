@@ -120,7 +120,7 @@ export class SpecChanges {
     checkKept(content.secrets, vault, revision);
     const change: Change = {
       ...options,
-      spec: checker.withPresentNames(text, revision),
+      spec: await checker.withPresentNames(text, revision),
       file,
       secrets: content.secrets,
       images: content.images,
@@ -162,7 +162,7 @@ export class SpecChanges {
       const { spec: before, file, images } = await revisions.record(base);
       const content = asWritten(await manifests.content(base));
       if (resolver.foreign(content, actor.scope).has(name)) throw outsideScope(actor, `service ${name}`);
-      const text = await withCount({ spec: checker.withPresentNames(before, base), file }, name, count);
+      const text = await withCount({ spec: await checker.withPresentNames(before, base), file }, name, count);
       const change: Change = {
         ...options,
         spec: text,

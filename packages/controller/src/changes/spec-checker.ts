@@ -113,7 +113,7 @@ export class SpecChecker {
   }
 
   /** The text of a revision with the names that its nodes have now. */
-  withPresentNames(text: string, revision: number): string {
+  withPresentNames(text: string, revision: number): Promise<string> {
     return renameNodes(text, renamedSince(this.#parts.nodes.places(), revision));
   }
 

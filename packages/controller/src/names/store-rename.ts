@@ -48,7 +48,7 @@ export async function storeRename(
     });
   }
   const { spec: text, file, placement: chosen } = await revisions.record(latest);
-  const spec = renameNodes(text, new Map([[from, to]]));
+  const spec = await renameNodes(text, new Map([[from, to]]));
   const renamed = (nodes: readonly string[]): string[] =>
     nodes.map((node) => (node === from ? to : node)).sort();
   const placement =

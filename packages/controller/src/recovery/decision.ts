@@ -1,7 +1,7 @@
 import {
   contentHash,
   isRolloutEnded,
-  parseSpec,
+  parseSpecInTurns,
   type RecoveryResult,
   renamedSince,
   renameNodes,
@@ -62,11 +62,11 @@ export function isComplete({ copy, ahead }: Situation): boolean {
  * The controller's data after a choice. Both choices take over the copy, so that a failed rollout of the
  * restored spec can be undone, and removed nodes and replaced keys never return.
  */
-export function decide(
+export async function decide(
   choice: Choice,
   situation: Situation,
   decider: Decider,
-): { readonly next: Snapshot; readonly result: RecoveryResult } {
+): Promise<{ readonly next: Snapshot; readonly result: RecoveryResult }> {
   const { local, copy } = situation;
   const merged = copy === undefined ? withReportedDrains(situation) : merge(local, copy);
   const next = merged.snapshot;
@@ -88,7 +88,10 @@ export function decide(
   const revision = unusedNumber(next.head.latest, situation.ahead);
   const rollout = choice === 'apply' ? 'running' : 'paused';
   const reason = `${choice === 'adopt' ? 'continues' : 'restores'} revision ${record.number} after a restore of the controller`;
-  const spec = renameNodes(record.spec, renamedSince(next.under<NodeRecord>(keys.nodes), record.number));
+  const spec = await renameNodes(
+    record.spec,
+    renamedSince(next.under<NodeRecord>(keys.nodes), record.number),
+  );
   const specHash = contentHash(spec);
   const again = {
     ...record,
@@ -99,7 +102,7 @@ export function decide(
     createdAt: decider.at,
     reason,
   };
-  commit(next, again, rollout, isExact ? next.head.active : 0);
+  await commit(next, again, rollout, isExact ? next.head.active : 0);
   return { next, result: { revision, rollout } };
 }
 
@@ -146,9 +149,14 @@ function unusedNumber(latest: number, ahead: readonly NodeAhead[]): number {
   return Math.max(latest, ...seen.filter((number) => number <= latest + mostSkipped)) + 1;
 }
 
-function commit(next: Snapshot, record: RevisionRecord, status: 'paused' | 'running', from: number): void {
+async function commit(
+  next: Snapshot,
+  record: RevisionRecord,
+  status: 'paused' | 'running',
+  from: number,
+): Promise<void> {
   const { number: revision, createdAt: at } = record;
-  const policy = policyOf(parseSpec(record.spec, record.file).rollout);
+  const policy = policyOf((await parseSpecInTurns(record.spec, record.file)).rollout);
   const { nodes: _, ...begun } = beginRollout({ revision, from, at, policy });
   next.set(keys.revision(revision), { ...record, basedOn: next.head.latest });
   next.set(keys.rollout(revision), { ...begun, status, pausedAt: status === 'paused' ? at : null });

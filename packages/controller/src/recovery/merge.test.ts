@@ -57,7 +57,7 @@ t.test('the spec of a backup is applied with the names that the nodes have now',
     ]);
   const mark = { kind: 'checkpoint', run: 'x', at: 2, revision: 2, digest: '' } as const;
   const copy = { mark, history: {}, snapshot: side('b', 2, { formerNames: [{ name: 'a', until: 1 }] }) };
-  const { next } = decide(
+  const { next } = await decide(
     'apply',
     { local: side('a', 1), copy, ahead: [], reports: new Map() },
     { by: 'ann', at: 3 },

@@ -200,7 +200,7 @@ export class Recovery {
       const situation = await this.#situation(copy);
       checkPossible(choice, situation);
       const { local, ahead } = situation;
-      const { next, result } = decide(choice, situation, { by, at: now() });
+      const { next, result } = await decide(choice, situation, { by, at: now() });
       const writes = [
         ...(await decisionWrites(store, local, next)),
         ...ahead.map(({ node }): Write => ({ type: 'delete', key: keys.nodeAhead(node) })),
