@@ -17,15 +17,15 @@ export interface LargeCluster extends TwoSites {
 export const largeRevisions = 20;
 
 /** Starts a controller with this history. `t`: provides the directory, and stops it. */
-export async function largeCluster(t: Test, size: Size): Promise<LargeCluster> {
-  const world = await twoSites(t);
+export async function largeCluster(t: Test, size: Size, backups: string): Promise<LargeCluster> {
+  const world = await twoSites(t, { backup: { folder: backups } });
   const { revisions, secrets } = world.controller.parts;
   const { spec: small } = await revisions.get();
   const more: Record<string, object> = { counted: { blueprint: 'web', nodes: ['b1', 'p1'], count: 1 } };
   for (let index = 0; index < size.services; index += 1) {
     const node = ['b1', 'b2', 'p1'][index % 3] as string;
-    // A cluster can have 1,000 secrets, and this one already has five.
-    const [usual, own] = [`usual-${index}`, `own-${Math.max(index, 5)}`];
+    // A cluster can have 1,000 secrets. This one already has five, and needs room for another.
+    const [usual, own] = [`usual-${index}`, `own-${Math.max(index, 6)}`];
     for (const name of [usual, own]) await secrets.set(name, `the value of ${name}`, admin);
     const perNode = { [node]: { key: { secret: own } } };
     more[`app-${index}`] = { blueprint: 'web', nodes: [node], params: { key: { secret: usual } }, perNode };
@@ -40,6 +40,11 @@ export async function largeCluster(t: Test, size: Size): Promise<LargeCluster> {
       withServices(small, { ...changing, ...(number > size.revisions - largeRevisions && more) }),
     );
   }
+  // From here on, each change also sends the nodes a copy of the state.
+  for (const agent of world.agents.values()) agent.checkpoint = {};
+  await world.restart();
   const enlarge = (spec: string): string => withServices(spec, more);
-  return { ...world, enlarge, rollOut: (spec, behavior) => world.rollOut(enlarge(spec), behavior) };
+  const { rollOut } = world;
+  const rollOutLarge: TwoSites['rollOut'] = (spec, behavior) => rollOut(enlarge(spec), behavior);
+  return Object.assign(world, { enlarge, rollOut: rollOutLarge });
 }

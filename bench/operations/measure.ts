@@ -7,6 +7,7 @@ import { loggedIn } from '@shoal/controller/testing/callers';
 import { type Cell, cells } from '@shoal/controller/testing/two-sites';
 import type { Test } from 'tap';
 import { type LargeCluster, largeCluster, type Size } from './cluster.js';
+import { lateRequests } from './requests.js';
 
 const tests = new URL('../../../test/dist/integration', import.meta.url).pathname;
 const { cases } = (await import(
@@ -43,8 +44,12 @@ export async function measureOperations(size: Size, trials: number): Promise<Map
   const stops: (() => unknown)[] = [];
   const testdir = (files: object): string => writeTree(directory, files);
   try {
-    const world = await largeCluster({ testdir, teardown: stops.push.bind(stops) } as unknown as Test, size);
-    return await askAll(world, size, trials);
+    const world = await largeCluster(
+      { testdir, teardown: stops.push.bind(stops) } as unknown as Test,
+      size,
+      join(directory, 'backups'),
+    );
+    return await askAll(world, size, trials, directory);
   } finally {
     for (const stop of stops.reverse()) await stop();
     rmSync(directory, { recursive: true });
@@ -64,15 +69,18 @@ async function askAll(
   world: LargeCluster,
   { revisions }: Size,
   trials: number,
+  directory: string,
 ): Promise<Map<string, Cost[]>> {
   const rows = new Map(documentedRows().map((row) => [row.name, row]));
   const headers = { 'x-shoal-csrf': '1', cookie: '' };
-  const door = restDoor(world.controller.addresses.http, headers);
   const logIn = async () => {
     headers.cookie = `shoal_session=${(await loggedIn(world.controller, 'boss', { role: 'admin' })).cookie}`;
   };
-  const ask = (name: string, input: Record<string, unknown>, isStream = false) =>
-    door.ask({ row: rows.get(name) as never, input, ...(isStream && { isEnough: () => true }) });
+  const ask = (name: string, input: Record<string, unknown>, isStream = false) => {
+    const door = restDoor(world.controller.addresses.http, headers);
+    const row = rows.get(name) as never;
+    return door.ask({ row, input, ...(isStream && { isEnough: () => true }) }).finally(door.close);
+  };
   await logIn();
   const { operations } = (await ask('operations.list', {})).outputs[0] as OperationOutput<'operations.list'>;
   // Where the request of the rights tests would be refused, or would miss the large parts.
@@ -93,7 +101,19 @@ async function askAll(
       if (logsOut) await logIn();
     }
   }
-  door.close();
+  for (const [name, prepare] of Object.entries(lateRequests(world, directory))) {
+    costs.set(name, []);
+    for (let trial = 0; trial < trials; trial += 1) {
+      const input = await prepare(`new-${trial}`);
+      await logIn();
+      const cost = await costOf(async () => {
+        const { error } = await ask(name, input);
+        if (error !== undefined) throw new Error(`${name} was refused: ${error.message}`);
+        return {};
+      });
+      costs.get(name)?.push(cost);
+    }
+  }
   return costs;
 }
 

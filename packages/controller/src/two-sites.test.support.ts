@@ -1,9 +1,10 @@
+import { join } from 'node:path';
 import { TestVendor } from '@shoal/common/testing';
 import { until } from '@shoal/common/testing/until';
 import type { Test } from 'tap';
-import { type RunningController, startController } from './controller.js';
+import { type ControllerOptions, type RunningController, startController } from './controller.js';
 import { admin, blueprint, ended, options } from './controller.test.support.js';
-import { type Behavior, enroll, FakeAgent } from './link/fake-agent.test.support.js';
+import { type Behavior, enroll, FakeAgent, type FakeIdentity } from './link/fake-agent.test.support.js';
 import { sampleOf, times } from './telemetry/traffic/traffic.test.support.js';
 
 export { admin };
@@ -76,6 +77,13 @@ export function specChanging(...changed: readonly Cell[]): string {
 /** A real controller with fake agents at two sites. */
 export interface TwoSites {
   readonly controller: RunningController;
+  readonly vendor: TestVendor;
+  /** By the node's first name. */
+  readonly agents: Map<string, FakeAgent>;
+  /** Enrolls and connects another agent. */
+  add(node: string, site: string): Promise<FakeAgent>;
+  /** Stops the controller, starts another on its data directory, and connects the agents with the state that they had. */
+  restart(meanwhile?: (dataDir: string) => void): Promise<void>;
   /** Applies a spec as administrator, and waits for its rollout unless the agents hold it. Returns the revision. */
   rollOut(spec: string, behavior?: Behavior): Promise<number>;
   /** From now on, the agents accept system updates, but never finish them. */
@@ -85,44 +93,65 @@ export interface TwoSites {
 }
 
 /** Starts the cluster. Every service runs, and has reported logs, metrics, traffic, drift, steps and a restart. */
-export async function twoSites(t: Test): Promise<TwoSites> {
+export async function twoSites(t: Test, config: ControllerOptions['config'] = {}): Promise<TwoSites> {
   const vendor = await TestVendor.create();
   const withKey = blueprint.replace(
     'steps:',
     '  key: {type: string, description: a secret, default: none}\nsteps:',
   );
   const directory = t.testdir({ blueprints: { web: { 'blueprint.yaml': withKey } } });
-  const controller = await startController({ ...options(directory), trustedLicenseKeys: vendor.trust });
+  const start = () => startController({ ...options(directory, config), trustedLicenseKeys: vendor.trust });
+  let controller = await start();
   t.teardown(() => controller.stop());
-  const { parts, addresses } = controller;
+  const { parts } = controller;
   await parts.license.install(await vendor.issue({ id: 'L-1', tier: 'premium' }), admin);
-  const { token } = await parts.tokens.create({ ttlMs: 600_000, uses: 3, createdBy: admin.name });
-  const agents: FakeAgent[] = [];
-  for (const [node, site] of new Map(cells.map((cell) => [cell.node, cell.site]))) {
-    const agent = new FakeAgent(addresses.grpc, await enroll(addresses.grpc, token, node, site));
+  const agents = new Map<string, FakeAgent>();
+  async function connect(identity: FakeIdentity, site: string, state = {}): Promise<FakeAgent> {
+    const agent = Object.assign(new FakeAgent(controller.addresses.grpc, identity), state);
+    agents.get(identity.node)?.close();
+    agents.set(identity.node, agent);
     t.teardown(() => agent.close());
     agent.takesCertificates = true;
     await agent.connect(site);
-    agents.push(agent);
+    return agent;
   }
   for (const cell of cells) await parts.secrets.set(secretOf(cell), 'a value', admin);
   let round = 0;
   const world: TwoSites = {
-    controller,
+    get controller() {
+      return controller;
+    },
+    vendor,
+    agents,
+    async add(node, site) {
+      const { token } = await controller.parts.tokens.create({
+        ttlMs: 600_000,
+        uses: 1,
+        createdBy: admin.name,
+      });
+      return connect(await enroll(controller.addresses.grpc, token, node, site), site);
+    },
+    async restart(meanwhile) {
+      await controller.stop();
+      meanwhile?.(join(directory, 'data'));
+      controller = await start();
+      for (const { identity, report, checkpoint } of agents.values())
+        await connect(identity, controller.parts.nodes.view(identity.node).site, { report, checkpoint });
+    },
     async acceptUpdates() {
-      for (const agent of agents) agent.sendReport({ tasks: { kinds: ['system-update'] } });
+      for (const agent of agents.values()) agent.sendReport({ tasks: { kinds: ['system-update'] } });
       await until(
         'the nodes can be updated',
         async () =>
-          (await parts.systemUpdates.plan({ allowDowntime: true })).nodes.every(
+          (await controller.parts.systemUpdates.plan({ allowDowntime: true })).nodes.every(
             ({ status }) => status === 'pending',
           ),
         20_000,
       );
     },
     async rollOut(spec, behavior = 'converge') {
-      for (const agent of agents) agent.behavior = behavior;
-      const { revision } = await parts.specChanges.apply(
+      for (const agent of agents.values()) agent.behavior = behavior;
+      const { revision } = await controller.parts.specChanges.apply(
         { spec, file: 'cluster.yaml', reason: '', confirmed: true },
         admin,
       );
@@ -131,9 +160,11 @@ export async function twoSites(t: Test): Promise<TwoSites> {
     },
     async report() {
       round += 1;
-      for (const agent of agents) await report(agent, round);
+      for (const agent of agents.values()) await report(agent, round);
     },
   };
+  for (const [node, site] of new Map(cells.map((cell) => [cell.node, cell.site])))
+    await world.add(node, site);
   await world.rollOut(specWith());
   await until(
     'every service has an event',
