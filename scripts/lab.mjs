@@ -35,8 +35,18 @@ const slowParts = {
   'safety-redis': async () => (await lab('directory-lab.js')).ensureDirectoryLayers('trixie'),
   'protection-|truth-logs': async () => (await lab('protection-layer.js')).ensureProtectionLayers(),
   'truth-': async () => (await lab('truth-scene.js')).ensureCaddyLayer(),
-  'containers-|truth-': async () => (await lab('containers-images.js')).buildImage({ version: '1' }),
+  'containers-|truth-|outside-debian': async () =>
+    (await lab('containers-images.js')).buildImage({ version: '1' }),
   'alone/identity-|people-sso': () => script('keycloak.mjs', '--install'),
+  'outside-debian': async () => {
+    const before = process.env.SHOAL_LAB_SUITE ?? 'bookworm';
+    process.env.SHOAL_LAB_SUITE = 'trixie';
+    await (await lab('directory-lab.js')).ensureDirectoryLayers();
+    await (await lab('protection-layer.js')).ensureProtectionLayers();
+    await (await lab('postgresql-layer.js')).ensurePostgresqlLayers();
+    await (await lab('containers-layer.js')).ensureContainersLayers();
+    process.env.SHOAL_LAB_SUITE = before;
+  },
   'operate-export': () => script('otel-collector.mjs', '--install'),
 };
 

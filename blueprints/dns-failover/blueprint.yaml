@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../docs/schemas/blueprint.schema.json
 name: dns-failover
-version: 1.0.0
+version: 1.1.0
 description: Moves the A and AAAA records of names away from sites that fail or are drained
 checks: checks.liquid
 
@@ -158,10 +158,19 @@ variables:
   monitor: http://127.0.0.1:{{ params.healthPort }}
 
 steps:
+  # A file, because a plan on the nodes runs its validation.
   - id: supported
-    type: exec
-    check: [sh, -c, 'test "$0" = systemd && test -x /usr/bin/apt-get', "{{ supervisor }}"]
-    command: [sh, -c, "echo 'The blueprint dns-failover needs systemd and apt.'; exit 1"]
+    type: file
+    path: "{{ service.directory }}/requirements"
+    content: "The blueprint dns-failover needs systemd, apt, and Python 3.10 or later.\n"
+    validate:
+      - sh
+      - -c
+      - >-
+        test "$0" = systemd && test -x /usr/bin/apt-get &&
+        ! /usr/bin/python3 -V 2>&1 | grep -q '^Python 3\.[0-9]\.' || { cat "$1"; exit 1; }
+      - "{{ supervisor }}"
+      - "{{ staged }}"
   - { id: dnspython, type: package, name: python3-dnspython }
   - { id: user, type: user, name: dns-failover, system: true }
   - { id: config, type: directory, path: "{{ config }}" }

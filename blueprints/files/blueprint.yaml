@@ -164,10 +164,19 @@ variables:
     RestartSec=2
 
 steps:
+  # A file, because a plan on the nodes runs its validation.
   - id: supported
-    type: exec
-    check: [sh, -c, 'test "$0" = systemd && test -x /usr/bin/apt-get', "{{ supervisor }}"]
-    command: [sh, -c, "echo 'The blueprint files needs systemd and apt.'; exit 1"]
+    type: file
+    path: "{{ service.directory }}/requirements"
+    content: "The blueprint files needs systemd, apt, and Python 3.10 or later.\n"
+    validate:
+      - sh
+      - -c
+      - >-
+        test "$0" = systemd && test -x /usr/bin/apt-get &&
+        ! /usr/bin/python3 -V 2>&1 | grep -q '^Python 3\.[0-9]\.' || { cat "$1"; exit 1; }
+      - "{{ supervisor }}"
+      - "{{ staged }}"
   - { id: user, type: user, name: shoal-files, system: true, home: /var/lib/shoal-files }
   - { id: python, type: package, name: python3 }
   - { id: syncthing, type: package, name: syncthing }

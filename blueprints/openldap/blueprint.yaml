@@ -167,10 +167,19 @@ variables:
     ProtectSystem=full
 
 steps:
+  # A file, because a plan on the nodes runs its validation.
   - id: supported
-    type: exec
-    check: [sh, -c, 'test "$0" = systemd && test -x /usr/bin/apt-get', "{{ supervisor }}"]
-    command: [sh, -c, "echo 'The blueprint openldap needs systemd and apt.'; exit 1"]
+    type: file
+    path: "{{ service.directory }}/requirements"
+    content: "The blueprint openldap needs systemd, apt, and Python 3.10 or later.\n"
+    validate:
+      - sh
+      - -c
+      - >-
+        test "$0" = systemd && test -x /usr/bin/apt-get &&
+        ! /usr/bin/python3 -V 2>&1 | grep -q '^Python 3\.[0-9]\.' || { cat "$1"; exit 1; }
+      - "{{ supervisor }}"
+      - "{{ staged }}"
   - { id: user, type: user, name: openldap, system: true, home: /var/lib/ldap }
   # Debian's package would start a server of its own. One that a host already has isn't affected.
   - id: no-packaged-server
@@ -178,6 +187,15 @@ steps:
     check: [sh, -c, "test -x /usr/sbin/slapd || test -e /etc/ldap/noslapd"]
     command: [install, -D, -m, "0644", /dev/null, /etc/ldap/noslapd]
     undo: [rm, -f, /etc/ldap/noslapd]
+  # Debian 13's unit ignores that file.
+  - id: no-packaged-unit
+    type: dropin
+    unit: slapd.service
+    name: shoal
+    content: |
+      [Unit]
+      ConditionPathExists=!/etc/ldap/noslapd
+    notify: nothing
   - { id: slapd, type: package, name: slapd }
   - { id: clients, type: package, name: ldap-utils }
   - { id: library, type: package, name: python3-ldap }

@@ -177,10 +177,19 @@ variables:
   twoBackslashes: \\
 
 steps:
+  # A file, because a plan on the nodes runs its validation.
   - id: supported
-    type: exec
-    check: [sh, -c, 'test "$0" = systemd && test -x /usr/bin/apt-get', "{{ supervisor }}"]
-    command: [sh, -c, "echo 'The blueprint postgresql needs systemd and apt.'; exit 1"]
+    type: file
+    path: "{{ service.directory }}/requirements"
+    content: "The blueprint postgresql needs systemd, apt, and Python 3.10 or later.\n"
+    validate:
+      - sh
+      - -c
+      - >-
+        test "$0" = systemd && test -x /usr/bin/apt-get &&
+        ! /usr/bin/python3 -V 2>&1 | grep -q '^Python 3\.[0-9]\.' || { cat "$1"; exit 1; }
+      - "{{ supervisor }}"
+      - "{{ staged }}"
   # The package creates it too, but files are checked before anything is installed.
   - { id: user, type: user, name: postgres, system: true, home: /var/lib/postgresql, shell: /bin/bash }
   # Debian's packages would start servers of their own. Those that a host already has aren't affected.

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../docs/schemas/blueprint.schema.json
 name: redis-client
-version: 1.0.0
+version: 1.1.0
 description: A local port that leads to the primary of a redis service, and files with its Sentinels and CA
 checks: checks.liquid
 
@@ -58,10 +58,19 @@ variables:
   monitor: http://127.0.0.1:{{ params.healthPort }}
 
 steps:
+  # A file, because a plan on the nodes runs its validation.
   - id: supported
-    type: exec
-    check: [sh, -c, 'test "$0" = systemd && test -x /usr/bin/apt-get', "{{ supervisor }}"]
-    command: [sh, -c, "echo 'The blueprint redis-client needs systemd and apt.'; exit 1"]
+    type: file
+    path: "{{ service.directory }}/requirements"
+    content: "The blueprint redis-client needs systemd, apt, and Python 3.10 or later.\n"
+    validate:
+      - sh
+      - -c
+      - >-
+        test "$0" = systemd && test -x /usr/bin/apt-get &&
+        ! /usr/bin/python3 -V 2>&1 | grep -q '^Python 3\.[0-9]\.' || { cat "$1"; exit 1; }
+      - "{{ supervisor }}"
+      - "{{ staged }}"
   - { id: python, type: package, name: python3 }
   - { id: stunnel, type: package, name: stunnel4 }
   - { id: user, type: user, name: redis-client, system: true }

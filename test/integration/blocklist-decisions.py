@@ -10,6 +10,7 @@ import judge
 import tail
 from judge import Floods, Protected, Sample
 from ruleset import Entry, Table, has_bans
+from contexts import entered
 
 
 class Clients(unittest.TestCase):
@@ -63,6 +64,7 @@ class Formats(unittest.TestCase):
             self.assertIsNone(judge.request_of(line))
 
     def test_a_path_stays_text_on_one_line(self) -> None:
+        self.assertEqual(judge.request_of(b'{"time":"1970-01-01T00:00:09.250Z","client":"c","status":200}').at, 9.25)
         request = judge.request_of(b'{"time":"1970-01-01T01:00:09+01:00","client":"c","status":"404","path":"https://a/\\"\\n\xff"}')
         self.assertEqual(request.at, 9)
         (line,) = judge.line_for_crowdsec(request, "192.0.2.1/32").splitlines()
@@ -81,7 +83,7 @@ class Formats(unittest.TestCase):
 
 class Following(unittest.TestCase):
     def setUp(self) -> None:
-        self.path = Path(self.enterContext(tempfile.TemporaryDirectory())) / "access.log"
+        self.path = Path(entered(self, tempfile.TemporaryDirectory())) / "access.log"
         self.path.write_text("before the start\n")
         self.tail = tail.Tail(str(self.path))
         self.assertEqual(self.after(""), [])

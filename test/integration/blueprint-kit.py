@@ -1,4 +1,4 @@
-"""Tests of blueprint-kit/1. The lab tests the calls between nodes."""
+"""Tests of blueprint-kit. The lab tests the calls between nodes."""
 
 import socket
 import tempfile
@@ -12,11 +12,13 @@ from kit_backups import Backups
 from kit_command import table
 from kit_host import Memory, Refused, run, wait_for
 from kit_monitor import Measurement, Watch, prometheus, serve
+from kit_http import Listener
+from contexts import entered
 
 
 class InFolder(unittest.TestCase):
     def setUp(self) -> None:
-        self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.folder = Path(entered(self, tempfile.TemporaryDirectory()))
 
 
 class Host(InFolder):
@@ -77,6 +79,14 @@ class Monitor(unittest.TestCase):
         wait_for(lambda: header("Shoal-Warning") == "über full", 60, "the warning")
         results.clear()
         wait_for(lambda: "hangs" in header("Shoal-Reason"), 60, "the reason")
+
+
+class Http(unittest.TestCase):
+    def test_a_lost_connection_is_no_error(self):
+        try:
+            raise ConnectionResetError
+        except OSError:
+            Listener.handle_error(None)
 
 
 unittest.main()

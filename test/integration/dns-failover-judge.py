@@ -11,6 +11,7 @@ from judge import DRAINED, HEALTHY, PROBING, RECOVERING, UNCONFIRMED, UNHEALTHY,
 from kit_host import Refused
 from provider import Conflict, Records, Unavailable
 from publisher import Publisher
+from contexts import entered
 
 A, B, C = "192.0.2.1", "192.0.2.2", "192.0.2.3"
 NAME = "www.shop.test"
@@ -151,8 +152,8 @@ class Publishing(unittest.TestCase):
 
 class Measuring(unittest.TestCase):
     def setUp(self):
-        self.read = self.enterContext(mock.patch("sites.read"))
-        self.enterContext(mock.patch("sites.probe", return_value=None))
+        self.read = entered(self, mock.patch("sites.read"))
+        entered(self, mock.patch("sites.probe", return_value=None))
         settings = {"addresses": {}, "standby": [], "recoverAfter": "1m", "interval": "2s"}
         self.sites = sites.Sites(settings, mock.Mock(all=dict))
 

@@ -17,6 +17,7 @@ import zipfile
 from pathlib import Path
 
 from judge import tagged
+from contexts import entered
 
 
 def tar(*entries: tuple[str, bytes, str]) -> bytes:
@@ -33,7 +34,7 @@ def tar(*entries: tuple[str, bytes, str]) -> bytes:
 
 class OnNode(unittest.TestCase):
     def setUp(self) -> None:
-        self.root = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.root = Path(entered(self, tempfile.TemporaryDirectory()))
         self.path = self.root / "folder"
         shutil.copytree(os.environ["PYTHONPATH"].split(":")[0], self.root / "program")
         (self.root / "engine").mkdir()

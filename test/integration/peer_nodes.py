@@ -19,6 +19,8 @@ from contextlib import suppress
 from http.client import HTTPConnection
 from pathlib import Path
 
+from contexts import entered
+
 PROGRAM = Path(os.environ["PYTHONPATH"].split(":")[0])
 ENVIRONMENT = {"PATH": "/usr/sbin:/usr/bin", "LDAPNOINIT": "1"}
 HOSTNAME = "peers.internal"
@@ -127,7 +129,7 @@ class OnNodes(unittest.TestCase):
         run("mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", "/run", check=True)
 
     def setUp(self):
-        self.root = Path(self.enterContext(tempfile.TemporaryDirectory(dir="/run")))
+        self.root = Path(entered(self, tempfile.TemporaryDirectory(dir="/run")))
         self.root.chmod(0o755)
         self.network, self.nodes = next(networks), []
 

@@ -1,18 +1,25 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
-import type { NeedName } from '@shoal/common/testing/needs';
+import { installed, type NeedName } from '@shoal/common/testing/needs';
 
-/** Runs the system's Python, after the words of `wrapper`. It can import the program of this blueprint, and the kit. */
+/**
+ * Runs Debian's Python, or with `SHOAL_TEST_PYTHON=oldest` Python 3.10, after the words of `wrapper`. It can import the
+ * program of this blueprint, and the kit.
+ */
 export function python(
   args: readonly string[],
   blueprint = '',
   wrapper: readonly string[] = [],
 ): { status: number | null; stdout: string; stderr: string } {
-  const folders = [join('blueprints', blueprint, 'templates'), 'blueprint-kit/1'];
+  const folders = [join('blueprints', blueprint, 'templates'), 'blueprint-kit/2', 'blueprint-kit/1'];
+  const interpreter =
+    process.env['SHOAL_TEST_PYTHON'] === 'oldest'
+      ? installed<{ python3: string }>('oldest-python').python3
+      : '/usr/bin/python3';
   const env = {
     PYTHONPATH: folders.map((folder) => join(import.meta.dirname, '../../..', folder)).join(':'),
   };
-  const [program = '', ...rest] = [...wrapper, '/usr/bin/python3', '-B', ...args];
+  const [program = '', ...rest] = [...wrapper, interpreter, '-B', ...args];
   return spawnSync(program, rest, { encoding: 'utf8', env });
 }
 

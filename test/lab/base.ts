@@ -16,6 +16,13 @@ import { waitFor } from './wait-for.js';
 /** Debian 12 and 13. */
 export type Suite = 'bookworm' | 'trixie';
 
+/** The release of all hosts for which a test names none: `SHOAL_LAB_SUITE`, or Debian 12. */
+export function defaultSuite(): Suite {
+  const suite = process.env['SHOAL_LAB_SUITE'] ?? 'bookworm';
+  if (suite === 'bookworm' || suite === 'trixie') return suite;
+  throw new Error(`SHOAL_LAB_SUITE is "${suite}"; set it to bookworm (Debian 12) or trixie (Debian 13)`);
+}
+
 /** The definition of the base. A change creates a new base next to the old one. */
 const recipe = {
   version: 4,
@@ -56,7 +63,7 @@ export function cacheDirectory(): string {
  */
 export async function ensureBase(
   log: (line: string) => void = () => {},
-  suite: Suite = 'bookworm',
+  suite: Suite = defaultSuite(),
 ): Promise<string> {
   const key = createHash('sha256')
     .update(JSON.stringify({ ...recipe, suite }))
@@ -65,7 +72,7 @@ export async function ensureBase(
   return await cached(`base-${key}`, (base) => build(base, suite, log));
 }
 
-/** All directories of a disk, joined by ":". Layers lie on Debian 12, unless they end with another base. */
+/** All directories of a disk, joined by ":". Layers lie on the default base, unless they end with another base. */
 export async function withBase(layers?: string): Promise<string> {
   if (layers === undefined) return await ensureBase();
   return basename(layers).startsWith('base-') ? layers : `${layers}:${await ensureBase()}`;

@@ -125,6 +125,14 @@ export class Host {
     return wantsReboot;
   }
 
+  /** Shuts down in order, and starts again. */
+  async reboot(): Promise<void> {
+    const ended = this.shutsDownToReboot();
+    await this.exec('systemctl reboot', { check: false });
+    if (!(await ended)) throw new Error(`${this.name} shut down without rebooting`);
+    await this.boot();
+  }
+
   /** Disconnects the network, or (false) connects it again. */
   async isolate(isolated: boolean): Promise<void> {
     this.#isolated = isolated;

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { cached, ensureBase, type Suite, withBase } from './base.js';
+import { cached, defaultSuite, ensureBase, type Suite, withBase } from './base.js';
 import { run } from './command.js';
 
 const scripts = join(import.meta.dirname, '../../lab');
@@ -31,7 +31,7 @@ export async function ensureRepositoryLayer(
 }
 
 /** The repository has what the blueprints `postgresql` and `keycloak` install. */
-export function ensureDatabaseLayer(suite?: Suite): Promise<string> {
+export function ensureDatabaseLayer(suite: Suite = defaultSuite()): Promise<string> {
   // A host that was upgraded to Debian 13 still has this one.
   const former = suite === 'trixie' ? ['postgresql-15/bookworm'] : [];
   return ensureRepositoryLayer('database', [...databasePackages, ...former], suite);

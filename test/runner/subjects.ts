@@ -184,7 +184,7 @@ export const subjects: readonly Subject[] = [
     [
       blueprints('blocklist/ keepalived/ dns-failover/'),
       controller('bans/ under-attack/'),
-      ['blueprint-kit/1/'],
+      ['blueprint-kit/'],
     ],
     [lab('protection- alone/protection-'), integration('bans. blocklist. keepalived. dns-failover. python.')],
   ),
@@ -206,18 +206,18 @@ export const subjects: readonly Subject[] = [
     [lab('identity-database. alone/identity- safety-postgresql.'), integration('postgresql. python.')],
   ),
   subject(
-    [blueprints('redis'), ['blueprint-kit/1/']],
+    [blueprints('redis'), ['blueprint-kit/']],
     [lab('directory-redis. directory-cluster. safety-redis.'), integration('redis. python.')],
   ),
   subject(
-    [blueprints('openldap'), ['blueprint-kit/1/']],
+    [blueprints('openldap'), ['blueprint-kit/']],
     [
       lab('directory-openldap. directory-cluster. safety-directory.'),
       integration('openldap. openldap-servers. python.'),
     ],
   ),
   subject(
-    [blueprints('files/'), ['blueprint-kit/1/']],
+    [blueprints('files/'), ['blueprint-kit/']],
     [
       lab('directory-files. directory-cluster. safety-directory.'),
       integration('files. files-nodes. python.'),
@@ -237,6 +237,10 @@ export const subjects: readonly Subject[] = [
 
   // The project itself. `npm test` checks the other documents.
   subject([integration('released/')], [integration('released'), lab('controllers-migrate.')]),
+  subject(
+    [['blueprints/', 'blueprint-kit/', 'scripts/oldest-python.mjs']],
+    [lab('outside-debian.'), integration('outside-python.')],
+  ),
   subject([['scripts/lint/']], [integration('checks. python.')]),
   subject([lab('base.ts host.ts machine.ts fabric.ts')], [lab('lab.')]),
   subject([['test/runner/', 'scripts/test.mjs']], [lab('alone/tests-'), ['test/runner/']]),

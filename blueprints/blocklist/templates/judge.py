@@ -31,7 +31,8 @@ def request_of(line: bytes) -> Request | None:
     """None unless the line is an HTTP request in the JSON format of the built-in blueprints."""
     try:
         fields = json.loads(line.decode(errors="replace"), strict=False)
-        return Request(datetime.fromisoformat(fields["time"]).timestamp(), str(fields["client"]), str(fields["status"]), fields)
+        # Python 3.10 doesn't read the Z at the end of HAProxy's times.
+        return Request(datetime.fromisoformat(str.replace(fields["time"], "Z", "+00:00")).timestamp(), str(fields["client"]), str(fields["status"]), fields)
     except (ValueError, KeyError, TypeError, RecursionError):
         return None
 

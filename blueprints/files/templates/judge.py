@@ -2,7 +2,7 @@
 
 import re
 from dataclasses import dataclass
-from datetime import UTC, datetime
+from datetime import datetime, timezone
 from typing import Any
 
 from kit_host import Refused
@@ -127,14 +127,14 @@ def split_extension(path: str) -> tuple[str, str]:
 def tagged(path: str, at: float) -> str:
     """The name under which a file is kept that was replaced at this Unix time."""
     stem, extension = split_extension(path)
-    return f"{stem}~{datetime.fromtimestamp(at, UTC):{STAMP}}{extension}"
+    return f"{stem}~{datetime.fromtimestamp(at, timezone.utc):{STAMP}}{extension}"
 
 
 def untagged(kept: str) -> tuple[str, float] | None:
     stem, extension = split_extension(kept)
     stem, tilde, stamp = stem.rpartition("~")
     try:
-        return (stem + extension, datetime.strptime(stamp, STAMP).replace(tzinfo=UTC).timestamp()) if tilde else None
+        return (stem + extension, datetime.strptime(stamp, STAMP).replace(tzinfo=timezone.utc).timestamp()) if tilde else None
     except ValueError:
         return None
 

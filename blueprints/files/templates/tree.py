@@ -7,7 +7,7 @@ import shutil
 import stat
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
-from datetime import UTC, datetime
+from datetime import datetime, timezone
 from pathlib import Path
 from typing import IO
 
@@ -83,8 +83,11 @@ def reader(root: Path, path: str) -> IO[bytes]:
 
 
 def checksum(source: IO[bytes]) -> str:
+    digest = hashlib.sha256()
     with source:
-        return hashlib.file_digest(source, "sha256").hexdigest()
+        while block := source.read(1 << 18):
+            digest.update(block)
+    return digest.hexdigest()
 
 
 def content_of(root: Path, path: str, facts: os.stat_result) -> str:
@@ -124,4 +127,4 @@ def remove(root: Path, path: str) -> None:
 
 
 def shown_time(at: float) -> str:
-    return f"{datetime.fromtimestamp(at, UTC).replace(tzinfo=None).isoformat(timespec='milliseconds')}Z"
+    return f"{datetime.fromtimestamp(at, timezone.utc).replace(tzinfo=None).isoformat(timespec='milliseconds')}Z"

@@ -2,7 +2,7 @@
 
 import json
 import time
-from datetime import UTC, datetime
+from datetime import datetime, timezone
 from ipaddress import ip_address
 from typing import Any
 
@@ -79,7 +79,7 @@ def rows(_: object) -> Rows:
         {
             "address": address,
             "role": "handing over" if found["is_leaving"] else "standby" if since is None else "holder",
-            "since": since and datetime.fromtimestamp(since, UTC).strftime("%Y-%m-%dT%H:%M:%SZ"),
+            "since": since and datetime.fromtimestamp(since, timezone.utc).strftime("%Y-%m-%dT%H:%M:%SZ"),
             "balancer": RANKS[found["rank"]],
             "problem": "; ".join(found["warnings"]) or None,
         }

@@ -1,6 +1,6 @@
 """Deletes expired entries."""
 
-from datetime import UTC, datetime
+from datetime import datetime, timezone
 
 import ldap
 from ldap.controls.libldap import AssertionControl
@@ -15,7 +15,7 @@ BATCH = 10_000
 
 def clean(attribute: str, condition: str, now: float) -> int:
     """Returns how many it deleted. An entry stays while it has children."""
-    expired = f"(&({attribute}<={datetime.fromtimestamp(now, UTC):%Y%m%d%H%M%SZ})(hasSubordinates=FALSE){condition})"
+    expired = f"(&({attribute}<={datetime.fromtimestamp(now, timezone.utc):%Y%m%d%H%M%SZ})(hasSubordinates=FALSE){condition})"
     deleted = 0
     with connect() as local:
         schema = local.schema()

@@ -2,7 +2,7 @@
 
 import io
 import time
-from datetime import UTC, datetime
+from datetime import datetime, timezone
 from pathlib import Path
 
 import ldif
@@ -50,7 +50,7 @@ def save(local: Directory, name: str, address: str, theirs: Vector) -> None:
             ldif.LDIFWriter(text).unparse(dn, {"entryUUID": entry["entryUUID"]})
     FOLDER.mkdir(exist_ok=True)
     if text.getvalue() and not any(path.read_text() == text.getvalue() for path in files()):
-        write(FOLDER / f"{datetime.now(UTC):%Y%m%dT%H%M%SZ}_{name}.ldif", text.getvalue())
+        write(FOLDER / f"{datetime.now(timezone.utc):%Y%m%dT%H%M%SZ}_{name}.ldif", text.getvalue())
 
 
 def files() -> list[Path]:

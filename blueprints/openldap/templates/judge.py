@@ -3,7 +3,7 @@
 from collections import deque
 from collections.abc import Iterable
 from dataclasses import dataclass, field
-from datetime import UTC, datetime
+from datetime import datetime, timezone
 
 # A server's contextCSN: by server ID, the newest change from that server that it has.
 Vector = dict[str, str]
@@ -17,7 +17,7 @@ def id_of(csn: str) -> str:
 
 
 def time_of(csn: str) -> float:
-    return datetime.strptime(csn[:21], "%Y%m%d%H%M%S.%f").replace(tzinfo=UTC).timestamp()
+    return datetime.strptime(csn[:21], "%Y%m%d%H%M%S.%f").replace(tzinfo=timezone.utc).timestamp()
 
 
 def covers(vector: Vector, csn: str) -> bool:

@@ -1,5 +1,6 @@
 """Reads LDIF (RFC 2849) as a stream. Unlike python-ldap's reader, it knows the line of each value and mistake."""
 
+import base64
 import binascii
 import codecs
 import gzip
@@ -73,7 +74,7 @@ def value_of(number: int, line: str) -> tuple[str, bytes]:
         # Some programs fold lines within a character.
         value = text.encode(errors="surrogateescape")
         value.decode()
-        return name, binascii.a2b_base64(value.strip(), strict_mode=True) if kind else value
+        return name, base64.b64decode(value.strip(), validate=True) if kind else value
     except UnicodeError:
         raise Refused(f"line {number}: {name} isn't valid UTF-8. If the file is in Latin-1, add --encoding latin-1") from None
     except binascii.Error:

@@ -1,1 +1,1 @@
-../../../blueprint-kit/1/kit_http.py
+../../../blueprint-kit/2/kit_http.py

@@ -1,1 +1,1 @@
-../../../blueprint-kit/1/kit_backups.py
+../../../blueprint-kit/2/kit_backups.py

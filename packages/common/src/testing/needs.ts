@@ -10,6 +10,7 @@ export type ScriptedName =
   | 'etcd-3.6'
   | 'krakend'
   | 'memberlist-peer'
+  | 'oldest-python'
   | 'packaged-node'
   | 'pebble'
   | 'python-tools';
@@ -116,6 +117,7 @@ const scripted = {
   'etcd-3.6': installedBy('scripts/etcd.mjs'),
   krakend: installedBy('scripts/krakend.mjs'),
   'memberlist-peer': installedBy('scripts/memberlist-peer.mjs'),
+  'oldest-python': installedBy('scripts/oldest-python.mjs'),
   'packaged-node': installedBy('scripts/packaged-node.mjs'),
   pebble: installedBy('scripts/pebble.mjs'),
   'python-tools': installedBy('scripts/python-tools.mjs'),

@@ -3,6 +3,11 @@ import type { RevisionContent } from '../manifests/manifests.js';
 
 /** Blueprint, the first version with the fault, the first without it, and what goes wrong. */
 const faults: readonly (readonly [name: string, since: string, fixedIn: string, text: string])[] = [
+  ['blocklist', '1.0.0', '1.1.0', "Python 3.10 ignores HAProxy's log"],
+  ['files', '1.0.0', '1.1.0', "the program doesn't start on Python 3.10"],
+  ['keepalived', '1.0.0', '1.1.0', "the program doesn't start on Python 3.10"],
+  ['openldap', '1.0.0', '1.1.0', "the server doesn't start on Debian 13 or Python 3.10"],
+  ['redis', '1.0.0', '1.1.0', "the program doesn't start on Python 3.10"],
   ['haproxy', '1.0.0', '1.5.0', 'a restart overwrites the access log'],
   ['files', '1.0.0', '1.1.0', 'emptying a shared folder on one node deletes its files on all'],
   ['keycloak', '1.0.0', '1.1.0', "the mask in an exported realm becomes a client's secret"],

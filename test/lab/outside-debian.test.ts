@@ -1,0 +1,165 @@
+import t, { type Test } from 'tap';
+import { createCluster } from './cluster.js';
+import { buildImage } from './containers-images.js';
+import { ensureContainersLayers } from './containers-layer.js';
+import { startRegistry } from './containers-registry.js';
+import { ensureDirectoryLayers } from './directory-lab.js';
+import { ensurePostgresqlLayers } from './postgresql-layer.js';
+import { ensureProtectionLayers } from './protection-layer.js';
+
+// Built-in blueprints on Debian 13: applied, changed and rebooted. After each, a client must get the current answer.
+
+process.env['SHOAL_LAB_SUITE'] = 'trixie';
+t.setTimeout(1_500_000);
+const protection = (await ensureProtectionLayers()).installed;
+const layers = {
+  edge: protection,
+  gateway: protection,
+  // Without the packages, so that Debian's own servers would start.
+  store: (await ensureDirectoryLayers()).bare,
+  db: await ensurePostgresqlLayers(),
+  box: (await ensureContainersLayers()).installed,
+};
+const cluster = await createCluster({ nodes: Object.keys(layers), layers, containers: true });
+t.teardown(async () => {
+  if (!t.passing()) t.comment(await cluster.journals());
+  await cluster.destroy();
+});
+const { lab } = cluster;
+const at = (name: string): string => lab.host(name).address;
+const floating = (round: number): string => at('edge').replace(/\d+$/, `20${round}`);
+const [password, key] = ['only-for-this-test', btoa('only for this test')];
+const registry = await startRegistry(lab.host('box'));
+for (const version of ['1', '2']) await registry.push(await buildImage({ version }), `web:${version}`);
+for (const [name, input] of Object.entries({ registry: registry.password, tsig: key, password }))
+  await cluster.shoal(['secret', 'set', name], { input });
+await lab.host('gateway').write(
+  '/etc/bind/named.conf',
+  `options { directory "/var/cache/bind"; recursion no; dnssec-validation no; notify no; };
+controls { };
+key key { algorithm hmac-sha256; secret "${key}"; };
+zone "shop.test" { type primary; file "shop.test"; allow-update { key key; }; };
+`,
+);
+await lab
+  .host('gateway')
+  .write(
+    '/var/cache/bind/shop.test',
+    `$TTL 60\n@ SOA ns admin 1 60 60 600 5\n@ NS ns\nns A ${at('gateway')}\n`,
+  );
+await lab.host('gateway').exec('systemctl enable --now named');
+
+const inner = 'certificate: { certificate: inner }';
+const spec = (round: number): string => `
+cluster: shoal
+rollout: { strategy: all-at-once, nodeDeadline: 10m, gate: { observe: 0s }, watch: 0s }
+create:
+  certificates: { inner: { hosts: [openldap.internal, redis.internal, files.internal, postgresql.internal] } }
+signingKeys: { login: {} }
+services:
+  web: { blueprint: nginx, nodes: [edge], params: { listenPort: 8080, body: round ${round} } }
+  haproxy: { blueprint: haproxy, nodes: [edge], needs: [web], params: { service: web, maxConnections: 40${round} } }
+  address: { blueprint: keepalived, nodes: [edge], needs: [haproxy], params: { service: haproxy, addresses: [${floating(round)}] } }
+  dns:
+    blueprint: dns-failover
+    nodes: [edge]
+    needs: [haproxy]
+    params: { service: haproxy, names: [www${round}.shop.test], servers: [${at('gateway')}], zone: shop.test, keyName: key, secret: { secret: tsig } }
+  guard: { blueprint: blocklist, nodes: [edge], params: { crowdsec: false, floodRate: 10${round} } }
+  lb: { blueprint: nginx-lb, nodes: [gateway], needs: [web], params: { service: web, listenPort: 8${round} } }
+  keys: { blueprint: jwks, nodes: [gateway], params: { signingKey: { signingKey: login }, path: /etc/keys${round}.json } }
+  ldap:
+    blueprint: openldap
+    nodes: [store]
+    params: { ${inner}, suffix: o=test, adminPassword: { secret: password }, tlsPort: 63${round} }
+  ldap-client: { blueprint: openldap-client, nodes: [store], needs: [ldap], params: { service: ldap, ${inner}, tlsPort: 63${round} } }
+  cache: { blueprint: redis, nodes: [store], params: { ${inner}, password: { secret: password }, backupsKept: ${round} } }
+  cache-client: { blueprint: redis-client, nodes: [db], params: { service: cache, ${inner}, tunnelPort: 700${round} } }
+  pages:
+    blueprint: files
+    nodes: [store]
+    params:
+      ${inner}
+      folders: { uploads: { path: /srv/uploads, shared: true }, pages: { path: /srv/pages, files: { page: round ${round} } } }
+  db: { blueprint: postgresql, nodes: [db], params: { ${inner}, databases: { app${round}: { password: { secret: password } } } } }
+  app:
+    blueprint: container
+    nodes: [box]
+    params:
+      image: ${registry.address}/web:${round}
+      port: 8080
+      registry: { username: ${registry.username}, password: { secret: registry }, ca: ${JSON.stringify(registry.ca)} }
+`;
+
+/** By blueprint: the client's host, its command, and a part of the answer. */
+const clients = (round: number): Record<string, readonly [string, string, string]> => ({
+  nginx: ['box', `curl -s ${at('edge')}:8080`, `round ${round}`],
+  'haproxy and keepalived': ['box', `curl -sm 2 ${floating(round)}`, `round ${round}`],
+  'dns-failover': ['edge', `dig +short @${at('gateway')} www${round}.shop.test`, at('edge')],
+  'nginx-lb': ['box', `curl -s ${at('gateway')}:8${round}`, `round ${round}`],
+  jwks: ['gateway', `cat /etc/keys${round}.json`, '"kid"'],
+  'openldap and openldap-client': [
+    'store',
+    `LDAPCONF=/etc/shoal-openldap-client/ldap-client/ldap.conf ldapwhoami -xD cn=admin,o=test -w ${password}`,
+    'dn:cn=admin,o=test',
+  ],
+  'redis and redis-client': [
+    'db',
+    `bash -c 'exec 3<>/dev/tcp/127.0.0.1/700${round}; printf "AUTH ${password}\\r\\nSET a b\\r\\nPING\\r\\n" >&3; timeout 5 head -3 <&3' | tr -d '\\r\\n'`,
+    '+OK+OK+PONG',
+  ],
+  files: ['store', 'cat /srv/pages/page', `round ${round}`],
+  postgresql: [
+    'db',
+    `PGPASSWORD=${password} psql -Ath ${at('db')} -U app${round} -c 'select user'`,
+    `app${round}`,
+  ],
+  container: ['edge', `curl -s ${at('box')}:8080`, `"version":"${round}"`],
+  blocklist: [
+    'edge',
+    `shoal ban add ${at('db')} --local >/dev/null; nft list table inet shoal-blocklist-guard`,
+    at('db'),
+  ],
+});
+
+async function assertAnswers(t: Test, round: number): Promise<void> {
+  await Promise.all(
+    Object.entries(clients(round)).map(async ([name, [host, command, expected]]) => {
+      let answer = '';
+      const isRight = async (): Promise<boolean> => {
+        const { stdout, stderr } = await lab.host(host).exec(command, { check: false });
+        answer = stdout + stderr;
+        return stdout.includes(expected);
+      };
+      const isAnswered = await lab
+        .waitFor(isRight, { what: name, timeoutMs: 90_000, intervalMs: 1000 })
+        .catch(() => false);
+      t.ok(isAnswered, name, { answer });
+    }),
+  );
+}
+
+for (const [index, title] of ['the blueprints run', 'each is changed'].entries()) {
+  t.test(title, { bail: true }, async (t) => {
+    await cluster.apply(spec(index + 1), title, { timeoutMs: 600_000 });
+    await assertAnswers(t, index + 1);
+  });
+}
+
+t.test('they survive a reboot', async (t) => {
+  await Promise.all(cluster.nodes.map((node) => node.reboot()));
+  await assertAnswers(t, 2);
+});
+
+t.test('a plan says that a host has too old a Python', async (t) => {
+  const box = lab.host('box');
+  await box.exec('rm -f /usr/bin/python3');
+  await box.write('/usr/bin/python3', '#!/bin/sh\necho Python 3.8.10\n', 0o755);
+  await cluster.controller.write(
+    '/root/old.yaml',
+    `${spec(2)}  old: { blueprint: blocklist, nodes: [box] }\n`,
+  );
+  const { code, stdout } = await cluster.shoal(['plan', '/root/old.yaml', '--on-nodes'], { check: false });
+  t.equal(code, 7);
+  t.match(stdout, 'The blueprint blocklist needs systemd, apt, and Python 3.10 or later');
+});
