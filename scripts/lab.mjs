@@ -37,7 +37,7 @@ const slowParts = {
   'truth-': async () => (await lab('truth-scene.js')).ensureCaddyLayer(),
   'containers-|truth-|outside-debian': async () =>
     (await lab('containers-images.js')).buildImage({ version: '1' }),
-  'alone/identity-|people-sso': () => script('keycloak.mjs', '--install'),
+  'alone/identity-|people-sso|outside-debian': () => script('keycloak.mjs', '--install'),
   'outside-debian': async () => {
     const before = process.env.SHOAL_LAB_SUITE ?? 'bookworm';
     process.env.SHOAL_LAB_SUITE = 'trixie';

@@ -35,6 +35,12 @@ const mirrorServer = `require('http').createServer(({ url }, answer) => {
   require('fs').createReadStream('/mnt/mirror' + url).on('error', () => answer.writeHead(404).end()).pipe(answer);
 }).listen(8000)`;
 
+/** Serves Keycloak's archives from /mnt/mirror on the controller's host. Returns the value for `downloadFrom`. */
+export async function serveKeycloak({ controller }: Cluster): Promise<string> {
+  await controller.exec(['systemd-run', '/usr/lib/shoal/node', '-e', mirrorServer]);
+  return `http://${controller.address}:8000`;
+}
+
 /** Values by their dotted paths in the spec; `undefined` removes one. */
 export type Changes = Readonly<Record<string, unknown>>;
 
@@ -45,10 +51,10 @@ export class IdentityCluster {
   #changes: Changes;
   #ca: string | undefined;
 
-  private constructor(cluster: Cluster) {
+  private constructor(cluster: Cluster, mirror: string) {
     this.cluster = cluster;
     this.#changes = {
-      'services.id.params.downloadFrom': `http://${cluster.controller.address}:8000`,
+      'services.id.params.downloadFrom': mirror,
       'services.id.params.version': '26.7.3',
       'services.id.params.javaOptions': javaOptions,
       'services.id.params.realms.demo.definition.users': [user],
@@ -64,8 +70,7 @@ export class IdentityCluster {
     const [layer, { mirror }] = await Promise.all([ensureDatabaseLayer(), keycloakFiles()]);
     const layers = Object.fromEntries(nodes.map((name) => [name, layer]));
     const cluster = await createCluster({ nodes, layers, binds: { '/mnt/mirror': mirror } });
-    await cluster.controller.exec(['systemd-run', '/usr/lib/shoal/node', '-e', mirrorServer]);
-    return new IdentityCluster(cluster);
+    return new IdentityCluster(cluster, await serveKeycloak(cluster));
   }
 
   /** Runs `shoal WORDS FILE` with the changed spec. Changes that `apply` has accepted stay for the next call. */

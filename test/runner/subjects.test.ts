@@ -25,6 +25,7 @@ t.test('a change selects the labs of its subject, and no others', async (t) => {
   t.strictSame(labFor('blueprints/redis/blueprint.yaml'), [
     'directory-cluster',
     'directory-redis',
+    'outside-debian',
     'safety-redis',
   ]);
   t.strictSame(labFor('docs/decisions/README.md'), []);
