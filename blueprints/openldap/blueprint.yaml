@@ -53,6 +53,28 @@ parameters:
     type: boolean
     default: false
     description: Provide the attribute memberOf, from the groups of the classes groupOfNames and groupOfUniqueNames
+  passwordPolicy:
+    type: object
+    properties:
+      minLength: { type: integer, minimum: 1, maximum: 1000, description: Fewest bytes in a new password }
+      history:
+        { type: integer, minimum: 1, maximum: 100, description: Former passwords that can't be used again }
+      maxFailures:
+        { type: integer, minimum: 1, maximum: 1000, description: Wrong passwords in a row that lock a user }
+      lockFor:
+        type: string
+        pattern: "^[1-9][0-9]{0,3}[smhd]$"
+        expected: a time such as 30s or 1h
+        description: "How long that lock lasts, and how long a wrong password counts. Default: 15m"
+      maxAge:
+        type: string
+        pattern: "^[1-9][0-9]{0,3}d$"
+        expected: days, such as 365d
+        description: Time after which a password expires
+    additionalProperties: false
+    default: {}
+    examples: [{ minLength: 12, maxFailures: 10 }]
+    description: Rules for users' passwords. Without any, locks on users have no effect
   indexes:
     type: object
     propertyNames: { pattern: "^[A-Za-z][A-Za-z0-9-]*$", expected: an attribute's name }

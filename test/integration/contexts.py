@@ -2,7 +2,8 @@
 
 
 def entered(test, context):
-    """Like TestCase.enterContext."""
+    """Like TestCase.enterContext. With the module unittest as `test`, like enterModuleContext."""
     value = context.__enter__()
-    test.addCleanup(context.__exit__, None, None, None)
+    add_cleanup = getattr(test, "addModuleCleanup", None) or test.addCleanup
+    add_cleanup(context.__exit__, None, None, None)
     return value

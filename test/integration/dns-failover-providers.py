@@ -18,6 +18,7 @@ from kit_http import Listener, QuietHandler
 from provider import Conflict, Records, Unavailable
 from rfc2136 import Rfc2136
 from sites import probe
+from contexts import entered
 
 SECRET = base64.b64encode(os.urandom(32)).decode()
 ONE, TWO = Records(frozenset(["192.0.2.1"]), 30), Records(frozenset(["192.0.2.1", "192.0.2.2"]), 30)
@@ -26,12 +27,12 @@ WWW = "www.shop.test."
 
 
 def folder() -> Path:
-    return Path(unittest.enterModuleContext(tempfile.TemporaryDirectory()))
+    return Path(entered(unittest, tempfile.TemporaryDirectory()))
 
 
 def closed_port() -> int:
     """It stays reserved, and refuses connections."""
-    reserved = unittest.enterModuleContext(socket.socket())
+    reserved = entered(unittest, socket.socket())
     reserved.bind(("127.0.0.1", 0))
     return reserved.getsockname()[1]
 

@@ -63,10 +63,13 @@ class Server(Node):
         found = self.ldap("ldapsearch", "-LLL", "-b", SUFFIX, where, attribute).stdout.splitlines()
         return sorted(line.partition(": ")[2] for line in found if line.startswith(f"{attribute}:"))
 
-    def admits(self, dn, password):
+    def as_user(self, program, dn, password, *args):
         url, trust = f"ldaps://{self.address}:6360", {"LDAPTLS_CACERT": str(self.root / "ca.pem")}
         environment = {"PATH": ENVIRONMENT["PATH"]} | trust
-        return run("ldapwhoami", "-xH", url, "-D", dn, "-w", password, env=environment).returncode == 0
+        return run(program, "-xH", url, "-D", dn, "-w", password, *args, env=environment)
+
+    def admits(self, dn, password):
+        return self.as_user("ldapwhoami", dn, password).returncode == 0
 
 
 class OnServers(OnNodes):
@@ -178,14 +181,105 @@ class Imports(OnServers):
         self.assertNotIn("memberOf", a.command("export").stdout + b.command("export").stdout)
         self.succeeds(a.command("compare"))
 
-    def test_a_schema_with_a_text_rule_for_a_boolean_is_refused_with_its_line(self):
+    def test_a_schema_and_values_that_only_opendj_accepts_are_converted(self):
+        rest = "\n  SUBSTR caseIgnoreSubstringsMatch\n  SYNTAX 1.3.6.1.4.1.1466.115.121.1"
+        text = f"""dn: cn=schema
+objectClass: ldapSubentry
+attributeTypes: ( 1.3.6.1.4.1.32473.1 NAME 'isShown' EQUALITY caseIgnoreMatch{rest}.7 X-ORIGIN 'a test' )
+attributeTypes: ( 1.3.6.1.4.1.32473.2 NAME 'rank' EQUALITY integerMatch{rest}.27 )
+objectClasses: ( 1.3.6.1.4.1.32473.3 NAME 'listed' SUP ( top ) AUXILIARY MAY ( isShown $ rank ) )
+"""
+        (server,) = self.started("a", schemas={"ox": text})
+        spellings = {"ann": "true", "bob": "False", "eve": "yes", "joe": "0"}
+        text = "".join(
+            person(name, "objectClass: LISTED", f"isShown: {value}", "title: true")
+            for name, value in spellings.items()
+        )
+        self.succeeds(server.load(text))
+        self.assertEqual(server.values("uid", "(&(isShown=TRUE)(title=true))"), ["ann", "eve"])
+        self.assertIn("4 unchanged", self.succeeds(server.load(text)))
+        self.assertIn(
+            "isShown", self.refused(server.load(person("x", "objectClass: listed", "isShown: maybe")))
+        )
+
+
+class PasswordPolicy(OnServers):
+    def redefine(self, server, **definition):
+        server.stop()
+        server.define(**definition)
+        server.start()
+        self.healthy(server)
+
+    def logins(self, server, *names):
+        return [name for name in names if server.admits(f"uid={name},{SUFFIX}", "secret")]
+
+    def test_new_passwords_are_checked_and_former_ones_are_hidden(self):
+        access = ["to attrs=userPassword by self =xw by anonymous auth", "to * by users read"]
+        (server,) = self.started("a", passwordPolicy={"minLength": 10, "history": 2}, access=access)
+        self.succeeds(server.load(person("ann", "userPassword: secret")))
+        ann = f"uid=ann,{SUFFIX}"
+        self.assertIn("quality", server.as_user("ldappasswd", ann, "secret", "-s", "123456789").stdout)
+        self.succeeds(server.as_user("ldappasswd", ann, "secret", "-s", "1234567890"))
+        self.succeeds(server.as_user("ldappasswd", ann, "1234567890", "-s", "another long one"))
+        self.assertIn(
+            "history", server.as_user("ldappasswd", ann, "another long one", "-s", "1234567890").stdout
+        )
+        self.assertEqual(len(server.values("pwdHistory")), 2)
+        self.redefine(server, access=access)
+        found = self.succeeds(server.as_user("ldapsearch", ann, "another long one", "-b", ann, "+"))
+        self.assertEqual(("pwdChangedTime" in found, "pwdHistory" in found), (True, False))
+
+    def test_a_lock_reaches_servers_that_get_the_policy_later_and_new_ones(self):
+        policy = {"maxFailures": 2, "lockFor": "1h"}
+        a, b = self.started("a", "b")
+        self.succeeds(a.load(person("ann", "userPassword: secret") + person("bob", "userPassword: secret")))
+        self.redefine(a, passwordPolicy=policy)
+        for name in ("ann", "ann", "bob"):
+            a.admits(f"uid={name},{SUFFIX}", "wrong")
+        self.until(lambda: b.values("pwdAccountLockedTime"))
+        self.assertEqual(self.logins(b, "ann"), ["ann"], "it has no policy yet")
+        self.redefine(b, passwordPolicy=policy)
+        c = self.add(Server, "c")
+        c.define(passwordPolicy=policy)
+        self.deploy(c, a, b, c)
+        self.healthy(a, b, c)
+        for server in (a, b, c):
+            self.assertEqual(self.logins(server, "ann", "bob"), ["bob"])
+        self.succeeds(b.ldap("ldappasswd", "-s", "secret", f"uid=ann,{SUFFIX}"))
+        self.until(lambda: self.logins(c, "ann"))
+        self.succeeds(a.command("compare"))
+
+    def test_imports_and_restores_keep_locks_and_the_age_of_passwords(self):
+        (server,) = self.started("a", passwordPolicy={"maxAge": "365d"})
+        users = {
+            "disabled": ["ds-pwp-account-disabled: true", "ds-pwp-account-expiration-time: 29990101000000Z"],
+            "ended": ["ds-pwp-account-expiration-time: 20200101000000.000Z"],
+            "ns": ["nsAccountLock: TRUE"],
+            "locked": ["pwdAccountLockedTime: 000001010000Z"],
+            "old": ["pwdChangedTime: 20200101120000.123Z"],
+            "free": ["ds-pwp-account-disabled: false", "ds-pwp-account-expiration-time: 29990101000000Z"],
+        }
+        text = "".join(person(name, "userPassword: secret", *lines) for name, lines in users.items())
+        self.succeeds(server.load(text))
+        self.assertEqual(self.logins(server, *users), ["free"])
+        self.assertIn("6 unchanged", self.succeeds(server.load(text)))
+        self.succeeds(server.command("export", self.root / "backup"))
+        changes = [person("locked", f"userPassword: {SSHA}"), person("ns", "userPassword: secret")]
+        changes.append(person("old", "userPassword: secret", "title: new"))
+        self.succeeds(server.load("".join(changes), "--replace"))
+        self.assertEqual(self.logins(server, *users), ["ns", "locked", "free"])
+        self.succeeds(server.command("restore", self.root / "backup", "--yes"))
+        self.assertEqual(self.logins(server, *users), ["free"])
+        two = person("two", "userPassword: a", "userPassword: b")
+        self.assertRegex(self.refused(server.load(two)), "line 6: .*only one userPassword")
+
+    def test_a_custom_schema_may_have_its_attributes_while_there_is_none(self):
+        text = "attributetype ( 1.3.6.1.4.1.42.2.27.8.1.2 NAME 'pwdMinAge' SUP name )"
         server = self.add(Server, "a")
-        rule = "EQUALITY caseIgnoreMatch SYNTAX 1.3.6.1.4.1.1466.115.121.1.7"
-        text = f"dn: cn=schema\nattributeTypes: ( 1.3.6.1.4.1.32473.9 NAME 'isShown' {rule} )\n"
         self.announce(server)
-        server.define(schemas={"ox": text})
-        self.assertRegex(self.refused(server.command("prepare")), "schemas.ox: line 2: .*caseIgnoreMatch")
-        server.define(schemas={"ox": text.replace("caseIgnoreMatch", "booleanMatch")})
+        server.define(schemas={"old": text}, passwordPolicy={"minLength": 8})
+        self.assertIn("schemas.old: line 1", self.refused(server.command("prepare")))
+        server.define(schemas={"old": text})
         self.succeeds(server.command("prepare"))
 
 

@@ -23,6 +23,7 @@ t.test('mistakes in the spec are refused', async (t) => {
   await server('suffix: o=gluu, cleaner: { attribute: exp, filter: (del=TRUE) }');
   await t.rejects(server('suffix: example.org'), /a name such as dc=example,dc=org/);
   await t.rejects(server('suffix: o=gluu, cleaner: { every: 1h }'), /needs attribute/);
+  await t.rejects(server('suffix: o=gluu, passwordPolicy: { lockFor: 1h }'), /needs maxFailures/);
   for (const name of ['modifyTimestamp', 'createtimestamp']) {
     await t.rejects(server(`suffix: o=gluu, cleaner: { attribute: ${name} }`), /would delete all entries/);
   }

@@ -1,3 +1,4 @@
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { needs } from '@shoal/common/testing/needs';
 import t from 'tap';
@@ -18,6 +19,21 @@ const tests = {
   postgresql: ['postgresql-judge.py'],
   redis: ['redis-judge.py'],
 };
+
+t.test('it has all names that the programs import', { skip: needs('oldest-python') }, async (t) => {
+  const missingIn = (blueprint: string): string => {
+    const { stdout, stderr } = python(
+      [join(import.meta.dirname, '../../integration/imported-names.py')],
+      blueprint,
+    );
+    return stdout + stderr;
+  };
+  const newest = readdirSync(join(import.meta.dirname, '../../../blueprints')).filter(
+    (name) => !/\d$/.test(name),
+  );
+  for (const blueprint of newest) t.equal(missingIn(blueprint), '', blueprint);
+  t.match(missingIn('keepalived-1.0.0'), /(?=.*datetime\.UTC)(?=.*sys\.exception)/s);
+});
 
 for (const [blueprint, files] of Object.entries(tests)) {
   t.test(`${blueprint} passes its tests`, { skip: needs('oldest-python', 'bind') }, async (t) => {

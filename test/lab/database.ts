@@ -40,10 +40,11 @@ export class DatabaseCluster {
   static async start(newer: readonly string[] = []): Promise<DatabaseCluster> {
     const backups = sharedBackups();
     const nodes = ['db1', 'db2', 'db3', 'db4', 'lb'];
-    const installed = await ensurePostgresqlLayers();
+    const suite = newer.length > 0 ? 'bookworm' : undefined;
+    const installed = await ensurePostgresqlLayers(suite);
     const layers: Record<string, string> = {
       ...Object.fromEntries(nodes.map((name) => [name, installed])),
-      db1: await ensureDatabaseLayer(),
+      db1: await ensureDatabaseLayer(suite),
     };
     for (const name of newer) layers[name] = await ensurePostgresqlLayers('trixie');
     const cluster = await createCluster({ nodes, layers, shared: { '/mnt/backups': backups } });

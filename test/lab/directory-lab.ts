@@ -72,7 +72,7 @@ export class DirectoryLab {
     newer: readonly string[] = [],
   ): Promise<DirectoryLab> {
     const backups = sharedBackups();
-    const made = await ensureDirectoryLayers();
+    const made = await ensureDirectoryLayers(newer.length > 0 ? 'bookworm' : undefined);
     const all = [...nodes, 'app'];
     const layers = Object.fromEntries(
       all.map((name) => [name, bare.includes(name) ? made.bare : made.installed]),

@@ -84,7 +84,7 @@ services:
   ldap:
     blueprint: openldap
     nodes: [store]
-    params: { ${inner}, suffix: o=test, adminPassword: { secret: password }, tlsPort: 63${round} }
+    params: { ${inner}, suffix: o=test, adminPassword: { secret: password }, tlsPort: 63${round}, passwordPolicy: { history: ${round} } }
   ldap-client: { blueprint: openldap-client, nodes: [store], needs: [ldap], params: { service: ldap, ${inner}, tlsPort: 63${round} } }
   cache: { blueprint: redis, nodes: [store], params: { ${inner}, password: { secret: password }, backupsKept: ${round} } }
   cache-client: { blueprint: redis-client, nodes: [db], params: { service: cache, ${inner}, tunnelPort: 700${round} } }

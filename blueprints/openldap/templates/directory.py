@@ -21,6 +21,7 @@ Entry = dict[str, list[bytes]]
 SOCKET = f"ldapi://{quote(str(node.RUNTIME / 'ldapi'), safe='')}"
 # Everything that is stored in an entry.
 STORED = "* entryUUID entryCSN structuralObjectClass creatorsName createTimestamp modifiersName modifyTimestamp".split()
+STORED += "pwdChangedTime pwdHistory pwdFailureTime pwdAccountLockedTime pwdStartTime pwdEndTime pwdReset pwdPolicySubentry".split()
 EXACT_RULES = ("caseexactmatch", "caseexactia5match", "octetstringmatch")
 
 

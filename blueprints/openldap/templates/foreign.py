@@ -14,11 +14,37 @@ BOOKKEEPING = re.compile(
 LOCKS = re.compile(
     r"ds-pwp-account-(disabled|expiration-time)|nsaccountlock|pwd(accountlocked|start|end)time", re.IGNORECASE
 )
+# This server's names for what its password policy keeps of a file.
+POLICY_STATE = {
+    name.lower(): name for name in ("pwdAccountLockedTime", "pwdStartTime", "pwdEndTime", "pwdChangedTime")
+} | {"ds-pwp-account-expiration-time": "pwdEndTime"}
+# OpenDJ accepts these in any case, slapd only TRUE and FALSE.
+BOOLEANS = dict.fromkeys((b"true", b"yes", b"on", b"1"), b"TRUE")
+BOOLEANS |= dict.fromkeys((b"false", b"no", b"off", b"0"), b"FALSE")
 # What slapd checks by itself, with the modules argon2 and pw-sha2.
 SCHEMES = re.compile(rb"S?MD5|S?SHA(256|384|512)?|ARGON2|CRYPT", re.IGNORECASE)
 # The methods in crypt(5) whose hashes start with "$".
 CRYPT_METHODS = re.compile(rb"\$(1|2[abxy]|3|5|6|7|g?y|sha1|md5)[$,]")
 BARE_HASH = re.compile(rb"\$(1|2[abxy]|5|6|y|apr1|argon2(i|d|id)|pbkdf2[a-z0-9-]*)\$.{20,}")
+
+
+def boolean(value: bytes) -> bytes:
+    """In slapd's spelling, if it is one."""
+    return BOOLEANS.get(value.strip().lower(), value)
+
+
+def policy_state(name: str, value: bytes) -> tuple[str, bytes] | None:
+    """The attribute and value that mean the same to this server's password policy."""
+    word = name.lower()
+    if word in POLICY_STATE:
+        return POLICY_STATE[word], value.strip()
+    # OpenDJ's history has no length, and slapd can't read it.
+    if word == "pwdhistory" and re.match(rb"[^#]+#[^#]+#\d+#", value):
+        return "pwdHistory", value
+    # A new password would remove pwdAccountLockedTime.
+    if LOCKS.fullmatch(name) and boolean(value) != b"FALSE":
+        return "pwdEndTime", b"19700101000000Z"
+    return None
 
 
 def unusable_scheme(password: bytes) -> str | None:

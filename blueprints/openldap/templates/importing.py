@@ -25,6 +25,10 @@ from ldif_text import Record
 
 # Applications recognize entries by these, so a new entry keeps them. The server sets other operational attributes itself.
 KEPT = ("entryUUID", "createTimestamp", "creatorsName")
+# With a password policy, a new entry also keeps these. A new password changes them.
+PASSWORD_PAST = ("pwdChangedTime", "pwdHistory")
+LOCKS = ("pwdaccountlockedtime", "pwdstarttime", "pwdendtime")
+BOOLEAN = "1.3.6.1.4.1.1466.115.121.1.7"
 RELAXED = [RelaxRulesControl(), ManageDSAITControl()]
 UNCHANGED = "Nothing was changed."
 ADMIN_KEY = key_of(f"cn=admin,{node.SUFFIX}")
@@ -32,7 +36,9 @@ ADVICE = {"memberof": "Set the parameter memberOf: true, or remove it", "aci": "
 
 
 def content(entry: Entry) -> dict[str, list[bytes]]:
-    return {name.lower(): sorted(values) for name, values in entry.items() if name not in KEPT}
+    found = {name.lower(): sorted(values) for name, values in entry.items() if name not in KEPT + PASSWORD_PAST}
+    # slapd stores classes in the spelling of its schema.
+    return found | {"objectclass": sorted(name.lower() for name in found.get("objectclass", []))}
 
 
 def counted(counts: Counter) -> str:
@@ -48,6 +54,8 @@ class Import:
         self._left_out: Counter = Counter()
         self._unusable: Counter = Counter()
         self._schema, self._key_of = local.schema(), local.keys()
+        self._has_policy = bool(read("definition.json").get("passwordPolicy"))
+        self._compared = ["*", *LOCKS] if self._has_policy else ["*"]
         self._types: dict[str, AttributeType | None] = {}
         self._mistakes = tools.Mistakes()
         self._reported_at = time.monotonic()
@@ -85,10 +93,14 @@ class Import:
                     print(f"line {line}: {record.dn}: its userPassword is left out. The administrator's password is the parameter adminPassword")
                     continue
                 passwords.append((line, value))
-            if kind and (kind.usage == 0 or kind.names[0] in KEPT):
+            if kind and kind.syntax == BOOLEAN:
+                value = foreign.boolean(value)
+            if self._has_policy and (state := foreign.policy_state(name, value)):
+                entry.setdefault(state[0], []).append(state[1])
+            elif kind and (kind.usage == 0 or kind.names[0] in KEPT):
                 entry.setdefault(f"{kind.names[0]}{separator}{options}", []).append(value.strip() if kind.names[0] == "objectClass" else value)
-            elif foreign.LOCKS.fullmatch(name) and value.strip().lower() != b"false":
-                lock = f"line {line}: {record.dn}: this server ignores {name}, so the user could log in. Remove the userPassword, or this line"
+            elif foreign.LOCKS.fullmatch(name) and foreign.boolean(value) != b"FALSE":
+                lock = f"line {line}: {record.dn}: this server ignores {name}, so the user could log in. Set the parameter passwordPolicy, or remove the userPassword or this line"
                 self._left_out[name] += 1
             elif foreign.LOCKS.fullmatch(name) or foreign.BOOKKEEPING.fullmatch(name) or (kind and name.lower() == "memberof"):
                 self._left_out[name] += 1
@@ -97,6 +109,10 @@ class Import:
                 return self._mistakes.add(f"line {line}: unknown attribute {name}. {advice}")
         if lock and passwords:
             self._mistakes.add(lock)
+        if self._has_policy and len(passwords) > 1:
+            self._mistakes.add(f"line {passwords[1][0]}: {record.dn}: passwordPolicy allows only one userPassword")
+        if self._has_policy and "pwdEndTime" in entry:
+            entry["pwdEndTime"] = [min(entry["pwdEndTime"])]
         for line, password in passwords:
             self._check_password(line, record.dn, password)
         if not passwords and key_of(record.dn) == ADMIN_KEY and "objectClass" in entry:
@@ -156,7 +172,7 @@ class Import:
                     note("delete", -depth_of(dn), dn)
         for key, dn, line, depth, stored in self._store.execute("select * from entries"):
             self._report(f"Comparing line {line}")
-            present = self._local.get(dn, ["*"])
+            present = self._local.get(dn, self._compared)
             if present is None:
                 if not self._line_of(parent_of(key)) and (is_whole or self._local.get(parent_of(dn), ["1.1"]) is None):
                     self._mistakes.add(f"line {line}: the parent of {dn} doesn't exist")
@@ -179,9 +195,15 @@ class Import:
             return
         entry = pickle.loads(stored)
         if action == "replace":
-            wanted = {name: [] for name in content(local.get(dn, ["*"]) or {})}
-            wanted |= {name.lower(): values for name, values in entry.items() if name not in KEPT}
-            local.ldap.modify_ext_s(dn, [(ldap.MOD_REPLACE, name, values) for name, values in wanted.items()], RELAXED)
+            present = content(local.get(dn, self._compared) or {})
+            wanted = {name: [] for name in present}
+            wanted |= {name.lower(): values for name, values in entry.items() if name not in KEPT + PASSWORD_PAST}
+            # The policy takes each written password for a new one, and then unlocks the user. So the locks come last.
+            if wanted.get("userpassword") == present.get("userpassword"):
+                wanted.pop("userpassword", None)
+            for are_locks in (False, True):
+                if changes := [(ldap.MOD_REPLACE, name, values) for name, values in wanted.items() if (name in LOCKS) == are_locks]:
+                    local.ldap.modify_ext_s(dn, changes, RELAXED)
             return
         # Replication takes two entries with the same UUID for one.
         if "entryUUID" in entry and list(local.search(["1.1"], f"(entryUUID={escape_filter_chars(text_of(entry, 'entryUUID'))})")):

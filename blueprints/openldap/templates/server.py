@@ -7,12 +7,11 @@ So clients never read data from before a start, and the others get the last writ
 import json
 import os
 import secrets
+import shutil
 import subprocess
 import time
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
-
-import ldap
 
 import first_data
 import node
@@ -21,7 +20,7 @@ from directory import SOCKET, connect
 from judge import covers, is_handed_over
 from kit_host import CONFIG, Refused, bracketed, read, run, wait_for, write
 from kit_peers import peers
-from slapd_conf import server_text
+from slapd_conf import POLICY, policy_entry, server_text
 
 # Seconds for which a node counts as removed after it has said so. The removal may be cancelled.
 LEAVING_FOR = 900
@@ -53,8 +52,12 @@ def configure() -> None:
     node.need_database()
     hashes = tools.hashed(read("admin.json")["password"]), tools.hashed(identity["password"])
     is_frozen = not node.SETTINGS["replication"]
-    library = ldap.get_option(ldap.OPT_X_TLS_PACKAGE)
-    write(node.CONF, server_text(definition, node.DATA, server_id=identity["id"], config=CONFIG, uid=os.getuid(), gid=os.getgid(), hashes=hashes, is_frozen=is_frozen, tls_library=library))
+    library = "GnuTLS" if "libgnutls" in run("ldd", shutil.which("slapd")) else "OpenSSL"
+    policies = node.HOME / "policies"
+    if definition.get("passwordPolicy"):
+        policies.mkdir(exist_ok=True)
+        write(policies / f"{POLICY}.ldif", policy_entry(definition["passwordPolicy"]))
+    write(node.CONF, server_text(definition, node.DATA, server_id=identity["id"], config=CONFIG, policies=policies, uid=os.getuid(), gid=os.getgid(), hashes=hashes, is_frozen=is_frozen, tls_library=library))
     # An index that is configured but not built hides entries from searches.
     built = node.DATA / "indexes.json"
     if json.loads(built.read_text()) != definition["indexes"]:

@@ -4,7 +4,7 @@ import re
 from pathlib import Path
 from typing import Any
 
-from kit_host import Refused
+from kit_host import Refused, seconds_of
 from ldif_text import unfolded, value_of
 
 # The monitor database gives it a password without an entry in the users' data.
@@ -17,6 +17,12 @@ MEMBER_OF = (
     "dynlist-attrset groupOfURLs memberURL uniqueMember+memberOf@groupOfUniqueNames",
 )
 
+# Not replicated, so each server follows its own version of the spec.
+POLICY = "cn=password-policy"
+
+# The equality rules of the syntaxes Boolean and Integer.
+OWN_RULES = {"7": "booleanMatch", "27": "integerMatch"}
+
 # In the order in which they depend on each other.
 STATEMENTS = {
     "objectidentifier": ("olcobjectidentifier",),
@@ -25,6 +31,15 @@ STATEMENTS = {
     "objectclass": ("olcobjectclasses", "objectclasses"),
     "ditcontentrule": ("olcditcontentrules", "ditcontentrules"),
 }
+
+
+def without_text_rules(statement: str) -> str:
+    """OpenDJ accepts rules for text on booleans and numbers, and Gluu's schema has some. slapd refuses them."""
+    syntax = re.search(r"\sSYNTAX\s+1\.3\.6\.1\.4\.1\.1466\.115\.121\.1\.(7|27)\b", statement)
+    if not syntax:
+        return statement
+    statement = re.sub(r"\sEQUALITY\s+case\w+Match\b", f" EQUALITY {OWN_RULES[syntax[1]]}", statement)
+    return re.sub(r"\s(SUBSTR|ORDERING)\s+case\w+Match\b", "", statement)
 
 
 def schema_statements(text: str) -> list[tuple[int, str]]:
@@ -50,7 +65,27 @@ def schema_statements(text: str) -> list[tuple[int, str]]:
                 raise Refused(f"line {number}: expected attributetype, objectclass or objectidentifier, or an indented line")
     if not found:
         raise Refused("it defines no attribute type and no object class")
-    return found
+    return [(number, without_text_rules(statement)) for number, statement in found]
+
+
+def policy_entry(policy: dict[str, Any]) -> str:
+    """LDIF for slapo-ppolicy(5), from the parameter passwordPolicy. There, 0 means no limit."""
+    lock_for = seconds_of(policy.get("lockFor", "15m"))
+    values = {
+        "dn": POLICY,
+        "objectClass": "pwdPolicy",
+        "pwdAttribute": "userPassword",
+        "pwdMinLength": policy.get("minLength", 0),
+        # 2 refuses a password that the client has hashed, because its length is unknown.
+        "pwdCheckQuality": 2 if "minLength" in policy else 0,
+        "pwdInHistory": policy.get("history", 0),
+        "pwdMaxAge": seconds_of(policy.get("maxAge", "0d")),
+        "pwdLockout": "TRUE",
+        "pwdMaxFailure": policy.get("maxFailures", 0),
+        "pwdLockoutDuration": lock_for,
+        "pwdFailureCountInterval": lock_for,
+    }
+    return "".join(f"{name}: {value}\n" for name, value in values.items())
 
 
 def quoted(text: object) -> str:
@@ -64,6 +99,10 @@ def definition_lines(definition: dict[str, Any], folder: Path, database: tuple[s
     if definition.get("memberOf"):
         lines.append(("memberOf", "moduleload dynlist"))
         standard.append("dyngroup")
+    # Also without a policy, unless a custom schema has its attributes: they come from servers that have one, and stay.
+    if definition.get("passwordPolicy") or not any(re.search(r"\.42\.2\.27\.8\.|'pwd", text) for text in definition["schemas"].values()):
+        lines.append(("passwordPolicy", "moduleload ppolicy"))
+        database += ("access to attrs=pwdHistory by * none",)
     lines += [(f"standardSchemas: {name}", f"include /etc/ldap/schema/{name}.schema") for name in dict.fromkeys(standard)]
     for name, text in sorted(definition["schemas"].items()):
         try:
@@ -79,7 +118,7 @@ def definition_lines(definition: dict[str, Any], folder: Path, database: tuple[s
     return lines + [(f"access[{index}]", f"access {' '.join(rule.splitlines())}") for index, rule in enumerate(definition["access"])]
 
 
-def server_text(definition: dict[str, Any], folder: Path, *, server_id: str, config: Path, uid: int, gid: int, hashes: tuple[str, str], is_frozen: bool, tls_library: str) -> str:
+def server_text(definition: dict[str, Any], folder: Path, *, server_id: str, config: Path, policies: Path, uid: int, gid: int, hashes: tuple[str, str], is_frozen: bool, tls_library: str) -> str:
     """`hashes`: of the passwords of the administrator and the replicator."""
     suffix = definition["suffix"]
     admin = quoted(f"cn=admin,{suffix}")
@@ -92,6 +131,7 @@ def server_text(definition: dict[str, Any], folder: Path, *, server_id: str, con
         f"access to dn.exact={admin} attrs=userPassword by * none",
         f"access to dn.subtree={quoted(f'cn=shoal,{suffix}')} by * none",
     )
+    policy = ("overlay ppolicy", f"ppolicy_default {POLICY}", "database ldif", f"suffix {POLICY}", f"directory {quoted(policies)}", "access to * by * none")
     lines = [
         f"serverID {int(server_id, 16)}",
         "loglevel none",
@@ -109,6 +149,7 @@ def server_text(definition: dict[str, Any], folder: Path, *, server_id: str, con
         "overlay syncprov",
         "syncprov-checkpoint 100 1",
         *(MEMBER_OF if definition.get("memberOf") else ()),
+        *(policy if definition.get("passwordPolicy") else ()),
         "database frontend",
         "password-hash {ARGON2}",
         # Only on the local socket: the administrator's password must not give control of the process.
