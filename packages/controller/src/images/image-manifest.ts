@@ -37,19 +37,32 @@ export function readManifest(text: string): { architectures: Architectures } | {
     throw new RegistryError('unusable', `It is ${what}, not a container image. Use the name of an image.`);
   }
   if (Array.isArray(manifests))
-    return { architectures: architecturesOf(manifests.filter(isMapping).map(({ platform }) => platform)) };
+    return {
+      architectures: architecturesOf(
+        manifests.filter(isMapping).map(({ platform }) => platform),
+        true,
+      ),
+    };
   if (isDigest(digest)) return { config: digest };
   throw new RegistryError('unavailable', "The server's answer is not the manifest of an image.");
 }
 
-/** `platforms`: from the entries of an index, or an image's configuration. */
-export function architecturesOf(platforms: readonly unknown[]): Architectures {
+/** The variants that podman picks from an index, whatever the processor can do. For 32-bit ARM, that depends on it. */
+const plainVariants: ReadonlyMap<string, readonly unknown[]> = new Map([
+  ['amd64', ['']],
+  ['arm64', ['', 'v8']],
+]);
+
+/** `platforms`: from the entries of an index, or an image's configuration. Other variants are like `amd64/v2`. */
+export function architecturesOf(platforms: readonly unknown[], isIndex = false): Architectures {
   const found = new Set<string>();
   for (const platform of platforms) {
-    const { os, architecture } = isMapping(platform) ? platform : {};
+    const { os, architecture, variant } = isMapping(platform) ? platform : {};
     if (typeof architecture !== 'string' || architecture === '') return 'any';
-    if ((os || 'linux') === 'linux' && /^\w{1,20}$/.test(architecture))
-      found.add(imageArchitecture(architecture));
+    if ((os || 'linux') !== 'linux' || !/^\w{1,20}$/.test(architecture)) continue;
+    const name = imageArchitecture(architecture);
+    const isSkipped = isIndex && plainVariants.get(name)?.includes(variant ?? '') === false;
+    found.add(isSkipped ? `${name}/${plainText(String(variant), 20)}` : name);
   }
   return [...found].sort();
 }

@@ -125,7 +125,7 @@ t.test('the login is sent neither to other hosts nor over plain HTTP', { skip },
   const seen: unknown[] = [];
   const record: RequestListener = (request, response) => {
     seen.push(request.headers.authorization);
-    if (request.url === '/login') response.writeHead(401, { 'www-authenticate': 'Bearer realm="x"' }).end();
+    if (request.url === '/login') response.writeHead(401, { 'www-authenticate': 'Basic realm="x"' }).end();
     else answer(request, response);
   };
   const [other, plain] = [await serve(t, record, tls), await serve(t, record)];
@@ -140,6 +140,43 @@ t.test('the login is sent neither to other hosts nor over plain HTTP', { skip },
   const host = await serve(t, (_request, response) => response.writeHead(401, headers).end(), tls);
   await t.rejects(pinned(`${host}/web`, login), /without HTTPS/);
   t.strictSame(seen, [undefined, undefined, undefined]);
+});
+
+t.test(
+  'a host that the registry redirects to is asked for a token, without the login',
+  { skip },
+  async (t) => {
+    const asked = new Set<string>();
+    const mirror: string = await serve(
+      t,
+      (request, response) => {
+        const { url = '', headers } = request;
+        const challenge = `Bearer realm="https://${mirror}/token",scope="repository:mirror/web:pull"`;
+        if (url.startsWith('/token')) {
+          asked.add(`${decodeURIComponent(url)} ${headers.authorization}`);
+          response.end('{"token":"anyone"}');
+        } else if (headers.authorization === 'Bearer anyone') answer(request, response);
+        else response.writeHead(401, { 'www-authenticate': challenge }).end();
+      },
+      tls,
+    );
+    const redirect = withPassword(({ url }, response) =>
+      response.writeHead(307, { location: `https://${mirror}${url}` }).end(),
+    );
+    t.equal(await pinned(`${await serve(t, redirect, tls)}/web`, login), digest);
+    t.strictSame([...asked], ['/token?scope=repository:mirror/web:pull undefined']);
+  },
+);
+
+t.test("variants that podman doesn't pick from an index don't count", async (t) => {
+  const pin = async (architecture: string, ...variants: (string | undefined)[]) => {
+    const manifests = variants.map((variant) => ({ platform: { os: 'linux', architecture, variant } }));
+    const host = await serve(t, (_request, response) => response.end(JSON.stringify({ manifests })));
+    return pinned(`${host}/web`, undefined, { nodes: [{ name: 'n1', site: 'a', architecture }] });
+  };
+  await t.rejects(pin('amd64', 'v2', 'v3'), /no variant for amd64 \(n1\); it has amd64\/v2.* amd64\/v3/);
+  await t.rejects(pin('arm64', 'v9'), /it has arm64\/v9/);
+  await t.resolves(Promise.all([pin('amd64', 'v2', undefined), pin('arm64', 'v8'), pin('arm', 'v7')]));
 });
 
 t.test("a remote registry can't refer to the controller's own host", async (t) => {

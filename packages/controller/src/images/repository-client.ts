@@ -22,6 +22,10 @@ export function repositoryUrl({ registry, repository }: ImageReference): URL {
   return new URL(url);
 }
 
+function challengeOf({ status, headers }: Answer): Challenge | undefined {
+  return status === 401 ? parseChallenge(headers['www-authenticate'] ?? '') : undefined;
+}
+
 /** Reads from one repository of a registry, and logs in when it is asked to. */
 export class RepositoryClient {
   readonly #reference: ImageReference;
@@ -46,13 +50,19 @@ export class RepositoryClient {
 
   /** Returns an answer of any status. `path`: below the repository, such as `manifests/latest`. */
   async ask(method: RegistryRequest['method'], path: string, accept: string): Promise<Answer> {
-    const answer = await this.#send(method, path, accept);
-    // A host that the registry redirects to must not get the login.
-    if (answer.status !== 401 || answer.url.origin !== this.#base.origin) return answer;
-    const challenge = parseChallenge(answer.headers['www-authenticate'] ?? '');
-    if (challenge === undefined) return answer;
-    this.#authorization = challenge.scheme === 'basic' ? this.#basicLogin : await this.#token(challenge);
-    return this.#authorization === undefined ? answer : this.#send(method, path, accept);
+    const isOwn = ({ url }: Answer) => url.origin === this.#base.origin;
+    let answer = await this.#send(method, path, accept);
+    const own = challengeOf(answer);
+    if (own !== undefined && isOwn(answer)) {
+      const login = this.#basicLogin;
+      this.#authorization = own.scheme === 'basic' ? login : await this.#token(own, login);
+      if (this.#authorization !== undefined) answer = await this.#send(method, path, accept);
+    }
+    // A host that the registry redirects to must not get the login, but may give tokens to anyone.
+    const other = challengeOf(answer);
+    if (other?.scheme !== 'bearer' || isOwn(answer)) return answer;
+    const authorization = await this.#token(other, undefined, other.parameters.get('scope'));
+    return send({ method, url: answer.url, accept, authorization }, this.#connection);
   }
 
   /** @throws RegistryError unless the status is 200 */
@@ -96,16 +106,20 @@ export class RepositoryClient {
     }
   }
 
-  async #token({ parameters }: Challenge): Promise<string> {
+  async #token(
+    { parameters }: Challenge,
+    login: string | undefined,
+    scope = `repository:${this.#reference.repository}:pull`,
+  ): Promise<string> {
     const realm = parameters.get('realm') ?? '';
     if (URL.parse(realm) === null)
       throw new RegistryError('unavailable', 'The registry names no valid token server.');
     const url = new URL(realm);
     const service = parameters.get('service');
     if (service !== undefined) url.searchParams.set('service', service);
-    url.searchParams.set('scope', `repository:${this.#reference.repository}:pull`);
+    url.searchParams.set('scope', scope);
     const answer = await send(
-      { method: 'GET', url, accept: 'application/json', authorization: this.#basicLogin },
+      { method: 'GET', url, accept: 'application/json', authorization: login },
       this.#connection,
     );
     if (answer.status !== 200 && answer.status !== 404) throw this.errorOf(answer);
