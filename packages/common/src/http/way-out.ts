@@ -1,5 +1,7 @@
-import type { Agent } from 'node:http';
-import { checkServerIdentity } from 'node:tls';
+import { once } from 'node:events';
+import type { Agent, ClientRequest } from 'node:http';
+import type { Socket } from 'node:net';
+import { checkServerIdentity, TLSSocket } from 'node:tls';
 import { getProxyForUrl } from 'proxy-from-env';
 import { hostAuthorities } from '../identity/host-authorities.js';
 
@@ -32,7 +34,7 @@ export async function wayOut(
   if (isSecure) {
     const { HttpsProxyAgent } = await import('https-proxy-agent');
     return {
-      agent: new HttpsProxyAgent(proxy, toProxy),
+      agent: afterHandshake(new HttpsProxyAgent(proxy, toProxy)),
       ...authorities,
       // For an IP address, the library would compare the certificate with `localhost`.
       checkServerIdentity: (_name, certificate) =>
@@ -40,5 +42,25 @@ export async function wayOut(
     };
   }
   const { HttpProxyAgent } = await import('http-proxy-agent');
-  return { agent: new HttpProxyAgent(proxy, toProxy), ...authorities };
+  return { agent: afterHandshake(new HttpProxyAgent(proxy, toProxy)), ...authorities };
+}
+
+interface ProxyAgent extends Agent {
+  connect(request: ClientRequest, options: { readonly timeout?: number | undefined }): Promise<Socket>;
+}
+
+/**
+ * The libraries give a request its socket during the TLS handshake. If the server's part has already arrived,
+ * Node.js 26 takes it for the rest of an earlier answer, and fails with "socket hang up".
+ */
+function afterHandshake(agent: ProxyAgent): Agent {
+  const connect = agent.connect.bind(agent);
+  agent.connect = async (request, options) => {
+    const socket = await connect(request, options);
+    if (!(socket instanceof TLSSocket)) return socket;
+    const expire = () => socket.destroy(new Error('the TLS handshake timed out'));
+    await once(socket.setTimeout(options.timeout ?? 0, expire), 'secureConnect');
+    return socket.off('timeout', expire);
+  };
+  return agent;
 }

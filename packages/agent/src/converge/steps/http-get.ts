@@ -69,7 +69,7 @@ async function once(url: URL, from: number, signal: AbortSignal): Promise<Incomi
     'accept-encoding': 'identity',
     ...(from === 0 ? {} : { range: `bytes=${from}-` }),
   };
-  const way = await wayOut(url);
+  const way = await wayOut(url, undefined, signal);
   return new Promise((resolve, reject) => {
     const request = get(url, { ...way, headers, signal, timeout: idleMs }, resolve);
     request.on('timeout', () => request.destroy(new Error(`no data received for ${idleMs / 1000} s`)));
