@@ -13,7 +13,8 @@ export type ScriptedName =
   | 'oldest-python'
   | 'packaged-node'
   | 'pebble'
-  | 'python-tools';
+  | 'python-tools'
+  | 'seaweedfs';
 
 /** The name of something that a test may need. */
 export type NeedName =
@@ -57,6 +58,7 @@ export type NeedName =
   | 'sshd'
   | 'syncthing'
   | 'tcsh'
+  | 'tinyproxy'
   | 'zip'
   | 'zsh'
   | 'root'
@@ -121,6 +123,7 @@ const scripted = {
   'packaged-node': installedBy('scripts/packaged-node.mjs'),
   pebble: installedBy('scripts/pebble.mjs'),
   'python-tools': installedBy('scripts/python-tools.mjs'),
+  seaweedfs: installedBy('scripts/seaweedfs.mjs'),
 };
 
 /** All that tests may need beyond Node.js and the tools that every Linux has. */
@@ -164,6 +167,7 @@ export const knownNeeds: Readonly<Record<NeedName, Need>> = {
   sshd: debian('openssh-server openssh-client', '/usr/sbin/sshd', 'ssh'),
   syncthing: debian('syncthing', '/usr/bin/syncthing'),
   tcsh: debian('tcsh', '/bin/tcsh'),
+  tinyproxy: debian('tinyproxy-bin', 'tinyproxy'),
   zip: debian('zip unzip', 'zip', 'unzip'),
   zsh: debian('zsh', '/bin/zsh'),
   ...scripted,

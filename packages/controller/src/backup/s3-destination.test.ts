@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -32,7 +33,10 @@ async function withBucket(t: Test) {
   const server = createServer(async (request, response) => {
     const { method = '', url = '' } = request;
     const [body, fault] = [await buffer(request), bucket.fault(method)];
-    if (fault === 'reset') response.destroy();
+    const checksum = createHash('md5').update(body).digest('base64');
+    // As AWS does with Object Lock. SeaweedFS checks the header, but doesn't require it.
+    if (method === 'PUT' && request.headers['content-md5'] !== checksum) response.writeHead(400).end();
+    else if (fault === 'reset') response.destroy();
     else if (typeof fault === 'number') response.writeHead(fault).end('<Error><Code>NotNow</Code></Error>');
     else if (fault !== 'silence') {
       const content = Buffer.from(answer(bucket.objects, method, new URL(url, 'http://127.0.0.1'), body));

@@ -1,5 +1,6 @@
+import { createHash } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
-import { messageOf, ShoalError } from '@shoal/common';
+import { messageOf, plainText, ShoalError } from '@shoal/common';
 import { S3mini } from 's3mini';
 import type { S3Settings } from '../config/backup-settings.js';
 import type { ProxySettings } from '../config/proxy-settings.js';
@@ -12,11 +13,13 @@ const retryDelaysMs = [250, 1000, 4000];
 const largestMebibytes = 512;
 
 /** A backup is sent in one request: servers differ in multipart uploads, and unfinished ones stay behind. */
-async function collect(bytes: Bytes): Promise<Buffer> {
+async function collect(bytes: Bytes): Promise<{ body: Buffer; md5: string }> {
+  const hash = createHash('md5');
   const parts: Uint8Array[] = [];
   let size = 0;
   for await (const part of bytes) {
     parts.push(part);
+    hash.update(part);
     size += part.length;
     if (size > largestMebibytes * 1024 * 1024) {
       throw new ShoalError('file-too-large', `Backups to S3 can have at most ${largestMebibytes} MiB`, {
@@ -24,7 +27,7 @@ async function collect(bytes: Bytes): Promise<Buffer> {
       });
     }
   }
-  return Buffer.concat(parts);
+  return { body: Buffer.concat(parts), md5: hash.digest('base64') };
 }
 
 /** Repeats requests after network errors and overload. Each may be silent for five minutes. */
@@ -64,7 +67,9 @@ function explain(thrown: unknown, label: string): ShoalError {
     });
   }
   const [, code = ''] = /<Code>(\w{1,64})</.exec(body) ?? [];
-  const message = `${label} answered ${status} ${code}`.trim();
+  const [, detail] = /<Message>([^<]+)</.exec(body) ?? [];
+  const message =
+    `${label} answered ${status} ${code}`.trim() + (detail ? `: ${plainText(detail, 300)}` : '');
   return status >= 500 || status === 429
     ? new ShoalError('backup-storage-unavailable', message)
     : new ShoalError('backup-storage-refused', message, {
@@ -100,8 +105,10 @@ export function s3Destination(
   return {
     label,
     async write(name, bytes) {
-      const body = await collect(bytes);
-      await use((bucket) => bucket.putObject(`${prefix}${name}`, body));
+      const { body, md5 } = await collect(bytes);
+      // AWS requires a checksum for buckets with Object Lock. More servers know this one than x-amz-checksum-*.
+      const headers: Record<string, string> = { 'content-md5': md5 };
+      await use((bucket) => bucket.putObject(`${prefix}${name}`, body, undefined, undefined, headers));
     },
     async *read(name) {
       const response = await use((bucket) => bucket.getObjectResponse(`${prefix}${name}`));

@@ -4,6 +4,7 @@ import {
   request as httpRequest,
   type IncomingHttpHeaders,
   type IncomingMessage,
+  type OutgoingHttpHeaders,
 } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import type { LookupFunction } from 'node:net';
@@ -56,6 +57,8 @@ export interface Answer<Body = Buffer> {
 
 const mebibyte = 1024 * 1024;
 const pieceBytes = 65_536;
+/** How long a body waits for `100 Continue`, which some servers never send. */
+const continueMs = 3000;
 
 /**
  * Sends a request, and reads its answer.
@@ -134,14 +137,26 @@ function redactorOf({ headers, secrets = [] }: Outgoing): (text: string) => stri
   return (text) => createRedactor([...secrets, ...(value ? [{ name: 'login', value }] : [])]).text(text);
 }
 
-function write(sent: ClientRequest, { body, isTransfer }: Outgoing, { moved }: Limits): void {
-  if (body === undefined) return void sent.end();
-  sent.setHeader('content-length', Buffer.byteLength(body));
-  if (!isTransfer || typeof body === 'string') return void sent.end(body);
+async function write(sent: ClientRequest, { body, isTransfer }: Outgoing, { moved }: Limits): Promise<void> {
+  if (!isTransfer || !(body instanceof Uint8Array)) return void sent.end(body);
+  if (sent.hasHeader('expect'))
+    await once(sent, 'continue', { signal: AbortSignal.timeout(continueMs) }).catch(() => undefined);
   const pieces = Array.from({ length: Math.ceil(body.length / pieceBytes) }, (_, index) =>
     body.subarray(index * pieceBytes, (index + 1) * pieceBytes),
   );
   Readable.from(pieces).pipe(sent.on('drain', moved));
+}
+
+function headersOf({ headers, body, isTransfer }: Outgoing, isProxyReading: boolean): OutgoingHttpHeaders {
+  const bytes = Buffer.byteLength(body ?? '');
+  // A server that refuses a large body closes the connection, and its answer would be lost. Not all proxies can ask.
+  const asksFirst = isTransfer && bytes > pieceBytes && !isProxyReading;
+  return {
+    'user-agent': `shoal/${version}`,
+    ...headers,
+    ...(body !== undefined && { 'content-length': bytes }),
+    ...(asksFirst && { expect: '100-continue' }),
+  };
 }
 
 async function exchange(url: URL, request: Outgoing, limits: Limits) {
@@ -158,23 +173,19 @@ async function exchange(url: URL, request: Outgoing, limits: Limits) {
   try {
     const connection = await connectionTo(url, proxy?.href ?? '', request, signal);
     signal.throwIfAborted();
-    const headers = { 'user-agent': `shoal/${version}`, ...request.headers };
     const isSecure = url.protocol === 'https:';
     const sent = (isSecure ? httpsRequest : httpRequest)(url, {
       ...guard,
       ...connection,
       method,
-      headers,
+      headers: headersOf(request, proxy !== undefined && !isSecure),
       signal,
     });
     let tunnel = 200;
     sent.on('proxyConnect', ({ statusCode }: { statusCode: number }) => (tunnel = statusCode));
     // Errors after the headers also end the body, and are reported from there.
-    write(
-      sent.on('error', () => undefined),
-      request,
-      limits,
-    );
+    sent.on('error', () => undefined);
+    void write(sent, request, limits);
     // A request that waits for a proxy doesn't react to its own signal.
     const [response] = (await once(sent, 'response', { signal })) as [IncomingMessage];
     const { statusCode: status = 0 } = response;
