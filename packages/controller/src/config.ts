@@ -283,12 +283,17 @@ export function configFileOf({ configFile, config }: ControllerConfigSources): s
   return configFile ?? (config === undefined ? defaultFile : undefined);
 }
 
-/** Converts nested settings to dotted paths; lists stay as they are. */
+/** Converts nested settings to dotted paths; lists and mappings with free keys stay as they are. */
 function flatten(settings: object, prefix = ''): Record<string, unknown> {
   const flat: Record<string, unknown> = {};
   for (const [key, value] of Object.entries(settings) as [string, unknown][]) {
     const path = `${prefix}${key}`;
-    if (typeof value === 'object' && value !== null && !Array.isArray(value)) {
+    if (
+      typeof value === 'object' &&
+      value !== null &&
+      !Array.isArray(value) &&
+      path !== 'sso.loginParameters'
+    ) {
       Object.assign(flat, flatten(value, `${path}.`));
     } else flat[path] = value;
   }

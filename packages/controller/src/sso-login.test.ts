@@ -56,6 +56,12 @@ t.test('logging in', async (t) => {
     t.equal((await world.logIn('guest')).error, 'sso-user-disabled');
   });
 
+  await t.test('says so if Entra ID leaves out the groups of a person who has too many', async (t) => {
+    provider.people.set('many', { preferred_username: 'many', _claim_names: { groups: 'src1' } });
+    t.equal((await world.logIn('many')).error, 'sso-no-role');
+    t.match(await lastAudit(), { outcome: /the claim groups is left out.*too many groups/ });
+  });
+
   await t.test('refuses expired, replayed and foreign ID tokens', async (t) => {
     let earlier = '';
     provider.idToken = async (claims) => (earlier = await provider.sign(claims));

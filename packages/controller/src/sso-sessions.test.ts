@@ -2,6 +2,7 @@ import { ShoalError } from '@shoal/common';
 import { until } from '@shoal/common/testing/until';
 import { t } from 'tap';
 import { FakeProvider, newKeys } from './sso/fake-provider.test.support.js';
+import { SingleSignOn } from './sso/single-sign-on.js';
 import { publicUrl, SsoWorld, Visitor } from './sso.test.support.js';
 
 const minuteMs = 60_000;
@@ -25,6 +26,7 @@ t.test('sessions follow the provider', async (t) => {
       givesRefreshTokens: true,
       renewsIdTokens: true,
       metadata: {},
+      refusal: undefined,
     };
     Object.assign(provider, usual);
     world.setGroups('ann', ['admins']);
@@ -112,6 +114,29 @@ t.test('sessions follow the provider', async (t) => {
     t.equal(await left(), 0);
   });
 
+  await t.test("Dex's answer for a removed person ends the session within a minute", async (t) => {
+    await logIn();
+    provider.refusal = [500, { error: 'invalid_request' }];
+    await world.check();
+    t.equal(await left(), 2, 'once, it may be a fault of its directory');
+    world.laterMs += 40_000;
+    await world.check();
+    t.equal(await left(), 0);
+  });
+
+  await t.test("Entra ID's throttling and other server errors are outages", async (t) => {
+    await logIn();
+    world.laterMs += 10 * minuteMs;
+    provider.refusal = [400, { error: 'invalid_grant', error_description: 'AADSTS50196: a request loop' }];
+    t.match(await world.check(), /too frequent; raise sso.checkEvery.*AADSTS50196/);
+    provider.refusal = [500, { error: 'unknown_error' }];
+    t.match(await world.check(), /answered 500/);
+    t.equal(await left(), 2);
+    provider.refusal = [400, { error: 'invalid_grant', error_description: 'AADSTS50057: account disabled' }];
+    await world.check();
+    t.equal(await left(), 0);
+  });
+
   await t.test('without refresh tokens, the user info is asked', async (t) => {
     Object.assign(provider, { givesRefreshTokens: false, claimsIn: 'userInfo' });
     const ann = await logIn();
@@ -178,4 +203,26 @@ t.test('the controller starts and local users log in while the provider never an
   const notice = await until('the notice', () => world.controller.access.sso?.notices()[0]);
   t.match(notice.text, /no answer within 10 s. Local users can still log in/);
   t.match(await (await local.open('/metrics')).text(), /^shoal_sso_failing 1$/m);
+});
+
+t.test('with Google, the settings from the manual keep a session', async (t) => {
+  const world = await SsoWorld.start(t);
+  const clientId = '123-abc.apps.googleusercontent.com';
+  world.provider.isLikeGoogle = true;
+  world.provider.clients.set(clientId, 'client-secret');
+  await world.restart({ clientId, loginParameters: { access_type: 'offline', prompt: 'consent' } });
+  t.has(await (await world.logIn()).user(), { role: 'admin' });
+  t.equal(await world.check(), '');
+  await world.restart({ clientId });
+  await world.logIn();
+  t.match(await world.check(), /no refresh token .*sso.loginParameters/);
+});
+
+t.test('checkEvery sets the pause between checks', async (t) => {
+  const world = await SsoWorld.start(t);
+  await world.restart({ checkEvery: '7m' });
+  const timers = t.capture(globalThis, 'setTimeout', setTimeout);
+  SingleSignOn.prototype.start.call(world.controller.access.sso);
+  await until('the timer', () => timers.args().some(([, ms]) => ms === 7 * minuteMs));
+  t.pass();
 });

@@ -11,18 +11,22 @@ export const publicUrl = 'https://shoal.example';
 
 type Overrides = { readonly [K in keyof SsoFile]?: SsoFile[K] | undefined };
 
+interface TestProvider extends Pick<FakeProvider, 'issuer' | 'people'>, Partial<Pick<FakeProvider, 'state'>> {
+  approve(loginUrl: string, subject: string): string | Promise<string>;
+}
+
 /** A controller and its provider, at which `ann` is an admin. */
-export class SsoWorld {
-  provider!: FakeProvider;
+export class SsoWorld<P extends TestProvider = FakeProvider> {
+  provider!: P;
   controller!: RunningController;
   directory = '';
   /** Added to the controller's clock. */
   laterMs = 0;
 
-  static async start(t: Test, provider?: FakeProvider): Promise<SsoWorld> {
-    const world = new SsoWorld();
+  static async start<P extends TestProvider = FakeProvider>(t: Test, provider?: P): Promise<SsoWorld<P>> {
+    const world = new SsoWorld<P>();
     world.directory = t.testdir({ secret: 'client-secret\n', blueprints: {} });
-    world.provider = provider ?? (await FakeProvider.start(t));
+    world.provider = provider ?? ((await FakeProvider.start(t)) as TestProvider as P);
     world.setGroups('ann', ['admins']);
     t.teardown(() => world.controller.stop());
     await world.restart();
@@ -71,15 +75,17 @@ export class SsoWorld {
   }
 }
 
+type Visited = { readonly controller: RunningController; readonly provider: Pick<TestProvider, 'approve'> };
+
 /** Stands for a browser: it keeps cookies, and the address it was last sent to. */
 export class Visitor {
   cookies: Map<string, string> = new Map();
   location: string = publicUrl;
   /** Where its requests come from. */
   site = 'same-origin';
-  readonly #world: SsoWorld;
+  readonly #world: Visited;
 
-  constructor(world: SsoWorld) {
+  constructor(world: Visited) {
     this.#world = world;
   }
 

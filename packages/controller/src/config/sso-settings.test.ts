@@ -21,6 +21,11 @@ t.test("settings that can't work are refused", async (t) => {
     [{ defaultRole: undefined }, /nobody can log in/],
     [{ roles: [{ value: 'a', role: 'admin', sites: ['b'] }] }, /can't have sites/],
     [{ gracePeriod: '1s' }, /at least 30s/],
+    [{ checkEvery: '1s' }, /checkEvery: expected at least 10s/],
+    [{ checkEvery: '1h' }, /checkEvery: expected less than gracePeriod \(1h\)/],
+    [{ checkEvery: '30d', gracePeriod: '90d' }, /checkEvery: expected at most 1d/],
+    [{ loginParameters: { scope: 'a' } }, /loginParameters: Shoal sets scope itself/],
+    [{ loginParameters: { response_mode: 'form_post' } }, /Shoal sets response_mode itself/],
   ];
   for (const [changes, message] of mistakes) await t.rejects(read(changes), { message });
 });

@@ -26,6 +26,8 @@ export interface SsoSettings {
   readonly registrationTokenFile?: string;
   readonly caFile?: string;
   readonly scopes: readonly string[];
+  /** Added to the address of the login page. */
+  readonly loginParameters?: Readonly<Record<string, string | number | boolean>>;
   readonly nameClaim: string;
   readonly roleClaim: string;
   readonly roles: readonly RoleRule[];
@@ -33,17 +35,21 @@ export interface SsoSettings {
   readonly defaultRole?: Role;
   /** How long a login lasts while the provider doesn't confirm it. */
   readonly gracePeriodMs: number;
+  /** The pause between two checks of the sessions. Absent by default, so that `settingDigests` equal those of earlier versions. */
+  readonly checkEveryMs?: number;
 }
 
 /** `sso` in `controller.yaml`. */
-export interface SsoFile extends Partial<Omit<SsoSettings, 'gracePeriodMs'>> {
+export interface SsoFile extends Partial<Omit<SsoSettings, 'gracePeriodMs' | 'checkEveryMs'>> {
   readonly issuer: string;
   readonly register?: boolean;
   readonly gracePeriod?: string;
+  readonly checkEvery?: string;
 }
 
 const text = { type: 'string', minLength: 1 };
 const path = { type: 'string', pattern: '^/', expected: 'an absolute path' };
+const duration = { type: 'string', pattern: durationPattern, expected: durationExpected };
 const role = { enum: ['viewer', 'operator', 'admin'] };
 const names = { type: 'array', items: text, minItems: 1, maxItems: 100 };
 
@@ -66,6 +72,7 @@ export const ssoSchema: JsonSchema = {
     registrationTokenFile: path,
     caFile: path,
     scopes: { type: 'array', items: text },
+    loginParameters: { type: 'object', additionalProperties: { type: ['string', 'number', 'boolean'] } },
     nameClaim: text,
     roleClaim: text,
     roles: {
@@ -78,9 +85,13 @@ export const ssoSchema: JsonSchema = {
       },
     },
     defaultRole: role,
-    gracePeriod: { type: 'string', pattern: durationPattern, expected: durationExpected },
+    gracePeriod: duration,
+    checkEvery: duration,
   },
 };
+
+/** The login's security, or the way back to Shoal, depends on these. */
+const ownParameters = /^(client_id|redirect_uri|scope|state|nonce|response_(type|mode)|code_challenge.*)$/;
 
 function mistakeIn(file: SsoFile): string | undefined {
   const { issuer, register, clientId, clientSecretFile, roles = [] } = file;
@@ -97,6 +108,8 @@ function mistakeIn(file: SsoFile): string | undefined {
   if (roles.length === 0 && file.defaultRole === undefined) {
     return 'sso: expected roles or defaultRole; without them, nobody can log in';
   }
+  const own = Object.keys(file.loginParameters ?? {}).find((name) => ownParameters.test(name));
+  if (own !== undefined) return `sso.loginParameters: Shoal sets ${own} itself; remove it`;
   const scoped = roles.find((rule) => rule.role === 'admin' && (rule.sites ?? rule.services) !== undefined);
   return scoped && `sso.roles: "${scoped.value}" gives the role admin, which can't have sites or services`;
 }
@@ -105,7 +118,7 @@ function mistakeIn(file: SsoFile): string | undefined {
 export function readSsoSettings(file: SsoFile): SsoSettings {
   const mistake = mistakeIn(file);
   if (mistake !== undefined) throw new ShoalError('config-invalid', mistake);
-  const { gracePeriod = '1h', register: _, ...given } = file;
+  const { gracePeriod = '1h', checkEvery, register: _, ...given } = file;
   const gracePeriodMs = parseDuration(gracePeriod);
   if (gracePeriodMs < 30_000) {
     const message = `sso.gracePeriod: expected at least 30s, found ${gracePeriod}`;
@@ -120,5 +133,16 @@ export function readSsoSettings(file: SsoFile): SsoSettings {
     roles: [],
     ...given,
     gracePeriodMs,
+    ...(checkEvery && { checkEveryMs: readCheckEvery(checkEvery, gracePeriod) }),
   };
+}
+
+function readCheckEvery(checkEvery: string, gracePeriod: string): number {
+  const ms = parseDuration(checkEvery);
+  const expected =
+    (ms < 10_000 && 'at least 10s') ||
+    (ms > 86_400_000 && 'at most 1d') ||
+    (ms >= parseDuration(gracePeriod) && `less than gracePeriod (${gracePeriod})`);
+  if (!expected) return ms;
+  throw new ShoalError('config-invalid', `sso.checkEvery: expected ${expected}, found ${checkEvery}`);
 }

@@ -15,6 +15,11 @@ export function claimAt(claims: unknown, path: string): unknown {
     .find((found) => found !== undefined);
 }
 
+/** Stands for a claim that the provider only refers to (OpenID Connect Core, section 5.6.2). It matches no rule. */
+export class LeftOut {
+  readonly text = 'left out by the provider. Entra ID does that for people in too many groups: use app roles';
+}
+
 /** A string is one value. Splitting it would make a member of "not admin" an admin. */
 function valuesOf(claim: unknown): string[] {
   return [claim].flat().flatMap((value) => (typeof value === 'string' ? value.normalize() : []));

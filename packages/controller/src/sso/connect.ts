@@ -87,7 +87,10 @@ async function givenClient(
 function authenticationOf({
   client_secret: secret,
   token_endpoint_auth_method: method,
-}: oidc.ClientMetadata) {
+}: oidc.ClientMetadata): oidc.ClientAuth {
   if (secret === undefined) return oidc.None();
-  return method === 'client_secret_post' ? oidc.ClientSecretPost(secret) : oidc.ClientSecretBasic(secret);
+  if (method === 'client_secret_post') return oidc.ClientSecretPost(secret);
+  // The library would also encode "-", "." and "_", which Google doesn't decode.
+  return (_server, { client_id: id }, _body, headers) =>
+    headers.set('authorization', `Basic ${btoa([id, secret].map(encodeURIComponent).join(':'))}`);
 }

@@ -31,6 +31,10 @@ export class FakeProvider {
   metadata: Claims = {};
   /** A path that answers 503. */
   broken = '';
+  /** Replaces the answer to a refresh token, which stays valid. */
+  refusal: Answer | undefined;
+  /** Like Google: it doesn't decode a basic login, and gives refresh tokens only for `access_type=offline`. */
+  isLikeGoogle = false;
   idToken = (claims: Claims): Promise<string> => this.sign(claims);
   accessToken = (claims: Claims): Promise<string> => this.sign(claims);
   /** The subject of each valid token. */
@@ -118,8 +122,11 @@ export class FakeProvider {
     const [aud = '', secret] =
       basic === ''
         ? [field('client_id'), field('client_secret')]
-        : atob(basic).split(':').map(decodeURIComponent);
+        : atob(basic)
+            .split(':')
+            .map(this.isLikeGoogle ? String : decodeURIComponent);
     if (this.clients.get(aud) !== secret) return [401, { error: 'invalid_client' }];
+    if (this.refusal && form.has('refresh_token')) return this.refusal;
     const code = this.#codes.get(field('code'));
     const challenge = createHash('sha256').update(field('code_verifier')).digest('base64url');
     const sub =
@@ -132,11 +139,12 @@ export class FakeProvider {
     const iat = Math.floor(Date.now() / 1000) + this.clockOffsetSeconds;
     const common = { iss: this.issuer, aud, iat, nbf: iat, exp: iat + 60 };
     const isSigned = this.claimsIn === 'access';
+    const isOnline = this.isLikeGoogle && code !== undefined && code.asked.get('access_type') !== 'offline';
     const tokens = {
       access_token: isSigned
         ? await this.accessToken({ ...common, ...this.#claims(sub, 'access') })
         : randomUUID(),
-      ...(this.givesRefreshTokens && { refresh_token: randomUUID() }),
+      ...(this.givesRefreshTokens && !isOnline && { refresh_token: randomUUID() }),
     };
     for (const token of Object.values(tokens)) this.tokens.set(token, sub);
     const id = await this.idToken({ ...common, ...this.#claims(sub, 'id'), nonce: code?.asked.get('nonce') });

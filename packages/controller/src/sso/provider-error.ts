@@ -25,6 +25,13 @@ export function providerError(thrown: unknown, reason: ErrorReason, what: string
   return new ShoalError(reason, `${what}: ${plainText(describe(thrown))}`);
 }
 
+/** Dex answers like this both for a person who was removed and for a fault of its directory. */
+export class UnclearRefusal extends ShoalError {
+  constructor(origin: string) {
+    super('sso-unavailable', `${origin}: the server answered 500 (invalid_request)`);
+  }
+}
+
 /** The standard says `invalid_grant` for a login that has ended. Some providers use the others. */
 const endings = [
   'invalid_grant',
@@ -36,7 +43,14 @@ const endings = [
 
 /** An error of a request for tokens. Its reason is `sso-denied` if the provider refuses the person. */
 export function tokenError(thrown: unknown): ShoalError {
-  const { error, status } = thrown as LibraryError;
+  const { error, status, error_description: description } = thrown as LibraryError;
+  // Entra ID throttles with invalid_grant.
+  if (/^AADSTS50196\b/.test(description ?? ''))
+    return providerError(
+      thrown,
+      'sso-unavailable',
+      'The provider finds the requests too frequent; raise sso.checkEvery',
+    );
   if (endings.includes(error ?? ''))
     return providerError(thrown, 'sso-denied', 'The provider refused the login');
   if (error === undefined && status !== 401) {

@@ -1,7 +1,8 @@
-import { messageOf, ShoalError } from '@shoal/common';
+import { jsonObject, messageOf, ShoalError } from '@shoal/common';
 import type { ProxySettings } from '../config/proxy-settings.js';
 import { OutgoingError } from '../outgoing/outgoing-error.js';
 import { asResponse, send } from '../outgoing/send.js';
+import { UnclearRefusal } from './provider-error.js';
 
 interface Outgoing {
   readonly method: string;
@@ -50,10 +51,14 @@ export function createProviderFetch({
         timeoutMs,
         signal: method === 'GET' ? stopping : undefined,
       });
+      const isRefusal = () =>
+        method === 'POST' && jsonObject(answer.body.toString())?.['error'] === 'invalid_request';
+      if (answer.status === 500 && isRefusal()) throw new UnclearRefusal(answer.url.origin);
       if (answer.status >= 500 || answer.status === 429)
         throw new Error(`the server answered ${answer.status}`);
       return asResponse(answer);
     } catch (thrown) {
+      if (thrown instanceof UnclearRefusal) throw thrown;
       const advice =
         thrown instanceof OutgoingError && thrown.failure === 'untrusted' ? '; check sso.caFile' : '';
       throw new ShoalError('sso-unavailable', `${new URL(url).origin}: ${messageOf(thrown)}${advice}`);

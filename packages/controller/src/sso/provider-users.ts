@@ -6,7 +6,7 @@ import type { User } from '../access/users.js';
 import { byController } from '../audit/actor.js';
 import { auditWrite } from '../audit/audit.js';
 import type { SsoSettings } from '../config/sso-settings.js';
-import { rightsFromClaim } from './claims.js';
+import { LeftOut, rightsFromClaim } from './claims.js';
 import type { SsoComponents } from './components.js';
 import type { ProviderLogin } from './provider.js';
 
@@ -25,7 +25,8 @@ function userNameOf(claim: unknown): string | undefined {
 export function requireRights(name: string, roles: unknown, settings: SsoSettings): Rights {
   const rights = rightsFromClaim(roles, settings);
   if (rights !== undefined) return checkRights(rights);
-  const found = roles === undefined ? 'missing' : plainText(JSON.stringify(roles), 500);
+  const sent = roles instanceof LeftOut ? roles.text : JSON.stringify(roles);
+  const found = plainText(sent ?? 'missing', 500);
   throw new ShoalError('sso-no-role', `${name} has no role: the claim ${settings.roleClaim} is ${found}`);
 }
 

@@ -1,7 +1,7 @@
 import { ShoalError } from '@shoal/common';
 import * as oidc from 'openid-client';
 import type { SsoSettings } from '../config/sso-settings.js';
-import { claimAt } from './claims.js';
+import { claimAt, LeftOut } from './claims.js';
 import { callbackPath } from './components.js';
 import { providerError, tokenError } from './provider-error.js';
 import type { VerifySignature } from './signing-keys.js';
@@ -49,7 +49,11 @@ async function find(reader: ClaimReader, path: string): Promise<{ value?: unknow
 /** People can enter any address or number at many providers. One that isn't verified matches no rule. */
 async function findRoles(reader: ClaimReader, path: string): ReturnType<typeof find> {
   const found = await find(reader, path);
-  if (found.value === undefined || !['email', 'phone_number'].includes(path)) return found;
+  if (found.value === undefined) {
+    const elsewhere = await find(reader, `_claim_names.${path}`);
+    return elsewhere.value === undefined ? found : { ...elsewhere, value: new LeftOut() };
+  }
+  if (!['email', 'phone_number'].includes(path)) return found;
   // Amazon Cognito's user info has the value as a string.
   const { value: isVerified = true } = await find(reader, `${path}_verified`);
   return String(isVerified) === 'true' ? found : { ...found, value: { unverified: found.value } };
@@ -76,7 +80,9 @@ export class Provider {
 
   /** The provider's login page. */
   async loginUrl({ state, nonce, verifier }: Challenge): Promise<string> {
+    const more = Object.entries(this.#settings.loginParameters ?? {});
     return oidc.buildAuthorizationUrl(this.#config, {
+      ...Object.fromEntries(more.map(([name, value]) => [name, String(value)])),
       redirect_uri: `${this.#publicUrl}${callbackPath}`,
       scope: [...new Set(['openid', ...this.#settings.scopes])].join(' '),
       state,
@@ -112,7 +118,9 @@ export class Provider {
     const needed = grant.roleSource ?? (grant.refreshToken === undefined ? 'userInfo' : undefined);
     if (needed === undefined || (await reader[needed]?.()) !== undefined) return undefined;
     const missing =
-      grant.refreshToken === undefined ? 'refresh token (try offline_access in sso.scopes)' : 'new ID token';
+      grant.refreshToken === undefined
+        ? 'refresh token (it may need sso.scopes or sso.loginParameters)'
+        : 'new ID token';
     throw new ShoalError(
       'sso-misconfigured',
       `Roles can't be checked again: the provider sends no ${missing}`,

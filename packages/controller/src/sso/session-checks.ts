@@ -5,11 +5,14 @@ import { byController } from '../audit/actor.js';
 import { ignoreUnwritable } from '../store/ignore-unwritable.js';
 import type { SsoComponents } from './components.js';
 import type { Grant, Provider } from './provider.js';
+import { UnclearRefusal } from './provider-error.js';
 import { requireRights, updateRights } from './provider-users.js';
 import { type Sealed, sealedWith } from './sealed.js';
 
 /** How many users are checked at the same time. */
 const concurrency = 16;
+/** With the default pause between checks, the second unclear refusal in a row ends a session. */
+const shortGraceMs = 30_000;
 
 /** What `providerTokens` of a browser session holds. */
 export interface Confirmed {
@@ -150,7 +153,8 @@ export class SessionChecks {
       return { lasts: true, rights };
     } catch (thrown) {
       const error = ShoalError.from(thrown);
-      return { error, lasts: error.reason !== 'sso-denied' && now() < before.at + settings.gracePeriodMs };
+      const graceMs = error instanceof UnclearRefusal ? shortGraceMs : settings.gracePeriodMs;
+      return { error, lasts: error.reason !== 'sso-denied' && now() < before.at + graceMs };
     } finally {
       if (after !== before) await this.#save(session.id, after).catch(ignoreUnwritable);
     }

@@ -17,7 +17,7 @@ import type { Provider } from './provider.js';
 import { admit } from './provider-users.js';
 import { endProviderSessions, SessionChecks } from './session-checks.js';
 
-/** The pause between checks. It leaves time for slow answers and for open streams to end within a minute. */
+/** The default pause between checks. It leaves time for slow answers and for open streams to end within a minute. */
 const checkMs = 20_000;
 
 /** Without settings, it ends the sessions that an earlier provider left, and returns undefined. */
@@ -53,8 +53,9 @@ export class SingleSignOn {
 
   /** Starts the regular checks, without waiting for the provider. The public URL must be known. */
   start(): void {
+    const { checkEveryMs = checkMs } = this.#components.settings;
     void this.check().then(() => {
-      if (!this.#stopping.signal.aborted) this.#timer = setTimeout(() => this.start(), checkMs).unref();
+      if (!this.#stopping.signal.aborted) this.#timer = setTimeout(() => this.start(), checkEveryMs).unref();
     });
   }
 
