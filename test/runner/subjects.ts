@@ -235,6 +235,12 @@ export const subjects: readonly Subject[] = [
     [lab('containers- safety-containers.')],
   ),
 
+  subject([['scripts/seaweedfs.mjs']], [controller('backup/outside-s3. outside-proxy.')]),
+  subject(
+    [controller('outgoing/')],
+    [controller('outside-proxy.'), integration('acme. alerts. backup.'), lab('people-sso. operate-export.')],
+  ),
+
   // The project itself. `npm test` checks the other documents.
   subject([integration('released/')], [integration('released'), lab('controllers-migrate.')]),
   subject(

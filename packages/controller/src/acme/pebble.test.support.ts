@@ -13,6 +13,8 @@ import { type CertificateFiles, createIssuer } from '../etcd/certificates.test.s
 export interface PebbleOptions {
   /** The only address that it listens on. Default: a random one of the loopback network. */
   readonly host?: string;
+  /** For its own HTTPS port; it must be valid for `host`. Default: from a new CA. */
+  readonly tls?: CertificateFiles;
   /** Where it asks for HTTP-01 answers. Default: 5002. */
   readonly httpPort?: number;
   /** Keys (base64url) by their IDs. With them, it requires external account binding. */
@@ -65,7 +67,7 @@ export async function startPebble(
   const { host = randomLoopback() } = options;
   const programs = await pebblePrograms();
   const folder = await mkdtemp(join(tmpdir(), 'shoal-pebble-'));
-  const tls = createIssuer(folder)('pebble', 2, host);
+  const tls = options.tls ?? createIssuer(folder)('pebble', 2, host);
   const directoryCa = await readFile(tls.caFile, 'utf8');
   const dnsServer = `${host}:8053`;
   const dnsApi = `http://${host}:8055`;
