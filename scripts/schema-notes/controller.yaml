@@ -124,6 +124,8 @@ sso.register: Whether the controller creates its own client at the provider.
 sso.registrationTokenFile: File with the initial access token for the registration.
 sso.caFile: File with the PEM certificates to trust for the provider.
 sso.scopes: "Scopes to request besides openid. Default: profile, email."
+sso.loginParameters:
+  { description: Added to the address of the login page., examples: [{ access_type: offline, prompt: consent }] }
 sso.nameClaim: "The claim with the user's name. Default: preferred_username."
 sso.roleClaim:
   {
@@ -137,6 +139,7 @@ sso.roles[].sites: Limits the role to these sites.
 sso.roles[].services: Limits the role to these services.
 sso.defaultRole: The role of people who match no rule. If unset, they are kept out.
 sso.gracePeriod: "How long sessions last while the provider can't confirm them; at least 30s. Default: 1h."
+sso.checkEvery: "The pause between two checks of the sessions; from 10s to 1d. Default: 20s."
 alerts: When something is an alert, and who is notified.
 alerts.after: Alerts are sent once they have lasted this long.
 alerts.repeat: Time after which an alert that is still active is sent again; at least 1m.
