@@ -125,7 +125,10 @@ sso.registrationTokenFile: File with the initial access token for the registrati
 sso.caFile: File with the PEM certificates to trust for the provider.
 sso.scopes: "Scopes to request besides openid. Default: profile, email."
 sso.loginParameters:
-  { description: Added to the address of the login page., examples: [{ access_type: offline, prompt: consent }] }
+  {
+    description: Added to the address of the login page.,
+    examples: [{ access_type: offline, prompt: consent }],
+  }
 sso.nameClaim: "The claim with the user's name. Default: preferred_username."
 sso.roleClaim:
   {
