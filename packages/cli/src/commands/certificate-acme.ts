@@ -14,6 +14,7 @@ export interface AcmeFlags {
   readonly email?: string;
   readonly agreeTerms?: boolean;
   readonly keyType?: 'ecdsa' | 'rsa';
+  readonly profile?: string;
   readonly dnsProvider?: string;
   readonly eabKeyId?: string;
   readonly eabKeyFile?: string;
@@ -31,6 +32,7 @@ function acmeOptions(): Option[] {
     new Option('--email <address>', "Contact of the cluster's account at the CA"),
     new Option('--agree-terms', "Agree to the CA's terms of service without a prompt"),
     new Option('--key-type <type>', 'Type of the key, by default ecdsa').choices(['ecdsa', 'rsa']),
+    new Option('--profile <name>', "Order with one of the CA's certificate profiles, such as shortlived"),
     new Option('--dns-provider <name>', 'Use DNS-01 with this provider from controller.yaml, not HTTP-01'),
     new Option('--eab-key-id <id>', 'Key ID for external account binding'),
     new Option('--eab-key-file <file>', 'Read its key from this file'),
@@ -93,13 +95,15 @@ export async function followOrder(
 async function inputOf(
   flags: AcmeFlags,
 ): Promise<Omit<OperationInput<'certificate.order'>, 'name' | 'hosts'>> {
-  const { directory, directoryCa, email, keyType, dnsProvider, eabKeyId, eabKeyFile, eabSecret } = flags;
+  const { directory, directoryCa, email, keyType, profile, dnsProvider, eabKeyId, eabKeyFile, eabSecret } =
+    flags;
   return {
     // An empty value, such as from an unset variable, must not select the default.
     ...(directory !== undefined && { directory }),
     ...(directoryCa !== undefined && { directoryCa: await readSecret('CA', directoryCa) }),
     ...(email !== undefined && { email }),
     ...(keyType !== undefined && { keyType }),
+    ...(profile !== undefined && { profile }),
     ...(dnsProvider !== undefined && { dnsProvider }),
     ...(eabKeyId !== undefined && { eabKeyId }),
     ...(eabKeyFile !== undefined && { eabKey: await readSecret('key', eabKeyFile) }),

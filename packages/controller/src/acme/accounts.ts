@@ -1,12 +1,10 @@
-import { createHash, generateKeyPairSync } from 'node:crypto';
+import { createHash, createPrivateKey, generateKeyPairSync, type KeyObject } from 'node:crypto';
 import { openBytes, ShoalError, sealText } from '@shoal/common';
-import type { Client } from 'acme-client';
 import { getJson, updateJson } from '../store/json.js';
 import { keys } from '../store/keys.js';
 import type { Store } from '../store/store.js';
-import type { CaConnection, Directory } from './ca-connection.js';
+import { type Binding, type Ca, CaClient } from './ca-client.js';
 import { CaError, foreignText } from './ca-error.js';
-import { createClient } from './library.js';
 
 /** An account at a CA. It exists only if the CA's terms were agreed to. */
 interface Account {
@@ -27,16 +25,8 @@ interface StoredAccounts {
 export interface Registration {
   readonly email?: string | undefined;
   readonly agreeTerms?: boolean | undefined;
-  /** External account binding; the key is base64url. It isn't stored. */
-  readonly binding?: { readonly kid: string; readonly hmacKey: string } | undefined;
-}
-
-/** A CA during one attempt. */
-export interface Ca {
-  /** The URL of its directory. */
-  readonly url: string;
-  readonly directory: Directory;
-  readonly connection: CaConnection;
+  /** It isn't stored. */
+  readonly binding?: Binding | undefined;
 }
 
 const context = ['acme account key'];
@@ -60,16 +50,15 @@ export class Accounts {
    * A client with a valid account, which is created if needed.
    * @throws ShoalError `acme-terms-not-agreed`, `acme-binding-missing`, or what the CA answers
    */
-  async logIn(ca: Ca, registration: Registration): Promise<Client> {
-    const { accountKey, byDirectory } = await this.#open();
+  async logIn(ca: Ca, registration: Registration): Promise<CaClient> {
+    const { byDirectory, ...accountKey } = await this.#open();
     const known = byDirectory[ca.url];
     const email = registration.email ?? known?.email;
     const contact = email === undefined ? {} : { contact: [`mailto:${email}`] };
-    const options = { directoryUrl: ca.url, accountKey };
     if (known !== undefined) {
-      const client = await createClient(ca.connection, { ...options, accountUrl: known.url });
+      const client = new CaClient(ca, accountKey, known.url);
       try {
-        await client.updateAccount(email === known.email ? {} : contact);
+        await client.post(known.url, email === known.email ? undefined : contact);
         if (email !== known.email) await this.#save(ca.url, { ...known, email });
         return client;
       } catch (error) {
@@ -80,17 +69,14 @@ export class Accounts {
     const { binding, agreeTerms = false } = registration;
     const isAgreed = known !== undefined || agreeTerms;
     checkRequirements(ca, isAgreed, binding !== undefined);
-    const client = await createClient(ca.connection, {
-      ...options,
-      ...(binding && { externalAccountBinding: binding }),
-    });
-    await client.createAccount({ ...contact, termsOfServiceAgreed: isAgreed });
-    await this.#save(ca.url, { url: client.getAccountUrl(), email });
+    const client = new CaClient(ca, accountKey);
+    const url = await client.register({ ...contact, termsOfServiceAgreed: isAgreed }, binding);
+    await this.#save(ca.url, { url, email });
     return client;
   }
 
   /** Creates the key if there is none, or if secrets.key was replaced while no certificate needed it. */
-  async #open(): Promise<{ accountKey: Buffer; byDirectory: StoredAccounts['byDirectory'] }> {
+  async #open(): Promise<Omit<StoredAccounts, 'sealedKey'> & { key: KeyObject }> {
     const sealingKey = this.#sealingKey;
     if (ShoalError.is(sealingKey)) throw sealingKey;
     const unseal = (stored?: StoredAccounts) =>
@@ -101,7 +87,11 @@ export class Accounts {
     const accountKey = unseal(stored);
     if (stored === undefined || accountKey === undefined)
       throw new ShoalError('internal', 'No ACME account key');
-    return { accountKey, byDirectory: stored.byDirectory };
+    return {
+      key: createPrivateKey(accountKey),
+      thumbprint: stored.thumbprint,
+      byDirectory: stored.byDirectory,
+    };
   }
 
   async #save(directory: string, account: Account): Promise<void> {

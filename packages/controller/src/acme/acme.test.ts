@@ -81,6 +81,32 @@ t.test('Retry-After as a date is read by the clock of the CA', { skip }, async (
   await t.rejects(order(), { message: /HTTP 503/, hint: 'The CA asks to wait 3 h.' });
 });
 
+t.test("a day's Retry-After while the CA validates doesn't fail the order", { skip }, async (t) => {
+  const ca = await startMockCa(t, tls);
+  const { order } = await startAcme(t, ca);
+  const at = (path: string) => `https://${ca.host}/${path}`;
+  const answer = (path: string, body: () => object) =>
+    ca.answers.set(path, (response) =>
+      response
+        .writeHead(path === '/order' ? 201 : 200, { 'retry-after': '86400' })
+        .end(JSON.stringify(body())),
+    );
+  const states = ['pending', 'pending', 'ready'];
+  for (const path of ['/order', '/order/1'])
+    answer(path, () => ({ status: states.shift(), authorizations: [at('authz')], finalize: at('finalize') }));
+  const challenges = [{ type: 'http-01', status: 'processing', token: 'a' }];
+  answer('/authz', () => ({ status: 'pending', identifier: { value: 'shop.example' }, challenges }));
+  await t.resolves(order());
+});
+
+t.test('a refused nonce is replaced, but not forever', { skip }, async (t) => {
+  const ca = await startMockCa(t, tls);
+  const { order } = await startAcme(t, ca);
+  ca.answers.set('/order', problem(400, 'badNonce'));
+  await t.rejects(order(), { reason: 'acme-refused', message: /mock badNonce/ });
+  t.equal(ordersAt(ca), 6);
+});
+
 t.test('500 is repeated twice, and then fails the attempt', { skip }, async (t) => {
   const ca = await startMockCa(t, tls);
   const { order, certificates, acme } = await startAcme(t, ca);

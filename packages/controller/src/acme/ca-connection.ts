@@ -4,10 +4,10 @@ import { clockLead, jsonObject, lengthOfTime, ShoalError } from '@shoal/common';
 import type { ProxySettings } from '../config/proxy-settings.js';
 import { OutgoingError } from '../outgoing/outgoing-error.js';
 import { send } from '../outgoing/send.js';
-import { answerError, type CaProblem, connectionError, invalidAnswer, typeOf } from './ca-error.js';
+import { answerError, type CaProblem, connectionError, invalidAnswer } from './ca-error.js';
 import type { OrderSettings } from './order-settings.js';
 
-/** An answer of the CA, in the shape that acme-client expects. */
+/** A successful answer of the CA. */
 export interface CaAnswer {
   readonly status: number;
   readonly headers: IncomingHttpHeaders;
@@ -17,9 +17,15 @@ export interface CaAnswer {
 
 /** The parts of a directory (RFC 8555, section 7.1.1) that Shoal reads. */
 export interface Directory {
+  readonly newNonce: string;
+  readonly newAccount: string;
   readonly newOrder: string;
   readonly renewalInfo?: string;
-  readonly meta?: { readonly termsOfService?: string; readonly externalAccountRequired?: boolean };
+  readonly meta?: {
+    readonly termsOfService?: string;
+    readonly externalAccountRequired?: boolean;
+    readonly profiles?: Readonly<Record<string, string>>;
+  };
 }
 
 /** How long to wait for a CA, ms. */
@@ -52,6 +58,8 @@ export class CaConnection {
   clockAheadMs = 0;
   /** The `Retry-After` of the last answer; 0 if it had none. */
   retryAfterMs = 0;
+  /** The `Replay-Nonce` of the last answer. It is valid for one request. */
+  nonce: string | undefined;
   readonly #options: CaConnectionOptions;
   readonly #timing: CaTiming;
 
@@ -69,16 +77,15 @@ export class CaConnection {
   }
 
   /**
-   * Sends a request, and repeats it twice after a short failure. Returns a success, or a refused nonce.
-   * @throws CaError for other answers, ShoalError without an answer, or the signal's reason
+   * Sends a request, and repeats it twice after a short failure.
+   * @throws CaError unless it succeeds, ShoalError without an answer, or the signal's reason
    */
-  async send(url: string, method = 'get', body?: unknown): Promise<CaAnswer> {
+  async send(url: string, method = 'GET', body?: unknown): Promise<CaAnswer> {
     for (let repeated = 0; ; repeated += 1) {
       try {
         const answer = await this.#sendOnce(url, method, body);
-        const problem = answer.data as CaProblem | undefined;
-        if (answer.status < 300 || typeOf(problem) === 'badNonce') return answer;
-        throw answerError(this.host, answer.status, problem, this.retryAfterMs);
+        if (answer.status < 300) return answer;
+        throw answerError(this.host, answer.status, answer.data as CaProblem, this.retryAfterMs);
       } catch (error) {
         const { reason } = ShoalError.from(error);
         const isShort =
@@ -96,6 +103,7 @@ export class CaConnection {
     const { directoryCa, proxy, signal, now } = this.#options;
     const before = now();
     this.retryAfterMs = 0;
+    this.nonce = undefined;
     try {
       const {
         status,
@@ -114,6 +122,7 @@ export class CaConnection {
         signal,
       });
       this.#readTimes(headers, before);
+      this.nonce = headers['replay-nonce']?.toString();
       return { status, headers, data: jsonObject(bytes.toString()) ?? bytes.toString() };
     } catch (error) {
       if (!(error instanceof OutgoingError)) throw error;

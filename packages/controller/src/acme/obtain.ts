@@ -54,7 +54,7 @@ export async function obtain(
   return { ...checked, key: received.key };
 }
 
-/** The library throws plain errors for answers that lack something. */
+/** Answers aren't checked in depth, so a missing field is a plain error. */
 function blameAnswer(error: unknown): never {
   throw ShoalError.is(error) ? error : invalidAnswer(foreignText(messageOf(error)));
 }

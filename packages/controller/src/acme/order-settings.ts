@@ -16,6 +16,8 @@ export interface OrderSettings {
   /** Undefined: HTTP-01. */
   readonly dnsProvider?: string | undefined;
   readonly keyType: 'ecdsa' | 'rsa';
+  /** Undefined: the CA's default. */
+  readonly profile?: string | undefined;
 }
 
 const directories: ReadonlyMap<string, string> = new Map([
@@ -34,7 +36,7 @@ export function orderSettingsOf(
   input: OperationInput<'certificate.order'>,
   providers: readonly DnsProvider[],
 ): OrderSettings {
-  const { directory = 'letsencrypt', directoryCa, dnsProvider, keyType = 'ecdsa' } = input;
+  const { directory = 'letsencrypt', directoryCa, dnsProvider, keyType = 'ecdsa', profile } = input;
   const hosts = [...new Set(input.hosts.map(hostOf))];
   const wildcard = hosts.find((host) => host.startsWith('*.'));
   if (dnsProvider !== undefined) findProvider(dnsProvider, providers);
@@ -49,6 +51,7 @@ export function orderSettingsOf(
     hosts,
     dnsProvider,
     keyType,
+    profile,
   };
 }
 

@@ -15,6 +15,8 @@ export interface PebbleOptions {
   readonly host?: string;
   /** For its own HTTPS port; it must be valid for `host`. Default: from a new CA. */
   readonly tls?: CertificateFiles;
+  /** Further profiles, with their lifetimes in days. An order that names none gets any. */
+  readonly profiles?: Readonly<Record<string, number>>;
   /** Where it asks for HTTP-01 answers. Default: 5002. */
   readonly httpPort?: number;
   /** Keys (base64url) by their IDs. With them, it requires external account binding. */
@@ -139,7 +141,11 @@ exec curl --noproxy '*' -fsS -d "{\\"host\\": \\"$2\\", \\"value\\": \\"$3\\"}" 
 `;
 }
 
-function configOf(host: string, tls: CertificateFiles, { httpPort = 5002, bindings }: PebbleOptions): object {
+function configOf(
+  host: string,
+  tls: CertificateFiles,
+  { httpPort = 5002, bindings, profiles }: PebbleOptions,
+): object {
   return {
     listenAddress: `${host}:14000`,
     managementListenAddress: `${host}:15000`,
@@ -149,7 +155,12 @@ function configOf(host: string, tls: CertificateFiles, { httpPort = 5002, bindin
     keyAlgorithm: 'ecdsa',
     domainBlocklist: ['blocked.example'],
     retryAfter: { authz: 1, order: 1 },
-    profiles: { default: { description: '90 days', validityPeriod: 90 * 86_400 } },
+    profiles: Object.fromEntries(
+      Object.entries({ default: 90, ...profiles }).map(([name, days]) => [
+        name,
+        { description: name, validityPeriod: days * 86_400 },
+      ]),
+    ),
     externalAccountBindingRequired: bindings !== undefined,
     externalAccountMACKeys: bindings,
   };

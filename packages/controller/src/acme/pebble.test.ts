@@ -253,3 +253,19 @@ t.test('external account binding takes its key from a secret, and stores none', 
     hint: /--directory-ca/,
   });
 });
+
+t.test('a profile sets the lifetime, also of renewals', { skip }, async (t) => {
+  const ca = await startPebble(t, { httpPort, profiles: { shortlived: 6, a: 30, b: 30, c: 30 } });
+  await ca.dns('set-default-ipv4', { ip: host });
+  const { order, renew, certificates } = await startAcme(t, ca, { answerChallenges });
+  const daysLeft = () =>
+    Math.round(
+      (Date.parse(parseChain(certificates.open('shop')?.chain ?? '')[0]?.validTo ?? '') - Date.now()) / day,
+    );
+  await t.rejects(order({ profile: 'short' }), { message: /has no profile "short"$/, hint: /shortlived/ });
+  await order({ profile: 'shortlived', hosts: [`${'a'.repeat(60)}.shop.example`] });
+  t.equal(daysLeft(), 6);
+  await renew();
+  t.equal(daysLeft(), 6);
+  t.equal(ca.output().match(/now \d+ accounts/g)?.length, 1, 'with one account');
+});

@@ -1,10 +1,10 @@
+import { createHash } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
 import { lengthOfTime, listed, ShoalError } from '@shoal/common';
-import type { Authorization, Client, Order } from 'acme-client';
-import type { Ca } from './accounts.js';
+import type { Ca, CaClient } from './ca-client.js';
 import { CaError, type CaProblem, detailOf, foreignText, invalidAnswer } from './ca-error.js';
-import { loadLibrary } from './library.js';
 import type { OrderSettings } from './order-settings.js';
+import { createSigningRequest } from './signing-request.js';
 
 /** What the CA expects for a host: for DNS-01, the text of the record. */
 export interface Proof {
@@ -26,7 +26,7 @@ export interface Solver {
 export interface Attempt {
   readonly settings: OrderSettings;
   readonly ca: Ca;
-  readonly client: Client;
+  readonly client: CaClient;
   readonly solver: Solver;
   /** The ID of the certificate that is renewed (RFC 9773). */
   readonly replaces: string | undefined;
@@ -34,6 +34,28 @@ export interface Attempt {
   readonly report: (text: string) => void;
 }
 
+/** RFC 8555, section 7.1.3. */
+interface Order {
+  readonly url: string;
+  readonly status: string;
+  readonly authorizations: readonly string[];
+  readonly finalize: string;
+  readonly certificate: string;
+  readonly error?: CaProblem;
+}
+
+/** RFC 8555, section 7.1.4. */
+interface Authorization {
+  readonly status: string;
+  readonly identifier: { readonly value: string };
+  readonly wildcard?: boolean;
+  readonly challenges: readonly (Record<'type' | 'url' | 'status' | 'token', string> & {
+    readonly error?: CaProblem;
+  })[];
+}
+
+/** A longer `Retry-After` is ignored while the CA works: ZeroSSL asks for a day, and is done within minutes. */
+const longestPauseMs = 60_000;
 /** How long the CA may take to validate, and again to issue. */
 const longestWorkMs = 600_000;
 
@@ -42,34 +64,36 @@ export async function runOrder(attempt: Attempt): Promise<{ chain: string; key: 
   const { client, settings, report } = attempt;
   const created = await createOrder(attempt);
   await authorize(attempt, created);
-  const { crypto } = await loadLibrary();
-  const key = await (settings.keyType === 'rsa'
-    ? crypto.createPrivateRsaKey()
-    : crypto.createPrivateEcdsaKey());
-  const commonName = settings.hosts.find((host) => host.length <= 64);
-  const [, csr] = await crypto.createCsr(
-    { altNames: [...settings.hosts], ...(commonName && { commonName }) },
-    key,
-  );
+  const { key, csr } = await createSigningRequest(settings);
   report('Waiting for the CA to issue the certificate');
-  const order = await waitWhile(attempt, await client.finalizeOrder(created, csr), 'processing');
+  const finalized = await client.object<Order>(created.finalize, 'authorizations', { csr });
+  const order = await waitWhile(attempt, { ...finalized, url: created.url }, 'processing');
   if (order.status !== 'valid') throw notIssued(attempt, order);
-  return { chain: String(await client.getCertificate(order)), key: key.toString() };
+  return { chain: String((await client.post(order.certificate)).data), key };
 }
 
 async function createOrder({ client, ca, settings, replaces }: Attempt): Promise<Order> {
-  const identifiers = settings.hosts.map((value) => ({ type: 'dns', value }));
+  const { hosts, profile } = settings;
+  const offered = Object.keys(ca.directory.meta?.profiles ?? {});
+  // A CA without profiles would ignore the field.
+  if (profile !== undefined && !offered.includes(profile)) {
+    throw new ShoalError('acme-refused', `The CA at ${ca.connection.host} has no profile "${profile}"`, {
+      hint: `Order it without --profile${offered.length === 0 ? '' : `, or with one of these: ${foreignText(offered.join(', '))}`}.`,
+    });
+  }
+  const identifiers = hosts.map((value) => ({ type: 'dns', value }));
+  const create = (more = {}) =>
+    client.object<Order>(ca.directory.newOrder, 'authorizations', { identifiers, profile, ...more });
   if (replaces !== undefined && ca.directory.renewalInfo !== undefined) {
-    const replacement = { identifiers, replaces };
     try {
-      return await client.createOrder(replacement);
+      return await create({ replaces });
     } catch (error) {
       // The CA may not know the certificate, or count it as replaced, such as after a restore.
       if (!(error instanceof CaError) || error.reason === 'acme-ca-limit' || error.retryAfterMs > 0)
         throw error;
     }
   }
-  return client.createOrder({ identifiers });
+  return create();
 }
 
 async function authorize(attempt: Attempt, order: Order): Promise<void> {
@@ -86,12 +110,13 @@ async function authorize(attempt: Attempt, order: Order): Promise<void> {
       hint: `Order it ${solver.type === 'http-01' ? 'with' : 'without'} --dns-provider.`,
     });
   });
-  const proofs = await Promise.all(
-    challenges.map(async ({ host, challenge }) => ({
+  const proofs = challenges.map(({ host, challenge }) => {
+    const answer = `${challenge.token}.${client.thumbprint}`;
+    return {
       host,
-      value: await client.getChallengeKeyAuthorization(challenge),
-    })),
-  );
+      value: solver.type === 'dns-01' ? createHash('sha256').update(answer).digest('base64url') : answer,
+    };
+  });
   await solver.prove(proofs, async () => {
     report(
       pending.length === 0
@@ -99,7 +124,7 @@ async function authorize(attempt: Attempt, order: Order): Promise<void> {
         : `Waiting for the CA to validate ${listed(pending.map(nameOf), 5)}`,
     );
     for (const { challenge } of challenges) {
-      if (challenge.status === 'pending') await client.completeChallenge(challenge);
+      if (challenge.status === 'pending') await client.post(challenge.url, {});
     }
     const validated = await waitWhile(attempt, order, 'pending');
     if (validated.status !== 'ready') throw await notValidated(attempt, validated);
@@ -107,10 +132,10 @@ async function authorize(attempt: Attempt, order: Order): Promise<void> {
 }
 
 /** One after another, because CAs limit the requests per second. */
-async function authorizationsOf(client: Client, order: Order): Promise<Authorization[]> {
+async function authorizationsOf(client: CaClient, order: Order): Promise<Authorization[]> {
   const all: Authorization[] = [];
   for (const url of order.authorizations) {
-    all.push(...(await client.getAuthorizations({ ...order, authorizations: [url] })));
+    all.push(await client.object<Authorization>(url, 'challenges'));
   }
   return all;
 }
@@ -126,17 +151,19 @@ async function waitWhile(
 ): Promise<Order> {
   const deadline = performance.now() + longestWorkMs;
   let order = first;
+  let askedMs = 0;
   for (let pauseMs = 250; order.status === status; pauseMs = Math.min(2 * pauseMs, 5000)) {
-    const waitMs = Math.max(pauseMs, ca.connection.retryAfterMs);
+    const waitMs = Math.max(pauseMs, askedMs > longestPauseMs ? 0 : askedMs);
     if (performance.now() + waitMs > deadline) {
-      throw new CaError(
+      throw new ShoalError(
         'acme-timeout',
         `The CA at ${ca.connection.host} needs more than ${lengthOfTime(longestWorkMs)} for the order`,
-        { hint: 'Try again later.', type: '', retryAfterMs: ca.connection.retryAfterMs },
+        { hint: 'Try again later.' },
       );
     }
     await delay(waitMs, undefined, { signal });
-    order = await client.getOrder(order);
+    order = { ...(await client.object<Order>(first.url, 'authorizations')), url: first.url };
+    askedMs = ca.connection.retryAfterMs;
   }
   return order;
 }
@@ -145,7 +172,7 @@ async function notValidated(attempt: Attempt, order: Order): Promise<ShoalError>
   const failures = (await authorizationsOf(attempt.client, order))
     .filter(({ status }) => status === 'invalid')
     .map((failed) => {
-      const problem: CaProblem | undefined = failed.challenges.find(({ error }) => error)?.error;
+      const problem = failed.challenges.find(({ error }) => error)?.error;
       return `${nameOf(failed)}: ${detailOf(problem) || 'it gave no reason'}`;
     });
   if (failures.length === 0) return notIssued(attempt, order);

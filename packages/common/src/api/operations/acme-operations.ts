@@ -29,6 +29,8 @@ export interface AcmeOperations {
       agreeTerms?: boolean;
       /** ECDSA P-256 (default) or RSA 2048. */
       keyType?: 'ecdsa' | 'rsa';
+      /** One of the CA's certificate profiles, such as `shortlived`. @pattern ^[!-~]{1,100}$ @expected a name without spaces */
+      profile?: string;
       /** Use DNS-01 with this provider from `controller.yaml`. Default: HTTP-01. */
       dnsProvider?: Text;
       /** The key ID for external account binding. */

@@ -7438,6 +7438,12 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
           enum: ['ecdsa', 'rsa'],
           description: 'ECDSA P-256 (default) or RSA 2048.',
         },
+        profile: {
+          type: 'string',
+          description: "One of the CA's certificate profiles, such as `shortlived`.",
+          pattern: '^[!-~]{1,100}$',
+          expected: 'a name without spaces',
+        },
         dnsProvider: {
           type: 'string',
           minLength: 1,
