@@ -20,3 +20,33 @@ t.test('an agent that would ignore a container is refused', async (t) => {
   await agent.connect();
   await t.rejects(plan(), { message: /^The agent on a is too old for the container of service "app"/ });
 });
+
+t.test('secrets that would not reach a node are refused by the plan', async (t) => {
+  const controller = await startController(options(fixture(t)));
+  t.teardown(() => controller.stop());
+  const { planner, nodes, secrets } = controller.parts;
+  const [agent] = (await agents(t, controller, ['a'], true)) as [FakeAgent];
+  const plan = async (count: number, kibibytes: number) => {
+    const services: Record<string, object> = {};
+    for (let number = 0; number < count; number += 1) {
+      await secrets.set(`s${number}`, 'x'.repeat(kibibytes * 1024), admin);
+      services[`web${number}`] = {
+        blueprint: 'web',
+        nodes: ['a'],
+        params: { body: { secret: `s${number}` } },
+      };
+    }
+    const spec = JSON.stringify({ cluster: 'shoal', services });
+    return planner.plan({ spec, file: 'cluster.yaml', onNodes: false }, admin);
+  };
+  await t.resolves(plan(29, 512));
+  await t.rejects(plan(31, 512), { message: 'The secrets of node a are larger than 15 MiB together' });
+  agent.disconnect();
+  await until('the link to close', () => !nodes.view('a').connected);
+  agent.takesLongSecrets = false;
+  await agent.connect();
+  await t.resolves(plan(1, 127));
+  await t.rejects(plan(1, 128), {
+    message: /^The agent on a is too old for the large secret "s0" of service/,
+  });
+});

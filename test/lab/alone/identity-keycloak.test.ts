@@ -36,6 +36,12 @@ print(send("/admin/realms" + path, method=method, headers=headers, data=None if 
   return (await node.exec(['python3', '-c', program, ...words])).stdout;
 }
 
+const staffClients = Array.from({ length: 100 }, (_, index) => ({
+  clientId: `app-${index}`,
+  secret: `secret-of-app-${index}`,
+  directAccessGrantsEnabled: true,
+}));
+
 /** Keycloak by hand: its own database in a file, another public name, and a realm with a user. */
 async function startStandAlone(): Promise<void> {
   const client = { clientId: 'app', publicClient: true, redirectUris: ['https://app.example.com/callback'] };
@@ -51,7 +57,10 @@ async function startStandAlone(): Promise<void> {
     users: [user],
   };
   // Keycloak replaces variables in the files that it imports.
-  await node.write('/opt/keycloak/data/import/demo.json', JSON.stringify(realm).replaceAll('$', '\\u0024'));
+  for (const one of [realm, { realm: 'staff', enabled: true, clients: staffClients, users: [user] }]) {
+    const text = JSON.stringify(one).replaceAll('$', '\\u0024');
+    await node.write(`/opt/keycloak/data/import/${one.realm}.json`, text);
+  }
   await node.write(
     '/etc/systemd/system/keycloak.service',
     `[Service]
@@ -139,6 +148,35 @@ t.test(
     t.same(JSON.parse(await admin('GET', '/master/clients?clientId=shoal&search=true')).length, 1);
   },
 );
+
+t.test('a full export becomes a realm through a secret, and is changed there', async (t) => {
+  await node.exec(
+    `cd /opt/keycloak; JAVA_OPTS_APPEND='${javaOptions.join(' ')}' LANG=C.UTF-8 runuser -u sso -- \\
+    bin/kc.sh export --optimized --realm staff --file data/staff.json`,
+    { timeoutMs: 600_000 },
+  );
+  const exported = (await node.exec('cat /opt/keycloak/data/staff.json')).stdout;
+  t.ok(exported.length > 128 * 1024, `it has ${exported.length} characters`);
+  const applyFile = async (text: string) => {
+    await cluster.controller.write('/root/staff.json', text, 0o600);
+    await cluster.shoal(['secret', 'set', 'staff-realm', '--file', '/root/staff.json']);
+    return identity.apply({ [`${id}.realms.staff`]: { definition: { secret: 'staff-realm' } } });
+  };
+  const logIn = async (secret: string) => {
+    const client = { grant_type: 'password', client_id: 'app-7', client_secret: secret };
+    const form = new URLSearchParams({ ...client, username: 'demo', password });
+    const url = `https://${node.address}:8443/realms/staff/protocol/openid-connect/token`;
+    return (
+      await node.exec(['curl', '-s', '--cacert', '/etc/shoal-keycloak/id/ca.pem', '-d', `${form}`, url])
+    ).stdout;
+  };
+  await admin('DELETE', '/staff');
+  await applyFile(exported);
+  t.match(await logIn('secret-of-app-7'), 'access_token');
+  t.notMatch(await applyFile(exported.replace('"secret-of-app-7"', '"changed-secret"')), 'changed-secret');
+  t.match(await logIn('changed-secret'), 'access_token');
+  t.match(await identity.command(node, 'status'), { code: 0, text: 'The realms match the spec' });
+});
 
 t.test('what people set in Keycloak is compared, and only overwritten on request', async (t) => {
   const titled = (displayName: string, more: object = {}) => ({

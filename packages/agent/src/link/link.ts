@@ -256,6 +256,7 @@ export class ControllerLink {
         takesCertificates: true,
         takesSigningKeys: true,
         runsContainers: true,
+        takesLongSecrets: true,
         claim: controller.claim ?? '',
       },
       report: () => this.#report(),

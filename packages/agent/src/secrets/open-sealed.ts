@@ -1,10 +1,10 @@
-import { forNode, openWithKey, type SealedSecret__Output } from '@shoal/common';
+import { forNode, longestSecret, openWithKey, type SealedSecret__Output } from '@shoal/common';
 import type { NodeIdentity } from '../enrol/stored-identity.js';
 import type { SecretValue } from './secret-store.js';
 
 /** Most secrets that a node accepts at once, and longest encrypted value in bytes. */
 const mostSecrets = 1000;
-const longestSealed = 128 * 1024;
+const longestSealed = longestSecret + 1024;
 
 /**
  * Decrypts secrets that the controller encrypted for this node. Throws `permission_denied` if one was

@@ -11,7 +11,6 @@ import {
   readIfExists,
   ShoalError,
   sealText,
-  validateSecretValue,
   writeFileAtomic,
 } from '@shoal/common';
 import { bothRedactors, keyRedactor } from './key-redactor.js';
@@ -195,12 +194,6 @@ export class SecretStore {
       hint: 'restore it from a backup, or delete it together with state.json; the agent then applies the configuration again',
     });
   }
-}
-
-/** Throws `invalid_input` for a value that Shoal doesn't accept. */
-export function checkedValue(name: string, version: string, value: string): SecretValue {
-  validateSecretValue(name, value);
-  return { name, version, value };
 }
 
 function idOf(name: string, version: string): string {

@@ -11,7 +11,7 @@ import {
 import type { SecretValue } from '../secrets/secret-store.js';
 
 /** Size limit for the secrets file. */
-const mostBytes = 16 * longestSecret;
+const mostBytes = 4 * longestSecret;
 
 /** Sources of a standalone agent's secrets. */
 export interface LocalSecretsSources {

@@ -1,5 +1,5 @@
 import { t } from 'tap';
-import { lineEndNote } from './read-secret.js';
+import { lineEndNote, readSecret } from './read-secret.js';
 
 t.test('text after a one-line value in its file gives a warning', (t) => {
   const note = (value: string) => lineEndNote('key', value, 'key.txt');
@@ -11,4 +11,8 @@ t.test('text after a one-line value in its file gives a warning', (t) => {
     t.match(note(`value${end}`), /^The value includes the spaces or empty lines /);
   t.match(note('a\r\nb\r\n'), /Windows line ends/);
   t.end();
+});
+
+t.test('a file that is too large is refused without reading all of it', async (t) => {
+  await t.rejects(readSecret('key', '/dev/zero'), { message: /larger than a secret can be: 512 KiB/ });
 });

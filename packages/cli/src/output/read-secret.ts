@@ -1,6 +1,7 @@
-import { readFile } from 'node:fs/promises';
+import { createReadStream } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { Writable } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
 import { decodeText, longestSecret, readStandardInputBytes, ShoalError } from '@shoal/common';
 
 /** Size of the largest secret in a file: encoded as UTF-16, with a byte-order mark and a line end. */
@@ -46,7 +47,7 @@ export function lineEndNote(name: string, value: string, file: string): string |
 }
 
 async function fileBytes(file: string): Promise<Buffer> {
-  return readFile(file).catch((error: NodeJS.ErrnoException) => {
+  return buffer(createReadStream(file, { end: largestFile })).catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOENT') throw new ShoalError('file-not-found', `${file} doesn't exist`);
     throw new ShoalError('secret-file-unreadable', `${file} can't be read: ${error.code}`);
   });
@@ -66,7 +67,7 @@ function textOf(bytes: Buffer, where: string): string {
 function tooLarge(where: string): ShoalError {
   return new ShoalError(
     'secret-value-too-large',
-    `${where} is larger than a secret can be: ${longestSecret} bytes`,
+    `${where} is larger than a secret can be: ${longestSecret / 1024} KiB`,
   );
 }
 

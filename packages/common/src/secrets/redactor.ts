@@ -25,6 +25,11 @@ export interface Redactor {
 /** Shorter lines of multi-line values aren't replaced, because they also occur in other texts. */
 const shortestLine = 4;
 
+/** A longer value is a document, such as an exported realm. No log line can contain all of it. */
+const longestPlainValue = 64 * 1024;
+/** A document has thousands of lines. Its short ones, such as `"200"` or `}, {`, are in many logs. */
+const shortestDocumentLine = 16;
+
 /** Leaves all texts unchanged. */
 export const noRedactor: Redactor = {
   text: (text) => text,
@@ -39,23 +44,49 @@ export const noRedactor: Redactor = {
  */
 export function createRedactor(secrets: Iterable<NamedValue>): Redactor {
   const named = new Map<string, string>();
+  const ofDocuments = new Map<string, string>();
   for (const { name, value } of secrets) {
-    for (const form of formsOf(value)) if (!named.has(form)) named.set(form, name);
+    const isDocument = Buffer.byteLength(value.trim()) > longestPlainValue;
+    const known = isDocument ? ofDocuments : named;
+    for (const form of formsOf(value, isDocument)) if (!known.has(form)) known.set(form, name);
   }
-  if (named.size === 0) return noRedactor;
-  // Longest first, so that a value isn't partly replaced by another one that it contains.
-  const forms = [...named].sort(([a], [b]) => b.length - a.length);
-  const finds = (text: string) => forms.some(([form]) => text.includes(form));
+  if (named.size + ofDocuments.size === 0) return noRedactor;
+  const few = [...named].sort(longestFirst);
+  // Every log line passes here, so a document's lines are looked up by their start instead of being tried.
+  const byStart = new Map<string, Form[]>();
+  for (const form of ofDocuments) {
+    const start = form[0].slice(0, shortestDocumentLine);
+    if (byStart.has(start)) byStart.get(start)?.push(form);
+    else byStart.set(start, [form]);
+  }
+  const formsFor = (text: string): readonly Form[] => {
+    if (byStart.size === 0) return few;
+    const found = new Set<Form>();
+    for (let at = 0; at + shortestDocumentLine <= text.length; at += 1) {
+      for (const form of byStart.get(text.slice(at, at + shortestDocumentLine)) ?? [])
+        if (text.startsWith(form[0], at)) found.add(form);
+    }
+    return found.size === 0 ? few : [...few, ...found].sort(longestFirst);
+  };
+  const finds = (text: string) => formsFor(text).some(([form]) => text.includes(form));
   const text = (given: string) => {
     let redacted = given;
-    for (const [form, name] of forms) {
+    for (const [form, name] of formsFor(given)) {
       if (redacted.includes(form)) redacted = redacted.replaceAll(form, () => `[secret ${name}]`);
     }
     return redacted === given ? given : noteSecretChanges(redacted);
   };
+  const all = [...named.keys(), ...ofDocuments.keys()];
   const whole = (text: string) =>
-    forms.reduce((least, [form]) => Math.min(least, text.length - overlap(text, form)), text.length);
+    all.reduce((least, form) => Math.min(least, text.length - overlap(text, form)), text.length);
   return { text, finds, whole };
+}
+
+type Form = readonly [text: string, secret: string];
+
+/** So that a value isn't partly replaced by another one that it contains. */
+function longestFirst([a]: Form, [b]: Form): number {
+  return b.length - a.length;
 }
 
 /** The number of characters at the end of the text that could be the start of `form`. */
@@ -79,17 +110,18 @@ export function redactTexts<T>(value: T, redactor: Redactor): T {
   return Object.fromEntries(members) as T;
 }
 
-function formsOf(value: string): Set<string> {
+function formsOf(value: string, isDocument: boolean): Set<string> {
   const trimmed = value.trim();
   const lines = trimmed.split(/\r?\n/).map((line) => line.trim());
-  const plain = [value, trimmed, ...lines.filter((line) => line.length >= shortestLine)];
+  const shortest = isDocument ? shortestDocumentLine : shortestLine;
+  const plain = [value, trimmed, ...lines.filter((line) => line.length >= shortest)];
   const forms = new Set<string>(plain);
   for (const text of plain) {
     forms.add(JSON.stringify(text).slice(1, -1));
     forms.add(encodeURIComponent(text));
   }
   for (const text of [value, trimmed]) {
-    for (const form of percentEncodings(text)) forms.add(form);
+    if (!isDocument) for (const form of percentEncodings(text)) forms.add(form);
     const bytes = Buffer.from(text, 'utf8');
     // Without padding, which other text could follow.
     forms.add(bytes.toString('base64').replace(/=+$/, ''));

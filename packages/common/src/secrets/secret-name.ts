@@ -8,8 +8,8 @@ export const secretNamePattern = '^[a-z0-9][a-z0-9._-]{0,62}$';
 export const secretNameExpected =
   "a secret name: 1 to 63 characters from a-z, 0-9, '-', '.' and '_', starting with a letter or digit";
 
-/** Maximum length of a value, in bytes of UTF-8. */
-export const longestSecret: number = 64 * 1024;
+/** Maximum length of a value, in bytes of UTF-8. Encrypted and as base64, it must fit into a value of the store. */
+export const longestSecret: number = 512 * 1024;
 
 /**
  * Minimum length of a value, in characters. Redacting shorter ones would damage other text and make them easy
@@ -38,7 +38,10 @@ export function validateSecretValue(name: string, value: string): void {
     );
   }
   if (Buffer.byteLength(value) > longestSecret)
-    throw refuse('secret-value-too-large', `is larger than ${longestSecret} bytes`);
+    throw refuse(
+      'secret-value-too-large',
+      `is larger than ${longestSecret / 1024} KiB, the limit of a secret`,
+    );
   if (value.includes('\0') || /\p{Surrogate}/u.test(value)) {
     throw refuse(
       'secret-value-not-text',

@@ -105,7 +105,7 @@ t.test('names and values that may not be are told without the value', (t) => {
   const table: readonly (readonly [string, RegExp])[] = [
     ['abc', /shorter than 4 characters/],
     ['  abc\n', /shorter than 4 characters/],
-    [`hunter2${'x'.repeat(65_536)}`, /larger than 65536 bytes/],
+    [`hunter2${'x'.repeat(524_282)}`, /larger than 512 KiB/],
     ['hunter2\0', /is not text/],
     ['hunter2\ud800', /is not text/],
   ];
@@ -116,8 +116,29 @@ t.test('names and values that may not be are told without the value', (t) => {
       'hunter2',
     );
   }
-  t.doesNotThrow(() => validateSecretValue('a', 'x'.repeat(65_536)));
+  t.doesNotThrow(() => validateSecretValue('a', 'x'.repeat(524_288)));
   t.end();
+});
+
+t.test('a large document is hidden whole and by line, but its short lines stay in other texts', async (t) => {
+  const clients = Array.from({ length: 1000 }, (_, index) => ({
+    secret: `hunter-${index}`,
+    limits: ['200'],
+  }));
+  const value = JSON.stringify({ clients }, null, 2);
+  const redactor = createRedactor([
+    { name: 'realm', value },
+    { name: 'pin', value: 'hunt' },
+  ]);
+  for (const form of [value, JSON.stringify(value).slice(1, -1), Buffer.from(value).toString('base64url')])
+    t.equal(redactor.text(`<${form}>`), '<[secret realm]>');
+  const line = '"secret": "hunter-999",';
+  for (const form of [line, JSON.stringify(line).slice(1, -1), encodeURIComponent(line)]) {
+    t.equal(redactor.text(`hunt at ${form}`), '[secret pin] at [secret realm]');
+    t.equal(redactor.whole(`at ${form.slice(0, -5)}`), 3);
+  }
+  t.ok(createRedactor([{ name: 'realm', value }]).finds(line));
+  t.equal(redactor.text('{"status":"200"}'), '{"status":"200"}');
 });
 
 t.test('values are taken out of texts in all forms that are known', (t) => {

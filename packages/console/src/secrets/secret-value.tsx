@@ -5,7 +5,7 @@ import { useId, useState } from 'preact/hooks';
 import { Field } from '../ui/field.js';
 
 /** The controller's limit for a value, in bytes. */
-const maxBytes = 64 * 1024;
+const maxBytes = 512 * 1024;
 
 interface SecretValueProps {
   readonly value: string;

@@ -25,7 +25,6 @@ import {
 } from '../manifests/manifests.js';
 import type { Revisions } from '../manifests/revisions.js';
 import { unifiedDiff } from '../manifests/unified-diff.js';
-import { agentTooOld } from '../nodes/agent-too-old.js';
 import { CutTags } from '../nodes/cut-tags.js';
 import type { DrainRequests } from '../nodes/drain-requests.js';
 import type { Nodes } from '../nodes/nodes.js';
@@ -230,8 +229,7 @@ export class SpecPlanner {
       ),
     };
     if (planned.action === 'same') return { ...planned, refused: '' };
-    const tooOld = agentTooOld(nodes.connection(place.name), next);
-    if (tooOld !== undefined) throw tooOld;
+    nodes.offers.check(nodes.connection(place.name), next);
     if (!onNodes) return planned;
     return this.#dryRun(planned, next, creation, spec);
   }

@@ -105,6 +105,7 @@ export class FakeAgent {
   takesSigningKeys = false;
   facts: Readonly<Record<string, string>> = { kernel: 'test' };
   runsContainers = true;
+  takesLongSecrets = true;
   /** Identifies the process. */
   instanceId = 'x';
   readonly offers: Manifest[] = [];
@@ -143,6 +144,7 @@ export class FakeAgent {
       takesCertificates: this.takesCertificates,
       takesSigningKeys: this.takesSigningKeys,
       runsContainers: this.runsContainers,
+      takesLongSecrets: this.takesLongSecrets,
       manifestDeltas: this.deltas !== 'none',
       checkpoint:
         this.checkpoint === undefined

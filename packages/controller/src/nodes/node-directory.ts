@@ -26,7 +26,7 @@ export interface NodesComponents {
   readonly targets: Targets;
   readonly drains: DrainRequests;
   readonly manifests: Manifests;
-  readonly vault: Pick<Vault, 'sealFor'>;
+  readonly vault: Pick<Vault, 'sealFor' | 'sealedBytes'>;
   readonly membership: Membership;
   readonly events: EventBus;
   readonly logger: Logger;

@@ -1,4 +1,5 @@
 import type { Manifests } from '../manifests/manifests.js';
+import type { Vault } from '../vault/vault.js';
 import { agentTooOld } from './agent-too-old.js';
 import type { DrainRequests } from './drain-requests.js';
 import type { Entry } from './node-entry.js';
@@ -11,6 +12,7 @@ interface Sources {
   readonly manifests: Pick<Manifests, 'at'>;
   readonly targets: Pick<Targets, 'get'>;
   readonly drains: Pick<DrainRequests, 'get'>;
+  readonly vault: Pick<Vault, 'sealedBytes'>;
   readonly presence: (entry: Entry) => Presence;
 }
 
@@ -18,7 +20,7 @@ interface Sources {
 export function observeEntries(
   entries: ReadonlyMap<string, Entry>,
   { revision, back, ranks, instances, touched }: RolloutQuery,
-  { manifests, targets, drains, presence }: Sources,
+  { manifests, targets, drains, vault, presence }: Sources,
 ): Map<string, ObservedNode> {
   const observed = new Map<string, ObservedNode>();
   for (const [name, entry] of entries) {
@@ -31,7 +33,7 @@ export function observeEntries(
       drainAsked: drains.get(name),
       target: targets.get(name),
       revision,
-      next: agentTooOld(entry.session, next) ?? next,
+      next: agentTooOld(entry.session, next, vault) ?? next,
       back: manifests.at(record, back(name)),
       rank: ranks.get(name) ?? 0,
       instances: instances?.get(name),

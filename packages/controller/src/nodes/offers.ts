@@ -14,9 +14,12 @@ import type { Target, Targets } from './targets.js';
 export interface OffersComponents {
   readonly targets: Pick<Targets, 'get'>;
   readonly manifests: Pick<Manifests, 'at' | 'held' | 'prepare' | 'sign' | 'signHead' | 'spec'>;
-  readonly vault: Pick<Vault, 'sealFor'>;
+  readonly vault: Pick<Vault, 'sealFor' | 'sealedBytes'>;
   readonly logger: Logger;
 }
+
+/** An agent takes messages of 16 MiB, and an offer also has the manifest. */
+const mostSecretBytes = 15 * 1024 * 1024;
 
 /** Offers nodes their target manifests. */
 export class Offers {
@@ -78,8 +81,23 @@ export class Offers {
     if (isSent) this.#parts.logger.info({ node: record.name, ...what }, 'manifest offered');
   }
 
+  /** @throws ShoalError if the node can't get this manifest: its agent is too old, or its secrets are too large */
+  check(session: Session | null, next: CompiledManifest): void {
+    const { vault } = this.#parts;
+    const tooOld = agentTooOld(session, next, vault);
+    if (tooOld !== undefined) throw tooOld;
+    const { node, services } = next.manifest;
+    const used = services.flatMap(({ secrets = [] }) => secrets);
+    const sizes = new Map(used.map(({ name, version }) => [name, vault.sealedBytes(name, version)]));
+    if ([...sizes.values()].reduce((sum, bytes) => sum + bytes, 0) <= mostSecretBytes) return;
+    const text = `The secrets of node ${node} are larger than ${mostSecretBytes / 1024 ** 2} MiB together`;
+    throw new ShoalError('secrets-too-many', text, {
+      hint: 'Move services with large secrets to other nodes.',
+    });
+  }
+
   #isTooOld(session: Session, desired: CompiledManifest): boolean {
-    const err = agentTooOld(session, desired);
+    const err = agentTooOld(session, desired, this.#parts.vault);
     if (err === undefined) return false;
     if (!this.#tooOld.has(session)) this.#parts.logger.error({ err }, 'manifest not offered');
     this.#tooOld.add(session);

@@ -97,6 +97,7 @@ export class Session {
   #takesCertificates = false;
   #takesSigningKeys = false;
   #runsContainers = false;
+  #takesLongSecrets = false;
   #givesEvidence = false;
   #offeredAttempt = 0;
   #closed = false;
@@ -175,6 +176,7 @@ export class Session {
     this.#takesCertificates = hello.takesCertificates === true;
     this.#takesSigningKeys = hello.takesSigningKeys === true;
     this.#runsContainers = hello.runsContainers === true;
+    this.#takesLongSecrets = hello.takesLongSecrets === true;
     this.#givesEvidence = hello.givesEvidence === true;
   }
 
@@ -212,6 +214,11 @@ export class Session {
   /** Whether the agent understands `process.container`. */
   get runsContainers(): boolean {
     return this.#runsContainers;
+  }
+
+  /** Whether the agent reads secrets of any allowed size. */
+  get takesLongSecrets(): boolean {
+    return this.#takesLongSecrets;
   }
 
   /** Whether the agent rehearses, reports evidence, and understands `answers`. */

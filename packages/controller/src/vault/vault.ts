@@ -96,6 +96,11 @@ export class Vault {
     return this.#values.get(idOf(name, version));
   }
 
+  /** The size of a value when it is encrypted, in bytes; 0 if it isn't stored. */
+  sealedBytes(name: string, version: string): number {
+    return Buffer.byteLength(this.#values.get(idOf(name, version))?.sealed ?? '', 'base64');
+  }
+
   /** Whether this is the newest value of a secret; undefined if there is no such secret. */
   holds(name: string, value: string): boolean | undefined {
     const stored = this.#values.get(idOf(name, this.newest(name) ?? ''));

@@ -11,7 +11,7 @@ export interface SecretOperations {
   'secret.set': {
     input: {
       name: SecretName;
-      /** Text of 4 characters to 64 KiB. @writeOnly */
+      /** Text of 4 characters to 512 KiB. @writeOnly */
       value: string;
     };
     output: SecretView;

@@ -218,6 +218,7 @@ export const controllerReasons = {
   'certificate-too-large': 'invalid_input',
   'certificate-too-weak': 'invalid_input',
   'container-agent-too-old': 'failed_precondition',
+  'secret-agent-too-old': 'failed_precondition',
   'signing-key-agent-too-old': 'failed_precondition',
   'signing-key-unknown': 'not_found',
   'signing-key-changed': 'conflict',

@@ -5539,7 +5539,7 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
       type: 'object',
       properties: {
         name: { type: 'string', pattern: secretNamePattern, expected: secretNameExpected },
-        value: { type: 'string', description: 'Text of 4 characters to 64 KiB.', writeOnly: true },
+        value: { type: 'string', description: 'Text of 4 characters to 512 KiB.', writeOnly: true },
       },
       required: ['name', 'value'],
       additionalProperties: false,

@@ -66,6 +66,10 @@ export interface Hello {
    * The agent understands `ControllerMessage.answers` and `GatePolicy.rehearsals`, and reports `NodeReport.evidence`.
    */
   'givesEvidence'?: (boolean);
+  /**
+   * The agent reads secrets of more than 127 KiB. Others cut them, and then can't decrypt them.
+   */
+  'takesLongSecrets'?: (boolean);
   '_probes'?: "probes";
   '_adopts'?: "adopts";
   '_makesReports'?: "makesReports";
@@ -73,6 +77,7 @@ export interface Hello {
   '_takesCertificates'?: "takesCertificates";
   '_takesSigningKeys'?: "takesSigningKeys";
   '_runsContainers'?: "runsContainers";
+  '_takesLongSecrets'?: "takesLongSecrets";
   '_compressedManifests'?: "compressedManifests";
   '_claim'?: "claim";
 }
@@ -140,6 +145,10 @@ export interface Hello__Output {
    * The agent understands `ControllerMessage.answers` and `GatePolicy.rehearsals`, and reports `NodeReport.evidence`.
    */
   'givesEvidence'?: (boolean);
+  /**
+   * The agent reads secrets of more than 127 KiB. Others cut them, and then can't decrypt them.
+   */
+  'takesLongSecrets'?: (boolean);
   '_probes'?: "probes";
   '_adopts'?: "adopts";
   '_makesReports'?: "makesReports";
@@ -147,6 +156,7 @@ export interface Hello__Output {
   '_takesCertificates'?: "takesCertificates";
   '_takesSigningKeys'?: "takesSigningKeys";
   '_runsContainers'?: "runsContainers";
+  '_takesLongSecrets'?: "takesLongSecrets";
   '_compressedManifests'?: "compressedManifests";
   '_claim'?: "claim";
 }
