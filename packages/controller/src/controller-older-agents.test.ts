@@ -1,7 +1,7 @@
 import { until } from '@shoal/common/testing/until';
 import t from 'tap';
 import { startController } from './controller.js';
-import { admin, agents, fixture, options } from './controller.test.support.js';
+import { admin, agents, apply, ended, fixture, options, specOf, start } from './controller.test.support.js';
 import type { FakeAgent } from './link/fake-agent.test.support.js';
 
 t.test('an agent that would ignore a container is refused', async (t) => {
@@ -49,4 +49,17 @@ t.test('secrets that would not reach a node are refused by the plan', async (t) 
   await t.rejects(plan(1, 128), {
     message: /^The agent on a is too old for the large secret "s0" of service/,
   });
+});
+
+t.test("a deadline names the health check, although the agent doesn't report its wait", async (t) => {
+  const controller = await start(t, fixture(t));
+  const [agent] = (await agents(t, controller, ['a'])) as [FakeAgent];
+  agent.behavior = 'hold';
+  const { revision } = await apply(controller, specOf('one', 'rollout: {nodeDeadline: 3s, onFailure: stop}'));
+  await until('the offer', () => agent.offers.length > 0);
+  agent.send({ stepEvents: [{ revision, service: 'web', step: 'run', kind: 'done' }] });
+  agent.sendReport({ state: 'GATING' });
+  await ended(controller, revision);
+  const { nodes } = await controller.parts.rollouts.get(revision);
+  t.match(nodes[0]?.failure, { service: 'web', message: /It was waiting for web\/health$/ });
 });

@@ -4,7 +4,8 @@ import { printable } from './text.js';
 
 /** A failure on a node as text: node, service, step, and the output of the failed command. */
 export function failureLines(node: string, failure: FailureView, paint: Palette): string {
-  const head = `${paint.bad('failed')} on ${paint.bold(node)}, service ${failure.service}, step ${failure.step}: ${printable(failure.message)}\n`;
+  const service = failure.service === '' ? '' : `, service ${failure.service}`;
+  const head = `${paint.bad('failed')} on ${paint.bold(node)}${service}, step ${failure.step}: ${printable(failure.message)}\n`;
   const output = failure.output
     .split('\n')
     .filter((line) => line.trim() !== '' && !failure.message.includes(line.trim()))

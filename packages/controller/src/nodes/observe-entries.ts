@@ -30,6 +30,7 @@ export function observeEntries(
       presence: presence(entry),
       site: record.site,
       measured,
+      lastEvent: entry.session?.lastEvent,
       drainAsked: drains.get(name),
       target: targets.get(name),
       revision,

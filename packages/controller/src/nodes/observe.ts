@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { type ManifestService, ShoalError } from '@shoal/common';
 import type { CompiledManifest } from '../manifests/compiler.js';
-import type { InstanceChange, ObservedNode, Presence } from './observed-node.js';
+import { type InstanceChange, isRunning, type LastEvent, type ObservedNode, type Presence } from './observed-node.js';
 import { isHealthy, isSettled, type MeasuredState } from './report.js';
 import type { Target } from './targets.js';
 import type { Writable } from './writable.js';
@@ -26,6 +26,7 @@ export interface KnownForRollout {
   readonly presence: Presence;
   readonly site: string;
   readonly measured: MeasuredState | null;
+  readonly lastEvent?: LastEvent | undefined;
   /** Services that operators want drained on it; `*`: all. */
   readonly drainAsked: readonly string[];
   /** It hasn't handled its last offer yet. */
@@ -99,6 +100,12 @@ export function observeNode(known: KnownForRollout): ObservedNode {
     attempt: target?.attempt ?? 0,
   };
   if (measured?.retry !== undefined) observed.retry = measured.retry;
+  if (measured !== null && !isSettled(measured) && known.lastEvent !== undefined) {
+    // Older agents report nothing while they wait for a service's health.
+    const isSilent = measured.state === 'gating' && !isRunning(known.lastEvent);
+    const waiting = { step: 'health', kind: 'started', text: '' };
+    observed.lastEvent = isSilent ? { ...known.lastEvent, ...waiting } : known.lastEvent;
+  }
   if (known.instances !== undefined) observed.instances = known.instances;
   if (known.presence === 'offline' && onlyLoses(known)) observed.onlyLoses = true;
   if (servicesOf(next).some(hasPeers) || servicesOf(back).some(hasPeers)) {

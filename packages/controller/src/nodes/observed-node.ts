@@ -1,4 +1,4 @@
-import type { FailureView, RetryView } from '@shoal/common';
+import type { FailureView, RetryView, StepEventView } from '@shoal/common';
 
 /**
  * Whether a node can be reached.
@@ -13,6 +13,14 @@ export type Presence = 'connected' | 'away' | 'offline';
 export interface InstanceChange {
   readonly starts: readonly string[];
   readonly stops: readonly string[];
+}
+
+/** The last that a node reported about its steps. */
+export type LastEvent = Pick<StepEventView, 'service' | 'step' | 'kind' | 'text'>;
+
+/** Whether the event's step hasn't ended yet. */
+export function isRunning({ kind }: LastEvent): boolean {
+  return kind === 'started' || kind === 'output' || kind === 'warning';
 }
 
 /** The state of a node in relation to a rollout. */
@@ -39,6 +47,8 @@ export interface ObservedNode {
   } | null;
   /** False while it is converging to something. */
   readonly settled: boolean;
+  /** Where it is in its change; absent: it is settled, or hasn't reported a step. */
+  readonly lastEvent?: LastEvent;
   /** What it is retrying; absent: nothing. */
   readonly retry?: RetryView;
   /** Whether none of its services is unhealthy. */

@@ -100,6 +100,7 @@ export class Session {
   #takesLongSecrets = false;
   #givesEvidence = false;
   #offeredAttempt = 0;
+  #lastEvent: StepEvent__Output | undefined;
   #closed = false;
 
   /**
@@ -142,6 +143,7 @@ export class Session {
     this.#received = message.sequence;
     this.#listener.seen();
     this.#takeReport(message);
+    this.#lastEvent = message.stepEvents.at(-1) ?? this.#lastEvent;
     if (message.stepEvents.length > 0) this.#listener.stepEvents(message.stepEvents);
     if (message.checkResult !== null) this.#answer(message.checkResult.id, { check: message.checkResult });
     if (message.probeResult) this.#answer(message.probeResult.id, { probe: message.probeResult });
@@ -219,6 +221,11 @@ export class Session {
   /** Whether the agent reads secrets of any allowed size. */
   get takesLongSecrets(): boolean {
     return this.#takesLongSecrets;
+  }
+
+  /** The last event of a step on this connection. */
+  get lastEvent(): StepEvent__Output | undefined {
+    return this.#lastEvent;
   }
 
   /** Whether the agent rehearses, reports evidence, and understands `answers`. */

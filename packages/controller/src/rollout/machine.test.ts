@@ -174,7 +174,31 @@ t.test("the deadline of the rollout doesn't advance while it is paused", async (
   t.equal(world.settle(state).status, 'running');
   world.at += 1;
   state = world.settle(state);
-  t.match(state, { status: 'undoing', cause: 'It took longer than 100 s' });
+  t.match(state, { status: 'undoing', cause: 'It took longer than 100 s (rollout.deadline). It was waiting for b' });
+});
+
+t.test("a node's deadline names the service and the step that it was waiting for", async (t) => {
+  const cases = [
+    ['output', 'Get:3 redis 12 MB', /\. It was waiting for cache\/package: Get:3 redis 12 MB$/],
+    ['started', '--- a\n+++ b', /\. It was waiting for cache\/package$/],
+    ['done', 'installed', /\. Its last step was cache\/package$/],
+  ] as const;
+  for (const [kind, text, message] of cases) {
+    const world = worldOf('a');
+    const state = world.begin();
+    world.change('a', { lastEvent: { service: 'cache', step: 'package', kind, text } });
+    world.at += deadline;
+    t.match(world.settle(state).nodes[0]?.failure, { service: 'cache', step: 'deadline', message });
+  }
+});
+
+t.test("the rollout's deadline names a missing promotion", async (t) => {
+  const world = worldOf('a', 'b');
+  const begun = world.begin({ strategy: 'canary', deadline: '100s' });
+  world.change('a', { running: 'new-a', settled: true });
+  const state = world.settle(begun);
+  world.at += 100_000;
+  t.match(world.settle(state).cause, "(rollout.deadline). The canary wasn't promoted");
 });
 
 t.test("downtime of the controller doesn't count towards deadlines", async (t) => {

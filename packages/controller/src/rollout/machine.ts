@@ -6,6 +6,7 @@ import { offerNext } from './offer-next.js';
 import { lostReplacement } from './replacements.js';
 import { keepRetrying } from './retrying.js';
 import type { Advance, NodeVerdict, Observation, RolloutNode, RolloutState } from './state.js';
+import { nodeNames } from './node-names.js';
 import { deadlineFailure, failureAt, isWaiting, runs, withoutTurn } from './state.js';
 import { advanceUndo, beginUndo, judgeUndoing, previousTarget } from './undo.js';
 
@@ -116,7 +117,16 @@ function causeOf(state: RolloutState, at: number): string | undefined {
   if (failed.length > 0) return `${failed.slice(0, 3).join(', ')}${failed.length > 3 ? ', …' : ''} failed`;
   const { deadlineAt, policy, status } = state;
   if (deadlineAt === null || at < deadlineAt || status === 'paused') return undefined;
-  return `It took longer than ${Math.round((policy.deadlineMs ?? 0) / 1000)} s`;
+  const late = `It took longer than ${Math.round((policy.deadlineMs ?? 0) / 1000)} s (rollout.deadline)`;
+  return [late, waitsOf(state)].filter((text) => text !== '').join('. ');
+}
+
+/** What the rollout is waiting for; empty: nothing yet. */
+function waitsOf({ waits, status, nodes }: RolloutState): string {
+  if (waits !== '') return waits;
+  if (status === 'awaiting-promotion') return "The canary wasn't promoted";
+  const changing = nodes.filter((node) => node.status === 'offered');
+  return changing.length === 0 ? '' : `It was waiting for ${nodeNames(changing)}`;
 }
 
 /**
@@ -193,5 +203,5 @@ function failureOf(
 ): RolloutNode['failure'] {
   const failure = failureAt(node, seen, seen.hash, revision);
   if (failure !== null || node.deadlineAt === null || at < node.deadlineAt) return failure;
-  return deadlineFailure(seen.presence, policy.nodeDeadlineMs, node);
+  return deadlineFailure(seen, policy.nodeDeadlineMs, node);
 }

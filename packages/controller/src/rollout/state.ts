@@ -7,7 +7,7 @@ import type {
   RolloutStatus,
   WatchView,
 } from '@shoal/common';
-import type { ObservedNode, Presence } from '../nodes/observed-node.js';
+import { isRunning, type LastEvent, type ObservedNode } from '../nodes/observed-node.js';
 import type { TargetChange } from '../nodes/targets.js';
 import type { Policy } from './policy.js';
 
@@ -185,20 +185,28 @@ export function failureAt(
   return isThis ? failed.failure : null;
 }
 
-/** The failure of a node that didn't finish in time. */
+/** The failure of a node that didn't finish in time, with what it was waiting for. */
 export function deadlineFailure(
-  presence: Presence,
+  { presence, lastEvent }: ObservedNode,
   nodeDeadlineMs: number,
-  { retry }: Pick<RolloutNode, 'retry'> = {},
+  { retry }: Pick<RolloutNode, 'retry'>,
 ): FailureView {
-  const seconds = Math.round(nodeDeadlineMs / 1000);
-  const late =
-    retry === undefined
-      ? `It didn't finish within ${seconds} s`
-      : `It still failed after ${retry.attempt - 1} attempts: ${retry.message}`;
-  const message =
-    presence === 'connected'
-      ? late
-      : `It lost its connection and didn't reconnect within ${seconds} s of the offer`;
-  return { service: '', step: 'deadline', message, output: '', undone: false };
+  const limit = `${Math.round(nodeDeadlineMs / 1000)} s`;
+  const failure = (service: string, message: string) => ({ service, step: 'deadline', message, output: '', undone: false });
+  if (presence !== 'connected')
+    return failure('', `It lost its connection and didn't reconnect within ${limit} of the offer`);
+  if (retry !== undefined)
+    return failure(retry.service, `It still failed after ${retry.attempt - 1} attempts: ${retry.message}`);
+  const late = `It didn't finish within ${limit} (rollout.nodeDeadline)`;
+  return failure(lastEvent?.service ?? '', `${late}. ${whereItWas(lastEvent)}`);
+}
+
+function whereItWas(event: LastEvent | undefined): string {
+  if (event === undefined) return "It reported no step; see its agent's log";
+  const { service, step, text } = event;
+  const place = service === '' ? step : `${service}/${step}`;
+  if (!isRunning(event)) return `Its last step was ${place}`;
+  // A step that changes a file starts with the diff.
+  const [line = ''] = text.startsWith('--- ') ? [] : text.split('\n', 1);
+  return `It was waiting for ${place}${line === '' ? '' : `: ${line.slice(0, 500)}`}`;
 }

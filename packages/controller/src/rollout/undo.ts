@@ -77,7 +77,7 @@ function judgeUndo(
     ...node,
     status: 'failed',
     endedAt: at,
-    failure: deadlineFailure(seen.presence, policy.nodeDeadlineMs, node),
+    failure: deadlineFailure(seen, policy.nodeDeadlineMs, node),
   };
 }
 

@@ -6,8 +6,7 @@ import { systemClock } from '../../host/clock.js';
 import type { ProcessStatus, Supervisor } from '../../supervise/supervisor.js';
 import { fetchText, manifestOf, startHost } from '../harness.test.support.js';
 import type { HostAccess } from '../host-access.js';
-import type { AttemptContext } from './attempt-context.js';
-import { type GatedService, passGate } from './gate.js';
+import { type GateContext, type GatedService, passGate } from './gate.js';
 import { neverSuperseded as never } from './signals.js';
 
 const service: GatedService = {
@@ -28,7 +27,7 @@ const running: ProcessStatus = { state: 'running', detail: '', startedAt: 1, pid
 /** A service that always answers, whose process is each of these in turn, then the last one. */
 function attempt(
   ...statuses: readonly ProcessStatus[]
-): Pick<AttemptContext, 'host' | 'signals' | 'watcher'> {
+): GateContext {
   const left = [...statuses];
   const host: Partial<HostAccess> = {
     clock: systemClock,
@@ -40,6 +39,7 @@ function attempt(
   };
   return {
     host: host as HostAccess,
+    progress: { event: () => undefined },
     signals: { stopping: never, ending: never, superseded: never, wakes: never },
     watcher: { changing: () => undefined, gateSaw: () => undefined, introduce: () => undefined },
   };
@@ -69,6 +69,21 @@ t.test('the healthy time starts again after a failed check', async (t) => {
     { message: /^not healthy within 5s/ },
     'a service that is only healthy at first fails',
   );
+});
+
+t.test('a long wait is reported with its cause, once for each cause', async (t) => {
+  let ms = 0;
+  const events: string[] = [];
+  const { host, ...context } = attempt(running);
+  const clock = { now: () => ms, elapsed: () => ms, sleep: async (length: number) => void (ms += length) };
+  const probe = async () => ({
+    healthy: ms > 60_000,
+    detail: ms < 2000 ? 'refused' : ms < 30_000 ? 'loading' : 'no primary',
+  });
+  const progress = { event: (...words: string[]) => void events.push(words.join(' ')) };
+  const health = { url: 'http://web/', intervalMs: 500, timeoutMs: 1, healthyForMs: 0, deadlineMs: 90_000 };
+  await passGate({ ...service, health }, { ...context, progress, host: { ...host, clock, probe } });
+  t.same(events, ['web health output not healthy yet: loading', 'web health output not healthy yet: no primary']);
 });
 
 t.test('one that answers while its process goes, comes back, or is replaced does not pass', async (t) => {

@@ -13,6 +13,9 @@ const mostIntervalMs = 500;
 /** Shortest time between two checks of a service that isn't healthy yet. Most reloads take a few of these. */
 const leastIntervalMs = 20;
 
+/** Shortest time before a gate reports what it waits for, and between two reports. Most starts are quicker. */
+const reportMs = 5000;
+
 /** How long a container without a health check must stay up, in milliseconds. */
 const containerUpMs = 3000;
 
@@ -27,6 +30,11 @@ export interface GatedService {
   /** Ports that no other process may use. Default: unknown. */
   readonly ports?: readonly ListeningPort[];
 }
+
+/** What a gate needs of an attempt. */
+export type GateContext = Pick<AttemptContext, 'host' | 'signals' | 'watcher'> & {
+  readonly progress: Pick<AttemptContext['progress'], 'event'>;
+};
 
 /** What happens between the checks of a gate. Both may throw. */
 export interface BetweenChecks {
@@ -45,7 +53,7 @@ export interface BetweenChecks {
  */
 export async function passGate(
   service: GatedService,
-  { host, signals, watcher }: Pick<AttemptContext, 'host' | 'signals' | 'watcher'>,
+  { host, signals, watcher, progress }: GateContext,
   between?: BetweenChecks,
 ): Promise<number | undefined> {
   const { clock, supervisor } = host;
@@ -65,6 +73,7 @@ export async function passGate(
   const intervalMs = Math.min(health.intervalMs, mostIntervalMs);
   let healthySince: number | undefined;
   let isProved = false;
+  let reported = { at: begun, detail: '' };
   for (;;) {
     throwIfStopped(signals);
     const result = await healthOf(service, host);
@@ -84,6 +93,10 @@ export async function passGate(
     }
     if (healthySince === undefined) {
       isProved = false;
+      if (now - reported.at >= reportMs && result.detail !== reported.detail) {
+        reported = { at: now, detail: result.detail };
+        progress.event(service.name, 'health', 'output', `not healthy yet: ${result.detail}`);
+      }
       await between?.whileUnhealthy();
       await clock.sleep(Math.min(intervalMs, Math.max(leastIntervalMs, (now - begun) / 4)), signals.wakes);
     } else {
