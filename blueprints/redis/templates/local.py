@@ -19,6 +19,8 @@ PORT: int = SETTINGS["port"]
 COMMAND = f"redis-{SERVICE}"
 HOME = Path(SETTINGS["home"])
 DATA = HOME / "data"
+# Exists from this node's removal until it has current data again. It names the nodes that stayed.
+OUTDATED = HOME / "outdated"
 MEMORY = Memory(HOME / "memory.json")
 CALLS = Calls(SETTINGS["hostname"], SETTINGS["peerPort"])
 # For replication, Sentinel and this program. So they don't depend on the applications' password.

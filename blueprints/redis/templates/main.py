@@ -98,8 +98,8 @@ made = command.add("cli", "Run redis-cli on this node's Redis, with all rights",
 made.add_argument("words", nargs="...", help="a Redis command")
 command.main(
     {
-        "is-member": lambda: int(not start.is_member()),
-        "join": lambda: start.join(may_create=True),
+        "is-member": lambda: int(not start.is_member() or start.is_left_behind()),
+        "join": start.join_in_rollout,
         "hand-over": hand_over,
         "run-redis": start.run_redis,
         "run-sentinel": start.run_sentinel,

@@ -11,7 +11,7 @@ import start
 from group import Group
 from judge import Lag, State
 from kit_host import Refused, read, seconds_of
-from local import ADDRESS, MEMORY, NODE, PORT, REDIS, SENTINEL, SERVICE, SETTINGS, USER, secret, sha256
+from local import ADDRESS, MEMORY, NODE, OUTDATED, PORT, REDIS, SENTINEL, SERVICE, SETTINGS, USER, secret, sha256
 
 FAILOVER_AFTER: int = SETTINGS["failoverAfter"]
 
@@ -175,6 +175,8 @@ class Node:
     def _note_current(self, info: dict[str, Any], epoch: int) -> None:
         if self._current != (info["run_id"], epoch):
             self._current, self._saved_at = (info["run_id"], epoch), float("-inf")
+        if time.monotonic() >= self.leaving_until:
+            OUTDATED.unlink(missing_ok=True)
         # After a full copy, the files have the former data until they are rewritten.
         is_on_disk = info["aof_enabled"] and info["aof_last_write_status"] == "ok"
         if time.monotonic() - self._saved_at > 5 and is_on_disk and not info["aof_rewrite_in_progress"] and not info["aof_rewrite_scheduled"]:

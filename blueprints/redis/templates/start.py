@@ -10,7 +10,7 @@ import sentinel
 from judge import is_recent, quorum
 from kit_host import CONFIG, Refused, publish, sync, wait_for, write
 from kit_peers import AUTHORITY, CERTIFICATE, peers
-from local import ADDRESS, CALLS, DATA, HOME, MEMORY, NODE, PORT, REDIS, SENTINEL, SERVICE, SETTINGS, USER, password_rules, secret, sha256
+from local import ADDRESS, CALLS, DATA, HOME, MEMORY, NODE, OUTDATED, PORT, REDIS, SENTINEL, SERVICE, SETTINGS, USER, password_rules, secret, sha256
 
 # The position of a new service, which has no files yet.
 NEW = [1, 0]
@@ -32,6 +32,28 @@ SENTINEL_RIGHTS = (
 
 def is_member() -> bool:
     return "secret" in MEMORY.all()
+
+
+def is_left_behind() -> bool:
+    """This node was removed before others, and none of them runs now. Their data can be newer."""
+    return OUTDATED.exists() and not any(answers(peer.address) for peer in peers(MEMORY) if peer.name != NODE and peer.address)
+
+
+def answers(address: str) -> bool:
+    try:
+        return bool(CALLS.ask(address, "state", timeout=3))
+    except (Refused, OSError):
+        return False
+
+
+def join_in_rollout() -> None:
+    if is_member() and is_left_behind():
+        raise Refused(
+            f"{NODE} left this service while it still ran on {OUTDATED.read_text()}, so its data may be outdated. "
+            "Start with only the node that ran it last, then add the others. "
+            f"To start with the data of {NODE} instead, delete {OUTDATED} there, and list only {NODE}"
+        )
+    join(may_create=True)
 
 
 def invitation() -> dict[str, object]:

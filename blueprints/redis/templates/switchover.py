@@ -7,8 +7,8 @@ from dataclasses import replace
 import judge
 from group import state_at
 from judge import State
-from kit_host import Refused, wait_for
-from local import CALLS, COMMAND, NODE, PORT, REDIS
+from kit_host import Refused, wait_for, write
+from local import CALLS, COMMAND, NODE, OUTDATED, PORT, REDIS
 from node import Node
 
 # Until load balancers have noticed, clients would reach a replica.
@@ -84,6 +84,7 @@ def hand_over(node: Node, is_removal: bool) -> str:
     if is_removal:
         # The mark ends by itself, in case the removal is cancelled.
         node.leaving_until = time.monotonic() + 120
+        write(OUTDATED, ", ".join(name for name in members if name != NODE))
         for state in fit:
             CALLS.ask(state.address, "steer", timeout=15)
     return done

@@ -29,5 +29,7 @@ for (const [what, absence] of [
       ['a', 'b', 'c'],
       'later changes go by name',
     );
+    t.same(await rollOut(absence), ['a', 'b', 'c']);
+    t.same(await rollOut(specOn('[a, b, c]')), ['c', 'b', 'a'], 'the node that ran it last is the first');
   });
 }

@@ -25,7 +25,8 @@ export function dormantServices(
 
 /**
  * Among nodes of equal rank, moves those to the front that have the data of a service that returns. A new node that
- * came first would find no peer, and start without data.
+ * came first would find no peer, and start without data. They go against the order of names: in that order they lost the
+ * service, so the last one has the newest data.
  */
 export function holdersFirst(
   ranks: ReadonlyMap<string, number>,
@@ -38,6 +39,8 @@ export function holdersFirst(
     returning.some(([name, had]) => had.includes(node.name) && after[name] && runsOn(after[name], node)),
   );
   if (holders.length === 0) return ranks;
+  const names = holders.map(({ name }) => name).sort();
   // Before the new instances of `changeRanks`, which are half a rank ahead.
-  return new Map([...ranks, ...holders.map(({ name }) => [name, (ranks.get(name) ?? 0) - 0.75] as const)]);
+  const ahead = (index: number): number => 0.75 + index / names.length / 4;
+  return new Map([...ranks, ...names.map((name, index) => [name, (ranks.get(name) ?? 0) - ahead(index)] as const)]);
 }
