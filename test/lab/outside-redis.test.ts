@@ -41,7 +41,10 @@ t.test('a node that left earlier names the one to start with', { bail: true }, a
   t.match(await apply(['n1']), ': succeeded');
   await cli('n1', 'set', 'kept', 'later');
   t.match(await apply([]), ': succeeded');
-  t.match(await apply(['n3']), /failed on n3, service cache, step join: .*n3 left this service while it still ran on n1,/);
+  t.match(
+    await apply(['n3']),
+    /failed on n3, service cache, step join: .*n3 left this service while it still ran on n1,/,
+  );
 });
 
 t.test('a deadline says what the node was waiting for', async (t) => {

@@ -207,7 +207,7 @@ export const subjects: readonly Subject[] = [
   ),
   subject(
     [blueprints('redis'), ['blueprint-kit/']],
-    [lab('directory-redis. directory-cluster. safety-redis.'), integration('redis. python.')],
+    [lab('directory-redis. directory-cluster. outside-redis. safety-redis.'), integration('redis. python.')],
   ),
   subject(
     [blueprints('openldap'), ['blueprint-kit/']],

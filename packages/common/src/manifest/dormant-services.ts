@@ -42,5 +42,8 @@ export function holdersFirst(
   const names = holders.map(({ name }) => name).sort();
   // Before the new instances of `changeRanks`, which are half a rank ahead.
   const ahead = (index: number): number => 0.75 + index / names.length / 4;
-  return new Map([...ranks, ...names.map((name, index) => [name, (ranks.get(name) ?? 0) - ahead(index)] as const)]);
+  return new Map([
+    ...ranks,
+    ...names.map((name, index) => [name, (ranks.get(name) ?? 0) - ahead(index)] as const),
+  ]);
 }

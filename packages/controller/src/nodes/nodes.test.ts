@@ -93,7 +93,7 @@ function world(t: Test): World {
         targets: new Targets(),
         drains,
         manifests,
-        vault: { sealFor: () => [] },
+        vault: { sealFor: () => [], sealedBytes: () => 0 },
         membership,
         events,
         logger,

@@ -1,7 +1,13 @@
 import { isDeepStrictEqual } from 'node:util';
 import { type ManifestService, ShoalError } from '@shoal/common';
 import type { CompiledManifest } from '../manifests/compiler.js';
-import { type InstanceChange, isRunning, type LastEvent, type ObservedNode, type Presence } from './observed-node.js';
+import {
+  type InstanceChange,
+  isRunning,
+  type LastEvent,
+  type ObservedNode,
+  type Presence,
+} from './observed-node.js';
 import { isHealthy, isSettled, type MeasuredState } from './report.js';
 import type { Target } from './targets.js';
 import type { Writable } from './writable.js';

@@ -174,7 +174,10 @@ t.test("the deadline of the rollout doesn't advance while it is paused", async (
   t.equal(world.settle(state).status, 'running');
   world.at += 1;
   state = world.settle(state);
-  t.match(state, { status: 'undoing', cause: 'It took longer than 100 s (rollout.deadline). It was waiting for b' });
+  t.match(state, {
+    status: 'undoing',
+    cause: 'It took longer than 100 s (rollout.deadline). It was waiting for b',
+  });
 });
 
 t.test("a node's deadline names the service and the step that it was waiting for", async (t) => {

@@ -2,11 +2,11 @@ import { isRolloutEnded } from '@shoal/common';
 import type { ObservedNode } from '../nodes/observed-node.js';
 import type { TargetChange } from '../nodes/targets.js';
 import { updateNodes } from './batches.js';
+import { nodeNames } from './node-names.js';
 import { offerNext } from './offer-next.js';
 import { lostReplacement } from './replacements.js';
 import { keepRetrying } from './retrying.js';
 import type { Advance, NodeVerdict, Observation, RolloutNode, RolloutState } from './state.js';
-import { nodeNames } from './node-names.js';
 import { deadlineFailure, failureAt, isWaiting, runs, withoutTurn } from './state.js';
 import { advanceUndo, beginUndo, judgeUndoing, previousTarget } from './undo.js';
 

@@ -192,7 +192,13 @@ export function deadlineFailure(
   { retry }: Pick<RolloutNode, 'retry'>,
 ): FailureView {
   const limit = `${Math.round(nodeDeadlineMs / 1000)} s`;
-  const failure = (service: string, message: string) => ({ service, step: 'deadline', message, output: '', undone: false });
+  const failure = (service: string, message: string) => ({
+    service,
+    step: 'deadline',
+    message,
+    output: '',
+    undone: false,
+  });
   if (presence !== 'connected')
     return failure('', `It lost its connection and didn't reconnect within ${limit} of the offer`);
   if (retry !== undefined)

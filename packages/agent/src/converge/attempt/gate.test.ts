@@ -25,9 +25,7 @@ const service: GatedService = {
 const running: ProcessStatus = { state: 'running', detail: '', startedAt: 1, pid: 7, restarts: 0 };
 
 /** A service that always answers, whose process is each of these in turn, then the last one. */
-function attempt(
-  ...statuses: readonly ProcessStatus[]
-): GateContext {
+function attempt(...statuses: readonly ProcessStatus[]): GateContext {
   const left = [...statuses];
   const host: Partial<HostAccess> = {
     clock: systemClock,
@@ -75,7 +73,10 @@ t.test('a long wait is reported with its cause, once for each cause', async (t) 
   let ms = 0;
   const events: string[] = [];
   const { host, ...context } = attempt(running);
-  const clock = { now: () => ms, elapsed: () => ms, sleep: async (length: number) => void (ms += length) };
+  const sleep = async (length: number) => {
+    ms += length;
+  };
+  const clock = { now: () => ms, elapsed: () => ms, sleep };
   const probe = async () => ({
     healthy: ms > 60_000,
     detail: ms < 2000 ? 'refused' : ms < 30_000 ? 'loading' : 'no primary',
@@ -83,7 +84,10 @@ t.test('a long wait is reported with its cause, once for each cause', async (t) 
   const progress = { event: (...words: string[]) => void events.push(words.join(' ')) };
   const health = { url: 'http://web/', intervalMs: 500, timeoutMs: 1, healthyForMs: 0, deadlineMs: 90_000 };
   await passGate({ ...service, health }, { ...context, progress, host: { ...host, clock, probe } });
-  t.same(events, ['web health output not healthy yet: loading', 'web health output not healthy yet: no primary']);
+  t.same(events, [
+    'web health output not healthy yet: loading',
+    'web health output not healthy yet: no primary',
+  ]);
 });
 
 t.test('one that answers while its process goes, comes back, or is replaced does not pass', async (t) => {
