@@ -59,3 +59,10 @@ t.test('all nodes get the data of the node that ran it last', async (t) => {
   t.match(await apply(nodes), ': succeeded');
   t.same(await kept(), ['later', 'later', 'later']);
 });
+
+t.test('a node that left earlier starts alone when its mark is deleted', async (t) => {
+  t.match(await apply([]), ': succeeded');
+  await cluster.lab.host('n1').exec(`rm ${marker}`);
+  t.match(await apply(['n1']), ': succeeded');
+  t.equal(await cli('n1', 'get', 'kept'), 'later');
+});

@@ -26,6 +26,7 @@ t.test('a change selects the labs of its subject, and no others', async (t) => {
     'directory-cluster',
     'directory-redis',
     'outside-debian',
+    'outside-redis',
     'safety-redis',
   ]);
   t.strictSame(labFor('docs/decisions/README.md'), []);

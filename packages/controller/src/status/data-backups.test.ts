@@ -63,6 +63,8 @@ t.test('each service with data is listed, and a missing or late backup gives a w
 t.test('only blueprint versions with a known fault give a notice', async (t) => {
   const noticesOf = (blueprint: string) => faultNotices(contentOf({ web: { blueprint, nodes: 'all' } }));
   t.match(noticesOf('nginx@1.4.0'), [{ text: /^web uses nginx@1.4.0, .*logrotate.* Remove @1.4.0 / }]);
+  t.match(noticesOf('keycloak@1.0.0'), [{ text: /new groups.*device flow.*mail server/ }]);
+  t.match(noticesOf('krakend@1.4.0'), [{ text: /0 or below 1.*per `every`.*max_rate: 0/ }]);
   t.notMatch(noticesOf('nginx@1.0.0')[0]?.text ?? '', 'logrotate');
   t.same(
     blueprints.list().flatMap(({ name }) => noticesOf(name)),
