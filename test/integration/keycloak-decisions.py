@@ -93,6 +93,10 @@ class Comparing(unittest.TestCase):
         with self.assertRaisesRegex(Refused, "deletes smtpServer.password.*Add it to the definition"):
             realms.refuse_conflicts("shop", spec, moved, False, "26.10.0")
 
+    def test_a_mail_server_without_a_login_needs_no_password(self) -> None:
+        changes = [compare.Difference("changed", None, ("smtpServer", "auth"), False)]
+        realms.refuse_conflicts("shop", {"smtpServer": {"auth": False}}, realms.Comparison(LIVE, RECORD, changes), False, "26.8.0")
+
 
 class Reading(unittest.TestCase):
     def refused(self, given: object, pattern: str) -> None:

@@ -43,7 +43,7 @@ t.test('a node that left earlier names the one to start with', { bail: true }, a
   t.match(await apply([]), ': succeeded');
   t.match(
     await apply(['n3']),
-    /failed on n3, service cache, step join: .*n3 left this service while it still ran on n1,/,
+    /failed on n3, service cache, step join: .*\n *n3 left this service while it still ran on n1,/,
   );
 });
 

@@ -189,7 +189,8 @@ def changed_sections(wanted: dict[str, Any], record: dict[str, Any]) -> list[str
 def mail_secrets(live: dict[str, Any], changes: list[Difference]) -> list[str]:
     """The masked keys of smtpServer that Keycloak 26.8 deletes with these changes, unless it gets their values again."""
     is_moved = any(one.path[:1] == ("smtpServer",) and not one.path[-1].endswith("DisplayName") for one in changes)
-    return [key for key, value in live.get("smtpServer", {}).items() if is_moved and value == MASK]
+    ends_login = any(one.path == ("smtpServer", "auth") and plain(one.wanted) != "true" for one in changes)
+    return [key for key, value in live.get("smtpServer", {}).items() if is_moved and not ends_login and value == MASK]
 
 
 def patched(live: dict[str, Any], changes: list[Difference], wanted: dict[str, Any] = {}) -> dict[str, Any]:
