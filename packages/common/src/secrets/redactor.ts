@@ -30,6 +30,9 @@ const longestPlainValue = 64 * 1024;
 /** A document has thousands of lines. Its short ones, such as `"200"` or `}, {`, are in many logs. */
 const shortestDocumentLine = 16;
 
+/** Servers refuse longer URLs, and all percent-encodings of a longer value would take up to a second. */
+const longestInUrl = 16 * 1024;
+
 /** Leaves all texts unchanged. */
 export const noRedactor: Redactor = {
   text: (text) => text,
@@ -121,7 +124,7 @@ function formsOf(value: string, isDocument: boolean): Set<string> {
     forms.add(encodeURIComponent(text));
   }
   for (const text of [value, trimmed]) {
-    if (!isDocument) for (const form of percentEncodings(text)) forms.add(form);
+    if (text.length <= longestInUrl) for (const form of percentEncodings(text)) forms.add(form);
     const bytes = Buffer.from(text, 'utf8');
     // Without padding, which other text could follow.
     forms.add(bytes.toString('base64').replace(/=+$/, ''));
