@@ -98,6 +98,24 @@ async function operate(t: Test, directory: string, network: string, programs: Pr
     programs.controller === current,
     'this agent has a list only from this controller',
   );
+  if (programs.controller === current) {
+    // The most that the previous agent reads. The previous controller then starts on this data.
+    const [file, value] = [join(directory, 'long'), 'x'.repeat(127 * 1024)];
+    await writeFile(file, value);
+    await promisify(execFile)(process.execPath, [
+      current,
+      'secret',
+      'set',
+      'long',
+      '--file',
+      file,
+      ...credentials,
+    ]);
+    const services = { web: { ...web, params: { port: 8080, body: { secret: 'long' } } } };
+    await writeFile(join(directory, 'spec.yaml'), JSON.stringify({ cluster: 'shoal', services }));
+    t.match(await shoal('apply', join(directory, 'spec.yaml')), ': succeeded');
+    t.ok((await (await fetch(`http://${network}.2:8080/`)).text()) === value, 'node2 has a long secret');
+  }
   if (programs.command !== current) return;
   const agentFile = join(directory, 'node1.yaml');
   // Its exit code can be 7, because alerts about the last shutdown take time to end.
