@@ -117,6 +117,7 @@ class Host:
             HOME=home,
             DATA=home / "data",
             REDIS=self,
+            OUTDATED=home / "outdated",
             MEMORY=SimpleNamespace(all=lambda: self.memory, remember=self.memory.update),
             SETTINGS={"failoverAfter": FAILOVER_AFTER, "maxMemory": "1gb"},
             secret=lambda: "x",
