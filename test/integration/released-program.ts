@@ -32,7 +32,8 @@ export async function releasedProgram(commit: string): Promise<string> {
     bundle: true,
     platform: 'node',
     target: 'node20.20',
-    external: ['lmdb'],
+    // This checkout has no acme-client. The release only loads it to order a certificate.
+    external: ['lmdb', 'acme-client'],
     plugins: [ownSources(share)],
     define: {
       'import.meta.url': '__url',
