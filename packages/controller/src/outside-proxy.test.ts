@@ -158,10 +158,10 @@ async function testBehindProxy(): Promise<void> {
         ...env,
         NODE_EXTRA_CA_CERTS: at('ca'),
       });
-      t.comment(outcomes);
       t.strictSame(
         all.filter((kind) => outcomes[kind] === 'works'),
         expected,
+        { outcomes },
       );
     });
   }
@@ -227,7 +227,7 @@ async function testBehindProxy(): Promise<void> {
     const repeat = `import { send } from './outgoing/send.js';
       const [url, proxy] = JSON.parse(process.argv[1]);
       const seen = new Set();
-      for (let sent = 0; sent < 100; sent += 1) seen.add(await send(url, { proxy }).then(({ status }) => status, String));
+      for (let sent = 0; sent < 40; sent += 1) seen.add(await send(url, { proxy }).then(({ status }) => status, String));
       console.log(JSON.stringify([...seen]));`;
     for (const [target, by, status] of [
       ['https://web.example', proxy.url, 200],

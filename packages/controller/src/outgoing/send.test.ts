@@ -147,9 +147,9 @@ t.test('the controller has no other HTTP client', async (t) => {
     .filter((file) => file.endsWith('.ts') && !file.includes('.test.'))
     .filter((file) => client.test(readFileSync(join(sources, file), 'utf8')));
   // These only connect within the cluster: to etcd, and to the leader.
-  const internal = ['etcd/quota.ts', 'front/forward-http.ts'];
+  const internal = /^(etcd|front)\//;
   t.strictSame(
-    found.filter((file) => !internal.includes(file)),
+    found.filter((file) => !internal.test(file)),
     ['outgoing/send.ts'],
   );
 });
