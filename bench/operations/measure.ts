@@ -76,13 +76,14 @@ async function askAll(
   const logIn = async () => {
     headers.cookie = `shoal_session=${(await loggedIn(world.controller, 'boss', { role: 'admin' })).cookie}`;
   };
-  const ask = (name: string, input: Record<string, unknown>, isStream = false) => {
+  const ask = (name: string, input: Record<string, unknown>, isEnough?: () => boolean) => {
     const door = restDoor(world.controller.addresses.http, headers);
     const row = rows.get(name) as never;
-    return door.ask({ row, input, ...(isStream && { isEnough: () => true }) }).finally(door.close);
+    return door.ask({ row, input, ...(isEnough && { isEnough }) }).finally(door.close);
   };
   await logIn();
   const { operations } = (await ask('operations.list', {})).outputs[0] as OperationOutput<'operations.list'>;
+  const isStream = (name: string) => operations.some((one) => one.name === name && one.stream);
   // Where the request of the rights tests would be refused, or would miss the large parts.
   const large = (trial: number): Record<string, object> => ({
     'revision.diff': { from: revisions - 1, to: revisions },
@@ -91,26 +92,27 @@ async function askAll(
   });
   const costs = new Map<string, Cost[]>();
   for (const [name, { input: given, aim, logsOut, reports }] of Object.entries(cases)) {
-    const isStream = operations.some((one) => one.name === name && one.stream);
     for (let trial = 0; trial < trials; trial += 1) {
       const aimed = given ?? (await aim?.(cells[0] as Cell, world));
       const spec = typeof aimed?.['spec'] === 'string' && { spec: world.enlarge(aimed['spec']) };
       if (reports) await world.report();
-      const cost = await costOf(() => ask(name, { ...aimed, ...spec, ...large(trial)[name] }, isStream));
+      const input = { ...aimed, ...spec, ...large(trial)[name] };
+      const cost = await costOf(() => ask(name, input, isStream(name) ? () => true : undefined));
       costs.set(name, [...(costs.get(name) ?? []), cost]);
       if (logsOut) await logIn();
     }
   }
-  for (const [name, prepare] of Object.entries(lateRequests(world, directory))) {
+  const call = async (name: string, input = {}) => {
+    const { outputs, error } = await ask(name, input, isStream(name) ? () => false : undefined);
+    if (error !== undefined) throw new Error(`${name} was refused: ${error.message}`);
+    return outputs.at(-1) as Record<string, unknown>;
+  };
+  for (const [name, prepare] of Object.entries(lateRequests(world, directory, call))) {
     costs.set(name, []);
     for (let trial = 0; trial < trials; trial += 1) {
       const input = await prepare(`new-${trial}`);
       await logIn();
-      const cost = await costOf(async () => {
-        const { error } = await ask(name, input);
-        if (error !== undefined) throw new Error(`${name} was refused: ${error.message}`);
-        return {};
-      });
+      const cost = await costOf(() => call(name, input).then(() => ({})));
       costs.get(name)?.push(cost);
     }
   }

@@ -1,20 +1,48 @@
 import { randomUUID } from 'node:crypto';
 import { cpSync, rmSync } from 'node:fs';
+import type { BackupView } from '@shoal/common';
 import { until } from '@shoal/common/testing/until';
 import { TestAuthority } from '@shoal/controller/testing/openssl';
-import { admin, type Cell, cells, specChanging, specWith } from '@shoal/controller/testing/two-sites';
+import {
+  admin,
+  type Cell,
+  cells,
+  secretOf,
+  specChanging,
+  specWith,
+} from '@shoal/controller/testing/two-sites';
 import type { LargeCluster } from './cluster.js';
 
 /** Prepares the cluster for a request, and returns its input. `name` is another one in each trial. */
 type Prepare = (name: string) => Promise<Record<string, unknown>>;
 
+/** Asks the controller, and returns the last output. */
+type Call = (operation: string, input?: Record<string, unknown>) => Promise<Record<string, unknown>>;
+
 /**
- * Requests that succeed, for operations that read or write the spec, its history, secrets or nodes, but that the rights
- * tests only get refused. They run last and in this order, because they change the cluster.
+ * Requests that succeed, for operations that the rights tests only get refused. They run last and in this order, because
+ * they change the cluster.
  * @param directory for temporary files
  */
-export function lateRequests(world: LargeCluster, directory: string): Record<string, Prepare> {
-  return { ...ofResources(world, directory), ...ofRollouts(world), ...ofNodes(world), ...ofRecovery(world) };
+export function lateRequests(world: LargeCluster, directory: string, call: Call): Record<string, Prepare> {
+  return {
+    ...ofResources(world, directory),
+    ...ofSecurity(call),
+    ...ofRollouts(world),
+    ...ofNodes(world),
+    ...ofRecovery(world),
+  };
+}
+
+function ofSecurity(call: Call): Record<string, Prepare> {
+  const networks = ['192.0.2.9'];
+  return {
+    'ban.remove': () => call('ban.add', { networks }).then(() => ({ networks })),
+    'token.revoke': async () => ({ id: (await call('token.create'))['id'] }),
+    'backup.confirm': async () => ({
+      sha256: ((await call('backup.download'))['backup'] as BackupView).sha256,
+    }),
+  };
 }
 
 function ofResources(world: LargeCluster, directory: string): Record<string, Prepare> {
@@ -72,7 +100,7 @@ function ofRollouts(world: LargeCluster): Record<string, Prepare> {
     },
     'rollout.promote': async () => {
       await world.rollOut(specWith());
-      const spec = { ...JSON.parse(specChanging(...cells)), rollout: { canary: { nodes: 1 } } };
+      const spec = { ...JSON.parse(specChanging(...cells)), rollout: { strategy: 'canary' } };
       void world.rollOut(JSON.stringify(spec));
       await until('the canary', async () => (await rollouts.get()).status === 'awaiting-promotion', 120_000);
       return {};
@@ -88,6 +116,17 @@ function ofRollouts(world: LargeCluster): Record<string, Prepare> {
 function ofNodes(world: LargeCluster): Record<string, Prepare> {
   return {
     'node.retry': async () => ({ name: 'b1' }),
+    'node.approve-move': async (name) => {
+      const params = { key: { secret: secretOf(cells[1] as Cell) } };
+      await world.rollOut(
+        specWith(({ services }) => Object.assign(services.db, { perSite: { paris: params } })),
+      );
+      const agent = await world.add(`to-${name}`, 'berlin');
+      agent.disconnect();
+      agent.checkpoint = {};
+      await agent.connect('paris');
+      return { name: `to-${name}`, site: 'paris' };
+    },
     'node.rename': async (name) => {
       const agent = await world.add(name, 'berlin');
       agent.sendReport({ host: { naming: {} } });
