@@ -25,6 +25,7 @@ export async function decisionWrites(store: Store, local: Snapshot, next: Snapsh
     ...gone.map((key): Write => ({ type: 'delete', key })),
     ...next
       .under<RevisionRecord>(keys.revisions)
+      .filter(({ number }) => changed.has(keys.revision(number)))
       .flatMap(({ secrets = {}, number }) => useWrites(secrets, number)),
   ];
 }
