@@ -53,6 +53,8 @@ acme: { dnsProviders: [{ name: zone, command: ${cwd}/hook, resolvers: ["${dnsSer
 
   const renewed: CertificateView = JSON.parse((await cli('certificate', 'renew', 'shop', '--json')).stdout);
   t.not(renewed.version, first.version);
+  const international = await cli('certificate', 'add', 'books', '--cluster', '--host', 'bücher.example');
+  t.match(international, { code: 0, stdout: 'xn--bcher-kva.example' });
   const { stdout: audit } = await cli('audit', '--json');
   t.match(audit, /certificate\.order/);
   t.notMatch(audit + controller.output(), new RegExp(`${key}|PRIVATE KEY`));

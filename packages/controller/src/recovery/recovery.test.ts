@@ -71,6 +71,7 @@ t.test(
     t.same([...scene.agent('a').offers, ...scene.agent('c').offers], []);
     t.same(scene.parts.gossipKeys.current(), gossipKeys);
     t.same(scene.parts.drains.get('a'), ['*']);
+    t.match(await scene.parts.secrets.list(), [{ name: 'key', revisions: [4] }]);
     t.match(await scene.parts.planner.plan(change(spec), admin), {
       nodes: [{ action: 'same' }, { action: 'same' }],
     });

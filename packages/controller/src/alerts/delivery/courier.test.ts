@@ -7,10 +7,11 @@ import { Courier } from './courier.js';
 const minute = 60_000;
 
 /** A courier whose receiver fails while `state.fails`, with a clock of its own. */
-function setUp() {
+function setUp(receiver: { readonly repeatMs?: number } = {}) {
   const state = { fails: true, tries: 0, told: 0, now: 100_000 };
   const courier = new Courier({
     receiver: {
+      ...receiver,
       name: 'webhook a.example',
       send: async () => {
         state.tries += 1;
@@ -49,6 +50,12 @@ t.test('a receiver that fails is tried with growing pauses, then only with each 
   state.fails = false;
   await pass(61 * minute);
   t.equal(courier.problem, undefined);
+});
+
+t.test('a receiver that ends alerts without a repetition is tried at least that often', async (t) => {
+  const { pass } = setUp({ repeatMs: minute });
+  await pass(20 * minute);
+  t.equal(await pass(10 * minute), 10);
 });
 
 t.test('once accepted, a message is not sent again', async (t) => {
