@@ -1,4 +1,5 @@
 import { execFile, spawn } from 'node:child_process';
+import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -13,7 +14,7 @@ import type { CertificateFiles } from '../etcd/certificates.test.support.js';
 
 /** SeaweedFS as an S3 server. It checks signatures and checksums. */
 export interface Seaweed {
-  /** The only address that it listens on: 8333 for HTTP, and with `tls` 8443 for HTTPS. */
+  /** The only address that it listens on. S3 has the port 8333, and with `tls` also 8443. */
   readonly host: string;
   /** Creates a bucket, and returns once it takes objects. */
   bucket(name: string, isLocked?: boolean): Promise<S3Settings>;
@@ -32,7 +33,17 @@ export async function startSeaweed(t: Test, tls?: CertificateFiles): Promise<Sea
   const identities = [{ name: 'shoal', credentials, actions: ['Admin', 'Read', 'List', 'Write'] }];
   await writeFile(join(folder, 's3.json'), JSON.stringify({ identities }));
   await writeFile(join(folder, 'secret'), secretAccessKey);
+  // Its parts talk over sockets in /tmp that are named only after their gRPC ports, so each server needs other ports.
+  const base = 11_000 + 4 * randomInt(2500);
+  const parts = ['master', 'volume', 'filer', 's3'].map((name, at) => ({
+    name,
+    port: base + at,
+    grpc: base + at + 10_000,
+  }));
   const flags = [
+    ...parts.map(({ name, port, grpc }) =>
+      name === 's3' ? `-s3.port.grpc=${grpc}` : `-${name}.port=${port}`,
+    ),
     // By default, it listens on the host's own address.
     `-ip=${host} -master.telemetry=false -master.peers=none -dir=. -volume.max=100 -volume.minFreeSpace=0`,
     '-s3 -s3.config=s3.json -s3.port.iceberg=0 -s3.localSocket=s3.sock -filer.localSocket=filer.sock',
@@ -44,12 +55,17 @@ export async function startSeaweed(t: Test, tls?: CertificateFiles): Promise<Sea
   const child = spawn('setpriv', ['--pdeathsig=KILL', weed, 'server', ...flags], {
     cwd: folder,
     env,
-    stdio: 'ignore',
+    stdio: ['ignore', 'ignore', 'pipe'],
+  });
+  let log = '';
+  child.stderr.on('data', (chunk) => {
+    log = `${log}${chunk}`.slice(-2000);
   });
   const closed = once(child, 'close');
   t.teardown(async () => {
     child.kill('SIGKILL');
     await closed;
+    for (const { name, grpc } of parts) await rm(`/tmp/seaweedfs-${name}-grpc-${grpc}.sock`, { force: true });
     await rm(folder, { recursive: true, force: true });
   });
   const curl: Seaweed['curl'] = async (path, ...more) => {
@@ -66,10 +82,17 @@ export async function startSeaweed(t: Test, tls?: CertificateFiles): Promise<Sea
       .stdout;
   };
   const patiently = (path: string, ...more: string[]) =>
-    until(`SeaweedFS to take ${path}`, () => curl(path, ...more).then(() => true), {
-      retryErrors: true,
-      intervalMs: 200,
-    });
+    until(
+      `SeaweedFS to take ${path}`,
+      () => {
+        if (child.exitCode !== null) throw new Error(`SeaweedFS failed: ${log}`);
+        return curl(path, ...more).then(
+          () => true,
+          () => false,
+        );
+      },
+      { intervalMs: 200 },
+    );
   return {
     host,
     curl,
