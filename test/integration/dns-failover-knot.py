@@ -27,7 +27,8 @@ class Knot(unittest.TestCase):
         with socket.create_server(("127.0.0.1", 0)) as free:
             cls.port = free.getsockname()[1]
         (home / "shop.test.zone").write_text(
-            "$TTL 30\n@ SOA ns admin 1 60 60 600 5\n@ NS ns\nns A 127.0.0.1\nalias CNAME ns\n*.wild A 192.0.2.1\n"
+            "$TTL 30\n@ SOA ns admin 1 60 60 600 5\n@ NS ns\nns A 127.0.0.1\n"
+            "alias CNAME ns\n*.wild A 192.0.2.1\n"
         )
         (home / "knot.conf").write_text(f"""
 server:
