@@ -155,7 +155,7 @@ t.test('a restore takes placeholders, and names that differ only in case', async
     /0 to add, 0 to replace, 0 to/,
   );
   t.match(await imported(`dn: ${unit}\nobjectClass: organizationalUnit\n`, '--replace'), /Done/);
-  t.match(await output('n1', 'restore', file, '--yes'), /0 to add, 1 to replace.*Done/s);
+  t.match(await output('n1', 'restore', file, '--yes'), /ou=gone,\S+ stays.*0 to add, 0 to replace.*Done/s);
   t.match(await output('n1', 'restore', before, '--yes'), /3 to delete.*Done/s);
   await ldap.settled(nodes);
 });

@@ -19,7 +19,7 @@ import foreign
 import node
 import server
 import tools
-from directory import OWN_KEY, SUFFIX_KEY, Directory, Entry, connect, depth_of, is_below, key_of, parent_of, reason, storable, text_of
+from directory import OWN_KEY, SUFFIX_KEY, Directory, Entry, connect, depth_of, is_below, is_placeholder, key_of, parent_of, reason, storable, text_of
 from kit_host import Refused, read
 from ldif_text import Record
 
@@ -179,6 +179,10 @@ class Import:
                 note("add", depth, dn, line, stored)
             # The blueprint has created the suffix's entry, so it rarely equals the file's.
             elif content(storable(present)) == content(pickle.loads(stored)) or (key == SUFFIX_KEY and not may_replace):
+                counts["keep"] += 1
+            elif is_placeholder(pickle.loads(stored)) and not is_placeholder(present):
+                # OpenLDAP 2.6 doesn't replicate that change.
+                print(f"line {line}: {dn} stays as it is. The file only has a placeholder for it")
                 counts["keep"] += 1
             elif may_replace:
                 note("replace", depth, dn, line, stored)
