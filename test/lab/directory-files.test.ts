@@ -61,10 +61,11 @@ t.test('a file reaches the other node with the right owner, whatever its name', 
     'Syncthing only has its own port',
   );
 
-  await on('n1', `touch "$(printf 'latin\\351')"`);
+  // Syncthing 1.29 ignores events for such names, but scans a new directory.
+  await on('n1', `mkdir odd && touch "$(printf 'odd/latin\\351')"`);
   await health('n1', /^200 .*can't be replicated/);
   t.match(await on('n1', 'files-folders problems', false), /latin.*UTF8/);
-  await on('n1', 'rm latin*');
+  await on('n1', 'rm -r odd');
 });
 
 t.test('a versioned folder is switched, restored and repaired', async (t) => {

@@ -66,7 +66,7 @@ t.test('bare hosts pass, also with noexec /tmp, and nothing changes on them', as
   const started = performance.now();
   const { stdout } = await cluster.controller.exec(procedure('The check', {}, 'hosts.md')('host check'));
   t.comment(`three hosts in ${Math.round(performance.now() - started)} ms`);
-  for (const name of names) t.match(stdout, new RegExp(`^${name}( +ok){11} +Debian 12`, 'm'));
+  for (const name of names) t.match(stdout, new RegExp(`^${name}( +ok){11} +Debian 1[23]`, 'm'));
   t.same(await Promise.all([four, five, six].map(snapshot)), before);
   t.comment(`${before.flat().length} files and ports are unchanged`);
 });

@@ -89,7 +89,7 @@ await t.test("a package for another release isn't used, and the step names the r
 
 await t.test('a damaged file is refused, until it is added again', async (t) => {
   await controller.exec(
-    'shoal package add /root/tool?.deb && truncate -s -1 /var/lib/shoal/repository/debian-12/*/tool_1_*',
+    'shoal package add /root/tool?.deb && truncate -s -1 /var/lib/shoal/repository/debian-*/*/tool_1_*',
   );
   t.match(await applyTool('1'), "doesn't match its checksum");
   await cluster.shoal(['package', 'add', '/root/tool1.deb']);
