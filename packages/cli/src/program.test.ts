@@ -191,7 +191,7 @@ test("a secret is read from standard input or a file, and errors don't contain i
       child.stdin?.end(input);
     });
   t.match(await set('abc\n', 'key'), { code: 2, output: /shorter than 4 characters/ });
-  t.match(await set(`hunter2${'x'.repeat(70_000)}`, 'key'), { code: 2, output: /larger than/ });
+  t.match(await set(`hunter2${'x'.repeat(600_000)}`, 'key'), { code: 2, output: /larger than/ });
   t.match(await set('', 'Bad Name'), { code: 2, output: /expected a secret name/ });
   t.match(await set('', 'key', '--file', join(directory, 'binary')), {
     code: 2,
