@@ -90,7 +90,10 @@ t.test('emptied nodes that start first create no database, and copy in the same 
 });
 
 t.test('a first node that has lost all its files creates no database while the others are off', async (t) => {
-  await lab.host('db1').exec(`systemctl stop shoal-agent && systemctl stop postgresql-db && rm -r ${home}/*`);
+  // systemctl only waits for the units that it is given, and etcd deletes its socket when it stops.
+  await lab
+    .host('db1')
+    .exec(`systemctl stop shoal-agent && systemctl stop 'postgresql-db*' && rm -r ${home}/*`);
   await Promise.all(['db2', 'db3'].map((node) => lab.host(node).powerCut()));
   t.match(await database.command('db1', 'prepare'), { code: 1, stderr: /^db2 (is offline|may run this)/ });
   t.notMatch((await lab.host('db1').exec(['ls', home])).stdout, /^data/m);
