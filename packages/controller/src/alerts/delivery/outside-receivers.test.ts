@@ -135,7 +135,7 @@ smtpd_helo_restrictions=reject_non_fqdn_helo_hostname, check_helo_access regexp:
       String(execFileSync('/usr/sbin/postcat', ['-c', directory, '-hb', join(held, id)])),
     );
     t.equal(mails.length, 2);
-    t.match(mails.join(), /^Received: from shoal\.b\.example /m);
+    t.match(mails.join('\n'), /^Received: from shoal\.b\.example /m);
     t.match(mails[0], /^Subject: \[c\] 5 alerts$/m);
   },
 );
