@@ -24,6 +24,14 @@ def view(own=A, others=(B, C), proved="bc", members="bc"):
     return View(own, list(others), set(members), set(proved), 20, "openldap-x")
 
 
+class EmptyStranger(unittest.TestCase):
+    def test_a_server_only_opens_once_clients_cannot_write_to_the_empty_directory(self):
+        empty, starting = replace(B, origin="other", is_empty=True), replace(A, phase="starting")
+        self.assertRegex(str(judge.damage(view(starting, [empty]), NOW)), "waits until b has closed")
+        self.assertIsNone(judge.damage(view(starting, [replace(empty, phase="starting")]), NOW))
+        self.assertIsNone(judge.damage(view(A, [empty, replace(empty, name="c")]), NOW))
+
+
 class Versions(unittest.TestCase):
     def test_a_partner_with_another_one_is_a_warning(self):
         own = replace(A, version="2.5")

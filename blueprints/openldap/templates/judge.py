@@ -124,6 +124,9 @@ def damage(view: View, now: float) -> str | None:
     strangers = [other.name for other in view.others if other.serves and other.origin != own.origin and not gives_way(other, own)]
     if strangers and (own.phase != "open" or len(strangers) > len(view.partners) + 1):
         return f"{strangers[0]} has another directory. Export the entries that only this node has. Then, to replace them with that directory: {rebuild}"
+    # Its state is a moment old, and a client may have written since.
+    if own.phase == "starting" and (empty := [other.name for other in view.others if other.phase == "open" and gives_way(other, own)]):
+        return f"it waits until {empty[0]} has closed its empty directory"
     for other in view.partners:
         if other.id == own.id:
             return f"{other.name} has the same server ID. On one of them, run: {rebuild}"
