@@ -1,6 +1,12 @@
 import { parseArgs } from 'node:util';
 import type { Profile } from '@shoal/gossip';
 
+/** What every benchmark is given. */
+export interface BenchOptions extends BenchFlags {
+  readonly version: string;
+  progress(text: string): void;
+}
+
 /** Arguments that make no sense; the message is one sentence for the user. */
 export class UsageError extends Error {}
 

@@ -1,7 +1,7 @@
 import type { LoadReport } from '../test/load/report.js';
+import type { BenchOptions } from './arguments.js';
 import { type Balancer, balancers, describeLoad, type Trial, tryBalancer } from './balancer-trial.js';
 import { balancerVersions } from './balancer-versions.js';
-import type { BenchOptions } from './main.js';
 import { type Figure, machine, type Report } from './report.js';
 
 const requestsPerSecond = 500;

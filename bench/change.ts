@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Cluster } from '../test/lab/cluster.js';
+import type { BenchOptions } from './arguments.js';
 import { AnsibleTool, installAnsible } from './change/ansible-tool.js';
 import { createCluster, ensureBase } from './change/lab-modules.js';
 import { Load } from './change/load.js';
@@ -9,7 +10,6 @@ import { ShoalTool } from './change/shoal-tool.js';
 import type { Tool } from './change/tool.js';
 import { type Times, Trials } from './change/trials.js';
 import { Watch } from './change/watch.js';
-import type { BenchOptions } from './main.js';
 import { type Figure, machine, type Report } from './report.js';
 
 const root = new URL('../..', import.meta.url).pathname;

@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
+import type { BenchOptions } from './arguments.js';
 import { installDirectory, installInto, packagedNode, root } from './installed.js';
-import type { BenchOptions } from './main.js';
 import { type Figure, machine, type Report } from './report.js';
 
 /** A change of `body` on the demo's three idle nodes, until `shoal apply` ends. */

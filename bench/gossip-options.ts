@@ -1,7 +1,7 @@
 import { execFileSync, spawnSync } from 'node:child_process';
+import type { BenchOptions } from './arguments.js';
 import { type BenchFlags, UsageError } from './arguments.js';
 import type { GossipInput, Pair } from './gossip-setup.js';
-import type { BenchOptions } from './main.js';
 import type { Figure } from './report.js';
 
 /** Members of each cluster. Throws UsageError if there would be nobody to confirm a failure. */

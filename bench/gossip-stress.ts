@@ -1,10 +1,10 @@
+import type { BenchOptions } from './arguments.js';
 import { median } from './gossip-comparison.js';
 import type { FreezeOutcome } from './gossip-freezes.js';
 import { runIsolated } from './gossip-isolation.js';
 import { compared, gossipInput, installedSerf } from './gossip-options.js';
 import type { Pair } from './gossip-setup.js';
 import type { PeerStress } from './gossip-stress-run.js';
-import type { BenchOptions } from './main.js';
 import type { Figure, Report } from './report.js';
 import { machine } from './report.js';
 

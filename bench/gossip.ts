@@ -1,8 +1,8 @@
+import type { BenchOptions } from './arguments.js';
 import { type Failure, median, type PeerComparison } from './gossip-comparison.js';
 import { runIsolated } from './gossip-isolation.js';
 import { compared, gossipInput, installedSerf } from './gossip-options.js';
 import type { Pair } from './gossip-setup.js';
-import type { BenchOptions } from './main.js';
 import type { Figure, Report } from './report.js';
 import { machine } from './report.js';
 

@@ -1,12 +1,11 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { BenchFlags } from './arguments.js';
+import type { BenchFlags, BenchOptions } from './arguments.js';
 import { gzipFactor, type Measured, measurePeer, versionOf } from './logs/peer.js';
 import { searches } from './logs/searches.js';
 import { type MeasuredShoal, measureShoal } from './logs/shoal.js';
 import { startOfText, writeText } from './logs/text.js';
-import type { BenchOptions } from './main.js';
 import { type Figure, machine, type Report } from './report.js';
 
 const nodes = 4;

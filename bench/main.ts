@@ -1,5 +1,5 @@
 import { readFile } from 'node:fs/promises';
-import { type BenchFlags, readArguments, UsageError } from './arguments.js';
+import { type BenchFlags, type BenchOptions, readArguments, UsageError } from './arguments.js';
 import { compareBalancers } from './balancers.js';
 import { compareChange } from './change.js';
 import { demoChange } from './demo-change.js';
@@ -25,12 +25,6 @@ import type { Report } from './report.js';
 import { formatReport } from './report.js';
 import { streamModule } from './routing/nginx-by-hand.js';
 import { compareRouting } from './routing.js';
-
-/** What every benchmark is given. */
-export interface BenchOptions extends BenchFlags {
-  readonly version: string;
-  progress(text: string): void;
-}
 
 interface Benchmark {
   readonly summary: string;

@@ -1,4 +1,4 @@
-import type { BenchOptions } from './main.js';
+import type { BenchOptions } from './arguments.js';
 import { largeRevisions } from './operations/cluster.js';
 import { type Cost, measureOperations } from './operations/measure.js';
 import { type Figure, machine, type Report } from './report.js';

@@ -1,8 +1,8 @@
 import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { BenchOptions } from './arguments.js';
 import { type BenchFlags, UsageError } from './arguments.js';
-import type { BenchOptions } from './main.js';
 import { etcdVersion } from './propagation-etcd.js';
 import { figuresOf } from './propagation-figures.js';
 import { measureEtcd } from './propagation-measure-etcd.js';

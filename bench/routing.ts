@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import type { Manifest } from '@shoal/common';
+import type { BenchOptions } from './arguments.js';
 import { type Balancer, balancers } from './balancer-trial.js';
 import { balancerVersions } from './balancer-versions.js';
 import { median } from './gossip-comparison.js';
 import { HostUnderTrial, manifestOf } from './host-under-trial.js';
-import type { BenchOptions } from './main.js';
 import { type Figure, machine, type Report } from './report.js';
 import { type Cores, checkAnswers, confined, connections, measure, type Round } from './routing/contender.js';
 import { haproxyByHand } from './routing/haproxy-by-hand.js';

@@ -31,7 +31,12 @@ const subject = (paths: readonly string[][], tests: readonly string[][]): Subjec
 export const subjects: readonly Subject[] = [
   // Changes
   subject(
-    [controller('rollout/ changes/ manifests/ cluster/'), agent('converge/gate/ converge/drain/')],
+    [
+      controller(
+        'rollout watch/canary-traffic.test.ts watch/canary-traffic.ts rollout/rollout changes/ manifests/ cluster/',
+      ),
+      agent('converge/gate/ converge/drain/'),
+    ],
     [
       lab('rollout- cluster. faults. alone/rolling-change. containers-traffic. controllers-failover.'),
       integration('bad-change. bad-input. traffic-gate. restart-gap. demo. first-steps.'),
@@ -77,7 +82,12 @@ export const subjects: readonly Subject[] = [
     ],
   ),
   subject(
-    [controller('license/'), agent('lease/'), common('license/ lease/'), cli('license/')],
+    [
+      controller('license license/license alerts/refused-requests.test.ts alerts/refused-requests.ts'),
+      agent('lease/'),
+      common('license/ lease/'),
+      cli('license output/issue-warnings.ts'),
+    ],
     [lab('lease.'), ['test/browser/license.', 'packages/agent/src/converge/lease-limits.']],
   ),
   subject(
@@ -122,7 +132,7 @@ export const subjects: readonly Subject[] = [
   ),
   subject(
     [
-      controller('upgrade/ maintenance/ system-update/'),
+      controller('upgrade/ maintenance/ nodes/failure-drains.ts system-update system-update/system-update'),
       agent('upgrade/ maintenance/ system-update/'),
       cli('upgrade/'),
     ],

@@ -35,16 +35,11 @@ import { TokensPage } from './pages/tokens-page.js';
 import { UsersPage } from './pages/users-page.js';
 import { cluster, followCluster } from './state/cluster.js';
 import { location, matchPath } from './state/router.js';
+import type { PageProps } from './state/session.js';
 import { useStore } from './state/store.js';
 import { ConnectionBanner } from './ui/connection-banner.js';
 import { RolloutBanner } from './ui/rollout-banner.js';
 import { Warnings } from './ui/warnings.js';
-
-/** The current user, and the parameters in the address. */
-export interface PageProps {
-  readonly user: User;
-  readonly params: Readonly<Record<string, string>>;
-}
 
 const routes: readonly (readonly [string, ComponentType<PageProps>])[] = [
   ['', ActivityPage],

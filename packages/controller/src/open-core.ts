@@ -48,7 +48,6 @@ import type { OperationParts } from './operations/parts.js';
 import { Packages } from './packages/packages.js';
 import { pauseOnLapse } from './pause-on-lapse.js';
 import { Recovery } from './recovery/recovery.js';
-import { CanaryComparison } from './rollout/canary-traffic.js';
 import { RevisionKeeper } from './rollout/revision-keeper.js';
 import type { Leadership } from './roster/leadership.js';
 import { openState } from './state.js';
@@ -63,6 +62,7 @@ import { UnderAttack } from './under-attack/under-attack.js';
 import { controllerHost } from './upgrade/controller-host.js';
 import { Upgrades } from './upgrade/upgrades.js';
 import { openSealingKey } from './vault/sealing-key.js';
+import { CanaryComparison } from './watch/canary-traffic.js';
 
 /** Logs problems with blueprints at the start. Specs that use these blueprints will be refused. */
 async function checkBlueprints(library: BlueprintLibrary, logger: Logger): Promise<void> {

@@ -12,8 +12,8 @@ import { action, type CommandContext } from '../context.js';
 import { positiveInteger } from '../output/arguments.js';
 import { auditCheckText, auditJsonLine, auditLine } from '../output/audit.js';
 import { confirm } from '../output/confirm.js';
+import { keepFollowing } from '../output/keep-following.js';
 import { printable } from '../output/text.js';
-import { keepFollowing } from './keep-following.js';
 import { parseSince } from './logs.js';
 
 interface AuditFlags {

@@ -5,7 +5,7 @@ import type { CommandContext } from '../context.js';
 import { action } from '../context.js';
 import { positiveInteger } from '../output/arguments.js';
 import { eventKinds, eventLine } from '../output/event-line.js';
-import { keepFollowing } from './keep-following.js';
+import { keepFollowing } from '../output/keep-following.js';
 import { parseSince, warnAboutUnknown } from './logs.js';
 
 interface EventFlags {

@@ -1,7 +1,7 @@
 import { cursorSeries, type LogLine, missingHistoryText, type OperationInput } from '@shoal/common';
 import type { ControllerClient } from '../client/client.js';
 import type { CommandContext } from '../context.js';
-import { keepFollowing } from './keep-following.js';
+import { keepFollowing } from '../output/keep-following.js';
 
 /** Lines that the controller received this long before an interruption may not have arrived, ms. */
 const inTransitMs = 60_000;

@@ -27,7 +27,6 @@ import {
   writeNewFile,
   writeTrust,
 } from '../license/files.js';
-import { issueWarnings } from '../license/issue-warnings.js';
 import {
   type LicenseRequest,
   licenseOrder,
@@ -36,6 +35,7 @@ import {
   timeOf,
 } from '../license/request.js';
 import { licenseText } from '../license/text.js';
+import { issueWarnings } from '../output/issue-warnings.js';
 import { printable } from '../output/text.js';
 import { addIssueFlags, type IssueFlags, requestOfFlags } from './license-issue-flags.js';
 

@@ -2,7 +2,7 @@ import type { Command } from 'commander';
 import { action, type CommandContext } from '../context.js';
 import { positiveIntegerOf } from '../output/arguments.js';
 import { maintenanceText } from '../output/maintenance.js';
-import { followMaintenance } from './follow-maintenance.js';
+import { followMaintenance } from '../upgrade/follow-maintenance.js';
 
 async function show(context: CommandContext, flags: { run?: number; follow?: boolean }): Promise<void> {
   await context.withClient(async (client) => {

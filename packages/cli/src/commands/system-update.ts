@@ -13,7 +13,7 @@ import { confirm } from '../output/confirm.js';
 import { batchSize, maintenanceText } from '../output/maintenance.js';
 import { formatTable } from '../output/table.js';
 import { type Palette, printable } from '../output/text.js';
-import { followMaintenance } from './follow-maintenance.js';
+import { followMaintenance } from '../upgrade/follow-maintenance.js';
 
 /** A little longer than the controller waits for the hosts' checks, ms. */
 const checkTimeoutMs = 150_000;

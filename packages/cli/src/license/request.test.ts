@@ -1,5 +1,5 @@
 import { test } from 'tap';
-import { issueWarnings } from './issue-warnings.js';
+import { issueWarnings } from '../output/issue-warnings.js';
 import { licenseOrder, mergeRequests, parseRequest, timeOf } from './request.js';
 
 const day = 86_400_000;

@@ -6,7 +6,7 @@ import {
   type NodeLeaseView,
   timeLeft,
 } from '@shoal/common';
-import { unaskedLimits } from '../license/issue-warnings.js';
+import { unaskedLimits } from './issue-warnings.js';
 import type { Palette } from './text.js';
 import { left, localTime, printable } from './text.js';
 

@@ -8,7 +8,7 @@ import {
   type ServiceSpec,
   ShoalError,
 } from '@shoal/common';
-import { readSpec } from '../commands/spec.js';
+import { readSpec } from '../blueprint/read-spec.js';
 import type { CommandContext } from '../context.js';
 import { neededPackages } from './needed.js';
 

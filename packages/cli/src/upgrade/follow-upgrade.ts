@@ -1,9 +1,9 @@
 import { ShoalError, type UpgradeView, upgradeSummary } from '@shoal/common';
 import type { ControllerClient } from '../client/client.js';
-import { watchMaintenance } from '../commands/follow-maintenance.js';
-import { keepFollowing } from '../commands/keep-following.js';
 import type { CommandContext } from '../context.js';
+import { keepFollowing } from '../output/keep-following.js';
 import { printable } from '../output/text.js';
+import { watchMaintenance } from './follow-maintenance.js';
 
 /**
  * Prints the progress of the newest upgrade until it ends, and returns it. Waits while the controller restarts.

@@ -1,4 +1,4 @@
-import type { AdoptableProgram } from '../api/views/adoption-views.js';
+import type { AdoptableProgram } from './adoption-views.js';
 
 /** The programs that can be adopted. Each has a blueprint `adopted-PROGRAM`. */
 export const adoptablePrograms: readonly AdoptableProgram[] = ['nginx', 'haproxy', 'krakend'];

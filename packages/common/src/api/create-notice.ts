@@ -1,4 +1,4 @@
-import type { Notice } from './views/notice.js';
+import type { Notice } from '../errors/notice.js';
 
 /** What a notice needs at least. */
 export type NoticeDraft = Pick<Notice, 'code' | 'subject' | 'text'> & Partial<Notice>;

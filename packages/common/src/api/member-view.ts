@@ -1,6 +1,6 @@
 import type { Member } from '@shoal/gossip';
 import { formatAddress } from '../rpc/address.js';
-import type { MemberView } from './views.js';
+import type { MemberView } from '../template/member-view.js';
 
 /** A member as operations and templates see it. */
 export function memberView({

@@ -1,4 +1,4 @@
-import type { Notice, NoticeAction } from './views/notice.js';
+import type { Notice, NoticeAction } from '../errors/notice.js';
 
 /**
  * A notice in one line, with its commands:

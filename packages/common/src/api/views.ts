@@ -3,17 +3,25 @@
  * comments as descriptions: run `npm run gen` after a change.
  */
 
-export type * from './views/acme-views.js';
+export type * from '../adoption/adoption-views.js';
+export type * from '../blueprint/report-views.js';
+export type * from '../certificates/acme-views.js';
+export type * from '../certificates/certificate-views.js';
+export type * from '../errors/notice.js';
+export type * from '../identity/gossip-key-state.js';
+export type * from '../images/image-views.js';
+export type * from '../packages/package-views.js';
+export type * from '../ports/probe-view.js';
+export type * from '../template/member-view.js';
+export type * from '../text/numbers.js';
 export type * from './views/add-host-views.js';
 export type * from './views/addition-views.js';
-export type * from './views/adoption-views.js';
 export type * from './views/alert-views.js';
 export type * from './views/api-token-views.js';
 export type * from './views/audit-views.js';
 export type * from './views/backup-views.js';
 export type * from './views/ban-views.js';
 export type * from './views/blueprint-views.js';
-export type * from './views/certificate-views.js';
 export type * from './views/cli-login-views.js';
 export type * from './views/cluster-views.js';
 export type * from './views/controller-view.js';
@@ -21,16 +29,11 @@ export type * from './views/error-view.js';
 export type * from './views/event-views.js';
 export type * from './views/gossip-key-views.js';
 export type * from './views/host-check-views.js';
-export type * from './views/image-views.js';
 export type * from './views/license-views.js';
 export type * from './views/maintenance-views.js';
 export type * from './views/node-views.js';
-export type * from './views/notice.js';
-export type * from './views/numbers.js';
 export type * from './views/operation-views.js';
-export type * from './views/package-views.js';
 export type * from './views/recovery-views.js';
-export type * from './views/report-views.js';
 export type * from './views/revision-views.js';
 export type * from './views/rollout-views.js';
 export type * from './views/second-factor-views.js';

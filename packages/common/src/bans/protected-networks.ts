@@ -1,7 +1,7 @@
-import type { MemberView } from '../api/views.js';
 import { isMapping } from '../config/is-mapping.js';
 import { parseAddress } from '../rpc/address.js';
 import type { Params } from '../spec/spec.js';
+import type { MemberView } from '../template/member-view.js';
 import { type Network, overlaps, readNetwork } from './network.js';
 
 /** A network that is never banned. `why` continues the sentence "It covers ...". */

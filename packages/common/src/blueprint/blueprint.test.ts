@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import t from 'tap';
-import { formatProblems } from '../config/problems.js';
+import { formatProblems } from '../errors/problems.js';
 import { ShoalError } from '../errors/shoal-error.js';
 import { builtinBlueprintsDir } from './blueprint-directory.js';
 import { compareVersions } from './blueprint-set.js';

@@ -1,5 +1,5 @@
 import t from 'tap';
-import { formatProblem } from '../config/problems.js';
+import { formatProblem } from '../errors/problems.js';
 import { blueprintFilesOf } from './blueprint-files.js';
 import { lintBlueprint } from './lint-blueprint.js';
 

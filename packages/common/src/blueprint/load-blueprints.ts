@@ -1,6 +1,6 @@
 import { readdir } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { problemsError } from '../config/problems.js';
+import { problemsError } from '../errors/problems.js';
 import type { Problem } from '../errors/shoal-error.js';
 import { ShoalError } from '../errors/shoal-error.js';
 import { readBlueprintArchive } from './blueprint-archive.js';

@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto';
 import { didYouMean } from '../config/nearest.js';
-import { problemsError } from '../config/problems.js';
 import { validationProblems } from '../config/validate.js';
 import type { Validator } from '../config/validator.js';
 import { compileSchema } from '../config/validator.js';
 import type { DocumentPath, YamlDocument } from '../config/yaml-document.js';
 import { parseYaml } from '../config/yaml-document.js';
+import { problemsError } from '../errors/problems.js';
 import type { Problem } from '../errors/shoal-error.js';
 import { ShoalError } from '../errors/shoal-error.js';
 import { canonicalJson } from '../identity/canonical-json.js';

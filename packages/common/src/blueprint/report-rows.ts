@@ -1,6 +1,6 @@
-import type { ReportValues } from '../api/views/report-views.js';
 import { isMapping } from '../config/is-mapping.js';
 import { reportLimits } from './report-limits.js';
+import type { ReportValues } from './report-views.js';
 
 /** The rows that a report's command printed, or what is wrong with them. */
 export function parseRows(text: string): readonly ReportValues[] | { readonly fault: string } {

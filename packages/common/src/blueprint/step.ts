@@ -1,4 +1,4 @@
-import type { AdoptableProgram } from '../api/views/adoption-views.js';
+import type { AdoptableProgram } from '../adoption/adoption-views.js';
 import type { Duration } from '../spec/spec.js';
 
 /**

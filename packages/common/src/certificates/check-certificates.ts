@@ -1,16 +1,16 @@
-import type { CertificateView } from '../api/views.js';
 import type { Blueprint } from '../blueprint/blueprint.js';
 import { didYouMean } from '../config/nearest.js';
 import type { DocumentPath } from '../config/yaml-document.js';
 import { type NodePlace, resolveEachLayer, resolveOnNodes } from '../manifest/resolve-params.js';
 import type { ServiceSpec } from '../spec/spec.js';
+import { listed } from '../text/listed.js';
 import { utcTime } from '../time/utc-time.js';
-import { listed } from '../words/listed.js';
 import {
   certificatePlaces,
   certificateReferences,
   type SpecCertificateUse,
 } from './certificate-references.js';
+import type { CertificateView } from './certificate-views.js';
 import { coversHost } from './covers-host.js';
 
 /** A certificate that a spec can refer to. */

@@ -1,4 +1,4 @@
-import type { CertificateView } from '../api/views/certificate-views.js';
+import type { CertificateView } from './certificate-views.js';
 
 const dayMs = 86_400_000;
 

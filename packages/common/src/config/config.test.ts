@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import t from 'tap';
+import { formatProblems } from '../errors/problems.js';
 import { ShoalError } from '../errors/shoal-error.js';
 import { formatDuration, parseDuration } from './duration.js';
 import { nearest } from './nearest.js';
-import { formatProblems } from './problems.js';
 import { readConfig } from './read-config.js';
 import { validate } from './validate.js';
 import type { JsonSchema, Validator } from './validator.js';

@@ -1,9 +1,9 @@
+import { problemsError } from '../errors/problems.js';
 import type { Problem } from '../errors/shoal-error.js';
 import { ShoalError } from '../errors/shoal-error.js';
 import { readTextFile } from '../text/read-text.js';
 import { environmentLayer, flagLayer } from './config-layers.js';
 import { isMapping } from './is-mapping.js';
-import { problemsError } from './problems.js';
 import { findMistakes } from './schema-mistakes.js';
 import { pointer } from './validate.js';
 import type { Validator } from './validator.js';

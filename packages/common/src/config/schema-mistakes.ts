@@ -1,7 +1,7 @@
 import type { ErrorObject } from 'ajv/dist/2020.js';
+import { hasEnoughProblems } from '../errors/problems.js';
 import { candidatesFor, describeMistake, duplicateIndex } from './describe-mistake.js';
 import { nearest } from './nearest.js';
-import { hasEnoughProblems } from './problems.js';
 import type { Validator } from './validator.js';
 import type { DocumentPath } from './yaml-document.js';
 

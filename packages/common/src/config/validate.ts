@@ -1,6 +1,6 @@
+import { problemsError } from '../errors/problems.js';
 import type { ErrorReason } from '../errors/reasons.js';
 import type { Problem } from '../errors/shoal-error.js';
-import { problemsError } from './problems.js';
 import { findMistakes } from './schema-mistakes.js';
 import type { Validator } from './validator.js';
 import type { DocumentPath, YamlDocument } from './yaml-document.js';

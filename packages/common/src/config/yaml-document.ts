@@ -1,11 +1,11 @@
 import type { LineCounter } from 'yaml';
+import { problemsError } from '../errors/problems.js';
 import type { Problem, SourcePosition } from '../errors/shoal-error.js';
 import { ShoalError } from '../errors/shoal-error.js';
 import { withPlainLineEnds } from '../text/decode-text.js';
 import { atOnce, inTurns, type Steps } from '../time/steps.js';
 import { composeYaml, maxYamlDepth } from './compose-yaml.js';
 import { loadYaml } from './lazy.js';
-import { problemsError } from './problems.js';
 import { badReference, oddTexts, offsetOf, type Remark } from './yaml-places.js';
 import { syntaxRemarks } from './yaml-syntax.js';
 

@@ -1,5 +1,5 @@
-import type { NoticeAction } from '../api/views/notice.js';
 import { messageOf } from './message-of.js';
+import type { NoticeAction } from './notice.js';
 import { type ErrorReason, errorReasons } from './reasons.js';
 
 /**

@@ -2,6 +2,7 @@ import { createPrivateKey, randomBytes, webcrypto, X509Certificate } from 'node:
 import { isIP } from 'node:net';
 import type { JsonGeneralName, PublicKey } from '@peculiar/x509';
 import { ShoalError } from '../errors/shoal-error.js';
+import { controllerServerName } from '../rpc/server-name.js';
 import { toPem } from './certificate-request.js';
 import { validateNodeName } from './node-name.js';
 import type { OperatorRole } from './principal.js';
@@ -13,7 +14,6 @@ import {
   operatorUri,
   userUri,
 } from './principal.js';
-import { controllerServerName } from './server-name.js';
 import { loadX509 } from './x509.js';
 
 const dayMs = 86_400_000;

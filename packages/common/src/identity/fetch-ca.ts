@@ -1,7 +1,7 @@
 import { ShoalError } from '../errors/shoal-error.js';
 import { formatAddress } from '../rpc/address.js';
+import { presentedChain } from '../rpc/presented-chain.js';
 import { toPem } from './certificate-request.js';
-import { presentedChain } from './presented-chain.js';
 import { certificateFingerprint } from './principal.js';
 
 /**

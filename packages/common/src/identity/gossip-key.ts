@@ -1,5 +1,5 @@
 import { createHash, randomBytes } from 'node:crypto';
-import type { GossipKeyState } from '../api/views.js';
+import type { GossipKeyState } from './gossip-key-state.js';
 
 /** Bytes of a gossip key: AES-256. */
 const keyBytes = 32;

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
-import type { StoredImage } from '../api/views/image-views.js';
 import { ShoalError } from '../errors/shoal-error.js';
 import { readJsonList } from '../files/read-json-list.js';
 import { repositoryDirectory } from '../packages/repository.js';
+import type { StoredImage } from './image-views.js';
 
 /** Where a repository keeps archives of images. */
 export function imagesDirectory(repository: string = repositoryDirectory): string {

@@ -1,7 +1,7 @@
 import t from 'tap';
 import { createBlueprintSet } from '../blueprint/blueprint-set.js';
-import { formatProblems } from '../config/problems.js';
 import { parseYaml } from '../config/yaml-document.js';
+import { formatProblems } from '../errors/problems.js';
 import { ShoalError } from '../errors/shoal-error.js';
 import type { ManifestService } from '../manifest/manifest.js';
 import { parseSpec } from '../spec/parse-spec.js';

@@ -1,6 +1,6 @@
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
-import { problemsError } from '../config/problems.js';
 import type { YamlDocument } from '../config/yaml-document.js';
+import { problemsError } from '../errors/problems.js';
 import type { Problem } from '../errors/shoal-error.js';
 import type { Manifest } from '../manifest/manifest.js';
 import type { Spec } from '../spec/spec.js';

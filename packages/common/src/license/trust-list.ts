@@ -1,10 +1,10 @@
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { problemsError } from '../config/problems.js';
 import { validate } from '../config/validate.js';
 import { compileSchema } from '../config/validator.js';
 import { parseYaml } from '../config/yaml-document.js';
+import { problemsError } from '../errors/problems.js';
 import { ShoalError } from '../errors/shoal-error.js';
 import { isCheckout } from '../installation.js';
 import { licenseKeyId } from './license-key.js';

@@ -2,7 +2,7 @@ import type { KnownCertificate } from '../certificates/check-certificates.js';
 import { coversHost } from '../certificates/covers-host.js';
 import type { DocumentPath } from '../config/yaml-document.js';
 import type { CreateSpec, Spec } from '../spec/spec.js';
-import { listed } from '../words/listed.js';
+import { listed } from '../text/listed.js';
 import type { SpecSurroundings } from './check-spec.js';
 
 /** A problem in `create`. */

@@ -1,7 +1,7 @@
 import type { BlueprintSet, LoadedBlueprint } from '../blueprint/blueprint-set.js';
 import { parameterMistakes } from '../blueprint/parameters.js';
 import { certificateReferences } from '../certificates/certificate-references.js';
-import { problemsError } from '../config/problems.js';
+import { problemsError } from '../errors/problems.js';
 import type { Problem } from '../errors/shoal-error.js';
 import type { RevisionImages } from '../images/image.js';
 import { secretReferences } from '../secrets/references.js';

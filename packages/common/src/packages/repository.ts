@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { join } from 'node:path';
-import type { PackageView } from '../api/views/package-views.js';
 import { ShoalError } from '../errors/shoal-error.js';
 import { readJsonList } from '../files/read-json-list.js';
+import type { PackageView } from './package-views.js';
 import { debianArchitecture } from './platform.js';
 
 /** Where root adds packages on the controller's host. The controller can only read it. */

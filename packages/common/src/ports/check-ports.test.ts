@@ -1,8 +1,8 @@
 import t from 'tap';
 import type { Blueprint, PortDefinition } from '../blueprint/blueprint.js';
 import { createBlueprintSet } from '../blueprint/blueprint-set.js';
-import { formatProblems } from '../config/problems.js';
 import { parseYaml } from '../config/yaml-document.js';
+import { formatProblems } from '../errors/problems.js';
 import { ShoalError } from '../errors/shoal-error.js';
 import { parseSpec } from '../spec/parse-spec.js';
 import { checkPorts } from './check-ports.js';

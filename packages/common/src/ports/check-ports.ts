@@ -1,14 +1,14 @@
 import { setImmediate } from 'node:timers/promises';
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
 import { parameterPlaces } from '../blueprint/schema-places.js';
-import { hasEnoughProblems, problemsError } from '../config/problems.js';
 import { pointer } from '../config/validate.js';
 import type { DocumentPath, YamlDocument } from '../config/yaml-document.js';
+import { hasEnoughProblems, problemsError } from '../errors/problems.js';
 import type { Problem } from '../errors/shoal-error.js';
 import { keyIn, paramLayers, resolveLayers, runsOn } from '../manifest/resolve-params.js';
 import type { Spec } from '../spec/spec.js';
 import { usedVariables } from '../template/used-variables.js';
-import { listed } from '../words/listed.js';
+import { listed } from '../text/listed.js';
 import { portsClash } from './listening-port.js';
 import { type NodeWithAddress, type SpecPort, SpecPorts, textsOfPort } from './spec-ports.js';
 

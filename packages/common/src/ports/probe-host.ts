@@ -1,7 +1,7 @@
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { connect, isIP, isIPv6 } from 'node:net';
-import type { ProbeOutcome, ProbeView } from '../api/views.js';
+import type { ProbeOutcome, ProbeView } from './probe-view.js';
 
 /** The agent's default gossip port. The check listens there on a new host. */
 export const probePort = 9896;

@@ -1,5 +1,5 @@
 import type { ChannelOptions } from '@grpc/grpc-js';
-import { controllerServerName } from '../identity/server-name.js';
+import { controllerServerName } from './server-name.js';
 
 /**
  * Options for all gRPC connections to a controller. The proxies in `http_proxy` and `grpc_proxy` aren't used,

@@ -1,8 +1,8 @@
 import type { X509Certificate } from 'node:crypto';
 import { ShoalError } from '../errors/shoal-error.js';
-import { presentedChain } from '../identity/presented-chain.js';
 import { lengthOfTime } from '../time/time-left.js';
 import { parseAddress } from './address.js';
+import { presentedChain } from './presented-chain.js';
 
 /** Time limit for asking the server for its certificate again, in ms. */
 const timeoutMs = 3000;

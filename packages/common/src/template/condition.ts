@@ -1,5 +1,5 @@
 import type { Value } from 'liquidjs';
-import { problemsError } from '../config/problems.js';
+import { problemsError } from '../errors/problems.js';
 import type { Problem } from '../errors/shoal-error.js';
 import type { LiquidEngine } from './liquid.js';
 import { loadLiquid } from './liquid.js';

@@ -1,4 +1,4 @@
-import { problemsError } from '../config/problems.js';
+import { problemsError } from '../errors/problems.js';
 import type { Problem } from '../errors/shoal-error.js';
 import { loadLiquid, parseTemplate, renderParsed } from './liquid.js';
 import { templateProblem, undefinedVariable } from './template-problem.js';

@@ -1,4 +1,4 @@
-import type { MemberView } from '../api/views.js';
+import type { MemberView } from './member-view.js';
 
 /** The health that a node reports for its services through gossip. */
 export type ServingHealth = 'healthy' | 'unhealthy' | 'unknown';

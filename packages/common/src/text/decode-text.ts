@@ -1,4 +1,4 @@
-import { problemsError } from '../config/problems.js';
+import { problemsError } from '../errors/problems.js';
 import type { ShoalError } from '../errors/shoal-error.js';
 import { binaryKind } from './binary-kind.js';
 import { guessEncoding } from './guess-encoding.js';

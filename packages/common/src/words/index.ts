@@ -3,6 +3,7 @@
  * imports what works in browsers.
  */
 
+export * from '../text/listed.js';
 export * from './alike-nodes.js';
 export * from './backup-words.js';
 export * from './capitalized.js';
@@ -11,7 +12,6 @@ export * from './drained-words.js';
 export * from './escape-invisible.js';
 export * from './history-words.js';
 export * from './latency-text.js';
-export * from './listed.js';
 export * from './log-words.js';
 export * from './long-text.js';
 export * from './maintenance-words.js';

@@ -1,9 +1,9 @@
 import { test } from 'tap';
 import type { PlanNode } from '../api/views.js';
+import { listed } from '../text/listed.js';
 import { groupAlike } from './alike-nodes.js';
 import { drainedWords } from './drained-words.js';
 import { latencyText } from './latency-text.js';
-import { listed } from './listed.js';
 
 test('of many texts the first are named, and the others counted', async (t) => {
   t.equal(listed([], 2), '');

@@ -3,7 +3,7 @@ import type { JSX } from 'preact';
 import { call } from '../api/operations.js';
 import { useQuery } from '../lib/use-query.js';
 import { SecondFactorPanel } from '../second-factor/second-factor-panel.js';
-import type { PageProps } from '../shell.js';
+import type { PageProps } from '../state/session.js';
 import { Page } from '../ui/page.js';
 import { QueryResult } from '../ui/query-result.js';
 import { PasswordPanel } from '../users/password-panel.js';

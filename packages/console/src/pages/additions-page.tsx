@@ -5,7 +5,7 @@ import { HostsForm } from '../additions/hosts-form.js';
 import { additionLooks } from '../additions/looks.js';
 import { call } from '../api/operations.js';
 import { usePoll } from '../lib/use-poll.js';
-import type { PageProps } from '../shell.js';
+import type { PageProps } from '../state/session.js';
 import { Link } from '../ui/link.js';
 import { ErrorNotice } from '../ui/notice.js';
 import { Page, Section } from '../ui/page.js';

@@ -6,7 +6,7 @@ import { ChainState } from '../audit/chain-state.js';
 import { downloadAudit } from '../audit/download-audit.js';
 import { useQuery } from '../lib/use-query.js';
 import { useRequest } from '../lib/use-request.js';
-import type { PageProps } from '../shell.js';
+import type { PageProps } from '../state/session.js';
 import { ErrorNotice } from '../ui/notice.js';
 import { Page } from '../ui/page.js';
 import { QueryResult } from '../ui/query-result.js';

@@ -7,8 +7,8 @@ import { CertificateBadge } from '../certificates/cells.js';
 import { RemoveCertificate, RenewCertificate, RestoreCertificate } from '../certificates/change-dialogs.js';
 import { Details } from '../certificates/details.js';
 import { usePoll } from '../lib/use-poll.js';
-import type { PageProps } from '../shell.js';
 import { may } from '../state/roles.js';
+import type { PageProps } from '../state/session.js';
 import { ErrorNotice } from '../ui/notice.js';
 import { Loading, Page } from '../ui/page.js';
 

@@ -1,8 +1,8 @@
 import { logViewPath, parseLogView } from '@shoal/common/log-search';
 import type { JSX } from 'preact';
 import { LogPanel } from '../logs/log-panel.js';
-import type { PageProps } from '../shell.js';
 import { location, navigate } from '../state/router.js';
+import type { PageProps } from '../state/session.js';
 import { useStore } from '../state/store.js';
 import { Page } from '../ui/page.js';
 

@@ -1,8 +1,8 @@
 import type { JSX } from 'preact';
 import { BansPanel } from '../protection/bans-panel.js';
 import { UnderAttackPanel } from '../protection/under-attack-panel.js';
-import type { PageProps } from '../shell.js';
 import { may } from '../state/roles.js';
+import type { PageProps } from '../state/session.js';
 import { Page } from '../ui/page.js';
 
 /** What keeps floods away from the services. */

@@ -5,7 +5,7 @@ import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { call } from '../api/operations.js';
 import { useQuery } from '../lib/use-query.js';
-import type { PageProps } from '../shell.js';
+import type { PageProps } from '../state/session.js';
 import { refreshSession } from '../state/session.js';
 import { Page } from '../ui/page.js';
 import { QueryResult } from '../ui/query-result.js';

@@ -2,8 +2,14 @@ import type { Rights } from '@shoal/common';
 import { ApiError } from '../api/api-error.js';
 import { setUnauthenticatedHandler } from '../api/http.js';
 import { forgetOperations } from '../api/routes.js';
-import { readSession, type Session } from '../api/session.js';
+import { readSession, type Session, type User } from '../api/session.js';
 import { createStore, type Store, useStore } from './store.js';
+
+/** The current user, and the parameters in the address. */
+export interface PageProps {
+  readonly user: User;
+  readonly params: Readonly<Record<string, string>>;
+}
 
 export type SessionState =
   | { readonly kind: 'loading' }

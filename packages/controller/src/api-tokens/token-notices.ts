@@ -1,8 +1,8 @@
 import { createNotice, listed, type Notice, type NoticeAction, seeAction, utcTime } from '@shoal/common';
 import type { Users } from '../access/users.js';
-import type { RestoredMark } from '../backup/write-data.js';
 import { getJson, listJson } from '../store/json.js';
 import { keys } from '../store/keys.js';
+import type { RestoredMark } from '../store/restored.js';
 import type { Store } from '../store/store.js';
 import { stateOf, type TokenRecord } from './token-record.js';
 

@@ -14,6 +14,7 @@ import { auditWrite } from '../audit/audit.js';
 import type { ControllerConfig } from '../config.js';
 import { getJson, putJson } from '../store/json.js';
 import { keys } from '../store/keys.js';
+import type { RestoredMark } from '../store/restored.js';
 import { SerialQueue } from '../store/serial-queue.js';
 import type { Store, Write } from '../store/store.js';
 import type { Timeline } from '../timeline/timeline.js';
@@ -31,7 +32,6 @@ import {
   expiredBackups,
   nextBackupAt,
 } from './schedule.js';
-import type { RestoredMark } from './write-data.js';
 
 /** What backups need. */
 export interface BackupComponents {

@@ -5,20 +5,12 @@ import { openChainedStore } from '../audit/chained-store.js';
 import { installFileWrites } from '../license/license-file.js';
 import { putJson, updateJson } from '../store/json.js';
 import { keys } from '../store/keys.js';
+import type { RestoredMark } from '../store/restored.js';
 import type { Write } from '../store/store.js';
 import { openSealingKey } from '../vault/sealing-key.js';
 import { type BackupRecord, clusterFiles } from './records.js';
 import type { BackupState } from './schedule.js';
 import { withStore } from './store-copies.js';
-
-/** What the store records about the last restore. Times are in ms since the epoch. */
-export interface RestoredMark {
-  readonly at: number;
-  readonly by: string;
-  readonly backupAt: number;
-  /** It is in the log and the timeline. */
-  readonly reported?: boolean;
-}
 
 /** The configuration from the backup, in the data directory. It isn't used: hosts differ. */
 export const restoredConfigFile = 'controller.yaml.restored';

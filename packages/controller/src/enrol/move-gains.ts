@@ -1,6 +1,6 @@
 import { plainSecrets, resolveParams, runsOn } from '@shoal/common';
 import { asWritten, type NodePlace, type RevisionContent } from '../manifests/manifests.js';
-import { namesIn } from '../scopes/reference-users.js';
+import { namesIn } from '../manifests/references.js';
 
 const kinds = ['secret', 'certificate', 'signing key'] as const;
 

@@ -33,7 +33,6 @@ import type { Nodes } from '../nodes/nodes.js';
 import type { Session } from '../nodes/session.js';
 import type { Packages } from '../packages/packages.js';
 import type { Recovery } from '../recovery/recovery.js';
-import type { CanaryComparison } from '../rollout/canary-traffic.js';
 import type { RolloutDriver } from '../rollout/driver.js';
 import type { Rollouts } from '../rollout/rollouts.js';
 import type { Roster } from '../roster/roster.js';
@@ -48,6 +47,7 @@ import type { Timeline } from '../timeline/timeline.js';
 import type { UnderAttack } from '../under-attack/under-attack.js';
 import type { Upgrades } from '../upgrade/upgrades.js';
 import type { Secrets } from '../vault/secrets.js';
+import type { CanaryComparison } from '../watch/canary-traffic.js';
 
 /** The parts of the controller that do the work of operations. */
 export interface OperationParts {

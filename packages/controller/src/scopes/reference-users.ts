@@ -1,22 +1,15 @@
 import {
-  type Blueprint,
   canonicalJson,
-  certificateReferences,
   inScope,
-  type Params,
   paramLayers,
   resolveLayers,
   resolveParams,
   runsOn,
   type Scope,
-  secretReferences,
-  signingKeyReferences,
 } from '@shoal/common';
 import type { NodePlace, RevisionContent } from '../manifests/manifests.js';
+import { namesIn, type ReferenceKind } from '../manifests/references.js';
 import { byPlacement, withFuturePlaces } from './spec-effect.js';
-
-/** What parameters can refer to. Each gives a service something confidential. */
-export type ReferenceKind = 'secret' | 'certificate' | 'signing key';
 
 /** The things of one kind by where they go. Each has the name of one service that gets it there. */
 export interface ReferenceUsers {
@@ -80,15 +73,6 @@ function writtenIn(
       name,
     })),
   );
-}
-
-/** The confidential things of one kind that these parameters refer to. */
-export function namesIn(kind: ReferenceKind, blueprint: Blueprint, params: Params): string[] {
-  if (kind === 'signing key')
-    return signingKeyReferences(blueprint, params).flatMap(({ name, isPublic }) => (isPublic ? [] : name));
-  const references =
-    kind === 'secret' ? [...secretReferences(params)] : certificateReferences(blueprint, params);
-  return references.map(({ name }) => name);
 }
 
 function usesOf(

@@ -17,18 +17,14 @@ import {
   type RevisionContent,
   type SecretVersions,
 } from '../manifests/manifests.js';
+import type { ReferenceKind } from '../manifests/references.js';
 import type { Nodes } from '../nodes/nodes.js';
 import type { Targets } from '../nodes/targets.js';
 import type { Rollouts } from '../rollout/rollouts.js';
 import type { Vault } from '../vault/vault.js';
 import { type Caller, outsideScope } from './outside-scope.js';
 import { Reach } from './reach.js';
-import {
-  addedReferences,
-  type ReferenceKind,
-  type ReferenceUsers,
-  referenceUsers,
-} from './reference-users.js';
+import { addedReferences, type ReferenceUsers, referenceUsers } from './reference-users.js';
 import { changesOutside, changesOutsideAt, noContent } from './spec-effect.js';
 
 /** How many things a refusal names. */

@@ -8,13 +8,13 @@ import {
   version,
 } from '@shoal/common';
 import type { Alerts } from '../alerts/alerts.js';
+import { type RefusedRequests, refusedNotices, refusedRequests } from '../alerts/refused-requests.js';
 import type { AuditKeeper } from '../audit/audit-keeper.js';
 import type { Backups } from '../backup/backups.js';
 import { faultNotices } from '../blueprints/known-faults.js';
 import type { Exports } from '../export/exports.js';
 import type { GossipKeys } from '../gossip-keys/gossip-keys.js';
 import type { LicenseKeeper } from '../license/license-keeper.js';
-import { type RefusedRequests, refusedNotices, refusedRequests } from '../license/refused-requests.js';
 import type { Maintenance } from '../maintenance/maintenance.js';
 import type { Manifests } from '../manifests/manifests.js';
 import { certificateNotices } from '../nodes/certificate-ends.js';

@@ -1,5 +1,5 @@
+import type { Integer, Timestamp } from '../../text/numbers.js';
 import type { AuditCheck, AuditEntry, AuditResult, AuditStatus } from '../views/audit-views.js';
-import type { Integer, Timestamp } from '../views/numbers.js';
 import type { ListLimit, Name, NoInput } from './inputs.js';
 
 type AuditFilter = {

@@ -1,5 +1,5 @@
+import type { Integer } from '../../text/numbers.js';
 import type { Ban } from '../views/ban-views.js';
-import type { Integer } from '../views/numbers.js';
 
 /** An IP address, or a network such as `192.0.2.0/24`. @minLength 1 @maxLength 100 */
 type NetworkText = string;

@@ -1,6 +1,7 @@
+import type { MemberView } from '../../template/member-view.js';
+import type { Integer } from '../../text/numbers.js';
 import type { ClusterEvent, NewTokenView, StatusView, TokenView } from '../views/cluster-views.js';
-import type { MemberView, NodeView } from '../views/node-views.js';
-import type { Integer } from '../views/numbers.js';
+import type { NodeView } from '../views/node-views.js';
 import type { IdentityView, OperationDescription } from '../views/operation-views.js';
 import type { Name, NoInput } from './inputs.js';
 

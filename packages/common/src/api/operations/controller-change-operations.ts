@@ -1,5 +1,5 @@
+import type { Integer } from '../../text/numbers.js';
 import type { NewTokenView } from '../views/cluster-views.js';
-import type { Integer } from '../views/numbers.js';
 import type { Name, NoInput } from './inputs.js';
 
 /** A token for `shoal controller add`. */

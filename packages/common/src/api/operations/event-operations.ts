@@ -1,5 +1,5 @@
+import type { Integer, Timestamp } from '../../text/numbers.js';
 import type { EventKind, EventView } from '../views/event-views.js';
-import type { Integer, Timestamp } from '../views/numbers.js';
 import type { Name } from './inputs.js';
 
 type EventFilter = {

@@ -1,4 +1,5 @@
-import type { HostRequirementsView, ProbeView } from '../views/host-check-views.js';
+import type { ProbeView } from '../../ports/probe-view.js';
+import type { HostRequirementsView } from '../views/host-check-views.js';
 import type { Name } from './inputs.js';
 
 /** The cluster's part in the check of new hosts. Neither operation changes anything. */

@@ -1,5 +1,5 @@
 import type { RolloutStrategy } from '../../spec/spec.js';
-import type { Integer } from '../views/numbers.js';
+import type { Integer } from '../../text/numbers.js';
 
 // Inputs are aliases: unlike interfaces, they can be passed where any record is accepted.
 

@@ -1,5 +1,5 @@
+import type { Integer } from '../../text/numbers.js';
 import type { MaintenanceRunView } from '../views/maintenance-views.js';
-import type { Integer } from '../views/numbers.js';
 
 /** Work that is done on one host after another: system updates, and upgrades of the agents. */
 export interface MaintenanceOperations {

@@ -1,5 +1,5 @@
+import type { Integer } from '../../text/numbers.js';
 import type { SecretView } from '../views/cluster-views.js';
-import type { Integer } from '../views/numbers.js';
 import type { NoInput } from './inputs.js';
 
 /** @pattern {@link secretNamePattern} @expected {@link secretNameExpected} */

@@ -1,5 +1,5 @@
+import type { Integer } from '../../text/numbers.js';
 import type { MaintenanceRunView } from '../views/maintenance-views.js';
-import type { Integer } from '../views/numbers.js';
 import type { NodeNames } from './inputs.js';
 
 type ChosenNodes = {

@@ -1,6 +1,6 @@
+import type { Integer, Timestamp } from '../../text/numbers.js';
 import type { AddHostStep, AddHostStepState } from './add-host-views.js';
 import type { HostCheckView } from './host-check-views.js';
-import type { Integer, Timestamp } from './numbers.js';
 
 /** A host to add, and how the controller reaches it over SSH. */
 export type NewHost = {

@@ -1,6 +1,6 @@
 import type { Blueprint } from '../../blueprint/blueprint.js';
 import type { Problem } from '../../errors/shoal-error.js';
-import type { Timestamp } from './numbers.js';
+import type { Timestamp } from '../../text/numbers.js';
 
 /** Where a blueprint came from. */
 export type BlueprintSource = 'built-in' | 'directory' | 'uploaded';

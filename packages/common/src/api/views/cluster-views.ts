@@ -1,11 +1,12 @@
+import type { Notice } from '../../errors/notice.js';
 import type { Tier } from '../../license/tiers.js';
+import type { MemberView } from '../../template/member-view.js';
+import type { Integer, Timestamp } from '../../text/numbers.js';
 import type { BackupStatusView, DataBackupView } from './backup-views.js';
 import type { ListedController } from './controller-view.js';
 import type { GossipKeysView } from './gossip-key-views.js';
 import type { LicenseChange, LicenseView } from './license-views.js';
-import type { MemberView, NodeView } from './node-views.js';
-import type { Notice } from './notice.js';
-import type { Integer, Timestamp } from './numbers.js';
+import type { NodeView } from './node-views.js';
 import type { Scope } from './operation-views.js';
 import type { RevisionView } from './revision-views.js';
 import type { RolloutView, StepEventView } from './rollout-views.js';

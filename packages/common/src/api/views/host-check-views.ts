@@ -1,4 +1,4 @@
-import type { Integer, Timestamp } from './numbers.js';
+import type { Integer, Timestamp } from '../../text/numbers.js';
 
 /** What a finding is about. Stable, for programs. */
 export type HostCheckTopic =
@@ -107,13 +107,4 @@ export interface HostRequirementsView {
   readonly license: { readonly name: string; readonly nodes: Integer | null; readonly sites: Integer | null };
   /** In the order of the request. */
   readonly hosts: readonly PlannedHostView[];
-}
-
-/** How an attempt to reach a port ended. `unknown`: it couldn't be made. */
-export type ProbeOutcome = 'answered' | 'refused' | 'silent' | 'unknown';
-
-/** Whether a gossip port can be reached. */
-export interface ProbeView {
-  readonly tcp: ProbeOutcome;
-  readonly udp: ProbeOutcome;
 }

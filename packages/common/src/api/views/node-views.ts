@@ -1,21 +1,9 @@
+import type { GossipKeyState } from '../../identity/gossip-key-state.js';
 import type { DriftPolicy } from '../../spec/spec.js';
+import type { MemberState } from '../../template/member-view.js';
+import type { Integer, Timestamp } from '../../text/numbers.js';
 import type { NodeLeaseView } from './license-views.js';
 import type { UpdatesView } from './maintenance-views.js';
-import type { Integer, Timestamp } from './numbers.js';
-
-export type MemberState = 'alive' | 'suspect' | 'dead' | 'left';
-
-/** A member of the gossip, as one other member sees it. */
-export interface MemberView {
-  readonly name: string;
-  /** host:port */
-  readonly address: string;
-  readonly state: MemberState;
-  readonly tags: Readonly<Record<string, string>>;
-  readonly incarnation: Integer;
-  /** When the observer saw the member enter this state. */
-  readonly since: Timestamp;
-}
 
 export type ConvergeStateName = 'unknown' | 'idle' | 'converging' | 'gating' | 'undoing' | 'failed';
 
@@ -73,14 +61,6 @@ export interface ServiceStatusView {
 export interface HashView {
   readonly hash: string;
   readonly revision: Integer;
-}
-
-/** The gossip keys of one member, by fingerprint. No response contains a key itself. */
-export interface GossipKeyState {
-  /** The key that it encrypts with. */
-  readonly primary: string;
-  /** All keys that it can decrypt with, including `primary`. */
-  readonly held: readonly string[];
 }
 
 /** A step whose result was changed on the host after it was applied. */

@@ -1,5 +1,5 @@
 import type { RolloutStrategy } from '../../spec/spec.js';
-import type { Integer, Timestamp } from './numbers.js';
+import type { Integer, Timestamp } from '../../text/numbers.js';
 
 export type RevisionStatus = 'pending' | 'rolling-out' | 'active' | 'failed' | 'aborted' | 'superseded';
 

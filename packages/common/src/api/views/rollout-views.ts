@@ -1,7 +1,7 @@
+import type { Notice } from '../../errors/notice.js';
 import type { RolloutStrategy } from '../../spec/spec.js';
+import type { Integer, Timestamp } from '../../text/numbers.js';
 import type { FailureView, RetryView } from './node-views.js';
-import type { Notice } from './notice.js';
-import type { Integer, Timestamp } from './numbers.js';
 import type { TrafficFigures } from './traffic-views.js';
 
 /**

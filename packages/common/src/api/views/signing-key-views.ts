@@ -1,5 +1,5 @@
 import type { SigningAlgorithm } from '../../spec/spec.js';
-import type { Integer, Timestamp } from './numbers.js';
+import type { Integer, Timestamp } from '../../text/numbers.js';
 
 /** A key of a set, without its private part. */
 export interface TokenKeyView {

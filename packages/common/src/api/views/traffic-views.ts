@@ -1,6 +1,6 @@
-import type { Notice } from './notice.js';
-import type { Integer, Timestamp } from './numbers.js';
-import type { ReportSummary } from './report-views.js';
+import type { ReportSummary } from '../../blueprint/report-views.js';
+import type { Notice } from '../../errors/notice.js';
+import type { Integer, Timestamp } from '../../text/numbers.js';
 
 /** Requests by the class of their status. 5xx are `errors`. */
 export interface StatusCounts {

@@ -1,5 +1,5 @@
+import type { Integer, Timestamp } from '../../text/numbers.js';
 import type { MaintenanceNodeView } from './maintenance-views.js';
-import type { Integer, Timestamp } from './numbers.js';
 
 /** An upgrade of Shoal in the whole cluster. */
 export interface UpgradeView {

@@ -1,4 +1,4 @@
-import type { Integer } from './numbers.js';
+import type { Integer } from '../text/numbers.js';
 
 /** A package file that the controller serves. */
 export interface PackageView {

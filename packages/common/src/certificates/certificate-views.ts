@@ -1,5 +1,5 @@
+import type { Integer } from '../text/numbers.js';
 import type { AcmeView } from './acme-views.js';
-import type { Integer } from './numbers.js';
 
 /** A file with certificates or a key: PEM, DER, PKCS#12 or PKCS#7. */
 export type CertificateFile = {

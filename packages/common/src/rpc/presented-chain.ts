@@ -4,7 +4,7 @@ import type { ConnectionOptions, DetailedPeerCertificate, TLSSocket } from 'node
 import { connect } from 'node:tls';
 import { messageOf } from '../errors/message-of.js';
 import { ShoalError } from '../errors/shoal-error.js';
-import { formatAddress } from '../rpc/address.js';
+import { formatAddress } from './address.js';
 
 /**
  * Maximum length of a certificate chain: the server's certificate, one intermediate certificate, and the CA.

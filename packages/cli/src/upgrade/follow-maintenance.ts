@@ -1,8 +1,8 @@
 import { type MaintenanceRunView, ShoalError } from '@shoal/common';
 import type { ControllerClient } from '../client/client.js';
 import type { CommandContext } from '../context.js';
+import { keepFollowing } from '../output/keep-following.js';
 import { maintenanceLine, maintenanceText } from '../output/maintenance.js';
-import { keepFollowing } from './keep-following.js';
 
 /**
  * Prints a run's progress until it ends, and returns it. If the controller restarts, it waits for it.

@@ -1,7 +1,7 @@
 import { isIPv6, SocketAddress } from 'node:net';
 import { ShoalError } from '../errors/shoal-error.js';
 import { signDocument, verifyDocument } from '../identity/signing.js';
-import { compressContent, decompressContent } from '../manifest/compressed-content.js';
+import { compressContent, decompressContent } from './compressed-content.js';
 
 /** Where an enrolled node is, according to the controller. */
 export interface ListedNode {

@@ -10,8 +10,8 @@ import {
 } from '@shoal/common';
 import type { Manifests } from '../manifests/manifests.js';
 import type { Nodes } from '../nodes/nodes.js';
+import { touchedServices } from '../rollout/change-summary.js';
 import type { RecentTraffic, TrafficStorage } from '../telemetry/storage.js';
-import { touchedServices } from './change-summary.js';
 
 /** The longest period that `TrafficStorage.recent` has, ms. */
 const longestMs = 15 * 60_000;

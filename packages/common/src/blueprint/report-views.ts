@@ -1,4 +1,4 @@
-import type { Integer } from './numbers.js';
+import type { Integer } from '../text/numbers.js';
 
 /** A report that a service's blueprint offers. */
 export interface ReportSummary {

@@ -1,6 +1,6 @@
-import type { ErrorReason } from '../errors/reasons.js';
-import type { ErrorCode, Problem, ShoalErrorOptions } from '../errors/shoal-error.js';
-import { ShoalError } from '../errors/shoal-error.js';
+import type { ErrorReason } from './reasons.js';
+import type { ErrorCode, Problem, ShoalErrorOptions } from './shoal-error.js';
+import { ShoalError } from './shoal-error.js';
 
 /** How many problems an error lists. */
 const mostProblems = 100;

@@ -1,10 +1,10 @@
 import type { RolloutNodeView, RolloutView, TrafficFigures } from '@shoal/common';
 import t from 'tap';
 import type { CompiledManifest } from '../manifests/compiler.js';
+import { rolloutView } from '../rollout/view.js';
+import { World } from '../rollout/world.test.support.js';
 import type { RecentTraffic } from '../telemetry/storage.js';
 import { CanaryComparison } from './canary-traffic.js';
-import { rolloutView } from './view.js';
-import { World } from './world.test.support.js';
 
 const minute = 60_000;
 
