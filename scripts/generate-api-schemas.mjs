@@ -12,7 +12,7 @@ import { API, SymbolFlags } from 'typescript/unstable/sync';
 const root = new URL('..', import.meta.url).pathname;
 const project = join(root, 'packages/common/tsconfig.json');
 const source = join(root, 'packages/common/src/api/');
-const target = join(root, 'packages/controller/src/operations/generated/schemas.ts');
+const target = join(root, 'packages/controller/src/serve/operations/generated/schemas.ts');
 
 /** Converts type nodes to JSON Schemas. Interfaces are collected in `views` and referred to by name. */
 class Converter {

@@ -12,7 +12,7 @@ const forScale = {
 };
 const others = new Map([
   ['lease', 'packages/agent/dist/lease/sim/main.js'],
-  ['placement', 'packages/controller/dist/placement/sim/main.js'],
+  ['placement', 'packages/controller/dist/changes/placement/sim/main.js'],
 ]);
 const asked = process.argv.slice(2);
 const { flags = [], env = process.env } = asked[0] === 'scale' ? forScale : {};

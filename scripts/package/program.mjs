@@ -11,8 +11,11 @@ export const sharedDirectories = {
 
 /** What the controller runs in other processes and threads. They are installed beside `controller.cjs`. */
 export const controllerHelpers = [
-  { entry: 'packages/controller/dist/certificates/import/reader-main.js', outfile: 'certificate-reader.cjs' },
-  { entry: 'packages/controller/dist/telemetry/search/worker-main.js', outfile: 'log-worker.cjs' },
+  {
+    entry: 'packages/controller/dist/records/certificates/import/reader-main.js',
+    outfile: 'certificate-reader.cjs',
+  },
+  { entry: 'packages/controller/dist/observe/telemetry/search/worker-main.js', outfile: 'log-worker.cjs' },
 ];
 
 /**

@@ -6,7 +6,7 @@ import type { CommandResult } from './command.js';
 import { copyToController } from './edge-cluster.js';
 
 // What a user can get wrong about sites and certificates, through the real command. Faults of an ACME server, of
-// clocks and of several controllers are tested in packages/controller/src/acme.
+// clocks and of several controllers are tested in packages/controller/src/edge/acme.
 
 const cluster = await createCluster({ nodes: [], license: null });
 t.teardown(() => cluster.destroy());

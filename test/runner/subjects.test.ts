@@ -30,7 +30,7 @@ t.test('a change selects the labs of its subject, and no others', async (t) => {
     'safety-redis',
   ]);
   t.strictSame(labFor('docs/decisions/README.md'), []);
-  const rollout = labFor('packages/controller/src/rollout/machine.ts');
+  const rollout = labFor('packages/controller/src/fleet/rollout/machine.ts');
   for (const name of ['rollout-crash', 'rolling-change', 'cluster', 'faults'])
     t.ok(rollout.includes(name), name);
   t.notOk(rollout.includes('directory-redis'));

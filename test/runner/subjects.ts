@@ -33,7 +33,7 @@ export const subjects: readonly Subject[] = [
   subject(
     [
       controller(
-        'rollout watch/canary-traffic.test.ts watch/canary-traffic.ts rollout/rollout changes/ manifests/ cluster/',
+        'fleet/rollout fleet/rollout/rollout observe/watch/canary-traffic.test.ts observe/watch/canary-traffic.ts changes/ records/manifests/ records/cluster/',
       ),
       agent('converge/gate/ converge/drain/'),
     ],
@@ -45,7 +45,7 @@ export const subjects: readonly Subject[] = [
   ),
   subject(
     [
-      controller('watch/'),
+      controller('observe/watch/'),
       agent('converge/rehearsal/ converge/attempt/ observe/traffic/'),
       common('traffic/'),
       docs('verification.md'),
@@ -62,10 +62,13 @@ export const subjects: readonly Subject[] = [
     ],
   ),
   subject(
-    [controller('blueprints/'), cli('blueprint/ commands/blueprint.'), ['examples/blueprints/']],
+    [controller('records/blueprints/'), cli('blueprint/ commands/blueprint.'), ['examples/blueprints/']],
     [lab('blueprint.'), integration('blueprint. bad-input. schemas. mixed-versions. demo. first-steps.')],
   ),
-  subject([controller('vault/'), agent('secrets/'), cli('commands/secret.')], [integration('secrets.')]),
+  subject(
+    [controller('records/vault/'), agent('secrets/'), cli('commands/secret.')],
+    [integration('secrets.')],
+  ),
 
   subject(
     [cli('program.ts commands/license commands/blueprint. output/local-status.'), docs('cli.md')],
@@ -74,7 +77,7 @@ export const subjects: readonly Subject[] = [
 
   // The cluster
   subject(
-    [['packages/gossip/'], agent('membership/'), controller('gossip-keys/')],
+    [['packages/gossip/'], agent('membership/'), controller('fleet/gossip-keys/')],
     [
       lab('partition. alone/gateway-loss. cluster. addresses. operate-networks.'),
       integration('gossip-keys. bad-peers. safety-pools.'),
@@ -83,7 +86,9 @@ export const subjects: readonly Subject[] = [
   ),
   subject(
     [
-      controller('license license/license alerts/refused-requests.test.ts alerts/refused-requests.ts'),
+      controller(
+        'fleet/license fleet/license/license observe/alerts/refused-requests.test.ts observe/alerts/refused-requests.ts',
+      ),
       agent('lease/'),
       common('license/ lease/'),
       cli('license output/issue-warnings.ts'),
@@ -91,14 +96,21 @@ export const subjects: readonly Subject[] = [
     [lab('lease.'), ['test/browser/license.', 'packages/agent/src/converge/lease-limits.']],
   ),
   subject(
-    [controller('etcd/ election/ front/ peers/ roster/ moving/ takeover/'), docs('controllers.md')],
+    [
+      controller(
+        'base/etcd/ base/election/ serve/front/ base/peers/ base/roster/ recovery/moving/ fleet/takeover/',
+      ),
+      docs('controllers.md'),
+    ],
     [lab('controllers-'), integration('controllers- election. takeover.')],
   ),
-  subject([['test/interop/etcd/', 'scripts/etcd.mjs']], [controller('etcd/outside-etcd.')]),
+  subject([['test/interop/etcd/', 'scripts/etcd.mjs']], [controller('base/etcd/outside-etcd.')]),
   subject(
     [
       ['packages/hosts/'],
-      controller('additions/ host-check/ names/ adoption/ packages/ enrol/'),
+      controller(
+        'upkeep/additions/ upkeep/host-check/ upkeep/names/ upkeep/adoption/ upkeep/packages/ people/enrol/',
+      ),
       agent('names/ enrol/ converge/adopt/'),
       cli('hosts/ packages/ commands/host'),
       blueprints('adopted-'),
@@ -108,7 +120,9 @@ export const subjects: readonly Subject[] = [
   ),
   subject(
     [
-      controller('access/ scopes/ sso/ second-factor/ cli-login/ api-tokens/ audit/'),
+      controller(
+        'people/access/ changes/scopes/ people/sso/ people/second-factor/ people/cli-login/ people/api-tokens/ records/audit/',
+      ),
       cli('login/'),
       docs('people.md single-sign-on.md reverse-proxy.md api.md'),
       ['examples/api-client/'],
@@ -124,7 +138,7 @@ export const subjects: readonly Subject[] = [
   // Operating
   subject([docs('operating.md')], [lab('operate- alone/operate-upgrade.')]),
   subject(
-    [controller('backup/ recovery/'), cli('doctor/')],
+    [controller('recovery/backup/ recovery/'), cli('doctor/')],
     [
       lab('operate-backup. operate-restore. operate-move. operate-doctor. operate-disk.'),
       integration('backup. doctor. takeover.'),
@@ -132,7 +146,9 @@ export const subjects: readonly Subject[] = [
   ),
   subject(
     [
-      controller('upgrade/ maintenance/ nodes/failure-drains.ts system-update system-update/system-update'),
+      controller(
+        'upkeep/upgrade/ upkeep/maintenance/ fleet/nodes/failure-drains.ts upkeep/system-update upkeep/system-update/system-update',
+      ),
       agent('upgrade/ maintenance/ system-update/'),
       cli('upgrade/'),
     ],
@@ -151,7 +167,7 @@ export const subjects: readonly Subject[] = [
   ),
   subject(
     [
-      controller('telemetry/ history/ export/ alerts/'),
+      controller('observe/telemetry/ observe/history/ observe/export/ observe/alerts/'),
       agent('observe/'),
       below('deploy/')('prometheus/ grafana/'),
     ],
@@ -187,13 +203,16 @@ export const subjects: readonly Subject[] = [
     ],
   ),
   subject(
-    [controller('acme/ certificates/ certificate-delivery/'), agent('certificates/ converge/certificates/')],
+    [
+      controller('edge/acme/ records/certificates/ fleet/certificate-delivery/'),
+      agent('certificates/ converge/certificates/'),
+    ],
     [lab('alone/edge-certificate. edge-bad-input.'), integration('acme. node-certificates.')],
   ),
   subject(
     [
       blueprints('blocklist/ keepalived/ dns-failover/'),
-      controller('bans/ under-attack/'),
+      controller('edge/bans/ edge/under-attack/'),
       ['blueprint-kit/'],
     ],
     [lab('protection- alone/protection-'), integration('bans. blocklist. keepalived. dns-failover. python.')],
@@ -201,7 +220,7 @@ export const subjects: readonly Subject[] = [
   subject(
     [
       blueprints('keycloak/ jwks/'),
-      controller('signing-keys/ key-rotation/'),
+      controller('records/signing-keys/ fleet/key-rotation/'),
       ['examples/identity-cluster/'],
       lab('keycloak-realms.py'),
     ],
@@ -236,7 +255,7 @@ export const subjects: readonly Subject[] = [
   subject(
     [
       blueprints('container/'),
-      controller('images/ placement/'),
+      controller('changes/images/ changes/placement/'),
       agent('converge/container/ converge/images/'),
       cli('images/'),
       docs('images.md'),
@@ -245,10 +264,14 @@ export const subjects: readonly Subject[] = [
     [lab('containers- safety-containers.')],
   ),
 
-  subject([['scripts/seaweedfs.mjs']], [controller('backup/outside-s3. outside-proxy.')]),
+  subject([['scripts/seaweedfs.mjs']], [controller('recovery/backup/outside-s3. base/outside-proxy.')]),
   subject(
-    [controller('outgoing/')],
-    [controller('outside-proxy.'), integration('acme. alerts. backup.'), lab('people-sso. operate-export.')],
+    [controller('base/outgoing/')],
+    [
+      controller('base/outside-proxy.'),
+      integration('acme. alerts. backup.'),
+      lab('people-sso. operate-export.'),
+    ],
   ),
 
   // The project itself. `npm test` checks the other documents.

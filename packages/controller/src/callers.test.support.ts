@@ -1,10 +1,10 @@
 import { scryptSync } from 'node:crypto';
 import type { Rights } from '@shoal/common';
-import type { PasswordHash } from './access/password.js';
-import { certificateOf } from './cli-login.test.support.js';
-import type { AdminCredentials } from './cluster/credentials-file.js';
 import type { RunningController } from './controller.js';
 import type { Access } from './open-access.js';
+import type { PasswordHash } from './people/access/password.js';
+import { certificateOf } from './people/cli-login.test.support.js';
+import type { AdminCredentials } from './records/cluster/credentials-file.js';
 
 export type { AdminCredentials };
 

@@ -3,7 +3,7 @@ import { parseAddress } from '@shoal/common';
 import { until } from '@shoal/common/testing/until';
 import t, { type Test } from 'tap';
 import { fixture, start } from './controller.test.support.js';
-import { enroll, FakeAgent } from './link/fake-agent.test.support.js';
+import { enroll, FakeAgent } from './serve/link/fake-agent.test.support.js';
 
 interface Cable {
   readonly address: string;

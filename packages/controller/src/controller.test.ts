@@ -4,7 +4,7 @@ import { type ClusterEvent, deltaBytes, type NodeView, type Plan } from '@shoal/
 import { until } from '@shoal/common/testing/until';
 import t from 'tap';
 import { admin, agents, apply, blueprint, ended, fixture, specOf, start } from './controller.test.support.js';
-import { FakeAgent } from './link/fake-agent.test.support.js';
+import { FakeAgent } from './serve/link/fake-agent.test.support.js';
 
 const words = (nodes: readonly NodeView[]): string[] => nodes.map(({ name, status }) => `${name} ${status}`);
 

@@ -1,10 +1,10 @@
 import { createLogger, Parts, version } from '@shoal/common';
-import { type ControllerConfig, readControllerConfig } from './config.js';
+import { type ControllerConfig, readControllerConfig } from './base/config/config.js';
+import { soleLeadership } from './base/roster/leadership.js';
+import type { Roster } from './base/roster/roster.js';
 import type { ControllerOptions } from './controller-options.js';
 import { openDataDirectory, openEmbeddedStore, openFoundation, type Setup } from './foundation.js';
 import { type Leading, lead } from './lead.js';
-import { soleLeadership } from './roster/leadership.js';
-import type { Roster } from './roster/roster.js';
 
 export type { ControllerOptions };
 

@@ -2,11 +2,11 @@ import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { until } from '@shoal/common/testing/until';
 import type { Test } from 'tap';
-import { readClusterFiles, writeClusterFiles } from './backup/records.js';
-import type { EtcdSettings } from './config/store-settings.js';
+import type { EtcdSettings } from './base/config/store-settings.js';
+import { startEtcd, type TestEtcd } from './base/etcd/etcd.test.support.js';
 import { type ControllerOptions, type RunningController, startController } from './controller.js';
 import { fixture, options } from './controller.test.support.js';
-import { startEtcd, type TestEtcd } from './etcd/etcd.test.support.js';
+import { readClusterFiles, writeClusterFiles } from './recovery/backup/records.js';
 
 /** How to start several controllers. */
 export interface ControllersOptions {

@@ -1,14 +1,14 @@
 import { hostname } from 'node:os';
 import type { Logger } from '@shoal/common';
-import type { ControllerConfig } from './config.js';
+import type { ControllerConfig } from './base/config/config.js';
+import type { Roster } from './base/roster/roster.js';
+import { placeText, standbyError, standbyNotice } from './fleet/takeover/notices.js';
+import { addressesOf, holderOf } from './fleet/takeover/own-place.js';
+import { type RoleChange, Takeover } from './fleet/takeover/takeover.js';
 import type { Foundation } from './foundation.js';
 import type { LeaderBase } from './leader-base.js';
-import type { Roster } from './roster/roster.js';
+import type { Timeline } from './observe/timeline/timeline.js';
 import type { ControllerState } from './state.js';
-import { placeText, standbyError, standbyNotice } from './takeover/notices.js';
-import { addressesOf, holderOf } from './takeover/own-place.js';
-import { type RoleChange, Takeover } from './takeover/takeover.js';
-import type { Timeline } from './timeline/timeline.js';
 
 interface Components
   extends Pick<Foundation, 'cluster'>,

@@ -1,17 +1,17 @@
 import { chmod, mkdir } from 'node:fs/promises';
 import { type Logger, lockDirectory, type Parts } from '@shoal/common';
-import { openStore } from './backup/store-copies.js';
-import { type ClusterIdentity, openClusterIdentity } from './cluster/cluster-identity.js';
-import { hostsOf, ServerCertificate } from './cluster/server-certificate.js';
-import type { ControllerConfig } from './config.js';
+import type { ControllerConfig } from './base/config/config.js';
+import type { Roster } from './base/roster/roster.js';
+import type { Store } from './base/store/store.js';
 import type { ControllerOptions } from './controller-options.js';
-import { type Exports, openExports } from './export/exports.js';
-import { type History, openHistory } from './history/history.js';
+import { type Exports, openExports } from './observe/export/exports.js';
+import { type History, openHistory } from './observe/history/history.js';
 import { openServers, type Servers } from './open-servers.js';
-import type { Roster } from './roster/roster.js';
-import type { SharedControllers } from './status/controllers.js';
-import type { Store } from './store/store.js';
-import { undoMigration } from './upgrade/after-rollback.js';
+import { type ClusterIdentity, openClusterIdentity } from './records/cluster/cluster-identity.js';
+import { hostsOf, ServerCertificate } from './records/cluster/server-certificate.js';
+import { openStore } from './recovery/backup/store-copies.js';
+import type { SharedControllers } from './serve/status/controllers.js';
+import { undoMigration } from './upkeep/upgrade/after-rollback.js';
 
 /** What a controller has before it opens anything. */
 export interface Setup {

@@ -1,13 +1,13 @@
-export type { Actor } from './audit/actor.js';
-export { type RestoreResult, restoreBackup, verifyBackup } from './backup/restore.js';
 export {
   type ControllerConfig,
   type ControllerConfigSources,
   type ControllerSettings,
   readControllerConfig,
-} from './config.js';
+} from './base/config/config.js';
 export { type ControllerOptions, type RunningController, startController } from './controller.js';
-export { type AddResult, addController } from './moving/add-controller.js';
-export { type EtcdReport, examineStore } from './moving/examine-store.js';
-export { type MigrateOptions, type MigrateResult, migrateCluster } from './moving/migrate.js';
+export type { Actor } from './records/audit/actor.js';
+export { type RestoreResult, restoreBackup, verifyBackup } from './recovery/backup/restore.js';
+export { type AddResult, addController } from './recovery/moving/add-controller.js';
+export { type EtcdReport, examineStore } from './recovery/moving/examine-store.js';
+export { type MigrateOptions, type MigrateResult, migrateCluster } from './recovery/moving/migrate.js';
 export { runController } from './run.js';

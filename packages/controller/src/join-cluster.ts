@@ -3,17 +3,17 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Parts } from '@shoal/common';
 import { readIfExists, ShoalError, sealKeyBytes, writeFileAtomic } from '@shoal/common';
-import { prepareDirectoryForEtcd, refuseMovedStore } from './backup/shared-store.js';
-import { type ClusterIdentity, openClusterIdentity } from './cluster/cluster-identity.js';
-import type { EtcdSettings } from './config/store-settings.js';
-import { checkPrefix, claimPrefix, EtcdClient, EtcdStore } from './etcd/index.js';
+import type { EtcdSettings } from './base/config/store-settings.js';
+import { checkPrefix, claimPrefix, EtcdClient, EtcdStore } from './base/etcd/index.js';
+import { placeFile } from './base/roster/roster.js';
+import { getJson } from './base/store/json.js';
+import { keys } from './base/store/keys.js';
+import type { Store } from './base/store/store.js';
+import { migrateStore, thisProgram } from './base/store/store-version.js';
 import type { Setup } from './foundation.js';
-import { placeFile } from './roster/roster.js';
-import { getJson } from './store/json.js';
-import { keys } from './store/keys.js';
-import type { Store } from './store/store.js';
-import { migrateStore, thisProgram } from './store/store-version.js';
-import { keyFile, readKey, writeKey } from './vault/sealing-key.js';
+import { type ClusterIdentity, openClusterIdentity } from './records/cluster/cluster-identity.js';
+import { keyFile, readKey, writeKey } from './records/vault/sealing-key.js';
+import { prepareDirectoryForEtcd, refuseMovedStore } from './recovery/backup/shared-store.js';
 
 /** Problems that go away without a change of the configuration. */
 const passing: readonly string[] = [

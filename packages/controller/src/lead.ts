@@ -1,12 +1,12 @@
 import type { Logger, Parts } from '@shoal/common';
+import type { Leadership } from './base/roster/leadership.js';
+import { renewLeases } from './fleet/license/cluster-license.js';
 import type { Foundation } from './foundation.js';
-import { renewLeases } from './license/cluster-license.js';
 import type { Access } from './open-access.js';
 import { openCore } from './open-core.js';
 import { openGrpcServer } from './open-grpc-server.js';
 import { openHttpServer } from './open-http-server.js';
-import type { OperationParts } from './operations/parts.js';
-import type { Leadership } from './roster/leadership.js';
+import type { OperationParts } from './serve/operations/parts.js';
 import type { ControllerState } from './state.js';
 
 /** How often due leases and the administrator's credentials are renewed, ms. */

@@ -1,10 +1,10 @@
 import { BanGossip, BanStore, type Parts, version } from '@shoal/common';
-import { type ChainedStore, openChainedStore } from './audit/chained-store.js';
-import { GossipMembership } from './cluster/gossip-membership.js';
+import type { Leadership } from './base/roster/leadership.js';
+import { KeyStore } from './fleet/gossip-keys/key-store.js';
 import type { Foundation } from './foundation.js';
-import { KeyStore } from './gossip-keys/key-store.js';
-import type { Leadership } from './roster/leadership.js';
-import { openSealingKey } from './vault/sealing-key.js';
+import { type ChainedStore, openChainedStore } from './records/audit/chained-store.js';
+import { GossipMembership } from './records/cluster/gossip-membership.js';
+import { openSealingKey } from './records/vault/sealing-key.js';
 
 /** What a leader's state builds on. */
 export interface LeaderBase extends ChainedStore {

@@ -1,9 +1,9 @@
 import { isRolloutEnded, type Logger, type Parts } from '@shoal/common';
-import { Acme, type AcmeComponents } from './acme/acme.js';
-import { checkCovers } from './certificates/certificate-users.js';
-import { Certificates, type CertificatesComponents } from './certificates/certificates.js';
-import type { ControllerConfig } from './config.js';
-import type { RevisionContent } from './manifests/manifests.js';
+import type { ControllerConfig } from './base/config/config.js';
+import { Acme, type AcmeComponents } from './edge/acme/acme.js';
+import { checkCovers } from './records/certificates/certificate-users.js';
+import { Certificates, type CertificatesComponents } from './records/certificates/certificates.js';
+import type { RevisionContent } from './records/manifests/manifests.js';
 import type { ControllerState } from './state.js';
 
 interface Components

@@ -6,27 +6,27 @@ import {
   type RenewRequest__Output,
   ShoalError,
 } from '@shoal/common';
-import type { ClusterIdentity } from './cluster/cluster-identity.js';
-import type { Membership } from './cluster/membership.js';
-import type { ControllerConfig } from './config.js';
-import type { ImageArchives } from './images/archives.js';
-import { Admission } from './link/admission.js';
-import { Callers } from './link/callers.js';
-import { type GrpcService, type RunningGrpcServer, unary } from './link/grpc-server.js';
-import { createLinkHandlers } from './link/link-service.js';
-import { addressOf, Operators } from './link/operators.js';
+import type { ControllerConfig } from './base/config/config.js';
+import type { Permit } from './base/roster/leadership.js';
+import type { Store } from './base/store/store.js';
+import type { ImageArchives } from './changes/images/archives.js';
+import type { Takeover } from './fleet/takeover/takeover.js';
+import type { LogStorage, StatStorage } from './observe/telemetry/storage.js';
 import type { Access } from './open-access.js';
 import type { Servers } from './open-servers.js';
-import type { Dispatcher } from './operations/dispatcher.js';
-import { createOperationsHandlers } from './operations/grpc-handlers.js';
-import type { OperationParts } from './operations/parts.js';
-import type { Packages } from './packages/packages.js';
+import type { ClusterIdentity } from './records/cluster/cluster-identity.js';
+import type { Membership } from './records/cluster/membership.js';
 import type { Recovery } from './recovery/recovery.js';
-import type { Permit } from './roster/leadership.js';
+import { Admission } from './serve/link/admission.js';
+import { Callers } from './serve/link/callers.js';
+import { type GrpcService, type RunningGrpcServer, unary } from './serve/link/grpc-server.js';
+import { createLinkHandlers } from './serve/link/link-service.js';
+import { addressOf, Operators } from './serve/link/operators.js';
+import type { Dispatcher } from './serve/operations/dispatcher.js';
+import { createOperationsHandlers } from './serve/operations/grpc-handlers.js';
+import type { OperationParts } from './serve/operations/parts.js';
 import type { ControllerState } from './state.js';
-import type { Store } from './store/store.js';
-import type { Takeover } from './takeover/takeover.js';
-import type { LogStorage, StatStorage } from './telemetry/storage.js';
+import type { Packages } from './upkeep/packages/packages.js';
 
 /** How many agents can connect per second. */
 const linksPerSecond = 200;

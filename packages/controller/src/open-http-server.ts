@@ -1,8 +1,8 @@
 import { parseAddress } from '@shoal/common';
-import { type ApiServer, type ApiServerOptions, createApiServer } from './api/server.js';
-import type { ControllerConfig } from './config.js';
+import type { ControllerConfig } from './base/config/config.js';
 import type { Access } from './open-access.js';
 import type { Servers } from './open-servers.js';
+import { type ApiServer, type ApiServerOptions, createApiServer } from './serve/api/server.js';
 import { consoleDirectory } from './surroundings.js';
 
 export interface HttpServerComponents

@@ -6,27 +6,27 @@ import {
   parseAddress,
   services as proto,
 } from '@shoal/common';
-import { addConsoleFiles } from './api/console-files.js';
-import { listenHttp } from './api/http-listener.js';
-import { readMetricsToken } from './api/metrics-token.js';
-import { commonHeaders, createBareApp } from './api/server.js';
-import type { ClusterIdentity } from './cluster/cluster-identity.js';
-import { ConsoleCertificate } from './cluster/console-certificate.js';
-import type { ServerCertificate } from './cluster/server-certificate.js';
-import type { ControllerConfig } from './config.js';
-import { hasAdminCredentials } from './front/admin-check.js';
-import type { Follower, FrontComponents } from './front/follower.js';
-import { leadingCall } from './front/forward-grpc.js';
-import { notLeading } from './front/front-errors.js';
-import { GrpcFront } from './front/grpc-front.js';
-import { HttpFront, type HttpFrontComponents } from './front/http-front.js';
-import { createReadiness } from './front/readiness.js';
-import { Router } from './front/router.js';
-import { type GrpcService, startGrpcServer } from './link/grpc-server.js';
-import { MutualTlsCredentials } from './link/mutual-tls.js';
-import { GrpcPeers } from './peers/grpc-peers.js';
-import type { Peers } from './peers/peers.js';
-import type { Roster } from './roster/roster.js';
+import type { ControllerConfig } from './base/config/config.js';
+import { GrpcPeers } from './base/peers/grpc-peers.js';
+import type { Peers } from './base/peers/peers.js';
+import type { Roster } from './base/roster/roster.js';
+import type { ClusterIdentity } from './records/cluster/cluster-identity.js';
+import { ConsoleCertificate } from './records/cluster/console-certificate.js';
+import type { ServerCertificate } from './records/cluster/server-certificate.js';
+import { addConsoleFiles } from './serve/api/console-files.js';
+import { listenHttp } from './serve/api/http-listener.js';
+import { readMetricsToken } from './serve/api/metrics-token.js';
+import { commonHeaders, createBareApp } from './serve/api/server.js';
+import { hasAdminCredentials } from './serve/front/admin-check.js';
+import type { Follower, FrontComponents } from './serve/front/follower.js';
+import { leadingCall } from './serve/front/forward-grpc.js';
+import { notLeading } from './serve/front/front-errors.js';
+import { GrpcFront } from './serve/front/grpc-front.js';
+import { HttpFront, type HttpFrontComponents } from './serve/front/http-front.js';
+import { createReadiness } from './serve/front/readiness.js';
+import { Router } from './serve/front/router.js';
+import { type GrpcService, startGrpcServer } from './serve/link/grpc-server.js';
+import { MutualTlsCredentials } from './serve/link/mutual-tls.js';
 import { consoleDirectory, usesTls } from './surroundings.js';
 
 export interface ServersComponents {

@@ -1,7 +1,7 @@
 import { t } from 'tap';
-import { Holds } from './nodes/holds.js';
+import { type Permit, unconfirmedError } from './base/roster/leadership.js';
+import { Holds } from './fleet/nodes/holds.js';
 import { pauseOnLapse } from './pause-on-lapse.js';
-import { type Permit, unconfirmedError } from './roster/leadership.js';
 
 t.test("a lapse that ends while the leader stops doesn't start the gossip again", async (t) => {
   const listeners = new Set<Parameters<Permit['onChange']>[0]>();

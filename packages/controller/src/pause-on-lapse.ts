@@ -1,8 +1,8 @@
 import { createNotice } from '@shoal/common';
-import type { GossipMembership } from './cluster/gossip-membership.js';
-import type { Holds } from './nodes/holds.js';
-import type { Permit } from './roster/leadership.js';
-import type { Takeover } from './takeover/takeover.js';
+import type { Permit } from './base/roster/leadership.js';
+import type { Holds } from './fleet/nodes/holds.js';
+import type { Takeover } from './fleet/takeover/takeover.js';
+import type { GossipMembership } from './records/cluster/gossip-membership.js';
 
 const code = 'controller-read-only';
 

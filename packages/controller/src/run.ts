@@ -1,8 +1,8 @@
 import { runUntilSignal } from '@shoal/common';
-import { hasStagedData } from './backup/replace-data.js';
+import { SerialQueue } from './base/store/serial-queue.js';
 import { type ControllerOptions, startController } from './controller.js';
+import { hasStagedData } from './recovery/backup/replace-data.js';
 import { saveMemory } from './save-memory.js';
-import { SerialQueue } from './store/serial-queue.js';
 
 /**
  * `shoal controller run`: starts a controller and resolves when it has stopped, on SIGTERM or SIGINT. A

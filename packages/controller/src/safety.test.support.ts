@@ -1,8 +1,8 @@
 import type { OperationInput, OperationName, OperationOutput } from '@shoal/common';
-import type { Actor } from './audit/actor.js';
 import type { RunningController } from './controller.js';
 import { logger } from './controller.test.support.js';
-import { createDispatcher } from './operations/dispatcher.js';
+import type { Actor } from './records/audit/actor.js';
+import { createDispatcher } from './serve/operations/dispatcher.js';
 import type { ControllerState } from './state.js';
 
 /** Calls an operation with all checks, and with the controller's own audit log. */

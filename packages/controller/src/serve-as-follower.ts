@@ -1,9 +1,9 @@
-import { addControllersMetrics } from './api/controllers-metrics.js';
-import { addExportMetrics } from './api/export-metrics.js';
-import { registryWithProcessMetrics } from './api/process-metrics.js';
 import type { Foundation } from './foundation.js';
-import { createFollowerLink } from './link/follower-link.js';
-import { listControllers, type SharedControllers } from './status/controllers.js';
+import { addControllersMetrics } from './serve/api/controllers-metrics.js';
+import { addExportMetrics } from './serve/api/export-metrics.js';
+import { registryWithProcessMetrics } from './serve/api/process-metrics.js';
+import { createFollowerLink } from './serve/link/follower-link.js';
+import { listControllers, type SharedControllers } from './serve/status/controllers.js';
 
 /** Sets what this controller answers to agents, to Prometheus and about the controllers while it doesn't lead. */
 export function serveAsFollower(foundation: Foundation, shared: SharedControllers): void {

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { ControllerConfig } from './config.js';
+import type { ControllerConfig } from './base/config/config.js';
 
 /** Paths and the order of keys may differ between hosts. */
 function comparable(key: string, value: unknown): unknown {

@@ -4,8 +4,8 @@ import { until } from '@shoal/common/testing/until';
 import type { Test } from 'tap';
 import { type ControllerOptions, type RunningController, startController } from './controller.js';
 import { admin, blueprint, ended, options } from './controller.test.support.js';
-import { type Behavior, enroll, FakeAgent, type FakeIdentity } from './link/fake-agent.test.support.js';
-import { sampleOf, times } from './telemetry/traffic/traffic.test.support.js';
+import { sampleOf, times } from './observe/telemetry/traffic/traffic.test.support.js';
+import { type Behavior, enroll, FakeAgent, type FakeIdentity } from './serve/link/fake-agent.test.support.js';
 
 export { admin };
 

@@ -5,8 +5,8 @@ import {
   type LoadedBlueprint,
   type Spec,
 } from '@shoal/common';
-import type { Manifests } from '../manifests/manifests.js';
-import type { Revisions } from '../manifests/revisions.js';
+import type { Manifests } from '../records/manifests/manifests.js';
+import type { Revisions } from '../records/manifests/revisions.js';
 
 /** A spec with the blueprints that it refers to. */
 export interface SpecWithBlueprints {

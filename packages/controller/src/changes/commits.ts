@@ -11,23 +11,23 @@ import {
   ShoalError,
   type Spec,
 } from '@shoal/common';
-import type { Actor } from '../audit/actor.js';
-import { type AuditRecord, auditWrite } from '../audit/audit.js';
-import { type RevisionContent, snapshotBlueprints, withDecisions } from '../manifests/manifests.js';
-import type { RevisionRecord, Revisions } from '../manifests/revisions.js';
-import { policyOf } from '../rollout/policy.js';
-import type { Rollouts } from '../rollout/rollouts.js';
-import { beginRollout } from '../rollout/state.js';
-import { wantedRevision } from '../rollout/wanted-revision.js';
-import type { Scopes } from '../scopes/scopes.js';
-import type { KeySetStore } from '../signing-keys/key-set-store.js';
-import { putJson } from '../store/json.js';
-import { keys } from '../store/keys.js';
-import { allStaged } from '../store/staged.js';
-import type { Transaction } from '../store/store.js';
-import { newestSecrets, useWrites } from '../vault/secrets.js';
+import { putJson } from '../base/store/json.js';
+import { keys } from '../base/store/keys.js';
+import { allStaged } from '../base/store/staged.js';
+import type { Transaction } from '../base/store/store.js';
+import { policyOf } from '../fleet/rollout/policy.js';
+import type { Rollouts } from '../fleet/rollout/rollouts.js';
+import { beginRollout } from '../fleet/rollout/state.js';
+import { wantedRevision } from '../fleet/rollout/wanted-revision.js';
+import type { Actor } from '../records/audit/actor.js';
+import { type AuditRecord, auditWrite } from '../records/audit/audit.js';
+import { type RevisionContent, snapshotBlueprints, withDecisions } from '../records/manifests/manifests.js';
+import type { RevisionRecord, Revisions } from '../records/manifests/revisions.js';
+import type { KeySetStore } from '../records/signing-keys/key-set-store.js';
+import { newestSecrets, useWrites } from '../records/vault/secrets.js';
 import type { Creations } from './creations.js';
 import type { Losses } from './losses.js';
+import type { Scopes } from './scopes/scopes.js';
 import type { SpecText } from './spec-checker.js';
 import type { Places, SpecResolver } from './spec-resolver.js';
 

@@ -1,11 +1,11 @@
 import type { Logger, PlanCreate, Spec } from '@shoal/common';
-import { type AuditRecord, auditWrite } from '../audit/audit.js';
-import type { CertificateStore } from '../certificates/certificate-store.js';
-import { clusterCertificate } from '../certificates/cluster-certificate.js';
-import type { ClusterCertificate } from '../certificates/stored-certificate.js';
-import { allStaged, type Staged } from '../store/staged.js';
-import { randomSecret } from '../vault/random-secret.js';
-import type { StoredValue, Vault } from '../vault/vault.js';
+import { allStaged, type Staged } from '../base/store/staged.js';
+import { type AuditRecord, auditWrite } from '../records/audit/audit.js';
+import type { CertificateStore } from '../records/certificates/certificate-store.js';
+import { clusterCertificate } from '../records/certificates/cluster-certificate.js';
+import type { ClusterCertificate } from '../records/certificates/stored-certificate.js';
+import { randomSecret } from '../records/vault/random-secret.js';
+import type { StoredValue, Vault } from '../records/vault/vault.js';
 
 export interface CreationsComponents {
   readonly vault: Pick<Vault, 'newest' | 'stage'>;

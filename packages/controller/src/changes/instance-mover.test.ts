@@ -1,12 +1,12 @@
 import { type Logger, type Placement, parseSpec, ShoalError } from '@shoal/common';
 import t from 'tap';
-import { specWith } from '../counts.test.support.js';
-import { type NodePlace, withDecisions } from '../manifests/manifests.js';
-import { Placer, type PlacerComponents } from '../placement/placer.js';
-import { policyOf } from '../rollout/policy.js';
-import { beginRollout, type RolloutNode, type RolloutState } from '../rollout/state.js';
-import { SerialQueue } from '../store/serial-queue.js';
+import { SerialQueue } from '../base/store/serial-queue.js';
+import { policyOf } from '../fleet/rollout/policy.js';
+import { beginRollout, type RolloutNode, type RolloutState } from '../fleet/rollout/state.js';
+import { type NodePlace, withDecisions } from '../records/manifests/manifests.js';
+import { specWith } from './counts.test.support.js';
 import { InstanceMover, type InstanceMoverComponents } from './instance-mover.js';
+import { Placer, type PlacerComponents } from './placement/placer.js';
 
 const minute = 60_000;
 const failure = { service: '', step: 'start', message: 'failed', output: '', undone: true };

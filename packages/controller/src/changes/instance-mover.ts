@@ -9,18 +9,18 @@ import {
   runsOn,
   ShoalError,
 } from '@shoal/common';
-import type { Condition } from '../alerts/condition.js';
-import type { Manifests, RevisionContent } from '../manifests/manifests.js';
-import type { Nodes } from '../nodes/nodes.js';
-import type { Targets } from '../nodes/targets.js';
-import { MoveRetries } from '../placement/move-retries.js';
-import { type NextMove, nextMove, nodesThat } from '../placement/next-move.js';
-import { moveAfterMs, type Placer } from '../placement/placer.js';
-import { replaceAfterMs } from '../placement/question.js';
-import { movesText } from '../placement/reasons.js';
-import type { Rollouts } from '../rollout/rollouts.js';
-import type { RolloutState } from '../rollout/state.js';
-import type { SerialQueue } from '../store/serial-queue.js';
+import type { SerialQueue } from '../base/store/serial-queue.js';
+import type { Nodes } from '../fleet/nodes/nodes.js';
+import type { Targets } from '../fleet/nodes/targets.js';
+import type { Rollouts } from '../fleet/rollout/rollouts.js';
+import type { RolloutState } from '../fleet/rollout/state.js';
+import type { Condition } from '../observe/alerts/condition.js';
+import type { Manifests, RevisionContent } from '../records/manifests/manifests.js';
+import { MoveRetries } from './placement/move-retries.js';
+import { type NextMove, nextMove, nodesThat } from './placement/next-move.js';
+import { moveAfterMs, type Placer } from './placement/placer.js';
+import { replaceAfterMs } from './placement/question.js';
+import { movesText } from './placement/reasons.js';
 import type { SpecChanges } from './spec-changes.js';
 
 const intervalMs = 1000;

@@ -11,9 +11,9 @@ import {
   type Spec,
   withNamesOf,
 } from '@shoal/common';
-import { asWritten, type Manifests, type RevisionContent } from '../manifests/manifests.js';
-import type { RevisionRecord, Revisions } from '../manifests/revisions.js';
-import type { Nodes } from '../nodes/nodes.js';
+import type { Nodes } from '../fleet/nodes/nodes.js';
+import { asWritten, type Manifests, type RevisionContent } from '../records/manifests/manifests.js';
+import type { RevisionRecord, Revisions } from '../records/manifests/revisions.js';
 import type { SpecWithBlueprints } from './blueprint-changes.js';
 
 /** How many revisions back the changes of others are looked for. */

@@ -1,9 +1,9 @@
 import type { NodeView } from '@shoal/common';
-import type { Actor } from '../audit/actor.js';
-import type { GossipKeys } from '../gossip-keys/gossip-keys.js';
-import { checkDrainable, type DrainRequests } from '../nodes/drain-requests.js';
-import type { Nodes } from '../nodes/nodes.js';
-import type { SerialQueue } from '../store/serial-queue.js';
+import type { SerialQueue } from '../base/store/serial-queue.js';
+import type { GossipKeys } from '../fleet/gossip-keys/gossip-keys.js';
+import { checkDrainable, type DrainRequests } from '../fleet/nodes/drain-requests.js';
+import type { Nodes } from '../fleet/nodes/nodes.js';
+import type { Actor } from '../records/audit/actor.js';
 
 export interface NodeChangesComponents {
   readonly nodes: Pick<Nodes, 'view' | 'desiredServices' | 'drainChanged' | 'remove'>;

@@ -1,5 +1,5 @@
 import { canonicalJson, type FailureView, type PlanNode } from '@shoal/common';
-import type { CompiledManifest } from '../manifests/compiler.js';
+import type { CompiledManifest } from '../records/manifests/compiler.js';
 
 function servicesOf(manifest: CompiledManifest | undefined): Map<string, string> {
   const services = manifest?.manifest.services ?? [];

@@ -1,8 +1,8 @@
 import type { BlueprintSet, PlanSecret, Spec } from '@shoal/common';
 import { secretWarnings } from '@shoal/common';
-import { servicesBySecret } from '../manifests/changed-secrets.js';
-import { secretsOf } from '../vault/secrets.js';
-import type { Vault } from '../vault/vault.js';
+import { servicesBySecret } from '../records/manifests/changed-secrets.js';
+import { secretsOf } from '../records/vault/secrets.js';
+import type { Vault } from '../records/vault/vault.js';
 
 /** The part of a plan about secrets. */
 export interface SecretPlan {

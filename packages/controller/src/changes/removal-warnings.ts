@@ -1,5 +1,5 @@
 import type { Spec } from '@shoal/common';
-import type { NodePlace } from '../manifests/manifests.js';
+import type { NodePlace } from '../records/manifests/manifests.js';
 
 /** Why the spec can't be applied without this node. `places`: all nodes, including this one. */
 export function removalWarnings(

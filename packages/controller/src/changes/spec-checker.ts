@@ -25,13 +25,13 @@ import {
   withDefaultNodes,
   type YamlDocument,
 } from '@shoal/common';
-import { faultNotices } from '../blueprints/known-faults.js';
-import type { CertificateStore } from '../certificates/certificate-store.js';
-import type { LicenseKeeper } from '../license/license-keeper.js';
-import type { Manifests, RevisionContent } from '../manifests/manifests.js';
-import type { Nodes } from '../nodes/nodes.js';
-import type { Rollouts } from '../rollout/rollouts.js';
-import type { Vault } from '../vault/vault.js';
+import type { LicenseKeeper } from '../fleet/license/license-keeper.js';
+import type { Nodes } from '../fleet/nodes/nodes.js';
+import type { Rollouts } from '../fleet/rollout/rollouts.js';
+import { faultNotices } from '../records/blueprints/known-faults.js';
+import type { CertificateStore } from '../records/certificates/certificate-store.js';
+import type { Manifests, RevisionContent } from '../records/manifests/manifests.js';
+import type { Vault } from '../records/vault/vault.js';
 
 /** Longest spec, in bytes: a revision is stored as one value. */
 const longestSpec = 900_000;

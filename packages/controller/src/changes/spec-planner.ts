@@ -10,11 +10,21 @@ import {
   type Spec,
   unknownServiceWarnings,
 } from '@shoal/common';
-import type { Actor } from '../audit/actor.js';
-import type { CertificateDelivery } from '../certificate-delivery/certificate-delivery.js';
-import type { CompiledManifest, SpecCompiler } from '../manifests/compiler.js';
-import { diffImages } from '../manifests/diff-decisions.js';
-import { diffSpecs } from '../manifests/diff-specs.js';
+import type { CertificateDelivery } from '../fleet/certificate-delivery/certificate-delivery.js';
+import { CutTags } from '../fleet/nodes/cut-tags.js';
+import type { DrainRequests } from '../fleet/nodes/drain-requests.js';
+import type { Nodes } from '../fleet/nodes/nodes.js';
+import { isHealthy } from '../fleet/nodes/report.js';
+import type { Targets } from '../fleet/nodes/targets.js';
+import { touchedServices } from '../fleet/rollout/change-summary.js';
+import { planRollout } from '../fleet/rollout/plan-rollout.js';
+import type { Rollouts } from '../fleet/rollout/rollouts.js';
+import { revisionSummary } from '../fleet/rollout/view.js';
+import type { Watcher } from '../observe/watch/watcher.js';
+import type { Actor } from '../records/audit/actor.js';
+import type { CompiledManifest, SpecCompiler } from '../records/manifests/compiler.js';
+import { diffImages } from '../records/manifests/diff-decisions.js';
+import { diffSpecs } from '../records/manifests/diff-specs.js';
 import {
   asWritten,
   type Manifests,
@@ -22,20 +32,10 @@ import {
   type RevisionContent,
   type SecretVersions,
   withDecisions,
-} from '../manifests/manifests.js';
-import type { Revisions } from '../manifests/revisions.js';
-import { unifiedDiff } from '../manifests/unified-diff.js';
-import { CutTags } from '../nodes/cut-tags.js';
-import type { DrainRequests } from '../nodes/drain-requests.js';
-import type { Nodes } from '../nodes/nodes.js';
-import { isHealthy } from '../nodes/report.js';
-import type { Targets } from '../nodes/targets.js';
-import { touchedServices } from '../rollout/change-summary.js';
-import { planRollout } from '../rollout/plan-rollout.js';
-import type { Rollouts } from '../rollout/rollouts.js';
-import { revisionSummary } from '../rollout/view.js';
-import { newestSecrets } from '../vault/secrets.js';
-import type { Watcher } from '../watch/watcher.js';
+} from '../records/manifests/manifests.js';
+import type { Revisions } from '../records/manifests/revisions.js';
+import { unifiedDiff } from '../records/manifests/unified-diff.js';
+import { newestSecrets } from '../records/vault/secrets.js';
 import { blueprintChanges } from './blueprint-changes.js';
 import type { Creation, Creations } from './creations.js';
 import type { Losses } from './losses.js';

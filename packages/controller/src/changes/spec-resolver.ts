@@ -16,15 +16,15 @@ import {
   type Spec,
   withPlacement,
 } from '@shoal/common';
-import type { Actor } from '../audit/actor.js';
-import type { ImagePins } from '../images/image-pins.js';
-import type { Manifests, RevisionContent } from '../manifests/manifests.js';
-import type { Nodes } from '../nodes/nodes.js';
-import type { Placer } from '../placement/placer.js';
-import type { Rollouts } from '../rollout/rollouts.js';
-import { wantedRevision } from '../rollout/wanted-revision.js';
-import { withFuturePlaces } from '../scopes/spec-effect.js';
-import type { Disclose } from '../vault/disclosure.js';
+import type { Nodes } from '../fleet/nodes/nodes.js';
+import type { Rollouts } from '../fleet/rollout/rollouts.js';
+import { wantedRevision } from '../fleet/rollout/wanted-revision.js';
+import type { Actor } from '../records/audit/actor.js';
+import type { Manifests, RevisionContent } from '../records/manifests/manifests.js';
+import type { Disclose } from '../records/vault/disclosure.js';
+import type { ImagePins } from './images/image-pins.js';
+import type { Placer } from './placement/placer.js';
+import { withFuturePlaces } from './scopes/spec-effect.js';
 import type { SpecText } from './spec-checker.js';
 
 export interface SpecResolverComponents {

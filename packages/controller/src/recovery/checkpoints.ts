@@ -1,11 +1,11 @@
 import { randomBytes } from 'node:crypto';
 import { type Logger, ShoalError, type SigningKey, signDocument } from '@shoal/common';
-import type { NodePlace } from '../manifests/manifests.js';
-import type { Nodes } from '../nodes/nodes.js';
-import { getJson, putJson } from '../store/json.js';
-import { keys } from '../store/keys.js';
-import type { SerialQueue } from '../store/serial-queue.js';
-import type { Store, Write } from '../store/store.js';
+import { getJson, putJson } from '../base/store/json.js';
+import { keys } from '../base/store/keys.js';
+import type { SerialQueue } from '../base/store/serial-queue.js';
+import type { Store, Write } from '../base/store/store.js';
+import type { Nodes } from '../fleet/nodes/nodes.js';
+import type { NodePlace } from '../records/manifests/manifests.js';
 import {
   type History,
   includes,

@@ -1,10 +1,10 @@
-import type { NodeRecord } from '../cluster/node-record.js';
-import type { RevisionRecord } from '../manifests/revisions.js';
-import type { Header } from '../rollout/stored.js';
-import { pagesUnder, putJson } from '../store/json.js';
-import { keys } from '../store/keys.js';
-import type { Store, Write } from '../store/store.js';
-import { useWrites } from '../vault/secrets.js';
+import { pagesUnder, putJson } from '../base/store/json.js';
+import { keys } from '../base/store/keys.js';
+import type { Store, Write } from '../base/store/store.js';
+import type { Header } from '../fleet/rollout/stored.js';
+import type { NodeRecord } from '../records/cluster/node-record.js';
+import type { RevisionRecord } from '../records/manifests/revisions.js';
+import { useWrites } from '../records/vault/secrets.js';
 import type { Snapshot } from './snapshot.js';
 
 /** The writes that change the store from `local` to `next`. Unchanged values must be the same objects. */

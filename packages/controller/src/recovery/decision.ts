@@ -6,15 +6,15 @@ import {
   renamedSince,
   renameNodes,
 } from '@shoal/common';
-import type { NodeRecord } from '../cluster/node-record.js';
-import type { RevisionRecord } from '../manifests/revisions.js';
-import type { DrainRequest } from '../nodes/drain-requests.js';
-import { isSettled, type MeasuredState } from '../nodes/report.js';
-import type { Target } from '../nodes/targets.js';
-import { policyOf } from '../rollout/policy.js';
-import { beginRollout } from '../rollout/state.js';
-import type { Header } from '../rollout/stored.js';
-import { keys } from '../store/keys.js';
+import { keys } from '../base/store/keys.js';
+import type { DrainRequest } from '../fleet/nodes/drain-requests.js';
+import { isSettled, type MeasuredState } from '../fleet/nodes/report.js';
+import type { Target } from '../fleet/nodes/targets.js';
+import { policyOf } from '../fleet/rollout/policy.js';
+import { beginRollout } from '../fleet/rollout/state.js';
+import type { Header } from '../fleet/rollout/stored.js';
+import type { NodeRecord } from '../records/cluster/node-record.js';
+import type { RevisionRecord } from '../records/manifests/revisions.js';
 import { includes, type Mark, type StateCopy } from './checkpoint.js';
 import { type Merged, merge } from './merge.js';
 import { Snapshot } from './snapshot.js';

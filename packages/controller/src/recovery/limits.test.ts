@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import t from 'tap';
+import { keys } from '../base/store/keys.js';
 import { admin, specOf } from '../controller.test.support.js';
-import { keys } from '../store/keys.js';
 import { mergeServiceCertificates } from './merge-certificates.js';
 import { Scene } from './scene.test.support.js';
 import { Snapshot } from './snapshot.js';

@@ -1,5 +1,5 @@
-import type { StoredCertificate } from '../certificates/stored-certificate.js';
-import { keys } from '../store/keys.js';
+import { keys } from '../base/store/keys.js';
+import type { StoredCertificate } from '../records/certificates/stored-certificate.js';
 import type { Snapshot } from './snapshot.js';
 
 /** Takes over the copy's newer certificates, with what their renewal needs. Yields the changes, for people. */

@@ -1,6 +1,6 @@
-import type { KeySet } from '../signing-keys/key-set.js';
-import { rejoin } from '../signing-keys/machine.js';
-import { keys } from '../store/keys.js';
+import { keys } from '../base/store/keys.js';
+import type { KeySet } from '../records/signing-keys/key-set.js';
+import { rejoin } from '../records/signing-keys/machine.js';
 import type { Snapshot } from './snapshot.js';
 
 /** Takes over the copy's signing keys, so that no token loses its key. Yields the changes, for people. */

@@ -1,5 +1,5 @@
-import type { NodeRecord } from '../cluster/node-record.js';
-import { keys } from '../store/keys.js';
+import { keys } from '../base/store/keys.js';
+import type { NodeRecord } from '../records/cluster/node-record.js';
 import type { Snapshot } from './snapshot.js';
 
 /** Whether two records come from the same enrollment, whatever the node is called in them. */

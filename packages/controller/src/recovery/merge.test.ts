@@ -1,5 +1,5 @@
 import t from 'tap';
-import { keys } from '../store/keys.js';
+import { keys } from '../base/store/keys.js';
 import { decide } from './decision.js';
 import { merge } from './merge.js';
 import { Snapshot } from './snapshot.js';

@@ -1,11 +1,11 @@
 import { isDeepStrictEqual } from 'node:util';
-import { mergeCertificates, type NodeRecord } from '../cluster/node-record.js';
-import type { KeyRing } from '../gossip-keys/ring.js';
-import type { RevisionRecord } from '../manifests/revisions.js';
-import type { DrainRequest } from '../nodes/drain-requests.js';
-import type { Header } from '../rollout/stored.js';
-import { keys } from '../store/keys.js';
-import type { StoredSecret, StoredValue } from '../vault/vault.js';
+import { keys } from '../base/store/keys.js';
+import type { KeyRing } from '../fleet/gossip-keys/ring.js';
+import type { DrainRequest } from '../fleet/nodes/drain-requests.js';
+import type { Header } from '../fleet/rollout/stored.js';
+import { mergeCertificates, type NodeRecord } from '../records/cluster/node-record.js';
+import type { RevisionRecord } from '../records/manifests/revisions.js';
+import type { StoredSecret, StoredValue } from '../records/vault/vault.js';
 import type { StateCopy } from './checkpoint.js';
 import { mergeServiceCertificates } from './merge-certificates.js';
 import { mergeKeySets } from './merge-key-sets.js';

@@ -1,9 +1,9 @@
 import { until } from '@shoal/common/testing/until';
 import t from 'tap';
-import { createAuditLog } from '../audit/audit.js';
 import { admin, blueprint, logger, specOf } from '../controller.test.support.js';
-import { renewLeases } from '../license/cluster-license.js';
-import type { FakeAgent } from '../link/fake-agent.test.support.js';
+import { renewLeases } from '../fleet/license/cluster-license.js';
+import { createAuditLog } from '../records/audit/audit.js';
+import type { FakeAgent } from '../serve/link/fake-agent.test.support.js';
 import { chooseKeepers } from './checkpoints.js';
 import { Scene } from './scene.test.support.js';
 

@@ -1,5 +1,5 @@
 import t from 'tap';
-import type { MeasuredState } from '../nodes/report.js';
+import type { MeasuredState } from '../fleet/nodes/report.js';
 import { type Expected, reportsAhead } from './reports-ahead.js';
 
 const stored: MeasuredState = {

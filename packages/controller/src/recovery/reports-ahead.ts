@@ -1,5 +1,5 @@
-import type { MeasuredState } from '../nodes/report.js';
-import type { Target } from '../nodes/targets.js';
+import type { MeasuredState } from '../fleet/nodes/report.js';
+import type { Target } from '../fleet/nodes/targets.js';
 
 /** What the controller's data says about a node. */
 export interface Expected {

@@ -4,7 +4,7 @@ import { until } from '@shoal/common/testing/until';
 import type { Test } from 'tap';
 import { type RunningController, startController } from '../controller.js';
 import { apply, ended, fixture, options, specOf } from '../controller.test.support.js';
-import { enroll, FakeAgent } from '../link/fake-agent.test.support.js';
+import { enroll, FakeAgent } from '../serve/link/fake-agent.test.support.js';
 import type { ControllerState } from '../state.js';
 import { readOutline } from './snapshot.js';
 

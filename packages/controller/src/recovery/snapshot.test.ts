@@ -1,7 +1,7 @@
 import t from 'tap';
-import { putJson } from '../store/json.js';
-import { keys } from '../store/keys.js';
-import { MemoryStore } from '../store/memory-store.js';
+import { putJson } from '../base/store/json.js';
+import { keys } from '../base/store/keys.js';
+import { MemoryStore } from '../base/store/memory-store.js';
 import { readOutline } from './snapshot.js';
 
 t.test('routine leaves a backup current, but one from the middle of a system update differs', async (t) => {

@@ -1,16 +1,16 @@
 import { createHash } from 'node:crypto';
-import type { StoredCertificate } from '../certificates/stored-certificate.js';
-import type { NodeRecord } from '../cluster/node-record.js';
-import type { KeyRing } from '../gossip-keys/ring.js';
-import type { Head, RevisionRecord } from '../manifests/revisions.js';
-import type { DrainRequest } from '../nodes/drain-requests.js';
-import type { Target } from '../nodes/targets.js';
-import type { Header } from '../rollout/stored.js';
-import { type KeySet, versionOf } from '../signing-keys/key-set.js';
-import { decodeJson, getJson, pagesUnder } from '../store/json.js';
-import { keys } from '../store/keys.js';
-import type { Store } from '../store/store.js';
-import type { StoredSecret } from '../vault/vault.js';
+import { decodeJson, getJson, pagesUnder } from '../base/store/json.js';
+import { keys } from '../base/store/keys.js';
+import type { Store } from '../base/store/store.js';
+import type { KeyRing } from '../fleet/gossip-keys/ring.js';
+import type { DrainRequest } from '../fleet/nodes/drain-requests.js';
+import type { Target } from '../fleet/nodes/targets.js';
+import type { Header } from '../fleet/rollout/stored.js';
+import type { StoredCertificate } from '../records/certificates/stored-certificate.js';
+import type { NodeRecord } from '../records/cluster/node-record.js';
+import type { Head, RevisionRecord } from '../records/manifests/revisions.js';
+import { type KeySet, versionOf } from '../records/signing-keys/key-set.js';
+import type { StoredSecret } from '../records/vault/vault.js';
 
 /** How many of the newest revisions a snapshot has, besides those that nodes need. */
 export const recentRevisions = 10;

@@ -1,7 +1,7 @@
 import { createNotice, listed, type Notice, type RecoveryView } from '@shoal/common';
-import type { NodeRecord } from '../cluster/node-record.js';
-import { unifiedDiff } from '../manifests/unified-diff.js';
-import { keys } from '../store/keys.js';
+import { keys } from '../base/store/keys.js';
+import type { NodeRecord } from '../records/cluster/node-record.js';
+import { unifiedDiff } from '../records/manifests/unified-diff.js';
 import { isComplete, type NodeAhead, type Situation } from './decision.js';
 import { hasSameSecretsKey, merge } from './merge.js';
 

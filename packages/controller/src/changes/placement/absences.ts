@@ -1,0 +1,56 @@
+import type { Nodes } from '../../fleet/nodes/nodes.js';
+import { awayMs } from '../../fleet/nodes/presence.js';
+import type { Membership } from '../../records/cluster/membership.js';
+
+export interface AbsencesComponents {
+  readonly nodes: Pick<Nodes, 'places' | 'has' | 'connection' | 'onChange'>;
+  readonly membership: Pick<Membership, 'member'>;
+  /** A clock in ms that is never set. */
+  readonly monotonic: () => number;
+}
+
+interface Spell {
+  readonly isMissing: boolean;
+  readonly since: number;
+}
+
+/**
+ * Knows since when each node has been missing: it has no connection, and the gossip doesn't see it either. A node
+ * that only lost its way to the controller still serves.
+ */
+export class Absences {
+  readonly #parts: AbsencesComponents;
+  readonly #spells = new Map<string, Spell>();
+
+  constructor(parts: AbsencesComponents) {
+    this.#parts = parts;
+    const { nodes, monotonic } = parts;
+    for (const { name } of nodes.places()) {
+      const isMissing = this.#isMissing(name);
+      // The agents need some time to find a controller that has just started.
+      this.#spells.set(name, { isMissing, since: monotonic() + (isMissing ? awayMs : 0) });
+    }
+    nodes.onChange((name) => this.#update(name));
+  }
+
+  /** Whether the node is missing, and how long that has been so, in ms. */
+  of(name: string): { readonly isMissing: boolean; readonly forMs: number } {
+    const now = this.#parts.monotonic();
+    const { isMissing, since } = this.#spells.get(name) ?? { isMissing: true, since: now };
+    return { isMissing, forMs: Math.max(0, now - since) };
+  }
+
+  #update(name: string): void {
+    const isMissing = this.#isMissing(name);
+    if (!this.#parts.nodes.has(name)) this.#spells.delete(name);
+    else if (this.#spells.get(name)?.isMissing !== isMissing)
+      this.#spells.set(name, { isMissing, since: this.#parts.monotonic() });
+  }
+
+  #isMissing(name: string): boolean {
+    const { nodes, membership } = this.#parts;
+    if (nodes.connection(name) !== null) return false;
+    const state = membership.member(name)?.state;
+    return state !== 'alive' && state !== 'suspect';
+  }
+}

@@ -1,0 +1,228 @@
+import { isDeepStrictEqual } from 'node:util';
+import {
+  type BlueprintSet,
+  canonicalJson,
+  type ListeningPort,
+  type NodeWithAddress,
+  type Placement,
+  type PlanPlacement,
+  parseDuration,
+  parseSize,
+  renamedSince,
+  runsOn,
+  type ServiceSpec,
+  type Spec,
+  SpecPorts,
+} from '@shoal/common';
+import type { DrainRequests } from '../../fleet/nodes/drain-requests.js';
+import type { Nodes } from '../../fleet/nodes/nodes.js';
+import type { Rollouts } from '../../fleet/rollout/rollouts.js';
+import { wantedRevision } from '../../fleet/rollout/wanted-revision.js';
+import type { Manifests } from '../../records/manifests/manifests.js';
+import type { Absences } from './absences.js';
+import { place } from './place.js';
+import type { Demand, Host } from './question.js';
+import { placementView, shortageText } from './reasons.js';
+
+export interface PlacerComponents {
+  readonly nodes: Pick<
+    Nodes,
+    'places' | 'addressedPlaces' | 'facts' | 'connection' | 'measured' | 'desiredServices'
+  >;
+  readonly drains: Pick<DrainRequests, 'get'>;
+  readonly absences: Pick<Absences, 'of'>;
+  readonly rollouts: Pick<Rollouts, 'head' | 'newest'>;
+  readonly manifests: Pick<Manifests, 'content'>;
+}
+
+/** A service that has fewer instances than its count. */
+export interface Shortage {
+  readonly service: string;
+  /** Starts with a small letter, and has no full stop. */
+  readonly text: string;
+  /** The spec makes it worse than it is now. */
+  readonly isNew: boolean;
+}
+
+/** Where the services of a spec would run. */
+export interface SpecPlacement {
+  readonly placement: Placement;
+  readonly views: readonly PlanPlacement[];
+  readonly shortages: readonly Shortage[];
+}
+
+export interface PlacerOptions {
+  /** Services whose instances must not change. Default: none. */
+  readonly frozen?: ReadonlySet<string>;
+  /** By service, the nodes on which it has just failed to start. Default: none. */
+  readonly failed?: ReadonlyMap<string, ReadonlySet<string>>;
+}
+
+/** How long a node must be missing before the service's instance is replaced, in ms. */
+export function moveAfterMs({ placement: { moveAfter = '2m' } = {} }: ServiceSpec): number {
+  return moveAfter === 'never' ? Number.POSITIVE_INFINITY : parseDuration(moveAfter);
+}
+
+/** Asks `place` about a spec and the cluster as it is now. */
+export class Placer {
+  readonly #parts: PlacerComponents;
+
+  constructor(parts: PlacerComponents) {
+    this.#parts = parts;
+  }
+
+  /** All nodes, sorted by name. */
+  hosts(): Host[] {
+    const { nodes, drains, absences } = this.#parts;
+    return nodes.places().map(({ name, site }) => {
+      const { isMissing, forMs } = absences.of(name);
+      const stateOf = (): Host['state'] => {
+        if (isMissing) return 'missing';
+        if (nodes.connection(name) === null || nodes.measured(name) === null) return 'offline';
+        return drains.get(name).includes('*') ? 'drained' : 'ready';
+      };
+      return {
+        name,
+        site,
+        memoryBytes: Number(nodes.facts(name)['memoryBytes']) || 0,
+        state: stateOf(),
+        forMs,
+      };
+    });
+  }
+
+  /** `spec`: as it was written. */
+  async place(spec: Spec, blueprints: BlueprintSet, options: PlacerOptions = {}): Promise<SpecPlacement> {
+    const { before, coming, versionOf } = await this.#newest();
+    const nodes = this.#parts.nodes.addressedPlaces();
+    const desired = this.#desired();
+    const placement: Record<string, readonly string[]> = {};
+    const all: { readonly demand: Demand; readonly isChanged: boolean; readonly lacks: number }[] = [];
+    for (const [name, service] of Object.entries(spec.services)) {
+      const old = before.get(name);
+      const isEdited = old === undefined || settingsOf(old) !== settingsOf(service);
+      const isChanged =
+        old === undefined ||
+        versionOf(old) !== blueprints.get(service.blueprint)?.version ||
+        !isDeepStrictEqual({ ...old, count: 0 }, { ...service, count: 0 });
+      const ports = await portsOn(nodes, name, service, blueprints);
+      const wanted = {
+        ...demandOf(name, service, isEdited),
+        ...this.#instances(name, desired.get(name) ?? [], coming.get(name)),
+        failed: options.failed?.get(name) ?? new Set<string>(),
+        ports: (node: string) => ports.get(node) ?? [],
+      };
+      const { count, ...fixed } = wanted;
+      const isFrozen = count !== undefined && options.frozen?.has(name) === true;
+      const kept = coming.get(name) ?? [...wanted.current].sort();
+      if (isFrozen) placement[name] = kept;
+      const lacks = Math.max(0, (old?.count ?? 0) - wanted.current.size);
+      all.push({ demand: isFrozen ? { ...fixed, nodes: kept } : wanted, isChanged, lacks });
+    }
+    // If two services no longer fit on a node, the one that has changed moves.
+    all.sort((a, b) => Number(a.isChanged) - Number(b.isChanged));
+    const results = place(
+      this.hosts(),
+      all.map(({ demand }) => demand),
+    );
+    const views: PlanPlacement[] = [];
+    const shortages: Shortage[] = [];
+    for (const { demand, lacks } of all) {
+      const placed = results.find(({ service }) => service === demand.service);
+      if (placed === undefined) continue;
+      const { service, count, nodes: chosen } = placed;
+      placement[service] = chosen;
+      views.push(placementView(placed, demand));
+      const text = shortageText(placed, demand);
+      const isNew = count - chosen.length > lacks || chosen.length < Math.min(count, demand.current.size);
+      if (text !== undefined) shortages.push({ service, text, isNew });
+    }
+    return { placement, views, shortages };
+  }
+
+  /** The services as written in the revision that runs or is being rolled out, and the nodes that a rollout adds. */
+  async #newest(): Promise<{
+    before: Map<string, ServiceSpec>;
+    coming: Map<string, readonly string[]>;
+    versionOf: (service: ServiceSpec) => string | undefined;
+  }> {
+    const { rollouts, manifests, nodes } = this.#parts;
+    const revision = wantedRevision(rollouts);
+    if (revision === 0) return { before: new Map(), coming: new Map(), versionOf: () => undefined };
+    const { spec, written = spec, placement = {}, blueprints } = await manifests.content(revision);
+    const renamed = renamedSince(nodes.places(), revision);
+    const coming = Object.entries(revision === rollouts.head.active ? {} : placement).map(
+      ([service, chosen]) => [service, chosen.map((node) => renamed.get(node) ?? node)] as const,
+    );
+    return {
+      before: new Map(Object.entries(written.services)),
+      coming: new Map(coming),
+      versionOf: ({ blueprint }) => blueprints.get(blueprint)?.version,
+    };
+  }
+
+  /** The nodes that should run each service now. After a failed rollout, that can differ from every revision. */
+  #desired(): Map<string, string[]> {
+    const { nodes } = this.#parts;
+    const desired = new Map<string, string[]>();
+    for (const { name } of nodes.places()) {
+      for (const service of nodes.desiredServices(name)) {
+        const found = desired.get(service) ?? [];
+        found.push(name);
+        desired.set(service, found);
+      }
+    }
+    return desired;
+  }
+
+  #instances(
+    service: string,
+    desired: readonly string[],
+    coming: readonly string[] = desired,
+  ): Pick<Demand, 'current' | 'spare'> {
+    const { nodes, drains } = this.#parts;
+    const staying = new Set(coming);
+    const isSpare = (node: string): boolean =>
+      !staying.has(node) ||
+      drains.get(node).includes(service) ||
+      nodes.measured(node)?.services.some((one) => one.service === service && one.health === 'unhealthy') ===
+        true;
+    return { current: new Set([...desired, ...coming]), spare: new Set(desired.filter(isSpare)) };
+  }
+}
+
+function settingsOf({ count = -1, nodes, placement = {} }: ServiceSpec): string {
+  return canonicalJson({ count, nodes, placement });
+}
+
+function demandOf(
+  name: string,
+  service: ServiceSpec,
+  isEdited: boolean,
+): Omit<Demand, 'current' | 'spare' | 'failed' | 'ports'> {
+  const { nodes, count, placement = {} } = service;
+  return {
+    service: name,
+    nodes,
+    ...(count === undefined ? {} : { count }),
+    memoryBytes: parseSize(placement.memory ?? 0),
+    spreadsOverSites: placement.spread === 'site',
+    moveAfterMs: moveAfterMs(service),
+    settleMs: isEdited ? 0 : moveAfterMs(service),
+  };
+}
+
+/** The service's ports on each node that it may run on. */
+async function portsOn(
+  nodes: readonly NodeWithAddress[],
+  name: string,
+  service: ServiceSpec,
+  blueprints: BlueprintSet,
+): Promise<Map<string, readonly ListeningPort[]>> {
+  const found = new Map<string, readonly ListeningPort[]>();
+  const blueprint = blueprints.get(service.blueprint);
+  if (blueprint?.ports === undefined) return found;
+  const ports = new SpecPorts(name, service, blueprint);
+  for (const node of nodes) if (runsOn(service, node)) found.set(node.name, await ports.on(node, 'systemd'));
+  return found;
+}

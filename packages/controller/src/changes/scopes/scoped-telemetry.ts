@@ -1,0 +1,103 @@
+import { type EventKind, inScope } from '@shoal/common';
+import type { LogQuery, LogStorage, StatStorage, TrafficStorage } from '../../observe/telemetry/storage.js';
+import type { EventFilter, IndexedEvent } from '../../observe/timeline/event-index.js';
+import type { Timeline } from '../../observe/timeline/timeline.js';
+import type { Reach } from './reach.js';
+
+type Logs = Pick<LogStorage, 'search' | 'histogram' | 'follow'>;
+type Stats = Pick<StatStorage, 'query' | 'latest'>;
+type Traffic = Pick<TrafficStorage, 'query'>;
+type Events = Pick<Timeline, 'list' | 'follow'>;
+
+/** The log lines in a scope. The storage filters, so that limits count only these. */
+export function scopedLogs(logs: Logs, reach: Reach): Logs {
+  const limited = <Query extends LogQuery>(query: Query): Query => {
+    reach.check(query);
+    return {
+      ...query,
+      within: { hasNode: (node: string) => reach.hasSiteOf(node), services: reach.scope.services },
+    };
+  };
+  return {
+    search: (query) => logs.search(limited(query)),
+    histogram: (query) => logs.histogram(limited(query)),
+    follow: (query, signal) => logs.follow(limited(query), signal),
+  };
+}
+
+/** The metrics of the services in a scope, and of their hosts. */
+export function scopedStats(stats: Stats, reach: Reach): Stats {
+  const isShown = (node: string, metric: string): boolean =>
+    metric.startsWith('service.') ? reach.has(node, metric.split('.')[1]) : reach.touches(node);
+  return {
+    async query(query, onMissing) {
+      reach.check(query);
+      return (await stats.query(query, onMissing)).filter(({ node, metric }) => isShown(node, metric));
+    },
+    latest(only) {
+      reach.check({ node: only });
+      return stats
+        .latest(only)
+        .filter(({ node }) => reach.touches(node))
+        .map(({ node, at, values }) => ({
+          node,
+          at,
+          values: Object.fromEntries(Object.entries(values).filter(([metric]) => isShown(node, metric))),
+        }));
+    },
+  };
+}
+
+/** The requests in a scope. The storage filters, so that sums and percentiles contain only these. */
+export function scopedTraffic(traffic: Traffic, reach: Reach): Traffic {
+  return {
+    query(query) {
+      reach.check(query);
+      return traffic.query(query, reach.scope);
+    },
+  };
+}
+
+/** The events in a scope. */
+export function scopedTimeline(timeline: Events, reach: Reach): Events {
+  const limited = <Filter extends EventFilter>(filter: Filter): Filter => {
+    reach.check(filter);
+    return { ...filter, isShown: (event: IndexedEvent) => isEventShown(event, reach) };
+  };
+  return {
+    list: (filter, limit) => timeline.list(limited(filter), limit),
+    follow: (filter, signal) => timeline.follow(limited(filter), signal),
+  };
+}
+
+/** Events about what everyone can read anyway. */
+const sharedKinds: readonly EventKind[] = [
+  'controller-changed',
+  'controller-started',
+  'license',
+  'rollout',
+  'rollout-ended',
+];
+/** Events that concern all services of a host. */
+const hostKinds: readonly EventKind[] = [
+  'drain',
+  'drain-ended',
+  'node-crashed',
+  'node-joined',
+  'node-left',
+  'node-removed',
+  'node-changed',
+  'node-returned',
+  'node-unreachable',
+];
+
+function isEventShown(
+  { kind, node, nodes = node === null ? [] : [node], service }: IndexedEvent,
+  reach: Reach,
+): boolean {
+  if (sharedKinds.includes(kind)) return true;
+  if (nodes.length === 0) return service !== null && inScope(reach.scope, { service });
+  if (service === null && hostKinds.includes(kind)) return nodes.some((name) => reach.touches(name));
+  // An event about several nodes may quote any of them.
+  return nodes.every((name) => reach.has(name, service ?? undefined));
+}

@@ -1,0 +1,54 @@
+import { createBlueprintSet, type Spec } from '@shoal/common';
+import t from 'tap';
+import type { RevisionContent } from '../../records/manifests/manifests.js';
+import { Scopes, type ScopesComponents } from './scopes.js';
+
+const blueprints = createBlueprintSet([
+  {
+    ...{ name: 'plain', version: '1.0.0', description: '', steps: [], process: {}, directory: '' },
+    parameters: { key: { type: 'string', description: '' } },
+  },
+]);
+const wim = { name: 'wim', scope: { services: ['web'] } };
+const place = { name: 'b1', site: 'berlin' };
+
+/** A revision with the services web and db. Those in `users` get the secret `key`. */
+function content(users: readonly string[], rest: Partial<Spec> = {}): RevisionContent {
+  const service = (name: string) => ({
+    blueprint: 'plain',
+    nodes: ['b1'],
+    params: users.includes(name) ? { key: { secret: 'key' } } : {},
+  });
+  const spec = { cluster: 'harbor', services: { web: service('web'), db: service('db') }, ...rest };
+  return { spec, blueprints, secrets: users.length === 0 ? {} : { key: 'v1' } };
+}
+
+/** A cluster that runs this revision. Wim has set the secret `key`. */
+function running(active: RevisionContent): Scopes {
+  return new Scopes({
+    manifests: { content: async () => active },
+    nodes: { places: () => [place], place: () => place },
+    targets: { get: () => undefined, revisions: () => [] },
+    rollouts: { head: { active: 1, latest: 1 } },
+    vault: { newest: () => 'v1', value: () => ({ createdBy: 'wim' }) },
+  } as unknown as ScopesComponents);
+}
+
+t.test("the caller who set a secret can't start to use it while only others do", async (t) => {
+  t.same(await running(content([])).admit(content(['web']), wim), { key: 'v1' }, 'nobody uses it');
+  await t.rejects(running(content(['db'])).admit(content(['db', 'web']), wim), {
+    reason: 'outside-scope',
+    message: /the change uses secret key$/,
+  });
+});
+
+t.test("a caller with a scope can't add, change or remove the cluster's signing keys", async (t) => {
+  const without = content([]);
+  const usual = content([], { signingKeys: { login: {} } });
+  const other = content([], { signingKeys: { login: { algorithm: 'ES256' } } });
+  const refusal = { reason: 'outside-scope', message: /affects the cluster's signing keys$/ };
+  await t.resolves(running(usual).admit(usual, wim), 'unchanged');
+  await t.rejects(running(without).admit(usual, wim), refusal, 'added');
+  await t.rejects(running(usual).admit(other, wim), refusal, 'changed');
+  await t.rejects(running(usual).admit(without, wim), refusal, 'removed');
+});

@@ -1,0 +1,320 @@
+import {
+  type CertificateView,
+  coversHost,
+  type HiddenNames,
+  isRolloutEnded,
+  listed,
+  type PlanCreate,
+  runsOn,
+  type Scope,
+  type SecretView,
+} from '@shoal/common';
+import type { Nodes } from '../../fleet/nodes/nodes.js';
+import type { Targets } from '../../fleet/nodes/targets.js';
+import type { Rollouts } from '../../fleet/rollout/rollouts.js';
+import type { CertificateStore } from '../../records/certificates/certificate-store.js';
+import {
+  asWritten,
+  type Manifests,
+  type NodePlace,
+  type RevisionContent,
+  type SecretVersions,
+} from '../../records/manifests/manifests.js';
+import type { ReferenceKind } from '../../records/manifests/references.js';
+import type { Vault } from '../../records/vault/vault.js';
+import { type Caller, outsideScope } from './outside-scope.js';
+import { Reach } from './reach.js';
+import { addedReferences, type ReferenceUsers, referenceUsers } from './reference-users.js';
+import { changesOutside, changesOutsideAt, noContent } from './spec-effect.js';
+
+/** How many things a refusal names. */
+const named = 5;
+
+export interface ScopesComponents {
+  readonly manifests: Pick<Manifests, 'content' | 'spec'>;
+  readonly nodes: Pick<Nodes, 'places' | 'place' | 'measured'>;
+  readonly targets: Pick<Targets, 'get' | 'revisions'>;
+  readonly rollouts: Pick<Rollouts, 'head' | 'newest'>;
+  readonly vault: Pick<Vault, 'names' | 'newest' | 'value'>;
+  readonly certificateStore: Pick<CertificateStore, 'list' | 'get' | 'previous'>;
+}
+
+/**
+ * Judges requests of callers with a scope by their effect on the cluster as it is now. Checks of changes must run
+ * in the queue of commits. They throw ShoalError `permission_denied`, and pass for callers without a scope.
+ */
+export class Scopes {
+  readonly #parts: ScopesComponents;
+
+  constructor(parts: ScopesComponents) {
+    this.#parts = parts;
+  }
+
+  /** The nodes and services in the caller's scope. */
+  reach(caller: Caller): Reach {
+    const { nodes, manifests, rollouts } = this.#parts;
+    return new Reach(caller, {
+      siteOf: (node) => nodes.place(node)?.site,
+      runs: (node, name) => {
+        if (nodes.measured(node)?.services.some(({ service }) => service === name)) return true;
+        const place = nodes.place(node);
+        return [rollouts.head.active, rollouts.head.latest].some((revision) => {
+          const service = manifests.spec(revision)?.services[name];
+          return place !== undefined && service?.nodes !== undefined && runsOn(service, place);
+        });
+      },
+    });
+  }
+
+  /**
+   * Checks a new revision, and returns the versions of its secrets: those that are used outside the scope keep
+   * their value, so that a pending one is neither rolled out nor in the way. `created`: what the revision creates.
+   */
+  async admit(
+    wanted: RevisionContent,
+    caller: Caller,
+    { isRestore = false, created }: Admission = {},
+  ): Promise<SecretVersions> {
+    const { scope } = caller;
+    if (scope === undefined) return wanted.secrets;
+    await this.#checkCreated(created, caller);
+    const { vault } = this.#parts;
+    const users = await this.#users('secret', scope);
+    const current = this.#current();
+    const kept = Object.entries((await this.#content(Math.max(...current))).secrets).filter(
+      ([name, version]) =>
+        Object.hasOwn(wanted.secrets, name) &&
+        users.outside.has(name) &&
+        vault.value(name, version) !== undefined,
+    );
+    const content = { ...wanted, secrets: { ...wanted.secrets, ...Object.fromEntries(kept) } };
+    const outside = await this.#outside(scope, content, current, this.#targets());
+    if (outside.length > 0)
+      throw outsideScope(caller, `the change affects ${listed(outside, named)}`, this.#advice(scope));
+    // A revision fixes the values of its secrets, but the name of a certificate may stand for another key by now.
+    const isOwn = (kind: ReferenceKind, name: string): boolean =>
+      (kind === 'secret' && (isRestore || created?.secrets.includes(name) === true)) ||
+      this.#setter(kind, name) === caller.name;
+    const places = this.#parts.nodes.places();
+    const before = await Promise.all(current.map((revision) => this.#content(revision)));
+    const foreign = (kind: ReferenceKind, present: ReferenceUsers): string[] =>
+      [
+        ...new Set([
+          ...referenceUsers(kind, scope, [content], places).inside.keys(),
+          ...addedReferences(kind, before, content, places),
+        ]),
+      ]
+        .filter((name) => !present.inside.has(name))
+        .filter((name) => present.outside.has(name) || !isOwn(kind, name))
+        .map((name) => `${kind} ${name}`);
+    const keys = foreign('signing key', await this.#users('signing key', scope));
+    if (keys.length > 0) {
+      const advice =
+        'Add public: true to the reference, or ask someone without a scope to apply this change.';
+      throw outsideScope(caller, `the change uses the private keys of ${listed(keys, named)}`, advice);
+    }
+    const secrets = foreign('secret', users);
+    const used = [...secrets, ...foreign('certificate', await this.#users('certificate', scope))];
+    if (used.length === 0) return content.secrets;
+    const own =
+      secrets.length > 0
+        ? 'Set a secret of your own (shoal secret set NAME)'
+        : 'Add a certificate of your own (shoal certificate add NAME FILE...)';
+    throw outsideScope(
+      caller,
+      `the change uses ${listed(used, named)}`,
+      `${own}, or ask someone without a scope to apply this change.`,
+    );
+  }
+
+  /** Checks that neither continuing nor undoing the newest rollout affects anything outside the scope. */
+  async checkRollout(caller: Caller): Promise<void> {
+    const { newest } = this.#parts.rollouts;
+    if (caller.scope === undefined || newest === undefined) return;
+    const { revision, from, nodes } = newest;
+    const undone = nodes
+      .filter(({ batch, status }) => batch > 0 && status !== 'offline' && status !== 'untouched')
+      .map(({ node, previous }) => ({ node, revision: previous }));
+    const outside = await this.#outside(
+      caller.scope,
+      await this.#content(revision),
+      [from],
+      [...this.#targets(), ...undone],
+    );
+    if (outside.length > 0)
+      throw outsideScope(caller, `the rollout of revision ${revision} affects ${listed(outside, named)}`);
+  }
+
+  /** Checks that the caller may set or remove a secret. An unused one belongs to the caller who set it. */
+  checkSecret(name: string, caller: Caller): Promise<void> {
+    return this.#checkChange('secret', name, caller);
+  }
+
+  /**
+   * Like `checkSecret`. `isRestore`: the previous version is wanted. If someone else has replaced it with one
+   * for fewer hosts, its key isn't the caller's to use.
+   */
+  async checkCertificate(name: string, caller: Caller, isRestore = false): Promise<void> {
+    await this.#checkChange('certificate', name, caller);
+    if (caller.scope === undefined || !isRestore) return;
+    const { certificateStore } = this.#parts;
+    const newest = certificateStore.get(name);
+    if (newest === undefined || newest.updatedBy === caller.name) return;
+    const previous = await certificateStore.previous(name);
+    if (previous?.hosts.some((host) => !newest.hosts.includes(host) && !coversHost(newest.hosts, host))) {
+      throw outsideScope(
+        caller,
+        `the previous version of certificate ${name}, which is for other hosts`,
+        'Ask someone without a scope to restore it.',
+      );
+    }
+  }
+
+  /** The secrets that the caller may use in a spec. */
+  async usableSecrets(all: readonly SecretView[], caller: Caller): Promise<readonly SecretView[]> {
+    if (caller.scope === undefined) return all;
+    const users = await this.#users('secret', caller.scope);
+    return all
+      .filter(({ name }) => this.#isUsable('secret', name, users, caller))
+      .map((secret) => (users.outside.has(secret.name) ? { ...secret, isShared: true } : secret));
+  }
+
+  /** The certificates that the caller may use in a spec. */
+  async usableCertificates(
+    all: readonly CertificateView[],
+    caller: Caller,
+  ): Promise<readonly CertificateView[]> {
+    if (caller.scope === undefined) return all;
+    const users = await this.#users('certificate', caller.scope);
+    return all.filter(({ name }) => this.#isUsable('certificate', name, users, caller));
+  }
+
+  /** The secrets and certificates that the caller can't list. Undefined for a caller without a scope. */
+  async hiddenNames(caller: Caller): Promise<HiddenNames | undefined> {
+    const { scope } = caller;
+    if (scope === undefined) return undefined;
+    const { vault, certificateStore } = this.#parts;
+    const hidden = async (kind: ReferenceKind, all: readonly string[]): Promise<Set<string>> => {
+      const users = await this.#users(kind, scope);
+      return new Set(all.filter((name) => !this.#isUsable(kind, name, users, caller)));
+    };
+    return {
+      secrets: await hidden('secret', vault.names()),
+      certificates: await hidden(
+        'certificate',
+        certificateStore.list().map(({ name }) => name),
+      ),
+    };
+  }
+
+  /** The rules of `secret.set` and `certificate.issue`. */
+  async #checkCreated(created: PlanCreate | undefined, caller: Caller): Promise<void> {
+    for (const name of created?.secrets ?? []) await this.checkSecret(name, caller);
+    const certificate = created?.certificates[0];
+    if (certificate === undefined) return;
+    throw outsideScope(
+      caller,
+      `the change creates certificate ${certificate.name} from the cluster's CA`,
+      'Ask someone without a scope to apply this change.',
+    );
+  }
+
+  async #checkChange(kind: ReferenceKind, name: string, caller: Caller): Promise<void> {
+    if (caller.scope === undefined) return;
+    const { inside, outside } = await this.#users(kind, caller.scope);
+    if (outside.has(name))
+      throw outsideScope(caller, `a use of ${kind} ${name} by service ${outside.get(name)}`);
+    if (inside.has(name) || (this.#setter(kind, name) ?? caller.name) === caller.name) return;
+    throw outsideScope(caller, `${kind} ${name}, which someone else has set`, 'Choose another name.');
+  }
+
+  #isUsable(kind: ReferenceKind, name: string, { inside, outside }: ReferenceUsers, caller: Caller): boolean {
+    return inside.has(name) || (!outside.has(name) && this.#setter(kind, name) === caller.name);
+  }
+
+  /**
+   * What differs outside the scope between `content` and each revision in `whole`, and on single nodes that have
+   * another revision, such as one that failed and wasn't undone.
+   */
+  async #outside(
+    scope: Scope,
+    content: RevisionContent,
+    whole: readonly number[],
+    single: readonly NodeRevision[],
+  ): Promise<string[]> {
+    const { nodes } = this.#parts;
+    const found: string[] = [];
+    for (const revision of whole)
+      found.push(...changesOutside(scope, await this.#content(revision), content, nodes.places()));
+    for (const revision of new Set(single.map((one) => one.revision))) {
+      if (revision === 0 || whole.includes(revision)) continue;
+      const places: NodePlace[] = single
+        .filter((one) => one.revision === revision)
+        .flatMap(({ node }) => nodes.place(node) ?? []);
+      found.push(...changesOutsideAt(scope, await this.#content(revision), content, places));
+    }
+    return [...new Set(found)];
+  }
+
+  /** The active revision, and the one that is being rolled out. */
+  #current(): readonly number[] {
+    const { head, newest } = this.#parts.rollouts;
+    return newest === undefined || isRolloutEnded(newest.status) ? [head.active] : [head.active, head.latest];
+  }
+
+  #targets(): NodeRevision[] {
+    const { nodes, targets } = this.#parts;
+    return nodes.places().flatMap(({ name }) => targets.get(name) ?? []);
+  }
+
+  #advice({ sites }: Scope): string {
+    const {
+      head: { active, latest },
+      newest,
+    } = this.#parts.rollouts;
+    if (newest !== undefined && !isRolloutEnded(newest.status))
+      return `If that is part of revision ${latest}, wait for its rollout to end: shoal rollout watch`;
+    if (active !== latest && newest?.undone === false)
+      return `If that is part of revision ${latest}, ask its author to retry or undo it first.`;
+    const how = sites === undefined ? '' : ' For a service that also runs at other sites, use perSite.';
+    const start = active === 0 ? '' : `Start from the running spec (shoal revision show ${active}). `;
+    return `${start}Change only what is in your scope.${how}`;
+  }
+
+  async #users(kind: ReferenceKind, scope: Scope): Promise<ReferenceUsers> {
+    const { nodes, targets, rollouts } = this.#parts;
+    const usersIn = async (revisions: readonly number[]): Promise<ReferenceUsers> => {
+      const contents = await Promise.all([...new Set(revisions)].map((revision) => this.#content(revision)));
+      return referenceUsers(kind, scope, contents, nodes.places());
+    };
+    // A revision that was rolled back grants nothing, but it can be retried, so its secrets stay protected.
+    const { inside } = await usersIn(this.#current());
+    const { outside } = await usersIn([rollouts.head.active, rollouts.head.latest, ...targets.revisions()]);
+    return { inside, outside };
+  }
+
+  /** Who set the newest version; undefined if there is none. */
+  #setter(kind: ReferenceKind, name: string): string | undefined {
+    const { vault, certificateStore } = this.#parts;
+    // Signing keys belong to the cluster.
+    if (kind === 'signing key') return undefined;
+    return kind === 'secret'
+      ? vault.value(name, vault.newest(name) ?? '')?.createdBy
+      : certificateStore.get(name)?.updatedBy;
+  }
+
+  /** A service with a count belongs to every node that it may move to. */
+  async #content(revision: number): Promise<RevisionContent> {
+    return revision === 0 ? noContent : asWritten(await this.#parts.manifests.content(revision));
+  }
+}
+
+interface Admission {
+  readonly isRestore?: boolean;
+  readonly created?: PlanCreate | undefined;
+}
+
+interface NodeRevision {
+  readonly node: string;
+  readonly revision: number;
+}

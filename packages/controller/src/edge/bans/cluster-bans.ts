@@ -1,0 +1,30 @@
+import { BanKeeper, type BanStore, type BanSurroundings, type Spec } from '@shoal/common';
+import type { Rollouts } from '../../fleet/rollout/rollouts.js';
+import type { Membership } from '../../records/cluster/membership.js';
+import type { Manifests } from '../../records/manifests/manifests.js';
+
+export interface ClusterBansComponents {
+  readonly bans: BanStore;
+  readonly membership: Pick<Membership, 'members'>;
+  readonly manifests: Pick<Manifests, 'content'>;
+  readonly rollouts: Pick<Rollouts, 'head'>;
+}
+
+function servicesOf({ services }: Spec): BanSurroundings['services'] {
+  return Object.entries(services).flatMap(([name, { blueprint, params = {}, perSite = {}, perNode = {} }]) =>
+    [params, ...Object.values(perSite), ...Object.values(perNode)].map((one) => ({
+      name,
+      blueprint,
+      params: one,
+    })),
+  );
+}
+
+/** The bans, checked against all members and the newest revision. */
+export function clusterBans({ bans, membership, manifests, rollouts }: ClusterBansComponents): BanKeeper {
+  return new BanKeeper(bans, async () => {
+    const { latest } = rollouts.head;
+    const services = latest === 0 ? [] : servicesOf((await manifests.content(latest)).spec);
+    return { members: membership.members(), services };
+  });
+}

@@ -1,0 +1,75 @@
+import { X509Certificate } from 'node:crypto';
+import { credentials } from '@grpc/grpc-js';
+import { controllerChannelOptions, createKeyAndCsr, fromServiceError, services } from '@shoal/common';
+import { until } from '@shoal/common/testing/until';
+import t from 'tap';
+import type { RunningController } from '../controller.js';
+import { admin, agents, apply, ended, fixture, specOf, start } from '../controller.test.support.js';
+import { refusal } from '../people/access/access.test.support.js';
+import type { FakeAgent } from '../serve/link/fake-agent.test.support.js';
+
+const spec = specOf('{ certificate: db }').replace('nodes: all', 'nodes: [a]');
+
+/** Connects the agent again, as one that understands certificates. */
+async function upgrade({ parts }: RunningController, agent: FakeAgent): Promise<void> {
+  const { node } = agent.identity;
+  agent.disconnect();
+  await until('the link to close', () => !parts.nodes.view(node).connected);
+  agent.takesCertificates = true;
+  await agent.connect();
+}
+
+t.test('an agent that would misread a reference never gets the manifest', async (t) => {
+  const controller = await start(t, fixture(t));
+  const { parts } = controller;
+  const [a] = (await agents(t, controller, ['a'])) as [FakeAgent];
+  await parts.certificates.issue({ name: 'db', hosts: ['db.internal'] }, admin);
+  const message = /^The agent on a is too old for the certificates of service "web". Upgrade it first/;
+  await t.rejects(parts.planner.plan({ spec, file: 'cluster.yaml', onNodes: false }, admin), { message });
+  await ended(controller, (await apply(controller, spec)).revision);
+  t.match(await parts.rollouts.get(1), { status: 'failed', nodes: [{ failure: { message } }] });
+  t.strictSame(a.offers, []);
+});
+
+t.test('a node gets only certificates that it uses, and they open no port of Shoal', async (t) => {
+  const directory = fixture(t);
+  const controller = await start(t, directory);
+  const { parts, addresses } = controller;
+  const [a, b] = (await agents(t, controller, ['a', 'b'])) as [FakeAgent, FakeAgent];
+  for (const agent of [a, b]) await upgrade(controller, agent);
+  await t.rejects(parts.certificateDelivery.authorityPem(), refusal('certificate-ca-missing'));
+  for (const name of ['db', 'other']) await parts.certificates.issue({ name, hosts: ['db.internal'] }, admin);
+  const ca = await parts.certificateDelivery.authorityPem();
+  const { keyPem, csrPem } = await createKeyAndCsr();
+  const refused = refusal('certificate-not-for-node');
+  await t.rejects(a.sign('db', csrPem), refused, 'not before its manifest refers to it');
+
+  await ended(controller, (await apply(controller, spec)).revision);
+  const supplied = ({ received }: FakeAgent) =>
+    received.flatMap(({ supply }) => supply?.certificates.map(({ name }) => name) ?? []);
+  t.strictSame([supplied(a), supplied(b)], [['db'], []]);
+  await t.rejects(b.sign('db', csrPem), refused);
+  await t.rejects(a.sign('other', csrPem), refused);
+  await t.rejects(a.sign('db', 'nonsense'), refusal('csr-invalid'));
+  const pem = await a.sign('db', csrPem);
+  const certificate = new X509Certificate(pem);
+  t.equal(certificate.subjectAltName, 'DNS:db.internal, DNS:a, IP Address:127.20.9.9');
+  t.strictSame(certificate.keyUsage, ['1.3.6.1.5.5.7.3.1', '1.3.6.1.5.5.7.3.2'], 'server and client');
+  const verifies = (issuer: string) => certificate.verify(new X509Certificate(issuer).publicKey);
+  t.strictSame([verifies(ca), verifies(a.identity.caPem)], [true, false]);
+
+  const ssl = credentials.createSsl(
+    Buffer.from(a.identity.caPem),
+    Buffer.from(keyPem),
+    Buffer.from(pem + ca),
+  );
+  const link = new (services().Link)(addresses.grpc, ssl, controllerChannelOptions);
+  t.teardown(() => link.close());
+  const answer = await new Promise((resolve) => link.SignCertificate({ name: 'db', csrPem }, resolve));
+  t.match(fromServiceError(answer), { code: 'unauthenticated' });
+
+  await controller.stop();
+  const next = await start(t, directory);
+  await next.parts.certificates.renew({ name: 'db' }, admin);
+  t.equal(await next.parts.certificateDelivery.authorityPem(), ca, 'the CA outlasts a restart');
+});

@@ -1,0 +1,86 @@
+import { CertificateAuthority, type Logger, openBytes, ShoalError, sealText } from '@shoal/common';
+import { getJson, putJson } from '../../base/store/json.js';
+import { keys } from '../../base/store/keys.js';
+import { SerialQueue } from '../../base/store/serial-queue.js';
+import type { Store } from '../../base/store/store.js';
+
+/** Key `service-authority`. */
+interface StoredAuthority {
+  readonly certificatePem: string;
+  /** The key as PEM, encrypted with the vault's key, as base64. */
+  readonly sealedKey: string;
+}
+
+export interface ServiceAuthorityComponents {
+  readonly store: Store;
+  /** The vault's key, or why it can't be used. */
+  readonly sealingKey: Buffer | ShoalError;
+  readonly clusterName: string;
+  readonly logger: Logger;
+  readonly now: () => number;
+}
+
+const context = ['shoal CA for services'];
+
+/** The cluster's CA for services. It is created at first use, and Shoal's own ports don't trust it. */
+export class ServiceAuthority {
+  readonly #parts: ServiceAuthorityComponents;
+  readonly #queue = new SerialQueue();
+
+  constructor(parts: ServiceAuthorityComponents) {
+    this.#parts = parts;
+  }
+
+  /**
+   * Reads or creates it. The decrypted key shouldn't be kept.
+   * @throws ShoalError `failed_precondition` if secrets.key is missing, and errors of the store
+   */
+  open(): Promise<CertificateAuthority> {
+    return this.#queue.run(() => this.#open());
+  }
+
+  /** A new CA. It isn't stored, so nobody trusts it. */
+  createUnstored(): Promise<CertificateAuthority> {
+    const { clusterName, now } = this.#parts;
+    return CertificateAuthority.create({ clusterName, now: now(), forServices: true });
+  }
+
+  /** Its certificate as PEM. @throws ShoalError `not_found` if it hasn't been used yet */
+  certificatePem(): Promise<string> {
+    return this.#queue.run(async () => {
+      const stored = await getJson<StoredAuthority>(this.#parts.store, keys.serviceAuthority);
+      if (stored !== undefined) return stored.value.certificatePem;
+      throw new ShoalError('certificate-ca-missing', 'The cluster has no CA for services yet', {
+        hint: 'It is created with its first certificate: shoal certificate add NAME --cluster',
+      });
+    });
+  }
+
+  /** Resolves when nothing uses the store any more. */
+  idle(): Promise<void> {
+    return this.#queue.idle();
+  }
+
+  async #open(): Promise<CertificateAuthority> {
+    const { store, sealingKey, logger } = this.#parts;
+    if (ShoalError.is(sealingKey)) throw sealingKey;
+    const key = keys.serviceAuthority;
+    const stored = await getJson<StoredAuthority>(store, key);
+    if (stored !== undefined) {
+      const { certificatePem, sealedKey } = stored.value;
+      const keyPem = openBytes(Buffer.from(sealedKey, 'base64'), sealingKey, context)?.toString();
+      if (keyPem !== undefined) return CertificateAuthority.load({ certificatePem, keyPem });
+      // A cluster without secrets and certificates gets a new secrets.key if it has lost its own.
+      logger.warn('the CA for services was encrypted with another secrets.key, so it is replaced');
+    }
+    const created = await this.createUnstored();
+    const sealedKey = sealText(created.keyPem, sealingKey, context).toString('base64');
+    const { committed } = await store.transact({
+      compare: [{ key, modRevision: stored?.modRevision ?? 0 }],
+      writes: [putJson(key, { certificatePem: created.certificatePem, sealedKey })],
+    });
+    if (!committed) return this.#open();
+    logger.info({ fingerprint: created.fingerprint }, 'CA for services created');
+    return created;
+  }
+}

@@ -1,0 +1,37 @@
+import { jwksOf, type KeyHolderView, type KeySetView } from '@shoal/common';
+import type { KeySet } from '../../records/signing-keys/key-set.js';
+import { dueAt, holdsUp, rotatesAt } from '../../records/signing-keys/machine.js';
+
+/** Alerts ask every few seconds, and parsing certificates is slow. */
+const knownJwks = new WeakMap<KeySet['keys'], string>();
+
+/** A set as people and programs see it. */
+export function keySetView(set: KeySet, holders: readonly KeyHolderView[], now: number): KeySetView {
+  const { algorithm, rotateEveryMs, cacheMs, tokenMs } = set.settings;
+  const jwks = knownJwks.get(set.keys) ?? jwksOf(set.keys);
+  knownJwks.set(set.keys, jwks);
+  return {
+    name: set.name,
+    algorithm,
+    rotateEveryMs,
+    cacheTimeMs: cacheMs,
+    tokenLifetimeMs: tokenMs,
+    updatedAt: set.updatedAt,
+    rotatesAt: rotatesAt(set),
+    keys: set.keys.map((key) => ({
+      kid: key.kid,
+      algorithm: key.algorithm,
+      state: key.state,
+      createdAt: key.createdAt,
+      createdBy: key.createdBy,
+      activatedAt: key.activatedAt,
+      retiredAt: key.retiredAt,
+      removedAt: null,
+      dueAt: dueAt(set, key),
+    })),
+    history: set.history.map((key) => ({ ...key, dueAt: null })),
+    holders,
+    waitsFor: [...new Set(holders.filter((holder) => holdsUp(set, holder, now)).map(({ node }) => node))],
+    jwks,
+  };
+}

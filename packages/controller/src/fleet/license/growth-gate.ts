@@ -1,0 +1,71 @@
+import { SerialQueue } from '../../base/store/serial-queue.js';
+import type { NodePlace } from '../../records/manifests/manifests.js';
+import { checkMove, checkNewNode, type GrowthLimits } from './growth.js';
+
+export interface GrowthGateComponents {
+  readonly limits: () => GrowthLimits;
+  /** All nodes that are enrolled now. */
+  readonly places: () => readonly NodePlace[];
+}
+
+/**
+ * Enforces the license's limits on nodes and sites. Nodes are admitted one at a time, so that simultaneous
+ * requests can't exceed a limit together. Nodes that are already enrolled are never affected.
+ */
+export class GrowthGate {
+  readonly #parts: GrowthGateComponents;
+  readonly #queue = new SerialQueue();
+  #refused = 0;
+
+  constructor(parts: GrowthGateComponents) {
+    this.#parts = parts;
+  }
+
+  /** The limits in force. */
+  get limits(): GrowthLimits {
+    return this.#parts.limits();
+  }
+
+  /** How many nodes and moves were refused. */
+  get refused(): number {
+    return this.#refused;
+  }
+
+  /**
+   * Checks early whether the node could join now; `enroll` decides.
+   * @throws ShoalError `resource_exhausted`
+   */
+  check(node: NodePlace): void {
+    this.#judge(() => checkNewNode(node, this.#parts.places(), this.#parts.limits()));
+  }
+
+  /**
+   * Runs `body`, which enrolls a node, if the license allows it. The node must be in `places` once `body` has
+   * resolved.
+   *
+   * @throws ShoalError `resource_exhausted`, and what `body` throws
+   */
+  enroll<T>(node: NodePlace, body: () => Promise<T>): Promise<T> {
+    return this.#queue.run(() => {
+      this.check(node);
+      return body();
+    });
+  }
+
+  /** Like `enroll`, for a node that moves to another site. */
+  move<T>(node: NodePlace, body: () => Promise<T>): Promise<T> {
+    return this.#queue.run(() => {
+      this.#judge(() => checkMove(node, this.#parts.places(), this.#parts.limits()));
+      return body();
+    });
+  }
+
+  #judge(check: () => void): void {
+    try {
+      check();
+    } catch (thrown) {
+      this.#refused += 1;
+      throw thrown;
+    }
+  }
+}

@@ -1,0 +1,70 @@
+import type { Principal } from '@shoal/common';
+import { listJson } from '../../base/store/json.js';
+import { keys } from '../../base/store/keys.js';
+import type { Store } from '../../base/store/store.js';
+import {
+  mergeCertificates,
+  type NodeCertificate,
+  type NodeRecord,
+} from '../../records/cluster/node-record.js';
+import { revokeStored } from './revoke-stored.js';
+
+/** The certificates of nodes that were removed or renamed, by their serials. */
+export class NodeCertificates {
+  readonly #store: Store;
+  #revoked = new Map<string, string>();
+  readonly #renamed = new Map<string, string>();
+  /** The certificates that nodes have connected with, by name. */
+  readonly #used = new Map<string, readonly NodeCertificate[]>();
+
+  constructor(store: Store) {
+    this.#store = store;
+  }
+
+  /** Reads the revoked certificates. */
+  async load(): Promise<void> {
+    const revoked = await listJson<{ serial: string; node: string }>(this.#store, keys.revoked);
+    this.#revoked = new Map(revoked.map(({ serial, node }) => [serial, node]));
+  }
+
+  /** Call this with every record that was read or stored. */
+  track({ name, formerNames, certificates }: NodeRecord): void {
+    if (formerNames !== undefined) for (const { serial } of certificates) this.#renamed.set(serial, name);
+  }
+
+  /** Call this when an agent has connected. */
+  connected({ name, serial, notAfter }: Principal): void {
+    this.#used.set(name, mergeCertificates(this.#usedBy(name), [{ serial, notAfter }]));
+  }
+
+  /** Without the certificates of a renamed node that had this name before. */
+  #usedBy(name: string): NodeCertificate[] {
+    return (this.#used.get(name) ?? []).filter(({ serial }) => (this.presentName(serial) ?? name) === name);
+  }
+
+  /** All certificates of a connected node. After a restore, its record may lack the one that it uses. */
+  allOf({ name, certificates }: NodeRecord): readonly NodeCertificate[] {
+    return mergeCertificates(certificates, this.#usedBy(name));
+  }
+
+  /** See `revokeStored`. */
+  async revoke(node: string): Promise<void> {
+    for (const { serial } of await revokeStored(this.#store, node, this.#usedBy(node)))
+      this.#revoked.set(serial, node);
+    this.#used.delete(node);
+  }
+
+  isRevoked(serial: string): boolean {
+    return this.#revoked.has(serial);
+  }
+
+  /** The present name of a certificate's node; undefined if that was never renamed. */
+  presentName(serial: string): string | undefined {
+    return this.#renamed.get(serial);
+  }
+
+  /** Names of nodes that were ever removed. */
+  removedNames(): string[] {
+    return [...this.#revoked.values()];
+  }
+}

@@ -1,0 +1,255 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import type { Hello__Output, NodeReport__Output } from '@shoal/common';
+import { ShoalError } from '@shoal/common';
+import type { NodeRecord } from '../../records/cluster/node-record.js';
+import { Copies, type LinkedAgent } from './copies.js';
+import { Holds } from './holds.js';
+import { NodeCertificates } from './node-certificates.js';
+import { NodeDirectory, type NodesComponents } from './node-directory.js';
+import { newEntry } from './node-entry.js';
+import { Places } from './places.js';
+import { mergeReport } from './report.js';
+import type { Session } from './session.js';
+import { readNodes, storeReports } from './stored-nodes.js';
+
+/** How often reports are stored, ms. */
+const persistIntervalMs = 2000;
+/** How often all nodes are checked for missing offers, ms, so that failed offers are repeated. */
+const repeatOffersMs = 10_000;
+/** Marks a lease that is due. */
+const never = Number.NEGATIVE_INFINITY;
+/** How many nodes get offers before other work gets its turn: about 10 ms of work. */
+const offersAtOnce = 40;
+/** An offer with hundreds of secrets takes this long. */
+const longestTurnMs = 25;
+
+/** Keeps the directory current: handles records, connections and reports, and sends nodes their targets. */
+export class Nodes extends NodeDirectory {
+  readonly #parts: NodesComponents;
+  readonly #listeners: ((node: string) => void)[] = [];
+  readonly certificates: NodeCertificates;
+  readonly copies: Copies = new Copies(() => this.monotonic());
+  readonly holds: Holds = new Holds();
+  #timers: readonly NodeJS.Timeout[] = [];
+
+  constructor(parts: NodesComponents) {
+    super(parts);
+    this.#parts = parts;
+    this.certificates = new NodeCertificates(parts.store);
+    this.holds.onReleased(() => {
+      for (const { node } of this.sessions()) this.drainChanged(node);
+      void this.repeatOffers();
+    });
+  }
+
+  /** Reads the stored nodes and starts to follow the gossip. */
+  async start(): Promise<void> {
+    const { store, membership } = this.#parts;
+    this.entries = await readNodes(store, this.monotonic());
+    this.placed = new Places([...this.entries.values()].map(({ record }) => record));
+    await this.certificates.load();
+    for (const { record } of this.entries.values()) this.certificates.track(record);
+    membership.onChange((member) => {
+      this.#parts.events.publish({ type: 'member', member });
+      if (this.entries.has(member.name)) this.#changed(member.name);
+    });
+    this.#timers = [
+      setInterval(() => void this.persist(), persistIntervalMs).unref(),
+      setInterval(() => void this.repeatOffers(), repeatOffersMs).unref(),
+    ];
+  }
+
+  /** Reads records and revocations again. Agents of removed or replaced nodes must authenticate again. */
+  async reload(): Promise<void> {
+    const { store, events } = this.#parts;
+    const before = [...this.entries];
+    const stored = await readNodes(store, this.monotonic());
+    await this.certificates.load();
+    for (const [name, { record, session }] of before) {
+      if (stored.get(name)?.record.enrolledAt === record.enrolledAt) continue;
+      session?.close();
+      if (stored.has(name)) continue;
+      this.entries.delete(name);
+      this.placed.delete(name);
+      events.publish({ type: 'node-removed', name });
+      this.#changed(name);
+    }
+    for (const { record } of stored.values()) this.stored(record);
+  }
+
+  async stop(): Promise<void> {
+    for (const timer of this.#timers) clearInterval(timer);
+    await this.persist();
+  }
+
+  /** Called when a node changes, joins or is removed. Listeners must not throw. */
+  onChange(listener: (node: string) => void): void {
+    this.#listeners.push(listener);
+  }
+
+  #changed(name: string): void {
+    const entry = this.entries.get(name);
+    if (entry !== undefined) {
+      this.#parts.events.publish(() => ({ type: 'node', node: this.viewOf(entry) }));
+    }
+    for (const listener of this.#listeners) listener(name);
+  }
+
+  /**
+   * Why this agent can't connect as the node: another host has the same identity. Takes seconds if another
+   * agent is connected.
+   */
+  async refusal(name: string, newcomer: LinkedAgent): Promise<ShoalError | undefined> {
+    const entry = this.entries.get(name);
+    if (entry === undefined) return undefined;
+    return entry.session === null
+      ? this.copies.reserved(name, newcomer, entry.awaySince)
+      : await this.copies.refusal(entry.session, newcomer);
+  }
+
+  /** Call this after storing the record of a new node, or of one with a new certificate or site. */
+  stored(record: NodeRecord): void {
+    const entry = this.entries.get(record.name);
+    if (entry === undefined) this.entries.set(record.name, newEntry(record, this.monotonic()));
+    else entry.record = record;
+    this.placed.set(record);
+    this.certificates.track(record);
+    this.#changed(record.name);
+  }
+
+  /**
+   * Removes a node from the cluster. Its certificates are revoked and its agent is notified.
+   * @throws ShoalError `not_found`
+   */
+  async remove(name: string): Promise<void> {
+    const entry = this.entry(name);
+    await this.certificates.revoke(name);
+    this.#forget(name);
+    entry.session?.removed();
+  }
+
+  /** Call this after storing a node under another name. Returns its connection, which the caller must close. */
+  renamed(from: string, record: NodeRecord): Session | null {
+    const entry = this.entry(from);
+    this.entries.set(record.name, {
+      ...entry,
+      record,
+      session: null,
+      awaySince: this.monotonic(),
+      dirty: true,
+    });
+    this.placed.set(record);
+    this.#forget(from);
+    this.stored(record);
+    return entry.session;
+  }
+
+  #forget(name: string): void {
+    const { targets, drains, events } = this.#parts;
+    this.entries.delete(name);
+    this.placed.delete(name);
+    for (const part of [targets, drains, this.hosts]) part.forget(name);
+    events.publish({ type: 'node-removed', name });
+    this.#changed(name);
+  }
+
+  /** Registers a new connection, and closes the previous one. `leased`: it got a new lease. */
+  connected(session: Session, leased: boolean): void {
+    const entry = this.entry(session.node);
+    const old = entry.session;
+    entry.session = session;
+    entry.leaseAt = leased ? this.monotonic() : never;
+    old?.close(new ShoalError('agent-reconnected', 'The agent opened a newer connection'));
+  }
+
+  disconnected(session: Session): void {
+    const entry = this.entries.get(session.node);
+    if (entry?.session !== session) return;
+    entry.session = null;
+    this.hosts.forget(session.node);
+    entry.awaySince = this.monotonic();
+    // It was connected until now, even if it sent nothing for a while.
+    if (entry.lastSeenAt !== null) this.seen(session.node);
+    this.#changed(session.node);
+  }
+
+  seen(name: string): void {
+    const entry = this.entries.get(name);
+    if (entry === undefined) return;
+    entry.lastSeenAt = this.#parts.now();
+    entry.dirty = true;
+  }
+
+  /** Handles an agent's report; `hello` is set for the first one on a connection. */
+  reported(name: string, report: NodeReport__Output, hello: Hello__Output | undefined): void {
+    const entry = this.entries.get(name);
+    if (entry === undefined) return;
+    if (hello !== undefined) {
+      entry.facts = { agentVersion: hello.agentVersion, address: hello.gossipAddress, facts: hello.facts };
+    }
+    const address = report.host?.gossipAddress;
+    if (address && entry.facts !== null) entry.facts = { ...entry.facts, address };
+    if (report.host) this.hosts.reported(name, report.host);
+    entry.measured = mergeReport(entry.measured, report);
+    entry.dirty = true;
+    if (hello !== undefined) this.offers.prepareBase(entry.measured.runningRevision);
+    this.reconcile(name);
+    this.#changed(name);
+  }
+
+  /** Offers the node its manifest if it needs it. Errors are logged, so that other nodes still get theirs. */
+  reconcile(name: string): void {
+    const entry = this.entries.get(name);
+    if (entry === undefined || this.holds.isHeld) return;
+    try {
+      this.offers.reconcile(entry);
+    } catch (error) {
+      this.#parts.logger.error({ err: error, node: name }, 'manifest not offered; trying again');
+    }
+  }
+
+  /** Updates offers and views after a change of targets. */
+  async targetsChanged(names: readonly string[]): Promise<void> {
+    await this.#eachInTurns(names, (name) => {
+      this.reconcile(name);
+      this.#changed(name);
+    });
+  }
+
+  /** Offers manifests to all nodes that need theirs and weren't offered it on their connection. */
+  async repeatOffers(): Promise<void> {
+    await this.#eachInTurns([...this.entries.keys()], (name) => this.reconcile(name));
+  }
+
+  /** Handles the nodes in groups, so that offers can be sent and answers received in between. */
+  async #eachInTurns(names: readonly string[], act: (name: string) => void): Promise<void> {
+    let since = performance.now();
+    for (const [index, name] of names.entries()) {
+      if (index > 0 && (index % offersAtOnce === 0 || performance.now() - since > longestTurnMs)) {
+        await nextTurn();
+        since = performance.now();
+      }
+      act(name);
+    }
+  }
+
+  /** Call this after changing a node's drain request. */
+  drainChanged(name: string): void {
+    if (!this.holds.isHeld) this.entries.get(name)?.session?.drain(this.#parts.drains.get(name));
+    this.#changed(name);
+  }
+
+  /** Calls `renew` for leases older than `renewAfterMs`. If it returns false, the lease stays due. */
+  renewLeases(renewAfterMs: number, renew: (session: Session) => boolean): void {
+    const now = this.monotonic();
+    for (const entry of this.entries.values()) {
+      if (entry.session === null || now - entry.leaseAt < renewAfterMs) continue;
+      entry.leaseAt = renew(entry.session) ? now : never;
+    }
+  }
+
+  /** Stores new reports. */
+  persist(): Promise<void> {
+    return storeReports(this.entries, this.#parts);
+  }
+}

@@ -1,0 +1,123 @@
+import { isDeepStrictEqual } from 'node:util';
+import { type ManifestService, ShoalError } from '@shoal/common';
+import type { CompiledManifest } from '../../records/manifests/compiler.js';
+import {
+  type InstanceChange,
+  isRunning,
+  type LastEvent,
+  type ObservedNode,
+  type Presence,
+} from './observed-node.js';
+import { isHealthy, isSettled, type MeasuredState } from './report.js';
+import type { Target } from './targets.js';
+import type { Writable } from './writable.js';
+
+type Compiled = CompiledManifest | ShoalError | undefined;
+
+/** What a rollout wants to know about the nodes. */
+export interface RolloutQuery {
+  readonly revision: number;
+  /** The revision that a node would return to; 0: none. */
+  readonly back: (name: string) => number;
+  /** See `changeRanks`. */
+  readonly ranks: ReadonlyMap<string, number>;
+  /** By node. Default: none. */
+  readonly instances?: ReadonlyMap<string, InstanceChange>;
+  /** Services that the rollout changes; undefined: not needed. */
+  readonly touched: ReadonlySet<string> | undefined;
+}
+
+/** Everything about a node that matters for a rollout. */
+export interface KnownForRollout {
+  readonly presence: Presence;
+  readonly site: string;
+  readonly measured: MeasuredState | null;
+  readonly lastEvent?: LastEvent | undefined;
+  /** Services that operators want drained on it; `*`: all. */
+  readonly drainAsked: readonly string[];
+  /** It hasn't handled its last offer yet. */
+  readonly isOutstanding: boolean;
+  readonly target: Target | undefined;
+  readonly revision: number;
+  /** Its manifest at the rollout's revision, and at the one that it would return to. */
+  readonly next: Compiled;
+  readonly back: Compiled;
+  /** Nodes with a lower rank come first. */
+  readonly rank: number;
+  readonly instances?: InstanceChange | undefined;
+  /** Services that the rollout changes; undefined: not needed. */
+  readonly touched: ReadonlySet<string> | undefined;
+}
+
+/** Hash for manifests that can't be compiled; no node runs it. */
+const notCompiled = 'not-compiled';
+
+function hashOf(compiled: Compiled): string {
+  if (compiled === undefined) return '';
+  return ShoalError.is(compiled) ? notCompiled : compiled.hash;
+}
+
+function servicesOf(compiled: Compiled): readonly ManifestService[] {
+  return compiled === undefined || ShoalError.is(compiled) ? [] : compiled.manifest.services;
+}
+
+function hasPeers({ peers }: ManifestService): boolean {
+  return peers !== undefined;
+}
+
+function failedOf({ next, measured, revision }: KnownForRollout): ObservedNode['failed'] {
+  if (ShoalError.is(next)) {
+    const failure = { service: '', step: 'compile', message: next.message, output: '', undone: true };
+    return { hash: notCompiled, revision, attempt: 0, failure };
+  }
+  if (measured?.failed == null) return null;
+  return { ...measured.failed, attempt: measured.failed.attempt ?? 0 };
+}
+
+function runsTouched({ next, measured }: KnownForRollout, touched: ReadonlySet<string>): readonly string[] {
+  const present = measured?.services ?? [];
+  const names = [...servicesOf(next).map(({ name }) => name), ...present.map(({ service }) => service)];
+  return names.filter((name) => touched.has(name));
+}
+
+function onlyLoses({ next, back }: KnownForRollout): boolean {
+  const [kept, had] = [servicesOf(next), servicesOf(back)];
+  if (ShoalError.is(next) || kept.length >= had.length) return false;
+  return kept.every((service) => had.some((old) => isDeepStrictEqual(old, service)));
+}
+
+/** Converts what is known about a node to what a rollout needs. */
+export function observeNode(known: KnownForRollout): ObservedNode {
+  const { measured, next, back, target, touched, drainAsked } = known;
+  const affected = touched === undefined ? [] : runsTouched(known, touched);
+  const observed: Writable<ObservedNode> = {
+    presence: known.presence,
+    site: known.site,
+    rank: known.rank,
+    hash: hashOf(next),
+    back: hashOf(back),
+    running: measured?.runningHash ?? '',
+    failed: failedOf(known),
+    settled: (measured === null || isSettled(measured)) && !known.isOutstanding,
+    healthy: isHealthy(measured),
+    affected: affected.length > 0,
+    drained: affected.some((name) => drainAsked.includes(name) || drainAsked.includes('*')),
+    good: target?.good ?? 0,
+    attempt: target?.attempt ?? 0,
+  };
+  if (measured?.retry !== undefined) observed.retry = measured.retry;
+  if (measured !== null && !isSettled(measured) && known.lastEvent !== undefined) {
+    // Older agents report nothing while they wait for a service's health.
+    const isSilent = measured.state === 'gating' && !isRunning(known.lastEvent);
+    const waiting = { step: 'health', kind: 'started', text: '' };
+    observed.lastEvent = isSilent ? { ...known.lastEvent, ...waiting } : known.lastEvent;
+  }
+  if (known.instances !== undefined) observed.instances = known.instances;
+  if (known.presence === 'offline' && onlyLoses(known)) observed.onlyLoses = true;
+  if (servicesOf(next).some(hasPeers) || servicesOf(back).some(hasPeers)) {
+    observed.peerServices = [...servicesOf(next), ...servicesOf(back)]
+      .filter(hasPeers)
+      .map(({ name }) => name);
+  }
+  return observed;
+}

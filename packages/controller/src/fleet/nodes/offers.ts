@@ -1,0 +1,157 @@
+import { type GatePolicy, type Logger, type Manifest, type SealedSecret, ShoalError } from '@shoal/common';
+import type { CompiledManifest } from '../../records/manifests/compiler.js';
+import type { Manifests } from '../../records/manifests/manifests.js';
+import {
+  type OfferCount,
+  type OfferedDocument,
+  OfferedDocuments,
+} from '../../records/manifests/offered-document.js';
+import type { StoredValue, Vault } from '../../records/vault/vault.js';
+import { agentTooOld } from './agent-too-old.js';
+import { gateOf } from './gate.js';
+import type { Entry } from './node-entry.js';
+import { isOutstanding } from './presence.js';
+import { decideOffer } from './report.js';
+import type { Session } from './session.js';
+import type { Target, Targets } from './targets.js';
+
+export interface OffersComponents {
+  readonly targets: Pick<Targets, 'get'>;
+  readonly manifests: Pick<Manifests, 'at' | 'held' | 'prepare' | 'sign' | 'signHead' | 'spec'>;
+  readonly vault: Pick<Vault, 'sealFor' | 'sealedBytes'>;
+  readonly logger: Logger;
+}
+
+/** An agent takes messages of 16 MiB, and an offer also has the manifest. */
+const mostSecretBytes = 15 * 1024 * 1024;
+
+/** Offers nodes their target manifests. */
+export class Offers {
+  readonly #parts: OffersComponents;
+  readonly #documents: OfferedDocuments;
+  /** Connections whose agents are too old for their manifest, which is logged once. */
+  readonly #tooOld = new WeakSet<Session>();
+  #supply: (session: Session) => boolean = () => true;
+  #gate: (target: Target, manifest: Manifest) => GatePolicy | undefined = () => undefined;
+  /**
+   * Manifests offered since the start, complete or as a delta. `bytes`: size of the signed documents as sent.
+   */
+  readonly counts: Readonly<Record<'full' | 'delta', OfferCount>> = {
+    full: { offers: 0, bytes: 0 },
+    delta: { offers: 0, bytes: 0 },
+  };
+
+  constructor(parts: OffersComponents) {
+    this.#parts = parts;
+    this.#documents = new OfferedDocuments(parts.manifests);
+  }
+
+  /**
+   * The node's target manifest; undefined if it has no target, or the error if the manifest can't be
+   * compiled.
+   */
+  desired({ record }: Pick<Entry, 'record'>): CompiledManifest | ShoalError | undefined {
+    return this.#parts.manifests.at(record, this.#parts.targets.get(record.name)?.revision ?? 0);
+  }
+
+  /** `supply` runs before each decision, and sends what manifests need. While it returns false, offers wait. */
+  supplyWith(supply: (session: Session) => boolean): void {
+    this.#supply = supply;
+  }
+
+  /** Where `gate` has no answer, the gate follows from the spec alone. */
+  gateWith(gate: (target: Target, manifest: Manifest) => GatePolicy | undefined): void {
+    this.#gate = gate;
+  }
+
+  /** Offers the node its target manifest if it needs it. */
+  reconcile(entry: Entry): void {
+    const { session, measured, record } = entry;
+    if (session === null || measured === null || !this.#supply(session)) return;
+    const desired = this.desired(entry);
+    if (desired === undefined || ShoalError.is(desired) || this.#isTooOld(session, desired)) return;
+    const { hash, manifest } = desired;
+    const { revision } = manifest;
+    const target = this.#parts.targets.get(record.name);
+    const { attempt = 0 } = target ?? {};
+    const decision = decideOffer({ hash, revision, attempt }, measured, isOutstanding(entry));
+    if (!decision.offer) return;
+    const what = { hash, revision, attempt, retryFailed: decision.retryFailed };
+    const isSent = session.offer(what, () => ({
+      secrets: this.sealed(session, manifest),
+      gate: this.#gateAt(manifest, target),
+      ...this.#documentFor(entry, session, desired),
+    }));
+    if (isSent) this.#parts.logger.info({ node: record.name, ...what }, 'manifest offered');
+  }
+
+  /** @throws ShoalError if the node can't get this manifest: its agent is too old, or its secrets are too large */
+  check(session: Session | null, next: CompiledManifest): void {
+    const { vault } = this.#parts;
+    const tooOld = agentTooOld(session, next, vault);
+    if (tooOld !== undefined) throw tooOld;
+    const { node, services } = next.manifest;
+    const used = services.flatMap(({ secrets = [] }) => secrets);
+    const sizes = new Map(used.map(({ name, version }) => [name, vault.sealedBytes(name, version)]));
+    if ([...sizes.values()].reduce((sum, bytes) => sum + bytes, 0) <= mostSecretBytes) return;
+    const text = `The secrets of node ${node} are larger than ${mostSecretBytes / 1024 ** 2} MiB together`;
+    throw new ShoalError('secrets-too-many', text, {
+      hint: 'Move services with large secrets to other nodes.',
+    });
+  }
+
+  #isTooOld(session: Session, desired: CompiledManifest): boolean {
+    const err = agentTooOld(session, desired, this.#parts.vault);
+    if (err === undefined) return false;
+    if (!this.#tooOld.has(session)) this.#parts.logger.error({ err }, 'manifest not offered');
+    this.#tooOld.add(session);
+    return true;
+  }
+
+  #gateAt(manifest: Manifest, target: Target | undefined): GatePolicy {
+    if (target?.undo) return { observeMs: 0 };
+    const policy = this.#parts.manifests.spec(manifest.revision)?.rollout ?? {};
+    return (target && this.#gate(target, manifest)) ?? gateOf(policy, target?.batch);
+  }
+
+  /** The signed manifest, as a delta if that is smaller. */
+  #documentFor(
+    { record, measured }: Entry,
+    session: Session,
+    desired: CompiledManifest,
+  ): OfferedDocument['form'] {
+    const { manifests } = this.#parts;
+    const runs = session.takesDeltas && measured !== null ? measured : undefined;
+    const base =
+      runs === undefined ? undefined : manifests.held(record, runs.runningRevision, runs.runningHash);
+    const { form, bytes } = this.#documents.choose(desired, base, session.takesCompressed);
+    const count = this.counts[form.delta ? 'delta' : 'full'];
+    count.offers += 1;
+    count.bytes += bytes;
+    return form;
+  }
+
+  /**
+   * Prepares the revision that a node runs, to send deltas later. It may no longer be in the store, in which
+   * case complete manifests are sent.
+   */
+  prepareBase(revision: number): void {
+    this.#parts.manifests.prepare(revision).catch(() => undefined);
+  }
+
+  /**
+   * The manifest's secrets, encrypted for the connected node. Secrets that can't be encrypted are logged and
+   * left out; the node then reports them as missing. `unstored`: see `Vault.sealFor`.
+   */
+  sealed(session: Session, manifest: Manifest, unstored?: readonly StoredValue[]): SealedSecret[] {
+    const { vault, logger } = this.#parts;
+    const hasSecrets = manifest.services.some(({ secrets = [] }) => secrets.length > 0);
+    if (!hasSecrets || session.publicKey === undefined) return [];
+    try {
+      return vault.sealFor(manifest, session.publicKey, unstored);
+    } catch (error) {
+      logger.error({ err: error, node: session.node, revision: manifest.revision }, 'secrets not sent');
+      return [];
+    }
+  }
+}

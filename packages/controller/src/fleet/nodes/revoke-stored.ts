@@ -1,0 +1,43 @@
+import { ShoalError } from '@shoal/common';
+import { getJson, putJson } from '../../base/store/json.js';
+import { keys } from '../../base/store/keys.js';
+import type { Store } from '../../base/store/store.js';
+import {
+  mergeCertificates,
+  type NodeCertificate,
+  type NodeRecord,
+} from '../../records/cluster/node-record.js';
+
+/** How often a removal is retried if the node's record changes at the same time. */
+const attempts = 20;
+
+/**
+ * Deletes a node from the store and revokes its certificates, including one that was issued just now. Returns
+ * the certificates. `used`: those that it connected with, which a restored record may lack.
+ *
+ * @throws ShoalError `conflict` if its record kept changing
+ */
+export async function revokeStored(
+  store: Store,
+  name: string,
+  used: readonly NodeCertificate[],
+): Promise<readonly NodeCertificate[]> {
+  const own = [keys.node(name), keys.target(name), keys.drain(name), keys.report(name), keys.nodeAhead(name)];
+  for (let attempt = 0; attempt < attempts; attempt += 1) {
+    const stored = await getJson<NodeRecord>(store, keys.node(name));
+    const certificates = mergeCertificates(stored?.value.certificates ?? [], used);
+    const { committed } = await store.transact({
+      compare: [{ key: keys.node(name), modRevision: stored?.modRevision ?? 0 }],
+      writes: [
+        ...own.map((key) => ({ type: 'delete', key }) as const),
+        ...certificates.map((certificate) =>
+          putJson(keys.revokedSerial(certificate.serial), { ...certificate, node: name }),
+        ),
+      ],
+    });
+    if (committed) return certificates;
+  }
+  throw new ShoalError('node-record-busy', `Node "${name}" kept changing while it was being removed`, {
+    hint: 'Try again.',
+  });
+}

@@ -1,0 +1,71 @@
+import { canonicalJson, changeRanks, holdersFirst, ShoalError, type Spec } from '@shoal/common';
+import type { CompiledManifest } from '../../records/manifests/compiler.js';
+import type { Manifests, NodePlace } from '../../records/manifests/manifests.js';
+import type { InstanceChange } from '../nodes/observed-node.js';
+import { instanceChanges } from './replacements.js';
+
+type Compiled = CompiledManifest | ShoalError | undefined;
+
+function servicesOf(compiled: Compiled): Map<string, string> {
+  if (compiled === undefined || ShoalError.is(compiled)) return new Map();
+  return new Map(compiled.manifest.services.map((service) => [service.name, canonicalJson(service)]));
+}
+
+/**
+ * Services that differ between two revisions on some node. `pairs`: each node's manifest before and after.
+ */
+export function touchedServices(
+  pairs: Iterable<readonly [before: Compiled, after: Compiled]>,
+): ReadonlySet<string> {
+  const touched = new Set<string>();
+  const seen = new Set<string>();
+  for (const [before, after] of pairs) {
+    // Thousands of nodes have the same two manifests.
+    const key = [before, after].map((one) => (ShoalError.is(one) ? '' : one?.hash)).join();
+    if (seen.has(key)) continue;
+    seen.add(key);
+    const old = servicesOf(before);
+    const next = servicesOf(after);
+    for (const name of new Set([...old.keys(), ...next.keys()])) {
+      if (old.get(name) !== next.get(name)) touched.add(name);
+    }
+  }
+  return touched;
+}
+
+/** What a rollout needs to know about its change; computed once. */
+export interface ChangeSummary {
+  readonly key: string;
+  /** See `changeRanks`. */
+  readonly ranks: ReadonlyMap<string, number>;
+  /** By node. */
+  readonly instances: ReadonlyMap<string, InstanceChange>;
+  /** Services that it changes; computed on first use. */
+  readonly touched: () => ReadonlySet<string>;
+}
+
+/** Summarizes the change between two prepared revisions. */
+export function summarizeChange(options: {
+  readonly key: string;
+  readonly revision: number;
+  readonly from: number;
+  readonly places: readonly NodePlace[];
+  readonly manifests: Pick<Manifests, 'at' | 'spec' | 'dormant'>;
+}): ChangeSummary {
+  const { key, revision, from, places, manifests } = options;
+  let known: ReadonlySet<string> | undefined;
+  const touched = (): ReadonlySet<string> => {
+    known ??= touchedServices(
+      places.map((place) => [manifests.at(place, from), manifests.at(place, revision)] as const),
+    );
+    return known;
+  };
+  const servicesAt = (number: number): Spec['services'] => manifests.spec(number)?.services ?? {};
+  const ranks = changeRanks(servicesAt(from), servicesAt(revision), places, touched);
+  return {
+    key,
+    ranks: holdersFirst(ranks, manifests.dormant(from), servicesAt(revision), places),
+    instances: instanceChanges(servicesAt(from), servicesAt(revision), places),
+    touched,
+  };
+}

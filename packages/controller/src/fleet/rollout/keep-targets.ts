@@ -1,0 +1,54 @@
+import { ShoalError } from '@shoal/common';
+import type { Manifests } from '../../records/manifests/manifests.js';
+import type { Nodes } from '../nodes/nodes.js';
+import type { TargetChange, Targets } from '../nodes/targets.js';
+import type { RolloutState } from './state.js';
+
+export interface TargetSources {
+  readonly nodes: Pick<Nodes, 'place' | 'measured'>;
+  readonly targets: Targets;
+  readonly manifests: Pick<Manifests, 'at'>;
+}
+
+/** Targets for nodes that have none because they enrolled recently: the active revision. */
+export function adoptions(
+  names: Iterable<string>,
+  { nodes, targets }: TargetSources,
+  active: number,
+): TargetChange[] {
+  if (active === 0) return [];
+  const changes: TargetChange[] = [];
+  for (const node of names) {
+    if (nodes.place(node) === undefined || targets.get(node) !== undefined) continue;
+    changes.push({ node, revision: active, good: 0, attempt: 1, undo: false });
+  }
+  return changes;
+}
+
+/** Marks targets as good once nodes run them. Nodes that the rollout is changing are left to the rollout. */
+export function proofs(
+  names: Iterable<string>,
+  { nodes, targets, manifests }: TargetSources,
+  rollout: RolloutState | undefined,
+): TargetChange[] {
+  const unproven = [...names].filter((name) => {
+    const target = targets.get(name);
+    return target !== undefined && target.good !== target.revision;
+  });
+  if (unproven.length === 0) return [];
+  const inProgress = new Set(
+    (rollout?.nodes ?? []).filter(({ status }) => status === 'offered').map(({ node }) => node),
+  );
+  const changes: TargetChange[] = [];
+  for (const node of unproven) {
+    const target = targets.get(node);
+    const place = nodes.place(node);
+    if (target === undefined || place === undefined || inProgress.has(node)) continue;
+    const compiled = manifests.at(place, target.revision);
+    if (compiled === undefined || ShoalError.is(compiled)) continue;
+    if (nodes.measured(node)?.runningHash !== compiled.hash) continue;
+    const { revision, attempt = 0, undo = false } = target;
+    changes.push({ node, revision, good: revision, attempt, undo });
+  }
+  return changes;
+}

@@ -1,0 +1,63 @@
+import type { Logger } from '@shoal/common';
+import { getJson, putJson } from '../../base/store/json.js';
+import { keys } from '../../base/store/keys.js';
+import { SerialQueue } from '../../base/store/serial-queue.js';
+import type { Store } from '../../base/store/store.js';
+import type { ToldAlerts } from './delivery/next-message.js';
+import { type Alert, idOf, isActive } from './track-alerts.js';
+
+/** What has to survive a restart, so that each alert is sent once, and followed by "resolved". */
+export interface AlertState {
+  readonly alerts: readonly Alert[];
+  /** By the receivers' names. */
+  readonly told: Readonly<Record<string, ToldAlerts>>;
+}
+
+/** Reads and writes the state. Alerts work without it, so failures are only logged. */
+export class AlertStore {
+  readonly #store: Store;
+  readonly #logger: Logger;
+  readonly #queue = new SerialQueue();
+  #written = '';
+
+  constructor(store: Store, logger: Logger) {
+    this.#store = store;
+    this.#logger = logger;
+  }
+
+  /** `now`: ms since the epoch. Nothing was measured while the controller was stopped, so no alert ends. */
+  async read(now: number): Promise<AlertState> {
+    const stored = await getJson<AlertState>(this.#store, keys.alerts);
+    const { alerts = [], told = {} } = stored?.value ?? {};
+    return { alerts: alerts.map((alert) => (isActive(alert) ? { ...alert, seenAt: now } : alert)), told };
+  }
+
+  /** Writes the state if it has changed, except for figures in texts. */
+  write(state: AlertState): void {
+    const summary = JSON.stringify([
+      state.alerts.map((alert) => [
+        idOf(alert),
+        alert.endedAt,
+        alert.isDue,
+        alert.revision,
+        alert.expiry?.days,
+      ]),
+      state.told,
+    ]);
+    if (summary === this.#written) return;
+    this.#written = summary;
+    void this.#queue.run(async () => {
+      try {
+        await this.#store.transact({ writes: [putJson(keys.alerts, state)] });
+      } catch (thrown) {
+        this.#written = '';
+        this.#logger.warn({ err: thrown }, 'alerts not stored');
+      }
+    });
+  }
+
+  /** Resolves when everything is written. */
+  idle(): Promise<void> {
+    return this.#queue.idle();
+  }
+}

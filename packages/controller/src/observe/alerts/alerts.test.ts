@@ -1,0 +1,214 @@
+import { type CertificateView, createLogger, noticeText } from '@shoal/common';
+import { until } from '@shoal/common/testing/until';
+import t, { type Test } from 'tap';
+import { alertDefaults, readAlertSettings } from '../../base/config/alert-settings.js';
+import { MemoryStore } from '../../base/store/memory-store.js';
+import { certificate } from '../../serve/operations/fake-certificates.test.support.js';
+import { rollout } from '../../serve/operations/fake-views.test.support.js';
+import type { RecentTraffic } from '../telemetry/storage.js';
+import { Alerts } from './alerts.js';
+import type { AlertMessage } from './delivery/receiver.js';
+import { figures, nodeNamed, traffic } from './facts.test.support.js';
+import type { AlertEvent } from './timeline.js';
+
+const begin = Date.UTC(2026, 0, 2, 3, 4);
+
+/** A cluster whose measurements and clock a test can change. */
+function createWorld() {
+  const world = {
+    now: begin,
+    rows: [] as RecentTraffic[],
+    p95: 0.1,
+    nodes: [nodeNamed('web1'), nodeNamed('web2')],
+    certificates: [] as CertificateView[],
+    messages: [] as AlertMessage[],
+    events: [] as AlertEvent[],
+    isReceiverUp: true,
+    checks: 0,
+    store: new MemoryStore(),
+  };
+  const times = { startedAt: begin - 120_000, endedAt: begin - 60_000 };
+  const nodes = rollout.nodes.map((node) => ({ ...node, ...times, node: 'web2' }));
+  const start = async (t: Test): Promise<Alerts> => {
+    const alerts = new Alerts({
+      settings: readAlertSettings(alertDefaults),
+      receivers: [
+        {
+          name: 'webhook a.example',
+          send: async (message) => {
+            if (!world.isReceiverUp) throw new Error('the server answered 503');
+            world.messages.push(message);
+          },
+        },
+      ],
+      cluster: { name: 'shop' },
+      console: () => 'https://shoal.example',
+      traffic: {
+        recent: () => world.rows,
+        recentErrors: (periods) => {
+          world.checks += 1;
+          return periods.map(() => world.rows);
+        },
+        query: async ({ since = 0, until: end = 0, points = 1 }) => {
+          const p95 = points > 3 ? 0.1 : world.p95;
+          const point = { at: since, ...figures(100, 0, p95) };
+          const group = { name: 'web', total: point, points: Array.from({ length: points }, () => point) };
+          return { since, until: end, stepMs: 1, groups: [group] };
+        },
+      },
+      stats: { latest: () => [] },
+      certificates: { list: async () => world.certificates },
+      nodes: { views: () => world.nodes },
+      rollouts: { list: async () => [{ ...rollout, nodes }] },
+      store: world.store,
+      timeline: { add: (event) => world.events.push(event) },
+      logger: createLogger({ name: 'test', level: 'silent' }),
+      now: () => world.now,
+      intervalMs: 5,
+    });
+    await alerts.start();
+    t.teardown(() => alerts.stop());
+    return alerts;
+  };
+  /** Resolves when the present has been measured, and what follows from it is done. */
+  const checked = async (): Promise<void> => {
+    const before = world.checks;
+    await until('some checks', () => world.checks > before + 5);
+  };
+  return { world, start, checked };
+}
+
+const failing = [traffic('web1 web', 100), traffic('web2 web', 100, 20)];
+const working = [traffic('web1 web', 100), traffic('web2 web', 100)];
+
+t.test('an alert is shown, sent after 30 s, and followed by "resolved", also after a restart', async (t) => {
+  const { world, start, checked } = createWorld();
+  const first = await start(t);
+  world.rows = failing;
+  const [notice] = await until('an alert', () => (first.notices().length > 0 ? first.notices() : undefined));
+  t.match(notice, {
+    code: 'errors-high',
+    severity: 'critical',
+    subject: { kind: 'service', name: 'web' },
+    text: 'Service web: 20 % of requests fail on node web2, since 2026-01-02 03:04 UTC. Revision 2 was rolled out there 2 min before',
+    parts: {
+      what: 'Service web: 20 % of requests fail on node web2',
+      more: 'Revision 2 was rolled out there 2 min before',
+    },
+    at: begin,
+  });
+  t.match(notice === undefined ? '' : noticeText(notice), /See the change: shoal revision diff 1 2$/);
+  world.now += 29_000;
+  await checked();
+  t.equal(world.messages.length, 0);
+  world.now += 1000;
+  await until('a message', () => world.messages.length > 0);
+  t.match(world.messages, [{ cluster: 'shop', alerts: [{ at: begin, endedAt: null }] }]);
+  await first.stop();
+
+  world.rows = working;
+  const second = await start(t);
+  t.equal(second.notices().length, 1, 'it is still active');
+  await checked();
+  t.equal(world.messages.length, 1, 'and not sent again');
+  world.now += 61_000;
+  await until('another message', () => world.messages.length > 1);
+  t.match(world.messages[1], { alerts: [{ at: begin, endedAt: world.now }] });
+  t.strictSame(second.notices(), []);
+  t.match(world.events, [
+    { kind: 'alert', severity: 'critical', service: 'web', node: null, at: begin, parts: notice?.parts },
+    { kind: 'alert-resolved', severity: 'info', service: 'web', text: /^Resolved: Service web: 20 %/ },
+  ]);
+});
+
+t.test('an alert is only shown while its problem lasts, and returns as the same one', async (t) => {
+  const { world, start, checked } = createWorld();
+  const alerts = await start(t);
+  const shownAfter = async (ms: number, change: Partial<typeof world>) => {
+    Object.assign(world, change, { now: world.now + ms });
+    await checked();
+    return alerts.notices().map(({ code, at }) => `${code} ${(at ?? 0) - begin}`);
+  };
+  const down = { nodes: [nodeNamed('web1', { status: 'down' })], rows: failing };
+  t.strictSame(await shownAfter(0, down), ['errors-high 0', 'node-down 0']);
+  const up = { nodes: [nodeNamed('web1')], rows: working };
+  t.strictSame(await shownAfter(2000, up), ['errors-high 0'], 'figures of requests may fluctuate');
+  t.strictSame(await shownAfter(15_000, up), []);
+  t.strictSame(await shownAfter(2000, down), ['errors-high 0', 'node-down 0']);
+});
+
+t.test('high latency is an alert as long as it differs from the hour before', async (t) => {
+  const { world, start } = createWorld();
+  const alerts = await start(t);
+  world.rows = working;
+  await until('a measurement', () => {
+    world.now += 5000;
+    return world.now > begin + 60_000;
+  });
+  t.strictSame(alerts.notices(), []);
+  world.p95 = 2;
+  const [notice] = await until('an alert', () => {
+    world.now += 1000;
+    return alerts.notices().length > 0 ? alerts.notices() : undefined;
+  });
+  t.match(notice, {
+    code: 'latency-high',
+    text: /^Service web is slow: latency \(p95\) 2 s, usually 100 ms/,
+  });
+});
+
+t.test('a receiver that fails is a notice, until it accepts a test', async (t) => {
+  const { world, start } = createWorld();
+  const alerts = await start(t);
+  world.isReceiverUp = false;
+  t.strictSame(await alerts.test(), [{ receiver: 'webhook a.example', error: 'the server answered 503' }]);
+  world.rows = failing;
+  await until('an alert', () => alerts.notices().length > 0);
+  world.now += 30_000;
+  const notices = await until('two notices', () =>
+    alerts.notices().length > 1 ? alerts.notices() : undefined,
+  );
+  t.match(notices[1], {
+    code: 'alerts-not-sent',
+    text: "Alerts can't be sent to webhook a.example since 2026-01-02 03:04 UTC: the server answered 503",
+  });
+  world.isReceiverUp = true;
+  t.strictSame(await alerts.test(), [{ receiver: 'webhook a.example', error: null }]);
+  t.match(world.messages[0], { alerts: [{ code: 'test' }] });
+  t.equal(alerts.notices().length, 1);
+});
+
+t.test(
+  'an expiring certificate is sent once at 21, 7 and 1 days and at its end, until it is renewed',
+  async (t) => {
+    const dayMs = 86_400_000;
+    const { world, start, checked } = createWorld();
+    const notAfter = begin + 22 * dayMs;
+    world.certificates = [{ ...certificate, source: 'imported', notAfter }];
+    const alerts = await start(t);
+    for (const daysLeft of [22, 21, 20.9, 8, 7, 2, 1, 0]) {
+      world.now = notAfter - daysLeft * dayMs;
+      await checked();
+    }
+    const sent = [
+      'warning: Certificate shop expires in 20 d',
+      'warning: Certificate shop expires in 7 d',
+      'critical: Certificate shop expires in 24 h',
+      'critical: Certificate shop has expired',
+    ];
+    const line = ({ severity, text }: { severity: string; text: string }) => `${severity}: ${text}`;
+    t.strictSame(world.messages.flatMap((message) => message.alerts).map(line), sent);
+    t.strictSame(world.events.map(line).slice(1), sent.slice(1));
+    t.match(alerts.notices(), [
+      {
+        code: 'certificate-expired',
+        at: notAfter,
+        actions: [{ command: 'shoal certificate add shop FILE...' }],
+      },
+    ]);
+    world.now += 1;
+    world.certificates = [{ ...certificate, source: 'imported', notAfter: world.now + 90 * dayMs }];
+    await checked();
+    t.strictSame(alerts.notices(), []);
+  },
+);

@@ -1,0 +1,34 @@
+import type { AlertSettings } from '../../../base/config/alert-settings.js';
+import { type Condition, type Facts, keyOf } from '../condition.js';
+import { certificateProblems } from './certificate-problems.js';
+import { clientErrors } from './client-errors.js';
+import { failingRequests } from './failing-requests.js';
+import { hostsFull } from './hosts-full.js';
+import { backendsDown, nodesDown } from './servers-down.js';
+import { serviceWarnings } from './service-warnings.js';
+import { signingKeyProblems } from './signing-key-problems.js';
+import { slowRequests } from './slow-requests.js';
+
+/** Everything that is wrong. `active`: conditions of active alerts, which need more to end than to begin. */
+export function allConditions(
+  facts: Facts,
+  settings: AlertSettings,
+  active: readonly Condition[],
+): readonly Condition[] {
+  const known = new Map(active.map((condition) => [keyOf(condition), condition]));
+  const aboutService = (code: Condition['code'], name: string) =>
+    known.get(keyOf({ code, subject: { kind: 'service', name } }));
+  return [
+    ...failingRequests(facts, settings, (name) => aboutService('errors-high', name) !== undefined),
+    ...clientErrors(facts, settings, (name) => aboutService('client-errors-high', name)?.usual),
+    ...nodesDown(facts.nodes),
+    ...serviceWarnings(facts.nodes),
+    ...backendsDown(facts),
+    ...slowRequests(facts, settings, (name) => aboutService('latency-high', name)?.usual),
+    ...hostsFull(facts, settings, (code, name) =>
+      known.has(keyOf({ code, subject: { kind: 'node', name } })),
+    ),
+    ...certificateProblems(facts.certificates ?? [], facts.now),
+    ...signingKeyProblems(facts.keySets ?? [], facts.now),
+  ];
+}

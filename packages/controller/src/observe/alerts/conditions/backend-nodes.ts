@@ -1,0 +1,17 @@
+import { plainText } from '@shoal/common';
+import type { NodeAt } from '../../../fleet/nodes/nodes-by-address.js';
+import type { Condition } from '../condition.js';
+
+/** A server as people can find it: `10.0.0.2:80 (web2)`. */
+export function backendName(address: string, nodeAt: NodeAt): string {
+  const node = nodeAt(address);
+  return node === undefined ? plainText(address, 100) : `${plainText(address, 100)} (${node})`;
+}
+
+/**
+ * The nodes behind these addresses, if all of them are in the cluster: others have no alerts of their own.
+ */
+export function behind(addresses: readonly string[], nodeAt: NodeAt): Pick<Condition, 'backendNodes'> {
+  const backendNodes = addresses.flatMap((address) => nodeAt(address) ?? []);
+  return backendNodes.length > 0 && backendNodes.length === addresses.length ? { backendNodes } : {};
+}

@@ -1,0 +1,19 @@
+import type { RolloutState } from '../../../fleet/rollout/state.js';
+import { alertMs } from '../../watch/after-end.js';
+import type { Condition } from '../condition.js';
+
+/** Services went bad after the newest rollout, and the watch has left the decision to a person. */
+export function badChange(rollout: RolloutState | undefined, now: number): Condition[] {
+  if (rollout?.watch?.status !== 'alerted' || now >= rollout.watch.until + alertMs) return [];
+  const { revision, from, watch } = rollout;
+  return [
+    {
+      code: 'change-bad',
+      subject: { kind: 'service', name: watch.service },
+      text: `${watch.service} answers worse after revision ${revision}`,
+      details: watch.text,
+      nodes: [],
+      undo: from,
+    },
+  ];
+}

@@ -1,0 +1,100 @@
+import { listed } from '@shoal/common';
+import type { AlertSettings } from '../../../base/config/alert-settings.js';
+import { type NodeAt, nodesByAddress } from '../../../fleet/nodes/nodes-by-address.js';
+import type { Condition, Facts } from '../condition.js';
+import { percent } from '../percent.js';
+import { backendName, behind } from './backend-nodes.js';
+import {
+  addCounts,
+  byService,
+  countBy,
+  failingCount,
+  type RequestCount,
+  type RequestCounts,
+} from './request-counts.js';
+
+type Limits = Pick<AlertSettings, 'errorRate' | 'minRequests'>;
+
+/** Nodes or backends that fail too many requests. */
+interface Failing {
+  readonly names: readonly string[];
+  readonly count: RequestCount;
+  /** Their errors in the longest period. */
+  readonly errors: number;
+  /** Whether none of the others works better. */
+  readonly isAll: boolean;
+}
+
+function errorsOf(counts: RequestCounts): number {
+  return counts.at(-1)?.errors ?? 0;
+}
+
+function failingAmong(servers: ReadonlyMap<string, RequestCounts>, limits: Limits): Failing | undefined {
+  const failing = [...servers].flatMap(([name, counts]) => {
+    const count = failingCount(counts, limits);
+    return count === undefined ? [] : [{ name, count, errors: errorsOf(counts) }];
+  });
+  const [count] = addCounts(failing.map((one) => [one.count]));
+  // `other` stands for all backends without a place in the limited list of names.
+  if (count === undefined || failing.some(({ name }) => name === 'other')) return undefined;
+  return {
+    names: failing.map(({ name }) => name).sort(),
+    count,
+    errors: failing.reduce((sum, { errors }) => sum + errors, 0),
+    isAll: failing.length === servers.size,
+  };
+}
+
+function judgeService(
+  service: string,
+  traffic: Facts['traffic'],
+  limits: Limits,
+  { isActive, nodeAt }: { readonly isActive: boolean; readonly nodeAt: NodeAt },
+): Condition[] {
+  const nodes = countBy(traffic, ({ node, backend }) => (backend === null ? node : undefined));
+  const all = addCounts(nodes.values());
+  // Fewer requests are enough to continue: clients and load balancers avoid a service that fails.
+  const minRequests = isActive ? Math.ceil(limits.minRequests / 4) : limits.minRequests;
+  const total = failingCount(all, { ...limits, minRequests });
+  const node = failingAmong(nodes, limits);
+  const backend = failingAmong(
+    countBy(traffic, (row) => row.backend ?? undefined),
+    limits,
+  );
+  const explains = (cause: Failing | undefined): cause is Failing =>
+    cause?.isAll === false && (total === undefined || cause.errors * 2 >= errorsOf(all));
+  const condition = (count: RequestCount, where: string, names: readonly string[]): Condition => ({
+    code: 'errors-high',
+    subject: { kind: 'service', name: service },
+    text: `Service ${service}: ${percent(count.errors / count.requests)} of requests${where}`,
+    nodes: names,
+  });
+  const everywhere = [...nodes.keys()].sort();
+  if (explains(backend) && (!explains(node) || backend.errors >= node.errors)) {
+    const names = backend.names.map((address) => backendName(address, nodeAt));
+    const where = ` to ${names.length === 1 ? 'backend' : 'backends'} ${listed(names, 3)} fail`;
+    return [{ ...condition(backend.count, where, everywhere), ...behind(backend.names, nodeAt) }];
+  }
+  if (explains(node)) {
+    const where = ` fail on ${node.names.length === 1 ? 'node' : 'nodes'} ${listed(node.names, 3)}`;
+    return [condition(node.count, where, node.names)];
+  }
+  if (total === undefined) return [];
+  const where = ` fail${everywhere.length === 1 ? ` on node ${everywhere[0]}` : ''}`;
+  return [{ ...condition(total, where, everywhere), ...behind(backend?.names ?? [], nodeAt) }];
+}
+
+/**
+ * Services that fail too many requests, on all nodes, some nodes, or at some of their backends: the narrowest
+ * cause that explains most of the errors is named. `isActive`: whether there is an alert about the service.
+ */
+export function failingRequests(
+  { traffic, nodes }: Pick<Facts, 'traffic' | 'nodes'>,
+  limits: Limits,
+  isActive: (service: string) => boolean,
+): readonly Condition[] {
+  const nodeAt = nodesByAddress(nodes);
+  return [...byService(traffic)]
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .flatMap(([service, own]) => judgeService(service, own, limits, { isActive: isActive(service), nodeAt }));
+}

@@ -1,0 +1,80 @@
+import { listed, type NodeView, plainText, type ServiceStatusView } from '@shoal/common';
+import { nodesByAddress } from '../../../fleet/nodes/nodes-by-address.js';
+import type { Condition, Facts } from '../condition.js';
+import { sampleFacts } from '../sample-facts.js';
+import { backendName, behind } from './backend-nodes.js';
+
+/** Older samples don't show the present, ms. The clocks of nodes may differ by a minute. */
+const freshMs = 120_000;
+
+function isDrained({ drainAsked, draining }: NodeView, service: string): boolean {
+  return [...drainAsked, ...draining].some((drained) => drained === '*' || drained === service);
+}
+
+function isUnhealthy({ health, process }: ServiceStatusView): boolean {
+  return health === 'unhealthy' || process === 'failed';
+}
+
+/** Nodes that are down, or run unhealthy services. Drained nodes and services are expected to stop. */
+export function nodesDown(nodes: readonly NodeView[]): readonly Condition[] {
+  return nodes.flatMap((node): Condition[] => {
+    const { name, status, services } = node;
+    const about = { subject: { kind: 'node', name }, nodes: [name] } as const;
+    if (status === 'down') {
+      if (node.drainAsked.includes('*')) return [];
+      return [{ ...about, code: 'node-down', text: `Node ${name} is down` }];
+    }
+    if (status !== 'unhealthy') return [];
+    const unhealthy = services.filter((found) => isUnhealthy(found) && !isDrained(node, found.service));
+    const [first] = unhealthy;
+    if (first === undefined) return [];
+    const names = listed(
+      unhealthy.map(({ service }) => service),
+      3,
+    );
+    const detail = first.detail === '' ? '' : ` (${plainText(first.detail)})`;
+    return [{ ...about, code: 'node-unhealthy', text: `Node ${name}: ${names} is unhealthy${detail}` }];
+  });
+}
+
+/**
+ * Servers that a load balancer reports as down. Nodes that are drained or being changed are expected to stop.
+ */
+export function backendsDown({
+  samples,
+  nodes,
+  now,
+}: Pick<Facts, 'samples' | 'nodes' | 'now'>): readonly Condition[] {
+  const nodeAt = nodesByAddress(nodes);
+  const stopping = new Set(nodes.filter(isStopping).map(({ name }) => name));
+  const down = new Map<string, { readonly addresses: Set<string>; readonly balancers: Set<string> }>();
+  for (const { node, at, values } of samples) {
+    if (now - at > freshMs) continue;
+    for (const { service, address } of sampleFacts(values).down) {
+      if (stopping.has(nodeAt(address) ?? '')) continue;
+      const known = down.get(service) ?? { addresses: new Set(), balancers: new Set() };
+      down.set(service, known);
+      known.addresses.add(address);
+      known.balancers.add(node);
+    }
+  }
+  return [...down].map(([service, found]) => {
+    const addresses = [...found.addresses].sort();
+    const names = listed(
+      addresses.map((address) => backendName(address, nodeAt)),
+      3,
+    );
+    const words = addresses.length === 1 ? `backend ${names} is` : `backends ${names} are`;
+    return {
+      code: 'backend-down',
+      subject: { kind: 'service', name: service },
+      text: `Service ${service}: ${words} down`,
+      nodes: [...found.balancers].sort(),
+      ...behind(addresses, nodeAt),
+    };
+  });
+}
+
+function isStopping({ status, drainAsked, draining }: NodeView): boolean {
+  return status === 'converging' || drainAsked.length + draining.length > 0;
+}

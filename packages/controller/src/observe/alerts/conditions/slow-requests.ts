@@ -1,0 +1,72 @@
+import { latencyText, listed } from '@shoal/common';
+import type { AlertSettings } from '../../../base/config/alert-settings.js';
+import { type NodeAt, nodesByAddress } from '../../../fleet/nodes/nodes-by-address.js';
+import type { RecentTraffic } from '../../telemetry/storage.js';
+import type { Condition, Facts, ServiceLatency } from '../condition.js';
+import { backendName, behind } from './backend-nodes.js';
+
+type Limits = Pick<AlertSettings, 'latencyFactor' | 'latencyFloorMs' | 'minRequests'>;
+
+/** Nodes or backends that are slow. */
+interface Slow {
+  readonly names: readonly string[];
+  /** Whether none of the others is faster. */
+  readonly isAll: boolean;
+}
+
+function slowAmong(
+  rows: readonly RecentTraffic[],
+  limit: number,
+  nameOf: (row: RecentTraffic) => string | undefined,
+): Slow {
+  const measured = rows.flatMap((row) => {
+    const name = nameOf(row);
+    return name === undefined || row.figures.p95 === null ? [] : [{ name, p95: row.figures.p95 }];
+  });
+  const names = new Set(measured.filter(({ p95 }) => p95 > limit).map(({ name }) => name));
+  return { names: [...names].sort(), isAll: names.size === new Set(measured.map(({ name }) => name)).size };
+}
+
+function judgeService(
+  { service, p95, usual }: { readonly service: string; readonly p95: number; readonly usual: number },
+  limit: number,
+  rows: readonly RecentTraffic[],
+  nodeAt: NodeAt,
+): Condition {
+  const nodes = slowAmong(rows, limit, ({ node, backend }) => (backend === null ? node : undefined));
+  const backends = slowAmong(rows, limit, ({ backend }) => backend ?? undefined);
+  const isBackend = backends.names.length > 0 && !backends.isAll;
+  const names = isBackend
+    ? backends.names.map((address) => backendName(address, nodeAt))
+    : nodes.isAll
+      ? []
+      : nodes.names;
+  const where = names.length === 0 ? '' : ` at ${listed(names, 3)}`;
+  return {
+    code: 'latency-high',
+    subject: { kind: 'service', name: service },
+    text: `Service ${service} is slow${where}: latency (p95) ${latencyText(p95)}, usually ${latencyText(usual)}`,
+    nodes: nodes.names,
+    usual,
+    ...behind(backends.names, nodeAt),
+  };
+}
+
+/**
+ * Services whose latency is far above the usual one. `usualOf`: the usual latency when the alert about a
+ * service began, in seconds. It still applies, so that a long problem doesn't become usual.
+ */
+export function slowRequests(
+  { latencies, recentOf, nodes }: Pick<Facts, 'latencies' | 'recentOf' | 'nodes'>,
+  { latencyFactor, latencyFloorMs, minRequests }: Limits,
+  usualOf: (service: string) => number | undefined,
+): readonly Condition[] {
+  const nodeAt = nodesByAddress(nodes);
+  return latencies.flatMap(({ service, requests, p95, usual: measured }: ServiceLatency) => {
+    const usual = usualOf(service) ?? measured;
+    if (usual === null || p95 === null || requests < minRequests) return [];
+    const limit = Math.max(usual * latencyFactor, latencyFloorMs / 1000);
+    if (p95 <= limit) return [];
+    return [judgeService({ service, p95, usual }, limit, recentOf(service), nodeAt)];
+  });
+}

@@ -1,0 +1,32 @@
+import type { ReceiverSettings } from '../../../base/config/alert-settings.js';
+import type { ProxySettings } from '../../../base/config/proxy-settings.js';
+import { createAlertmanager } from './alertmanager.js';
+import { createEmail } from './email.js';
+import type { Receiver } from './receiver.js';
+import { createWebhook } from './webhook.js';
+
+function createReceiver(settings: ReceiverSettings, now: () => number, proxy?: ProxySettings): Receiver {
+  switch (settings.kind) {
+    case 'webhook':
+      return createWebhook(settings, proxy);
+    case 'alertmanager':
+      return createAlertmanager(settings, now, proxy);
+    case 'email':
+      return createEmail(settings);
+  }
+}
+
+/** Creates the receivers. Those with the same name are numbered. */
+export function createReceivers(
+  settings: readonly ReceiverSettings[],
+  now: () => number,
+  proxy?: ProxySettings,
+): Receiver[] {
+  const names = new Map<string, number>();
+  return settings.map((one) => {
+    const receiver = createReceiver(one, now, proxy);
+    const number = (names.get(receiver.name) ?? 0) + 1;
+    names.set(receiver.name, number);
+    return number === 1 ? receiver : { ...receiver, name: `${receiver.name} (${number})` };
+  });
+}

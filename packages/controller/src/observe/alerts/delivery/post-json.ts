@@ -1,0 +1,46 @@
+import { messageOf, ShoalError } from '@shoal/common';
+import type { ProxySettings } from '../../../base/config/proxy-settings.js';
+import { readSecretFile } from '../../../base/config/secret-file.js';
+import { send } from '../../../base/outgoing/send.js';
+
+interface PostOptions {
+  /** Contains a bearer token. */
+  readonly tokenFile?: string | undefined;
+  /** `user:password`, as base64. */
+  readonly basicLogin?: string | undefined;
+  readonly proxy: ProxySettings | undefined;
+  readonly signal: AbortSignal;
+  /** Default: 30 s. */
+  readonly timeoutMs?: number;
+}
+
+/**
+ * Posts JSON.
+ *
+ * @throws ShoalError if the server can't be reached or doesn't accept it. The message contains neither the
+ * address nor the token.
+ */
+export async function postJson(
+  url: string,
+  body: unknown,
+  { tokenFile, basicLogin, ...rest }: PostOptions,
+): Promise<void> {
+  const token = tokenFile === undefined ? undefined : await readSecretFile(tokenFile);
+  const { status } = await send(url, {
+    method: 'POST',
+    headers: {
+      'content-type': 'application/json',
+      ...(token === undefined ? {} : { authorization: `Bearer ${token}` }),
+      ...(basicLogin === undefined ? {} : { authorization: `Basic ${basicLogin}` }),
+    },
+    body: JSON.stringify(body),
+    ...rest,
+    variables: 'like-fetch',
+    // The content doesn't matter, and may be endless.
+    maxBytes: 0,
+    mayCut: true,
+  }).catch((thrown: unknown) => {
+    throw new ShoalError('alert-not-sent', messageOf(thrown));
+  });
+  if (status >= 300) throw new ShoalError('alert-not-sent', `the server answered ${status}`);
+}

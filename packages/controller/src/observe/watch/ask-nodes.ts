@@ -1,0 +1,151 @@
+import {
+  type AnswersResult__Output,
+  formatAddress,
+  listed,
+  type PopularPath__Output,
+  parseAddress,
+  sumOfWindows,
+  type TrafficWindow,
+} from '@shoal/common';
+import { mergeSparse, noLatencies } from '@shoal/common/latency-buckets';
+import type { Nodes } from '../../fleet/nodes/nodes.js';
+import type { Topology } from './topology.js';
+
+/** The requests that a service got on a node in a period, ms since the epoch. */
+export interface Period {
+  readonly node: string;
+  readonly since: number;
+  readonly until: number;
+}
+
+/** What nodes answered about a service's requests. */
+export interface Reading {
+  /** By node; those that nobody reported on are missing. */
+  readonly windows: ReadonlyMap<string, TrafficWindow>;
+  readonly paths: readonly PopularPath__Output[];
+  /** Who saw them: `lb on edge`; empty: nobody. */
+  readonly seenBy: string;
+  /** Why the others didn't; empty: all did. */
+  readonly gap: string;
+}
+
+export interface NodeQuestionsComponents {
+  readonly nodes: Pick<Nodes, 'places' | 'connection' | 'reportedAddress'>;
+  readonly now: () => number;
+}
+
+/** So many nodes of a load balancer stand for all. */
+const mostBalancers = 8;
+const timeoutMs = 2500;
+
+/** Asks agents how services have answered. Agents keep that, so a new controller can go on where another one stopped. */
+export class NodeQuestions {
+  readonly #parts: NodeQuestionsComponents;
+
+  constructor(parts: NodeQuestionsComponents) {
+    this.#parts = parts;
+  }
+
+  /** From the logs of the service's load balancers. Undefined if it has none. */
+  async atBalancers(
+    topology: Topology,
+    service: string,
+    periods: readonly Period[],
+    paths = false,
+  ): Promise<Reading | undefined> {
+    const pools = topology.httpPools(service);
+    if (pools.length === 0) return undefined;
+    const asked = [...new Set(pools.map(({ balancer }) => balancer))].flatMap((balancer) => {
+      const ports = [...new Set(pools.filter((pool) => pool.balancer === balancer).map(({ port }) => port))];
+      const backends = periods.flatMap((period) =>
+        ports.flatMap((port) => this.#backend(period.node, port).map((backend) => ({ ...period, backend }))),
+      );
+      return this.#chosen(topology, balancer).map(async (node) => {
+        const reading = await this.#ask(node, balancer, backends, paths);
+        return { ...reading, paths: reading.paths.filter(({ port }) => ports.includes(port)) };
+      });
+    });
+    return joined(await Promise.all(asked));
+  }
+
+  /** From the service's own logs. */
+  async atNodes(service: string, periods: readonly Period[], paths = false): Promise<Reading> {
+    const asked = periods.map((one) => this.#ask(one.node, service, [{ ...one, backend: '' }], paths));
+    return joined(await Promise.all(asked));
+  }
+
+  /** Whether a node's agent answers now. A host without power stays connected for a while. */
+  async answers(node: string): Promise<boolean> {
+    const session = this.#parts.nodes.connection(node);
+    if (session === null || !session.givesEvidence) return session !== null;
+    return (await session.answers({}, timeoutMs).catch(() => undefined)) !== undefined;
+  }
+
+  /** Connected nodes first. */
+  #chosen(topology: Topology, balancer: string): string[] {
+    const { nodes } = this.#parts;
+    const all = topology.nodesOf(balancer, nodes.places()).map(({ name }) => name);
+    const able = all.filter((name) => nodes.connection(name)?.givesEvidence);
+    return (able.length > 0 ? able : all).slice(0, mostBalancers);
+  }
+
+  #backend(node: string, port: number): string[] {
+    const address = this.#parts.nodes.reportedAddress(node);
+    if (!address) return [];
+    const { host } = parseAddress(address, 0);
+    return [formatAddress({ host, port })];
+  }
+
+  async #ask(
+    node: string,
+    service: string,
+    periods: readonly (Period & { readonly backend: string })[],
+    paths: boolean,
+  ): Promise<Reading> {
+    const session = this.#parts.nodes.connection(node);
+    const nothing = (gap: string): Reading => ({ windows: new Map(), paths: [], seenBy: '', gap });
+    if (session === null) return nothing(`${node}, which runs ${service}, isn't connected`);
+    if (!session.givesEvidence) return nothing(`the agent on ${node} is too old to report on ${service}`);
+    const now = this.#parts.now();
+    const ago = (at: number): number => Math.min(Math.max(0, Math.round(now - at)), 3_600_000);
+    const asked = periods.map((one) => ({ ...one, sinceMsAgo: ago(one.since), untilMsAgo: ago(one.until) }));
+    const result = await session
+      .answers({ service, periods: asked, paths }, timeoutMs)
+      .catch(() => undefined);
+    if (result === undefined) return nothing(`${node}, which runs ${service}, didn't answer`);
+    if (result.windows.length < periods.length) return nothing(`${service} has no access log on ${node}`);
+    const windows = result.windows.map(
+      (window, index) => [periods[index]?.node ?? '', windowOf(window)] as const,
+    );
+    return { windows: byNode(windows), paths: result.paths, seenBy: `${service} on ${node}`, gap: '' };
+  }
+}
+
+function windowOf({
+  buckets,
+  bucketCounts,
+  ...counts
+}: AnswersResult__Output['windows'][number]): TrafficWindow {
+  const latency = noLatencies();
+  mergeSparse(latency, { buckets, bucketCounts });
+  return { ...counts, latency };
+}
+
+function byNode(windows: readonly (readonly [string, TrafficWindow])[]): Map<string, TrafficWindow> {
+  const sums = new Map<string, TrafficWindow>();
+  for (const [node, window] of windows) {
+    const known = sums.get(node);
+    sums.set(node, known === undefined ? window : sumOfWindows([known, window], 'side by side'));
+  }
+  return sums;
+}
+
+function joined(readings: readonly Reading[]): Reading {
+  const texts = (key: 'seenBy' | 'gap'): string[] => readings.map((one) => one[key]).filter(Boolean);
+  return {
+    windows: byNode(readings.flatMap(({ windows }) => [...windows])),
+    paths: readings.flatMap(({ paths }) => paths),
+    seenBy: listed(texts('seenBy'), 2),
+    gap: listed(texts('gap'), 2, '; '),
+  };
+}

@@ -1,0 +1,232 @@
+import {
+  type EvidenceView,
+  type FailureView,
+  type GatePolicy,
+  gateRules,
+  isRolloutEnded,
+  type ManifestService,
+  type Rehearsal__Output,
+  ShoalError,
+} from '@shoal/common';
+import { gateOf, isGateOff } from '../../fleet/nodes/gate.js';
+import type { Nodes } from '../../fleet/nodes/nodes.js';
+import type { ObservedNode } from '../../fleet/nodes/observed-node.js';
+import {
+  type NodeVerdict,
+  type RolloutNode,
+  type RolloutState,
+  runs,
+  type Verdicts,
+} from '../../fleet/rollout/state.js';
+import type { Manifests } from '../../records/manifests/manifests.js';
+import type { NodeChange, Watched } from './after-end.js';
+import type { NodeQuestions } from './ask-nodes.js';
+import { type Instance, lookAt, restartsOf } from './instances.js';
+import { evidenceOf } from './node-result.js';
+import type { Topology } from './topology.js';
+
+export interface ChangeWatchComponents {
+  readonly nodes: Pick<Nodes, 'places' | 'place' | 'view' | 'measured' | 'connection'>;
+  readonly manifests: Pick<Manifests, 'at'>;
+  readonly questions: NodeQuestions;
+  readonly old: Topology | undefined;
+  readonly topology: Topology;
+  /** The services that the rollout changes on some node. */
+  readonly changed: ReadonlySet<string>;
+  readonly rehearsals: readonly Rehearsal__Output[];
+  /** The controller's setting `apply.changedAnswers`. */
+  readonly changedAnswers: 'stop' | 'warn';
+  /** When nodes last ran a good revision, if that was before their turn. */
+  readonly goodUntil: ReadonlyMap<string, number>;
+  readonly now: () => number;
+}
+
+/** So many nodes are watched: the first ones that change, and those in progress. */
+const mostNodes = 100;
+
+/** The watch over the services that one rollout changes. It can be rebuilt from the rollout and the agents. */
+export class ChangeWatch {
+  readonly revision: number;
+  readonly #parts: ChangeWatchComponents;
+  readonly #watched = new Map<
+    string,
+    { readonly attempt: number; readonly instances: readonly Instance[] }
+  >();
+
+  constructor(revision: number, parts: ChangeWatchComponents) {
+    this.revision = revision;
+    this.#parts = parts;
+  }
+
+  /** The gate for the offer to a node that runs these services. */
+  gate({ policy }: RolloutState, batch: number | undefined, services: readonly string[] = []): GatePolicy {
+    if (policy.isUndo) return { observeMs: 0 };
+    const { topology, rehearsals, changedAnswers } = this.#parts;
+    const rollout = topology.content.spec.rollout ?? {};
+    const gate = gateOf(rollout, batch);
+    const mayDrain = gate.observeMs !== 0 && policy.strategy !== 'all-at-once';
+    return {
+      ...gate,
+      changedAnswers,
+      accepted: [...(rollout.gate?.accept ?? []), ...(policy.accept ?? [])],
+      rehearsals: rehearsals
+        .filter(({ service }) => services.includes(service))
+        .map((one) => ({ ...one, drains: one.drains && mayDrain })),
+    };
+  }
+
+  /** Whether a node is waiting for its result, or the rollout for a suspicion to be cleared. */
+  get isAwaited(): boolean {
+    return this.#instances().some(({ isFresh, finding }) => isFresh || finding.state !== 'fine');
+  }
+
+  /** What the rollout has to know now. */
+  verdicts(state: RolloutState, observed: ReadonlyMap<string, ObservedNode>): Verdicts {
+    const nodes = new Map<string, NodeVerdict>();
+    const isActive = this.#isOn(state) && !isRolloutEnded(state.status) && state.status !== 'undoing';
+    for (const node of state.nodes) {
+      const seen =
+        node.status === 'offered' || node.status === 'offline' ? observed.get(node.node) : undefined;
+      if (seen === undefined || !runs(seen, seen.hash)) continue;
+      nodes.set(node.node, this.#verdict(state, node, isActive && node.status === 'offered'));
+    }
+    if (!isActive) return { nodes };
+    const troubled = this.#instances().filter(({ finding }) => finding.state !== 'fine');
+    const { nodeDeadlineMs } = state.policy;
+    const now = this.#parts.now();
+    const bad = troubled.find(
+      ({ finding }) => finding.state === 'bad' || now - (finding.troubleAt ?? now) > nodeDeadlineMs,
+    );
+    const node = state.nodes.find((one) => one.node === bad?.node);
+    // Only one: failed nodes are restored at once, the others in turns.
+    if (bad && node) nodes.set(node.node, { failure: this.#failure(node, bad.service, bad.finding.text) });
+    const [first] = troubled;
+    return first === undefined ? { nodes } : { nodes, doubt: { node: first.node, service: first.service } };
+  }
+
+  #verdict(state: RolloutState, node: RolloutNode, isWatched: boolean): NodeVerdict {
+    const { topology, now } = this.#parts;
+    const instances = (isWatched && this.#watch(state, node, now())) || this.#instancesOn(state, node, now());
+    const isAsked = this.#watched.get(node.node)?.instances === instances;
+    const unasked = { seenBy: '', gap: '', before: undefined, after: undefined, isStarving: false };
+    const evidence: EvidenceView[] = [];
+    for (const one of instances) {
+      const pooled = isAsked && topology.httpPools(one.service).length > 0 && (one.pooled ?? unasked);
+      const found = evidenceOf({ ...one, pooled: pooled || undefined, ms: now() - one.changedAt });
+      if (found === undefined) return 'watch';
+      evidence.push(found);
+    }
+    for (const instance of instances) instance.isFresh = false;
+    const missing = evidence.find(({ verified }) => !verified);
+    const mustVerify = this.#isOn(state) && topology.content.spec.rollout?.gate?.unverified === 'fail';
+    if (missing === undefined || !mustVerify) return { evidence };
+    return { failure: this.#failure(node, missing.service, `not verified: ${missing.text}`) };
+  }
+
+  /** Looks at the changed services once. */
+  async look(state: RolloutState): Promise<void> {
+    if (!this.#isOn(state)) return;
+    const changed = new Set<string>();
+    for (const node of state.nodes) {
+      if (node.startedAt !== null) changed.add(node.node);
+      if (node.status === 'succeeded' && node.startedAt !== null) this.#watch(state, node, node.endedAt ?? 0);
+      const isGone = node.status !== 'succeeded' && node.status !== 'offered';
+      if (isGone) this.#watched.delete(node.node);
+    }
+    for (const name of this.#watched.keys()) if (!this.#parts.nodes.place(name)) this.#watched.delete(name);
+    const all = this.#instances();
+    const parts = { ...this.#parts, isUnchanged: (node: string) => !changed.has(node) };
+    const services = [...new Set(all.map(({ service }) => service))];
+    const instancesOf = (name: string): Instance[] => all.filter(({ service }) => service === name);
+    await Promise.all(services.map((service) => lookAt(service, instancesOf(service), parts)));
+  }
+
+  /** For the decision after the end. */
+  watched(): Watched[] {
+    return this.#instances().map(({ node, service, finding, before, after, rules, own }) => ({
+      node,
+      service,
+      finding,
+      hasBaseline:
+        (before?.requests ?? 0) >= rules.minRequests || (after?.requests === 0 && !!own?.found.length),
+      isBusy: (after?.requests ?? 0) >= rules.minRequests,
+    }));
+  }
+
+  /** What restoring the revision before would change. */
+  changes(state: RolloutState): NodeChange[] {
+    const { nodes } = this.#parts;
+    return state.nodes
+      .filter(({ batch }) => batch > 0)
+      .map(({ node, status }) => {
+        const isKnown = status === 'succeeded' && nodes.connection(node)?.givesEvidence;
+        const [before, after] = [this.#servicesAt(node, state.from), this.#servicesAt(node, state.revision)];
+        return { node, before, after, lasting: isKnown ? this.#lastingOn(node) : undefined };
+      });
+  }
+
+  #isOn({ policy }: RolloutState): boolean {
+    return !policy.isUndo && !isGateOff(this.#parts.topology.content.spec.rollout);
+  }
+
+  #instances(): Instance[] {
+    return [...this.#watched.values()].flatMap(({ instances }) => instances);
+  }
+
+  /** Starts to watch a node, unless it is watched already. Undefined if there are too many. */
+  #watch(state: RolloutState, node: RolloutNode, changedAt: number): readonly Instance[] | undefined {
+    const known = this.#watched.get(node.node);
+    if (known?.attempt === node.attempt) return known.instances;
+    if (known === undefined && this.#watched.size >= mostNodes) {
+      const done = [...this.#watched].findLast(([, { instances }]) =>
+        instances.every(({ isFresh }) => !isFresh),
+      );
+      if (done === undefined || node.status !== 'offered') return undefined;
+      this.#watched.delete(done[0]);
+    }
+    const instances = this.#instancesOn(state, node, changedAt);
+    this.#watched.set(node.node, { attempt: node.attempt, instances });
+    return instances;
+  }
+
+  #instancesOn(state: RolloutState, rolloutNode: RolloutNode, changedAt: number): Instance[] {
+    const { node, batch, status, startedAt } = rolloutNode;
+    const { nodes, goodUntil, changed } = this.#parts;
+    const reported = nodes.measured(node)?.evidence ?? [];
+    const isReporting = reported.length > 0 || nodes.connection(node)?.givesEvidence;
+    const services = isReporting
+      ? reported.map(({ service }) => service)
+      : this.#servicesAt(node, state.revision).flatMap(({ name }) => (changed.has(name) ? [name] : []));
+    return services.map((service) => {
+      const own = reported.find((one) => one.service === service);
+      return {
+        node,
+        service,
+        own,
+        rules: gateRules(this.gate(state, batch), own?.restarted ?? true),
+        goodUntil: goodUntil.get(node) ?? startedAt ?? changedAt,
+        startedAt: startedAt ?? changedAt,
+        changedAt,
+        restarts: restartsOf(node, service, this.#parts),
+        isFresh: status === 'offered',
+        finding: { state: 'fine', since: changedAt, text: '' },
+      };
+    });
+  }
+
+  #servicesAt(node: string, revision: number): readonly ManifestService[] {
+    const place = this.#parts.nodes.place(node);
+    const compiled = place && this.#parts.manifests.at(place, revision);
+    return compiled === undefined || ShoalError.is(compiled) ? [] : compiled.manifest.services;
+  }
+
+  #failure({ node, previous }: RolloutNode, service: string, message: string): FailureView {
+    const lastingSteps = this.#lastingOn(node);
+    const failure = { service, step: 'gate', message, output: '', undone: previous > 0 };
+    return lastingSteps.length === 0 ? failure : { ...failure, lastingSteps };
+  }
+
+  #lastingOn(node: string): string[] {
+    return this.#parts.nodes.measured(node)?.evidence?.flatMap(({ lastingSteps }) => lastingSteps) ?? [];
+  }
+}

@@ -1,0 +1,198 @@
+import { isDeepStrictEqual } from 'node:util';
+import {
+  type GateRules,
+  type ServiceEvidence__Output,
+  type ServiceStatusView,
+  sumOfWindows,
+  type TrafficWindow,
+} from '@shoal/common';
+import type { Nodes } from '../../fleet/nodes/nodes.js';
+import type { NodeQuestions, Period, Reading } from './ask-nodes.js';
+import { findCause } from './causes.js';
+import {
+  type Finding,
+  isStarving,
+  laterRules,
+  nextFinding,
+  trafficProblem,
+  type Witnesses,
+} from './finding.js';
+import type { Known } from './node-result.js';
+import type { Topology } from './topology.js';
+
+/** A changed service on one node. */
+export interface Instance {
+  readonly node: string;
+  readonly service: string;
+  readonly own: ServiceEvidence__Output | undefined;
+  readonly rules: GateRules;
+  /** The end of the minute that it is compared with, ms since the epoch. Earlier than its turn after a bad revision. */
+  goodUntil: number;
+  /** When its turn began, and when its change was done. */
+  readonly startedAt: number;
+  readonly changedAt: number;
+  /** Crashes that it had by then. */
+  readonly restarts: number;
+  /** Its node is waiting for the result. */
+  isFresh: boolean;
+  finding: Finding;
+  before?: TrafficWindow | undefined;
+  after?: TrafficWindow | undefined;
+  pooled?: Known['pooled'];
+  unhealthyAt?: number | undefined;
+}
+
+export interface LookComponents {
+  readonly nodes: Pick<Nodes, 'places' | 'view' | 'measured' | 'connection'>;
+  readonly questions: NodeQuestions;
+  /** Undefined: there was no revision. */
+  readonly old: Topology | undefined;
+  readonly topology: Topology;
+  readonly isUnchanged: (node: string) => boolean;
+  readonly now: () => number;
+}
+
+/** How much traffic is compared, ms. */
+const windowMs = 60_000;
+/** A service that is unhealthy for this long has a problem, ms. */
+const unhealthyMs = 10_000;
+const mostWitnesses = 5;
+/** So many instances of a service are examined for other causes; the others share the result. */
+const mostExamined = 3;
+
+/** Looks at the instances of one service, and updates their findings. */
+export async function lookAt(
+  service: string,
+  instances: readonly Instance[],
+  parts: LookComponents,
+): Promise<void> {
+  const { questions, topology, now } = parts;
+  const at = now();
+  const sinceOf = ({ finding }: Instance): number => Math.min(at, Math.max(finding.since, at - windowMs));
+  const periods = instances.map((one) => ({ node: one.node, since: sinceOf(one), until: at }));
+  const [pooled, witnesses] = await Promise.all([
+    questions.atBalancers(topology, service, periods),
+    askWitnesses(service, instances, parts),
+  ]);
+  const isPooled = pooled !== undefined && pooled.seenBy !== '';
+  const reading = isPooled ? pooled : await questions.atNodes(service, periods);
+  await askBaselines(service, instances, isPooled, parts);
+  const causes: (string | undefined)[] = [];
+  for (const instance of instances) {
+    const { node, before, isFresh } = instance;
+    const after = reading.windows.get(node);
+    const isOut = isOutOfUse(instance, parts);
+    const others = isOut ? undefined : witnesses(node);
+    const rules = rulesNow(instance);
+    const inTraffic = after && trafficProblem(before, after, rules, others);
+    const seen = inTraffic && isPooled ? `${reading.seenBy} saw: ${inTraffic}` : inTraffic;
+    const problem = isOut ? undefined : (seen ?? ailment(instance, at, parts));
+    if (problem !== undefined && causes.length < mostExamined) {
+      const trouble = {
+        node,
+        service,
+        before,
+        rules,
+        since: sinceOf(instance),
+        isUnchanged: parts.isUnchanged,
+      };
+      causes.push(await findCause(trouble, parts));
+    }
+    instance.after = after;
+    instance.finding = nextFinding(instance.finding, { at, problem, cause: causes.at(-1), after, isFresh });
+    instance.pooled = pooled && {
+      ...pooled,
+      before,
+      after: pooled.windows.get(node),
+      isStarving: after !== undefined && isStarving(before, after, others),
+    };
+  }
+}
+
+function rulesNow({ rules, isFresh, before }: Instance): GateRules {
+  // After an outage of the controller, the agents may have forgotten the time before.
+  const limit = before?.ms === 0 ? { maxErrorRateIncrease: Math.max(0.5, rules.maxErrorRateIncrease) } : {};
+  return { ...(isFresh ? rules : laterRules(rules)), ...limit };
+}
+
+async function askBaselines(
+  service: string,
+  instances: readonly Instance[],
+  isPooled: boolean,
+  parts: LookComponents,
+): Promise<void> {
+  const { questions, old } = parts;
+  const missing = instances.filter(({ before }) => before === undefined);
+  if (missing.length === 0) return;
+  const periods = missing.map(({ node, goodUntil }) => minuteBefore(node, goodUntil));
+  const pooled = isPooled && old ? await questions.atBalancers(old, service, periods) : undefined;
+  const { windows } = pooled ?? (await questions.atNodes(service, periods));
+  for (const instance of missing) instance.before = windows.get(instance.node);
+  // Agents remember five minutes at most, and a series of bad revisions can take longer.
+  const forgotten = missing.filter(
+    ({ before, goodUntil, startedAt }) => before && before.ms < windowMs / 2 && goodUntil < startedAt,
+  );
+  for (const one of forgotten) Object.assign(one, { goodUntil: one.startedAt, before: undefined });
+  await askBaselines(service, forgotten, isPooled, parts);
+}
+
+function minuteBefore(node: string, at: number): Period {
+  return { node, since: at - windowMs, until: at };
+}
+
+/** How the other backends of its pools are doing, if the load balancers should be sending requests to all. */
+async function askWitnesses(
+  service: string,
+  instances: readonly Instance[],
+  { questions, old, topology, nodes, now }: LookComponents,
+): Promise<(node: string) => Witnesses | undefined> {
+  const pools = topology.httpPools(service);
+  const isSpread =
+    isDeepStrictEqual(old?.httpPools(service), pools) && !pools.some(({ isSticky }) => isSticky);
+  const silent = instances.filter(({ after }) => (after?.requests ?? 0) === 0);
+  if (!isSpread || silent.length === 0) return () => undefined;
+  const names = topology.nodesOf(service, nodes.places()).map(({ name }) => name);
+  const asked = names.slice(-mostWitnesses);
+  const at = now();
+  const goodUntil = Math.min(...silent.map((one) => one.goodUntil));
+  // Only the last seconds, because all clients may have left meanwhile.
+  const [had, have] = await Promise.all(
+    [
+      asked.map((node) => minuteBefore(node, goodUntil)),
+      asked.map((node) => ({ node, since: at - 5000, until: at })),
+    ].map((periods) => questions.atBalancers(topology, service, periods)),
+  );
+  const without = (reading: Reading | undefined, node: string): TrafficWindow =>
+    sumOfWindows(
+      asked.flatMap((name) => (name === node ? [] : (reading?.windows.get(name) ?? []))),
+      'side by side',
+    );
+  return (node) => ({ before: without(had, node), after: without(have, node) });
+}
+
+function statusOf(
+  { node, service }: Pick<Instance, 'node' | 'service'>,
+  { nodes }: Pick<LookComponents, 'nodes'>,
+): ServiceStatusView | undefined {
+  return nodes.measured(node)?.services.find((one) => one.service === service);
+}
+
+/** How often a service has crashed on a node. */
+export function restartsOf(node: string, service: string, parts: Pick<LookComponents, 'nodes'>): number {
+  return statusOf({ node, service }, parts)?.restarts ?? 0;
+}
+
+/** Offline or drained: not the change's fault. */
+function isOutOfUse({ node, service }: Instance, { nodes }: LookComponents): boolean {
+  return nodes.connection(node) === null || nodes.measured(node)?.draining?.includes(service) === true;
+}
+
+function ailment(instance: Instance, at: number, parts: LookComponents): string | undefined {
+  const { health, process, restarts = 0, detail = '', exit, startedAt } = statusOf(instance, parts) ?? {};
+  const isUnhealthy = health === 'unhealthy' || process === 'failed';
+  instance.unhealthyAt = isUnhealthy ? (instance.unhealthyAt ?? at) : undefined;
+  const crashes = restarts - instance.restarts;
+  if (crashes > 1 && at - (startedAt ?? at) < windowMs)
+    return `it has crashed ${crashes} times since the change${exit === undefined ? '' : ` (${exit})`}`;
+  return at - (instance.unhealthyAt ?? at) >= unhealthyMs ? `it is unhealthy: ${detail}` : undefined;
+}

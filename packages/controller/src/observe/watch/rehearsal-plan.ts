@@ -1,0 +1,95 @@
+import { isDeepStrictEqual } from 'node:util';
+import {
+  isBelowAny,
+  type PopularPath__Output,
+  type Rehearsal__Output,
+  resolveEachLayer,
+  routesOf,
+} from '@shoal/common';
+import { isGateOff } from '../../fleet/nodes/gate.js';
+import type { NodePlace } from '../../records/manifests/manifests.js';
+import type { NodeQuestions } from './ask-nodes.js';
+import type { Topology } from './topology.js';
+
+/** What is known of a service's clients. */
+export interface Clients {
+  /** The most requested first. */
+  readonly paths: readonly PopularPath__Output[];
+  /** Load balancers send it requests, or that isn't known. */
+  readonly arePooled: boolean;
+}
+
+const mostLearned = 20;
+/** So many nodes of a service stand for all. */
+const mostAsked = 3;
+
+/** What a changed service gets before and after its change; undefined: nothing. `old`: undefined for the first revision. */
+export function planRehearsal(
+  service: string,
+  old: Topology | undefined,
+  next: Topology,
+  clients: Clients,
+): Rehearsal__Output | undefined {
+  const { spec, blueprints } = next.content;
+  const { enabled = true, paths: added = {}, exclude = [] } = spec.rollout?.rehearsal ?? {};
+  const own = next.service(service);
+  const blueprint = own && blueprints.get(own.blueprint);
+  if (!enabled || isGateOff(spec.rollout) || own === undefined || blueprint === undefined) return undefined;
+  const backendPorts = [...new Set(next.httpPools(service).map((pool) => `${pool.protocol}:${pool.port}`))];
+  const names = (blueprint.ports ?? []).map(({ name }) => name);
+  const isPrivate = blueprint.health === undefined || names.includes('health');
+  if (backendPorts.length === 0 && isPrivate && !names.some((name) => /^https?$/.test(name)))
+    return undefined;
+  const isBalancer =
+    next.pools.some(({ balancer }) => balancer === service) || 'backends' in blueprint.parameters;
+  const wanted = [
+    { host: '', path: '/' },
+    ...(Object.hasOwn(added, service) ? (added[service] ?? []) : []).map((path) => ({ host: '', path })),
+    ...distinct(clients.paths.filter(({ path }) => !isBelowAny(exclude, path))).slice(0, mostLearned),
+    ...(isBalancer ? resolveEachLayer(blueprint, own).flatMap(({ params }) => routesOf(params)) : []),
+  ];
+  const pending = old !== undefined && awaitsBackends(service, old, next);
+  const paths = distinct(wanted)
+    .filter(({ path }) => !isBelowAny(exclude, path))
+    .map(({ host, path }) => ({ host, path, pending }));
+  return paths.length === 0 ? undefined : { service, paths, backendPorts, drains: clients.arePooled };
+}
+
+/** Asks the nodes of the running revision about a service's clients. */
+export async function askAboutClients(
+  service: string,
+  running: Topology | undefined,
+  { questions, places, now }: { questions: NodeQuestions; places: readonly NodePlace[]; now: number },
+): Promise<Clients> {
+  if (running === undefined) return { paths: [], arePooled: false };
+  const nodes = running.nodesOf(service, places).slice(0, mostAsked);
+  const periods = nodes.map(({ name }) => ({ node: name, since: now - 60_000, until: now }));
+  const [pooled, own] = await Promise.all([
+    questions.atBalancers(running, service, periods, true),
+    questions.atNodes(service, periods, true),
+  ]);
+  const isUsed = [...(pooled?.windows.values() ?? [])].some(({ requests }) => requests > 0);
+  return {
+    // Its own log has the paths as they arrive, after any rewriting.
+    paths: own.paths.length > 0 ? own.paths : (pooled?.paths ?? []),
+    arePooled: pooled !== undefined && (isUsed || pooled.seenBy === ''),
+  };
+}
+
+/** Whether a load balancer gets a pool whose service only starts there in this rollout, perhaps later. */
+function awaitsBackends(balancer: string, old: Topology, next: Topology): boolean {
+  const placeOf = (topology: Topology, name: string): unknown => {
+    const { nodes, params = {} } = topology.service(name) ?? {};
+    return [nodes, Object.entries(params).filter(([key]) => /port/i.test(key))];
+  };
+  return next.pools.some(
+    (pool) =>
+      pool.balancer === balancer &&
+      !old.pools.some((had) => isDeepStrictEqual(had, pool)) &&
+      !isDeepStrictEqual(placeOf(old, pool.service), placeOf(next, pool.service)),
+  );
+}
+
+function distinct<T extends { readonly host: string; readonly path: string }>(paths: readonly T[]): T[] {
+  return [...new Map(paths.map((one) => [one.host + one.path, one])).values()];
+}

@@ -1,0 +1,41 @@
+import { type Pool, poolsOf, runsOn, type ServiceSpec } from '@shoal/common';
+import type { NodePlace, RevisionContent } from '../../records/manifests/manifests.js';
+
+/** How the services of a revision depend on each other. */
+export class Topology {
+  readonly content: Pick<RevisionContent, 'spec' | 'blueprints'>;
+  readonly pools: readonly Pool[];
+
+  constructor(content: Pick<RevisionContent, 'spec' | 'blueprints'>) {
+    this.content = content;
+    this.pools = poolsOf(content.spec, content.blueprints);
+  }
+
+  /** Undefined if the revision has none of that name. */
+  service(name: string): ServiceSpec | undefined {
+    const { services } = this.content.spec;
+    return Object.hasOwn(services, name) ? services[name] : undefined;
+  }
+
+  /** The pools through which a service gets HTTP requests. */
+  httpPools(service: string): Pool[] {
+    return this.pools.filter((pool) => pool.service === service && pool.protocol !== 'tcp');
+  }
+
+  /** What a service needs or sends requests to, directly or through others. */
+  needs(service: string): string[] {
+    const found = new Set([service]);
+    // The loop also visits entries that are added to the set.
+    for (const name of found) {
+      for (const needed of this.service(name)?.needs ?? []) found.add(needed);
+      for (const pool of this.pools) if (pool.balancer === name) found.add(pool.service);
+    }
+    return [...found].slice(1);
+  }
+
+  /** Those of these nodes that run a service. */
+  nodesOf(name: string, places: readonly NodePlace[]): NodePlace[] {
+    const service = this.service(name);
+    return service === undefined ? [] : places.filter((place) => runsOn(service, place));
+  }
+}

@@ -1,0 +1,186 @@
+import {
+  type GatePolicy,
+  isRolloutEnded,
+  type Logger,
+  type Manifest,
+  messageOf,
+  type Rehearsal__Output,
+  type WatchView,
+} from '@shoal/common';
+import type { SerialQueue } from '../../base/store/serial-queue.js';
+import type { Transaction } from '../../base/store/store.js';
+import type { Nodes } from '../../fleet/nodes/nodes.js';
+import type { Target } from '../../fleet/nodes/targets.js';
+import { touchedServices } from '../../fleet/rollout/change-summary.js';
+import type { Rollouts } from '../../fleet/rollout/rollouts.js';
+import type { RolloutState } from '../../fleet/rollout/state.js';
+import { rolloutWrites } from '../../fleet/rollout/stored.js';
+import type { Manifests, RevisionContent } from '../../records/manifests/manifests.js';
+import { alertMs, nextWatch, restoreObstacle } from './after-end.js';
+import { NodeQuestions } from './ask-nodes.js';
+import { ChangeWatch } from './change-watch.js';
+import { askAboutClients, planRehearsal } from './rehearsal-plan.js';
+import { Topology } from './topology.js';
+
+export interface WatcherComponents {
+  readonly nodes: Nodes;
+  readonly manifests: Pick<Manifests, 'at' | 'content'>;
+  readonly rollouts: Pick<Rollouts, 'newest' | 'put'>;
+  readonly queue: SerialQueue;
+  readonly changedAnswers: 'stop' | 'warn';
+  /** Commits the revision `from` again, based on `revision`. It is called within the queue. */
+  readonly restore: (undo: {
+    from: number;
+    revision: number;
+    reason: string;
+    together: Transaction;
+  }) => Promise<unknown>;
+  /** The rollout may be able to go on. */
+  readonly wake: () => void;
+  readonly logger: Logger;
+  readonly now: () => number;
+}
+
+const lookMs = 1000;
+/** A rollback that ended less than this before has left its errors in the traffic, ms. */
+const taintedMs = 70_000;
+
+/** Judges the newest rollout by what clients get, while it runs and for a while after. */
+export class Watcher {
+  readonly #parts: WatcherComponents;
+  readonly #questions: NodeQuestions;
+  #watch: ChangeWatch | undefined;
+  #goodUntil = new Map<string, number>();
+  #undoneAt = 0;
+  /** The revision at which it has looked. */
+  #lookedAt = 0;
+  #isPaused: () => boolean = () => true;
+  #timer: NodeJS.Timeout | undefined;
+  #work: Promise<void> = Promise.resolve();
+
+  constructor(parts: WatcherComponents) {
+    this.#parts = parts;
+    this.#questions = new NodeQuestions(parts);
+  }
+
+  /** `isPaused`: nothing may be changed now. */
+  start(isPaused: () => boolean): void {
+    this.#isPaused = isPaused;
+    this.#timer = setTimeout(() => {
+      this.#work = this.#look()
+        .catch((error) => this.#parts.logger.error({ err: error }, 'changed services not checked'))
+        .then(() => void this.#timer?.refresh());
+    }, lookMs).unref();
+  }
+
+  async stop(): Promise<void> {
+    clearTimeout(this.#timer);
+    this.#timer = undefined;
+    await this.#work;
+  }
+
+  /** The rehearsals of these services, if a spec replaced the revision `from`. */
+  async rehearsals(
+    from: number,
+    next: RevisionContent,
+    services: Iterable<string>,
+  ): Promise<Rehearsal__Output[]> {
+    return this.#rehearsals(await this.#topology(from), new Topology(next), services);
+  }
+
+  async #rehearsals(
+    old: Topology | undefined,
+    topology: Topology,
+    services: Iterable<string>,
+  ): Promise<Rehearsal__Output[]> {
+    const { nodes, now } = this.#parts;
+    const asking = { questions: this.#questions, places: nodes.places(), now: now() };
+    const planned = [...services].map(async (service) => {
+      const unasked = planRehearsal(service, old, topology, { paths: [], arePooled: false });
+      return unasked && planRehearsal(service, old, topology, await askAboutClients(service, old, asking));
+    });
+    return (await Promise.all(planned)).filter((one) => one !== undefined);
+  }
+
+  /** The watch over a rollout. It must exist before the first offer. Must be called within the queue. */
+  async of(state: RolloutState): Promise<ChangeWatch> {
+    const { nodes, manifests, now } = this.#parts;
+    const { revision, from } = state;
+    if (state.status === 'undoing') this.#noteBad(state);
+    if (state.policy.isUndo && !isRolloutEnded(state.status)) this.#undoneAt = now();
+    if (this.#watch?.revision === revision) return this.#watch;
+    const [topology, old] = [new Topology(await manifests.content(revision)), await this.#topology(from)];
+    const changed = touchedServices(
+      nodes.places().map((place) => [manifests.at(place, from), manifests.at(place, revision)] as const),
+    );
+    const rehearsals = await this.#rehearsals(old, topology, changed);
+    if (now() - this.#undoneAt > taintedMs) this.#goodUntil = new Map();
+    const own = { questions: this.#questions, old, topology, goodUntil: new Map(this.#goodUntil) };
+    this.#watch = new ChangeWatch(revision, { ...this.#parts, ...own, changed, rehearsals });
+    return this.#watch;
+  }
+
+  /** The gate for an offer; undefined if it isn't part of the newest rollout. */
+  gate({ revision, batch }: Target, { services }: Manifest): GatePolicy | undefined {
+    const { newest } = this.#parts.rollouts;
+    if (newest?.revision !== revision || this.#watch?.revision !== revision) return undefined;
+    const names = services.map(({ name }) => name);
+    return this.#watch.gate(newest, batch, names);
+  }
+
+  async #topology(revision: number): Promise<Topology | undefined> {
+    return revision === 0 ? undefined : new Topology(await this.#parts.manifests.content(revision));
+  }
+
+  /** Remembers since when nodes have run a bad revision. */
+  #noteBad({ nodes }: RolloutState): void {
+    for (const { node, startedAt } of nodes)
+      if (startedAt !== null && !this.#goodUntil.has(node)) this.#goodUntil.set(node, startedAt);
+    this.#undoneAt = this.#parts.now();
+  }
+
+  async #look(): Promise<void> {
+    const { rollouts, queue, wake, now } = this.#parts;
+    const state = rollouts.newest;
+    if (state === undefined || this.#isPaused()) return;
+    const { watch, revision } = state;
+    const isOpen =
+      watch?.status === 'watching' || (watch?.status === 'alerted' && now() < watch.until + alertMs);
+    if (isRolloutEnded(state.status) ? !isOpen : state.status === 'undoing') return;
+    if (watch?.status === 'watching' && this.#lookedAt !== revision && now() >= watch.until)
+      return this.#store(revision, {
+        ...watch,
+        status: 'interrupted',
+        text: "the controller wasn't running",
+      });
+    this.#lookedAt = revision;
+    const changeWatch = await queue.run(() => this.of(rollouts.newest ?? state));
+    if (changeWatch.revision !== revision) return;
+    const wasAwaited = changeWatch.isAwaited;
+    await changeWatch.look(state);
+    if (watch === undefined) return wasAwaited || changeWatch.isAwaited ? wake() : undefined;
+    const obstacle = () => restoreObstacle(state.policy.onFailure, changeWatch.changes(state));
+    const next = nextWatch(watch, now(), changeWatch.watched(), obstacle);
+    if (next !== watch) await this.#store(revision, next);
+  }
+
+  #store(revision: number, watch: WatchView): Promise<void> {
+    const { rollouts, queue, restore, logger } = this.#parts;
+    return queue.run(async () => {
+      const state = rollouts.newest;
+      if (state?.revision !== revision || this.#isPaused()) return;
+      const put = (next: WatchView) => rollouts.put({ state: { ...state, watch: next }, targets: [] });
+      if (watch.status !== 'restored') return put(watch);
+      const reason = `restores revision ${state.from}, because revision ${revision} went bad: ${watch.text}`;
+      try {
+        const together = { writes: rolloutWrites(state, { ...state, watch }) };
+        this.#noteBad(state);
+        await restore({ from: state.from, revision, reason: reason.slice(0, 1000), together });
+      } catch (error) {
+        if (state.watch?.status === 'alerted') return;
+        logger.warn({ err: error, revision }, 'revision before not restored');
+        await put({ ...watch, status: 'alerted', text: `${watch.text}. Not restored: ${messageOf(error)}` });
+      }
+    });
+  }
+}

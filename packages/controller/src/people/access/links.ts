@@ -1,0 +1,74 @@
+import { getJson, type Stored } from '../../base/store/json.js';
+import { keys } from '../../base/store/keys.js';
+import { isRestored } from '../../base/store/restored.js';
+import type { Store, Transaction } from '../../base/store/store.js';
+import type { Actor } from '../../records/audit/actor.js';
+import { createUsers, type User, type UserReference } from './users.js';
+
+/** A one-time link as it is stored. */
+export interface Link {
+  /** The hash of its token. */
+  readonly hash: string;
+  /** ms since the epoch */
+  readonly expiresAt?: number;
+  /** The person who created it, and therefore knows it. */
+  readonly creator?: UserReference;
+  /** The API token that created it, with the start of its value's hash. */
+  readonly apiToken?: { readonly name: string; readonly id: string };
+  /** The generation of the admin credentials that created it. */
+  readonly adminGeneration?: number;
+}
+
+/** The part of a stored API token that identifies its values. */
+type TokenHashes = Partial<Record<'current' | 'previous', { readonly hash: string }>>;
+
+/** A link with which a user sets a password. A user has one at most. */
+export interface UserLink extends Link {
+  readonly name: string;
+}
+
+/** Admin credentials with a lower generation are revoked. 0: none are. */
+export async function adminGenerationOf(store: Store): Promise<number> {
+  return (await getJson<number>(store, keys.adminGeneration))?.value ?? 0;
+}
+
+/** The fields of a new link that say who created it. */
+export async function creatorOf(store: Store, actor: Actor): Promise<Omit<Link, 'hash' | 'expiresAt'>> {
+  const { credential } = actor;
+  if (credential?.kind === 'token')
+    return { apiToken: { name: actor.name.replace(/^token:/, ''), id: credential.id } };
+  if (credential?.kind !== 'session') return { adminGeneration: await adminGenerationOf(store) };
+  const { name, id } = await createUsers(store).require(actor.name);
+  return { creator: { name, id } };
+}
+
+/** Whether a link hasn't expired, and its creator wasn't demoted, removed or revoked. */
+export async function isLinkValid(store: Store, link: Link, now: number): Promise<boolean> {
+  const { expiresAt, creator, apiToken, adminGeneration } = link;
+  if (expiresAt !== undefined && now >= expiresAt) return false;
+  if (adminGeneration !== undefined) return adminGeneration >= (await adminGenerationOf(store));
+  if (apiToken !== undefined) {
+    const token = (await getJson<TokenHashes>(store, keys.apiToken(apiToken.name)))?.value;
+    return [token?.current, token?.previous].some((value) => value?.hash.startsWith(apiToken.id));
+  }
+  if (creator === undefined) return true;
+  const user = await createUsers(store).get(creator.name);
+  return user?.role === 'admin' && user.id === creator.id && !user.disabled;
+}
+
+/** The valid link of a user. One from a backup isn't valid, because it may have been used since. */
+export async function validUserLink(
+  store: Store,
+  userId: string,
+  now: number,
+): Promise<Stored<UserLink> | undefined> {
+  const key = keys.userLink(userId);
+  const link = await getJson<UserLink>(store, key);
+  if (link === undefined || (await isRestored(store, key))) return undefined;
+  return (await isLinkValid(store, link.value, now)) ? link : undefined;
+}
+
+/** Deletes a user's link. */
+export function linkRemoval({ id }: User): Transaction {
+  return { writes: [{ type: 'delete', key: keys.userLink(id) }] };
+}

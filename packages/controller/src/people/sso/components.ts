@@ -1,0 +1,26 @@
+import type { Logger, ShoalError } from '@shoal/common';
+import type { ProxySettings } from '../../base/config/proxy-settings.js';
+import type { SsoSettings } from '../../base/config/sso-settings.js';
+import type { Store } from '../../base/store/store.js';
+import type { AuditLog } from '../../records/audit/audit.js';
+import type { Sessions } from '../access/sessions.js';
+import type { Users } from '../access/users.js';
+
+/** Where the provider sends the browser after a login. Operators enter it there, so it must never change. */
+export const callbackPath = '/api/v1/sso/callback';
+
+/** What the parts of single sign-on work with. */
+export interface SsoComponents {
+  readonly settings: SsoSettings;
+  readonly proxy?: ProxySettings | undefined;
+  readonly store: Store;
+  readonly users: Users;
+  readonly sessions: Sessions;
+  readonly audit: Pick<AuditLog, 'record'>;
+  /** The vault's key, or why it can't be used. */
+  readonly key: Buffer | ShoalError;
+  readonly consoleAddress: { readonly url: string };
+  readonly logger: Logger;
+  /** Wall clock, ms since the epoch. */
+  readonly now: () => number;
+}

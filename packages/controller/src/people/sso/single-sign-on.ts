@@ -1,0 +1,144 @@
+import {
+  createNotice,
+  ignoreDiskFull,
+  messageOf,
+  type Notice,
+  plainText,
+  ShoalError,
+  utcTime,
+} from '@shoal/common';
+import type { SsoSettings } from '../../base/config/sso-settings.js';
+import { SerialQueue } from '../../base/store/serial-queue.js';
+import type { Actor } from '../../records/audit/actor.js';
+import type { User } from '../access/users.js';
+import { type Attempt, Attempts } from './attempts.js';
+import type { SsoComponents } from './components.js';
+import type { Provider } from './provider.js';
+import { admit } from './provider-users.js';
+import { endProviderSessions, SessionChecks } from './session-checks.js';
+
+/** The default pause between checks. It leaves time for slow answers and for open streams to end within a minute. */
+const checkMs = 20_000;
+
+/** Without settings, it ends the sessions that an earlier provider left, and returns undefined. */
+export async function openSingleSignOn(
+  settings: SsoSettings | undefined,
+  components: Omit<SsoComponents, 'settings'>,
+): Promise<SingleSignOn | undefined> {
+  if (settings !== undefined) return new SingleSignOn({ ...components, settings });
+  await endProviderSessions(components).catch(ignoreDiskFull);
+  return undefined;
+}
+
+/** Logs people in with an OpenID Connect provider, and keeps their sessions in line with it. */
+export class SingleSignOn {
+  /** The provider's name for people. */
+  readonly name: string;
+  readonly attempts: Attempts;
+  readonly #components: SsoComponents;
+  readonly #checks: SessionChecks;
+  readonly #rounds = new SerialQueue();
+  readonly #admissions = new SerialQueue();
+  readonly #stopping = new AbortController();
+  #connecting: Promise<Provider> | undefined;
+  #timer: NodeJS.Timeout | undefined;
+  #problem: { readonly since: number; readonly message: string } | undefined;
+
+  constructor(components: SsoComponents) {
+    this.name = components.settings.name;
+    this.attempts = new Attempts(components);
+    this.#components = components;
+    this.#checks = new SessionChecks(components);
+  }
+
+  /** Starts the regular checks, without waiting for the provider. The public URL must be known. */
+  start(): void {
+    const { checkEveryMs = checkMs } = this.#components.settings;
+    void this.check().then(() => {
+      if (!this.#stopping.signal.aborted) this.#timer = setTimeout(() => this.start(), checkEveryMs).unref();
+    });
+  }
+
+  /** Waits for requests in progress, so that no renewed token is lost. */
+  async stop(): Promise<void> {
+    this.#stopping.abort();
+    clearTimeout(this.#timer);
+    await this.#rounds.idle();
+  }
+
+  /** Checks the provider and all its sessions now. Never rejects. */
+  check(): Promise<void> {
+    return this.#rounds.run(async () => {
+      const { signal } = this.#stopping;
+      const provider = await this.#connect().catch(ShoalError.from);
+      const [problem] = await this.#checks.run(provider, signal).catch((thrown) => [ShoalError.from(thrown)]);
+      if (!ShoalError.is(provider)) this.#report(problem);
+    });
+  }
+
+  /** The provider's login page. Throws if the provider doesn't answer, so that nobody is sent to a dead page. */
+  async loginUrl(attempt: Attempt): Promise<string> {
+    return (await this.#connect()).loginUrl(attempt);
+  }
+
+  /** Verifies the provider's answer. Returns what a new session needs. */
+  async logIn(
+    attempt: Attempt | undefined,
+    answer: URLSearchParams,
+  ): Promise<{ readonly user: User; readonly providerTokens: string }> {
+    const challenge = this.attempts.use(attempt);
+    const login = await (await this.#connect()).logIn(answer, challenge);
+    const user = await this.#admissions.run(() => admit(this.#components, login));
+    const confirmed = { grant: login.grant, at: this.#components.now() };
+    return { user, providerTokens: this.#checks.tokens.seal(confirmed) };
+  }
+
+  /** Ends the caller's session if it came from the provider. Returns its logout page, if it has one and is up. */
+  async logOut({ credential }: Actor): Promise<string | undefined> {
+    const { sessions, logger } = this.#components;
+    const active = credential?.kind === 'session' ? await sessions.get(credential.id) : undefined;
+    const confirmed = this.#checks.tokens.open(active?.session.providerTokens);
+    if (active === undefined || confirmed === undefined) return undefined;
+    const { session, user } = active;
+    await sessions.end(session.id);
+    await this.#checks.endUnconfirmed(user);
+    try {
+      return await (await this.#connect()).logOut(confirmed.grant);
+    } catch (thrown) {
+      logger.warn({ user: user.name, why: messageOf(thrown) }, 'not logged out at the provider');
+      return undefined;
+    }
+  }
+
+  notices(): Notice[] {
+    if (this.#problem === undefined) return [];
+    const { since, message } = this.#problem;
+    const text = `Single sign-on has been failing since ${utcTime(since)}: ${message}. Local users can still log in`;
+    return [
+      createNotice({ code: 'sso-failing', subject: { kind: 'controller', name: '' }, text, at: since }),
+    ];
+  }
+
+  /** Callers share one request, so a flood of logins doesn't multiply at the provider. */
+  #connect(): Promise<Provider> {
+    this.#connecting ??= import('./connect.js')
+      .then(({ connect }) => connect(this.#components, this.#stopping.signal))
+      .catch((thrown: unknown) => {
+        this.#report(ShoalError.from(thrown));
+        throw thrown;
+      })
+      .finally(() => {
+        this.#connecting = undefined;
+      });
+    return this.#connecting;
+  }
+
+  #report(error: ShoalError | undefined): void {
+    const { logger, now } = this.#components;
+    const message = error && plainText(error.message, 500);
+    if (message === this.#problem?.message || this.#stopping.signal.aborted) return;
+    this.#problem = message === undefined ? undefined : { since: this.#problem?.since ?? now(), message };
+    if (message === undefined) logger.info('single sign-on works again');
+    else logger.warn({ why: message }, 'single sign-on is failing');
+  }
+}

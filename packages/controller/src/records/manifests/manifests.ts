@@ -1,0 +1,250 @@
+import type {
+  BlueprintSet,
+  DormantServices,
+  LoadedBlueprint,
+  NamedNode,
+  Placement,
+  RevisionImages,
+  SignedDocument,
+  Spec,
+} from '@shoal/common';
+import {
+  blueprintHash,
+  manifestHead,
+  manifestPayload,
+  parseSpecInTurns,
+  ShoalError,
+  signDocument,
+  signPayload,
+  withPlacement,
+} from '@shoal/common';
+import { getJson, putJson } from '../../base/store/json.js';
+import { keys } from '../../base/store/keys.js';
+import type { Store, Write } from '../../base/store/store.js';
+import { type CompiledManifest, SpecCompiler } from './compiler.js';
+import type { Revisions } from './revisions.js';
+
+/** A node's name and site. */
+export interface NodePlace extends NamedNode {
+  readonly site: string;
+}
+
+/** Versions of secrets, by name. */
+export type SecretVersions = Readonly<Record<string, string>>;
+
+/** A revision's spec and blueprints as committed. */
+export interface RevisionContent {
+  /** With `placement`, its services list the chosen nodes. */
+  readonly spec: Spec;
+  /** With `placement`: the spec as it was written. */
+  readonly written?: Spec;
+  readonly placement?: Placement;
+  readonly images?: RevisionImages;
+  readonly dormant?: DormantServices;
+  readonly blueprints: BlueprintSet;
+  readonly secrets: SecretVersions;
+}
+
+/** Adds what the controller has decided to the content of a spec as it was written. */
+export function withDecisions(
+  content: RevisionContent,
+  { placement, images, dormant }: Pick<RevisionContent, 'placement' | 'images' | 'dormant'>,
+): RevisionContent {
+  const { spec } = content;
+  return {
+    ...content,
+    ...(placement && { spec: withPlacement(spec, placement), written: spec, placement }),
+    ...(images && { images }),
+    ...(dormant && { dormant }),
+  };
+}
+
+/** The content with all nodes that its services may run on, now or after a move. */
+export function asWritten({ spec, written = spec, blueprints, secrets }: RevisionContent): RevisionContent {
+  return { spec: written, blueprints, secrets };
+}
+
+/**
+ * Cached manifest contents of all revisions, bytes. Beyond that, the least recently used revision is dropped
+ * and compiled again when needed.
+ */
+const keptBytes = 256 * 1024 * 1024;
+/** How many revisions have cached manifests. */
+const keptRevisions = 32;
+/** How many revisions stay prepared besides those that are needed. */
+const spareRevisions = 16;
+/** How many blueprints are cached. */
+const keptBlueprints = 200;
+
+function setOf(byName: ReadonlyMap<string, LoadedBlueprint>): BlueprintSet {
+  return { get: (name) => byName.get(name), list: () => [...byName.values()] };
+}
+
+/**
+ * The current blueprints of a spec: their hashes by the names in the spec, and the writes that store them.
+ */
+export function snapshotBlueprints(
+  spec: Spec,
+  blueprints: BlueprintSet,
+): { hashes: Record<string, string>; writes: Write[] } {
+  const hashes: Record<string, string> = {};
+  const writes = new Map<string, Write>();
+  for (const { blueprint: name } of Object.values(spec.services)) {
+    const loaded = blueprints.get(name);
+    if (loaded === undefined) throw new ShoalError('spec-blueprint-missing', `Unknown blueprint "${name}"`);
+    const hash = blueprintHash(loaded);
+    hashes[name] = hash;
+    writes.set(hash, putJson(keys.blueprint(hash), { ...loaded, directory: '' }));
+  }
+  return { hashes, writes: [...writes.values()] };
+}
+
+/** Compiles manifests from committed data only, because blueprints on disk may have changed since. */
+export class Manifests {
+  readonly #store: Store;
+  readonly #revisions: Revisions;
+  readonly #clusterId: string;
+  readonly #privateKeyPem: string;
+  /** The most recently prepared is the last. */
+  readonly #contents = new Map<number, RevisionContent>();
+  /** By revision. */
+  readonly #compilers = new Map<number, { readonly compiler: SpecCompiler; lastUse: number }>();
+  #uses = 0;
+  /** Cached by hash; never outdated. */
+  readonly #blueprints = new Map<string, LoadedBlueprint>();
+
+  constructor(store: Store, revisions: Revisions, cluster: { id: string; privateKeyPem: string }) {
+    this.#store = store;
+    this.#revisions = revisions;
+    this.#clusterId = cluster.id;
+    this.#privateKeyPem = cluster.privateKeyPem;
+  }
+
+  /** Reads a revision's content, which `at` needs. It stays prepared until `evict` drops it. */
+  async prepare(revision: number): Promise<void> {
+    if (revision === 0 || this.#touch(revision)) return;
+    const record = await this.#revisions.record(revision);
+    const byName = new Map<string, LoadedBlueprint>();
+    for (const [name, hash] of Object.entries(record.blueprints)) {
+      const blueprint = await this.#blueprint(hash);
+      if (blueprint === undefined)
+        throw new ShoalError('internal', `Blueprint ${name} of revision ${revision} is not in the store`);
+      byName.set(name, blueprint);
+    }
+    const spec = await parseSpecInTurns(record.spec, record.file);
+    const { secrets = {} } = record;
+    this.#contents.set(revision, withDecisions({ spec, blueprints: setOf(byName), secrets }, record));
+  }
+
+  /** Marks a revision as just prepared; false if it isn't prepared. */
+  #touch(revision: number): boolean {
+    const content = this.#contents.get(revision);
+    if (content === undefined) return false;
+    this.#contents.delete(revision);
+    this.#contents.set(revision, content);
+    return true;
+  }
+
+  /** Drops revisions from memory, except the `needed` ones and a few that were prepared or needed last. */
+  evict(needed: ReadonlySet<number>): void {
+    for (const revision of needed) this.#touch(revision);
+    const spare = [...this.#contents.keys()].filter((revision) => !needed.has(revision));
+    for (const revision of spare.slice(0, -spareRevisions)) this.forget(revision);
+  }
+
+  /** Drops a revision from memory. */
+  forget(revision: number): void {
+    this.#contents.delete(revision);
+    this.#compilers.delete(revision);
+  }
+
+  async #blueprint(hash: string): Promise<LoadedBlueprint | undefined> {
+    const known = this.#blueprints.get(hash);
+    if (known !== undefined) return known;
+    const stored = await getJson<LoadedBlueprint>(this.#store, keys.blueprint(hash));
+    if (stored === undefined) return undefined;
+    if (this.#blueprints.size >= keptBlueprints) this.#blueprints.clear();
+    this.#blueprints.set(hash, stored.value);
+    return stored.value;
+  }
+
+  /**
+   * A revision's spec and blueprints as committed.
+   * @throws ShoalError `not_found`
+   */
+  async content(revision: number): Promise<RevisionContent> {
+    await this.prepare(revision);
+    const content = this.#contents.get(revision);
+    if (content === undefined) throw new ShoalError('revision-unknown', `There is no revision ${revision}`);
+    return content;
+  }
+
+  /**
+   * The node's manifest at a prepared revision; undefined for revision 0, or the error if it can't be
+   * compiled for this node.
+   */
+  at(node: NodePlace, revision: number): CompiledManifest | ShoalError | undefined {
+    if (revision === 0) return undefined;
+    return this.#compiler(revision).compile(node);
+  }
+
+  #compiler(revision: number): SpecCompiler {
+    this.#uses += 1;
+    const known = this.#compilers.get(revision);
+    if (known !== undefined) {
+      known.lastUse = this.#uses;
+      return known.compiler;
+    }
+    const content = this.#contents.get(revision);
+    if (content === undefined) throw new ShoalError('internal', `Revision ${revision} was not prepared`);
+    const compiler = new SpecCompiler(content, this.#clusterId, revision);
+    this.#makeRoom();
+    this.#compilers.set(revision, { compiler, lastUse: this.#uses });
+    return compiler;
+  }
+
+  #makeRoom(): void {
+    const cached = [...this.#compilers].sort(([, a], [, b]) => a.lastUse - b.lastUse);
+    let bytes = cached.reduce((sum, [, { compiler }]) => sum + compiler.bytes, 0);
+    for (const [revision, { compiler }] of cached) {
+      if (bytes <= keptBytes && this.#compilers.size < keptRevisions) return;
+      this.#compilers.delete(revision);
+      bytes -= compiler.bytes;
+    }
+  }
+
+  /**
+   * The manifest that a node reports to run, if the revision is prepared and the hash matches; else
+   * undefined.
+   */
+  held(node: NodePlace, revision: number, hash: string): CompiledManifest | undefined {
+    if (hash === '' || !this.#contents.has(revision)) return undefined;
+    const compiled = this.at(node, revision);
+    return compiled === undefined || ShoalError.is(compiled) || compiled.hash !== hash ? undefined : compiled;
+  }
+
+  /** Compiles a spec that may not be committed. Its manifests have revision 0. */
+  compiler(content: RevisionContent): SpecCompiler {
+    return new SpecCompiler(content, this.#clusterId, 0);
+  }
+
+  /** The spec of a prepared revision. */
+  spec(revision: number): Spec | undefined {
+    return this.#contents.get(revision)?.spec;
+  }
+
+  /** Those of a prepared revision. */
+  dormant(revision: number): DormantServices | undefined {
+    return this.#contents.get(revision)?.dormant;
+  }
+
+  /** The complete signed manifest. */
+  sign({ manifest, content }: CompiledManifest): SignedDocument {
+    return signPayload(manifestPayload(manifest, content), this.#privateKeyPem);
+  }
+
+  /** The signed head of a manifest, for nodes that get the content another way or already have it. */
+  signHead({ manifest, hash }: CompiledManifest): SignedDocument {
+    return signDocument(manifestHead(manifest, hash), this.#privateKeyPem);
+  }
+}

@@ -1,0 +1,185 @@
+import type {
+  DormantServices,
+  Placement,
+  RevisionDetail,
+  RevisionDiff,
+  RevisionImages,
+  RevisionStatus,
+  RevisionView,
+  RolloutStatus,
+} from '@shoal/common';
+import { isRolloutEnded, parseSpecInTurns, ShoalError } from '@shoal/common';
+import { decodeJson, getJson, pagesUnder, type Stored } from '../../base/store/json.js';
+import { keys } from '../../base/store/keys.js';
+import type { Store } from '../../base/store/store.js';
+import { changedSecrets } from './changed-secrets.js';
+import { diffImages, diffPlacements } from './diff-decisions.js';
+import { diffSpecs } from './diff-specs.js';
+import { unifiedDiff } from './unified-diff.js';
+
+/** How many revisions are read at once: each can have 1 MiB. */
+const pageSize = 20;
+
+/** A revision as stored, key `revisions/<number>`. It never changes. */
+export interface RevisionRecord {
+  readonly number: number;
+  readonly createdAt: number;
+  readonly author: string;
+  readonly reason: string;
+  /** Name of the author's file, for messages. */
+  readonly file: string;
+  /** The author's YAML. */
+  readonly spec: string;
+  /** SHA-256 of `spec`, hex. */
+  readonly specHash: string;
+  readonly basedOn: number;
+  /**
+   * Hashes of the blueprints by their names in the spec, so that the revision's meaning doesn't change with
+   * the blueprints.
+   */
+  readonly blueprints: Readonly<Record<string, string>>;
+  /** Versions of the secrets by name, the newest ones when it was committed. Absent: none. */
+  readonly secrets?: Readonly<Record<string, string>>;
+  /** Absent: no service has a count. */
+  readonly placement?: Placement;
+  /** By service. Absent: none has a container. */
+  readonly images?: RevisionImages;
+  /** Absent: none. */
+  readonly dormant?: DormantServices;
+}
+
+/** The current revisions, key `spec/head`. */
+export interface Head {
+  /** Newest; 0: none yet. */
+  readonly latest: number;
+  /** Newest whose rollout succeeded; 0: none yet. */
+  readonly active: number;
+}
+
+/** What retention has removed, key `spec/removed`. */
+export interface Removed {
+  /** The highest number. Some lower ones may still exist. */
+  readonly through: number;
+}
+
+function statusOf(
+  number: number,
+  rollout: { readonly status: RolloutStatus } | undefined,
+  head: Head,
+): RevisionStatus {
+  if (rollout === undefined) return 'pending';
+  if (!isRolloutEnded(rollout.status)) return 'rolling-out';
+  if (rollout.status === 'failed' || rollout.status === 'aborted') return rollout.status;
+  return head.active === number ? 'active' : 'superseded';
+}
+
+/** The revisions in the store. */
+export class Revisions {
+  readonly #store: Store;
+
+  constructor(store: Store) {
+    this.#store = store;
+  }
+
+  /** Includes the `modRevision` that a commit compares. */
+  async head(): Promise<Stored<Head>> {
+    return (
+      (await getJson<Head>(this.#store, keys.head)) ?? { value: { latest: 0, active: 0 }, modRevision: 0 }
+    );
+  }
+
+  /** The error for a missing revision if retention has removed it; otherwise undefined. */
+  async removal(number: number): Promise<ShoalError | undefined> {
+    const { through = 0 } = (await getJson<Removed>(this.#store, keys.removedRevisions))?.value ?? {};
+    if (number < 1 || number > through) return undefined;
+    return new ShoalError(
+      'revision-removed',
+      `Revision ${number} was removed by retention.revisions in controller.yaml`,
+      {
+        hint: 'Older backups still contain it. List the remaining ones: shoal revision ls',
+      },
+    );
+  }
+
+  /** @throws ShoalError `not_found` */
+  async record(number: number): Promise<RevisionRecord> {
+    const stored = await getJson<RevisionRecord>(this.#store, keys.revision(number));
+    if (stored !== undefined) return stored.value;
+    const { latest } = (await this.head()).value;
+    const hint =
+      latest === 0
+        ? 'Create the first one: shoal apply cluster.yaml'
+        : `The newest is ${latest}: shoal revision ls`;
+    const removal = await this.removal(number);
+    throw removal ?? new ShoalError('revision-unknown', `There is no revision ${number}`, { hint });
+  }
+
+  async view(record: RevisionRecord): Promise<RevisionView> {
+    const { number, createdAt, author, reason, specHash, basedOn } = record;
+    const rollout = await getJson<{ readonly status: RolloutStatus }>(this.#store, keys.rollout(number));
+    const status = statusOf(number, rollout?.value, (await this.head()).value);
+    return { number, createdAt, author, reason, status, specHash, basedOn };
+  }
+
+  /** Newest first. */
+  async list(limit: number): Promise<readonly RevisionView[]> {
+    const views: RevisionView[] = [];
+    for await (const page of this.pages({ reverse: true, limit })) {
+      views.push(...(await Promise.all(page.slice(0, limit - views.length).map((one) => this.view(one)))));
+      if (views.length >= limit) break;
+    }
+    return views;
+  }
+
+  /** All stored revisions, in pages of at most `limit`. Default: from the oldest. */
+  async *pages(range: {
+    after?: number;
+    reverse?: boolean;
+    limit?: number;
+  }): AsyncGenerator<RevisionRecord[]> {
+    const { after, reverse = false, limit = pageSize } = range;
+    const options = {
+      reverse,
+      limit: Math.min(limit, pageSize),
+      ...(after && { after: keys.revision(after) }),
+    };
+    for await (const page of pagesUnder(this.#store, keys.revisions, options))
+      yield page.map(decodeJson<RevisionRecord>);
+  }
+
+  /** Default: the newest. @throws ShoalError `not_found` */
+  async get(number?: number): Promise<RevisionDetail> {
+    const wanted = number ?? (await this.head()).value.latest;
+    if (number === undefined && wanted === 0) {
+      throw new ShoalError('revision-none', 'There is no revision yet', {
+        hint: 'Create the first one: shoal apply cluster.yaml',
+      });
+    }
+    const record = await this.record(wanted);
+    return { ...(await this.view(record)), spec: record.spec };
+  }
+
+  /**
+   * Default: `to` is the newest, `from` the one before; 0 means an empty spec.
+   * @throws ShoalError `not_found`
+   */
+  async diff(from?: number, to?: number): Promise<RevisionDiff> {
+    const last = to ?? (await this.head()).value.latest;
+    const after = await this.record(last);
+    const first = from ?? after.basedOn;
+    const before = first === 0 ? undefined : await this.record(first);
+    const beforeSpec = before === undefined ? undefined : await parseSpecInTurns(before.spec, before.file);
+    const afterSpec = await parseSpecInTurns(after.spec, after.file);
+    return {
+      from: first,
+      to: last,
+      changes: [
+        ...diffSpecs(beforeSpec, afterSpec),
+        ...diffImages(before?.images, after.images),
+        ...diffPlacements(before?.placement, after.placement),
+      ],
+      secrets: changedSecrets(afterSpec, before?.secrets, after.secrets),
+      text: unifiedDiff(before?.spec ?? '', after.spec, `revision ${first}`, `revision ${last}`),
+    };
+  }
+}

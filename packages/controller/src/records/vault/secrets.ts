@@ -1,0 +1,193 @@
+import type { Logger, SecretView, Spec } from '@shoal/common';
+import { resolveParams, runsOn, ShoalError, secretReferences } from '@shoal/common';
+import { listJson, putJson } from '../../base/store/json.js';
+import { keys } from '../../base/store/keys.js';
+import type { SerialQueue } from '../../base/store/serial-queue.js';
+import type { Store, Write } from '../../base/store/store.js';
+import type { Actor } from '../audit/actor.js';
+import type { Manifests, NodePlace } from '../manifests/manifests.js';
+import type { Revisions } from '../manifests/revisions.js';
+import type { SecretHistory, Span } from './secret-history.js';
+import type { Vault } from './vault.js';
+
+/** Records that a revision uses this version of a secret, key `secret-uses/<name>/<revision>`. */
+interface SecretUse {
+  readonly revision: number;
+  readonly version: string;
+}
+
+/** The services that use each secret, by its name. */
+type Users = ReadonlyMap<string, SecretView['usedBy']>;
+
+export interface SecretsComponents {
+  readonly store: Store;
+  readonly vault: Vault;
+  readonly revisions: Revisions;
+  readonly places: () => readonly NodePlace[];
+  readonly manifests: Pick<Manifests, 'content'>;
+  readonly history: SecretHistory;
+  /** Shared with commits, so that a version isn't deleted while a commit starts to use it. */
+  readonly queue: SerialQueue;
+  readonly logger: Logger;
+}
+
+/** Names of the secrets that a spec uses, without duplicates. */
+export function secretsOf(spec: Spec): readonly string[] {
+  const params = Object.values(spec.services).map(({ params, perSite, perNode }) => [
+    params,
+    perSite,
+    perNode,
+  ]);
+  return [...new Set([...secretReferences(params)].map(({ name }) => name))].sort();
+}
+
+/**
+ * Newest versions of the secrets that a spec uses, by name.
+ * @throws ShoalError `invalid_input` for an unknown secret
+ */
+export function newestSecrets(spec: Spec, vault: Pick<Vault, 'newest'>): Record<string, string> {
+  const versions: Record<string, string> = {};
+  for (const name of secretsOf(spec)) {
+    const version = vault.newest(name);
+    if (version === undefined) throw new ShoalError('spec-secret-missing', `Unknown secret "${name}"`);
+    versions[name] = version;
+  }
+  return versions;
+}
+
+/** @throws ShoalError `failed_precondition` if a value that the revision needs was removed */
+export function checkKept(
+  versions: Readonly<Record<string, string>>,
+  vault: Pick<Vault, 'value'>,
+  revision: number,
+): void {
+  const gone = Object.entries(versions).filter(([name, version]) => vault.value(name, version) === undefined);
+  if (gone.length === 0) return;
+  const names = gone.map(([name]) => `"${name}"`).join(', ');
+  throw new ShoalError(
+    'secret-value-removed',
+    `Revision ${revision} can't be restored: its value of secret ${names} was removed`,
+    { hint: `Set it, then apply that spec again: shoal revision show ${revision} | shoal apply -` },
+  );
+}
+
+/** The writes that record which versions a revision uses. Those versions are kept as long as the revision. */
+export function useWrites(versions: Readonly<Record<string, string>>, revision: number): Write[] {
+  return Object.entries(versions).map(([name, version]) =>
+    putJson(keys.secretUse(name, revision), { revision, version }),
+  );
+}
+
+/** Sets, lists and removes secrets, and finds out which revisions use them. */
+export class Secrets {
+  readonly #parts: SecretsComponents;
+
+  constructor(parts: SecretsComponents) {
+    this.#parts = parts;
+  }
+
+  /** `check` runs first in the queue, and may refuse. */
+  set(name: string, value: string, actor: Actor, check?: () => Promise<void>): Promise<SecretView> {
+    const { vault, revisions, queue, logger } = this.#parts;
+    return queue.run(async () => {
+      await check?.();
+      const uses = await this.#uses(name);
+      await vault.set(name, value, actor.name, new Set(uses.map(({ version }) => version)));
+      logger.info({ secretName: name, version: vault.newest(name), by: actor.name }, 'secret set');
+      const { latest } = (await revisions.head()).value;
+      const spans = uses.map(({ revision, version }) => ({ version, first: revision, last: revision }));
+      return this.#view(name, spans, latest, await this.#users(latest));
+    });
+  }
+
+  async list(): Promise<readonly SecretView[]> {
+    const { vault, revisions, history } = this.#parts;
+    const { latest } = (await revisions.head()).value;
+    const users = await this.#users(latest);
+    const spans = await history.read();
+    return vault.names().map((name) => this.#view(name, spans.get(name) ?? [], latest, users));
+  }
+
+  /**
+   * Removes a secret. Returns the revisions that need it, which can't be restored any more. `check`: see `set`.
+   * @throws ShoalError `not_found`, `failed_precondition`
+   */
+  remove(
+    name: string,
+    force: boolean,
+    actor: Actor,
+    check?: () => Promise<void>,
+  ): Promise<readonly number[]> {
+    return this.#parts.queue.run(async () => {
+      await check?.();
+      return this.#remove(name, force, actor);
+    });
+  }
+
+  async #remove(name: string, force: boolean, actor: Actor): Promise<readonly number[]> {
+    const { vault, revisions, logger } = this.#parts;
+    vault.check(name);
+    const { latest } = (await revisions.head()).value;
+    const uses = await this.#uses(name);
+    const using = uses.map(({ revision }) => revision);
+    if (using.includes(latest) && !force) {
+      const usedBy = (await this.#users(latest)).get(name) ?? [];
+      const services = usedBy.map(({ service }) => service).join(', ');
+      throw new ShoalError(
+        'secret-in-use',
+        `Secret "${name}" is used by the newest revision, ${latest}${services === '' ? '' : ` (${services})`}`,
+        {
+          hint: "Apply a spec without it first. With --force, nodes that have it keep working, but others can't get this revision.",
+        },
+      );
+    }
+    await vault.remove(name);
+    logger.info({ secretName: name, by: actor.name, revisions: using }, 'secret removed');
+    return using;
+  }
+
+  #view(name: string, spans: readonly Span[], latest: number, users: Users): SecretView {
+    const { vault } = this.#parts;
+    const version = vault.newest(name) ?? '';
+    const { createdAt = 0, createdBy = '' } = vault.value(name, version) ?? {};
+    // Values deleted by a forced removal stay missing for their revisions, even if a new secret has the same
+    // name.
+    const kept = spans.filter((span) => vault.value(name, span.version) !== undefined);
+    const revisions: number[] = [];
+    for (const { first, last } of kept) for (let one = first; one <= last; one += 1) revisions.push(one);
+    const newest = spans.findLast(({ first, last }) => first <= latest && latest <= last);
+    return {
+      name,
+      version,
+      createdAt,
+      createdBy,
+      usedBy: newest === undefined ? [] : (users.get(name) ?? []),
+      isPending: newest !== undefined && newest.version !== version,
+      revisions,
+    };
+  }
+
+  async #users(revision: number): Promise<Users> {
+    const users = new Map<string, SecretView['usedBy']>();
+    if (revision === 0) return users;
+    const { spec, blueprints, secrets } = await this.#parts.manifests.content(revision);
+    const places = Object.keys(secrets).length === 0 ? [] : this.#parts.places();
+    for (const [service, definition] of Object.entries(spec.services)) {
+      const blueprint = blueprints.get(definition.blueprint);
+      if (blueprint === undefined) continue;
+      const nodesBySecret = new Map<string, Set<string>>();
+      for (const place of places.filter((one) => runsOn(definition, one))) {
+        for (const { name } of secretReferences(resolveParams(blueprint, definition, place)))
+          nodesBySecret.set(name, (nodesBySecret.get(name) ?? new Set<string>()).add(place.name));
+      }
+      for (const [name, nodes] of nodesBySecret)
+        users.set(name, [...(users.get(name) ?? []), { service, nodes: [...nodes] }]);
+    }
+    return users;
+  }
+
+  /** Sorted by revision. */
+  #uses(name: string): Promise<SecretUse[]> {
+    return listJson<SecretUse>(this.#parts.store, keys.secretUses(name));
+  }
+}

@@ -1,0 +1,130 @@
+import { randomBytes } from 'node:crypto';
+import { readdir, rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { needs } from '@shoal/common/testing/needs';
+import t, { type Test } from 'tap';
+import { readControllerConfig } from '../../base/config/config.js';
+import { putJson } from '../../base/store/json.js';
+import { keys } from '../../base/store/keys.js';
+import { admin } from '../../controller.test.support.js';
+import { backupWorld, day, fillDisk, smallDisk } from './backup.test.support.js';
+import { backupName } from './names.js';
+
+async function scheduled(t: Test, elsewhere?: string) {
+  const directory = t.testdir();
+  const folder = elsewhere ?? join(directory, 'my backups');
+  const world = await backupWorld(t, directory, { folder });
+  const backups = await world.start();
+  const after = (ms: number) => {
+    world.now += ms;
+    return backups.runIfDue();
+  };
+  const start = world.now;
+  const days = async () => (await backups.list()).backups.map(({ createdAt }) => (createdAt - start) / day);
+  return { world, backups, folder, after, days };
+}
+
+t.test('one backup is made per interval, also across restarts, and the newest are kept', async (t) => {
+  const { world, backups, after, days } = await scheduled(t);
+  await after(day - 1);
+  await (await world.start()).stop();
+  t.same(await days(), [0]);
+  await after(1);
+  await after(day);
+  t.same(await days(), [2, 1]);
+  t.has(backups.view(), { lastGoodAt: world.now, nextAt: world.now + day });
+  await after(-10 * day);
+  t.same(await days(), [2, -8], "a clock that is set back doesn't stop backups");
+});
+
+t.test("other files stay, and a crash's leftovers are removed", async (t) => {
+  const { world, folder, after } = await scheduled(t);
+  const others = ['notes.txt', backupName('c2', 1)];
+  for (const name of [...others, `.${backupName('c1', 1)}.abc.tmp`]) await writeFile(join(folder, name), '');
+  await after(day);
+  await after(day);
+  t.same(
+    await readdir(folder),
+    [...others, backupName('c1', world.now - day), backupName('c1', world.now)].sort(),
+  );
+});
+
+t.test('a controller on hold displaces no backups, and reports that they are overdue', async (t) => {
+  const { world, backups, after, days } = await scheduled(t);
+  await after(day);
+  world.isHeld = true;
+  await after(3 * day);
+  t.match(backups.notices(), [{ code: 'backup-overdue', text: /3 d old/ }]);
+  await backups.create('ann');
+  t.same(await days(), [4, 1, 0]);
+});
+
+t.test('a restore begins a new interval, so that it displaces no backup', async (t) => {
+  const { world, backups, days } = await scheduled(t);
+  await backups.stop();
+  world.now += 5 * day;
+  await world.store.transact({ writes: [putJson(keys.restored, { at: world.now, by: 'ann', backupAt: 1 })] });
+  t.equal((await world.start()).view().nextAt, world.now + day);
+  t.same(await days(), [0]);
+});
+
+t.test('a failure is a notice until the retry succeeds', async (t) => {
+  const { backups, folder, after } = await scheduled(t);
+  await rm(folder, { recursive: true });
+  await writeFile(folder, '');
+  await t.rejects(backups.create('ann'));
+  await rm(folder);
+  await after(599_999);
+  t.match(backups.notices(), [{ code: 'backup-failed', text: /can't be used.*ReadWritePaths/ }]);
+  await after(1);
+  t.same(backups.notices(), []);
+});
+
+t.test('a full disk costs no earlier backup', { skip: needs('mount') }, async (t) => {
+  const disk = smallDisk();
+  const { world, backups, after, days } = await scheduled(t, disk);
+  await world.store.transact({ writes: [{ type: 'put', key: 'large', value: randomBytes(500_000) }] });
+  const free = fillDisk(disk);
+  await after(day);
+  t.match(backups.notices(), [{ code: 'backup-failed', text: /no space left/ }]);
+  await free();
+  t.equal((await readdir(disk)).length, 1);
+  await after(day);
+  t.same(await days(), [2, 0]);
+});
+
+t.test("a backup without the secrets' key doesn't count", async (t) => {
+  const { world, backups, after, days } = await scheduled(t);
+  await world.store.transact({
+    writes: [putJson(keys.secret('a'), {}), putJson(keys.secretsKey, { fingerprint: 'f' })],
+  });
+  await after(day);
+  t.match(backups.notices(), [{ code: 'backup-failed', text: /secrets.key is missing/ }]);
+  t.same(await days(), [0]);
+});
+
+t.test('a download counts only once it is confirmed', async (t) => {
+  const world = await backupWorld(t, t.testdir(), {});
+  const backups = await world.start();
+  await t.rejects(backups.create('ann'), { name: 'ShoalError', reason: 'backup-not-configured' });
+  for await (const _ of backups.download(admin)) break;
+  let sha256 = '';
+  for await (const { backup } of backups.download(admin)) sha256 = backup?.sha256 ?? '';
+  await t.rejects(backups.confirm('0'.repeat(64), 'ann'), { name: 'ShoalError', reason: 'backup-unknown' });
+  t.equal(backups.view().lastGoodAt, null);
+  await backups.confirm(sha256, 'ann');
+  t.equal(backups.view().lastGoodAt, world.now);
+});
+
+t.test('mistakes in the settings are refused', async (t) => {
+  const s3 = { url: 'http://127.0.0.1/bucket', accessKeyId: 'id', secretKeyFile: '/secret' };
+  for (const backup of [
+    { folder: 'relative' },
+    { keep: 0 },
+    { every: '5s' },
+    { folder: '/b', s3 },
+    { s3: { ...s3, url: 's3://bucket' } },
+  ]) {
+    await t.rejects(readControllerConfig({ config: { backup } }), { code: 'invalid_input' });
+  }
+});

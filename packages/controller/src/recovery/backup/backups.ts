@@ -1,0 +1,273 @@
+import {
+  type BackupStatusView,
+  type BackupView,
+  type Logger,
+  type Notice,
+  type OperationOutput,
+  readLicenseFile,
+  readTextFile,
+  ShoalError,
+  utcTime,
+} from '@shoal/common';
+import type { ControllerConfig } from '../../base/config/config.js';
+import { getJson, putJson } from '../../base/store/json.js';
+import { keys } from '../../base/store/keys.js';
+import type { RestoredMark } from '../../base/store/restored.js';
+import { SerialQueue } from '../../base/store/serial-queue.js';
+import type { Store, Write } from '../../base/store/store.js';
+import type { Timeline } from '../../observe/timeline/timeline.js';
+import type { Actor } from '../../records/audit/actor.js';
+import { auditWrite } from '../../records/audit/audit.js';
+import { type BackupKey, ensureBackupKey } from './backup-key.js';
+import { createDestination } from './create-destination.js';
+import type { Destination } from './destination.js';
+import { backupName, parseBackupName } from './names.js';
+import { type NewBackup, storeBackup, streamBackup } from './new-backup.js';
+import { readClusterFiles, recordsOf } from './records.js';
+import {
+  type BackupFacts,
+  type BackupFailure,
+  type BackupState,
+  backupNotices,
+  expiredBackups,
+  nextBackupAt,
+} from './schedule.js';
+
+/** What backups need. */
+export interface BackupComponents {
+  readonly config: Pick<ControllerConfig, 'dataDir' | 'backup' | 'license' | 'proxy'>;
+  /** The path of `controller.yaml`, if one is used. */
+  readonly configFile: string | undefined;
+  readonly store: Store;
+  readonly cluster: { readonly id: string };
+  readonly timeline: Pick<Timeline, 'add'>;
+  /** While true, schedule and retention wait: outdated data must not expire good backups. */
+  readonly isPaused?: () => boolean;
+  readonly logger: Logger;
+  /** Wall clock, ms since the epoch. */
+  readonly now: () => number;
+}
+
+const checkEveryMs = 10_000;
+/** How many downloads can wait for their confirmation. */
+const keptDownloads = 16;
+
+/** Makes backups, on request and on schedule. */
+export class Backups {
+  readonly #parts: BackupComponents;
+  readonly #stopping = new AbortController();
+  readonly #destination: Destination | undefined;
+  readonly #runs = new SerialQueue();
+  readonly #keyUses = new SerialQueue();
+  #downloads: { readonly backup: BackupView; readonly key: BackupKey }[] = [];
+  #state: BackupState = {};
+  #failure: BackupFailure | undefined;
+  #timer: NodeJS.Timeout | undefined;
+
+  constructor(parts: BackupComponents) {
+    this.#parts = parts;
+    this.#destination = createDestination(parts.config, this.#stopping.signal);
+  }
+
+  /** Starts the schedule. A backup that is due begins immediately. */
+  async start(): Promise<void> {
+    this.#state = (await getJson<BackupState>(this.#parts.store, keys.backups))?.value ?? {};
+    await this.#reportRestore();
+    if (this.#destination === undefined) return;
+    this.#timer = setInterval(() => void this.runIfDue(), checkEveryMs);
+    void this.runIfDue();
+  }
+
+  /** Cancels backups in progress. */
+  async stop(): Promise<void> {
+    clearInterval(this.#timer);
+    this.#stopping.abort(new ShoalError('controller-stopping', 'The controller is stopping'));
+    await this.#runs.idle();
+  }
+
+  view(): BackupStatusView {
+    const facts = this.#facts();
+    return {
+      lastGoodAt: facts.state.lastGoodAt ?? null,
+      destination: facts.destination,
+      nextAt: nextBackupAt(facts),
+    };
+  }
+
+  notices(): Notice[] {
+    return backupNotices(this.#facts());
+  }
+
+  /** Makes the scheduled backup if it is due. Never rejects: a failure becomes a notice. */
+  runIfDue(): Promise<void> {
+    return this.#runs.run(async () => {
+      if (this.#parts.isPaused?.()) return;
+      const facts = this.#facts();
+      if (nextBackupAt(facts) === facts.now) await this.#run(null).catch(() => undefined);
+    });
+  }
+
+  /** Stores and checks a backup, then removes the oldest ones. */
+  create(by: string): Promise<BackupView> {
+    return this.#runs.run(() => this.#run(by));
+  }
+
+  async list(): Promise<OperationOutput<'backup.list'>> {
+    const destination = this.#configured();
+    const backups = (await destination.list()).flatMap(({ name, bytes }) => {
+      const parsed = parseBackupName(name);
+      return parsed === undefined ? [] : [{ ...parsed, bytes }];
+    });
+    return { destination: destination.label, backups: backups.sort((a, b) => b.createdAt - a.createdAt) };
+  }
+
+  /** A backup for the caller to save. It counts as good after `confirm`. */
+  async *download(actor: Actor): AsyncGenerator<OperationOutput<'backup.download'>> {
+    const prepared = await this.#prepare();
+    const input = { name: prepared.name };
+    await this.#save(
+      {},
+      auditWrite({ at: this.#parts.now(), actor, operation: 'backup.download', input, outcome: 'ok' }),
+    );
+    for await (const part of streamBackup(prepared)) {
+      if (part instanceof Uint8Array) yield { data: Buffer.from(part).toString('base64') };
+      else {
+        this.#downloads = [...this.#downloads, { backup: part, key: prepared.key }].slice(-keptDownloads);
+        yield { data: '', backup: part };
+      }
+    }
+  }
+
+  /** @throws ShoalError `backup-unknown` */
+  async confirm(sha256: string, by: string): Promise<BackupView> {
+    const found = this.#downloads.find(({ backup }) => backup.sha256 === sha256);
+    if (found === undefined) throw new ShoalError('backup-unknown', 'No recent download has this checksum');
+    await this.#succeeded(found.backup, by, { usedKey: found.key.recipient });
+    return found.backup;
+  }
+
+  /** The secret key. */
+  async exportKey(): Promise<string> {
+    const { identity, recipient } = await this.#key();
+    await this.#save({ savedKey: recipient, usedKey: recipient });
+    return identity;
+  }
+
+  /** The files that another controller needs. This creates the key, so that all make backups with the same one. */
+  async clusterFiles(): Promise<Record<string, string>> {
+    await this.#key();
+    return readClusterFiles(this.#parts.config.dataDir);
+  }
+
+  #facts(): BackupFacts {
+    const { config, now } = this.#parts;
+    const destination = this.#destination?.label ?? null;
+    return {
+      state: this.#state,
+      failure: this.#failure,
+      destination,
+      everyMs: config.backup.everyMs,
+      now: now(),
+    };
+  }
+
+  #key(): Promise<BackupKey> {
+    return this.#keyUses.run(() => ensureBackupKey(this.#parts.config.dataDir));
+  }
+
+  #configured(): Destination {
+    if (this.#destination !== undefined) return this.#destination;
+    throw new ShoalError('backup-not-configured', 'No folder or bucket for backups is configured', {
+      hint: 'Set backup.folder or backup.s3 in controller.yaml, or write a file: shoal backup --output FILE',
+    });
+  }
+
+  async #prepare(): Promise<NewBackup> {
+    const { store, config, configFile, cluster, now } = this.#parts;
+    const { signal } = this.#stopping;
+    signal.throwIfAborted();
+    const key = await this.#key();
+    // The controller runs without these files too.
+    const hostFiles = {
+      'controller.yaml': configFile && (await readTextFile(configFile).catch(() => undefined)),
+      license: config.license && (await readLicenseFile(config.license).catch(() => undefined)),
+    };
+    const at = now();
+    return {
+      name: backupName(cluster.id, at),
+      key,
+      records: recordsOf(store, config.dataDir, at, hostFiles),
+      signal,
+    };
+  }
+
+  async #run(by: string | null): Promise<BackupView> {
+    const destination = this.#configured();
+    try {
+      const prepared = await this.#prepare();
+      const backup = await storeBackup(prepared, destination);
+      const interval = { since: backup.createdAt, destination: destination.label };
+      this.#failure = undefined;
+      await this.#succeeded(backup, by, { usedKey: prepared.key.recipient, interval });
+      await this.#removeExpired(backup).catch((error: unknown) =>
+        this.#failed("Old backups can't be removed", error, false),
+      );
+      return backup;
+    } catch (error) {
+      this.#failed('The last backup failed', error, true);
+      throw error;
+    }
+  }
+
+  async #removeExpired(good: BackupView): Promise<void> {
+    if (this.#parts.isPaused?.()) return;
+    const { backups } = await this.list();
+    for (const { name } of expiredBackups(backups, good, this.#parts.config.backup.keep)) {
+      await this.#configured().remove(name);
+    }
+  }
+
+  async #succeeded(backup: BackupView, by: string | null, change: BackupState): Promise<void> {
+    await this.#save({ ...change, lastGoodAt: backup.createdAt });
+    this.#parts.logger.info({ backup }, 'backup made and checked');
+    this.#parts.timeline.add({ kind: 'backup', by, text: 'A backup was made and checked' });
+  }
+
+  #failed(what: string, error: unknown, retry: boolean): void {
+    if (this.#stopping.signal.aborted) return;
+    const { logger, timeline, now } = this.#parts;
+    const { message, hint } = ShoalError.from(error);
+    const text = `${what}: ${message}`;
+    logger.error({ err: error }, what);
+    if (this.#failure === undefined) timeline.add({ kind: 'backup', severity: 'warning', text });
+    this.#failure = {
+      at: now(),
+      retry,
+      text: hint === undefined ? text : `${text}. ${hint.replace(/\.$/, '')}`,
+    };
+  }
+
+  /** Only logs a failure, because backups must work while the controller's disk is full. */
+  async #save(change: BackupState, ...alongside: Write[]): Promise<void> {
+    this.#state = { ...this.#state, ...change };
+    await this.#parts.store
+      .transact({ writes: [putJson(keys.backups, this.#state), ...alongside] })
+      .catch((error: unknown) => this.#parts.logger.warn({ err: error }, 'state of backups not stored'));
+  }
+
+  async #reportRestore(): Promise<void> {
+    const { store, timeline, logger } = this.#parts;
+    const mark = (await getJson<RestoredMark>(store, keys.restored))?.value;
+    if (mark === undefined || mark.reported) return;
+    const text = `The controller's data was restored to its state of ${utcTime(mark.backupAt)}`;
+    logger.warn({ by: mark.by }, text);
+    timeline.add({ kind: 'backup', severity: 'warning', by: mark.by, text });
+    // A new interval begins, so that trying several backups in a row doesn't expire any of them.
+    const { interval } = this.#state;
+    const destination = interval?.destination ?? this.#destination?.label ?? '';
+    await this.#save(
+      { interval: { since: mark.at, destination } },
+      putJson(keys.restored, { ...mark, reported: true }),
+    );
+  }
+}

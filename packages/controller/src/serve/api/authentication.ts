@@ -1,0 +1,109 @@
+import { isApiToken, ShoalError } from '@shoal/common';
+import type { FastifyReply, FastifyRequest } from 'fastify';
+import type { Proxies } from '../../people/access/proxies.js';
+import {
+  absoluteMs,
+  type Session,
+  type SessionDetails,
+  type Sessions,
+  sessionActor,
+} from '../../people/access/sessions.js';
+import type { User } from '../../people/access/users.js';
+import type { ApiTokens } from '../../people/api-tokens/api-tokens.js';
+import type { Actor } from '../../records/audit/actor.js';
+import { type RefusalComponents, recordRefusal } from './record-refusal.js';
+import { bearerOf, isSecure, proxiedArrival } from './request-origin.js';
+
+const cookieName = 'shoal_session';
+
+declare module 'fastify' {
+  interface FastifyRequest {
+    /** Who makes the request; set on all routes that need a session. */
+    actor: Actor | undefined;
+  }
+}
+
+/** Identifies people by their session cookie, and programs by their API token. */
+export interface Authentication {
+  /**
+   * The caller; undefined without valid credentials. `touch` (default true): counts as use of the session.
+   */
+  actorOf(request: FastifyRequest, options?: { readonly touch: boolean }): Promise<Actor | undefined>;
+  /** Hook for routes that need a session: sets `request.actor`, or throws `unauthenticated`. */
+  require(request: FastifyRequest): Promise<void>;
+  /** Starts a session, and ends the one that this browser had before. */
+  logIn(reply: FastifyReply, user: User, details?: SessionDetails): Promise<Session>;
+  logOut(request: FastifyRequest, reply: FastifyReply): Promise<void>;
+}
+
+export interface AuthenticationComponents extends RefusalComponents {
+  readonly sessions: Sessions;
+  readonly apiTokens: Pick<ApiTokens, 'verify'>;
+  readonly proxies: Pick<Proxies, 'loggedInThrough'>;
+}
+
+function cookieOptions(request: FastifyRequest) {
+  return { path: '/', httpOnly: true, sameSite: 'strict', secure: isSecure(request) } as const;
+}
+
+/** A token of another kind beside a session cookie is ignored: a proxy with its own login may have added it. */
+function tokenOf(request: FastifyRequest): string | undefined {
+  const bearer = bearerOf(request);
+  return request.cookies[cookieName] === undefined || isApiToken(bearer ?? '') ? bearer : undefined;
+}
+
+export function createAuthentication(components: AuthenticationComponents): Authentication {
+  const { sessions, apiTokens, proxies } = components;
+  const sessionOf = async (request: FastifyRequest, touch: boolean) => {
+    const secret = request.cookies[cookieName];
+    return secret === undefined ? undefined : sessions.find('browser', secret, { touch });
+  };
+  const endSession = async (request: FastifyRequest) => {
+    const active = await sessionOf(request, false);
+    if (active !== undefined) await sessions.end(active.session.id);
+  };
+  const identify = async (request: FastifyRequest, touch: boolean) => {
+    const from = { door: 'http', address: request.ip } as const;
+    const token = tokenOf(request);
+    if (token !== undefined) return apiTokens.verify(token, from);
+    const active = await sessionOf(request, touch);
+    return active && sessionActor(active, from);
+  };
+  return {
+    actorOf: (request, { touch } = { touch: true }) =>
+      identify(request, touch).catch((thrown: unknown) => {
+        if (ShoalError.from(thrown).code !== 'unauthenticated') throw thrown;
+        return undefined;
+      }),
+    async require(request) {
+      request.actor = await identify(request, true);
+      if (request.actor !== undefined) return;
+      const error = new ShoalError('not-logged-in', 'You are not logged in', { hint: 'Log in first.' });
+      await recordRefusal(request, error, components);
+      throw error;
+    },
+    async logIn(reply, user, details) {
+      const { request } = reply;
+      const from = { address: request.ip, client: request.headers['user-agent'] ?? '' };
+      const { secret, session } = await sessions.create(user, { kind: 'browser', ...from, ...details });
+      await endSession(request);
+      reply.setCookie(cookieName, secret, {
+        ...cookieOptions(request),
+        maxAge: Math.floor(absoluteMs / 1000),
+      });
+      const arrival = proxiedArrival(request);
+      if (arrival !== undefined) proxies.loggedInThrough(arrival);
+      return session;
+    },
+    async logOut(request, reply) {
+      await endSession(request);
+      reply.clearCookie(cookieName, cookieOptions(request));
+    },
+  };
+}
+
+/** The user that `Authentication.require` identified. */
+export function requiredActor(request: FastifyRequest): Actor {
+  if (request.actor === undefined) throw new ShoalError('internal', `${request.url} has no authentication`);
+  return request.actor;
+}

@@ -1,0 +1,46 @@
+import type { FastifyInstance, FastifyRequest } from 'fastify';
+import { loginEvent } from '../../observe/timeline/request-events.js';
+import type { Timeline } from '../../observe/timeline/timeline.js';
+import type { CliLogins } from '../../people/cli-login/cli-logins.js';
+import { type AuditLog, outcomeOf } from '../../records/audit/audit.js';
+import { restPrefix } from '../operations/table.js';
+import { bodyLimit, bodyOf, bodySchema } from './request-body.js';
+
+export interface CliLoginRoutesComponents {
+  /** Undefined: there are no such routes. */
+  readonly cliLogins?: Pick<CliLogins, 'start' | 'finish'>;
+  readonly audit: AuditLog;
+  readonly timeline: Pick<Timeline, 'add'>;
+  readonly now: () => number;
+}
+
+const startBody = bodySchema('csrPem', 'client');
+const finishBody = bodySchema('code', 'secret');
+
+/** Adds the two steps of `shoal login` that need no session. */
+export function addCliLoginRoutes(app: FastifyInstance, components: CliLoginRoutesComponents): void {
+  const { cliLogins, audit, timeline, now } = components;
+  if (cliLogins === undefined) return;
+  const record = (request: FastifyRequest, name: string, outcome: string) => {
+    const actor = { name, door: 'http', address: request.ip } as const;
+    return audit.record({ at: now(), actor, operation: 'session.login', input: { method: 'cli' }, outcome });
+  };
+  const refuse = (request: FastifyRequest) => async (thrown: unknown) => {
+    await record(request, '', outcomeOf(thrown));
+    throw thrown;
+  };
+
+  app.post(`${restPrefix}/cli-login/start`, { bodyLimit }, async (request) => {
+    const { csrPem = '', client = '' } = bodyOf(request, startBody);
+    return cliLogins.start({ csrPem, client, address: request.ip }).catch(refuse(request));
+  });
+
+  app.post(`${restPrefix}/cli-login/finish`, { bodyLimit }, async (request) => {
+    const { code = '', secret = '' } = bodyOf(request, finishBody);
+    const grant = await cliLogins.finish(code, secret).catch(refuse(request));
+    if (grant === undefined) return { grant: null };
+    await record(request, grant.user, 'ok');
+    timeline.add({ ...loginEvent(grant.user), text: `${grant.user} logged in from the command line` });
+    return { grant };
+  });
+}

@@ -1,0 +1,68 @@
+import { type Logger, ShoalError } from '@shoal/common';
+import type { FastifyInstance } from 'fastify';
+import { RateLimiter } from '../../base/store/rate-limiter.js';
+import type { Store } from '../../base/store/store.js';
+import { loginEvent } from '../../observe/timeline/request-events.js';
+import { completeFirstRun } from '../../people/access/first-run.js';
+import type { SingleSignOn } from '../../people/sso/single-sign-on.js';
+import { outcomeOf } from '../../records/audit/audit.js';
+import { restPrefix } from '../operations/table.js';
+import { addLoginRoutes, type LoginRoutesComponents, shownUser } from './login-routes.js';
+import { bodyLimit, bodyOf, bodySchema } from './request-body.js';
+
+export interface SessionRoutesComponents extends LoginRoutesComponents {
+  readonly store: Store;
+  readonly sso?: Pick<SingleSignOn, 'logOut'> | undefined;
+  readonly logger: Logger;
+}
+
+const firstRunBody = bodySchema('token', 'name', 'password');
+
+/** Adds the API routes that need no session: current user, login, logout, first run. */
+export function addSessionRoutes(app: FastifyInstance, components: SessionRoutesComponents): void {
+  const { store, users, authentication, audit, timeline, logger, now } = components;
+  const firstRuns = new RateLimiter(20, 60_000);
+
+  app.get(`${restPrefix}/session`, async (request) => {
+    const actor = await authentication.actorOf(request);
+    const user = actor === undefined ? { user: null } : shownUser(actor);
+    return { ...user, firstRun: !(await users.exist()) };
+  });
+
+  addLoginRoutes(app, components);
+
+  app.post(`${restPrefix}/logout`, { bodyLimit }, async (request, reply) => {
+    const actor = await authentication.actorOf(request);
+    const redirect = actor && (await components.sso?.logOut(actor));
+    await authentication.logOut(request, reply);
+    if (actor?.credential?.kind === 'session')
+      await audit.record({ at: now(), actor, operation: 'session.logout', input: {}, outcome: 'ok' });
+    return { redirect };
+  });
+
+  app.post(`${restPrefix}/first-run`, { bodyLimit }, async (request, reply) => {
+    if (firstRuns.waitMs(request.ip, now()) > 0) {
+      throw new ShoalError('first-run-rate-limited', 'Too many attempts', { hint: 'Try again in a minute.' });
+    }
+    firstRuns.count(request.ip, now());
+    const { token = '', name = '', password = '' } = bodyOf(request, firstRunBody);
+    const user = await completeFirstRun(store, { token, name, password, address: request.ip }, now()).catch(
+      async (thrown: unknown) => {
+        const actor = { name: '', door: 'http', address: request.ip } as const;
+        await audit.record({
+          at: now(),
+          actor,
+          operation: 'user.first-run',
+          input: {},
+          outcome: outcomeOf(thrown),
+        });
+        throw thrown;
+      },
+    );
+    logger.info({ user: user.name }, 'first administrator created');
+    if (components.loginFactors.needsSetup(user)) return { user: null };
+    await authentication.logIn(reply, user);
+    timeline.add(loginEvent(user.name));
+    return shownUser(user);
+  });
+}

@@ -1,0 +1,55 @@
+import type { Registry } from 'prom-client';
+import {
+  latencyBounds,
+  statusClasses,
+  type Totals,
+  type TotalsTable,
+  type TrafficTotals,
+} from '../../observe/telemetry/traffic/traffic-totals.js';
+import { addFamily, type MetricSeries } from './metric-kinds.js';
+
+/** Adds the requests to all services and their backends. */
+export function addTrafficMetrics(registry: Registry, totals: Pick<TrafficTotals, 'read'>): void {
+  const addCounter = (name: string, help: string, table: TotalsTable): void =>
+    addFamily(registry, { name, help, type: 'counter' }, () => totals.read(table).flatMap(statusSeries));
+  const addHistogram = (name: string, help: string, table: TotalsTable): void =>
+    addFamily(registry, { name, help, type: 'histogram' }, () =>
+      totals.read(table).flatMap((group) => histogramSeries(name, group)),
+    );
+  addCounter('shoal_traffic_requests_total', 'Requests to services, by status class.', 'requests');
+  addCounter(
+    'shoal_traffic_backend_requests_total',
+    "Requests that services passed on to backends, by the status class of the backend's answer.",
+    'backendRequests',
+  );
+  addHistogram('shoal_traffic_request_seconds', 'Duration of requests to services.', 'latencies');
+  addHistogram(
+    'shoal_traffic_backend_request_seconds',
+    'Duration of requests, by the backend that was tried last.',
+    'backendLatencies',
+  );
+}
+
+/** 5xx starts at 0, because `rate` misses the first increase of a new series. */
+function statusSeries({ labels, counts }: Totals): MetricSeries[] {
+  const series: MetricSeries[] = [];
+  for (const [index, status] of statusClasses.entries()) {
+    const value = counts[index] ?? 0;
+    if (value > 0 || status === '5xx') series.push({ labels: { ...labels, status }, value });
+  }
+  return series;
+}
+
+function histogramSeries(name: string, { labels, counts }: Totals): MetricSeries[] {
+  let count = 0;
+  const buckets = latencyBounds.map((bound, index) => {
+    count += counts[index] ?? 0;
+    const le = Number.isFinite(bound) ? bound : '+Inf';
+    return { metricName: `${name}_bucket`, labels: { le, ...labels }, value: count };
+  });
+  return [
+    ...buckets,
+    { metricName: `${name}_sum`, labels, value: counts[latencyBounds.length] ?? 0 },
+    { metricName: `${name}_count`, labels, value: count },
+  ];
+}

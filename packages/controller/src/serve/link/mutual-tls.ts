@@ -1,0 +1,32 @@
+import { ServerCredentials } from '@grpc/grpc-js';
+import type { ServerIdentity } from '../../records/cluster/server-certificate.js';
+
+/**
+ * Server credentials that request a client certificate without requiring it, because hosts have none when
+ * they call `Enroll`. grpc-js's own `createSsl` can't do that. All other calls check the certificate
+ * (`link/callers.ts`). Requires TLS 1.2 or newer.
+ */
+export class MutualTlsCredentials extends ServerCredentials {
+  readonly #caPem: string;
+
+  constructor(identity: ServerIdentity, caPem: string) {
+    super(
+      { requestCert: true, rejectUnauthorized: false, minVersion: 'TLSv1.2' },
+      { ca: caPem, cert: identity.certificatePem, key: identity.keyPem },
+    );
+    this.#caPem = caPem;
+  }
+
+  /** Uses this certificate for new connections. */
+  replace(identity: ServerIdentity): void {
+    this.updateSecureContextOptions({
+      ca: this.#caPem,
+      cert: identity.certificatePem,
+      key: identity.keyPem,
+    });
+  }
+
+  override _equals(other: ServerCredentials): boolean {
+    return this === other;
+  }
+}

@@ -1,0 +1,227 @@
+import { didYouMean, type Logger, ShoalError } from '@shoal/common';
+import type { Store } from '../../base/store/store.js';
+import type { Holds } from '../../fleet/nodes/holds.js';
+import type { ChangeRequest } from '../../observe/timeline/request-events.js';
+import type { Actor } from '../../records/audit/actor.js';
+import { type AuditLog, createAuditLog, outcomeOf } from '../../records/audit/audit.js';
+import { resultOf } from '../../records/audit/entries.js';
+import { outcomeWithout, targetIn } from '../../records/audit/redact.js';
+import { RefusedChanges } from '../../records/audit/refused-changes.js';
+import { checkPermission } from './check-permission.js';
+import type { AnyOperation, OperationContext } from './definition.js';
+import { validateInput } from './input-validation.js';
+import type { OperationParts } from './parts.js';
+import { changes, describeOperations, findOperation, operations } from './table.js';
+
+const operationNames = operations.map((row) => row.name);
+
+/** One finished call, for metrics. `code` is `ok` or the error's code. */
+export interface OperationObservation {
+  readonly operation: string;
+  readonly door: Actor['door'];
+  readonly code: string;
+  readonly seconds: number;
+  readonly stream: boolean;
+}
+
+/** What a dispatcher needs. */
+export interface DispatcherComponents {
+  readonly parts: OperationParts;
+  readonly store: Store;
+  /** Default: never on hold. */
+  readonly holds?: Holds;
+  readonly logger: Logger;
+  /** Wall clock, ms since the epoch. */
+  readonly now: () => number;
+  readonly observe?: (observation: OperationObservation) => void;
+  /** Called for each request to change something, before it runs, and again if it fails. */
+  readonly requested?: (request: ChangeRequest) => void;
+}
+
+/**
+ * Runs operations for gRPC and HTTP: checks role and input, and writes the audit log. Failures are
+ * ShoalErrors.
+ */
+export interface Dispatcher {
+  readonly audit: AuditLog;
+  /** For operations with one response. */
+  call(name: string, input: unknown, actor: Actor, signal: AbortSignal): Promise<unknown>;
+  /**
+   * For streams. They end when `signal` aborts or the subject ends. A refused request fails with the first
+   * `next`.
+   */
+  watch(name: string, input: unknown, actor: Actor, signal: AbortSignal): AsyncIterable<unknown>;
+}
+
+/**
+ * The error for the caller after an unexpected one, whose message is only logged: it may contain anything.
+ */
+export function defect(cause: unknown): ShoalError {
+  return new ShoalError('internal', 'Internal error in the controller', {
+    hint: "See the controller's log for details",
+    cause,
+  });
+}
+
+function rowOf(name: string, stream: boolean): AnyOperation {
+  const row = findOperation(name);
+  if (row === undefined) {
+    const meant = didYouMean(name.slice(0, 100), operationNames);
+    throw new ShoalError(
+      'operation-unknown',
+      `There is no operation ${JSON.stringify(name.slice(0, 100))}${meant}`,
+      { hint: 'operations.list returns all operations' },
+    );
+  }
+  if (row.stream && !stream) {
+    throw new ShoalError('operation-is-a-stream', `${name} returns a stream`, { hint: 'Use Watch' });
+  }
+  if (!row.stream && stream) {
+    throw new ShoalError('operation-is-no-stream', `${name} returns one response, not a stream`, {
+      hint: 'Use Call',
+    });
+  }
+  return row;
+}
+
+export function createDispatcher(components: DispatcherComponents): Dispatcher {
+  const { parts, store, logger, observe } = components;
+  const audit = createAuditLog(store);
+  const recording = { ...components, refusedChanges: new RefusedChanges(components.now) };
+
+  /** Reads are only recorded if they are refused. */
+  const recordRefusedRead = async (
+    row: AnyOperation,
+    input: unknown,
+    actor: Actor,
+    thrown: unknown,
+  ): Promise<void> => {
+    if (changes(row) || resultOf(outcomeOf(thrown)) !== 'refused') return;
+    const target = targetIn(input);
+    const outcome = outcomeWithout(thrown, input, target);
+    await audit.record({ at: components.now(), actor, operation: row.name, input: target, outcome });
+  };
+
+  const observed = ({ name: operation, stream }: AnyOperation, actor: Actor) => {
+    const startedAt = performance.now();
+    return (code: string) =>
+      observe?.({
+        operation,
+        stream,
+        door: actor.door,
+        code,
+        seconds: (performance.now() - startedAt) / 1000,
+      });
+  };
+  const failed = (row: AnyOperation, thrown: unknown, done: (code: string) => void): ShoalError => {
+    const known = ShoalError.is(thrown);
+    done(known ? thrown.code : 'internal');
+    if (known) return thrown;
+    logger.error({ err: thrown, operation: row.name }, 'operation failed');
+    return defect(thrown);
+  };
+  const contextOf = (actor: Actor, signal: AbortSignal): OperationContext => ({
+    parts,
+    actor,
+    signal,
+    audit,
+    describe: describeOperations,
+  });
+
+  return {
+    audit,
+    async call(name, input, actor, signal) {
+      const row = rowOf(name, false);
+      const done = observed(row, actor);
+      try {
+        const output = await callRow(row, input, contextOf(actor, signal), recording);
+        done('ok');
+        return output;
+      } catch (thrown) {
+        await recordRefusedRead(row, input, actor, thrown);
+        throw failed(row, thrown, done);
+      }
+    },
+    async *watch(name, input, actor, signal) {
+      const row = rowOf(name, true);
+      const done = observed(row, actor);
+      try {
+        checkPermission(row, actor);
+        validateInput(row, input);
+        if (row.stream) yield* row.watch(input as never, contextOf(actor, signal));
+        done('ok');
+      } catch (thrown) {
+        await recordRefusedRead(row, input, actor, thrown);
+        throw failed(row, thrown, done);
+      }
+    },
+  };
+}
+
+interface Recording extends DispatcherComponents {
+  readonly refusedChanges: RefusedChanges;
+}
+
+async function callRow(
+  row: AnyOperation,
+  input: unknown,
+  context: OperationContext,
+  components: Recording,
+): Promise<unknown> {
+  if (row.stream) throw new ShoalError('internal', `${row.name} returns a stream`);
+  if (!changes(row) || row.audit === undefined) {
+    checkPermission(row, context.actor);
+    validateInput(row, input);
+    return row.run(input as never, context);
+  }
+  return callAudited({ ...row, audit: row.audit }, input, context, components);
+}
+
+type ChangingRow = Extract<AnyOperation, { readonly stream: false }>;
+
+/**
+ * Runs an operation that changes something. It is recorded as `started` before the change, and the outcome is
+ * added after it. So a full disk refuses the change, and a crash leaves a trace. If the part writes the
+ * record itself, in the transaction of the change, only requests that changed nothing are recorded here.
+ */
+async function callAudited(
+  row: ChangingRow & { readonly audit: NonNullable<ChangingRow['audit']> },
+  input: unknown,
+  context: OperationContext,
+  { now, requested, refusedChanges, holds }: Recording,
+): Promise<unknown> {
+  const { actor, audit } = context;
+  const request = { operation: row.name, actor };
+  const report = (thrown: unknown, recorded: unknown) =>
+    requested?.({ ...request, input: recorded, error: ShoalError.from(thrown) });
+  try {
+    refusedChanges.check(request);
+    checkPermission(row, actor);
+    validateInput(row, input);
+  } catch (thrown) {
+    // Input that isn't valid is left out: it could contain secrets in unexpected places.
+    report(thrown, null);
+    await audit.record({ ...request, at: now(), input: null, outcome: outcomeOf(thrown), refused: true });
+    throw thrown;
+  }
+  const recorded = row.audit.input(input as never);
+  const record = (outcome: string, id?: string, refused = false) =>
+    audit.record({ ...request, at: now(), input: recorded, outcome, refused }, id);
+  const own = row.audit.writtenByPart;
+  const id = own === undefined ? await record('started') : undefined;
+  requested?.({ operation: row.name, input: recorded, actor });
+  try {
+    holds?.check(row.name);
+    const output = await row.run(input as never, context);
+    if (own === undefined || !own(output as never)) await record('ok', id);
+    return output;
+  } catch (thrown) {
+    const outcome = outcomeWithout(thrown, input, recorded);
+    const refused =
+      resultOf(outcome) === 'refused' || ShoalError.from(thrown).reason.endsWith('-rate-limited');
+    if (id !== undefined && refused) refusedChanges.count(request);
+    report(thrown, recorded);
+    await record(outcome, id, refused);
+    throw thrown;
+  }
+}

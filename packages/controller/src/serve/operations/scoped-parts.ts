@@ -1,0 +1,261 @@
+import {
+  type ClusterEvent,
+  listed,
+  type MaintenanceRunView,
+  type PlanCreate,
+  type RolloutView,
+  ShoalError,
+} from '@shoal/common';
+import { outsideScope } from '../../changes/scopes/outside-scope.js';
+import type { Reach } from '../../changes/scopes/reach.js';
+import {
+  scopedLogs,
+  scopedStats,
+  scopedTimeline,
+  scopedTraffic,
+} from '../../changes/scopes/scoped-telemetry.js';
+import {
+  scopedNode,
+  scopedNodes,
+  scopedPlan,
+  scopedRollout,
+  scopedRun,
+} from '../../changes/scopes/scoped-views.js';
+import type { RevisionContent } from '../../records/manifests/manifests.js';
+import type { AnyOperation, OperationContext } from './definition.js';
+import type { OperationParts } from './parts.js';
+import { scopedAcme, scopedCertificates } from './scoped-certificates.js';
+import { withScopedHint } from './scoped-hints.js';
+import { scopedSigningKeys } from './scoped-signing-keys.js';
+
+/** Makes a row work with parts that are limited to the caller's scope, so that it needs no checks of its own. */
+export function withScopedParts(row: AnyOperation): AnyOperation {
+  if (row.scope === undefined || row.scope === 'open') return row;
+  if (row.stream) return { ...row, watch: (input, context) => row.watch(input, scopedContext(context)) };
+  return {
+    ...row,
+    async run(input, context) {
+      const scoped = scopedContext(context);
+      try {
+        return await row.run(input, scoped);
+      } catch (thrown) {
+        throw scoped === context ? thrown : await withScopedHint(thrown, input, scoped.parts);
+      }
+    },
+  };
+}
+
+/** `SpecChanges` isn't replaced: it checks the scope of the author in each commit. */
+function scopedContext(context: OperationContext): OperationContext {
+  const { parts, actor } = context;
+  if (actor.scope === undefined) return context;
+  const reach = parts.scopes.reach(actor);
+  return {
+    ...context,
+    parts: {
+      ...parts,
+      ...nodeParts(parts, reach),
+      ...specParts(parts, reach),
+      ...rolloutParts(parts, reach),
+      ...maintenanceParts(parts, reach),
+      certificates: scopedCertificates(parts, reach),
+      signingKeys: scopedSigningKeys(parts, reach),
+      acme: scopedAcme(parts, reach),
+      logs: scopedLogs(parts.logs, reach),
+      stats: scopedStats(parts.stats, reach),
+      traffic: scopedTraffic(parts.traffic, reach),
+      timeline: scopedTimeline(parts.timeline, reach),
+      services: {
+        list: () => parts.services.list(reach),
+        get: (name) => parts.services.get(name, reach),
+        report: (input) => parts.services.report(input, reach),
+      },
+    },
+  };
+}
+
+function nodeParts(
+  { nodes, nodeChanges }: OperationParts,
+  reach: Reach,
+): Pick<OperationParts, 'nodes' | 'nodeChanges'> {
+  return {
+    nodes: {
+      views: () => scopedNodes(nodes.views(), reach),
+      view(node) {
+        reach.check({ node });
+        return scopedNode(nodes.view(node), reach);
+      },
+      session: (node) => ({
+        members: () => nodes.session(node).members(),
+        repair(service) {
+          reach.checkChange(node, service);
+          return nodes.session(node).repair(service);
+        },
+      }),
+    },
+    nodeChanges: {
+      async drain(node, service, actor) {
+        reach.checkChange(nodes.view(node).name, service);
+        return scopedNode(await nodeChanges.drain(node, service, actor), reach);
+      },
+      async undrain(node, service) {
+        reach.checkChange(nodes.view(node).name, service);
+        return scopedNode(await nodeChanges.undrain(node, service), reach);
+      },
+      remove: (node) => Promise.reject(outsideScope(reach.caller, `the removal of node ${node}`)),
+    },
+  };
+}
+
+function specParts(
+  { planner, secrets, nodes, scopes }: OperationParts,
+  reach: Reach,
+): Pick<OperationParts, 'planner' | 'secrets'> {
+  const { caller } = reach;
+  return {
+    planner: {
+      async plan(input, actor) {
+        for (const node of input.nodes ?? []) reach.check({ site: nodes.view(node).site });
+        const asked =
+          input.nodes ??
+          nodes
+            .views()
+            .map(({ name }) => name)
+            .filter((node) => reach.hasSiteOf(node));
+        const admit = (content: RevisionContent, created: PlanCreate | undefined) =>
+          scopes.admit(content, caller, { created });
+        const hidden = await scopes.hiddenNames(caller);
+        return scopedPlan(await planner.plan({ ...input, nodes: asked, admit, hidden }, actor), reach);
+      },
+      removalWarnings: (node) => planner.removalWarnings(node),
+    },
+    secrets: {
+      list: async () => scopes.usableSecrets(await secrets.list(), caller),
+      set: (name, value, actor) => secrets.set(name, value, actor, () => scopes.checkSecret(name, caller)),
+      remove: (name, force, actor) =>
+        secrets.remove(name, force, actor, () => scopes.checkSecret(name, caller)),
+    },
+  };
+}
+
+function rolloutParts(
+  { rollouts, driver, canary, status, events, nodes, scopes }: OperationParts,
+  reach: Reach,
+): Pick<OperationParts, 'rollouts' | 'driver' | 'canary' | 'status' | 'events'> {
+  const check = (): Promise<void> => scopes.checkRollout(reach.caller);
+  // A stream sends a rollout again for each of its nodes, so the last answer is kept.
+  let judged = { revision: 0, mayAct: false };
+  const show = async (rollout: RolloutView): Promise<RolloutView> => {
+    const { revision, possible } = rollout;
+    if (possible.length === 0) return scopedRollout(rollout, reach, false);
+    if (judged.revision !== revision) judged = { revision, mayAct: await isPermitted(check()) };
+    return scopedRollout(rollout, reach, judged.mayAct);
+  };
+  return {
+    rollouts: {
+      list: async (limit) => Promise.all((await rollouts.list(limit)).map(show)),
+      async get(revision) {
+        const { events: steps, ...rollout } = await rollouts.get(revision);
+        return {
+          ...(await show(rollout)),
+          events: steps.filter(({ node, service }) => reach.has(node, service)),
+        };
+      },
+    },
+    driver: {
+      retryNode(node) {
+        reach.checkChange(node, undefined);
+        return driver.retryNode(node);
+      },
+      request: async (request, actor) =>
+        scopedRollout(await driver.request(request, actor, check), reach, true),
+    },
+    canary: { of: async (rollout) => canary?.of(rollout, ({ node, service }) => reach.has(node, service)) },
+    status: {
+      async view() {
+        const view = await status.view(reach);
+        return { ...view, scope: reach.scope, rollout: view.rollout && (await show(view.rollout)) };
+      },
+    },
+    events: {
+      async *subscribe(signal) {
+        const shown = new Set(scopedNodes(nodes.views(), reach).map(({ name }) => name));
+        for await (const event of events.subscribe(signal)) {
+          if (event.type === 'rollout') yield { ...event, rollout: await show(event.rollout) };
+          else yield* scopedEvent(event, reach, shown);
+        }
+      },
+    },
+  };
+}
+
+async function isPermitted(check: Promise<void>): Promise<boolean> {
+  try {
+    await check;
+    return true;
+  } catch (thrown) {
+    if (ShoalError.from(thrown).code === 'permission_denied') return false;
+    throw thrown;
+  }
+}
+
+/** `shown`: the nodes that the subscriber knows. One that leaves the scope is reported as removed. */
+function scopedEvent(
+  event: Exclude<ClusterEvent, { type: 'rollout' }>,
+  reach: Reach,
+  shown: Set<string>,
+): ClusterEvent[] {
+  switch (event.type) {
+    case 'node': {
+      const { name } = event.node;
+      if (!reach.touches(name)) return scopedEvent({ type: 'node-removed', name }, reach, shown);
+      shown.add(name);
+      return [{ ...event, node: scopedNode(event.node, reach) }];
+    }
+    case 'node-removed':
+      return shown.delete(event.name) ? [event] : [];
+    case 'step':
+      return reach.has(event.event.node, event.event.service) ? [event] : [];
+    case 'revision':
+    case 'member':
+    case 'gossip-keys':
+    case 'license':
+      return [event];
+  }
+}
+
+function maintenanceParts(
+  { systemUpdates, maintenance, nodes }: OperationParts,
+  reach: Reach,
+): Pick<OperationParts, 'systemUpdates' | 'maintenance'> {
+  const hosts = (names: readonly string[] | undefined): readonly string[] => {
+    for (const node of names ?? []) reach.checkChange(nodes.view(node).name, undefined);
+    const chosen =
+      names ??
+      nodes
+        .views()
+        .map(({ name }) => name)
+        .filter((node) => reach.has(node));
+    if (chosen.length === 0) throw outsideScope(reach.caller, 'all nodes of the cluster');
+    return chosen;
+  };
+  const check = (run: MaintenanceRunView): void => {
+    if (run.kind !== 'system-update') throw outsideScope(reach.caller, 'the upgrade of the cluster');
+    const outside = run.nodes.map(({ node }) => node).filter((node) => !reach.has(node));
+    if (outside.length > 0) throw outsideScope(reach.caller, `the update of ${listed(outside, 5)}`);
+  };
+  return {
+    systemUpdates: {
+      check: (names) => systemUpdates.check(hosts(names)),
+      plan: (input) => systemUpdates.plan({ ...input, nodes: hosts(input.nodes) }),
+      start: (input, actor) => systemUpdates.start({ ...input, nodes: hosts(input.nodes) }, actor),
+    },
+    maintenance: {
+      abort: (request) => maintenance.abort(request, check),
+      async get(id) {
+        const run = await maintenance.get(id);
+        return run && scopedRun(run, reach);
+      },
+    },
+  };
+}

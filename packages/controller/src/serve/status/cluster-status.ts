@@ -1,0 +1,211 @@
+import {
+  type ControllersView,
+  createNotice,
+  type NodeView,
+  type Notice,
+  noticeText,
+  type StatusView,
+  version,
+} from '@shoal/common';
+import type { Reach } from '../../changes/scopes/reach.js';
+import { scopedDrains } from '../../changes/scopes/scoped-views.js';
+import type { GossipKeys } from '../../fleet/gossip-keys/gossip-keys.js';
+import type { LicenseKeeper } from '../../fleet/license/license-keeper.js';
+import { certificateNotices } from '../../fleet/nodes/certificate-ends.js';
+import { type DrainRequests, drainNotices } from '../../fleet/nodes/drain-requests.js';
+import type { Holds } from '../../fleet/nodes/holds.js';
+import type { HostCondition } from '../../fleet/nodes/host-reports.js';
+import type { Nodes } from '../../fleet/nodes/nodes.js';
+import { attentionNotice } from '../../fleet/rollout/notice.js';
+import type { Rollouts } from '../../fleet/rollout/rollouts.js';
+import { rolloutView } from '../../fleet/rollout/view.js';
+import { takeoverNotices } from '../../fleet/takeover/notices.js';
+import type { Takeover } from '../../fleet/takeover/takeover.js';
+import type { Alerts } from '../../observe/alerts/alerts.js';
+import {
+  type RefusedRequests,
+  refusedNotices,
+  refusedRequests,
+} from '../../observe/alerts/refused-requests.js';
+import type { Exports } from '../../observe/export/exports.js';
+import type { StatStorage } from '../../observe/telemetry/storage.js';
+import type { AuditKeeper } from '../../records/audit/audit-keeper.js';
+import { faultNotices } from '../../records/blueprints/known-faults.js';
+import type { Manifests } from '../../records/manifests/manifests.js';
+import type { Vault } from '../../records/vault/vault.js';
+import type { Backups } from '../../recovery/backup/backups.js';
+import type { Maintenance } from '../../upkeep/maintenance/maintenance.js';
+import { updateNotices } from '../../upkeep/system-update/notices.js';
+import type { Upgrades } from '../../upkeep/upgrade/upgrades.js';
+import { dataBackupNotices, dataBackups } from './data-backups.js';
+import { hostNotices } from './host-notices.js';
+import { nodeNotices } from './node-notices.js';
+import { rotationNotices } from './rotation-notice.js';
+import { scopedSources } from './scoped-sources.js';
+
+export interface StatusComponents {
+  readonly cluster: { readonly id: string; readonly name: string };
+  readonly startedAt: number;
+  readonly license: Pick<LicenseKeeper, 'view'>;
+  readonly nodes: Pick<Nodes, 'views'> & { readonly copies: Pick<Nodes['copies'], 'notices'> };
+  readonly holds: Pick<Holds, 'notices'>;
+  readonly drains: Pick<DrainRequests, 'all'>;
+  readonly rollouts: Pick<Rollouts, 'newest' | 'head'>;
+  readonly manifests: Pick<Manifests, 'content'>;
+  readonly maintenance: Pick<Maintenance, 'notices'>;
+  readonly listControllers: () => ControllersView;
+  readonly takeover: Pick<Takeover, 'view'>;
+  readonly gossipKeys: Pick<GossipKeys, 'view'>;
+  readonly backups: Pick<Backups, 'view' | 'notices'>;
+  readonly hosts: () => readonly HostCondition[];
+  readonly upgrades: Pick<Upgrades, 'notices'>;
+  readonly accessNotices: () => Promise<readonly Notice[]>;
+  readonly auditKeeper: Pick<AuditKeeper, 'notices'>;
+  readonly exports: Pick<Exports, 'notices'>;
+  readonly vault: Pick<Vault, 'problem'>;
+  readonly stats: Pick<StatStorage, 'query' | 'latest'>;
+  readonly alerts: Pick<Alerts, 'notices'>;
+  /** Wall clock, ms since the epoch. */
+  readonly now: () => number;
+}
+
+/** An overview of the cluster, with everything that needs attention. */
+export class ClusterStatus {
+  readonly #parts: StatusComponents;
+
+  constructor(parts: StatusComponents) {
+    this.#parts = parts;
+  }
+
+  /** `reach`: only these nodes and services; `rollout` stays complete. */
+  async view(reach?: Reach): Promise<StatusView> {
+    if (reach !== undefined) return new ClusterStatus(within(this.#parts, reach)).view();
+    const { cluster, startedAt, license, nodes, drains, rollouts, manifests, stats, now } = this.#parts;
+    const refusals = await refusedRequests(stats, now());
+    const access = await this.#parts.accessNotices();
+    const running = rollouts.head.active === 0 ? undefined : await manifests.content(rollouts.head.active);
+    const views = nodes.views();
+    const data = running === undefined ? [] : dataBackups(running, views, stats.latest(), now());
+    const seen = new Set(views.flatMap(({ services }) => services.map(({ service }) => service)));
+    const faults =
+      running === undefined ? [] : faultNotices(running).filter(({ subject }) => seen.has(subject.name));
+    const licensed = license.view();
+    const { newest, head } = rollouts;
+    const listed = this.#parts.listControllers();
+    const others = [...dataBackupNotices(data, now()), ...faults, ...access];
+    const notices = [...listed.notices, ...this.#notices(views, refusals, others)];
+    return {
+      clusterId: cluster.id,
+      clusterName: cluster.name,
+      version,
+      startedAt,
+      tier: licensed.tier,
+      license: licensed,
+      revision: { running: head.active, latest: head.latest },
+      nodes: countWords(views.map(({ status }) => status)),
+      leases: countWords(views.flatMap(({ lease }) => lease?.state ?? [])),
+      drained: drains.all(),
+      backup: this.#parts.backups.view(),
+      dataBackups: data,
+      ...(listed.store === 'etcd' ? { controllers: listed.controllers } : {}),
+      rollout: newest === undefined ? null : rolloutView(newest),
+      notices,
+      warnings: [...licensed.warnings, ...notices].map(noticeText),
+    };
+  }
+
+  #notices(
+    views: readonly NodeView[],
+    refusals: readonly RefusedRequests[],
+    others: readonly Notice[],
+  ): Notice[] {
+    const { nodes, rollouts, gossipKeys, vault, alerts, now } = this.#parts;
+    const controller = this.#parts.takeover.view();
+    // No node reports to a controller on standby, so all else that it knows is out of date.
+    if (controller.role === 'standby') return this.#parts.holds.notices();
+    const at = now();
+    const rollout = rollouts.newest === undefined ? undefined : attentionNotice(rollouts.newest, at);
+    const active = alerts.notices();
+    return [
+      ...this.#parts.holds.notices(),
+      ...takeoverNotices(controller),
+      ...active,
+      ...hostNotices(this.#parts.hosts()),
+      ...nodes.copies.notices(),
+      ...views.flatMap((view) => nodeNotices(view, at)).filter((notice) => !isAmong(active, notice)),
+      ...certificateNotices(views, at),
+      ...(rollout === undefined ? [] : [rollout]),
+      ...this.#parts.maintenance.notices(),
+      ...updateNotices(views),
+      ...this.#parts.auditKeeper.notices(),
+      ...this.#parts.upgrades.notices(views),
+      ...refusedNotices(refusals, views),
+      ...drainNotices(views),
+      ...others,
+      ...this.#parts.backups.notices(),
+      ...this.#parts.exports.notices(),
+      ...rotationNotices(gossipKeys.view(), at),
+      ...(vault.problem === undefined ? [] : [vaultNotice(vault.problem)]),
+    ];
+  }
+}
+
+/** Names each part, so that a new one doesn't compile until somebody has decided what a scope may see of it. */
+function within(parts: StatusComponents, reach: Reach): StatusComponents {
+  const { cluster, startedAt, license, holds, rollouts, listControllers, takeover } = parts;
+  const { gossipKeys, manifests, upgrades, vault, now } = parts;
+  const sources = scopedSources(parts, reach);
+  const copies = {
+    notices: () => parts.nodes.copies.notices().filter(({ subject }) => reach.touches(subject.name)),
+  };
+  const drained = parts.drains
+    .all()
+    .map((drain) => ({ ...drain, services: scopedDrains(drain.node, drain.services, reach) }));
+  return {
+    cluster,
+    startedAt,
+    license,
+    holds,
+    rollouts,
+    listControllers,
+    takeover,
+    gossipKeys,
+    manifests,
+    upgrades,
+    vault,
+    now,
+    ...sources,
+    nodes: { ...sources.nodes, copies },
+    drains: { all: () => drained.filter(({ services }) => services.length > 0) },
+    hosts: () => parts.hosts().filter(({ name }) => reach.touches(name)),
+    // The others quote the host that failed.
+    maintenance: { notices: () => parts.maintenance.notices().filter(({ severity }) => severity === 'info') },
+    backups: { view: () => parts.backups.view(), notices: () => [] },
+    // A destination's error can quote log lines of any node.
+    exports: { notices: () => [] },
+    // These name users, API tokens and entries of the audit log.
+    accessNotices: async () => [],
+    auditKeeper: { notices: () => [] },
+  };
+}
+
+/** Whether an alert reports the same, with more details. */
+function isAmong(alerts: readonly Notice[], { code, subject }: Notice): boolean {
+  return alerts.some((alert) => alert.code === code && alert.subject.name === subject.name);
+}
+
+/** How often each word occurs. */
+function countWords(words: readonly string[]): Record<string, number> {
+  const counts: Record<string, number> = {};
+  for (const word of words) counts[word] = (counts[word] ?? 0) + 1;
+  return counts;
+}
+
+function vaultNotice({ message }: { readonly message: string }): Notice {
+  return createNotice({
+    code: 'secrets-locked',
+    severity: 'critical',
+    subject: { kind: 'controller', name: '' },
+    text: `Secrets can't be decrypted: ${message}`,
+  });
+}

@@ -1,0 +1,74 @@
+import { join } from 'node:path';
+import { loadBlueprints, parseSpec } from '@shoal/common';
+import t from 'tap';
+import { faultNotices } from '../../records/blueprints/known-faults.js';
+import { dataBackupNotices, dataBackups } from './data-backups.js';
+
+const blueprints = await loadBlueprints([join(import.meta.dirname, '../../../../../blueprints')]);
+const contentOf = (services: object) => ({
+  spec: parseSpec(JSON.stringify({ cluster: 'shoal', services }), 'cluster.yaml'),
+  blueprints,
+});
+const hour = 3_600_000;
+const now = 1000 * hour;
+
+t.test('each service with data is listed, and a missing or late backup gives a warning', async (t) => {
+  const on = (blueprint: string, params = {}) => ({ blueprint, nodes: 'all', params });
+  const repository = { backupRepository: { path: '/mnt' }, backupEvery: '1h' };
+  const services = {
+    web: on('nginx'),
+    bare: on('postgresql'),
+    good: on('postgresql', repository),
+    late: on('postgresql', repository),
+    silent: on('postgresql', repository),
+    fresh: on('redis'),
+    app: on('container', { volumes: [{ name: 'data', path: '/data' }] }),
+    reader: on('container', { volumes: [{ hostPath: '/srv', path: '/srv', readOnly: true }] }),
+    hidden: on('postgresql'),
+  };
+  const running = Object.keys(services).filter((name) => name !== 'hidden');
+  const node = { name: 'a', site: 'default', services: running.map((service) => ({ service })) };
+  const made = (service: string, at: number) => ({
+    node: 'a',
+    at: now,
+    values: { [`service.${service}.x_last_backup_timestamp_seconds`]: at / 1000 },
+  });
+  const samples = [
+    made('good', hour),
+    made('good', now - hour),
+    made('late', now - 4 * hour),
+    made('fresh', 0),
+  ];
+  const backups = dataBackups(contentOf(services), [node], samples, now);
+  t.same(Object.fromEntries(backups.map(({ service, state, lastAt }) => [service, [state, lastAt]])), {
+    bare: ['none', null],
+    good: ['ok', now - hour],
+    late: ['late', now - 4 * hour],
+    silent: ['unknown', null],
+    fresh: ['none', null],
+    app: ['unmanaged', null],
+  });
+  t.match(
+    dataBackupNotices(backups, now)
+      .map(({ text }) => text)
+      .sort(),
+    [
+      /^The last backup of late is 4 h old/,
+      /^bare holds data, but has no backup/,
+      /^fresh holds data, but has no backup/,
+    ],
+  );
+});
+
+t.test('only blueprint versions with a known fault give a notice', async (t) => {
+  const noticesOf = (blueprint: string) => faultNotices(contentOf({ web: { blueprint, nodes: 'all' } }));
+  t.match(noticesOf('nginx@1.4.0'), [{ text: /^web uses nginx@1.4.0, .*logrotate.* Remove @1.4.0 / }]);
+  t.match(noticesOf('keycloak@1.0.0'), [{ text: /new groups.*device flow.*mail server/ }]);
+  t.match(noticesOf('krakend@1.4.0'), [{ text: /0 or below 1.*per `every`.*max_rate: 0/ }]);
+  t.notMatch(noticesOf('nginx@1.0.0')[0]?.text ?? '', 'logrotate');
+  t.same(
+    blueprints.list().flatMap(({ name }) => noticesOf(name)),
+    [],
+    'the newest versions have none',
+  );
+});

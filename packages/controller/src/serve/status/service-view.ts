@@ -1,0 +1,127 @@
+import {
+  type BlueprintSet,
+  createNotice,
+  listed,
+  type NodeView,
+  type Notice,
+  runsOn,
+  type ServiceMember,
+  type ServiceSpec,
+  type ServiceView,
+  seeAction,
+  type TrafficFigures,
+} from '@shoal/common';
+import type { RecentTraffic } from '../../observe/telemetry/storage.js';
+import { type FoundBackend, noRequests } from './service-backends.js';
+import { memberState } from './service-members.js';
+
+/** What is known about all services at one time. Traffic is that of the last minute. */
+export interface KnownServices {
+  readonly alerts: readonly Notice[];
+  readonly blueprints: BlueprintSet;
+  readonly nodes: readonly NodeView[];
+  readonly traffic: readonly RecentTraffic[];
+  /** See `ServiceSummary`. */
+  readonly trafficSince?: number;
+  /** The traffic of all nodes by service. */
+  readonly totals: ReadonlyMap<string, TrafficFigures>;
+  readonly backends: readonly FoundBackend[];
+  /** See `CutTags.reason`. */
+  readonly whyUnlisted: (service: string, node: string) => string | undefined;
+}
+
+/** How many members or backends a notice names. */
+const named = 3;
+
+/** A service of the spec as operations return it. */
+export function serviceView(name: string, service: ServiceSpec, known: KnownServices): ServiceView {
+  const blueprint = known.blueprints.get(service.blueprint);
+  const nodes = membersOf(name, service, known);
+  const backends = known.backends.filter(
+    ({ balancer, services }) => balancer === name || services.includes(name),
+  );
+  const reports = (blueprint?.reports ?? []).map(({ name, description }) => ({ name, description }));
+  const members: Record<string, number> = {};
+  for (const { state } of nodes) members[state] = (members[state] ?? 0) + 1;
+  return {
+    name,
+    blueprint: blueprint === undefined ? service.blueprint : `${blueprint.name}@${blueprint.version}`,
+    ...(service.count === undefined ? {} : { count: service.count }),
+    members,
+    hasTraffic: blueprint?.logs?.some(({ traffic }) => traffic !== undefined) ?? false,
+    traffic: known.totals.get(name) ?? noRequests,
+    ...(known.trafficSince === undefined ? {} : { trafficSince: known.trafficSince }),
+    notices: noticesOf(name, nodes, backends, known.alerts),
+    nodes,
+    backends,
+    ...(reports.length === 0 ? {} : { reports }),
+  };
+}
+
+/** Alerts say more about backends than a notice without them. */
+function noticesOf(
+  name: string,
+  nodes: readonly ServiceMember[],
+  backends: readonly FoundBackend[],
+  alerts: readonly Notice[],
+): Notice[] {
+  const own = alerts.filter(({ subject }) => subject.kind === 'service' && subject.name === name);
+  const knowsBackends = own.some(({ code }) => code === 'backend-down');
+  return [...own, ...memberNotices(name, nodes), ...(knowsBackends ? [] : backendNotices(name, backends))];
+}
+
+/** The nodes that should run the service, and those that still do. */
+function membersOf(
+  name: string,
+  service: ServiceSpec,
+  { nodes, traffic, whyUnlisted }: KnownServices,
+): ServiceMember[] {
+  const figures = new Map(
+    traffic
+      .filter((recent) => recent.service === name && recent.backend === null)
+      .map((recent) => [recent.node, recent.figures]),
+  );
+  // The last report of a lost node lists the instances that have been replaced.
+  const stillRuns = ({ services, status }: NodeView): boolean =>
+    services.some((one) => one.service === name) && (service.count === undefined || status !== 'down');
+  return nodes
+    .filter((node) => runsOn(service, node) || stillRuns(node))
+    .map((node) => ({
+      node: node.name,
+      site: node.site,
+      ...memberState(node, name, whyUnlisted(name, node.name)),
+      traffic: figures.get(node.name) ?? noRequests,
+    }));
+}
+
+function memberNotices(service: string, members: readonly ServiceMember[]): Notice[] {
+  const failing = members.filter(({ state }) => state === 'unhealthy' || state === 'offline');
+  if (failing.length === 0) return [];
+  const isDown = !members.some(({ state }) => state === 'serving');
+  const names = failing.map(({ node, state }) => `${node} (${state})`);
+  const count = isDown ? `None of the ${members.length}` : `${failing.length} of ${members.length}`;
+  return [
+    createNotice({
+      code: isDown ? 'service-down' : 'service-members-failing',
+      severity: isDown ? 'critical' : 'warning',
+      subject: { kind: 'service', name: service },
+      text: `${service}: ${count} nodes ${isDown ? 'serve it' : "don't serve it"}: ${listed(names, named)}`,
+      actions: [seeAction(`shoal service show ${service}`, `/services/${service}`)],
+    }),
+  ];
+}
+
+function backendNotices(service: string, backends: readonly FoundBackend[]): Notice[] {
+  const down = new Set(
+    backends.filter(({ state }) => state === 'down').map(({ address, node }) => node ?? address),
+  );
+  if (down.size === 0) return [];
+  return [
+    createNotice({
+      code: 'backend-down',
+      subject: { kind: 'service', name: service },
+      text: `${service}: load balancers report servers as down: ${listed([...down], named)}`,
+      actions: [seeAction(`shoal service show ${service}`, `/services/${service}`)],
+    }),
+  ];
+}

@@ -1,0 +1,149 @@
+import {
+  nearest,
+  type OperationInput,
+  type ReportView,
+  type ServiceSpec,
+  type ServiceSummary,
+  type ServiceView,
+  ShoalError,
+  type Spec,
+  scopeListHas,
+} from '@shoal/common';
+import { outsideScope } from '../../changes/scopes/outside-scope.js';
+import type { Reach } from '../../changes/scopes/reach.js';
+import { CutTags } from '../../fleet/nodes/cut-tags.js';
+import type { Nodes } from '../../fleet/nodes/nodes.js';
+import type { Session } from '../../fleet/nodes/session.js';
+import type { Rollouts } from '../../fleet/rollout/rollouts.js';
+import type { Alerts } from '../../observe/alerts/alerts.js';
+import type { StatStorage, TrafficStorage } from '../../observe/telemetry/storage.js';
+import type { Membership } from '../../records/cluster/membership.js';
+import type { Manifests } from '../../records/manifests/manifests.js';
+import { scopedSources } from './scoped-sources.js';
+import { backendsOf } from './service-backends.js';
+import { collectReport } from './service-reports.js';
+import { type KnownServices, serviceView } from './service-view.js';
+
+export interface ServicesComponents {
+  readonly manifests: Pick<Manifests, 'content'>;
+  readonly rollouts: Pick<Rollouts, 'head'>;
+  readonly nodes: Pick<Nodes, 'views'> & { session(name: string): Pick<Session, 'serviceReport'> };
+  readonly membership: Pick<Membership, 'member'>;
+  readonly traffic: Pick<TrafficStorage, 'query' | 'recent' | 'receivingSince'>;
+  readonly stats: Pick<StatStorage, 'query' | 'latest'>;
+  readonly alerts: Pick<Alerts, 'notices'>;
+  /** ms since the epoch. */
+  readonly now: () => number;
+}
+
+const minuteMs = 60_000;
+/** The requests of this period show whether a backend without health checks is up, ms. */
+const latestMs = 20_000;
+/** How many services have figures. */
+const mostServices = 200;
+/** gw-8 comes before gw-10. */
+const natural = new Intl.Collator('en', { numeric: true });
+
+/** The services of the newest revision, with their members, backends and traffic. */
+export class Services {
+  readonly #parts: ServicesComponents;
+
+  constructor(parts: ServicesComponents) {
+    this.#parts = parts;
+  }
+
+  /** `reach`: only these nodes and services. */
+  async list(reach?: Reach): Promise<readonly ServiceSummary[]> {
+    const { services, known } = await this.#all(reach);
+    return services
+      .map(([name, service]) => serviceView(name, service, known))
+      .filter((view) => isShown(view, reach))
+      .map(({ nodes: _nodes, backends: _backends, reports: _reports, ...summary }) => summary);
+  }
+
+  /** @throws ShoalError `not_found`, `permission_denied` outside `reach` */
+  async get(name: string, reach?: Reach): Promise<ServiceView> {
+    const { services, known } = await this.#all(reach);
+    const found = services.find(([other]) => other === name);
+    if (found !== undefined) {
+      const view = serviceView(...found, known);
+      if (reach === undefined || isShown(view, reach)) return view;
+      throw outsideScope(reach.caller, `service ${name}`);
+    }
+    const near = nearest(
+      name,
+      services.map(([other]) => other),
+    );
+    const hint = near === undefined ? 'List them: shoal service ls' : `Did you mean "${near}"?`;
+    throw new ShoalError('service-unknown', `There is no service "${name}"`, { hint });
+  }
+
+  /** @throws ShoalError `not_found`, `permission_denied` outside `reach` */
+  async report(input: OperationInput<'service.report'>, reach?: Reach): Promise<ReportView> {
+    const { manifests, rollouts, nodes } = this.#parts;
+    reach?.check({ node: input.node });
+    const service = await this.get(input.name, reach);
+    const { spec, blueprints } = await manifests.content(rollouts.head.latest);
+    const definitions = blueprints.get(spec.services[input.name]?.blueprint ?? '')?.reports ?? [];
+    return collectReport(input, definitions, service.nodes, async (node, report, timeoutMs) =>
+      nodes.session(node).serviceReport(input.name, report, timeoutMs),
+    );
+  }
+
+  async #totals(
+    since: number,
+    reach: Reach | undefined,
+  ): Promise<Pick<KnownServices, 'totals' | 'trafficSince'>> {
+    const { traffic } = this.#parts;
+    const { receivingSince = 0 } = traffic;
+    const isNew = receivingSince > since;
+    const query = (from: number) =>
+      traffic.query({ by: 'service', since: from, points: 6, limit: mostServices }, reach?.scope);
+    const whole = await query(since);
+    // Without the former leader's part, the rate of the whole minute would be too low.
+    const { groups } = isNew && whole.missing !== undefined ? await query(receivingSince) : whole;
+    const totals = new Map(groups.map(({ name, total }) => [name, total]));
+    return isNew ? { totals, trafficSince: receivingSince } : { totals };
+  }
+
+  async #all(reach: Reach | undefined): Promise<{
+    readonly services: readonly (readonly [name: string, service: ServiceSpec])[];
+    readonly known: KnownServices;
+  }> {
+    const { manifests, rollouts, membership, traffic: storage, now } = this.#parts;
+    const {
+      nodes: all,
+      stats,
+      alerts,
+    } = reach === undefined ? this.#parts : scopedSources(this.#parts, reach);
+    const { latest } = rollouts.head;
+    const none = { spec: { services: {} } as Pick<Spec, 'services'>, blueprints: noBlueprints };
+    const { spec, blueprints } = latest === 0 ? none : await manifests.content(latest);
+    const since = now() - minuteMs;
+    const totals = await this.#totals(since, reach);
+    const nodes = all.views().sort((a, b) => natural.compare(a.name, b.name));
+    const recent = (ms: number) =>
+      storage.recent(ms).filter(({ node, service }) => reach?.has(node, service) ?? true);
+    const traffic = recent(minuteMs);
+    const metrics = stats.latest().filter(({ at }) => at >= since);
+    const cut = new CutTags(spec, blueprints, nodes);
+    const known = {
+      whyUnlisted: (service: string, node: string) =>
+        cut.reason(service, node, membership.member(node)?.tags),
+      alerts: alerts.notices(),
+      blueprints,
+      nodes,
+      traffic,
+      ...totals,
+      backends: backendsOf({ spec, blueprints, nodes, traffic, latest: recent(latestMs), metrics }),
+    };
+    return { services: Object.entries(spec.services).sort(([a], [b]) => natural.compare(a, b)), known };
+  }
+}
+
+function isShown({ name, nodes }: ServiceView, reach: Reach | undefined): boolean {
+  const { sites, services } = reach?.scope ?? {};
+  return scopeListHas(services, name) && (sites === undefined || nodes.length > 0);
+}
+
+const noBlueprints = { get: () => undefined, list: () => [] };

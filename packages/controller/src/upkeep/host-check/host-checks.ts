@@ -1,0 +1,130 @@
+import {
+  type CheckPartnerView,
+  type HostRequirementsView,
+  notProbed,
+  type OperationInput,
+  type OperationOutput,
+  type PlannedHostView,
+  type ProbeView,
+  parseAddress,
+  probeHost,
+  ShoalError,
+} from '@shoal/common';
+import type { GrowthGate } from '../../fleet/license/growth-gate.js';
+import type { Nodes } from '../../fleet/nodes/nodes.js';
+import type { CommandAddresses } from '../../people/cli-login/command-addresses.js';
+import type { GossipMembership } from '../../records/cluster/gossip-membership.js';
+import { checkSiteName, controllerName } from '../../records/cluster/node-record.js';
+import type { Manifests } from '../../records/manifests/manifests.js';
+import type { Revisions } from '../../records/manifests/revisions.js';
+import type { Packages } from '../packages/packages.js';
+import { exceededLimits } from './exceeded-limits.js';
+import { plannedServices } from './planned-services.js';
+
+/** How many nodes of each site are offered as partners. */
+const partnersPerSite = 8;
+const platforms = (['deb', 'rpm'] as const).flatMap((format) =>
+  ['amd64', 'arm64'].map((architecture) => ({ format, architecture })),
+);
+
+export interface HostChecksComponents {
+  readonly cluster: { readonly id: string };
+  readonly config: { readonly grpc: { readonly advertise: readonly string[] } };
+  readonly addresses: Pick<CommandAddresses, 'all' | 'others'>;
+  readonly membership: Pick<GossipMembership, 'address' | 'pingPacket'>;
+  readonly nodes: Pick<Nodes, 'has' | 'view' | 'views' | 'places' | 'session'>;
+  readonly revisions: Pick<Revisions, 'head'>;
+  readonly manifests: Pick<Manifests, 'content'>;
+  readonly growth: Pick<GrowthGate, 'limits'>;
+  readonly packages: Pick<Packages, 'forHost'>;
+  readonly now: () => number;
+}
+
+/** The cluster's part in the check of new hosts. It stores nothing. */
+export class HostChecks {
+  readonly #parts: HostChecksComponents;
+
+  constructor(parts: HostChecksComponents) {
+    this.#parts = parts;
+  }
+
+  /** What these hosts need to join and to run the active revision. Throws `site-name-invalid`. */
+  async requirements(input: OperationInput<'host.requirements'>): Promise<HostRequirementsView> {
+    const { cluster, addresses, nodes, revisions, manifests, growth, now } = this.#parts;
+    const { active } = (await revisions.head()).value;
+    const servicesOn = plannedServices(active === 0 ? undefined : await manifests.content(active));
+    const places = input.hosts.map((host) => ({ site: 'default', ...host }));
+    for (const { site } of places) checkSiteName(site);
+    const { limits } = growth;
+    const exceeded = exceededLimits(places, nodes.places(), limits);
+    const hosts: PlannedHostView[] = [];
+    for (const [index, place] of places.entries()) {
+      const node = nodes.has(place.name) ? nodes.view(place.name) : null;
+      hosts.push({
+        name: place.name,
+        node: node && { site: node.site, address: node.address, connected: node.connected },
+        services: await servicesOn(place),
+        exceeds: exceeded[index] ?? null,
+      });
+    }
+    return {
+      clusterId: cluster.id,
+      controllers: [this.#ownAddresses(), ...(addresses.others.otherControllers ?? [])],
+      partners: this.#partners(),
+      packages: await this.#packages(),
+      license: { name: limits.name, nodes: limits.nodes, sites: limits.sites },
+      hosts,
+      now: now(),
+    };
+  }
+
+  /** Runs all probes at once. The result of a node that can't be asked is `unknown`. */
+  async probe({ probes }: OperationInput<'host.probe'>): Promise<OperationOutput<'host.probe'>> {
+    const run = async (from: string, to: string): Promise<ProbeView> =>
+      from === controllerName ? probeHost(to) : this.#parts.nodes.session(from).probe(to);
+    return { results: await Promise.all(probes.map(({ from, to }) => run(from, to).catch(() => notProbed))) };
+  }
+
+  /** The advertised addresses, then the one in the nodes' network, then the others. Loopback only if it is all. */
+  #ownAddresses(): readonly string[] {
+    const { addresses, config, membership } = this.#parts;
+    const hostOf = (address: string) => parseAddress(address, 0).host;
+    const preferred = [...config.grpc.advertise, membership.address].map(hostOf);
+    const rank = (address: string) => (preferred.includes(hostOf(address)) ? 0 : 1);
+    const remote = addresses.all.filter((address) => hostOf(address) !== '127.0.0.1');
+    return remote.length === 0 ? addresses.all : remote.sort((a, b) => rank(a) - rank(b));
+  }
+
+  #packages(): Promise<HostRequirementsView['packages']> {
+    return Promise.all(
+      platforms.map(async (platform) => {
+        try {
+          await this.#parts.packages.forHost(platform);
+          return platform;
+        } catch (thrown) {
+          const { message, hint = 'See: shoal package ls' } = ShoalError.from(thrown);
+          return { ...platform, missing: { message, hint } };
+        }
+      }),
+    );
+  }
+
+  #partners(): CheckPartnerView[] {
+    const { nodes, membership } = this.#parts;
+    const counts = new Map<string, number>();
+    const chosen = nodes.views().filter(({ site, connected, member }) => {
+      const count = counts.get(site) ?? 0;
+      if (!connected || member !== 'alive' || count === partnersPerSite) return false;
+      counts.set(site, count + 1);
+      return true;
+    });
+    return [{ name: controllerName, site: null, address: membership.address }, ...chosen].map(
+      ({ name, site, address }) => ({
+        name,
+        site,
+        address,
+        ping: Buffer.from(membership.pingPacket(name)).toString('base64'),
+      }),
+    );
+  }
+}

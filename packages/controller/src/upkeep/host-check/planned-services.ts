@@ -1,0 +1,36 @@
+import {
+  containerIdentifier,
+  type NodeWithAddress,
+  type PlannedHostView,
+  runsOn,
+  SpecPorts,
+} from '@shoal/common';
+import type { RevisionContent } from '../../records/manifests/manifests.js';
+
+/** Returns a function that finds the services of a revision that a host would run. Undefined: no revision yet. */
+export function plannedServices(
+  content: RevisionContent | undefined,
+): (host: NodeWithAddress) => Promise<PlannedHostView['services']> {
+  const services = Object.entries(content?.spec.services ?? {}).flatMap(([name, service]) => {
+    const blueprint = content?.blueprints.get(service.blueprint);
+    if (blueprint === undefined) return [];
+    const unit =
+      blueprint.process.container === undefined ? blueprint.process.unit : containerIdentifier(name);
+    const units = unit === undefined ? [] : [unit.replace(/\.service$/, '')];
+    return [{ name, service, units, ports: new SpecPorts(name, service, blueprint) }];
+  });
+  return (host) =>
+    Promise.all(
+      services
+        .filter(({ service }) => runsOn(service, host))
+        .map(async ({ name, units, ports }) => ({
+          name,
+          units,
+          ports: (await ports.on(host, 'systemd')).map(({ protocol, port, address }) => ({
+            protocol,
+            port,
+            address,
+          })),
+        })),
+    );
+}

@@ -1,0 +1,105 @@
+import { isIP } from 'node:net';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { type ListedNode, normalHost, parseAddress, presentNames } from '@shoal/common';
+import { SerialQueue } from '../../base/store/serial-queue.js';
+import { gatherTime } from '../../fleet/nodes/gather-time.js';
+import type { Session } from '../../fleet/nodes/session.js';
+import type { NamesComponents } from './components.js';
+import { isSameListing, SignedList } from './signed-list.js';
+
+/** Changes within this time are sent together, ms; longer in a large cluster. */
+const gatherMs = 50;
+
+/** Keeps all agents' lists of the enrolled nodes current. Their pools hold no other gossip members. */
+export class NodeListSender {
+  readonly #parts: NamesComponents;
+  readonly #queue = new SerialQueue();
+  /** The last digest that was sent on each connection. */
+  readonly #sent = new WeakMap<Session, string>();
+  #list: SignedList | undefined;
+  #timer: NodeJS.Timeout | undefined;
+  #isStopped = false;
+
+  constructor(parts: NamesComponents) {
+    this.#parts = parts;
+    const { nodes } = parts;
+    nodes.onChange((name) => {
+      if (this.#timer === undefined && this.#isDue(name)) this.#schedule();
+    });
+    nodes.holds.onReleased(() => this.#schedule());
+  }
+
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    clearTimeout(this.#timer);
+    await this.#queue.idle();
+  }
+
+  /** Called for each report, so it looks at one node only. */
+  #isDue(name: string): boolean {
+    if (!isSameListing(this.#listing(name), this.#list?.nodes.get(name))) return true;
+    const session = this.#parts.nodes.connection(name);
+    const digest = session === null ? undefined : this.#digestAt(session);
+    return digest !== undefined && digest !== this.#list?.digest;
+  }
+
+  /** Undefined if the agent is too old. */
+  #digestAt(session: Session): string | undefined {
+    return this.#sent.get(session) ?? this.#parts.nodes.hosts.nodeList(session.node);
+  }
+
+  #schedule(): void {
+    if (this.#isStopped) return;
+    const { nodes, logger } = this.#parts;
+    const send = (): void => {
+      this.#timer = undefined;
+      this.#queue.run(() => this.#send()).catch((err: unknown) => logger.warn({ err }, 'node list not sent'));
+    };
+    this.#timer ??= setTimeout(send, gatherTime(gatherMs, 2 * nodes.places().length)).unref();
+  }
+
+  async #send(): Promise<void> {
+    const { nodes, privateKeyPem } = this.#parts;
+    // A restored controller may lack nodes that serve requests.
+    if (nodes.holds.isHeld) return;
+    const places = nodes.places();
+    const listed = new Map<string, ListedNode>();
+    // A renamed node keeps its former name in the gossip until its agent has reconnected.
+    const names = [...presentNames(places), ...places.map(({ name }) => [name, name] as const)];
+    for (const [name, present] of names) {
+      const listing = this.#listing(present);
+      if (listing !== undefined) listed.set(name, listing);
+    }
+    const next = new SignedList(listed, privateKeyPem, this.#list);
+    const list = next.digest === this.#list?.digest ? this.#list : next;
+    this.#list = list;
+    for (const session of nodes.sessions()) {
+      const digest = this.#digestAt(session);
+      const message = digest === undefined ? undefined : list.messageFor(digest);
+      if (message === undefined) continue;
+      session.nodeList(message);
+      this.#sent.set(session, list.digest);
+      await nextTurn();
+    }
+  }
+
+  /** The address comes from the node's own link, because any member can claim one in the gossip. */
+  #listing(name: string): ListedNode | undefined {
+    const { nodes, membership } = this.#parts;
+    const site = nodes.place(name)?.site;
+    if (site === undefined) return undefined;
+    const reported = hostOf(nodes.reportedAddress(name));
+    // An old agent that connected while it was outside the gossip reports gossip.advertise, which can be a name.
+    const isName = reported !== '' && isIP(reported) === 0;
+    return { site, host: isName ? hostOf(membership.member(name)?.address) : reported };
+  }
+}
+
+/** Empty if there is none. One node's invalid report must not stop the list. */
+function hostOf(address = ''): string {
+  try {
+    return normalHost(parseAddress(address, 0).host).slice(0, 64);
+  } catch {
+    return '';
+  }
+}

@@ -1,0 +1,277 @@
+import { randomBytes } from 'node:crypto';
+import { hostname } from 'node:os';
+import {
+  checkSignatures,
+  compareVersions,
+  type Logger,
+  messageOf,
+  type NodeView,
+  type Notice,
+  noPackageKeyWarning,
+  type OperationInput,
+  readPackageKeys,
+  readStagedPackages,
+  ShoalError,
+  type UpgradeHost,
+  type UpgradePlanView,
+  type UpgradeView,
+  upgradeSummary,
+  type VersionsView,
+} from '@shoal/common';
+import type { Roster } from '../../base/roster/roster.js';
+import { getJson, updateJson } from '../../base/store/json.js';
+import { keys } from '../../base/store/keys.js';
+import { isRestored } from '../../base/store/restored.js';
+import { SerialQueue } from '../../base/store/serial-queue.js';
+import type { Store } from '../../base/store/store.js';
+import { storeFormat } from '../../base/store/store-version.js';
+import { WakeUp } from '../../fleet/rollout/wake-up.js';
+import type { Actor } from '../../records/audit/actor.js';
+import type { Maintenance } from '../maintenance/maintenance.js';
+import type { RunEvent } from '../maintenance/messages.js';
+import { checkControllers } from './check-controllers.js';
+import { checkStaged } from './check-staged.js';
+import { nextStep, type StoredUpgrade, type UpgradeFacts } from './next-step.js';
+import { agentsRequest, upgradeKind } from './upgrade-kind.js';
+import { upgradeNotices } from './upgrade-notices.js';
+
+export interface UpgradesComponents {
+  readonly store: Store;
+  /** Undefined with the embedded store. */
+  readonly roster?: Pick<Roster, 'members' | 'self'> | undefined;
+  readonly nodes: { views(): readonly Pick<NodeView, 'name' | 'agentVersion' | 'connected'>[] };
+  readonly maintenance: Pick<
+    Maintenance,
+    'register' | 'checkIdle' | 'plan' | 'start' | 'abort' | 'view' | 'requiredGateMs'
+  >;
+  readonly timeline: { add(event: RunEvent): void };
+  /** undefined: the controller wasn't installed from packages. */
+  readonly host: UpgradeHost | undefined;
+  /** With the staged packages. */
+  readonly directory: string;
+  /** See `packageKeysFile`. */
+  readonly keysFile: string;
+  /** Of this process. */
+  readonly version: string;
+  readonly logger: Logger;
+  readonly now: () => number;
+}
+
+type Requester = Pick<Actor, 'name' | 'door'>;
+
+const turnMs = 1000;
+
+/** Upgrades the controller's host, then the agents. Whichever controller runs continues from the store. */
+export class Upgrades {
+  readonly #parts: UpgradesComponents;
+  readonly #queue = new SerialQueue();
+  readonly #wakeUp = new WakeUp(() => this.#queue.run(() => this.#turn()).then(() => 0));
+  #upgrade: StoredUpgrade | undefined;
+  #waitingSince = performance.now();
+
+  constructor(parts: UpgradesComponents) {
+    this.#parts = parts;
+    parts.maintenance.register(upgradeKind);
+  }
+
+  /** Continues the stored upgrade. */
+  async open(): Promise<void> {
+    this.#upgrade = (await getJson<StoredUpgrade>(this.#parts.store, keys.upgrade))?.value;
+    if (this.#upgrade?.view.endedAt === null && (await isRestored(this.#parts.store, keys.upgrade))) {
+      await this.#change(this.#upgrade, { status: 'aborted', message: 'The controller was restored' });
+    }
+    await this.#stopWithoutPackages();
+    this.#wakeUp.now();
+  }
+
+  /** Packages are staged on one host. With another leader, downloads would fail and roll back all agents. */
+  async #stopWithoutPackages(): Promise<void> {
+    const { roster, directory, maintenance } = this.#parts;
+    const upgrade = this.#upgrade;
+    if (roster === undefined || upgrade?.view.endedAt !== null) return;
+    const staged = await readStagedPackages(directory).catch(() => []);
+    if (upgrade.packages.every(({ sha256 }) => staged.some((one) => one.sha256 === sha256))) return;
+    const { name, host } = roster.self;
+    const by = `the new leader ${name}, which lacks the packages. Stage them on ${host} with "shoal upgrade add FILE..."`;
+    const { run } = await this.#look(upgrade.view);
+    if (run === undefined) await this.#change(upgrade, { status: 'aborted', message: `Aborted by ${by}` });
+    else if (run.status === 'running') await maintenance.abort({ by });
+  }
+
+  async stop(): Promise<void> {
+    this.#wakeUp.stop();
+    await this.#queue.idle();
+  }
+
+  async versions(): Promise<VersionsView> {
+    const { nodes, directory, version } = this.#parts;
+    const agents = new Map<string, number>();
+    for (const { agentVersion } of nodes.views()) {
+      if (agentVersion !== '') agents.set(agentVersion, (agents.get(agentVersion) ?? 0) + 1);
+    }
+    // `plan` reports why they can't be read.
+    const [staged] = await readStagedPackages(directory).catch(() => []);
+    const isAvailable =
+      staged !== undefined &&
+      compareVersions(staged.version, version) >= 0 &&
+      [version, ...agents.keys()].some((running) => compareVersions(staged.version, running) > 0);
+    return {
+      controller: version,
+      hostname: hostname(),
+      agents: Object.fromEntries(agents),
+      available: isAvailable ? staged.version : null,
+      upgrade: this.#upgrade?.view ?? null,
+    };
+  }
+
+  notices(nodes: readonly Pick<NodeView, 'name' | 'agentVersion'>[]): Notice[] {
+    return upgradeNotices(this.#upgrade?.view, nodes, this.#parts.version, this.#parts.now());
+  }
+
+  /** @throws ShoalError like `start` */
+  async plan(): Promise<UpgradePlanView> {
+    const upgrade = await this.#draft({}, { name: '', door: 'grpc' });
+    const { nodes } = await this.#parts.maintenance.plan(agentsRequest(upgrade));
+    const { from, to } = upgrade.view;
+    return { from, to, nodes, ...(upgrade.keys?.length === 0 && { warnings: [noPackageKeyWarning] }) };
+  }
+
+  /** @throws ShoalError `conflict` during another upgrade, maintenance or a rollout; like `checkStaged` and `checkSignatures` */
+  start(input: OperationInput<'upgrade.start'>, actor: Requester): Promise<UpgradeView> {
+    return this.#queue.run(async () => {
+      const upgrade = await this.#draft(input, actor);
+      const { id, to, status } = upgrade.view;
+      if (to !== input.version) {
+        throw new ShoalError(
+          'upgrade-impossible',
+          `The staged packages have version ${to}, not ${input.version}`,
+        );
+      }
+      await this.#put(upgrade);
+      try {
+        if (status === 'controller') await this.#parts.host?.install(id, to, upgrade.seconds);
+      } catch (error) {
+        await this.#change(upgrade, { status: 'failed', message: messageOf(error) });
+        throw error;
+      }
+      return upgrade.view;
+    });
+  }
+
+  async #draft(
+    { batch = '25%', timeoutSeconds = 120 }: Omit<OperationInput<'upgrade.start'>, 'version'>,
+    { name, door }: Requester,
+  ): Promise<StoredUpgrade> {
+    const { maintenance, host, directory, version, now } = this.#parts;
+    if (this.#upgrade?.view.endedAt === null) {
+      throw new ShoalError('upgrade-in-progress', upgradeSummary(this.#upgrade.view), {
+        hint: 'Wait for it: shoal upgrade show --follow',
+      });
+    }
+    maintenance.checkIdle();
+    const packages = await readStagedPackages(directory);
+    if (packages[0] !== undefined) checkControllers(this.#parts.roster?.members() ?? [], packages[0].version);
+    const to = checkStaged(packages, { version, arch: process.arch, isPackaged: host !== undefined });
+    const trusted = await readPackageKeys(this.#parts.keysFile);
+    checkSignatures(packages, trusted);
+    const view: UpgradeView = {
+      id: randomBytes(8).toString('hex'),
+      from: version,
+      to,
+      status: to === version ? 'agents' : 'controller',
+      message: '',
+      run: null,
+      by: name,
+      startedAt: now(),
+      endedAt: null,
+    };
+    return {
+      view,
+      door,
+      batch,
+      seconds: timeoutSeconds,
+      packages,
+      keys: trusted,
+      connected: this.#connected(),
+      storeFormat,
+    };
+  }
+
+  #connected(): number {
+    return this.#parts.nodes.views().filter(({ connected }) => connected).length;
+  }
+
+  async #look({ id, startedAt }: UpgradeView): Promise<UpgradeFacts> {
+    const { host, maintenance, version, now } = this.#parts;
+    const [state, run] = [await host?.state(), maintenance.view()];
+    return {
+      version,
+      storeFormat,
+      ageMs: now() - startedAt,
+      waitedMs: performance.now() - this.#waitingSince,
+      connected: this.#connected(),
+      host: state?.id === id ? state : undefined,
+      run: run?.params['id'] === id ? run : undefined,
+    };
+  }
+
+  async #turn(): Promise<void> {
+    const { host, logger } = this.#parts;
+    const upgrade = this.#upgrade;
+    if (upgrade?.view.endedAt !== null) return;
+    this.#wakeUp.in(turnMs);
+    try {
+      const step = nextStep(upgrade, await this.#look(upgrade.view));
+      if (step === 'confirm') await host?.confirm(upgrade.view.id);
+      else if (step === 'roll-back') await host?.rollBack(upgrade.view.id);
+      else if (step === 'start-agents') await this.#startAgents(upgrade);
+      else if (step !== 'wait') await this.#change(upgrade, step);
+    } catch (error) {
+      logger.error({ err: error }, 'upgrade not advanced; trying again');
+    }
+  }
+
+  async #startAgents(upgrade: StoredUpgrade): Promise<void> {
+    const { maintenance } = this.#parts;
+    try {
+      await maintenance.start(agentsRequest(upgrade, maintenance.requiredGateMs), {
+        name: upgrade.view.by,
+        door: upgrade.door,
+      });
+    } catch (error) {
+      // For example, a rollout began while the controller was being upgraded.
+      const message = `Waiting: ${messageOf(error)}`;
+      if (message !== upgrade.view.message) await this.#change(upgrade, { message });
+    }
+  }
+
+  #change(upgrade: StoredUpgrade, change: Partial<UpgradeView>): Promise<void> {
+    const hasEnded =
+      change.status === 'succeeded' || change.status === 'failed' || change.status === 'aborted';
+    return this.#put({
+      ...upgrade,
+      view: { ...upgrade.view, ...change, endedAt: hasEnded ? this.#parts.now() : null },
+    });
+  }
+
+  async #put(upgrade: StoredUpgrade): Promise<void> {
+    const { store, timeline, logger } = this.#parts;
+    const { id, status, by } = upgrade.view;
+    const before = this.#upgrade?.view.status;
+    await updateJson(store, keys.upgrade, () => upgrade);
+    this.#upgrade = upgrade;
+    this.#wakeUp.now();
+    if (status === before) return;
+    this.#waitingSince = performance.now();
+    const text = upgradeSummary(upgrade.view);
+    logger[status === 'failed' ? 'warn' : 'info']({ upgrade: id }, text);
+    timeline.add({
+      kind: 'maintenance',
+      severity: status === 'failed' ? 'warning' : 'info',
+      node: null,
+      by,
+      text,
+      link: '/maintenance',
+    });
+  }
+}
