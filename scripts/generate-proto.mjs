@@ -1,4 +1,4 @@
-// Generates packages/common/src/proto/generated from proto/: TypeScript types, and the descriptor that is
+// Generates packages/common/src/wire/proto/generated from proto/: TypeScript types, and the descriptor that is
 // loaded at run time, so that no .proto file is needed on a host. `--check` fails when the two have drifted.
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
@@ -9,7 +9,7 @@ import { join, relative } from 'node:path';
 const root = new URL('..', import.meta.url).pathname;
 const require = createRequire(join(root, 'packages/common/package.json'));
 const protobuf = createRequire(require.resolve('@grpc/proto-loader'))('protobufjs');
-const target = join(root, 'packages/common/src/proto/generated');
+const target = join(root, 'packages/common/src/wire/proto/generated');
 const files = ['enrollment', 'link', 'operations', 'peers'].map((name) => `shoal/v1/${name}.proto`);
 
 function generate(out) {

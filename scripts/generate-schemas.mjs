@@ -14,7 +14,7 @@ execFileSync(join(root, 'node_modules/.bin/tsc'), ['-b', 'packages/agent', 'pack
   stdio: ['ignore', 'inherit', 'inherit'],
 });
 const common = await import(join(root, 'packages/common/dist/index.js'));
-const { ownKeywords } = await import(join(root, 'packages/common/dist/config/validator.js'));
+const { ownKeywords } = await import(join(root, 'packages/common/dist/base/config/validator.js'));
 const agent = await import(join(root, 'packages/agent/dist/config.js'));
 const controller = await import(join(root, 'packages/controller/dist/base/config/config.js'));
 

@@ -47,7 +47,7 @@ export const subjects: readonly Subject[] = [
     [
       controller('observe/watch/'),
       agent('converge/rehearsal/ converge/attempt/ observe/traffic/'),
-      common('traffic/'),
+      common('logs/traffic/'),
       docs('verification.md'),
     ],
     [lab('truth- alone/rolling-change.'), integration('traffic-gate. mixed-versions.')],
@@ -90,7 +90,7 @@ export const subjects: readonly Subject[] = [
         'fleet/license fleet/license/license observe/alerts/refused-requests.test.ts observe/alerts/refused-requests.ts',
       ),
       agent('lease/'),
-      common('license/ lease/'),
+      common('license/ license/lease/'),
       cli('license output/issue-warnings.ts'),
     ],
     [lab('lease.'), ['test/browser/license.', 'packages/agent/src/converge/lease-limits.']],

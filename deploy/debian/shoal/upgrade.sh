@@ -7,7 +7,7 @@
 #   recover                                for the timer: end an upgrade that was interrupted
 #   serve                                  for the socket: read one request of the controller
 #
-# The state is one line, "ID PHASE FROM TO MESSAGE". Other versions read it (packages/common/src/upgrade/host-state.ts).
+# The state is one line, "ID PHASE FROM TO MESSAGE". Other versions read it (packages/common/src/artifacts/upgrade/host-state.ts).
 set -u
 umask 022
 export LC_ALL=C DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1

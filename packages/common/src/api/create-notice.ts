@@ -1,4 +1,4 @@
-import type { Notice } from '../errors/notice.js';
+import type { Notice } from '../base/errors/notice.js';
 
 /** What a notice needs at least. */
 export type NoticeDraft = Pick<Notice, 'code' | 'subject' | 'text'> & Partial<Notice>;

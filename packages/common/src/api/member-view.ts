@@ -1,6 +1,6 @@
 import type { Member } from '@shoal/gossip';
-import { formatAddress } from '../rpc/address.js';
-import type { MemberView } from '../template/member-view.js';
+import type { MemberView } from '../model/template/member-view.js';
+import { formatAddress } from '../wire/rpc/address.js';
 
 /** A member as operations and templates see it. */
 export function memberView({

@@ -1,4 +1,4 @@
-import type { Notice, NoticeAction } from '../errors/notice.js';
+import type { Notice, NoticeAction } from '../base/errors/notice.js';
 
 /**
  * A notice in one line, with its commands:

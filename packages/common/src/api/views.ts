@@ -3,17 +3,17 @@
  * comments as descriptions: run `npm run gen` after a change.
  */
 
-export type * from '../adoption/adoption-views.js';
-export type * from '../blueprint/report-views.js';
-export type * from '../certificates/acme-views.js';
-export type * from '../certificates/certificate-views.js';
-export type * from '../errors/notice.js';
-export type * from '../identity/gossip-key-state.js';
-export type * from '../images/image-views.js';
-export type * from '../packages/package-views.js';
-export type * from '../ports/probe-view.js';
-export type * from '../template/member-view.js';
-export type * from '../text/numbers.js';
+export type * from '../artifacts/images/image-views.js';
+export type * from '../artifacts/packages/package-views.js';
+export type * from '../base/errors/notice.js';
+export type * from '../base/text/numbers.js';
+export type * from '../model/adoption/adoption-views.js';
+export type * from '../model/blueprint/report-views.js';
+export type * from '../model/certificates/acme-views.js';
+export type * from '../model/certificates/certificate-views.js';
+export type * from '../model/ports/probe-view.js';
+export type * from '../model/template/member-view.js';
+export type * from '../wire/identity/gossip-key-state.js';
 export type * from './views/add-host-views.js';
 export type * from './views/addition-views.js';
 export type * from './views/alert-views.js';

@@ -1,7 +1,7 @@
 import type { OperationInput, OperationOutput } from '../api/operations.js';
 import type { Ban } from '../api/views/ban-views.js';
-import { parseDuration } from '../config/duration.js';
-import { ShoalError } from '../errors/shoal-error.js';
+import { parseDuration } from '../base/config/duration.js';
+import { ShoalError } from '../base/errors/shoal-error.js';
 import { banOf } from './ban-list.js';
 import { banLimits, checkBan, checkOwnAddress, needNetwork } from './ban-rules.js';
 import type { BanStore } from './ban-store.js';

@@ -1,5 +1,5 @@
-import { formatDuration } from '../config/duration.js';
-import { ShoalError } from '../errors/shoal-error.js';
+import { formatDuration } from '../base/config/duration.js';
+import { ShoalError } from '../base/errors/shoal-error.js';
 import { type Network, overlaps, readNetwork } from './network.js';
 import type { ProtectedNetworks } from './protected-networks.js';
 

@@ -2,8 +2,8 @@ import { EventEmitter } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Ban } from '../api/views/ban-views.js';
-import { writeFileAtomic } from '../files/write-file-atomic.js';
-import type { Logger } from '../log/logger.js';
+import { writeFileAtomic } from '../base/files/write-file-atomic.js';
+import type { Logger } from '../base/log/logger.js';
 import { BanList, type BanRecord } from './ban-list.js';
 import { digestOfBans, recordsOf, rowsOf } from './ban-wire.js';
 

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { jsonObject } from '../text/json-object.js';
+import { jsonObject } from '../base/text/json-object.js';
 import type { BanRecord } from './ban-list.js';
 import { banLimits, isBannable } from './ban-rules.js';
 import { readNetwork } from './network.js';

@@ -1,7 +1,7 @@
 import { Gossip } from '@shoal/gossip';
 import { seededRandom } from '@shoal/gossip/sim';
 import t, { type Test } from 'tap';
-import { createLogger } from '../log/logger.js';
+import { createLogger } from '../base/log/logger.js';
 import { until } from '../testing/until.js';
 import { BanGossip } from './ban-gossip.js';
 import { BanKeeper } from './ban-keeper.js';

@@ -1,7 +1,7 @@
-import { isMapping } from '../config/is-mapping.js';
-import { parseAddress } from '../rpc/address.js';
-import type { Params } from '../spec/spec.js';
-import type { MemberView } from '../template/member-view.js';
+import { isMapping } from '../base/config/is-mapping.js';
+import type { Params } from '../model/spec/spec.js';
+import type { MemberView } from '../model/template/member-view.js';
+import { parseAddress } from '../wire/rpc/address.js';
 import { type Network, overlaps, readNetwork } from './network.js';
 
 /** A network that is never banned. `why` continues the sentence "It covers ...". */

@@ -1,10 +1,10 @@
 import t from 'tap';
-import { createBlueprintSet } from '../blueprint/blueprint-set.js';
-import { parseYaml } from '../config/yaml-document.js';
-import { formatProblems } from '../errors/problems.js';
-import { ShoalError } from '../errors/shoal-error.js';
-import type { ManifestService } from '../manifest/manifest.js';
-import { parseSpec } from '../spec/parse-spec.js';
+import { parseYaml } from '../base/config/yaml-document.js';
+import { formatProblems } from '../base/errors/problems.js';
+import { ShoalError } from '../base/errors/shoal-error.js';
+import { createBlueprintSet } from '../model/blueprint/blueprint-set.js';
+import type { ManifestService } from '../model/manifest/manifest.js';
+import { parseSpec } from '../model/spec/parse-spec.js';
 import { checkFeatures, featuresInForce, featuresOf } from './features.js';
 
 const blueprint = {

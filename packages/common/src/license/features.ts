@@ -1,9 +1,9 @@
-import type { BlueprintSet } from '../blueprint/blueprint-set.js';
-import type { YamlDocument } from '../config/yaml-document.js';
-import { problemsError } from '../errors/problems.js';
-import type { Problem } from '../errors/shoal-error.js';
-import type { Manifest } from '../manifest/manifest.js';
-import type { Spec } from '../spec/spec.js';
+import type { YamlDocument } from '../base/config/yaml-document.js';
+import { problemsError } from '../base/errors/problems.js';
+import type { Problem } from '../base/errors/shoal-error.js';
+import type { BlueprintSet } from '../model/blueprint/blueprint-set.js';
+import type { Manifest } from '../model/manifest/manifest.js';
+import type { Spec } from '../model/spec/spec.js';
 import { installLicense } from './license-actions.js';
 import { hasFeature } from './tiers.js';
 

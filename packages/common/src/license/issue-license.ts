@@ -1,4 +1,4 @@
-import { ShoalError } from '../errors/shoal-error.js';
+import { ShoalError } from '../base/errors/shoal-error.js';
 import { loadJose } from './jose.js';
 import type { License } from './license.js';
 import { claimProblems, claimsOfLicense } from './license-claims.js';

@@ -1,4 +1,4 @@
-import type { NoticeAction } from '../errors/notice.js';
+import type { NoticeAction } from '../base/errors/notice.js';
 
 /** The action to install a license. `text`: its label. */
 export function installLicense(text = 'Install a new license'): NoticeAction {

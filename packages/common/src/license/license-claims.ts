@@ -1,5 +1,5 @@
-import { findMistakes } from '../config/schema-mistakes.js';
-import { compileSchema, type JsonSchema } from '../config/validator.js';
+import { findMistakes } from '../base/config/schema-mistakes.js';
+import { compileSchema, type JsonSchema } from '../base/config/validator.js';
 import type { License } from './license.js';
 
 /** Default for when to warn before a license expires, in days. */

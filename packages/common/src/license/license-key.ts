@@ -1,5 +1,5 @@
 import { createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject } from 'node:crypto';
-import { ShoalError } from '../errors/shoal-error.js';
+import { ShoalError } from '../base/errors/shoal-error.js';
 import { loadJose } from './jose.js';
 import type { LicensePublicKey } from './trusted-license-keys.js';
 

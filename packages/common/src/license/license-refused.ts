@@ -1,4 +1,4 @@
-import { ShoalError } from '../errors/shoal-error.js';
+import { ShoalError } from '../base/errors/shoal-error.js';
 import type { License, LicenseRefusal } from './license.js';
 
 /** The error for a license that isn't accepted. */

@@ -1,7 +1,7 @@
 import { type FileHandle, open } from 'node:fs/promises';
-import { parseYaml } from '../config/yaml-document.js';
-import { ShoalError } from '../errors/shoal-error.js';
-import { decodeText } from '../text/decode-text.js';
+import { parseYaml } from '../base/config/yaml-document.js';
+import { ShoalError } from '../base/errors/shoal-error.js';
+import { decodeText } from '../base/text/decode-text.js';
 import { LicenseRefused } from './license-refused.js';
 
 /** Longest license, bytes. */

@@ -1,12 +1,12 @@
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { validate } from '../config/validate.js';
-import { compileSchema } from '../config/validator.js';
-import { parseYaml } from '../config/yaml-document.js';
-import { problemsError } from '../errors/problems.js';
-import { ShoalError } from '../errors/shoal-error.js';
-import { isCheckout } from '../installation.js';
+import { validate } from '../base/config/validate.js';
+import { compileSchema } from '../base/config/validator.js';
+import { parseYaml } from '../base/config/yaml-document.js';
+import { problemsError } from '../base/errors/problems.js';
+import { ShoalError } from '../base/errors/shoal-error.js';
+import { isCheckout } from '../base/installation.js';
 import { licenseKeyId } from './license-key.js';
 import type { TrustedLicenseKey, TrustedLicenseKeys } from './trusted-license-keys.js';
 

@@ -1,4 +1,4 @@
-import { isCheckout } from '../installation.js';
+import { isCheckout } from '../base/installation.js';
 import { loadJose } from './jose.js';
 import type { License, LicenseContext, LicenseStatus } from './license.js';
 import { claimProblems, type LicenseClaims, licenseOfClaims } from './license-claims.js';

@@ -1,5 +1,5 @@
 import type { PlanNode } from '../api/views.js';
-import { escapeText } from '../text/escape-text.js';
+import { escapeText } from '../base/text/escape-text.js';
 
 /** Nodes on which a plan changes the same. */
 export interface AlikeNodes {

@@ -1,5 +1,5 @@
 import type { DrainedNode } from '../api/views.js';
-import { listed } from '../text/listed.js';
+import { listed } from '../base/text/listed.js';
 
 /** Describes how a rollout treats nodes that operators have drained; undefined if there are none. */
 export function drainedWords(drained: readonly Pick<DrainedNode, 'node' | 'services'>[]): string | undefined {

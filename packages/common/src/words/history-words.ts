@@ -1,4 +1,4 @@
-import { listed } from '../text/listed.js';
+import { listed } from '../base/text/listed.js';
 
 /** Explains `missing` of an answer. `what`: a plural, such as `log lines`. */
 export function missingHistoryText(controllers: readonly string[], what: string): string {

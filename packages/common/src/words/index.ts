@@ -3,7 +3,7 @@
  * imports what works in browsers.
  */
 
-export * from '../text/listed.js';
+export * from '../base/text/listed.js';
 export * from './alike-nodes.js';
 export * from './backup-words.js';
 export * from './capitalized.js';

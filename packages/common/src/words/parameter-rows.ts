@@ -1,5 +1,5 @@
-import type { Blueprint, ParameterSchema } from '../blueprint/blueprint.js';
-import { isMapping } from '../config/is-mapping.js';
+import { isMapping } from '../base/config/is-mapping.js';
+import type { Blueprint, ParameterSchema } from '../model/blueprint/blueprint.js';
 
 /** A parameter of a blueprint, or a key within one. */
 export interface ParameterRow {

@@ -1,5 +1,5 @@
 import type { PlanPlacement } from '../api/views/revision-views.js';
-import { listed } from '../text/listed.js';
+import { listed } from '../base/text/listed.js';
 
 /** Instances that start or stop for the same reason. */
 export interface PlacementRow {

@@ -1,4 +1,4 @@
-import type { ReportValue, ReportView } from '../blueprint/report-views.js';
+import type { ReportValue, ReportView } from '../model/blueprint/report-views.js';
 
 /** `lagSeconds` becomes `lag seconds`. */
 export function reportHeading(column: string): string {

@@ -1,5 +1,5 @@
 import type { EvidenceView, PlanGate, PlanRollout, RolloutNodeView, RolloutView } from '../api/views.js';
-import type { RolloutStrategy } from '../spec/spec.js';
+import type { RolloutStrategy } from '../model/spec/spec.js';
 
 /**
  * Whether changes were made and rolled back. A node that refused before changing anything has nothing to roll

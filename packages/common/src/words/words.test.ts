@@ -1,6 +1,6 @@
 import { test } from 'tap';
 import type { PlanNode } from '../api/views.js';
-import { listed } from '../text/listed.js';
+import { listed } from '../base/text/listed.js';
 import { groupAlike } from './alike-nodes.js';
 import { drainedWords } from './drained-words.js';
 import { latencyText } from './latency-text.js';

@@ -1,4 +1,4 @@
-import type { AcmeProgress } from '../../certificates/acme-views.js';
+import type { AcmeProgress } from '../../model/certificates/acme-views.js';
 
 /** @pattern {@link secretNamePattern} @expected {@link secretNameExpected} */
 type Name = string;

@@ -1,4 +1,4 @@
-import type { AdoptableProgram, AdoptionPlan } from '../../adoption/adoption-views.js';
+import type { AdoptableProgram, AdoptionPlan } from '../../model/adoption/adoption-views.js';
 import type { ApplyResult } from '../views/revision-views.js';
 import type { Name } from './inputs.js';
 

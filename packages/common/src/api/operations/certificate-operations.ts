@@ -1,5 +1,5 @@
-import type { CertificateFile, CertificateView } from '../../certificates/certificate-views.js';
-import type { Integer } from '../../text/numbers.js';
+import type { Integer } from '../../base/text/numbers.js';
+import type { CertificateFile, CertificateView } from '../../model/certificates/certificate-views.js';
 import type { NoInput } from './inputs.js';
 
 /** @pattern {@link secretNamePattern} @expected a certificate name: 1 to 63 characters from a-z, 0-9, '-', '.' and '_', starting with a letter or digit */

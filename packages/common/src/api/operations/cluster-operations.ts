@@ -1,5 +1,5 @@
-import type { MemberView } from '../../template/member-view.js';
-import type { Integer } from '../../text/numbers.js';
+import type { Integer } from '../../base/text/numbers.js';
+import type { MemberView } from '../../model/template/member-view.js';
 import type { ClusterEvent, NewTokenView, StatusView, TokenView } from '../views/cluster-views.js';
 import type { NodeView } from '../views/node-views.js';
 import type { IdentityView, OperationDescription } from '../views/operation-views.js';

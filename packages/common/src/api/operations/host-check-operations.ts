@@ -1,4 +1,4 @@
-import type { ProbeView } from '../../ports/probe-view.js';
+import type { ProbeView } from '../../model/ports/probe-view.js';
 import type { HostRequirementsView } from '../views/host-check-views.js';
 import type { Name } from './inputs.js';
 

@@ -1,4 +1,4 @@
-import type { ImageView } from '../../images/image-views.js';
+import type { ImageView } from '../../artifacts/images/image-views.js';
 import type { NoInput } from './inputs.js';
 
 /** Archives of container images. No operation accepts them: root adds them on the controller's host. */

@@ -1,5 +1,5 @@
-import type { RolloutStrategy } from '../../spec/spec.js';
-import type { Integer } from '../../text/numbers.js';
+import type { Integer } from '../../base/text/numbers.js';
+import type { RolloutStrategy } from '../../model/spec/spec.js';
 
 // Inputs are aliases: unlike interfaces, they can be passed where any record is accepted.
 

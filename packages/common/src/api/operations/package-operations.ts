@@ -1,4 +1,4 @@
-import type { HostPackages, PackageView } from '../../packages/package-views.js';
+import type { HostPackages, PackageView } from '../../artifacts/packages/package-views.js';
 import type { NoInput } from './inputs.js';
 
 /** Packages for hosts. No operation accepts packages: root adds them on the controller's host. */

@@ -1,5 +1,5 @@
-import type { ReportView } from '../../blueprint/report-views.js';
-import type { Integer, Timestamp } from '../../text/numbers.js';
+import type { Integer, Timestamp } from '../../base/text/numbers.js';
+import type { ReportView } from '../../model/blueprint/report-views.js';
 import type { ServiceSummary, ServiceView, TrafficGrouping, TrafficView } from '../views/traffic-views.js';
 import type { Name, NoInput } from './inputs.js';
 

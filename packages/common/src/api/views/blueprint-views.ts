@@ -1,6 +1,6 @@
-import type { Blueprint } from '../../blueprint/blueprint.js';
-import type { Problem } from '../../errors/shoal-error.js';
-import type { Timestamp } from '../../text/numbers.js';
+import type { Problem } from '../../base/errors/shoal-error.js';
+import type { Timestamp } from '../../base/text/numbers.js';
+import type { Blueprint } from '../../model/blueprint/blueprint.js';
 
 /** Where a blueprint came from. */
 export type BlueprintSource = 'built-in' | 'directory' | 'uploaded';

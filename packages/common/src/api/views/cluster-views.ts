@@ -1,7 +1,7 @@
-import type { Notice } from '../../errors/notice.js';
+import type { Notice } from '../../base/errors/notice.js';
+import type { Integer, Timestamp } from '../../base/text/numbers.js';
 import type { Tier } from '../../license/tiers.js';
-import type { MemberView } from '../../template/member-view.js';
-import type { Integer, Timestamp } from '../../text/numbers.js';
+import type { MemberView } from '../../model/template/member-view.js';
 import type { BackupStatusView, DataBackupView } from './backup-views.js';
 import type { ListedController } from './controller-view.js';
 import type { GossipKeysView } from './gossip-key-views.js';

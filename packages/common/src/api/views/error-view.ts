@@ -1,4 +1,4 @@
-import type { ShoalErrorJson } from '../../errors/shoal-error.js';
+import type { ShoalErrorJson } from '../../base/errors/shoal-error.js';
 
 /** The body of every failed request. docs/errors.md lists the reasons. */
 export interface ErrorView {

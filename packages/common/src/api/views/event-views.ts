@@ -1,5 +1,5 @@
-import type { TextParts } from '../../errors/notice.js';
-import type { Timestamp } from '../../text/numbers.js';
+import type { TextParts } from '../../base/errors/notice.js';
+import type { Timestamp } from '../../base/text/numbers.js';
 
 /** Something that happened in the cluster. */
 export type EventKind =

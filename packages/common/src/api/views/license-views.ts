@@ -1,8 +1,8 @@
-import type { Notice, NoticeAction } from '../../errors/notice.js';
-import type { LeaseState } from '../../lease/lease.js';
+import type { Notice, NoticeAction } from '../../base/errors/notice.js';
+import type { Integer, Timestamp } from '../../base/text/numbers.js';
+import type { LeaseState } from '../../license/lease/lease.js';
 import type { LicenseLimits, LicenseRefusal, LicenseState } from '../../license/license.js';
 import type { Tier } from '../../license/tiers.js';
-import type { Integer, Timestamp } from '../../text/numbers.js';
 
 /** A limit and how much of it is used. */
 export interface LimitUseView {

@@ -1,7 +1,7 @@
-import type { GossipKeyState } from '../../identity/gossip-key-state.js';
-import type { DriftPolicy } from '../../spec/spec.js';
-import type { MemberState } from '../../template/member-view.js';
-import type { Integer, Timestamp } from '../../text/numbers.js';
+import type { Integer, Timestamp } from '../../base/text/numbers.js';
+import type { DriftPolicy } from '../../model/spec/spec.js';
+import type { MemberState } from '../../model/template/member-view.js';
+import type { GossipKeyState } from '../../wire/identity/gossip-key-state.js';
 import type { NodeLeaseView } from './license-views.js';
 import type { UpdatesView } from './maintenance-views.js';
 

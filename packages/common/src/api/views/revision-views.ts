@@ -1,5 +1,5 @@
-import type { RolloutStrategy } from '../../spec/spec.js';
-import type { Integer, Timestamp } from '../../text/numbers.js';
+import type { Integer, Timestamp } from '../../base/text/numbers.js';
+import type { RolloutStrategy } from '../../model/spec/spec.js';
 
 export type RevisionStatus = 'pending' | 'rolling-out' | 'active' | 'failed' | 'aborted' | 'superseded';
 

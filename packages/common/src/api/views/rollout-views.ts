@@ -1,6 +1,6 @@
-import type { Notice } from '../../errors/notice.js';
-import type { RolloutStrategy } from '../../spec/spec.js';
-import type { Integer, Timestamp } from '../../text/numbers.js';
+import type { Notice } from '../../base/errors/notice.js';
+import type { Integer, Timestamp } from '../../base/text/numbers.js';
+import type { RolloutStrategy } from '../../model/spec/spec.js';
 import type { FailureView, RetryView } from './node-views.js';
 import type { TrafficFigures } from './traffic-views.js';
 

@@ -1,5 +1,5 @@
-import type { SigningAlgorithm } from '../../spec/spec.js';
-import type { Integer, Timestamp } from '../../text/numbers.js';
+import type { Integer, Timestamp } from '../../base/text/numbers.js';
+import type { SigningAlgorithm } from '../../model/spec/spec.js';
 
 /** A key of a set, without its private part. */
 export interface TokenKeyView {

@@ -1,6 +1,6 @@
-import type { ReportSummary } from '../../blueprint/report-views.js';
-import type { Notice } from '../../errors/notice.js';
-import type { Integer, Timestamp } from '../../text/numbers.js';
+import type { Notice } from '../../base/errors/notice.js';
+import type { Integer, Timestamp } from '../../base/text/numbers.js';
+import type { ReportSummary } from '../../model/blueprint/report-views.js';
 
 /** Requests by the class of their status. 5xx are `errors`. */
 export interface StatusCounts {

@@ -1,0 +1,220 @@
+import { formatDuration } from '../../base/config/duration.js';
+import { gateDefaults } from '../../model/spec/gate-defaults.js';
+import type { GatePolicy } from '../../wire/proto/index.js';
+import { riseOf } from './chance.js';
+import { changedAnswers, failedRoute } from './judge-routes.js';
+import { above, quantile, total } from './latency-buckets.js';
+import type { TrafficWindow } from './window.js';
+
+/** How a service's traffic is compared after a change. */
+export interface GateRules {
+  /** How long to watch it, milliseconds; 0: not at all. */
+  readonly observeMs: number;
+  /** The time is a default, so it depends on how many requests arrive. */
+  readonly adapts: boolean;
+  /** Allowed increase of the share of failed requests, 0 to 1. */
+  readonly maxErrorRateIncrease: number;
+  /** Allowed relative increase of the 95th percentile. */
+  readonly maxLatencyIncrease: number;
+  /** False if only a latency far above the usual one counts. */
+  readonly comparesLatency: boolean;
+  /** Fewer requests aren't conclusive. */
+  readonly minRequests: number;
+  /** What follows if answers move from 2xx to 3xx or 4xx. */
+  readonly changedAnswers: 'stop' | 'warn';
+  /** Paths at and below which that is intended. */
+  readonly accepted: readonly string[];
+}
+
+/**
+ * The rules of an offer with defaults filled in. `isRestarted`: the change restarted the process. Many programs
+ * are slow at first, so their latency has a wide limit unless somebody has chosen one.
+ */
+export function gateRules(policy: GatePolicy | null | undefined, isRestarted: boolean = false): GateRules {
+  const adapts = policy?.observeMs === undefined || policy.adapts === true;
+  return {
+    observeMs: policy?.observeMs ?? gateDefaults.laterObserveMs,
+    adapts,
+    comparesLatency: !(isRestarted && adapts && policy?.maxLatencyIncrease === undefined),
+    maxErrorRateIncrease: Number(policy?.maxErrorRateIncrease ?? gateDefaults.maxErrorRateIncrease),
+    maxLatencyIncrease: Number(policy?.maxLatencyIncrease ?? gateDefaults.maxLatencyIncrease),
+    minRequests: policy?.minRequests ?? gateDefaults.minRequests,
+    changedAnswers: policy?.changedAnswers === 'stop' ? 'stop' : 'warn',
+    accepted: policy?.accepted ?? [],
+  };
+}
+
+/** `watch`: not decided yet. The reason is a sentence with the figures. */
+export type Judgment = (
+  | { readonly verdict: 'watch' }
+  | { readonly verdict: 'pass' | 'fail'; readonly reason: string }
+) & { readonly warning?: string };
+
+/** Seconds added to the allowed latency, for the noise of services that answer in less than a millisecond. */
+const latencyFloor = 0.005;
+/** The share of requests that may take longer than the allowed latency. */
+export const slowShare: number = 0.05;
+/** The same for the wide limit: while a restarted program is observed, and after that. */
+const farSlowerShare = { starting: 0.5, later: 0.2 } as const;
+/** A single bad request may be chance. */
+const leastBad = 2;
+/** See `riseOf`. The figures before a change vary by chance too. */
+const leastCertainty = 11;
+/**
+ * If more requests than this share failed before a change, its latency isn't compared: errors are often answered
+ * faster than requests that succeed, so a repair would seem to be slow.
+ */
+const mostFailing = 0.05;
+
+/**
+ * Compares the traffic since a change with that before it (undefined: unknown). Fails as soon as the result
+ * is certain, that is, even if all requests that are still expected succeed.
+ */
+export function judge(before: TrafficWindow | undefined, after: TrafficWindow, rules: GateRules): Judgment {
+  const problem =
+    errorProblem(before, after, rules) ??
+    latencyProblem(before, after, rules) ??
+    // An operator who allows that many errors doesn't expect single routes to be held to less.
+    (rules.maxErrorRateIncrease < 0.2 ? failedRoute(before, after) : undefined);
+  if (problem !== undefined) return { verdict: 'fail', reason: problem };
+  const warning = changedAnswers(before, after, rules.accepted);
+  if (warning !== undefined && rules.changedAnswers === 'stop') return { verdict: 'fail', reason: warning };
+  if (after.ms < timeFor(before, after, rules)) return { verdict: 'watch', ...(warning && { warning }) };
+  return { verdict: 'pass', reason: described(before, after, rules), ...(warning && { warning }) };
+}
+
+/** Whether so few requests arrive that the longest default time wouldn't bring enough. */
+export function isIdle(before: TrafficWindow | undefined, rules: GateRules): boolean {
+  return paceOf(before?.requests, before) * 2 * rules.observeMs < rules.minRequests;
+}
+
+/** A latency that even a program that has just started shouldn't have, for one that was usual. In seconds. */
+export function farSlower(usual: number): number {
+  return 3 * usual + 0.5;
+}
+
+/** How long to watch in total, milliseconds, as far as it is known now. */
+function timeFor(before: TrafficWindow | undefined, after: TrafficWindow, rules: GateRules): number {
+  const { observeMs, adapts, minRequests } = rules;
+  if (!adapts || after.requests >= minRequests) return observeMs;
+  return isIdle(before, rules) && isIdle(after, rules) ? observeMs / 2 : 2 * observeMs;
+}
+
+/** Requests per millisecond. */
+export function paceOf(count: number | undefined, window: TrafficWindow | undefined): number {
+  return window === undefined || window.ms === 0 ? 0 : (count ?? 0) / window.ms;
+}
+
+/** The share of requests that may fail after a change. */
+export function allowedErrorRate(before: TrafficWindow | undefined, rules: GateRules): number {
+  return errorRate(before) + rules.maxErrorRateIncrease;
+}
+
+/** The limit for the latency after a change, seconds; undefined if it isn't compared. */
+export function allowedLatency(before: TrafficWindow | undefined, rules: GateRules): number | undefined {
+  if (before === undefined || errorRate(before) > mostFailing) return undefined;
+  const usual = quantile(before.latency, 0.95);
+  if (usual === undefined || total(before.latency) < rules.minRequests) return undefined;
+  const limit = usual * (1 + rules.maxLatencyIncrease) + latencyFloor;
+  return rules.comparesLatency ? limit : Math.max(limit, farSlower(usual));
+}
+
+function errorProblem(
+  before: TrafficWindow | undefined,
+  after: TrafficWindow,
+  rules: GateRules,
+): string | undefined {
+  const { requests, errors } = after;
+  if (requests < rules.minRequests || errors < leastBad) return undefined;
+  const allowed = allowedErrorRate(before, rules);
+  const expected = requests + toCome(before?.requests, before, requests, after, rules);
+  if (errors <= withChance(allowed * expected)) return undefined;
+  const had = { bad: before?.errors ?? 0, all: before?.requests ?? 0 };
+  if (had.all >= rules.minRequests && riseOf(had, { bad: errors, all: requests }) < leastCertainty)
+    return undefined;
+  return (
+    `${percent(errorRate(after))} of ${requests} requests failed in the ${watched(after)} after the change, ` +
+    `${rateBefore(before)} before; the limit is ${percent(allowed)}`
+  );
+}
+
+/**
+ * How many bad requests may occur if `count` are normal: two standard deviations more, so that a good change
+ * rarely fails by chance.
+ */
+function withChance(count: number): number {
+  return count + 2 * Math.sqrt(count);
+}
+
+/** How long the service was watched, in whole seconds if at least one. */
+function watched({ ms }: TrafficWindow): string {
+  const unit = ms < 1000 ? 100 : 1000;
+  return formatDuration(Math.round(ms / unit) * unit);
+}
+
+function latencyProblem(
+  before: TrafficWindow | undefined,
+  after: TrafficWindow,
+  rules: GateRules,
+): string | undefined {
+  const allowed = allowedLatency(before, rules);
+  const timed = total(after.latency);
+  if (before === undefined || allowed === undefined || timed < rules.minRequests) return undefined;
+  const slow = above(after.latency, allowed);
+  const expected = timed + toCome(total(before.latency), before, timed, after, rules);
+  const { starting, later } = farSlowerShare;
+  const share = rules.comparesLatency ? slowShare : rules.observeMs > 0 ? starting : later;
+  if (slow < leastBad || slow <= withChance(share * expected)) return undefined;
+  const had = { bad: above(before.latency, allowed), all: total(before.latency) };
+  if (riseOf(had, { bad: slow, all: timed }) < leastCertainty) return undefined;
+  return (
+    `95 % of ${timed} requests took up to ${milliseconds(quantile(after.latency, 0.95))} in the ${watched(after)} after the change, ` +
+    `up to ${milliseconds(quantile(before.latency, 0.95))} before; the limit is ${milliseconds(allowed)}`
+  );
+}
+
+/** How many more requests to expect, at the higher of the two rates. */
+function toCome(
+  countBefore: number | undefined,
+  before: TrafficWindow | undefined,
+  count: number,
+  after: TrafficWindow,
+  rules: GateRules,
+): number {
+  const left = Math.max(0, rules.observeMs - after.ms);
+  return left === 0 ? 0 : Math.max(paceOf(countBefore, before), paceOf(count, after)) * left;
+}
+
+/** The figures of a change that passed, as a sentence. */
+export function described(before: TrafficWindow | undefined, after: TrafficWindow, rules: GateRules): string {
+  const { requests } = after;
+  const time = watched(after);
+  if (requests === 0) return `no requests in ${time}, so there is nothing to compare`;
+  if (requests < rules.minRequests)
+    return `only ${requests} requests in ${time}, too few to compare (minimum ${rules.minRequests})`;
+  const p95 = quantile(after.latency, 0.95);
+  const usual = before === undefined ? undefined : quantile(before.latency, 0.95);
+  const latency =
+    p95 === undefined
+      ? ''
+      : `, 95 % within ${milliseconds(p95)}${usual === undefined ? '' : ` (${milliseconds(usual)} before)`}`;
+  return `${requests} requests in ${time}, ${percent(errorRate(after))} failed (${rateBefore(before)} before)${latency}`;
+}
+
+function errorRate(window: TrafficWindow | undefined): number {
+  return window === undefined || window.requests === 0 ? 0 : window.errors / window.requests;
+}
+
+function rateBefore(before: TrafficWindow | undefined): string {
+  if (before === undefined || before.requests === 0) return 'unknown';
+  return `${percent(errorRate(before))} of ${before.requests}`;
+}
+
+function percent(share: number): string {
+  return `${Number((share * 100).toFixed(share < 0.1 ? 2 : 1))} %`;
+}
+
+function milliseconds(seconds: number | undefined): string {
+  const ms = (seconds ?? 0) * 1000;
+  return `${Number(ms.toFixed(ms < 10 ? 1 : 0))} ms`;
+}

@@ -1,0 +1,87 @@
+import { readdir } from 'node:fs/promises';
+import { basename, join } from 'node:path';
+import { problemsError } from '../../base/errors/problems.js';
+import type { Problem } from '../../base/errors/shoal-error.js';
+import { ShoalError } from '../../base/errors/shoal-error.js';
+import { readBlueprintArchive } from './blueprint-archive.js';
+import type { BlueprintFiles } from './blueprint-files.js';
+import { readBlueprintFolder } from './blueprint-files.js';
+import type { BlueprintSet, LoadedBlueprint } from './blueprint-set.js';
+import { createBlueprintSet } from './blueprint-set.js';
+import { parseFolder } from './checked-blueprints.js';
+import { blueprintHash } from './parse-blueprint.js';
+
+type Parse = (files: BlueprintFiles) => Promise<LoadedBlueprint>;
+
+const archiveName = /\.(tar\.gz|tgz)$/;
+
+/**
+ * Loads all blueprints in these directories. Each directory contains one folder per blueprint, with
+ * `blueprint.yaml` and `templates/`, or archives named `name-version.tar.gz` with the same content. Throws
+ * `invalid_input` with all problems and their positions; `not_found` if a directory doesn't exist.
+ */
+export async function loadBlueprints(directories: readonly string[]): Promise<BlueprintSet> {
+  const { blueprints, problems } = await scanBlueprints(directories);
+  if (problems.length > 0) throw problemsError(problems, 'blueprint-invalid');
+  return createBlueprintSet(blueprints);
+}
+
+/** The same, but returns valid blueprints and problems side by side. `parse`: default `parseFolder`. */
+export async function scanBlueprints(
+  directories: readonly string[],
+  parse: Parse = parseFolder,
+): Promise<{ readonly blueprints: readonly LoadedBlueprint[]; readonly problems: readonly Problem[] }> {
+  const problems: Problem[] = [];
+  const found = new Map<string, LoadedBlueprint>();
+  for (const path of await placesOf(directories)) {
+    try {
+      const blueprint = await loadBlueprint(path, parse);
+      const key = `${blueprint.name}@${blueprint.version}`;
+      const twin = found.get(key);
+      if (twin === undefined) found.set(key, blueprint);
+      // Identical copies are harmless. A version with two meanings isn't.
+      else if (blueprintHash(twin) !== blueprintHash(blueprint)) problems.push(twinProblem(blueprint, twin));
+    } catch (thrown) {
+      if (!ShoalError.is(thrown)) throw thrown;
+      problems.push(...(thrown.problems.length === 0 ? [{ message: thrown.message }] : thrown.problems));
+    }
+  }
+  return { blueprints: [...found.values()], problems };
+}
+
+/** Folders and archives of these directories. */
+async function placesOf(directories: readonly string[]): Promise<string[]> {
+  const places: string[] = [];
+  for (const directory of directories) {
+    try {
+      const entries = await readdir(directory, { withFileTypes: true });
+      const names = entries
+        .filter((entry) => !entry.isFile() || archiveName.test(entry.name))
+        .map(({ name }) => name)
+        .filter((name) => !name.startsWith('.'));
+      places.push(...names.sort().map((name) => join(directory, name)));
+    } catch (cause) {
+      const code = (cause as NodeJS.ErrnoException).code;
+      if (code !== 'ENOENT' && code !== 'ENOTDIR') throw cause;
+      throw new ShoalError('file-not-found', `blueprint directory ${directory} doesn't exist`, { cause });
+    }
+  }
+  return places;
+}
+
+/** Loads a blueprint from a folder or archive. Throws `invalid_input` with all problems. */
+export async function loadBlueprint(path: string, parse: Parse = parseFolder): Promise<LoadedBlueprint> {
+  if (!archiveName.test(path)) return parse(await readBlueprintFolder(path));
+  const blueprint = await parse(await readBlueprintArchive(path));
+  const expected = `${blueprint.name}-${blueprint.version}`;
+  if (basename(path).replace(archiveName, '') === expected) return blueprint;
+  throw new ShoalError(
+    'blueprint-archive-name',
+    `${path} contains ${blueprint.name}@${blueprint.version}; rename it to ${expected}.tar.gz`,
+  );
+}
+
+function twinProblem(blueprint: LoadedBlueprint, twin: LoadedBlueprint): Problem {
+  const message = `blueprint ${blueprint.name}@${blueprint.version} is also in ${twin.directory}, with different content; give one of them another version`;
+  return { message, position: { file: join(blueprint.directory, 'blueprint.yaml'), line: 1, column: 1 } };
+}

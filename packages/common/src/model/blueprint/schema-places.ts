@@ -1,0 +1,52 @@
+import { isMapping } from '../../base/config/is-mapping.js';
+import type { JsonSchema } from '../../base/config/validator.js';
+import type { DocumentPath } from '../../base/config/yaml-document.js';
+import type { Blueprint } from './blueprint.js';
+
+/** A part of a parameter's value, with the schema that applies to it. */
+export interface SchemaPlace {
+  readonly path: DocumentPath;
+  readonly schema: JsonSchema;
+  /** Undefined for a property that isn't set. */
+  readonly value: unknown;
+  /** The mapping that contains the value; empty for entries of lists. */
+  readonly siblings: Readonly<Record<string, unknown>>;
+}
+
+/** All places in the parameters that the blueprint's schemas describe, in order. */
+export function parameterPlaces(
+  { parameters }: Pick<Blueprint, 'parameters'>,
+  params: Readonly<Record<string, unknown>>,
+): SchemaPlace[] {
+  return schemaPlaces({ properties: parameters }, params, []).slice(1);
+}
+
+/** A value and its parts, following `items`, `properties` and `additionalProperties`. */
+export function schemaPlaces(schema: unknown, value: unknown, path: DocumentPath): SchemaPlace[] {
+  const places: SchemaPlace[] = [];
+  if (isMapping(schema)) addPlaces({ path, schema, value, siblings: {} }, places);
+  return places;
+}
+
+function addPlaces(place: SchemaPlace, places: SchemaPlace[]): void {
+  places.push(place);
+  const { path, schema, value } = place;
+  const add = (
+    key: string | number,
+    part: unknown,
+    item: unknown,
+    siblings: SchemaPlace['siblings'],
+  ): void => {
+    if (isMapping(part)) addPlaces({ path: [...path, key], schema: part, value: item, siblings }, places);
+  };
+  if (Array.isArray(value))
+    for (const [index, item] of value.entries()) add(index, schema['items'], item, {});
+  if (!isMapping(value)) return;
+  const properties = isMapping(schema['properties']) ? schema['properties'] : {};
+  for (const key of Object.keys(properties)) {
+    add(key, properties[key], Object.hasOwn(value, key) ? value[key] : undefined, value);
+  }
+  for (const key of Object.keys(value)) {
+    if (!Object.hasOwn(properties, key)) add(key, schema['additionalProperties'], value[key], value);
+  }
+}

@@ -1,0 +1,93 @@
+import { isMapping } from '../../base/config/is-mapping.js';
+import type { DocumentPath } from '../../base/config/yaml-document.js';
+import type { Blueprint } from '../blueprint/blueprint.js';
+import type { BlueprintSet } from '../blueprint/blueprint-set.js';
+import { parameterPlaces, type SchemaPlace } from '../blueprint/schema-places.js';
+import { resolveEachLayer } from '../manifest/resolve-params.js';
+import type { PlacedReference } from '../secrets/references.js';
+import type { Params, Spec } from '../spec/spec.js';
+
+/** Whether a value has the form `{ certificate: NAME }`. Only its place makes it a reference. */
+export function isCertificateReference(value: unknown): value is { readonly certificate: string } {
+  return isMapping(value) && Object.keys(value).length === 1 && typeof value['certificate'] === 'string';
+}
+
+/** The references among these places: `{ certificate: NAME }` where the schema expects text. */
+export function referencesAmong(places: readonly SchemaPlace[]): PlacedReference[] {
+  return places.flatMap(({ path, schema, value }) =>
+    schema['type'] === 'string' && isCertificateReference(value) ? [{ path, name: value.certificate }] : [],
+  );
+}
+
+/** All references to certificates in resolved parameters, in order. */
+export function certificateReferences(
+  blueprint: Pick<Blueprint, 'parameters'>,
+  params: Params,
+): PlacedReference[] {
+  return referencesAmong(parameterPlaces(blueprint, params));
+}
+
+/** A place whose schema has `certificateFor`. */
+export interface CertificatePlace {
+  readonly path: DocumentPath;
+  /** The host names that a certificate in this place must cover. */
+  readonly hosts: readonly string[];
+  /** Undefined if the place isn't set, or holds plain text. */
+  readonly name: string | undefined;
+}
+
+/** All places for certificates of given hosts in resolved parameters, whether they are set or not. */
+export function certificatePlaces(
+  blueprint: Pick<Blueprint, 'parameters'>,
+  params: Params,
+): CertificatePlace[] {
+  return parameterPlaces(blueprint, params).flatMap((place) => {
+    const sibling = place.schema['certificateFor'];
+    if (typeof sibling !== 'string') return [];
+    const hosts = [place.siblings[sibling]].flat().filter((host) => typeof host === 'string');
+    const name = referencesAmong([place])[0]?.name;
+    return [{ path: place.path, hosts: hosts.filter((host) => host !== ''), name }];
+  });
+}
+
+/** A certificate that a service of a spec refers to. */
+export interface SpecCertificateUse {
+  readonly service: string;
+  readonly name: string;
+  /** The host names that it must cover for this service. */
+  readonly hosts: readonly string[];
+}
+
+/** The certificates in `params`, `perSite` and `perNode` of a spec: one entry per service and certificate. */
+export function certificateUses(
+  spec: Pick<Spec, 'services'>,
+  blueprints: BlueprintSet,
+): SpecCertificateUse[] {
+  return Object.entries(spec.services).flatMap(([service, definition]) => {
+    const blueprint = blueprints.get(definition.blueprint);
+    if (blueprint === undefined) return [];
+    const layers = resolveEachLayer(blueprint, definition);
+    const references = layers.flatMap(({ params }) => certificateReferences(blueprint, params));
+    const places = layers.flatMap(({ params }) => certificatePlaces(blueprint, params));
+    return [...new Set(references.map(({ name }) => name))].map((name) => ({
+      service,
+      name,
+      hosts: [...new Set(places.flatMap((place) => (place.name === name ? place.hosts : [])))],
+    }));
+  });
+}
+
+/** Returns a copy of the value in which each of these references is replaced by text. */
+export function replaceCertificates<T, Reference extends PlacedReference>(
+  value: T,
+  references: readonly Reference[],
+  textOf: (reference: Reference) => string,
+): T {
+  return references.reduce((copy, one) => replaceAt(copy, one.path, textOf(one)) as T, value);
+}
+
+function replaceAt(value: unknown, [key, ...rest]: DocumentPath, text: string): unknown {
+  if (key === undefined) return text;
+  if (Array.isArray(value)) return value.with(Number(key), replaceAt(value[Number(key)], rest, text));
+  return isMapping(value) ? { ...value, [key]: replaceAt(value[key], rest, text) } : value;
+}

@@ -1,0 +1,140 @@
+import type { RevisionImages } from '../../artifacts/images/image.js';
+import { problemsError } from '../../base/errors/problems.js';
+import type { Problem } from '../../base/errors/shoal-error.js';
+import type { BlueprintSet, LoadedBlueprint } from '../blueprint/blueprint-set.js';
+import { parameterMistakes } from '../blueprint/parameters.js';
+import { certificateReferences } from '../certificates/certificate-references.js';
+import { secretReferences } from '../secrets/references.js';
+import { signingKeyReferences } from '../signing-keys/key-references.js';
+import { orderServices } from '../spec/service-order.js';
+import type { NodeSelector, Params, ServiceSpec, Spec } from '../spec/spec.js';
+import { mayOverflowTags } from '../template/service-tags.js';
+import { withBackendPort } from './backend-ports.js';
+import type { Manifest, ManifestSecret, ManifestService } from './manifest.js';
+import { proxiesOf, usersByService, usesProxies } from './proxies.js';
+import type { NodePlace } from './resolve-params.js';
+import { resolveParams, runsOn, servicesOn } from './resolve-params.js';
+
+/** The input for a manifest. */
+export interface ManifestSources {
+  readonly spec: Spec;
+  readonly blueprints: BlueprintSet;
+  readonly clusterId: string;
+  readonly node: NodePlace;
+  readonly revision: number;
+  /** The version of each secret that the spec uses, by name. Default: none. */
+  readonly secrets?: Readonly<Record<string, string>>;
+  /** By service. Default: none. */
+  readonly images?: RevisionImages;
+}
+
+/**
+ * Compiles the manifest of one node at one revision: its services with parameters and inlined template files,
+ * ordered so that each follows the services that it needs. Throws `invalid_input` for problems that
+ * `checkSpec` would have found, without positions.
+ */
+export function compileManifest(sources: ManifestSources): Manifest {
+  const { spec, blueprints, clusterId, node, revision, secrets = {} } = sources;
+  const problems: Problem[] = [];
+  const services: ManifestService[] = [];
+  // Other nodes don't need it, and keep their content hash.
+  const users = mayOverflowTags(servicesOn(spec, node)) ? usersByService(spec, blueprints) : undefined;
+  for (const name of orderServices(spec.services)) {
+    const service = spec.services[name];
+    if (service === undefined || !runsOn(service, node)) continue;
+    const blueprint = blueprints.get(service.blueprint);
+    if (blueprint === undefined) {
+      problems.push({ message: `services.${name}: unknown blueprint "${service.blueprint}"` });
+      continue;
+    }
+    const params = resolveParams(blueprint, withBackendPort(service, spec, blueprints), node);
+    problems.push(...paramProblems(name, blueprint, params));
+    const placed = placeSecrets(params, secrets, `services.${name}.params`, problems);
+    const proxies = usesProxies(blueprint) ? proxiesOf(name, spec, blueprints) : undefined;
+    const images = Object.hasOwn(sources.images ?? {}, name) ? sources.images?.[name] : undefined;
+    services.push({
+      ...compileService(name, service, blueprint, { params, secrets: placed, proxies }),
+      ...(images === undefined ? {} : { images }),
+      ...(proxies === undefined && users?.has(name) ? { pooled: true as const } : {}),
+    });
+  }
+  if (problems.length > 0) throw problemsError(problems, 'spec-invalid');
+  return { format: 1, clusterId, node: node.name, revision, services };
+}
+
+/** Returns the same text for nodes whose manifests have the same content. */
+export function placementOf({ services }: Pick<Spec, 'services'>, node: NodePlace): string {
+  const placed = Object.entries(services).flatMap(([name, service]) => {
+    if (!runsOn(service, node)) return [];
+    const site = Object.hasOwn(service.perSite ?? {}, node.site) ? node.site : null;
+    return [[name, site, Object.hasOwn(service.perNode ?? {}, node.name) ? node.name : null]];
+  });
+  return JSON.stringify(placed);
+}
+
+function placeSecrets(
+  params: Params,
+  versions: Readonly<Record<string, string>>,
+  where: string,
+  problems: Problem[],
+): ManifestSecret[] {
+  return [...secretReferences(params)].flatMap(({ path, name }) => {
+    const version = Object.hasOwn(versions, name) ? versions[name] : undefined;
+    if (version !== undefined) return [{ path, name, version }];
+    problems.push({ message: `${where}: unknown secret "${name}"` });
+    return [];
+  });
+}
+
+function compileService(
+  name: string,
+  service: ServiceSpec,
+  blueprint: LoadedBlueprint,
+  given: {
+    readonly params: Params;
+    readonly secrets: readonly ManifestSecret[];
+    readonly proxies: readonly NodeSelector[] | undefined;
+  },
+): ManifestService {
+  const { params, secrets, proxies } = given;
+  const certificates = certificateReferences(blueprint, params);
+  const signingKeys = signingKeyReferences(blueprint, params);
+  return {
+    name,
+    blueprint: blueprint.name,
+    blueprintVersion: blueprint.version,
+    params,
+    // Omitted if empty, so that manifests without secrets keep their content hash.
+    ...(secrets.length === 0 ? {} : { secrets }),
+    ...(certificates.length === 0 ? {} : { certificates }),
+    ...(signingKeys.length === 0 ? {} : { signingKeys }),
+    ...(blueprint.publishes === undefined ? {} : { publishes: blueprint.publishes }),
+    ...(proxies === undefined ? {} : { proxies }),
+    ...(blueprint.peers !== undefined && Array.isArray(service.nodes)
+      ? { peers: service.nodes.toSorted() }
+      : {}),
+    variables: blueprint.variables ?? {},
+    steps: blueprint.steps,
+    process: blueprint.process,
+    ...(blueprint.ports === undefined ? {} : { ports: blueprint.ports }),
+    ...(blueprint.replaces === undefined ? {} : { replaces: blueprint.replaces }),
+    ...(blueprint.follows === undefined ? {} : { follows: blueprint.follows }),
+    health: blueprint.health ?? null,
+    ...(blueprint.drain === undefined ? {} : { drain: blueprint.drain }),
+    metrics: blueprint.metrics ?? [],
+    logs: blueprint.logs ?? [],
+    ...(blueprint.reports === undefined ? {} : { reports: blueprint.reports }),
+    ...(service.drift === 'repair' ? { drift: 'repair' } : {}),
+  };
+}
+
+function paramProblems(service: string, blueprint: LoadedBlueprint, params: Params): Problem[] {
+  return Object.entries(blueprint.parameters).flatMap(([name, schema]) => {
+    const value = params[name];
+    const where = `services.${service}.params.${name}`;
+    if (value === undefined)
+      return [{ message: `${where}: missing, and blueprint "${blueprint.name}" has no default` }];
+    const place = ['services', service, 'params', name];
+    return parameterMistakes(schema, value, place).map(({ message }) => ({ message }));
+  });
+}

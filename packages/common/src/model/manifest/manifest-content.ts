@@ -1,0 +1,60 @@
+import { createHash } from 'node:crypto';
+import { canonicalJson } from '../../wire/identity/canonical-json.js';
+import type { Manifest } from './manifest.js';
+
+/**
+ * The hashed content of a manifest: the canonical JSON of its format and services, without cluster, node and
+ * revision.
+ */
+export function manifestContent({ format, services }: Manifest): string {
+  return canonicalJson({ format, services });
+}
+
+/** The hash of a manifest's content, or of a spec's text: SHA-256, hex. */
+export function contentHash(content: string | Uint8Array): string {
+  return createHash('sha256').update(content).digest('hex');
+}
+
+function contentHead({ format }: Manifest): string {
+  return `{"format":${canonicalJson(format)},`;
+}
+
+/**
+ * The start of a manifest's canonical JSON, up to its services. In the order of RFC 8785, `services` is the
+ * last member, also in `content`.
+ */
+function payloadHead({ clusterId, format, node, revision }: Manifest): string {
+  return `${canonicalJson({ clusterId, format, node, revision }).slice(0, -1)},`;
+}
+
+/** Builds the signed bytes (the manifest's canonical JSON) from its content, which many nodes can share. */
+export function manifestPayload(manifest: Manifest, content: Buffer): Buffer {
+  const services = content.subarray(Buffer.byteLength(contentHead(manifest)));
+  return Buffer.concat([Buffer.from(payloadHead(manifest)), services]);
+}
+
+/**
+ * Extracts a manifest's content from the bytes that it was parsed from. If they aren't canonical JSON, the
+ * content is created again.
+ */
+export function contentOfPayload(manifest: Manifest, payload: Uint8Array): Buffer {
+  const bytes = Buffer.from(payload.buffer, payload.byteOffset, payload.byteLength);
+  const head = Buffer.from(payloadHead(manifest));
+  const services = Buffer.from('"services":[');
+  const isCanonical =
+    bytes.subarray(0, head.length).equals(head) &&
+    bytes.subarray(head.length, head.length + services.length).equals(services) &&
+    Object.keys(manifest).every((member) => members.has(member));
+  if (!isCanonical) return Buffer.from(manifestContent(manifest));
+  return Buffer.concat([Buffer.from(contentHead(manifest)), bytes.subarray(head.length)]);
+}
+
+const members: ReadonlySet<string> = new Set(['clusterId', 'format', 'node', 'revision', 'services']);
+
+/**
+ * The content hash of a manifest: SHA-256 (hex) of the canonical JSON of its format and services. Cluster,
+ * node and revision aren't part of it, so unchanged content keeps its hash across revisions.
+ */
+export function manifestHash(manifest: Manifest): string {
+  return contentHash(manifestContent(manifest));
+}

@@ -1,0 +1,91 @@
+import type { PinnedImages } from '../../artifacts/images/image.js';
+import type {
+  DrainDefinition,
+  FollowDefinition,
+  HealthCheck,
+  LogSource,
+  MetricSource,
+  PortDefinition,
+  ProcessDefinition,
+  ReplacedDefinition,
+  ReportDefinition,
+} from '../blueprint/blueprint.js';
+import type { Step } from '../blueprint/step.js';
+import type { NodeSelector, Params } from '../spec/spec.js';
+
+/** A secret in a service's parameters: its path in `params`, its name and version. */
+export interface ManifestSecret {
+  readonly path: readonly (string | number)[];
+  readonly name: string;
+  readonly version: string;
+}
+
+/** A certificate in a service's parameters. It has no version, because a renewal isn't a new revision. */
+export interface ManifestCertificate {
+  /** Its path in `params`. */
+  readonly path: readonly (string | number)[];
+  readonly name: string;
+}
+
+/** A set of signing keys in a service's parameters. Like a certificate, it has no version. */
+export interface ManifestSigningKey extends ManifestCertificate {
+  /** The service gets no private keys. */
+  readonly isPublic: boolean;
+}
+
+/** A service on one node: the blueprint's parts and the node's parameters, with unrendered templates. */
+export interface ManifestService {
+  readonly name: string;
+  readonly blueprint: string;
+  readonly blueprintVersion: string;
+  /** All parameters of the blueprint, including defaults. */
+  readonly params: Params;
+  /**
+   * The secrets in `params` (`{ secret: NAME }`); absent if there are none. Their values are sent encrypted,
+   * separately from the manifest.
+   */
+  readonly secrets?: readonly ManifestSecret[];
+  /** The certificates in `params` (`{ certificate: NAME }`); absent if there are none. */
+  readonly certificates?: readonly ManifestCertificate[];
+  /** The signing keys in `params` (`{ signingKey: NAME }`); absent if there are none. */
+  readonly signingKeys?: readonly ManifestSigningKey[];
+  /** The images of its container on any node. Absent without a container, and on a standalone host. */
+  readonly images?: PinnedImages;
+  /** See `Blueprint.publishes`. */
+  readonly publishes?: string;
+  /** Nodes that run load balancers for this service; absent if its templates don't use `proxies`. */
+  readonly proxies?: readonly NodeSelector[];
+  /** Other services refer to it. Only set without `proxies`, and on nodes whose services may not fit into the tags. */
+  readonly pooled?: true;
+  /** The names of all nodes of the service, sorted; absent if its blueprint has no `peers`. */
+  readonly peers?: readonly string[];
+  readonly variables: Readonly<Record<string, string>>;
+  /** In order, with template files inlined as `TemplateSource`. */
+  readonly steps: readonly Step[];
+  readonly process: ProcessDefinition;
+  /** Absent: not known. */
+  readonly ports?: readonly PortDefinition[];
+  /** Absent: not known. */
+  readonly replaces?: readonly ReplacedDefinition[];
+  /** Absent: nothing. */
+  readonly follows?: FollowDefinition;
+  readonly health: HealthCheck | null;
+  /** Absent: the service isn't drained. */
+  readonly drain?: DrainDefinition;
+  readonly metrics: readonly MetricSource[];
+  readonly logs: readonly LogSource[];
+  /** Absent: none. */
+  readonly reports?: readonly ReportDefinition[];
+  /** Absent: drift is only reported. Manifests from before this key keep their content hash. */
+  readonly drift?: 'repair';
+}
+
+/** The desired state of one node at one revision. The controller signs it, the agent applies it. */
+export interface Manifest {
+  readonly format: 1;
+  readonly clusterId: string;
+  readonly node: string;
+  readonly revision: number;
+  /** In the order in which they are applied. */
+  readonly services: readonly ManifestService[];
+}

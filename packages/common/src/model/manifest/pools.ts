@@ -1,0 +1,90 @@
+import { isMapping } from '../../base/config/is-mapping.js';
+import type { DocumentPath } from '../../base/config/yaml-document.js';
+import type { BlueprintSet } from '../blueprint/blueprint-set.js';
+import { parameterPlaces } from '../blueprint/schema-places.js';
+import type { Params, Spec } from '../spec/spec.js';
+import { mainPort, withBackendPort } from './backend-ports.js';
+import { resolveEachLayer } from './resolve-params.js';
+
+/** The nodes of a service as backends of a load balancer. */
+export interface Pool {
+  readonly balancer: string;
+  readonly service: string;
+  readonly port: number;
+  readonly protocol: 'http' | 'https' | 'tcp';
+  /** The load balancer keeps clients on one node, so a node may get no requests. */
+  readonly isSticky: boolean;
+}
+
+/**
+ * The pools of a spec: each parameter that refers to a service and has `backendPort` or `port` beside it. The rest
+ * follows from the parameters of the built-in load balancers.
+ */
+export function poolsOf({ services }: Pick<Spec, 'services'>, blueprints: BlueprintSet): Pool[] {
+  const pools = Object.entries(services).flatMap(([balancer, one]) => {
+    const blueprint = blueprints.get(one.blueprint);
+    if (blueprint === undefined) return [];
+    return resolveEachLayer(blueprint, withBackendPort(one, { services }, blueprints)).flatMap(({ params }) =>
+      parameterPlaces(blueprint, params).flatMap(({ path, schema, value }) =>
+        schema['refersTo'] === 'service' && typeof value === 'string' && Object.hasOwn(services, value)
+          ? poolAt(balancer, value, params, path)
+          : [],
+      ),
+    );
+  });
+  return [...new Map(pools.map((pool) => [JSON.stringify(pool), pool])).values()];
+}
+
+/** Warnings about pools with a port that no parameter of their service has. */
+export function backendPortWarnings(spec: Pick<Spec, 'services'>, blueprints: BlueprintSet): string[] {
+  const warnings = poolsOf(spec, blueprints).flatMap(({ balancer, service, port }) => {
+    const [own, behind] = [mainPort(spec, service, blueprints), spec.services[service]];
+    const blueprint = behind && blueprints.get(behind.blueprint);
+    if (own === undefined || behind === undefined || blueprint === undefined) return [];
+    const params = JSON.stringify(resolveEachLayer(blueprint, behind).map((layer) => layer.params));
+    return new RegExp(`\\b${port}\\b`).test(params)
+      ? []
+      : [`${balancer} sends requests to port ${port} of ${service}, but ${service} listens on ${own}`];
+  });
+  return [...new Set(warnings)];
+}
+
+function poolAt(balancer: string, service: string, params: Params, path: DocumentPath): Pool[] {
+  const beside = path
+    .slice(0, -1)
+    .reduce<unknown>((place, key) => (place as Params | undefined)?.[key], params);
+  if (!isMapping(beside)) return [];
+  const port = beside['backendPort'] ?? beside['port'];
+  if (typeof port !== 'number' || port === 0) return [];
+  const isNamed = path[0] === 'backends';
+  const isHttp = !isNamed || routesOf(params).some(({ backends }) => backends.includes(String(path[1])));
+  const protocol = isHttp ? (beside['tls'] ? 'https' : 'http') : 'tcp';
+  const isSticky = ((isNamed ? beside : params)['sticky'] ?? 'none') !== 'none';
+  return [{ balancer, service, port, protocol, isSticky }];
+}
+
+/** A route of a load balancer. */
+export interface BalancerRoute {
+  /** A name that it matches; empty: any. */
+  readonly host: string;
+  readonly path: string;
+  /** Names in the parameter `backends`. */
+  readonly backends: readonly string[];
+}
+
+/** The routes in a load balancer's parameters `paths` and `sites`. */
+export function routesOf({ paths, sites }: Params): BalancerRoute[] {
+  const mappings = (list: unknown) => (Array.isArray(list) ? list.filter(isMapping) : []);
+  const routeOf = (host: string, { path, backend, split }: Readonly<Record<string, unknown>>) => ({
+    host,
+    path: typeof path === 'string' && path.startsWith('/') ? path : '/',
+    backends: typeof backend === 'string' ? [backend] : Object.keys(isMapping(split) ? split : {}),
+  });
+  return [
+    ...mappings(paths).map((rule) => routeOf('', rule)),
+    ...mappings(sites).flatMap((site) => {
+      const host = String(Array.isArray(site['hosts']) ? site['hosts'][0] : '').replace('*', 'www');
+      return [...mappings(site['routes']), site].map((route) => routeOf(host, route));
+    }),
+  ];
+}

@@ -1,0 +1,124 @@
+import type { DocumentPath } from '../../base/config/yaml-document.js';
+import type { Blueprint, ParameterSchema } from '../blueprint/blueprint.js';
+import type { Params, ParamValue, ServiceSpec, Spec } from '../spec/spec.js';
+
+/** The part of a node that selectors and overrides use. */
+export interface NodePlace {
+  readonly name: string;
+  readonly site: string;
+}
+
+/** Longer lists of nodes are looked up in a set, because callers ask for every node of the cluster. */
+const longestSearched = 16;
+const nameSets = new WeakMap<readonly string[], ReadonlySet<string>>();
+
+/** Whether a service runs on a node. */
+export function runsOn(service: Pick<ServiceSpec, 'nodes'>, node: NodePlace): boolean {
+  const { nodes } = service;
+  if (nodes === 'all') return true;
+  if ('site' in nodes) return nodes.site === node.site;
+  if (nodes.length <= longestSearched) return nodes.includes(node.name);
+  const names = nameSets.get(nodes) ?? new Set(nodes);
+  nameSets.set(nodes, names);
+  return names.has(node.name);
+}
+
+/** The names of the services that run on a node. */
+export function servicesOn({ services }: Pick<Spec, 'services'>, node: NodePlace): string[] {
+  return Object.entries(services).flatMap(([name, service]) => (runsOn(service, node) ? name : []));
+}
+
+/** One place in a service that sets parameters. */
+export interface ParamLayer {
+  /** The path within the service: `['params']`, `['perNode', 'n1']`. */
+  readonly path: DocumentPath;
+  readonly params: Params;
+}
+
+/** Parameters after defaults and overrides. */
+export interface ResolvedParams {
+  /** By the parameters' present names. */
+  readonly params: Params;
+  /** Converts a path in `params` to the path within the service at which the spec sets that value. */
+  readonly sourceOf: (path: DocumentPath) => DocumentPath;
+  /** The paths of the layers after `params`. */
+  readonly overrides: readonly DocumentPath[];
+}
+
+/** The layers of a service, with overrides last: all of them, or those that apply to a node. */
+export function paramLayers(service: ServiceSpec, node?: NodePlace): ParamLayer[] {
+  const overrides = (key: 'perSite' | 'perNode', only: string | undefined) => {
+    const layers = service[key] ?? {};
+    return (only === undefined ? Object.keys(layers) : [only])
+      .filter((name) => Object.hasOwn(layers, name))
+      .map((name) => ({ path: [key, name], params: layers[name] ?? {} }));
+  };
+  return [
+    { path: ['params'], params: service.params ?? {} },
+    ...overrides('perSite', node?.site),
+    ...overrides('perNode', node?.name),
+  ];
+}
+
+/** The key by which a layer sets a parameter: its name or its former name. Undefined if it doesn't. */
+export function keyIn(params: Params, name: string, { formerName }: ParameterSchema): string | undefined {
+  return [name, formerName].find((key) => key !== undefined && Object.hasOwn(params, key));
+}
+
+/** Applies layers to the blueprint's defaults. Values are replaced as a whole. */
+export function resolveLayers(
+  { parameters }: Pick<Blueprint, 'parameters'>,
+  layers: readonly ParamLayer[],
+): ResolvedParams {
+  const params: Record<string, ParamValue> = {};
+  const sources = new Map<string | number, DocumentPath>();
+  for (const [name, schema] of Object.entries(parameters)) {
+    let value = schema.default as ParamValue | undefined;
+    for (const layer of layers) {
+      const key = keyIn(layer.params, name, schema);
+      if (key === undefined || layer.params[key] === undefined) continue;
+      value = layer.params[key];
+      sources.set(name, [...layer.path, key]);
+    }
+    if (value !== undefined) params[name] = value;
+  }
+  const sourceOf = (path: DocumentPath) => {
+    const source = sources.get(path[0] ?? '');
+    return source === undefined ? ['params', ...path] : [...source, ...path.slice(1)];
+  };
+  return { params, sourceOf, overrides: layers.slice(1).map(({ path }) => path) };
+}
+
+/**
+ * The parameters of a service on one node: the blueprint's defaults, overridden by `params`, then `perSite`,
+ * then `perNode`. Parameters without a value are left out.
+ */
+export function resolveParams(blueprint: Blueprint, service: ServiceSpec, node: NodePlace): Params {
+  return resolveLayers(blueprint, paramLayers(service, node)).params;
+}
+
+/** The parameters that `params` gives, and those that each override gives on top of it. */
+export function resolveEachLayer(
+  blueprint: Pick<Blueprint, 'parameters'>,
+  service: ServiceSpec,
+): ResolvedParams[] {
+  const layers = paramLayers(service);
+  const base = layers.slice(0, 1);
+  const stacks = [base, ...layers.slice(1).map((layer) => [...base, layer])];
+  return stacks.map((stack) => resolveLayers(blueprint, stack));
+}
+
+/**
+ * The parameters of a service on these nodes, once for each combination of layers. If it runs on none of them:
+ * those that `params` gives.
+ */
+export function resolveOnNodes(
+  blueprint: Pick<Blueprint, 'parameters'>,
+  service: ServiceSpec,
+  nodes: readonly NodePlace[],
+): ResolvedParams[] {
+  const stacks = nodes.filter((node) => runsOn(service, node)).map((node) => paramLayers(service, node));
+  if (stacks.length === 0) stacks.push(paramLayers(service).slice(0, 1));
+  const distinct = new Map(stacks.map((layers) => [JSON.stringify(layers.map(({ path }) => path)), layers]));
+  return [...distinct.values()].map((layers) => resolveLayers(blueprint, layers));
+}
