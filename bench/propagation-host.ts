@@ -1,12 +1,12 @@
 // What the nodes of the propagation benchmark report about hosts that don't exist.
 import { randomUUID } from 'node:crypto';
 import type { Manifest, NodeReport } from '@shoal/common';
-import type { ControllerLink } from '../packages/agent/src/link/link.js';
+import type { ControllerLink } from '../packages/agent/src/cluster/link/link.js';
 
 const agent = new URL('../../packages/agent/dist', import.meta.url).pathname;
 const { statBatch } = (await import(
-  `${agent}/link/batches.js`
-)) as typeof import('../packages/agent/src/link/batches.js');
+  `${agent}/cluster/link/batches.js`
+)) as typeof import('../packages/agent/src/cluster/link/batches.js');
 const { HostSampler } = (await import(
   `${agent}/observe/host/host-sampler.js`
 )) as typeof import('../packages/agent/src/observe/host/host-sampler.js');

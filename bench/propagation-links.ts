@@ -1,6 +1,6 @@
 import { canonicalJson, createLogger, type Manifest, type NodeReport } from '@shoal/common';
-import type { NodeIdentity } from '../packages/agent/src/enrol/stored-identity.js';
-import type { ControllerLink } from '../packages/agent/src/link/link.js';
+import type { ControllerLink } from '../packages/agent/src/cluster/link/link.js';
+import type { NodeIdentity } from '../packages/agent/src/trust/enrol/stored-identity.js';
 import { enrollNodes } from './enroll-nodes.js';
 import { hostState, sendSamples, statusesOf } from './propagation-host.js';
 import { type Arrival, usesPerToken } from './propagation-messages.js';
@@ -8,8 +8,8 @@ import { inTurn } from './propagation-turns.js';
 
 const agent = new URL('../../packages/agent/dist', import.meta.url).pathname;
 const { ControllerLink: Link } = (await import(
-  `${agent}/link/link.js`
-)) as typeof import('../packages/agent/src/link/link.js');
+  `${agent}/cluster/link/link.js`
+)) as typeof import('../packages/agent/src/cluster/link/link.js');
 
 const logger = createLogger({ name: 'link', level: 'silent' });
 

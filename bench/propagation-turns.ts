@@ -2,8 +2,8 @@
 // before it read its sockets again, pings would time out, which wouldn't happen on hosts of their own.
 const agent = new URL('../../packages/agent/dist', import.meta.url).pathname;
 const { Offers } = (await import(
-  `${agent}/link/offers.js`
-)) as typeof import('../packages/agent/src/link/offers.js');
+  `${agent}/cluster/link/offers.js`
+)) as typeof import('../packages/agent/src/cluster/link/offers.js');
 
 const waiting: (() => void)[] = [];
 

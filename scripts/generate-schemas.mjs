@@ -15,7 +15,7 @@ execFileSync(join(root, 'node_modules/.bin/tsc'), ['-b', 'packages/agent', 'pack
 });
 const common = await import(join(root, 'packages/common/dist/index.js'));
 const { ownKeywords } = await import(join(root, 'packages/common/dist/base/config/validator.js'));
-const agent = await import(join(root, 'packages/agent/dist/config.js'));
+const agent = await import(join(root, 'packages/agent/dist/host/config.js'));
 const controller = await import(join(root, 'packages/controller/dist/base/config/config.js'));
 
 /** Keywords that only our own checks know, or that say what `title` and notes say. */

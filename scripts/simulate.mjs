@@ -11,7 +11,7 @@ const forScale = {
   env: { ...process.env, GLIBC_TUNABLES: 'glibc.malloc.hugetlb=1' },
 };
 const others = new Map([
-  ['lease', 'packages/agent/dist/lease/sim/main.js'],
+  ['lease', 'packages/agent/dist/trust/lease/sim/main.js'],
   ['placement', 'packages/controller/dist/changes/placement/sim/main.js'],
 ]);
 const asked = process.argv.slice(2);

@@ -1,13 +1,13 @@
 import { once } from 'node:events';
 import { open } from 'node:fs/promises';
 import { type BatchAck__Output, services } from '@shoal/common';
-import type { NodeIdentity } from '../../packages/agent/src/enrol/stored-identity.js';
+import type { NodeIdentity } from '../../packages/agent/src/trust/enrol/stored-identity.js';
 import { timeOfLine } from './text.js';
 
 const agent = new URL('../../../packages/agent/dist', import.meta.url).pathname;
 const { linkClient } = (await import(
-  `${agent}/enrol/channel.js`
-)) as typeof import('../../packages/agent/src/enrol/channel.js');
+  `${agent}/trust/enrol/channel.js`
+)) as typeof import('../../packages/agent/src/trust/enrol/channel.js');
 
 /** As an agent's spool and shipper have them: bytes in a batch, and lines without an acknowledgment. */
 const batchBytes = 256 * 1024;

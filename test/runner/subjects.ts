@@ -66,7 +66,7 @@ export const subjects: readonly Subject[] = [
     [lab('blueprint.'), integration('blueprint. bad-input. schemas. mixed-versions. demo. first-steps.')],
   ),
   subject(
-    [controller('records/vault/'), agent('secrets/'), cli('commands/secret.')],
+    [controller('records/vault/'), agent('trust/secrets/'), cli('commands/secret.')],
     [integration('secrets.')],
   ),
 
@@ -89,7 +89,7 @@ export const subjects: readonly Subject[] = [
       controller(
         'fleet/license fleet/license/license observe/alerts/refused-requests.test.ts observe/alerts/refused-requests.ts',
       ),
-      agent('lease/'),
+      agent('trust/lease/'),
       common('license/ license/lease/'),
       cli('license output/issue-warnings.ts'),
     ],
@@ -111,7 +111,7 @@ export const subjects: readonly Subject[] = [
       controller(
         'upkeep/additions/ upkeep/host-check/ upkeep/names/ upkeep/adoption/ upkeep/packages/ people/enrol/',
       ),
-      agent('names/ enrol/ converge/adopt/'),
+      agent('upkeep/names/ trust/enrol/ converge/adopt/'),
       cli('hosts/ packages/ commands/host'),
       blueprints('adopted-'),
       docs('hosts.md adopt.md offline.md networks.md systems.md'),
@@ -149,7 +149,7 @@ export const subjects: readonly Subject[] = [
       controller(
         'upkeep/upgrade/ upkeep/maintenance/ fleet/nodes/failure-drains.ts upkeep/system-update upkeep/system-update/system-update',
       ),
-      agent('upgrade/ maintenance/ system-update/'),
+      agent('upkeep/upgrade/ upkeep/maintenance/ upkeep/system-update/'),
       cli('upgrade/'),
     ],
     [
@@ -205,7 +205,7 @@ export const subjects: readonly Subject[] = [
   subject(
     [
       controller('edge/acme/ records/certificates/ fleet/certificate-delivery/'),
-      agent('certificates/ converge/certificates/'),
+      agent('trust/certificates/ converge/certificates/'),
     ],
     [lab('alone/edge-certificate. edge-bad-input.'), integration('acme. node-certificates.')],
   ),

@@ -7,9 +7,9 @@ import { ownNetwork } from '@shoal/common/testing/own-network';
 import { until } from '@shoal/common/testing/until';
 import t from 'tap';
 import { Agent } from './agent.js';
-import { readAgentConfig } from './config.js';
 import type { Converger } from './converge/converger.js';
 import { createConverger } from './converge/create-converger.js';
+import { readAgentConfig } from './host/config.js';
 
 const host = `${await ownNetwork('127.50')}.1`;
 const outside = `${host}:9894`;

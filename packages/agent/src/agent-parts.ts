@@ -1,12 +1,12 @@
 import type { BanStore } from '@shoal/common';
 import type { ClusterNode } from './cluster/cluster-node.js';
+import type { Standalone } from './cluster/standalone/standalone.js';
 import type { Converger } from './converge/converger.js';
-import type { IdentityKeeper } from './enrol/identity-keeper.js';
-import type { LeaseKeeper } from './lease/lease-keeper.js';
 import type { Membership } from './membership/membership.js';
-import type { HostNames } from './names/host-names.js';
 import type { Telemetry } from './observe/telemetry.js';
-import type { Standalone } from './standalone/standalone.js';
+import type { IdentityKeeper } from './trust/enrol/identity-keeper.js';
+import type { LeaseKeeper } from './trust/lease/lease-keeper.js';
+import type { HostNames } from './upkeep/names/host-names.js';
 
 /**
  * The parts of an agent. Data travels through them like this:

@@ -1,9 +1,9 @@
 import { version } from '@shoal/common';
 import type { AgentParts } from './agent-parts.js';
-import type { AgentConfig } from './config.js';
-import type { NodeIdentity } from './enrol/stored-identity.js';
-import type { ControllerLink } from './link/link.js';
+import type { ControllerLink } from './cluster/link/link.js';
+import type { AgentConfig } from './host/config.js';
 import type { AgentStatus } from './local-api/status.js';
+import type { NodeIdentity } from './trust/enrol/stored-identity.js';
 
 /** The present state of the agent. */
 export function agentStatus(parts: AgentParts, config: AgentConfig, startedAt: number): AgentStatus {

@@ -4,11 +4,11 @@ import { Backoff, type BackoffLimits, createLogger, type Manifest } from '@shoal
 import { ownNetwork } from '@shoal/common/testing/own-network';
 import type { Test } from 'tap';
 import { Agent } from './agent.js';
-import { readAgentConfig } from './config.js';
 import type { ConvergeListener, TemplateFacts } from './converge/converger.js';
 import type { AgentSeams } from './create-parts.js';
 import { FakeController } from './fake-controller.test.support.js';
 import { FakeConverger } from './fake-converger.test.support.js';
+import { readAgentConfig } from './host/config.js';
 
 const network = await ownNetwork('127.50');
 let nextHost = 1;

@@ -9,9 +9,8 @@ import {
 } from '@shoal/common';
 import type { AgentParts } from './agent-parts.js';
 import { agentStatus } from './agent-status.js';
-import type { AgentConfig } from './config.js';
 import { type AgentSeams, createParts } from './create-parts.js';
-import { IdentityKeeper } from './enrol/identity-keeper.js';
+import type { AgentConfig } from './host/config.js';
 import { hostFacts } from './host/host-facts.js';
 import { banRoutes } from './local-api/ban-routes.js';
 import { HealthAnswers } from './local-api/health-answers.js';
@@ -20,8 +19,9 @@ import { LocalApi } from './local-api/local-api.js';
 import { metricsSnapshot } from './local-api/snapshot.js';
 import type { AgentStatus } from './local-api/status.js';
 import { addressHints, ownAddress } from './membership/own-address.js';
-import { SecretStore } from './secrets/secret-store.js';
-import { confirmSharedUpgrade } from './upgrade/shared-host.js';
+import { IdentityKeeper } from './trust/enrol/identity-keeper.js';
+import { SecretStore } from './trust/secrets/secret-store.js';
+import { confirmSharedUpgrade } from './upkeep/upgrade/shared-host.js';
 
 /** The agent of a host: starts its parts in order, and stops them in reverse. */
 export class Agent {

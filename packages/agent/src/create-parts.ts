@@ -3,19 +3,19 @@ import { Backoff, BanGossip, BanStore } from '@shoal/common';
 import type { GossipOptions } from '@shoal/gossip';
 import type { AgentParts } from './agent-parts.js';
 import { ClusterNode } from './cluster/cluster-node.js';
-import type { AgentConfig } from './config.js';
+import { linkPackages } from './cluster/link/link-packages.js';
+import { linkSigning } from './cluster/link/link-signing.js';
+import { Standalone } from './cluster/standalone/standalone.js';
 import type { Converger } from './converge/converger.js';
 import { createConverger } from './converge/create-converger.js';
-import type { IdentityKeeper } from './enrol/identity-keeper.js';
 import { gossipFacts, healthFacts, templateFacts } from './facts.js';
-import { LeaseKeeper } from './lease/lease-keeper.js';
-import { linkPackages } from './link/link-packages.js';
-import { linkSigning } from './link/link-signing.js';
+import type { AgentConfig } from './host/config.js';
 import { Membership } from './membership/membership.js';
-import { HostNames } from './names/host-names.js';
 import { Telemetry } from './observe/telemetry.js';
-import type { SecretStore } from './secrets/secret-store.js';
-import { Standalone } from './standalone/standalone.js';
+import type { IdentityKeeper } from './trust/enrol/identity-keeper.js';
+import { LeaseKeeper } from './trust/lease/lease-keeper.js';
+import type { SecretStore } from './trust/secrets/secret-store.js';
+import { HostNames } from './upkeep/names/host-names.js';
 
 /** What the parts are created from. */
 export interface AgentBasis {

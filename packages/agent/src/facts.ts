@@ -1,9 +1,9 @@
 import { parseAddress, version } from '@shoal/common';
 import type { AgentParts } from './agent-parts.js';
-import type { AgentConfig } from './config.js';
+import { standaloneClusterId } from './cluster/standalone/compile-local.js';
 import type { HealthFacts, TemplateFacts } from './converge/converger.js';
+import type { AgentConfig } from './host/config.js';
 import type { NodeFacts } from './membership/tags.js';
-import { standaloneClusterId } from './standalone/compile-local.js';
 
 /** What templates know about this node and its cluster. `facts`: about the host. */
 export function templateFacts(

@@ -1,14 +1,14 @@
 import { runUntilSignal } from '@shoal/common';
 import { Agent } from './agent.js';
-import { type AgentConfig, type AgentConfigSources, readAgentConfig } from './config.js';
 import { compileWhenBusy } from './host/compile-when-busy.js';
+import { type AgentConfig, type AgentConfigSources, readAgentConfig } from './host/config.js';
 import { freeWhenIdle } from './host/free-when-idle.js';
 
-export type { AgentConfig, AgentConfigSources } from './config.js';
-export { resetAgent } from './enrol/reset.js';
+export type { AgentConfig, AgentConfigSources } from './host/config.js';
 export { type InspectedAgent, inspectAgent } from './inspect.js';
 export type { AgentStatus } from './local-api/status.js';
 export { stopServices } from './stop-services.js';
+export { resetAgent } from './trust/enrol/reset.js';
 
 /** An agent in this process. */
 export interface RunningAgent {

@@ -1,10 +1,10 @@
 import { lockDirectory } from '@shoal/common';
-import { type AgentConfigSources, readAgentConfig } from './config.js';
 import { convergePaths } from './converge/paths.js';
 import { StateFile } from './converge/state.js';
 import { runCommand } from './host/command.js';
-import { SecretStore } from './secrets/secret-store.js';
+import { type AgentConfigSources, readAgentConfig } from './host/config.js';
 import { changeUnit, showUnit } from './supervise/systemctl.js';
+import { SecretStore } from './trust/secrets/secret-store.js';
 
 /**
  * Stops and disables the units of this host's services, in reverse order. Their files and packages stay.

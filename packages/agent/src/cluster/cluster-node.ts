@@ -1,11 +1,11 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { ShoalError } from '@shoal/common';
-import { readableToken } from '../enrol/configured-token.js';
 import { OpenProblem } from '../host/open-problem.js';
-import { receiveLease } from '../lease/lease-contact.js';
 import { AddressWatch } from '../membership/address-watch.js';
 import { addressHints } from '../membership/own-address.js';
-import { AddressChoice } from '../names/address-choice.js';
+import { readableToken } from '../trust/enrol/configured-token.js';
+import { receiveLease } from '../trust/lease/lease-contact.js';
+import { AddressChoice } from '../upkeep/names/address-choice.js';
 import { Connection } from './connection.js';
 import { enrollNode } from './enrollment.js';
 import type { ClusterOptions } from './options.js';

@@ -1,19 +1,19 @@
 import { randomUUID } from 'node:crypto';
 import { type Hello, type NodeReport, Parts, version } from '@shoal/common';
-import { CheckpointFiles } from '../enrol/checkpoint-files.js';
-import { CertificateRenewal } from '../enrol/renew.js';
-import type { NodeIdentity } from '../enrol/stored-identity.js';
-import { leaseReport, longestWait, receiveLease, whyNoManifests } from '../lease/lease-contact.js';
-import type { LeaseAction } from '../lease/lease-keeper.js';
-import type { ControllerAddresses } from '../link/controller-addresses.js';
-import { createShippers } from '../link/create-shippers.js';
-import { ControllerLink, type LinkOptions } from '../link/link.js';
 import { KeyChanges } from '../membership/key-changes.js';
 import { Presence } from '../membership/presence.js';
+import { CheckpointFiles } from '../trust/enrol/checkpoint-files.js';
+import { CertificateRenewal } from '../trust/enrol/renew.js';
+import type { NodeIdentity } from '../trust/enrol/stored-identity.js';
+import { leaseReport, longestWait, receiveLease, whyNoManifests } from '../trust/lease/lease-contact.js';
+import type { LeaseAction } from '../trust/lease/lease-keeper.js';
 import { EnrollAgain } from './enroll-again.js';
 import { findController } from './find-controller.js';
 import { HostMaintenance } from './host-maintenance.js';
 import { hostState } from './host-state.js';
+import type { ControllerAddresses } from './link/controller-addresses.js';
+import { createShippers } from './link/create-shippers.js';
+import { ControllerLink, type LinkOptions } from './link/link.js';
 import type { ClusterOptions } from './options.js';
 
 /** Handles the messages whose effects outlast a connection. */

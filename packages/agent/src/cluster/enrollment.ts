@@ -1,8 +1,8 @@
 import type { SignedDocument__Output } from '@shoal/common';
-import { enrollUntilDone } from '../enrol/enroll.js';
-import { clearPendingKey, pendingKey } from '../enrol/pending-key.js';
-import { clearRemovedMark } from '../enrol/removed-mark.js';
 import type { OpenProblem } from '../host/open-problem.js';
+import { enrollUntilDone } from '../trust/enrol/enroll.js';
+import { clearPendingKey, pendingKey } from '../trust/enrol/pending-key.js';
+import { clearRemovedMark } from '../trust/enrol/removed-mark.js';
 import type { ClusterOptions } from './options.js';
 
 /**

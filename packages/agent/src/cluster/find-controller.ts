@@ -1,7 +1,7 @@
 import { randomInt, X509Certificate } from 'node:crypto';
 import { certificateFingerprint, exchangeClaims, fetchCaByFingerprint, parseAddress } from '@shoal/common';
-import { defaultControllerPort } from '../enrol/channel.js';
-import { ControllerAddresses } from '../link/controller-addresses.js';
+import { defaultControllerPort } from '../trust/enrol/channel.js';
+import { ControllerAddresses } from './link/controller-addresses.js';
 import type { ClusterOptions } from './options.js';
 
 /** How many members are asked after each failed attempt to connect. */

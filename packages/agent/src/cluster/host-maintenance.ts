@@ -1,14 +1,14 @@
 import type { NodeReport } from '@shoal/common';
 import { systemClock as clock } from '../host/clock.js';
 import { isRedHat } from '../host/host-facts.js';
-import type { ControllerLink } from '../link/link.js';
-import { ServiceChecks } from '../maintenance/service-checks.js';
-import { TaskRunner } from '../maintenance/task-runner.js';
-import { AptSystem } from '../system-update/apt-system.js';
-import { DnfSystem } from '../system-update/dnf-system.js';
-import { managesHost } from '../system-update/systemd-host.js';
-import { UpdateTask } from '../system-update/update-task.js';
-import { UpdateWatch } from '../system-update/update-watch.js';
+import { ServiceChecks } from '../upkeep/maintenance/service-checks.js';
+import { TaskRunner } from '../upkeep/maintenance/task-runner.js';
+import { AptSystem } from '../upkeep/system-update/apt-system.js';
+import { DnfSystem } from '../upkeep/system-update/dnf-system.js';
+import { managesHost } from '../upkeep/system-update/systemd-host.js';
+import { UpdateTask } from '../upkeep/system-update/update-task.js';
+import { UpdateWatch } from '../upkeep/system-update/update-watch.js';
+import type { ControllerLink } from './link/link.js';
 import type { ClusterOptions } from './options.js';
 import { taskHandlers } from './task-handlers.js';
 

@@ -1,12 +1,12 @@
 import type { Backoff, Logger } from '@shoal/common';
-import type { AgentConfig, ClusterConfig } from '../config.js';
 import type { Converger } from '../converge/converger.js';
-import type { IdentityKeeper } from '../enrol/identity-keeper.js';
-import type { LeaseKeeper } from '../lease/lease-keeper.js';
+import type { AgentConfig, ClusterConfig } from '../host/config.js';
 import type { Membership } from '../membership/membership.js';
-import type { HostNames } from '../names/host-names.js';
 import type { Telemetry } from '../observe/telemetry.js';
-import type { SecretStore } from '../secrets/secret-store.js';
+import type { IdentityKeeper } from '../trust/enrol/identity-keeper.js';
+import type { LeaseKeeper } from '../trust/lease/lease-keeper.js';
+import type { SecretStore } from '../trust/secrets/secret-store.js';
+import type { HostNames } from '../upkeep/names/host-names.js';
 
 /** What a node needs to take part in its cluster. */
 export interface ClusterOptions {

@@ -1,5 +1,5 @@
-import { readableToken } from '../enrol/configured-token.js';
-import { isRemovedWithToken, writeRemovedMark } from '../enrol/removed-mark.js';
+import { readableToken } from '../trust/enrol/configured-token.js';
+import { isRemovedWithToken, writeRemovedMark } from '../trust/enrol/removed-mark.js';
 import type { Connection } from './connection.js';
 import type { ClusterOptions } from './options.js';
 

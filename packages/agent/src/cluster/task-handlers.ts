@@ -1,8 +1,8 @@
 import { type LinkClient, packageKeysFile, version } from '@shoal/common';
-import type { TaskHandler } from '../maintenance/task-handler.js';
-import { agentHost, downloadDirectory } from '../upgrade/agent-host.js';
-import { overLink } from '../upgrade/download.js';
-import { UpgradeTask } from '../upgrade/upgrade-task.js';
+import type { TaskHandler } from '../upkeep/maintenance/task-handler.js';
+import { agentHost, downloadDirectory } from '../upkeep/upgrade/agent-host.js';
+import { overLink } from '../upkeep/upgrade/download.js';
+import { UpgradeTask } from '../upkeep/upgrade/upgrade-task.js';
 import type { ClusterOptions } from './options.js';
 
 /** The kinds of maintenance that this agent can do. `client`: that of the open link. */

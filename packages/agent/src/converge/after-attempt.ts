@@ -1,5 +1,5 @@
 import { formatDuration, type Logger, type Manifest, redactTexts } from '@shoal/common';
-import type { SecretStore } from '../secrets/secret-store.js';
+import type { SecretStore } from '../trust/secrets/secret-store.js';
 import type { Outcome } from './attempt/attempts.js';
 import type { NodeSupply } from './certificates/node-supply.js';
 import type { ConvergeListener } from './converger.js';

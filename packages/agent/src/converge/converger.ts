@@ -8,12 +8,12 @@ import type {
   StepDifference,
   StepEvent,
 } from '@shoal/common';
-import type { Supply } from '../certificates/supply.js';
-import type { Grant } from '../lease/lease-states.js';
 import type { Enrolled } from '../membership/enrolled.js';
 import type { BackendPorts } from '../membership/offline-backends.js';
 import type { ObservedService } from '../observe/observed-service.js';
-import type { SecretValue } from '../secrets/secret-store.js';
+import type { Supply } from '../trust/certificates/supply.js';
+import type { Grant } from '../trust/lease/lease-states.js';
+import type { SecretValue } from '../trust/secrets/secret-store.js';
 import type { ConvergeState, Failure } from './state.js';
 
 /**

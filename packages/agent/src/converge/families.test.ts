@@ -1,6 +1,6 @@
 import type { Params } from '@shoal/common';
 import t from 'tap';
-import { freeGrant } from '../lease/lease-machine.js';
+import { freeGrant } from '../trust/lease/lease-machine.js';
 import { oneService } from './one-service.test.support.js';
 import { templateContext } from './render/context.js';
 import { renderService } from './render/render-service.js';

@@ -1,5 +1,5 @@
 import type { Manifest, ManifestService } from '@shoal/common';
-import type { SecretStore, SecretValue } from '../secrets/secret-store.js';
+import type { SecretStore, SecretValue } from '../trust/secrets/secret-store.js';
 import { StepFailed } from './attempt/step-failed.js';
 import type { NodeSupply } from './certificates/node-supply.js';
 import type { Borrowed } from './certificates/service-supply.js';

@@ -14,8 +14,8 @@ import {
 } from '@shoal/common';
 import { until } from '@shoal/common/testing/until';
 import { t } from 'tap';
-import { heldKeySetOf } from '../certificates/held-key-set.js';
-import { noSupply } from '../certificates/supply.js';
+import { heldKeySetOf } from '../trust/certificates/held-key-set.js';
+import { noSupply } from '../trust/certificates/supply.js';
 import { dataDirectory } from './balancers.test.support.js';
 import { suppliedWith } from './certificates/supplied.js';
 import { startHost } from './harness.test.support.js';

@@ -8,7 +8,7 @@ import { type NeedName, needs } from '@shoal/common/testing/needs';
 import { until } from '@shoal/common/testing/until';
 import { type Test, t } from 'tap';
 import { requestOfLine } from '../observe/traffic/request-of-line.js';
-import { SecretStore } from '../secrets/secret-store.js';
+import { SecretStore } from '../trust/secrets/secret-store.js';
 import { ask, type Reply } from './backend.test.support.js';
 import {
   fetchText,

@@ -1,6 +1,6 @@
 import { type Manifest, redactTexts, type StepDifference } from '@shoal/common';
-import { noSupply, type Supply } from '../certificates/supply.js';
-import type { SecretStore, SecretValue } from '../secrets/secret-store.js';
+import { noSupply, type Supply } from '../trust/certificates/supply.js';
+import type { SecretStore, SecretValue } from '../trust/secrets/secret-store.js';
 import type { AgentStop } from './agent-stop.js';
 import { StepFailed } from './attempt/step-failed.js';
 import type { NodeSupply } from './certificates/node-supply.js';

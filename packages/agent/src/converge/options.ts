@@ -1,11 +1,11 @@
 import type { BackoffLimits, Logger } from '@shoal/common';
-import type { SignCertificate } from '../certificates/issuer.js';
-import type { SupervisorKind } from '../config.js';
 import type { Clock } from '../host/clock.js';
 import type { RunCommand } from '../host/command.js';
+import type { SupervisorKind } from '../host/config.js';
 import type { TrafficReader } from '../observe/traffic/window.js';
-import type { SecretStore } from '../secrets/secret-store.js';
 import type { ProcessTiming } from '../supervise/supervised-process.js';
+import type { SignCertificate } from '../trust/certificates/issuer.js';
+import type { SecretStore } from '../trust/secrets/secret-store.js';
 import type { ConvergeListener, TemplateFacts } from './converger.js';
 import type { Lookup } from './follow/host-addresses.js';
 import type { Probe } from './health.js';

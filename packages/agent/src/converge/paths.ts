@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import type { SupervisorKind } from '../config.js';
+import type { SupervisorKind } from '../host/config.js';
 import type { PathGuard } from './steps/safe-path.js';
 
 /** Where the converger keeps its own files, below the agent's data directory. */

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { builtinBlueprintsDir, type LoadedBlueprint, loadBlueprints, templateNames } from '@shoal/common';
 import t from 'tap';
-import { heldKeySetOf } from '../certificates/held-key-set.js';
+import { heldKeySetOf } from '../trust/certificates/held-key-set.js';
 import { suppliedWith } from './certificates/supplied.js';
 import { templateContext } from './render/context.js';
 import { trialRender } from './trial-render.js';

@@ -8,9 +8,9 @@ import {
   ShoalError,
   sampleParams,
 } from '@shoal/common';
-import { heldKeySetOf } from '../certificates/held-key-set.js';
-import type { SupervisorKind } from '../config.js';
-import { freeGrant } from '../lease/lease-machine.js';
+import type { SupervisorKind } from '../host/config.js';
+import { heldKeySetOf } from '../trust/certificates/held-key-set.js';
+import { freeGrant } from '../trust/lease/lease-machine.js';
 import { type Supplied, suppliedWith } from './certificates/supplied.js';
 import type { TemplateFacts } from './converger.js';
 import { templateContext } from './render/context.js';

@@ -1,5 +1,5 @@
 import { formatAddress, parseAddress, reachedLocally } from '@shoal/common';
-import type { AgentConfig } from '../config.js';
+import type { AgentConfig } from '../host/config.js';
 import { asksForHealth, type HealthAnswers } from './health-answers.js';
 import { HttpListener } from './http-listener.js';
 import { answerMetrics, type MetricsSnapshot } from './metrics.js';

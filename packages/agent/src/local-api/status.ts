@@ -1,7 +1,7 @@
 import type { NodeReport } from '@shoal/common';
-import type { LeaseSummary } from '../lease/lease-keeper.js';
-import type { Pools } from '../lease/lease-states.js';
-import type { LinkState } from '../link/link.js';
+import type { LinkState } from '../cluster/link/link.js';
+import type { LeaseSummary } from '../trust/lease/lease-keeper.js';
+import type { Pools } from '../trust/lease/lease-states.js';
 
 /** Response of `GET /status`. Times are milliseconds since the epoch. */
 export interface AgentStatus {

@@ -14,7 +14,7 @@ import {
   ShoalError,
 } from '@shoal/common';
 import { Gossip, GossipError, type GossipOptions, type GossipStats, type Member } from '@shoal/gossip';
-import type { Pools } from '../lease/lease-states.js';
+import type { Pools } from '../trust/lease/lease-states.js';
 import { ClaimListener } from './claim-listener.js';
 import { enrolledMembers, stillEnrolled } from './enrolled.js';
 import { type KnownMembers, loadKnownMembers, saveKnownMembers } from './known-members.js';

@@ -1,5 +1,5 @@
 import { type MemberView, parseAddress } from '@shoal/common';
-import type { Pools } from '../lease/lease-states.js';
+import type { Pools } from '../trust/lease/lease-states.js';
 import { keptMembers, neededMembers } from './kept-members.js';
 
 /** Everything that decides which nodes templates see. With the controller's list, it only has nodes on that. */

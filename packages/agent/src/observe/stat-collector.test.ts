@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { createLogger, type LogSource } from '@shoal/common';
 import { until } from '@shoal/common/testing/until';
 import t, { type Test } from 'tap';
-import { statBatch } from '../link/batches.js';
+import { statBatch } from '../cluster/link/batches.js';
 import { HostSampler } from './host/host-sampler.js';
 import { LogCollector, type SpooledLine } from './log-collector.js';
 import { timeBetweenSamples } from './sample-pace.js';

@@ -1,7 +1,7 @@
 import type { Redactor } from '@shoal/common';
-import type { SupervisorKind } from '../config.js';
 import type { Clock } from '../host/clock.js';
 import type { RunCommand } from '../host/command.js';
+import type { SupervisorKind } from '../host/config.js';
 import { ProcessSupervisor } from './process-supervisor.js';
 import type { ProcessTiming } from './supervised-process.js';
 import type { Supervisor, SupervisorListener } from './supervisor.js';

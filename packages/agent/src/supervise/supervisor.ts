@@ -1,4 +1,4 @@
-import type { SupervisorKind } from '../config.js';
+import type { SupervisorKind } from '../host/config.js';
 
 /** How to run a service's process here, with rendered templates. */
 export interface ProcessSpec {

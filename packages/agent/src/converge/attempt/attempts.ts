@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { type Logger, redactTexts } from '@shoal/common';
 import type { TrafficReader } from '../../observe/traffic/window.js';
-import type { SecretStore } from '../../secrets/secret-store.js';
+import type { SecretStore } from '../../trust/secrets/secret-store.js';
 import type { AgentStop } from '../agent-stop.js';
 import type { NodeSupply } from '../certificates/node-supply.js';
 import type { ConvergeListener, TemplateFacts } from '../converger.js';

@@ -6,7 +6,7 @@ import { needs } from '@shoal/common/testing/needs';
 import { ownNetwork } from '@shoal/common/testing/own-network';
 import { until } from '@shoal/common/testing/until';
 import { t } from 'tap';
-import type { KeyPair } from '../../certificates/supply.js';
+import type { KeyPair } from '../../trust/certificates/supply.js';
 import { Backend } from '../backend.test.support.js';
 import { balancers, dataDirectory, fewer, manifest, programs, serving } from '../balancers.test.support.js';
 import { fetchText, manifestOf, member, startHost, type TestHost } from '../harness.test.support.js';

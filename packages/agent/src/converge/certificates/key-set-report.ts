@@ -1,6 +1,6 @@
 import type { SupplyReport } from '@shoal/common';
-import { currentKeyOf, type HeldKeySet } from '../../certificates/held-key-set.js';
-import { isKeySet } from '../../certificates/supply.js';
+import { currentKeyOf, type HeldKeySet } from '../../trust/certificates/held-key-set.js';
+import { isKeySet } from '../../trust/certificates/supply.js';
 import type { Publication, PublishedWatch } from './published-watch.js';
 import type { ServiceSupplyOptions } from './service-supply.js';
 

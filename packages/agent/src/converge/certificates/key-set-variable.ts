@@ -1,5 +1,5 @@
 import { jwksOf, privateJwkOf } from '@shoal/common';
-import { currentKeyOf, type HeldKeySet } from '../../certificates/held-key-set.js';
+import { currentKeyOf, type HeldKeySet } from '../../trust/certificates/held-key-set.js';
 
 /** An entry of the template variable `signingKeys`; docs/signing-keys.md describes its members. */
 export function keySetVariable(held: HeldKeySet, isPublic: boolean): Readonly<Record<string, unknown>> {

@@ -1,7 +1,7 @@
 import type { Logger, SupplyReport } from '@shoal/common';
-import { CertificateKeeper, type KeeperOptions } from '../../certificates/certificate-keeper.js';
-import { Issuer, type SignCertificate } from '../../certificates/issuer.js';
-import { heldOf, type Supply } from '../../certificates/supply.js';
+import { CertificateKeeper, type KeeperOptions } from '../../trust/certificates/certificate-keeper.js';
+import { Issuer, type SignCertificate } from '../../trust/certificates/issuer.js';
+import { heldOf, type Supply } from '../../trust/certificates/supply.js';
 import type { Outcome } from '../attempt/attempts.js';
 import type { AttemptBegin } from '../attempt/journal.js';
 import type { HostAccess } from '../host-access.js';

@@ -5,11 +5,11 @@ import {
   type ManifestService,
   messageOf,
 } from '@shoal/common';
-import type { CertificateKeeper } from '../../certificates/certificate-keeper.js';
-import { heldNameOf } from '../../certificates/held-key-set.js';
-import type { Issuer } from '../../certificates/issuer.js';
-import { type Held, isCertificate, isKeySet } from '../../certificates/supply.js';
 import { StepError } from '../../host/step-error.js';
+import type { CertificateKeeper } from '../../trust/certificates/certificate-keeper.js';
+import { heldNameOf } from '../../trust/certificates/held-key-set.js';
+import type { Issuer } from '../../trust/certificates/issuer.js';
+import { type Held, isCertificate, isKeySet } from '../../trust/certificates/supply.js';
 import type { HostAccess } from '../host-access.js';
 import type { Failure, ServiceInForce } from '../state.js';
 import { type Choice, type Supplied, type SuppliedVersions, suppliedWith } from './supplied.js';

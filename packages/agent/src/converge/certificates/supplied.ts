@@ -1,8 +1,8 @@
 import { type Challenges, keySetNeeds, type ManifestService } from '@shoal/common';
-import { type CertificateFile, caFileOf, fileOf } from '../../certificates/certificate-files.js';
-import { heldNameOf } from '../../certificates/held-key-set.js';
-import { type Held, isCertificate, isKeySet } from '../../certificates/supply.js';
-import { withTexts } from '../../secrets/with-values.js';
+import { type CertificateFile, caFileOf, fileOf } from '../../trust/certificates/certificate-files.js';
+import { heldNameOf } from '../../trust/certificates/held-key-set.js';
+import { type Held, isCertificate, isKeySet } from '../../trust/certificates/supply.js';
+import { withTexts } from '../../trust/secrets/with-values.js';
 import type { RenderedFile, RenderedService } from '../render/rendered.js';
 import { keySetVariable } from './key-set-variable.js';
 

@@ -1,5 +1,5 @@
 import { CertificateAuthority, type Challenges, createKeyAndCsr } from '@shoal/common';
-import type { KeyPair, Supply } from '../../certificates/supply.js';
+import type { KeyPair, Supply } from '../../trust/certificates/supply.js';
 
 let authority: Promise<CertificateAuthority> | undefined;
 let versions = 0;

@@ -7,10 +7,10 @@ import {
   type Params,
 } from '@shoal/common';
 import t from 'tap';
-import type { SupervisorKind } from '../../config.js';
+import type { SupervisorKind } from '../../host/config.js';
 import { fixedLimits } from '../../host/host-facts.js';
-import { freeGrant } from '../../lease/lease-machine.js';
-import { withValues } from '../../secrets/with-values.js';
+import { freeGrant } from '../../trust/lease/lease-machine.js';
+import { withValues } from '../../trust/secrets/with-values.js';
 import { suppliedWith } from '../certificates/supplied.js';
 import { oneService } from '../one-service.test.support.js';
 import { templateContext } from '../render/context.js';

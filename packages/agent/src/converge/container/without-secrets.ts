@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import type { ManifestService } from '@shoal/common';
-import { withValues } from '../../secrets/with-values.js';
+import { withValues } from '../../trust/secrets/with-values.js';
 import type { TemplateContext } from '../render/context.js';
 
 /** The members of `certificates` and `signingKeys` that hold private keys. */

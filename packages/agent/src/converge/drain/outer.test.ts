@@ -3,7 +3,7 @@ import { until } from '@shoal/common/testing/until';
 import t from 'tap';
 import { systemClock } from '../../host/clock.js';
 import { healthOf } from '../../local-api/health.js';
-import { ServiceChecks } from '../../maintenance/service-checks.js';
+import { ServiceChecks } from '../../upkeep/maintenance/service-checks.js';
 import { change, type Scene, scene } from './scene.test.support.js';
 
 const drainWaitMs = 3200;

@@ -1,7 +1,7 @@
 import { userInfo } from 'node:os';
 import type { ManifestService, MemberView, NodeSelector, PoolMemory, TemplateMember } from '@shoal/common';
 import { drainingOfTags, parseAddress, poolMemory, servicesOfTags } from '@shoal/common';
-import type { SupervisorKind } from '../../config.js';
+import type { SupervisorKind } from '../../host/config.js';
 import type { TemplateFacts } from '../converger.js';
 import { type DigestOf, sha256 } from './file-digest.js';
 

@@ -1,6 +1,6 @@
 import { mkdir } from 'node:fs/promises';
 import type { Manifest, ManifestService, PoolMemory } from '@shoal/common';
-import type { SupervisorKind } from '../../config.js';
+import type { SupervisorKind } from '../../host/config.js';
 import { StepFailed } from '../attempt/step-failed.js';
 import type { Supplied } from '../certificates/supplied.js';
 import type { TemplateFacts } from '../converger.js';

@@ -1,0 +1,78 @@
+import {
+  type CheckRequest__Output,
+  type CheckResult,
+  type ProbeView,
+  type ProgramsResult,
+  probeHost,
+  type RepairRequest__Output,
+  type RepairResult,
+  type ServiceReportRequest__Output,
+  type ServiceReportResult,
+  ShoalError,
+} from '@shoal/common';
+import type { Converger } from '../../converge/converger.js';
+import { noSupply, openSupply } from '../../trust/certificates/supply.js';
+import type { NodeIdentity } from '../../trust/enrol/stored-identity.js';
+import { openSealed } from '../../trust/secrets/open-sealed.js';
+import { verifyManifest } from './verify-offer.js';
+
+/** What applying a manifest would change on this host. An error is part of the answer. */
+export async function answerCheck(
+  { id, manifest, secrets, supply }: CheckRequest__Output,
+  identity: NodeIdentity,
+  converger: Pick<Converger, 'check'>,
+): Promise<CheckResult> {
+  try {
+    const verified = verifyManifest(manifest, identity);
+    const certificates = supply ? openSupply(supply, identity) : noSupply;
+    const differences = await converger.check(verified, openSealed(secrets, identity), certificates);
+    return { id, differences: [...differences], error: '' };
+  } catch (thrown) {
+    return { id, differences: [], error: ShoalError.from(thrown).message };
+  }
+}
+
+/** Whether this node reaches a host that is about to be added. */
+export async function answerProbe(request: {
+  id: string;
+  address: string;
+}): Promise<ProbeView & { id: string }> {
+  return { id: request.id, ...(await probeHost(request.address)) };
+}
+
+/** Repairs drifted steps. An error is part of the answer. */
+export async function answerRepair(
+  { id, service }: RepairRequest__Output,
+  converger: Pick<Converger, 'repair'>,
+): Promise<RepairResult> {
+  try {
+    const { repaired, failure } = await converger.repair(service);
+    return { id, repaired: [...repaired], failure };
+  } catch (thrown) {
+    return { id, error: ShoalError.from(thrown).message };
+  }
+}
+
+/** The running programs that can be adopted. An error is part of the answer. */
+export async function answerPrograms(
+  id: string,
+  converger: Pick<Converger, 'findPrograms'>,
+): Promise<ProgramsResult> {
+  try {
+    return { id, programsJson: JSON.stringify(await converger.findPrograms()) };
+  } catch (thrown) {
+    return { id, error: ShoalError.from(thrown).message };
+  }
+}
+
+/** The rows of a service's report. An error is part of the answer. */
+export async function answerServiceReport(
+  { id, service, report }: ServiceReportRequest__Output,
+  converger: Pick<Converger, 'serviceReport'>,
+): Promise<ServiceReportResult> {
+  try {
+    return { id, rowsJson: JSON.stringify(await converger.serviceReport(service, report)) };
+  } catch (thrown) {
+    return { id, error: ShoalError.from(thrown).message };
+  }
+}

@@ -1,0 +1,62 @@
+import { status } from '@grpc/grpc-js';
+import { fromServiceError, type LinkClient, ownPlatform, ShoalError } from '@shoal/common';
+import type { ControllerPackages } from '../../converge/steps/controller-packages.js';
+import { PassingError, StepError } from '../../host/step-error.js';
+import { downloadFile, type FetchPart, overLink } from '../../upkeep/upgrade/download.js';
+
+const findTimeoutMs = 15_000;
+/** A download waits this long for the link, which is enough for a restart or a new leader. */
+const patienceMs = 30_000;
+const unreachable = "the controller can't be reached";
+
+/** The controller's repository, over the link that is open at that moment. */
+export function linkPackages(client: () => LinkClient | undefined): ControllerPackages {
+  return {
+    async find(name) {
+      const query = { name, ...(await ownPlatform()) };
+      const link = client();
+      if (link === undefined) throw new PassingError(unreachable);
+      return await new Promise((resolve, reject) => {
+        link.FindPackages(query, { deadline: Date.now() + findTimeoutMs }, (failure, found) => {
+          if (!failure || failure.code === status.UNIMPLEMENTED) resolve(found?.packages ?? []);
+          else
+            reject(
+              new PassingError(
+                `the controller didn't list its packages: ${fromServiceError(failure).message}`,
+              ),
+            );
+        });
+      });
+    },
+    async download(one, path, signal) {
+      if (await downloadFile(one, path, withPatience(overLink(client, true)), signal)) return;
+      throw new StepError(
+        `the controller's copy of package "${one.name}" doesn't match its checksum. Replace it with "shoal package fetch" or "shoal package add"`,
+      );
+    },
+    async downloadImage(name, archive, path, signal) {
+      const remedy = "Add it again on the controller's host: shoal image add FILE";
+      const fetchPart = withPatience(overLink(client, true));
+      const matches = await downloadFile(archive, path, fetchPart, signal, { resume: true }).catch(
+        (error: unknown) => {
+          if (!(error instanceof ShoalError && error.code === 'not_found')) throw error;
+          throw new StepError(
+            `the controller's archive of image ${name} is missing or unreadable. ${remedy}`,
+          );
+        },
+      );
+      if (!matches)
+        throw new StepError(`the controller's archive of image ${name} is cut short or damaged. ${remedy}`);
+    },
+  };
+}
+
+function withPatience(fetchPart: FetchPart): FetchPart {
+  let answeredAt = performance.now();
+  return async (sha256, offset) => {
+    const part = await fetchPart(sha256, offset);
+    if (part !== undefined) answeredAt = performance.now();
+    else if (performance.now() - answeredAt > patienceMs) throw new PassingError(unreachable);
+    return part;
+  };
+}

@@ -1,0 +1,39 @@
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { lockDirectory } from '@shoal/common';
+import { type AgentConfigSources, readAgentConfig } from '../../host/config.js';
+import { checkpointFiles } from './checkpoint-files.js';
+import { IdentityFile } from './stored-identity.js';
+
+/** The agent's files that belong to its cluster. Services aren't affected. */
+const ofTheCluster = [
+  'identity.json',
+  'identity.json.left',
+  'enrolling.json',
+  'removed.json',
+  'members.json',
+  'node-list.json',
+  'lease.json',
+  'spool',
+  ...Object.values(checkpointFiles),
+];
+
+/**
+ * Deletes this host's identity in the cluster, so that it can join as a new node. Services keep running.
+ * Resolves with the node's former name; undefined if there was none.
+ *
+ * @throws ShoalError `failed_precondition` while the agent is running
+ */
+export async function resetAgent(
+  options: AgentConfigSources,
+): Promise<{ readonly node: string | undefined }> {
+  const { dataDir } = await readAgentConfig(options);
+  const lock = await lockDirectory(dataDir);
+  try {
+    const identity = await new IdentityFile(dataDir).load().catch(() => undefined);
+    for (const name of ofTheCluster) await rm(join(dataDir, name), { recursive: true, force: true });
+    return { node: identity?.node };
+  } finally {
+    await lock.release();
+  }
+}

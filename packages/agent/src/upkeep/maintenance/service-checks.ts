@@ -1,0 +1,115 @@
+import type { GatePolicy, TrafficWindow } from '@shoal/common';
+import { gateRules, judge } from '@shoal/common';
+import type { Converger } from '../../converge/converger.js';
+import { drainProgress } from '../../converge/drain/progress.js';
+import type { RenderedDrain } from '../../converge/render/rendered.js';
+import type { Clock } from '../../host/clock.js';
+import { StepError } from '../../host/step-error.js';
+import type { TrafficReader } from '../../observe/traffic/window.js';
+import type { TaskContext } from './task-handler.js';
+
+const lookMs = 250;
+/** The period before a task with which traffic is compared, ms. */
+const beforeMs = 60_000;
+/** For services whose blueprint doesn't define a drain. */
+const usualDrain: RenderedDrain = { on: 'restart', quietMs: 2000, settleMs: 3000, timeoutMs: 30_000 };
+
+/** Traffic by service. */
+export type Baseline = Readonly<Record<string, TrafficWindow | undefined>>;
+
+type Waiting = Pick<TaskContext, 'signal' | 'progress'>;
+
+export interface ServiceCheckParts {
+  readonly converger: Pick<Converger, 'inForce' | 'report'>;
+  readonly traffic: Pick<TrafficReader, 'window' | 'lastSeen'>;
+  readonly clock: Clock;
+}
+
+/** Watches all services of the host before and after a task. Waiting throws when the task is aborted. */
+export class ServiceChecks {
+  readonly #parts: ServiceCheckParts;
+
+  constructor(parts: ServiceCheckParts) {
+    this.#parts = parts;
+  }
+
+  /** The recent traffic. */
+  baseline(): Baseline {
+    const { converger, traffic, clock } = this.#parts;
+    const now = clock.now();
+    const { services } = converger.inForce();
+    return Object.fromEntries(services.map(({ name }) => [name, traffic.window(name, now - beforeMs, now)]));
+  }
+
+  /** Waits until requests have stopped. Returns the services that still get some at their time limit. */
+  silence(task: Waiting): Promise<string[]> {
+    const { converger, traffic, clock } = this.#parts;
+    task.progress('draining');
+    return this.#until(task, (elapsedMs) => {
+      const states = converger.inForce().services.map(({ name, drain = usualDrain }) => {
+        const seen = traffic.lastSeen(name);
+        const sinceRequestMs = seen === undefined ? undefined : clock.now() - seen;
+        return { name, state: drainProgress(drain, { elapsedMs, sinceRequestMs }) };
+      });
+      if (states.some(({ state }) => state === 'waiting')) return undefined;
+      return states.filter(({ state }) => state === 'timeout').map(({ name }) => name);
+    });
+  }
+
+  /** Waits until all services are healthy. The controller limits the time. */
+  async health(task: Waiting): Promise<void> {
+    await this.#until(task, () => {
+      const missing = this.#missing();
+      if (missing === undefined) return true;
+      task.progress(`waiting for ${missing}`);
+      return undefined;
+    });
+  }
+
+  /**
+   * Watches the traffic, and returns its figures. `wasDrained`: load balancers need time to use the node again.
+   * @throws StepError if it is worse than before
+   */
+  compare(before: Baseline, gate: GatePolicy, wasDrained: boolean, task: Waiting): Promise<string> {
+    const { converger, traffic, clock } = this.#parts;
+    const outerWaits = converger.inForce().services.map(({ drain }) => drain?.outerMs ?? 0);
+    const rules = gateRules(gate, true);
+    const leastMs = rules.observeMs + (wasDrained ? Math.max(usualDrain.settleMs, ...outerWaits) : 0);
+    task.progress('watching health and traffic');
+    return this.#until(task, (ms) => {
+      const now = clock.now();
+      const results = Object.entries(before).flatMap(([name, usual]) => {
+        const after = traffic.window(name, now - ms, now);
+        if (after === undefined || rules.observeMs === 0) return [];
+        const judgment = judge(usual, { ...after, ms }, rules);
+        if (judgment.verdict === 'fail') throw new StepError(`${name}: ${judgment.reason}`);
+        const figures =
+          after.requests === 0 ? 'no requests' : `${after.errors} of ${after.requests} requests failed`;
+        return [judgment.verdict === 'pass' ? `${name}: ${figures}` : undefined];
+      });
+      return ms < leastMs || results.includes(undefined) ? undefined : results.join('; ');
+    });
+  }
+
+  #missing(): string | undefined {
+    const { converger } = this.#parts;
+    const { services: statuses = [] } = converger.report();
+    for (const { name, health, supervised } of converger.inForce().services) {
+      const status = statuses.find(({ service }) => service === name);
+      if (supervised && status?.process !== 'running') return `${name} to start`;
+      if (health !== null && status?.health !== 'healthy') return `${name} to become healthy`;
+    }
+    return undefined;
+  }
+
+  async #until<T>({ signal }: Waiting, look: (elapsedMs: number) => T | undefined): Promise<T> {
+    const { clock } = this.#parts;
+    const begun = clock.elapsed();
+    for (;;) {
+      signal.throwIfAborted();
+      const found = look(clock.elapsed() - begun);
+      if (found !== undefined) return found;
+      await clock.sleep(lookMs, signal);
+    }
+  }
+}

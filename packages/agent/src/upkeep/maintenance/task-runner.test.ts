@@ -1,0 +1,122 @@
+import {
+  createLogger,
+  createSigningKey,
+  type HostTask,
+  type SignedDocument__Output,
+  signDocument,
+} from '@shoal/common';
+import { until } from '@shoal/common/testing/until';
+import { t } from 'tap';
+import type { ServiceInForce } from '../../converge/state.js';
+import { StepError } from '../../host/step-error.js';
+import { ServiceChecks } from './service-checks.js';
+import type { TaskHandler } from './task-handler.js';
+import { TaskRunner } from './task-runner.js';
+
+const key = createSigningKey();
+const recipient = { node: 'a', clusterId: 'c', manifestPublicKeyPem: key.publicKeyPem };
+const task: HostTask = {
+  kind: 'task',
+  clusterId: 'c',
+  node: 'a',
+  id: '1',
+  handler: 'test',
+  stage: 'work',
+  params: {},
+  silence: 'required',
+  gate: {},
+};
+
+/** An agent with one service, in virtual time. */
+function agent(dataDir: string, work: TaskHandler['work']) {
+  const web = { health: 'healthy', errors: 0, isBusy: false };
+  let now = 0;
+  const sleep = (ms: number) => {
+    now += ms;
+    return new Promise<void>((resolve) => setImmediate(resolve));
+  };
+  const checks = new ServiceChecks({
+    clock: { now: () => now, elapsed: () => now, sleep },
+    converger: {
+      inForce: () => ({ manifest: null, services: [{ name: 'web', health: {} } as ServiceInForce] }),
+      report: () => ({ services: [{ service: 'web', health: web.health }] }),
+    },
+    traffic: {
+      lastSeen: () => (web.isBusy ? now : undefined),
+      window: (_service, since, end) => ({ ms: end - since, requests: 100, errors: web.errors, latency: [] }),
+    },
+  });
+  const runner = new TaskRunner({
+    dataDir,
+    checks,
+    handlers: { test: { prepare: async () => undefined, work } },
+    logger: createLogger({ name: 'test', level: 'silent' }),
+    redact: (text) => text.replaceAll('hunter2', '***'),
+    changed: () => undefined,
+  });
+  const send = (change: Partial<HostTask> = {}, pem = key.privateKeyPem) =>
+    runner.receive(signDocument({ ...task, ...change }, pem) as SignedDocument__Output, recipient);
+  const finish = async (change: Partial<HostTask> = {}) => {
+    send(change);
+    await until('the stage ends', () => runner.report().state !== 'running');
+    return runner.report();
+  };
+  return { web, runner, send, finish };
+}
+
+t.test('a task continues after a reboot, and is compared with the traffic before it', async (t) => {
+  const dataDir = t.testdir();
+  const first = agent(dataDir, async ({ save, progress }) => {
+    await save({ step: 'rebooted' });
+    progress('rebooting');
+    return new Promise(() => undefined);
+  });
+  await first.finish({ stage: 'prepare' });
+  first.send();
+  await until('it reboots', () => first.runner.report().message === 'rebooting');
+  first.runner.stop();
+  const second = agent(dataDir, async ({ saved }) => saved('step') ?? 'new');
+  second.web.health = 'unknown';
+  second.send();
+  await until('it waits', () => second.runner.report().message === 'waiting for web to become healthy');
+  second.web.health = 'healthy';
+  t.match(await second.finish(), { state: 'done', message: 'rebooted' });
+  second.web.errors = 50;
+  t.match(await second.finish({ stage: 'check' }), {
+    state: 'failed',
+    message: /^web: 50 %.*0 % of 100 before/,
+  });
+  t.match(await second.finish({ id: '2' }), { message: 'new' });
+});
+
+t.test('a host whose requests continue is only changed if downtime is allowed, and only once', async (t) => {
+  let calls = 0;
+  const { web, finish } = agent(t.testdir(), async () => String(++calls));
+  web.isBusy = true;
+  t.match(await finish(), { state: 'skipped', message: /^web still got requests/ });
+  await finish({ id: '2', silence: 'preferred' });
+  t.match(await finish({ id: '2', silence: 'preferred' }), { state: 'done', message: '1' });
+});
+
+t.test('a failure is reported with its output, without secrets', async (t) => {
+  const { finish } = agent(t.testdir(), () => Promise.reject(new StepError('it broke', ['E: hunter2'])));
+  t.match(await finish(), { state: 'failed', message: 'it broke', output: 'E: ***' });
+});
+
+t.test('a damaged record fails the task in progress, but not the next one', async (t) => {
+  const { finish } = agent(t.testdir({ 'task.json': '{"id' }), async () => '');
+  t.match(await finish(), { state: 'failed', message: /task.json can't be read/ });
+  t.match(await finish({ id: '2', stage: 'prepare' }), { state: 'done' });
+});
+
+t.test('withdrawn tasks, and those for another node or with another signature, change nothing', async (t) => {
+  const worked: string[] = [];
+  const { runner, send, finish } = agent(t.testdir(), async ({ id }) => String(worked.push(id)));
+  send();
+  runner.receive(null, recipient);
+  send({ node: 'b' });
+  send({}, createSigningKey().privateKeyPem);
+  t.same(runner.report(), { kinds: ['test'] });
+  await finish({ id: '2' });
+  t.same(worked, ['2']);
+});

@@ -1,0 +1,46 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { uptime } from 'node:os';
+import { readClock } from '@shoal/common';
+import { systemClock as clock } from '../../host/clock.js';
+import { runCommand } from '../../host/command.js';
+import { StepError } from '../../host/step-error.js';
+import type { Caller } from './host-system.js';
+import { rebootReason } from './reboot-reason.js';
+
+/** System updates leave these alone. */
+export const ownPackages: readonly string[] = ['shoal', 'shoal-agent', 'shoal-controller'];
+/** How long to wait for another apt or dnf, for a command that installs nothing, and for the shutdown, ms. */
+export const patienceMs: number = 10 * 60_000;
+/** Keeps a command's output flowing when the agent is gone: a broken pipe would interrupt dpkg or rpm. */
+export const outlivingAgent: readonly string[] = [
+  'bash',
+  '-c',
+  'set -o pipefail; "$@" 2>&1 | tee -p /dev/null',
+  'bash',
+];
+
+/** Whether this agent is the system service of a host with this program. Agents of demos and tests aren't. */
+export function managesHost(program: 'apt-get' | 'dnf'): boolean {
+  if (process.getuid?.() !== 0 || !existsSync(`/usr/bin/${program}`) || !existsSync('/proc/self/cgroup'))
+    return false;
+  return /\/shoal-agent\.service$/m.test(readFileSync('/proc/self/cgroup', 'utf8'));
+}
+
+/** The part of a HostSystem that doesn't depend on the package manager. */
+export class SystemdHost {
+  rebootReason(): Promise<string> {
+    return rebootReason(Date.now() - uptime() * 1000);
+  }
+
+  bootId(): string {
+    return readClock().bootId;
+  }
+
+  async reboot({ signal }: Caller): Promise<void> {
+    const result = await runCommand(['systemctl', 'reboot'], { timeoutMs: patienceMs });
+    // The shutdown itself can make the command fail.
+    await clock.sleep(result.code === 0 ? patienceMs : 30_000, signal);
+    if (!signal.aborted)
+      throw new StepError("the host didn't shut down after systemctl reboot", result.lines);
+  }
+}
