@@ -62,17 +62,27 @@ export const subjects: readonly Subject[] = [
     ],
   ),
   subject(
-    [controller('records/blueprints/'), cli('blueprint/ commands/blueprint.'), ['examples/blueprints/']],
+    [
+      controller('records/blueprints/'),
+      cli('tasks/blueprint/ commands/records/blueprint.'),
+      ['examples/blueprints/'],
+    ],
     [lab('blueprint.'), integration('blueprint. bad-input. schemas. mixed-versions. demo. first-steps.')],
   ),
   subject(
-    [controller('records/vault/'), agent('trust/secrets/'), cli('commands/secret.')],
+    [controller('records/vault/'), agent('trust/secrets/'), cli('commands/records/secret.')],
     [integration('secrets.')],
   ),
 
   subject(
-    [cli('program.ts commands/license commands/blueprint. output/local-status.'), docs('cli.md')],
-    [cli('program. blueprint/blueprint. commands/license. output/local-status.'), integration('released.')],
+    [
+      cli('program.ts commands/fleet/license commands/records/blueprint. terminal/output/local-status.'),
+      docs('cli.md'),
+    ],
+    [
+      cli('program. tasks/blueprint/blueprint. commands/fleet/license. terminal/output/local-status.'),
+      integration('released.'),
+    ],
   ),
 
   // The cluster
@@ -91,7 +101,7 @@ export const subjects: readonly Subject[] = [
       ),
       agent('trust/lease/'),
       common('license/ license/lease/'),
-      cli('license output/issue-warnings.ts'),
+      cli('tasks/license terminal/output/issue-warnings.ts'),
     ],
     [lab('lease.'), ['test/browser/license.', 'packages/agent/src/converge/lease-limits.']],
   ),
@@ -112,7 +122,7 @@ export const subjects: readonly Subject[] = [
         'upkeep/additions/ upkeep/host-check/ upkeep/names/ upkeep/adoption/ upkeep/packages/ people/enrol/',
       ),
       agent('upkeep/names/ trust/enrol/ converge/adopt/'),
-      cli('hosts/ packages/ commands/host'),
+      cli('tasks/hosts/ tasks/packages/ commands/upkeep/host'),
       blueprints('adopted-'),
       docs('hosts.md adopt.md offline.md networks.md systems.md'),
     ],
@@ -123,7 +133,7 @@ export const subjects: readonly Subject[] = [
       controller(
         'people/access/ changes/scopes/ people/sso/ people/second-factor/ people/cli-login/ people/api-tokens/ records/audit/',
       ),
-      cli('login/'),
+      cli('tasks/login/'),
       docs('people.md single-sign-on.md reverse-proxy.md api.md'),
       ['examples/api-client/'],
     ],
@@ -138,7 +148,7 @@ export const subjects: readonly Subject[] = [
   // Operating
   subject([docs('operating.md')], [lab('operate- alone/operate-upgrade.')]),
   subject(
-    [controller('recovery/backup/ recovery/'), cli('doctor/')],
+    [controller('recovery/backup/ recovery/'), cli('tasks/doctor/')],
     [
       lab('operate-backup. operate-restore. operate-move. operate-doctor. operate-disk.'),
       integration('backup. doctor. takeover.'),
@@ -150,12 +160,12 @@ export const subjects: readonly Subject[] = [
         'upkeep/upgrade/ upkeep/maintenance/ fleet/nodes/failure-drains.ts upkeep/system-update upkeep/system-update/system-update',
       ),
       agent('upkeep/upgrade/ upkeep/maintenance/ upkeep/system-update/'),
-      cli('upgrade/'),
+      cli('tasks/upgrade/'),
     ],
     [
       lab('operate-upgrade- alone/operate-upgrade. operate-system-update. controllers-upgrade.'),
       integration('mixed-versions.'),
-      cli('upgrade/sign-packages.'),
+      cli('tasks/upgrade/sign-packages.'),
     ],
   ),
   subject(
@@ -257,7 +267,7 @@ export const subjects: readonly Subject[] = [
       blueprints('container/'),
       controller('changes/images/ changes/placement/'),
       agent('converge/container/ converge/images/'),
-      cli('images/'),
+      cli('tasks/images/'),
       docs('images.md'),
       lab('containers-service/'),
     ],

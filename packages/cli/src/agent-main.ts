@@ -1,7 +1,7 @@
 import { realpathSync } from 'node:fs';
 import process from 'node:process';
 import { Command } from 'commander';
-import { addAgentCommand } from './commands/run-agent.js';
+import { addAgentCommand } from './commands/serve/run-agent.js';
 import { exitWith, runProgram } from './run-program.js';
 
 /*

@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { errorStatus } from '@shoal/common';
 import { programFile } from '@shoal/common/testing/program';
 import { test } from 'tap';
-import { wantedAt } from './commands/complete.js';
-import { completionScript } from './commands/completion.js';
-import { parseSince } from './commands/logs.js';
+import { parseSince } from './commands/observe/logs.js';
+import { wantedAt } from './commands/serve/complete.js';
+import { completionScript } from './commands/serve/completion.js';
 import { createProgram } from './program.js';
 import { runProgram } from './run-program.js';
 

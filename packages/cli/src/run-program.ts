@@ -1,8 +1,8 @@
 import { errorStatus, formatProblems, ShoalError } from '@shoal/common';
 import type { Command } from 'commander';
 import { CommanderError } from 'commander';
-import type { Palette } from './output/text.js';
-import { jsonLine, palette, writeTo } from './output/text.js';
+import type { Palette } from './terminal/output/text.js';
+import { jsonLine, palette, writeTo } from './terminal/output/text.js';
 
 /** An error as text: each problem with its position on its own line, then the hint. */
 export function explainError(error: ShoalError, paint: Palette = palette(process.stderr)): string {

@@ -3,7 +3,7 @@ import { onlyReads } from '@shoal/common';
 import { until } from '@shoal/common/testing/until';
 import { startControllers } from '@shoal/controller/testing/controllers';
 import t from 'tap';
-import { commitOnce } from '../commands/commit-once.js';
+import { commitOnce } from '../commands/changes/commit-once.js';
 import { connect } from './client.js';
 import { findCredentials, parseCredentials } from './credentials.js';
 

@@ -1,0 +1,34 @@
+import type { ApplyResult } from '@shoal/common';
+import type { ControllerClient } from '../../client/client.js';
+import type { CommandContext } from '../../terminal/context.js';
+import { placementText } from '../../terminal/output/planned-placement.js';
+import { warningText } from '../../terminal/output/text.js';
+import { followRollout } from '../fleet/follow-rollout.js';
+
+/**
+ * Reports a committed revision and, unless `detach` is set, follows its rollout.
+ *
+ * @throws ShoalError like `followRollout`
+ */
+export async function followApplied(
+  context: CommandContext,
+  client: ControllerClient,
+  applied: ApplyResult,
+  { detach = false, wait }: { readonly detach?: boolean | undefined; readonly wait?: boolean },
+): Promise<void> {
+  for (const warning of context.json ? [] : (applied.warnings ?? [])) {
+    context.note(warningText(warning, context.paint));
+  }
+  const { placement } = applied;
+  if (placement !== undefined) context.progress((paint) => placementText(placement, paint));
+  if (!applied.changed || detach) {
+    context.show(applied, (a) =>
+      a.changed
+        ? `revision ${a.revision} committed. Follow its rollout: shoal rollout watch --revision ${a.revision}\n`
+        : `No changes: revision ${a.revision} already has this content.\n`,
+    );
+    return;
+  }
+  context.progress(() => `revision ${applied.revision} committed\n`);
+  await followRollout(context, client, applied.revision, { wait });
+}

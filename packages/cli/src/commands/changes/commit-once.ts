@@ -1,0 +1,65 @@
+import { type ApplyResult, type RevisionView, ShoalError } from '@shoal/common';
+import type { ControllerClient } from '../../client/client.js';
+import type { CommandContext } from '../../terminal/context.js';
+
+/** A request that commits a revision. */
+export interface Commit {
+  send(): Promise<ApplyResult>;
+  /** SHA-256 of its spec, in hex. */
+  specHash(): Promise<string>;
+}
+
+type Client = Pick<ControllerClient, 'call' | 'hasFailover'>;
+
+/** Errors of a leader that failed during the commit. */
+const interruptions = ['change-outcome-unknown', 'etcd-write-unknown', 'etcd-fenced'];
+
+/**
+ * Commits a revision. If the leader fails meanwhile, it asks the next one whether the revision exists, and sends
+ * it again only if it doesn't.
+ *
+ * @throws ShoalError of the commit; `conflict` if it was lost and others have committed since
+ */
+export async function commitOnce(
+  context: Pick<CommandContext, 'note'>,
+  client: Client,
+  commit: Commit,
+): Promise<ApplyResult> {
+  if (!client.hasFailover) return commit.send();
+  const before = (await client.call('revision.list', { limit: 1 })).revisions[0]?.number ?? 0;
+  try {
+    return await commit.send();
+  } catch (thrown) {
+    if (!interruptions.includes(ShoalError.from(thrown).reason)) throw thrown;
+    context.note('The controller stopped answering. Checking whether the revision was committed ...');
+    // The error of the check must not hide that the outcome is unknown.
+    const { own, newest } = await revisionsSince(before, client, commit).catch(() => Promise.reject(thrown));
+    if (own !== undefined) return { revision: own.number, changed: true };
+    if (newest !== undefined)
+      throw new ShoalError(
+        'spec-outdated',
+        `Your change wasn't committed, and ${newest.author} has committed revision ${newest.number} since`,
+        {
+          hint: `Check what changed (shoal revision diff ${before} ${newest.number}), and try again.`,
+        },
+      );
+  }
+  context.note("It wasn't committed. Sending it again ...");
+  const applied = await commit.send();
+  // If only a follower failed, the leader may have finished the first request in the meantime.
+  return { ...applied, changed: applied.revision > before };
+}
+
+async function revisionsSince(
+  before: number,
+  client: Client,
+  commit: Commit,
+): Promise<Record<'own' | 'newest', RevisionView | undefined>> {
+  const { revisions } = await client.call('revision.list', { limit: 100 });
+  const [{ name }, hash] = await Promise.all([client.call('whoami.get', {}), commit.specHash()]);
+  const newer = revisions.filter(({ number }) => number > before);
+  return {
+    own: newer.findLast(({ author, specHash }) => author === name && specHash === hash),
+    newest: newer[0],
+  };
+}

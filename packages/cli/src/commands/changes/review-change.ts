@@ -1,0 +1,51 @@
+import { type OperationInput, type Plan, ShoalError } from '@shoal/common';
+import type { ControllerClient } from '../../client/client.js';
+import type { CommandContext } from '../../terminal/context.js';
+import { confirm } from '../../terminal/output/confirm.js';
+import { planSummary, warningLines } from '../../terminal/output/plan.js';
+
+type Change = OperationInput<'spec.apply'>;
+
+/** The plan; undefined if the spec is refused. Applying then reports why, and the attempt is recorded. */
+async function planOf(
+  client: ControllerClient,
+  { spec, file = 'cluster.yaml' }: Change,
+): Promise<Plan | undefined> {
+  try {
+    return await client.call('spec.plan', { spec, file });
+  } catch (error) {
+    if (['invalid_input', 'permission_denied', 'resource_exhausted'].includes(ShoalError.from(error).code))
+      return undefined;
+    throw error;
+  }
+}
+
+/**
+ * Summarizes a change, and asks on a terminal if something would be lost. Returns the change to send. Without a
+ * terminal or `yes`, the controller decides.
+ *
+ * @throws ShoalError `cancelled`
+ */
+export async function reviewChange(
+  context: CommandContext,
+  client: ControllerClient,
+  change: Change,
+  yes: boolean,
+): Promise<Change> {
+  const canConfirm = yes || (process.stdin.isTTY && process.stderr.isTTY);
+  if (context.json && !canConfirm) return change;
+  const plan = await planOf(client, change);
+  if (plan === undefined || (change.basedOn ?? plan.basedOn) !== plan.basedOn) return change;
+  context.progress((paint) => planSummary(plan, paint));
+  const losses = (plan.losses ?? []).filter(({ kind }) => kind === 'removal' || change.basedOn === undefined);
+  if (losses.length === 0 || !canConfirm) return change;
+  context.note(
+    warningLines(
+      losses.map(({ text }) => text),
+      context.paint,
+    ).trimEnd(),
+  );
+  if (!yes) await confirm('Apply anyway?');
+  // The answer doesn't cover a revision that someone commits meanwhile.
+  return { ...change, confirmed: true, basedOn: plan.basedOn };
+}

@@ -1,0 +1,132 @@
+import {
+  parseSpec,
+  type RevisionDetail,
+  type RevisionDiff,
+  type RevisionView,
+  type RolloutStrategy,
+} from '@shoal/common';
+import type { Command } from 'commander';
+import type { CommandContext } from '../../terminal/context.js';
+import { action } from '../../terminal/context.js';
+import { positiveInteger } from '../../terminal/output/arguments.js';
+import { changeLines, diffText, secretLines } from '../../terminal/output/changes.js';
+import { strategyLine, strategyOption } from '../../terminal/output/strategy.js';
+import { formatTable } from '../../terminal/output/table.js';
+import type { Palette } from '../../terminal/output/text.js';
+import { localTime, printable } from '../../terminal/output/text.js';
+import { followApplied } from './applied.js';
+import { commitOnce } from './commit-once.js';
+
+function revisionTable(revisions: readonly RevisionView[]): string {
+  return formatTable(revisions, [
+    { heading: 'REVISION', cell: (r) => String(r.number), right: true },
+    { heading: 'STATUS', cell: (r) => r.status },
+    { heading: 'TIME', cell: (r) => localTime(r.createdAt) },
+    { heading: 'AUTHOR', cell: (r) => r.author },
+    { heading: 'REASON', cell: (r) => printable(r.reason) || '-' },
+  ]);
+}
+
+/** Describes a revision. It goes to standard error, so that the spec can be piped to `shoal apply -`. */
+function revisionHead(r: RevisionDetail): string {
+  return `revision ${r.number}, ${r.status}, by ${r.author} at ${localTime(r.createdAt)}${r.reason === '' ? '' : `: ${printable(r.reason)}`}`;
+}
+
+/** The comparison of two revisions as text. */
+export function diffOf(diff: RevisionDiff, paint: Palette): string {
+  if (diff.text === '' && diff.secrets.length === 0)
+    return `Revisions ${diff.from} and ${diff.to} are the same.\n`;
+  const changes = `${changeLines(diff.changes, paint)}${secretLines(diff.secrets, paint)}`;
+  return `${changes}\n${diffText(diff.text, paint)}`.trimEnd().concat('\n');
+}
+
+async function diff(
+  context: CommandContext,
+  from: number | undefined,
+  to: number | undefined,
+): Promise<void> {
+  const input = { ...(from === undefined ? {} : { from }), ...(to === undefined ? {} : { to }) };
+  const answer = await context.withClient((client) => client.call('revision.diff', input));
+  context.show(answer, (d) => diffOf(d, context.paint));
+}
+
+interface RestoreFlags {
+  readonly reason?: string;
+  readonly basedOn?: number;
+  readonly detach?: boolean;
+  readonly strategy?: RolloutStrategy;
+}
+
+async function restore(context: CommandContext, number: string, flags: RestoreFlags): Promise<void> {
+  const revision = positiveInteger(number);
+  const input = {
+    revision,
+    ...(flags.reason === undefined ? {} : { reason: flags.reason }),
+    ...(flags.basedOn === undefined ? {} : { basedOn: flags.basedOn }),
+    ...(flags.strategy === undefined ? {} : { strategy: flags.strategy }),
+  };
+  await context.withClient(async (client) => {
+    if (!context.json) {
+      const { spec } = await client.call('revision.get', { number: revision });
+      const { rollout } = parseSpec(spec, `revision ${revision}`);
+      context.progress(() => strategyLine(rollout, revision, flags.strategy));
+    }
+    const applied = await commitOnce(context, client, {
+      send: () => client.call('spec.restore', input),
+      specHash: async () => (await client.call('revision.get', { number: revision })).specHash,
+    });
+    await followApplied(context, client, applied, flags);
+  });
+}
+
+/** `shoal revision ls|show|diff|restore`. */
+export function addRevisionCommands(program: Command): void {
+  const revision = program
+    .command('revision')
+    .description('Show, compare and restore revisions, the numbered snapshots of the spec');
+  revision
+    .command('ls')
+    .description('List revisions, newest first')
+    .option('-n, --limit <count>', 'List at most this many', positiveInteger, 20)
+    .action(
+      action(async (context: CommandContext, flags: { limit: number }) => {
+        const answer = await context.withClient((client) =>
+          client.call('revision.list', { limit: flags.limit }),
+        );
+        context.show(answer.revisions, revisionTable);
+      }),
+    );
+  revision
+    .command('show [number]')
+    .description('Show the spec of a revision (default: the newest)')
+    .action(
+      action(async (context: CommandContext, number: string | undefined) => {
+        const input = number === undefined ? {} : { number: positiveInteger(number) };
+        const answer = await context.withClient((client) => client.call('revision.get', input));
+        if (!context.json) context.note(revisionHead(answer));
+        context.show(answer, (r) => r.spec);
+      }),
+    );
+  revision
+    .command('diff [from] [to]')
+    .description('Compare two revisions (default: the newest with the one before it)')
+    .action(
+      action(async (context: CommandContext, from: string | undefined, to: string | undefined) => {
+        await diff(
+          context,
+          from === undefined ? undefined : positiveInteger(from),
+          to === undefined ? undefined : positiveInteger(to),
+        );
+      }),
+    );
+  revision
+    .command('restore <number>')
+    .description(
+      'Commit an old revision again, with the blueprints that it used, and roll it out; exits like apply',
+    )
+    .option('--reason <text>', 'The reason, stored with the revision')
+    .option('--based-on <revision>', 'Fail if another revision was committed after this one', positiveInteger)
+    .addOption(strategyOption())
+    .option('--detach', "Don't wait for the rollout to end")
+    .action(action(restore));
+}

@@ -1,0 +1,95 @@
+import { errorStatus, type RolloutStrategy, reportLimits } from '@shoal/common';
+import type { Command } from 'commander';
+import type { CommandContext } from '../../terminal/context.js';
+import { action } from '../../terminal/context.js';
+import { nonNegativeInteger } from '../../terminal/output/arguments.js';
+import { reportText } from '../../terminal/output/report.js';
+import { strategyOption } from '../../terminal/output/strategy.js';
+import { serviceTable, serviceText } from '../../terminal/output/traffic.js';
+import { followApplied } from './applied.js';
+
+const examples = `
+Examples:
+  shoal service ls             Find the service with errors or missing nodes
+  shoal service show gateway   See which of its nodes and backends cause them
+  shoal service scale api 5    Run it on five nodes
+  shoal service report ldap    See how far each directory server is behind
+`;
+
+/** `shoal service ls|show|scale|report`. */
+export function addServiceCommands(program: Command): void {
+  const service = program
+    .command('service')
+    .description('Show services with their nodes and traffic, and scale them')
+    .addHelpText('after', examples);
+  service
+    .command('ls')
+    .description('List services: nodes that serve them, requests, errors and latency of the last minute')
+    .action(
+      action(async (context: CommandContext) => {
+        const { services } = await context.withClient((client) => client.call('service.list', {}));
+        context.show(services, (all) => serviceTable(all, context.paint));
+      }),
+    );
+  service
+    .command('show <name>')
+    .description('Show the nodes and backends of a service, with their state and traffic')
+    .action(
+      action(async (context: CommandContext, name: string) => {
+        const view = await context.withClient((client) => client.call('service.get', { name }));
+        context.show(view, (found) => serviceText(found, context.paint));
+      }),
+    );
+  service
+    .command('scale')
+    .argument('<name>')
+    .argument('<count>', 'On how many nodes it should run; 0 stops it', nonNegativeInteger)
+    .summary('Change the count of a service')
+    .description('Change only the count of a service, as a new revision, and wait until the rollout ends')
+    .option('--reason <text>', 'The reason, stored with the revision')
+    .addOption(strategyOption())
+    .option('--detach', "Don't wait for the rollout to end")
+    .action(action(scale));
+  service
+    .command('report <name> [report]')
+    .description(
+      "Have the nodes make one of a service's reports (default: the first); service show lists them",
+    )
+    .option('--node <name>', 'Ask only this node')
+    .option('--check', 'Exit with 7 if a row has a problem, or if a node made no report')
+    .action(action(showReport));
+}
+
+async function scale(
+  context: CommandContext,
+  name: string,
+  count: number,
+  { detach, ...options }: { reason?: string; strategy?: RolloutStrategy; detach?: boolean },
+): Promise<void> {
+  await context.withClient(async (client) => {
+    const applied = await client.call('service.scale', { name, count, ...options });
+    await followApplied(context, client, applied, { detach });
+  });
+}
+
+async function showReport(
+  context: CommandContext,
+  name: string,
+  report: string | undefined,
+  { node, check = false }: { node?: string; check?: boolean },
+): Promise<void> {
+  const input = {
+    name,
+    ...(report === undefined ? {} : { report }),
+    ...(node === undefined ? {} : { node }),
+  };
+  const waiting = setTimeout(() => context.note("Waiting for the service's nodes ..."), 3000);
+  const view = await context
+    .withClient((client) => client.call('service.report', input), {
+      timeoutMs: reportLimits.timeoutMs + 60_000,
+    })
+    .finally(() => clearTimeout(waiting));
+  context.show(view, (found) => reportText(found, context.paint));
+  const needsAttention = view.failures.length > 0 || view.rows.some(({ values }) => values['problem']);
+  if (check && needsAttention) process.exitCode = errorStatus.step_failed.exit;
+}

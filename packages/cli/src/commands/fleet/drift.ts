@@ -1,0 +1,80 @@
+import { type DriftView, errorStatus } from '@shoal/common';
+import type { Command } from 'commander';
+import type { CommandContext } from '../../terminal/context.js';
+import { action } from '../../terminal/context.js';
+import { diffText } from '../../terminal/output/changes.js';
+import type { Palette } from '../../terminal/output/text.js';
+import { ago, localTime, printable } from '../../terminal/output/text.js';
+
+/** A repair may install packages. The controller waits up to ten minutes. */
+const repairTimeoutMs = 620_000;
+
+type NodeDrift = DriftView & { readonly node: string };
+
+/** The state of a drift and its repair, in a few words. */
+export function driftState({ node, service, state, retryAt }: NodeDrift): string {
+  switch (state) {
+    case 'left':
+      return `reported only. To repair it: shoal drift repair ${node} ${service}`;
+    case 'repairing':
+      return 'repair in progress';
+    case 'failed':
+      return retryAt === null ? 'repair failed' : `repair failed; next attempt at ${localTime(retryAt)}`;
+    case 'flapping':
+      return `flapping, so automatic repair has stopped. To repair it: shoal drift repair ${node} ${service}`;
+  }
+}
+
+function driftText(drift: NodeDrift, paint: Palette): string {
+  const head = `${paint.bold(drift.node)} ${paint.warn(`${drift.service}/${drift.step}`)}, seen ${ago(drift.since)}: ${driftState(drift)}\n`;
+  const detail = drift.detail === '' ? '' : `  ${paint.bad(printable(drift.detail))}\n`;
+  const difference = diffText(drift.difference.trimEnd(), paint).replace(/^/gm, '  ');
+  return `${head}${detail}${difference}\n`;
+}
+
+function driftsText(drifts: readonly NodeDrift[], paint: Palette): string {
+  if (drifts.length === 0) return 'No drift.\n';
+  const note = 'In each difference, - is the current state of the host and + the desired state.\n';
+  return [...drifts.map((drift) => driftText(drift, paint)), note].join('\n');
+}
+
+/** With `--check`, drift gives the exit code of a failed step, for use in cron jobs. */
+async function list(
+  context: CommandContext,
+  node: string | undefined,
+  { check = false }: { readonly check?: boolean },
+): Promise<void> {
+  const { drifts } = await context.withClient((client) =>
+    client.call('drift.list', node === undefined ? {} : { node }),
+  );
+  context.show(drifts, (all) => driftsText(all, context.paint));
+  if (check && drifts.length > 0) process.exitCode = errorStatus.step_failed.exit;
+}
+
+async function repair(context: CommandContext, node: string, service: string | undefined): Promise<void> {
+  const input = { node, ...(service === undefined ? {} : { service }) };
+  const done = await context.withClient((client) => client.call('drift.repair', input), {
+    timeoutMs: repairTimeoutMs,
+  });
+  context.show(done, ({ repaired }) =>
+    repaired.length === 0
+      ? `${node}: no drift\n`
+      : repaired.map((r) => `${node}: ${r.service}/${r.step} repaired\n`).join(''),
+  );
+}
+
+/** `shoal drift` and `shoal drift repair`. */
+export function addDriftCommand(program: Command): void {
+  const drift = program
+    .command('drift')
+    .argument('[node]', 'Show only this node')
+    .option('--check', 'Exit with 7 if there is drift')
+    .description('Show configuration drift on nodes, with differences and the state of repairs')
+    .action(action(list));
+  drift
+    .command('repair <node> [service]')
+    .description(
+      'Repair the drift on a node once, whatever its drift policy; exits with 7 if that fails and was rolled back',
+    )
+    .action(action(repair));
+}

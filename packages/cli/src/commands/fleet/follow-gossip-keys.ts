@@ -1,0 +1,70 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import { type GossipKeysView, ShoalError } from '@shoal/common';
+import type { ControllerClient } from '../../client/client.js';
+import type { CommandContext } from '../../terminal/context.js';
+import { stageLine, waitHint, waitLines } from '../../terminal/output/gossip-keys.js';
+
+/** Delay before an unreachable controller is asked again, in ms. */
+const againMs = 1000;
+
+/** What to watch, and until when. */
+export interface Following {
+  readonly isReached: (view: GossipKeysView) => boolean;
+  /** The progress as text, printed when it changes. */
+  readonly progress: (view: GossipKeysView) => string;
+  /** What continues after watching ends, for messages. */
+  readonly what: string;
+  readonly timeoutMs?: number;
+}
+
+/**
+ * Watches the gossip keys until `isReached`, and returns the last view. If the controller restarts, it waits
+ * for it.
+ *
+ * @throws ShoalError `deadline_exceeded` after `timeoutMs`, `unavailable` on interruption
+ */
+export async function followGossipKeys(
+  context: CommandContext,
+  client: ControllerClient,
+  { isReached, progress, what, timeoutMs }: Following,
+): Promise<GossipKeysView> {
+  const timeout = timeoutMs === undefined ? undefined : AbortSignal.timeout(timeoutMs);
+  const signal =
+    timeout === undefined ? context.interrupted : AbortSignal.any([context.interrupted, timeout]);
+  let printed = '';
+  const print = (text: string): void => {
+    if (text !== printed && !context.json) context.note(text);
+    printed = text;
+  };
+  while (!signal.aborted) {
+    try {
+      for await (const view of client.watch('gossip-key.watch', {}, signal)) {
+        if (isReached(view)) return view;
+        print(progress(view));
+      }
+    } catch (error) {
+      if (!ShoalError.is(error) || error.code !== 'unavailable') throw error;
+      print('The controller is unreachable. Waiting for it ...');
+    }
+    await delay(againMs, undefined, { signal }).catch(() => undefined);
+  }
+  const hint = 'To keep watching: shoal gossip-key ls --follow';
+  if (timeout?.aborted === true)
+    throw new ShoalError(
+      'wait-timeout',
+      `Stopped watching after ${(timeoutMs ?? 0) / 1000} s; ${what} continues`,
+      {
+        hint,
+      },
+    );
+  throw new ShoalError('watch-interrupted', `Stopped watching; ${what} continues`, { hint });
+}
+
+/** The progress of a rotation, and which members it waits for. */
+export function rotationProgress({ rotation }: GossipKeysView): string {
+  if (rotation === null) return '';
+  const stuck = rotation.waitingFor.some(({ why }) => why === 'away' || why === 'silent');
+  if (!stuck) return stageLine(rotation);
+  const hint = waitHint(rotation, Date.now());
+  return [stageLine(rotation), ...waitLines(rotation), ...(hint === undefined ? [] : [hint])].join('\n');
+}

@@ -1,0 +1,222 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import {
+  type ClusterEvent,
+  formatDuration,
+  isRolloutEnded,
+  type RolloutView,
+  ShoalError,
+  watchWords,
+} from '@shoal/common';
+import type { ControllerClient } from '../../client/client.js';
+import type { CommandContext } from '../../terminal/context.js';
+import { createProgress, failuresText, rolloutText, stepLine } from '../../terminal/output/rollout.js';
+import { type Palette, printable } from '../../terminal/output/text.js';
+
+/** Delay before an unreachable controller is asked again, in ms. */
+const againMs = 1000;
+
+/** How often to try an unreachable controller: for about as long as it takes to restart. */
+const attempts = 15;
+
+/**
+ * Gets a rollout by its revision, or the newest one. If the controller is restarting, it waits for it.
+ *
+ * @throws ShoalError `unavailable` if the controller stays unreachable, `not_found`
+ */
+export async function findRollout(
+  context: CommandContext,
+  client: ControllerClient,
+  input: { readonly revision?: number },
+): Promise<RolloutView> {
+  for (let left = attempts - 1; ; left--) {
+    try {
+      return await client.call('rollout.get', input);
+    } catch (error) {
+      const isAway = ShoalError.is(error) && error.code === 'unavailable';
+      if (!isAway || left === 0 || context.interrupted.aborted) throw error;
+      if (left === attempts - 1) context.note(`${error.message}\nRetrying for ${attempts} s ...`);
+      await delay(againMs, undefined, { signal: context.interrupted }).catch(() => undefined);
+    }
+  }
+}
+
+/** Prints new events of a rollout. Each stream repeats earlier events at its start. */
+type Printer = (event: ClusterEvent) => void;
+
+function createPrinter(context: CommandContext, revision: number, asOutput: boolean): Printer {
+  const printed = new Set<string>();
+  const isNews = (event: ClusterEvent): boolean => {
+    if (event.type === 'rollout') return event.rollout.revision === revision;
+    const id = JSON.stringify(event);
+    if (event.type !== 'step' || printed.has(id)) return false;
+    printed.add(id);
+    return event.event.kind !== 'unchanged' || context.json;
+  };
+  const text = createTexts();
+  return (event) => {
+    if (!isNews(event)) return;
+    if (!asOutput) context.progress((paint) => text(event, paint));
+    else context.showLine(event, () => text(event, context.paint));
+  };
+}
+
+/** Returns a function that formats events as text. */
+function createTexts(): (event: ClusterEvent, paint: Palette) => string {
+  let rollout: ReturnType<typeof createProgress> | undefined;
+  return (event, paint) => {
+    rollout ??= createProgress(paint);
+    if (event.type === 'step') return stepLine(event.event, paint);
+    return event.type === 'rollout' ? rollout(event.rollout) : '';
+  };
+}
+
+/** Prints events until the rollout ends or watching is interrupted. Returns whether the rollout has ended. */
+async function watch(
+  context: CommandContext,
+  client: ControllerClient,
+  revision: number,
+  print: Printer,
+): Promise<boolean> {
+  const stop = new AbortController();
+  const signal = AbortSignal.any([stop.signal, context.interrupted]);
+  let hasEnded = false;
+  for await (const event of client.watch('rollout.watch', { revision }, signal)) {
+    print(event);
+    if (event.type === 'rollout' && event.rollout.revision === revision) {
+      hasEnded = isRolloutEnded(event.rollout.status);
+      if (hasEnded) stop.abort();
+    }
+  }
+  return hasEnded;
+}
+
+/**
+ * The end that the user requested: `abort` is complete when everything possible is rolled back, `keep` when
+ * the rollout has ended.
+ */
+export type RequestedEnd = 'abort' | 'keep';
+
+function isDone({ status, undone, nodes }: RolloutView, requested: RequestedEnd | undefined): boolean {
+  if (requested === undefined) return false;
+  if (status === 'aborted' && requested === 'keep') return true;
+  // Nodes that ran nothing before can't be rolled back.
+  return undone || (status === 'aborted' && nodes.every((node) => node.status !== 'failed'));
+}
+
+function failure(
+  rollout: RolloutView,
+  context: CommandContext,
+  requested: RequestedEnd | undefined,
+): ShoalError | undefined {
+  if (isDone(rollout, requested)) return undefined;
+  const { revision, status, request } = rollout;
+  const message = printable(rollout.message);
+  const hint = `For details: shoal rollout show --revision ${revision}`;
+  if (rollout.watch?.status === 'restored' || rollout.watch?.status === 'alerted') {
+    const words = printable(watchWords(rollout, Date.now(), formatDuration) ?? '');
+    const undo = `To undo it: shoal revision restore ${rollout.from}`;
+    return new ShoalError('rollout-went-bad', `Revision ${revision} was rolled out. ${words}`, {
+      hint: rollout.watch.status === 'alerted' ? undo : 'To follow the restore: shoal rollout watch',
+    });
+  }
+  if (status === 'failed') {
+    const text = `The rollout of revision ${revision} failed. ${message}\n${failuresText(rollout, context.paint)}`;
+    return new ShoalError('rollout-failed', text.trimEnd(), {
+      hint: 'Nodes that it had not reached are unchanged. Fix the spec and apply it again.',
+    });
+  }
+  if (status === 'aborted') {
+    const by = request === null ? '' : ` by ${request.by}`;
+    return new ShoalError(
+      'rollout-aborted',
+      `The rollout of revision ${revision} was aborted${by}. ${message}`,
+      {
+        hint,
+      },
+    );
+  }
+  if (status === 'superseded') {
+    return new ShoalError('rollout-superseded', `Revision ${revision} was superseded by a newer one`, {
+      hint,
+    });
+  }
+  return undefined;
+}
+
+/** The rollout after its watch has ended. */
+async function afterWatch(
+  context: CommandContext,
+  client: ControllerClient,
+  ended: RolloutView,
+): Promise<RolloutView> {
+  const { revision } = ended;
+  let rollout = ended;
+  if (rollout.watch?.status === 'watching')
+    context.progress(() => `${watchWords(ended, Date.now(), formatDuration)} ...\n`);
+  while (rollout.watch?.status === 'watching') {
+    await delay(againMs, undefined, { signal: context.interrupted }).catch(() => {
+      throw new ShoalError(
+        'watch-interrupted',
+        `Stopped waiting; the watch of revision ${revision} continues`,
+      );
+    });
+    rollout = await findRollout(context, client, { revision });
+  }
+  return rollout;
+}
+
+/**
+ * Follows a rollout until it ends. If the controller becomes unreachable, it waits for it. Events are
+ * progress, on standard error, and the end is the output.
+ *
+ * @param requested - the end that the user requested, which isn't an error
+ * @param asOutput - print events as the output, one per line with `--json`
+ * @param wait - also wait for the watch after the end
+ * @throws ShoalError `step_failed` if the rollout fails, `conflict` if it is aborted or superseded,
+ * `unavailable` on interruption
+ */
+export async function followRollout(
+  context: CommandContext,
+  client: ControllerClient,
+  revision: number,
+  {
+    requested,
+    asOutput = false,
+    wait = false,
+  }: {
+    readonly requested?: RequestedEnd | undefined;
+    readonly asOutput?: boolean;
+    readonly wait?: boolean | undefined;
+  } = {},
+): Promise<void> {
+  const print = createPrinter(context, revision, asOutput);
+  let isAway = false;
+  let hasEnded = false;
+  while (!hasEnded && !context.interrupted.aborted) {
+    try {
+      hasEnded = await watch(context, client, revision, print);
+      isAway = false;
+    } catch (error) {
+      if (!ShoalError.is(error) || error.code !== 'unavailable') throw error;
+      if (!isAway)
+        context.note('The controller is unreachable; nodes continue their work. Waiting for it ...');
+      isAway = true;
+    }
+    if (!hasEnded) await delay(againMs, undefined, { signal: context.interrupted }).catch(() => undefined);
+  }
+  if (!hasEnded) {
+    throw new ShoalError(
+      'watch-interrupted',
+      `Stopped watching; the rollout of revision ${revision} continues`,
+      {
+        hint: `To keep watching: shoal rollout watch --revision ${revision}. To pause the rollout: shoal rollout pause --revision ${revision}`,
+      },
+    );
+  }
+  const ended = await findRollout(context, client, { revision });
+  const end = wait ? await afterWatch(context, client, ended) : ended;
+  const failed = failure(end, context, requested);
+  const isShown = context.json ? asOutput : failed !== undefined;
+  if (!isShown) context.show(end, (r) => rolloutText(r, context.paint));
+  if (failed !== undefined) throw failed;
+}

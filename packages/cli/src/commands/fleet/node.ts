@@ -1,0 +1,167 @@
+import { type NodeView, retryText } from '@shoal/common';
+import type { Command } from 'commander';
+import type { CommandContext } from '../../terminal/context.js';
+import { action } from '../../terminal/context.js';
+import { failureLines } from '../../terminal/output/failure.js';
+import { leaseText } from '../../terminal/output/license.js';
+import { formatTable } from '../../terminal/output/table.js';
+import type { Palette } from '../../terminal/output/text.js';
+import { ago, localTime, printable, shortHash, warningText } from '../../terminal/output/text.js';
+import { addDrainCommands } from './drain.js';
+import { driftState } from './drift.js';
+import { addNameCommands } from './node-names.js';
+
+/** A status word in the color for its meaning. */
+export function paintStatus(status: string, paint: Palette): string {
+  if (status === 'ok' || status === 'alive' || status === 'active') return paint.good(status);
+  if (['failed', 'down', 'dead', 'degraded'].includes(status)) return paint.bad(status);
+  return paint.warn(status);
+}
+
+function drainMark({ draining }: NodeView, service: string): string {
+  return draining.includes(service) ? ',draining' : '';
+}
+
+function nodeTable(nodes: readonly NodeView[], paint: Palette): string {
+  const table = formatTable(nodes, [
+    { heading: 'NODE', cell: (n) => n.name },
+    { heading: 'STATUS', cell: (n) => paintStatus(n.status, paint) },
+    { heading: 'SITE', cell: (n) => n.site },
+    { heading: 'ADDRESS', cell: (n) => n.address || '-' },
+    {
+      heading: 'REVISION',
+      cell: (n) => (n.running === null ? '-' : String(n.running.revision)),
+      right: true,
+    },
+    { heading: 'DESIRED', cell: (n) => shortHash(n.desired?.hash) },
+    { heading: 'FAILED', cell: (n) => shortHash(n.failed?.hash) },
+    { heading: 'RUNNING', cell: (n) => shortHash(n.running?.hash) },
+    {
+      heading: 'SERVICES',
+      cell: (n) =>
+        n.services
+          .map((s) => `${s.service}:${n.connected ? '' : 'was '}${s.health}${drainMark(n, s.service)}`)
+          .join(' ') || '-',
+    },
+    { heading: 'DRIFT', cell: (n) => (n.drifts.length === 0 ? '-' : String(n.drifts.length)), right: true },
+    { heading: 'LEASE', cell: (n) => leaseText(n.lease, paint) },
+    { heading: 'SEEN', cell: (n) => (n.connected ? 'now' : ago(n.lastSeenAt)) },
+  ]);
+  const retrying = nodes.flatMap(({ name, retry }) =>
+    retry === undefined ? [] : [`${name} is ${printable(retryText(retry, Date.now()))}\n`],
+  );
+  return table + retrying.join('');
+}
+
+function gossipKeyText({ gossipKeys }: NodeView): string {
+  if (gossipKeys === null) return '-';
+  const others = gossipKeys.held.filter((key) => key !== gossipKeys.primary);
+  return others.length === 0 ? gossipKeys.primary : `${gossipKeys.primary} (also holds ${others.join(', ')})`;
+}
+
+/** The services that are drained, and those for which an operator requested it. */
+function drainText({ draining, drainAsked, connected }: NodeView): string {
+  const requested = drainAsked.includes('*') ? 'all services' : drainAsked.join(', ');
+  const does = `${connected ? '' : 'was '}${draining.join(', ')}`;
+  if (requested === '') return draining.length === 0 ? '-' : does;
+  return `${draining.length === 0 ? 'nothing yet' : does} (requested by an operator: ${requested})`;
+}
+
+function nodeDetail(n: NodeView, paint: Palette): string {
+  const hash = (h: { hash: string; revision: number } | null): string =>
+    h === null ? '-' : `${shortHash(h.hash)} (revision ${h.revision})`;
+  const lines = [
+    ['node', paint.bold(n.name)],
+    [
+      'status',
+      `${paintStatus(n.status, paint)} (link ${n.connected ? 'up' : 'down'}, gossip ${n.member ?? 'unknown'})`,
+    ],
+    ['site', n.pendingSite ? `${n.site} (its move to ${n.pendingSite} needs approval)` : n.site],
+    ['address', n.address || '-'],
+    ...(n.chosenAddress === undefined ? [] : [['chosen address', printable(n.chosenAddress)]]),
+    ...(n.formerNames === undefined ? [] : [['former names', n.formerNames.join(', ')]]),
+    ['agent', n.agentVersion || '-'],
+    ['enrolled', localTime(n.enrolledAt)],
+    ['certificate until', localTime(n.certificateExpiresAt)],
+    ['last seen', n.connected ? 'now' : ago(n.lastSeenAt)],
+    ['lease', leaseText(n.lease, paint)],
+    ['gossip key', gossipKeyText(n)],
+    ['draining', drainText(n)],
+    ['desired', hash(n.desired)],
+    ['failed', hash(n.failed)],
+    ['running', hash(n.running)],
+    ...(n.retry === undefined ? [] : [['waits', printable(retryText(n.retry, Date.now()))]]),
+    ...n.services.map((s) => [
+      `service ${s.service}`,
+      `${n.connected ? '' : 'was '}${s.process}, ${s.health}${s.detail === '' ? '' : ` (${printable(s.detail)})`}, started ${ago(s.startedAt)}, restarts ${s.restarts}`,
+    ]),
+    ...n.services.flatMap((s) =>
+      s.warning === undefined ? [] : [[`warning ${s.service}`, printable(s.warning)]],
+    ),
+    ...n.drifts.map((d) => [
+      `drift ${d.service}/${d.step}`,
+      `${ago(d.since)}, ${driftState({ node: n.name, ...d })}`,
+    ]),
+    ...Object.entries(n.facts).map(([k, v]) => [k, printable(v)]),
+  ];
+  const widest = Math.max(...lines.map(([k]) => (k ?? '').length));
+  const body = lines.map(([k, v]) => `${(k ?? '').padEnd(widest)}  ${v}\n`).join('');
+  return n.failed === null ? body : `${body}\n${failureLines(n.name, n.failed.failure, paint)}`;
+}
+
+/** `shoal node ls|show|drain|undrain|rename|readdress|approve-move|rm`. */
+export function addNodeCommands(program: Command): void {
+  const node = program.command('node').description('Manage the nodes of the cluster');
+  node
+    .command('ls')
+    .description(
+      'List nodes, their status, and the hashes of their desired, failed and running configuration',
+    )
+    .action(
+      action(async (context: CommandContext) => {
+        const answer = await context.withClient((client) => client.call('node.list', {}));
+        context.show(answer.nodes, (nodes) => nodeTable(nodes, context.paint));
+      }),
+    );
+  node
+    .command('show <name>')
+    .description('Show all details of a node')
+    .action(
+      action(async (context: CommandContext, name: string) => {
+        const view = await context.withClient((client) => client.call('node.get', { name }));
+        context.show(view, (n) => nodeDetail(n, context.paint));
+      }),
+    );
+  addDrainCommands(node);
+  addNameCommands(node);
+  node
+    .command('approve-move <name> <site>')
+    .description("Let a node move to the site that it reports, and get that site's secrets")
+    .action(
+      action(async (context: CommandContext, name: string, site: string) => {
+        const moved = await context.withClient((client) => client.call('node.approve-move', { name, site }));
+        context.show(moved, (n) => `moved ${n.name} to site ${n.site}\n`);
+      }),
+    );
+  node
+    .command('rm <name>')
+    .description(
+      'Remove a node from the cluster: revoke its certificate and replace the gossip key. Its services keep running',
+    )
+    .option('--keep-gossip-key', "Don't replace the gossip key")
+    .action(
+      action(async (context: CommandContext, name: string, flags: { keepGossipKey?: boolean }) => {
+        const keepGossipKey = flags.keepGossipKey === true;
+        const removed = await context.withClient((client) =>
+          client.call('node.remove', { name, keepGossipKey }),
+        );
+        context.show(removed, (r) => `removed ${r.name}\n`);
+        for (const warning of context.json ? [] : (removed.warnings ?? []))
+          context.note(warningText(warning, context.paint));
+        if (removed.gossipKey === 'rotating' && !context.json)
+          context.note(
+            `${name} knows the gossip key, so it is being replaced. Progress: shoal gossip-key ls`,
+          );
+      }),
+    );
+}

@@ -1,0 +1,140 @@
+import { isRolloutEnded, type RolloutRequestView, type RolloutView } from '@shoal/common';
+import type { Command } from 'commander';
+import type { ControllerClient } from '../../client/client.js';
+import type { CommandContext } from '../../terminal/context.js';
+import { action } from '../../terminal/context.js';
+import { positiveInteger } from '../../terminal/output/arguments.js';
+import { paintRolloutStatus, rolloutTable, rolloutText } from '../../terminal/output/rollout.js';
+import { printable } from '../../terminal/output/text.js';
+import { findRollout, followRollout, type RequestedEnd } from './follow-rollout.js';
+
+interface Flags {
+  readonly revision?: number;
+  readonly follow?: boolean;
+  readonly keep?: boolean;
+  readonly wait?: boolean;
+}
+
+function inputOf({ revision }: Flags): { revision?: number } {
+  return revision === undefined ? {} : { revision };
+}
+
+async function show(context: CommandContext, flags: Flags): Promise<void> {
+  await context.withClient(async (client) => {
+    const rollout =
+      flags.follow === true
+        ? await findRollout(context, client, inputOf(flags))
+        : await client.call('rollout.get', inputOf(flags));
+    if (flags.follow === true && !isRolloutEnded(rollout.status)) {
+      await followRollout(context, client, rollout.revision, { asOutput: true });
+      return;
+    }
+    context.show(rollout, (r) => rolloutText(r, context.paint));
+  });
+}
+
+async function watch(context: CommandContext, flags: Flags): Promise<void> {
+  await context.withClient(async (client) => {
+    const { revision } = await findRollout(context, client, inputOf(flags));
+    await followRollout(context, client, revision, { asOutput: true, wait: flags.wait });
+  });
+}
+
+/** The end that the user requested, if any. */
+function endOf(what: RolloutRequestView['what'], { keep }: Flags): RequestedEnd | undefined {
+  if (what !== 'abort') return undefined;
+  return keep === true ? 'keep' : 'abort';
+}
+
+type Send = (client: ControllerClient, flags: Flags) => Promise<RolloutView>;
+
+function answer(rollout: RolloutView, context: CommandContext): string {
+  const status = paintRolloutStatus(rollout.status, context.paint);
+  const message = rollout.message === '' ? '' : `${printable(rollout.message)}\n`;
+  return `revision ${rollout.revision}: ${status}\n${message}`;
+}
+
+function createAction(
+  what: RolloutRequestView['what'],
+  send: Send,
+): (context: CommandContext, flags: Flags) => Promise<void> {
+  return (context, flags) =>
+    context.withClient(async (client) => {
+      const rollout = await send(client, flags);
+      if (flags.follow === true)
+        await followRollout(context, client, rollout.revision, { requested: endOf(what, flags) });
+      else context.show(rollout, (r) => answer(r, context));
+    });
+}
+
+const requests: readonly (readonly [RolloutRequestView['what'], string, Send])[] = [
+  [
+    'pause',
+    'Finish the nodes in progress and start no others; failures are still rolled back',
+    (client, flags) => client.call('rollout.pause', inputOf(flags)),
+  ],
+  ['resume', 'Continue after a pause', (client, flags) => client.call('rollout.resume', inputOf(flags))],
+  [
+    'promote',
+    'Accept the canary and continue with the other batches',
+    (client, flags) => client.call('rollout.promote', inputOf(flags)),
+  ],
+  [
+    'retry',
+    'Try the revision again on nodes where it failed, was rolled back, or had not arrived',
+    (client, flags) => client.call('rollout.retry', inputOf(flags)),
+  ],
+  [
+    'abort',
+    'End the rollout and roll back its changes',
+    (client, flags) =>
+      client.call('rollout.abort', { ...inputOf(flags), ...(flags.keep === true ? { keep: true } : {}) }),
+  ],
+];
+
+function addRequests(rollout: Command): void {
+  for (const [name, description, send] of requests) {
+    const command = rollout
+      .command(name)
+      .description(description)
+      .option('--revision <number>', "Fail if this isn't the newest rollout", positiveInteger)
+      .option('-f, --follow', 'Follow the rollout until it ends')
+      .action(action(createAction(name, send)));
+    if (name === 'abort')
+      command.option(
+        '--keep',
+        "Don't roll back: finish the nodes in progress and leave all nodes as they are; also stops a rollback",
+      );
+  }
+}
+
+/** `shoal rollout ls|show|watch|pause|resume|promote|retry|abort`. */
+export function addRolloutCommands(program: Command): void {
+  const rollout = program
+    .command('rollout')
+    .description('Show and control rollouts, which bring revisions to the nodes');
+  rollout
+    .command('ls')
+    .description('List rollouts, newest first')
+    .option('-n, --limit <count>', 'List at most this many', positiveInteger, 20)
+    .action(
+      action(async (context: CommandContext, { limit }: { limit: number }) => {
+        const { rollouts } = await context.withClient((client) => client.call('rollout.list', { limit }));
+        context.show(rollouts, (r) => rolloutTable(r, context.paint));
+      }),
+    );
+  rollout
+    .command('show')
+    .alias('status')
+    .description('Show the newest rollout or that of a revision: what it waits for, its nodes, and failures')
+    .option('--revision <number>', 'The rollout of this revision (default: the newest)', positiveInteger)
+    .option('-f, --follow', 'Follow the rollout until it ends; exits with 7 if it fails')
+    .action(action(show));
+  rollout
+    .command('watch')
+    .description('Follow a rollout until it ends; exits with 7 if it fails, 5 if it is aborted or superseded')
+    .option('--revision <number>', 'The rollout of this revision (default: the newest)', positiveInteger)
+    .option('--wait', 'Also wait for the watch after the rollout; exits with 7 if services go bad')
+    .action(action(watch));
+  addRequests(rollout);
+}

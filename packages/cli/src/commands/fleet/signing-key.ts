@@ -1,0 +1,88 @@
+import type { Command } from 'commander';
+import { action, type CommandContext } from '../../terminal/context.js';
+import { waitingTime } from '../../terminal/output/arguments.js';
+import { confirm } from '../../terminal/output/confirm.js';
+import { currentKid, keySetTable, keySetText, nextStepText } from '../../terminal/output/signing-key.js';
+import { followRotation } from './follow-signing-key.js';
+
+interface RotateFlags {
+  readonly now?: boolean;
+  readonly yes?: boolean;
+  readonly wait: boolean;
+  /** In ms. */
+  readonly timeout?: number;
+}
+
+const examples = `
+Examples:
+  shoal key rotate login         Replace the key; no valid token is refused
+  shoal key rotate login --now   Replace a leaked key at once
+  shoal key show login --jwks    Print the public keys
+`;
+
+async function rotate(context: CommandContext, name: string, flags: RotateFlags): Promise<void> {
+  const now = flags.now === true;
+  await context.withClient(async (client) => {
+    if (now) {
+      await client.call('key.get', { name });
+      context.note(
+        `All tokens signed with the keys of ${name} will be refused. So will new ones, until validators fetch the keys again.`,
+      );
+      if (flags.yes !== true) await confirm('Replace all keys now?');
+    }
+    const begun = await client.call('key.rotate', { name, now });
+    const view = flags.wait ? await followRotation(context, client, begun, flags.timeout) : begun;
+    context.show(
+      view,
+      () => `signing key ${name}: ${currentKid(view)} signs\nnext step: ${nextStepText(view)}\n`,
+    );
+  });
+}
+
+/** `shoal key ls|show|rotate|rm`. */
+export function addSigningKeyCommands(program: Command): void {
+  const key = program
+    .command('key')
+    .description('Show and rotate the keys that sign tokens, which specs refer to as { signingKey: NAME }')
+    .addHelpText('after', examples);
+  key
+    .command('ls')
+    .description('List the signing keys, their schedules, and the services that use them')
+    .action(
+      action(async (context) => {
+        const { sets } = await context.withClient((client) => client.call('key.list', {}));
+        context.show(sets, (all) => keySetTable(all, context.paint));
+      }),
+    );
+  key
+    .command('show <name>')
+    .description('Show present and past keys, what each node confirms, and when the next step is due')
+    .option('--jwks', 'Print only the public keys, as a JWK Set')
+    .action(
+      action(async (context, name: string, flags: { jwks?: boolean }) => {
+        const view = await context.withClient((client) => client.call('key.get', { name }));
+        if (flags.jwks === true) context.show(JSON.parse(view.jwks) as unknown, () => `${view.jwks}\n`);
+        else context.show(view, () => keySetText(view, context.paint));
+      }),
+    );
+  key
+    .command('rotate <name>')
+    .summary('Replace a signing key')
+    .description(
+      'Publish a new key, and wait until it signs on all nodes. That takes at least cacheTime, and continues without this command. Exits with 7 if a service refuses it.',
+    )
+    .option('--now', 'For a leaked key: replace all keys at once. Valid tokens will be refused')
+    .option('-y, --yes', "With --now: don't ask for confirmation")
+    .option('--no-wait', 'Start the rotation and return')
+    .option('--timeout <time>', 'Stop waiting after this time; the rotation continues', waitingTime)
+    .action(action(rotate));
+  key
+    .command('rm <name>')
+    .description('Remove a signing key with its history; fails while the spec declares it or a node uses it')
+    .action(
+      action(async (context, name: string) => {
+        const removed = await context.withClient((client) => client.call('key.remove', { name }));
+        context.show(removed, () => `removed ${name}\n`);
+      }),
+    );
+}

@@ -1,0 +1,94 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import {
+  missingHistoryText,
+  type OperationInput,
+  type TrafficGrouping,
+  type TrafficView,
+} from '@shoal/common';
+import { type Command, Option } from 'commander';
+import type { ControllerClient } from '../../client/client.js';
+import type { CommandContext } from '../../terminal/context.js';
+import { action } from '../../terminal/context.js';
+import { positiveInteger } from '../../terminal/output/arguments.js';
+import { trafficTable } from '../../terminal/output/traffic.js';
+import { parseSince } from './logs.js';
+
+interface TrafficFlags {
+  readonly by: Exclude<TrafficGrouping, 'all'>;
+  readonly service?: string;
+  readonly node?: string;
+  readonly site?: string;
+  readonly since?: string;
+  readonly limit?: number;
+  readonly watch?: boolean;
+}
+
+const groupings: readonly TrafficFlags['by'][] = ['service', 'node', 'backend', 'route', 'client'];
+/** Time between two views with `--watch`, ms, and the period that they show by default. */
+const watchMs = 1000;
+const watchedPeriod = '1m';
+/** Moves the cursor to the top left and clears the terminal. */
+const clear = `${String.fromCharCode(27)}[H${String.fromCharCode(27)}[2J`;
+
+const examples = `
+Examples:
+  shoal traffic                                    Requests, errors and latency of each service
+  shoal traffic --by backend --service lb --watch  Find the backend that fails, live
+  shoal traffic --by route --since 24h             Find the slowest routes of a day
+`;
+
+function inputOf(flags: TrafficFlags): OperationInput<'traffic.query'> {
+  const { by, service, node, site, limit, watch } = flags;
+  const since = flags.since ?? (watch === true ? watchedPeriod : undefined);
+  return {
+    by,
+    ...(service === undefined ? {} : { service }),
+    ...(node === undefined ? {} : { node }),
+    ...(site === undefined ? {} : { site }),
+    ...(limit === undefined ? {} : { limit }),
+    ...(since === undefined ? {} : { since: parseSince(since, Date.now()) }),
+  };
+}
+
+/** An empty answer may be due to a misspelled service, which is an error. */
+async function ask(client: ControllerClient, flags: TrafficFlags): Promise<TrafficView> {
+  const view = await client.call('traffic.query', inputOf(flags));
+  if (view.groups.length === 0 && flags.service !== undefined)
+    await client.call('service.get', { name: flags.service });
+  return view;
+}
+
+async function traffic(context: CommandContext, flags: TrafficFlags): Promise<void> {
+  const table = ({ groups, missing }: TrafficView): string =>
+    trafficTable(groups, flags.by, context.paint) +
+    (missing === undefined ? '' : `${context.paint.warn(missingHistoryText(missing, 'traffic figures'))}\n`);
+  await context.withClient(async (client) => {
+    if (flags.watch !== true) {
+      context.show(await ask(client, flags), table);
+      return;
+    }
+    const signal = context.interrupted;
+    while (!signal.aborted) {
+      const view = await ask(client, flags);
+      if (!context.json) process.stdout.write(process.stdout.isTTY === true ? clear : '\n');
+      context.showLine(view, table);
+      await delay(watchMs, undefined, { signal }).catch(() => undefined);
+    }
+  });
+}
+
+/** `shoal traffic`. */
+export function addTrafficCommand(program: Command): void {
+  program
+    .command('traffic')
+    .description('Show requests, status classes, errors and latency, from access logs')
+    .addOption(new Option('--by <what>', 'Divide by this').choices(groupings).default('service'))
+    .option('--service <name>', 'Show only this service')
+    .option('--node <name>', 'Show only this node')
+    .option('--site <name>', 'Show only nodes of this site')
+    .option('--since <time>', 'Start of the period: a duration back (15m, 24h) or a time (default: 15m)')
+    .option('-n, --limit <count>', 'Show this many, those with most requests (default: 20)', positiveInteger)
+    .option('-w, --watch', 'Update every second until Ctrl-C; shows the last minute by default')
+    .addHelpText('after', examples)
+    .action(action(traffic));
+}

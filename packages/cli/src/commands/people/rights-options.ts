@@ -1,0 +1,36 @@
+import type { Rights, Role } from '@shoal/common';
+import { type Command, Option } from 'commander';
+import { collect } from '../../terminal/output/arguments.js';
+
+/** The values of `--role`. */
+export const roles: readonly Role[] = ['viewer', 'operator', 'admin'];
+
+/** The flags that `addRightsOptions` adds. */
+export interface RightsOptions {
+  readonly role: Role;
+  readonly site?: readonly string[];
+  readonly service?: readonly string[];
+}
+
+/** Adds `--site` and `--service`. */
+export function addScopeOptions(command: Command): Command {
+  return command
+    .option('--site <names>', 'Limit the role to these sites (repeat, or separate with commas)', collect)
+    .option(
+      '--service <names>',
+      'Limit the role to these services (repeat, or separate with commas)',
+      collect,
+    );
+}
+
+/** Adds `--role`, `--site` and `--service`. */
+export function addRightsOptions(command: Command, defaultRole: Role = 'viewer'): Command {
+  const role = new Option('--role <role>', 'Grant this role').choices(roles).default(defaultRole);
+  return addScopeOptions(command.addOption(role));
+}
+
+/** The rights that the flags ask for. */
+export function rightsFrom({ role, site, service }: RightsOptions): Rights {
+  if (site === undefined && service === undefined) return { role };
+  return { role, scope: { ...(site && { sites: site }), ...(service && { services: service }) } };
+}

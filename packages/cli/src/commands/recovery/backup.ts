@@ -1,0 +1,134 @@
+import { formatBytes } from '@shoal/common';
+import type { RestoreResult } from '@shoal/controller';
+import type { Command } from 'commander';
+import type { ControllerClient } from '../../client/client.js';
+import { action, type CommandContext } from '../../terminal/context.js';
+import { backupTable, backupText } from '../../terminal/output/backup.js';
+import { confirm } from '../../terminal/output/confirm.js';
+import { addRunFlags, localUser, type RunFlags, runOptions } from '../base/run-flags.js';
+import { downloadBackup, type SavedBackup } from './download-backup.js';
+
+interface OpenFlags extends RunFlags {
+  readonly key?: string;
+}
+
+/** A large backup can take long to reach its bucket. */
+const timeoutMs = 3_600_000;
+
+async function backUp(
+  context: CommandContext,
+  client: ControllerClient,
+  output?: string,
+): Promise<SavedBackup> {
+  const destination = (await client.call('status.get', {})).backup?.destination;
+  context.progress(() => 'Making and checking a backup ...\n');
+  if (output !== undefined || !destination) return downloadBackup(context, client, output ?? '.');
+  const backup = await client.call('backup.create', {});
+  return { ...backup, location: `${destination}/${backup.name}` };
+}
+
+function savedText(backup: SavedBackup): string {
+  return `${backupText(backup)}Saved and checked: ${backup.location} (${formatBytes(backup.bytes)})
+Only the backup key opens it (shoal backup key). Keep both off the controller's host.
+`;
+}
+
+function restoredText({ replaced, configuration, running }: RestoreResult): string {
+  const lines = [
+    `Restored. The replaced data is kept in ${replaced}`,
+    ...(configuration === null
+      ? []
+      : [`The configuration is unchanged. The one from the backup is ${configuration}`]),
+    'Users, passwords and tokens are as in the backup. If you changed or removed any since, do it again.',
+    'If you revoked admin-credentials.json since, run again: shoal controller rotate-credentials',
+    running
+      ? 'The controller is running with the restored data. Check the nodes: shoal status'
+      : "The controller isn't running. Start it: systemctl start shoal-controller",
+    'If the controller had another address before, then run: shoal controller take-over',
+  ];
+  return `${lines.join('\n')}\n`;
+}
+
+function addOpenFlags(command: Command): Command {
+  return addRunFlags(command, '/etc/shoal/controller.yaml')
+    .argument('<file>', 'A backup file, a name from "shoal backup ls", or a copy of the data directory')
+    .option('--key <file>', "Open it with this key (default: the key of this host's controller)");
+}
+
+function addRestoreCommand(program: Command): void {
+  addOpenFlags(program.command('restore'))
+    .description("Replace the data of this host's controller with a backup")
+    .option('--force', 'Restore it even if it is from another cluster or a newer version')
+    .option('-y, --yes', "Don't ask for confirmation")
+    .action(
+      action(async (context, backup: string, flags: OpenFlags & { force?: boolean; yes?: boolean }) => {
+        const { restoreBackup } = await import('@shoal/controller');
+        const result = await restoreBackup({
+          ...runOptions(flags),
+          backup,
+          keyFile: flags.key,
+          force: flags.force === true,
+          by: localUser(),
+          confirm: async (content, where) => {
+            context.progress(() => backupText(content));
+            if (flags.yes !== true) await confirm(`Replace the data in ${where} with this backup?`);
+            context.progress(() => 'Restoring ...\n');
+          },
+        });
+        context.show(result, restoredText);
+      }),
+    );
+}
+
+/** `shoal backup`, its subcommands, and `shoal restore`. */
+export function addBackupCommands(program: Command): void {
+  const command = program
+    .command('backup')
+    .description("Make an encrypted backup of the controller's data")
+    .option(
+      '-o, --output <file>',
+      'Write it to this file or folder (default: where scheduled backups go, or else the current folder)',
+    )
+    .action(
+      action(async (context, { output }: { output?: string }) => {
+        context.show(
+          await context.withClient((client) => backUp(context, client, output), { timeoutMs }),
+          savedText,
+        );
+      }),
+    );
+  command
+    .command('key')
+    .description("Print the secret key that opens backups; keep it off the controller's host")
+    .action(
+      action(async (context) => {
+        const answer = await context.withClient((client) => client.call('backup.key', {}));
+        context.show(
+          answer,
+          ({ key }) => `# Opens Shoal's backups. Keep it secret, and off the controller's host.\n${key}\n`,
+        );
+      }),
+    );
+  command
+    .command('ls')
+    .alias('list')
+    .description('List the backups in the configured folder or bucket')
+    .action(
+      action(async (context) => {
+        const { backups, destination } = await context.withClient((client) => client.call('backup.list', {}));
+        context.show(backups, () =>
+          backups.length === 0 ? `No backups in ${destination}\n` : backupTable(backups),
+        );
+      }),
+    );
+  addOpenFlags(command.command('verify'))
+    .description('Open a backup and check it, without changing anything')
+    .action(
+      action(async (context, backup: string, flags: OpenFlags) => {
+        const { verifyBackup } = await import('@shoal/controller');
+        const content = await verifyBackup({ ...runOptions(flags), backup, keyFile: flags.key });
+        context.show(content, () => `${backupText(content)}The backup is complete and undamaged.\n`);
+      }),
+    );
+  addRestoreCommand(program);
+}

@@ -1,0 +1,141 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import { ShoalError } from '@shoal/common';
+import { listed } from '@shoal/common/words';
+import type { PlannedRemoval, RemovalCluster, RemovalResult } from '@shoal/hosts/remove';
+import type { Command } from 'commander';
+import type { ControllerClient } from '../../client/client.js';
+import { withConnections } from '../../tasks/hosts/connect.js';
+import { type HostOptions, targetsOf, withHostOptions } from '../../tasks/hosts/options.js';
+import { action, type CommandContext } from '../../terminal/context.js';
+import { confirm } from '../../terminal/output/confirm.js';
+import { type Palette, printable, warningText } from '../../terminal/output/text.js';
+import { waitUntilQuiet } from '../fleet/drain.js';
+
+interface Flags extends HostOptions {
+  readonly stopServices?: boolean;
+  readonly keepGossipKey?: boolean;
+  readonly yes?: boolean;
+}
+
+/** How long to wait for requests to end, and for a stopped agent to be offline. */
+const patienceMs = 30_000;
+
+/** `shoal host remove`. */
+export function addHostRemoveCommand(host: Command): void {
+  withHostOptions(host.command('remove').alias('rm'))
+    .description(
+      'Remove nodes from the cluster and uninstall Shoal from their hosts. Their services keep running',
+    )
+    .option('--stop-services', 'Also drain, stop and disable the services; their packages and files stay')
+    .option('--keep-gossip-key', "Don't replace the gossip key")
+    .option('-y, --yes', "Don't ask for confirmation; this doesn't confirm host keys")
+    .action(action(remove));
+}
+
+async function remove(context: CommandContext, names: string[], flags: Flags): Promise<void> {
+  const targets = await targetsOf(context, names, flags);
+  const { removeHosts } = await import('@shoal/hosts/remove');
+  const results = await context.withClient(async (client) => {
+    // Only admins may ask this, so others are refused before a host is touched.
+    const warnings = new Map<string, readonly string[]>();
+    for (const { name } of targets) warnings.set(name, await removalWarnings(client, name));
+    return await withConnections(context, targets, flags, async (connect) =>
+      removeHosts({
+        targets,
+        connect,
+        cluster: await clusterOf(context, client, flags),
+        stopServices: flags.stopServices === true,
+        signal: context.interrupted,
+        onProgress: (host, text) => context.progress(() => `${host}: ${printable(text)}\n`),
+        async confirm(planned) {
+          for (const each of context.json && flags.yes ? [] : planned) {
+            context.note(planText(each, flags));
+            for (const warning of warnings.get(each.target.name) ?? [])
+              context.note(warningText(warning, context.paint));
+          }
+          if (flags.yes !== true)
+            await confirm(
+              `Remove Shoal from ${listed(
+                planned.map(({ target }) => target.name),
+                5,
+              )}?`,
+            );
+        },
+      }),
+    );
+  });
+  context.show(results, () => results.map((result) => resultText(result, context.paint)).join(''));
+  const failed = results.filter(({ error }) => error !== undefined).map(({ host }) => host);
+  if (failed.length === 0) return;
+  const isGone = results.some(({ error }) => error?.reason === 'ssh-unreachable');
+  throw new ShoalError(
+    'host-removal-failed',
+    `Not removed: ${listed(failed, 10)}`,
+    isGone ? { hint: 'If a host is gone for good, use: shoal node rm NAME' } : {},
+  );
+}
+
+async function removalWarnings(client: ControllerClient, name: string): Promise<readonly string[]> {
+  try {
+    return (await client.call('node.check-removal', { name })).warnings;
+  } catch (error) {
+    if (ShoalError.from(error).code === 'not_found') return [];
+    throw error;
+  }
+}
+
+async function clusterOf(
+  context: CommandContext,
+  client: ControllerClient,
+  flags: Flags,
+): Promise<RemovalCluster> {
+  const { nodes } = await client.call('node.list', {});
+  return {
+    id: (await client.call('status.get', {})).clusterId,
+    nodes,
+    async drain(name) {
+      await client.call('node.drain', { name });
+      await waitUntilQuiet(context, client, { name, service: undefined, timeoutMs: patienceMs }).catch(
+        (thrown) => {
+          const error = ShoalError.from(thrown);
+          if (error.reason !== 'drain-incomplete') throw error;
+          // Clients that connect directly, as to a load balancer, never stop.
+          context.progress((paint) => `${warningText(error.message, paint)}\n`);
+        },
+      );
+    },
+    async undrain(name) {
+      // An operator's own drain must stay.
+      if (nodes.find((node) => node.name === name)?.drainAsked.length === 0)
+        await client.call('node.undrain', { name });
+    },
+    async disconnects(name) {
+      for (const end = performance.now() + patienceMs; performance.now() < end; await delay(250))
+        if (!(await client.call('node.get', { name })).connected) return true;
+      return false;
+    },
+    async remove(name) {
+      await client.call('node.remove', { name, keepGossipKey: flags.keepGossipKey === true });
+    },
+  };
+}
+
+function planText({ target, node, hasController }: PlannedRemoval, { stopServices }: Flags): string {
+  const services = printable(node?.services.map(({ service }) => service).join(', ') ?? '');
+  const fate = stopServices ? 'be stopped' : "keep running, but leave the cluster's load balancers";
+  return [
+    node === undefined
+      ? `${target.name} isn't a node. What is left of Shoal will be removed.`
+      : `${target.name} will leave the cluster.`,
+    ...(services === '' ? [] : [`Its services (${services}) will ${fate}.`]),
+    ...(hasController ? ['The controller on this host stays.'] : []),
+  ].join(' ');
+}
+
+function resultText({ host, outcome, kept, error }: RemovalResult, paint: Palette): string {
+  if (error !== undefined)
+    return `${host}: ${paint.bad('failed')}. ${printable(error.message)}\n${error.hint === undefined ? '' : `  ${printable(error.hint)}\n`}`;
+  const start = `${host}: ${paint.good(outcome === 'removed' ? 'removed' : 'already removed')}.`;
+  if (kept.length === 0) return `${start} Nothing of the agent is left.\n`;
+  return `${start} Kept, because services may need them:\n${kept.map((path) => `  ${printable(path)}\n`).join('')}`;
+}

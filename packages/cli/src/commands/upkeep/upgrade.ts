@@ -1,0 +1,167 @@
+import { hostname } from 'node:os';
+import {
+  noPackageKeyWarning,
+  packageFileName,
+  packageKeysFile,
+  parseDuration,
+  readPackageKeys,
+  ShoalError,
+  type StagedPackage,
+  stagedDirectory,
+  upgradeSummary,
+} from '@shoal/common';
+import type { Command } from 'commander';
+import type { ControllerClient } from '../../client/client.js';
+import { followUpgrade } from '../../tasks/upgrade/follow-upgrade.js';
+import { stagePackages } from '../../tasks/upgrade/stage-packages.js';
+import { planText, versionsText } from '../../tasks/upgrade/text.js';
+import { action, type CommandContext } from '../../terminal/context.js';
+import { confirm } from '../../terminal/output/confirm.js';
+import { batchSize } from '../../terminal/output/maintenance.js';
+import { addUpgradeKeyCommands } from './upgrade-keys.js';
+
+interface UpgradeFlags {
+  readonly batch?: number | string;
+  /** Seconds. */
+  readonly timeout?: number;
+  readonly dryRun?: boolean;
+  readonly detach?: boolean;
+  readonly yes?: boolean;
+}
+
+const examples = `
+Examples:
+  shoal upgrade shoal*_1.2.0_*.deb       Stage these packages, and upgrade the cluster to them
+  shoal upgrade add shoal*_1.2.0_*.deb   Only stage them, to upgrade later or from the console
+  shoal upgrade --dry-run                Show which hosts would be upgraded
+  shoal maintenance abort                Upgrade no more agents
+
+On etcd, first upgrade the controllers with apt, one by one. Then run this on the leader.
+`;
+
+function trialSeconds(text: string): number {
+  const seconds = Math.ceil(parseDuration(text) / 1000);
+  if (seconds >= 20 && seconds <= 3600) return seconds;
+  throw new ShoalError('argument-invalid', `--timeout: expected 20s to 1h, found "${text}"`);
+}
+
+async function stage(client: ControllerClient, files: readonly string[]): Promise<readonly StagedPackage[]> {
+  const { upgrade, hostname: controller } = await client.call('upgrade.get', {});
+  if (process.getuid?.() !== 0 || controller !== hostname()) {
+    throw new ShoalError(
+      'upgrade-impossible',
+      `Only root on the controller's host (${controller}) can stage packages`,
+      {
+        hint: 'Copy the files there, and run: sudo shoal upgrade add FILE...',
+      },
+    );
+  }
+  if (upgrade?.endedAt === null) {
+    throw new ShoalError('upgrade-in-progress', "Packages can't be staged during an upgrade", {
+      hint: 'Wait for it: shoal upgrade show --follow',
+    });
+  }
+  return await stagePackages(files, stagedDirectory, await readPackageKeys(packageKeysFile));
+}
+
+/** `hasFailed`: an error with the upgrade's result follows, so the text leaves it out. */
+async function show(context: CommandContext, client: ControllerClient, hasFailed = false): Promise<void> {
+  const view = await client.call('upgrade.get', {});
+  const { run: newest } = await client.call('maintenance.get', {});
+  const run = newest?.id === view.upgrade?.run ? newest : null;
+  context.show({ ...view, run }, () =>
+    versionsText(hasFailed ? { ...view, upgrade: null } : view, run, context.paint),
+  );
+}
+
+async function follow(context: CommandContext, client: ControllerClient): Promise<void> {
+  const ended = await followUpgrade(context, client);
+  context.progress(() => '\n');
+  await show(context, client, ended.status !== 'succeeded');
+  if (ended.status === 'succeeded') return;
+  if (ended.status === 'aborted') {
+    throw new ShoalError('maintenance-aborted', upgradeSummary(ended), {
+      hint: 'To continue: shoal upgrade',
+    });
+  }
+  throw new ShoalError('upgrade-failed', upgradeSummary(ended), {
+    hint: 'For details, run on the host that failed: journalctl -t shoal-upgrade -t shoal',
+  });
+}
+
+async function upgrade(context: CommandContext, files: string[], flags: UpgradeFlags): Promise<void> {
+  const { batch, timeout, dryRun, detach, yes } = flags;
+  if (dryRun && files.length > 0) {
+    throw new ShoalError('argument-invalid', '--dry-run only works with packages that are already staged', {
+      hint: 'Stage them first: shoal upgrade add FILE...',
+    });
+  }
+  await context.withClient(async (client) => {
+    if (files.length > 0) await stage(client, files);
+    const plan = await client.call('upgrade.plan', {});
+    for (const warning of plan.warnings ?? []) context.progress(() => `warning: ${warning}\n`);
+    if (dryRun) return context.show(plan, planText);
+    context.progress(() => `${planText(plan)}\n`);
+    if (plan.from === plan.to && plan.nodes.every(({ status }) => status !== 'pending')) {
+      return context.json ? await show(context, client) : context.print('Nothing to upgrade.\n');
+    }
+    if (!yes) await confirm(`Upgrade the cluster to version ${plan.to}?`);
+    const started = await client.call('upgrade.start', {
+      version: plan.to,
+      ...(batch === undefined ? {} : { batch: String(batch) }),
+      ...(timeout === undefined ? {} : { timeoutSeconds: timeout }),
+    });
+    if (detach) context.show(started, () => 'Started. To watch it: shoal upgrade show --follow\n');
+    else await follow(context, client);
+  });
+}
+
+/** `shoal upgrade`. */
+export function addUpgradeCommands(program: Command): void {
+  const command = program
+    .command('upgrade')
+    .description('Upgrade Shoal on the controller, then on the agents')
+    .argument('[file...]', 'The .deb files of the new version (default: the staged ones)')
+    .option(
+      '--batch <count>',
+      'Upgrade this many agents at once after the first, e.g. 3 (default: 25%)',
+      batchSize,
+    )
+    .option(
+      '--timeout <duration>',
+      "Roll back a host if the new version doesn't work by then (default: 2m)",
+      trialSeconds,
+    )
+    .option('--dry-run', 'Show which hosts would be upgraded, and change nothing')
+    .option('--detach', "Don't wait for the upgrade")
+    .option('-y, --yes', "Don't ask for confirmation")
+    .addHelpText('after', examples)
+    .action(action(upgrade));
+  command
+    .command('add')
+    .description("Check and stage packages for an upgrade; needs root on the controller's host")
+    .argument('<file...>', 'The .deb files of one version, for each architecture in the cluster')
+    .action(
+      action(async (context, files: string[]) => {
+        const packages = await context.withClient((client) => stage(client, files));
+        const lines = packages.map((one) => `${one.sha256}  ${packageFileName(one)}\n`);
+        context.show(packages, () => lines.join(''));
+        if ((await readPackageKeys(packageKeysFile)).length === 0)
+          context.progress(() => `warning: ${noPackageKeyWarning}\n`);
+        context.progress(() => 'Staged. To upgrade the cluster, run "shoal upgrade" or use the console.\n');
+      }),
+    );
+  command
+    .command('show')
+    .description('Show the versions in the cluster, and the newest upgrade')
+    .option('-f, --follow', 'Wait until the upgrade ends')
+    .action(
+      action((context, flags: { readonly follow?: boolean }) =>
+        context.withClient(async (client) => {
+          const follows = flags.follow && (await client.call('upgrade.get', {})).upgrade !== null;
+          await (follows ? follow : show)(context, client);
+        }),
+      ),
+    );
+  addUpgradeKeyCommands(command);
+}

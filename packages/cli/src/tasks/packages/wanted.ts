@@ -1,0 +1,61 @@
+import {
+  agentDependencies,
+  type Blueprint,
+  builtinBlueprintsDir,
+  loadBlueprint,
+  loadBlueprints,
+  parseSpec,
+  type ServiceSpec,
+  ShoalError,
+} from '@shoal/common';
+import type { CommandContext } from '../../terminal/context.js';
+import { readSpec } from '../blueprint/read-spec.js';
+import { neededPackages } from './needed.js';
+
+/** The flags that choose what is fetched. */
+export interface WantedFlags {
+  readonly spec?: string;
+  readonly blueprint?: readonly string[];
+}
+
+/** The packages to fetch, without their dependencies. If nothing is named: those of the newest revision. */
+export async function wantedPackages(
+  context: CommandContext,
+  names: readonly string[],
+  flags: WantedFlags,
+): Promise<string[]> {
+  const services = (flags.blueprint ?? []).map((blueprint): ServiceSpec => ({ blueprint, nodes: 'all' }));
+  const isDefault = flags.spec === undefined && names.length + services.length === 0;
+  if (isDefault) services.push(...(await clusterServices(context)));
+  if (flags.spec !== undefined) {
+    const { spec, file } = await readSpec(flags.spec);
+    services.push(...Object.values(parseSpec(spec, file).services));
+  }
+  const words = [...names];
+  if (names.length === 0) words.push(...agentDependencies);
+  // Built-in blueprints need no controller, so they work on the other side of an air gap.
+  const builtIn =
+    isDefault || services.length === 0 ? undefined : await loadBlueprints([builtinBlueprintsDir()]);
+  for (const service of services) {
+    const blueprint = builtIn?.get(service.blueprint) ?? (await findBlueprint(context, service.blueprint));
+    words.push(...(await neededPackages(blueprint, service)));
+  }
+  return [...new Set(words)].sort();
+}
+
+async function findBlueprint(context: CommandContext, name: string): Promise<Blueprint> {
+  if (name.includes('/')) return await loadBlueprint(name);
+  return (await context.withClient((client) => client.call('blueprint.get', { name }))).blueprint;
+}
+
+async function clusterServices(context: CommandContext): Promise<ServiceSpec[]> {
+  try {
+    const { spec } = await context.withClient((client) => client.call('revision.get', {}));
+    return Object.values(parseSpec(spec, 'the newest revision').services);
+  } catch (cause) {
+    throw ShoalError.fromJson({
+      ...ShoalError.from(cause).toJSON(),
+      hint: "To fetch without the cluster's spec, name packages, --blueprint NAME or --spec FILE.",
+    });
+  }
+}

@@ -1,0 +1,65 @@
+import { type MaintenanceRunView, ShoalError } from '@shoal/common';
+import type { ControllerClient } from '../../client/client.js';
+import type { CommandContext } from '../../terminal/context.js';
+import { keepFollowing } from '../../terminal/output/keep-following.js';
+import { maintenanceLine, maintenanceText } from '../../terminal/output/maintenance.js';
+
+/**
+ * Prints a run's progress until it ends, and returns it. If the controller restarts, it waits for it.
+ * @throws ShoalError `unavailable` on interruption
+ */
+export async function watchMaintenance(
+  context: CommandContext,
+  client: ControllerClient,
+  id: number,
+): Promise<MaintenanceRunView> {
+  const ended = new AbortController();
+  const printed = new Map<string, string>();
+  let last: MaintenanceRunView | undefined;
+  async function* ask(): AsyncGenerator<MaintenanceRunView> {
+    try {
+      const { run } = await client.call('maintenance.get', { id });
+      if (run !== null) yield run;
+    } catch (error) {
+      // A controller whose host reboots may not answer at all.
+      if (!ShoalError.is(error) || error.code !== 'deadline_exceeded') throw error;
+    }
+  }
+  const interrupted = AbortSignal.any([context.interrupted, ended.signal]);
+  await keepFollowing({ interrupted, note: context.note }, ask, (run) => {
+    for (const node of run.nodes) {
+      if (node.startedAt === null || node.message === '' || printed.get(node.node) === node.message) continue;
+      printed.set(node.node, node.message);
+      context.progress((paint) => maintenanceLine(node, paint));
+    }
+    if (run.endedAt === null) return;
+    last = run;
+    ended.abort();
+  });
+  if (last !== undefined) return last;
+  throw new ShoalError('watch-interrupted', 'Stopped watching; the maintenance continues', {
+    hint: 'To keep watching: shoal maintenance show --follow. To stop it: shoal maintenance abort',
+  });
+}
+
+/**
+ * Follows a run until it ends, and prints the result.
+ * @throws ShoalError `step_failed` if it fails, `failed_precondition` if it is aborted
+ */
+export async function followMaintenance(
+  context: CommandContext,
+  client: ControllerClient,
+  { id }: Pick<MaintenanceRunView, 'id'>,
+): Promise<void> {
+  const run = await watchMaintenance(context, client, id);
+  context.progress(() => '\n');
+  context.show(run, () => maintenanceText(run, context.paint));
+  if (run.status === 'succeeded') return;
+  const { drained } = await client.call('status.get', {});
+  const left = drained.find(({ by }) => by === run.kind)?.node;
+  const undrain =
+    left === undefined ? '' : `${left} stays drained. When it works again: shoal node undrain ${left}. `;
+  const hint = `${undrain}Hosts that are up to date are left alone when you start it again.`;
+  if (run.status === 'aborted') throw new ShoalError('maintenance-aborted', `${run.title} aborted`, { hint });
+  throw new ShoalError('maintenance-failed', `${run.title} failed on ${run.cause}`, { hint });
+}
