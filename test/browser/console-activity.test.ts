@@ -37,18 +37,18 @@ interface Logic {
 }
 
 const logic = await loadLogic<Logic>([
-  'traffic/steps',
-  'traffic/line-colors',
-  'traffic/compare-nodes',
-  'charts/points',
-  'activity/verdict',
-  'services/service-state',
-  'services/group-backends',
-  'lib/names',
-  'lib/notices',
-  'lib/node-list',
-  'events/merge-events',
-  'events/event-kinds',
+  'observe/traffic/steps',
+  'observe/traffic/line-colors',
+  'observe/traffic/compare-nodes',
+  'observe/charts/points',
+  'observe/activity/verdict',
+  'observe/services/service-state',
+  'observe/services/group-backends',
+  'data/lib/names',
+  'data/lib/notices',
+  'data/lib/node-list',
+  'observe/events/merge-events',
+  'observe/events/event-kinds',
   'navigation',
 ]);
 

@@ -21,10 +21,10 @@ interface Logic {
 }
 
 const logic = await loadLogic<Logic>([
-  'lib/unified-diff',
-  'lib/password',
-  'editor/edit-keys',
-  'editor/highlight',
+  'data/lib/unified-diff',
+  'data/lib/password',
+  'changes/editor/edit-keys',
+  'changes/editor/highlight',
 ]);
 
 test('unified diffs have the line numbers of both sides', async (t) => {

@@ -17,7 +17,7 @@ interface Logic {
   leaseProblems(nodes: readonly object[]): readonly object[];
 }
 
-const logic = await loadLogic<Logic>(['lib/license-words']);
+const logic = await loadLogic<Logic>(['data/lib/license-words']);
 
 test('a license is described, and compared with another one', async (t) => {
   const limit = (used: number, most: number | null) => ({ used, limit: most });

@@ -18,12 +18,12 @@ interface Logic {
 }
 
 const logic = await loadLogic<Logic>([
-  'api/routes',
-  'api/event-stream',
-  'logs/log-buffer',
-  'logs/log-looks',
-  'charts/chart-groups',
-  'state/cluster',
+  'data/api/routes',
+  'data/api/event-stream',
+  'observe/logs/log-buffer',
+  'observe/logs/log-looks',
+  'observe/charts/chart-groups',
+  'data/state/cluster',
 ]);
 
 const line = (change: Partial<LogLine>): LogLine => ({

@@ -20,14 +20,14 @@ interface Logic {
 }
 
 const logic = await loadLogic<Logic>([
-  'lib/time',
-  'lib/draining',
-  'lib/format',
-  'lib/gossip-keys',
-  'lib/node-summary',
+  'data/lib/time',
+  'data/lib/draining',
+  'data/lib/format',
+  'data/lib/gossip-keys',
+  'data/lib/node-summary',
 
-  'lib/parameter-words',
-  'lib/rollout-words',
+  'data/lib/parameter-words',
+  'data/lib/rollout-words',
 ]);
 
 test('times and sizes have a single unit', async (t) => {

@@ -1,7 +1,7 @@
 import type { LicenseView } from '@shoal/common';
 import { lengthOfTime } from '@shoal/common/time-left';
 import type { JSX } from 'preact';
-import { dayOf, isLapsed } from '../lib/license-words.js';
+import { dayOf, isLapsed } from '../data/lib/license-words.js';
 import { Time } from '../ui/text.js';
 
 /** The current tier, its license, and when that expires. */

@@ -1,8 +1,8 @@
 import type { InstalledLicenseView, LicenseView } from '@shoal/common';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import { call } from '../api/operations.js';
-import { useRequest } from '../lib/use-request.js';
+import { call } from '../data/api/operations.js';
+import { useRequest } from '../data/lib/use-request.js';
 import { Dialog } from '../ui/dialog.js';
 import { ErrorNotice } from '../ui/notice.js';
 import { LicenseDifferences } from './license-differences.js';

@@ -1,11 +1,11 @@
 import type { LicenseView, NodeLeaseView, NodeView } from '@shoal/common';
 import type { JSX } from 'preact';
-import { count } from '../lib/format.js';
-import { isLapsed, leaseLeft } from '../lib/license-words.js';
-import { absoluteTime } from '../lib/time.js';
-import { clock } from '../state/clock.js';
-import { cluster } from '../state/cluster.js';
-import { useStore } from '../state/store.js';
+import { count } from '../data/lib/format.js';
+import { isLapsed, leaseLeft } from '../data/lib/license-words.js';
+import { absoluteTime } from '../data/lib/time.js';
+import { clock } from '../data/state/clock.js';
+import { cluster } from '../data/state/cluster.js';
+import { useStore } from '../data/state/store.js';
 import { Notice } from '../ui/notice.js';
 import { Badge, type Look, look, WordBadge } from '../ui/status.js';
 

@@ -1,9 +1,9 @@
 import { listed } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import { leaseProblems } from '../lib/license-words.js';
-import { cluster } from '../state/cluster.js';
-import { useStore } from '../state/store.js';
+import { leaseProblems } from '../data/lib/license-words.js';
+import { cluster } from '../data/state/cluster.js';
+import { useStore } from '../data/state/store.js';
 import { Icon } from '../ui/icon.js';
 import { Link } from '../ui/link.js';
 import { NoticeText } from '../ui/notice-text.js';

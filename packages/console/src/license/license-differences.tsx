@@ -1,9 +1,9 @@
 import type { InstalledLicenseView, LicenseView, LicenseWarningView } from '@shoal/common';
 import type { JSX } from 'preact';
-import { sentence } from '../lib/format.js';
-import { licenseDifferences, withNextLicense } from '../lib/license-words.js';
-import { clock } from '../state/clock.js';
-import { useStore } from '../state/store.js';
+import { sentence } from '../data/lib/format.js';
+import { licenseDifferences, withNextLicense } from '../data/lib/license-words.js';
+import { clock } from '../data/state/clock.js';
+import { useStore } from '../data/state/store.js';
 import { Notice } from '../ui/notice.js';
 import { NoticeText } from '../ui/notice-text.js';
 

@@ -1,7 +1,7 @@
 import type { LicenseProblemView } from '@shoal/common';
 import type { JSX } from 'preact';
-import { sentence } from '../lib/format.js';
-import { dayOf } from '../lib/license-words.js';
+import { sentence } from '../data/lib/format.js';
+import { dayOf } from '../data/lib/license-words.js';
 import { NoticeText } from '../ui/notice-text.js';
 import { Section } from '../ui/page.js';
 import { Badge, type Look, look } from '../ui/status.js';

@@ -1,6 +1,6 @@
 import type { LicenseView } from '@shoal/common';
 import type { JSX } from 'preact';
-import { count } from '../lib/format.js';
+import { count } from '../data/lib/format.js';
 import { Notice } from '../ui/notice.js';
 import { NoticeText } from '../ui/notice-text.js';
 

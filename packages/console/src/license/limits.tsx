@@ -1,7 +1,7 @@
 import type { LicenseView, LimitUseView } from '@shoal/common';
 import type { JSX } from 'preact';
-import { formatNumber } from '../lib/format.js';
-import { featureWords, serviceLimitName, usageTone, usageWords } from '../lib/license-words.js';
+import { formatNumber } from '../data/lib/format.js';
+import { featureWords, serviceLimitName, usageTone, usageWords } from '../data/lib/license-words.js';
 
 /** The limits of the license, and how much of them is used. */
 export function Limits({ limits }: { limits: LicenseView['limits'] }): JSX.Element {

@@ -1,7 +1,7 @@
 import type { LicenseView } from '@shoal/common';
 import type { JSX } from 'preact';
-import { count, sentence } from '../lib/format.js';
-import { dayOf, featureWords, serviceLimitWords } from '../lib/license-words.js';
+import { count, sentence } from '../data/lib/format.js';
+import { dayOf, featureWords, serviceLimitWords } from '../data/lib/license-words.js';
 import { Section } from '../ui/page.js';
 import { Badge, look } from '../ui/status.js';
 

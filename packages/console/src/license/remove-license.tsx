@@ -1,7 +1,7 @@
 import type { LicenseView } from '@shoal/common';
 import type { JSX } from 'preact';
-import { call } from '../api/operations.js';
-import { useRequest } from '../lib/use-request.js';
+import { call } from '../data/api/operations.js';
+import { useRequest } from '../data/lib/use-request.js';
 import { RemovalDialog } from '../ui/removal-dialog.js';
 
 interface RemoveLicenseProps {

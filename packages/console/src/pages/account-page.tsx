@@ -1,13 +1,13 @@
 import { rightsText } from '@shoal/common/words';
 import type { JSX } from 'preact';
-import { call } from '../api/operations.js';
-import { useQuery } from '../lib/use-query.js';
-import { SecondFactorPanel } from '../second-factor/second-factor-panel.js';
-import type { PageProps } from '../state/session.js';
+import { call } from '../data/api/operations.js';
+import { useQuery } from '../data/lib/use-query.js';
+import type { PageProps } from '../data/state/session.js';
+import { SecondFactorPanel } from '../people/second-factor/second-factor-panel.js';
+import { PasswordPanel } from '../people/users/password-panel.js';
+import { SessionsPanel } from '../people/users/sessions-panel.js';
 import { Page } from '../ui/page.js';
 import { QueryResult } from '../ui/query-result.js';
-import { PasswordPanel } from '../users/password-panel.js';
-import { SessionsPanel } from '../users/sessions-panel.js';
 
 /** The settings of the user who is logged in. */
 export function AccountPage({ user }: PageProps): JSX.Element {

@@ -1,11 +1,11 @@
 import type { AdditionSummary } from '@shoal/common';
 import { listed } from '@shoal/common/words';
 import type { JSX } from 'preact';
-import { HostsForm } from '../additions/hosts-form.js';
-import { additionLooks } from '../additions/looks.js';
-import { call } from '../api/operations.js';
-import { usePoll } from '../lib/use-poll.js';
-import type { PageProps } from '../state/session.js';
+import { call } from '../data/api/operations.js';
+import { usePoll } from '../data/lib/use-poll.js';
+import type { PageProps } from '../data/state/session.js';
+import { HostsForm } from '../nodes/additions/hosts-form.js';
+import { additionLooks } from '../nodes/additions/looks.js';
 import { Link } from '../ui/link.js';
 import { ErrorNotice } from '../ui/notice.js';
 import { Page, Section } from '../ui/page.js';

@@ -1,12 +1,12 @@
 import type { Blueprint, BlueprintDetail, Step } from '@shoal/common';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import { call } from '../api/operations.js';
-import { ParameterTable } from '../blueprints/parameter-table.js';
-import { RemoveBlueprint } from '../blueprints/remove-blueprint.js';
-import { useQuery } from '../lib/use-query.js';
-import { may } from '../state/roles.js';
-import type { PageProps } from '../state/session.js';
+import { ParameterTable } from '../changes/blueprints/parameter-table.js';
+import { RemoveBlueprint } from '../changes/blueprints/remove-blueprint.js';
+import { call } from '../data/api/operations.js';
+import { useQuery } from '../data/lib/use-query.js';
+import { may } from '../data/state/roles.js';
+import type { PageProps } from '../data/state/session.js';
 import { type Fact, FactList } from '../ui/fact-list.js';
 import { ErrorNotice } from '../ui/notice.js';
 import { Loading, Page, Section } from '../ui/page.js';

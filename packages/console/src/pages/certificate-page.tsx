@@ -1,14 +1,18 @@
 import type { CertificateView } from '@shoal/common';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import { call } from '../api/operations.js';
-import { AddCertificate } from '../certificates/add-certificate.js';
-import { CertificateBadge } from '../certificates/cells.js';
-import { RemoveCertificate, RenewCertificate, RestoreCertificate } from '../certificates/change-dialogs.js';
-import { Details } from '../certificates/details.js';
-import { usePoll } from '../lib/use-poll.js';
-import { may } from '../state/roles.js';
-import type { PageProps } from '../state/session.js';
+import { call } from '../data/api/operations.js';
+import { usePoll } from '../data/lib/use-poll.js';
+import { may } from '../data/state/roles.js';
+import type { PageProps } from '../data/state/session.js';
+import { AddCertificate } from '../edge/certificates/add-certificate.js';
+import { CertificateBadge } from '../edge/certificates/cells.js';
+import {
+  RemoveCertificate,
+  RenewCertificate,
+  RestoreCertificate,
+} from '../edge/certificates/change-dialogs.js';
+import { Details } from '../edge/certificates/details.js';
 import { ErrorNotice } from '../ui/notice.js';
 import { Loading, Page } from '../ui/page.js';
 

@@ -1,11 +1,11 @@
 import type { CliLoginView } from '@shoal/common';
 import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
-import { call } from '../api/operations.js';
-import { useQuery } from '../lib/use-query.js';
-import { useRequest } from '../lib/use-request.js';
-import { location, setParameter } from '../state/router.js';
-import type { PageProps } from '../state/session.js';
+import { call } from '../data/api/operations.js';
+import { useQuery } from '../data/lib/use-query.js';
+import { useRequest } from '../data/lib/use-request.js';
+import { location, setParameter } from '../data/state/router.js';
+import type { PageProps } from '../data/state/session.js';
 import { CopyButton } from '../ui/copy-button.js';
 import { Field } from '../ui/field.js';
 import { ErrorNotice, Notice } from '../ui/notice.js';

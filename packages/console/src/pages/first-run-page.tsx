@@ -1,13 +1,13 @@
 import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
-import { ApiError } from '../api/api-error.js';
-import { firstRun } from '../api/session.js';
-import { location, navigate } from '../state/router.js';
-import { refreshSession } from '../state/session.js';
+import { ApiError } from '../data/api/api-error.js';
+import { firstRun } from '../data/api/session.js';
+import { location, navigate } from '../data/state/router.js';
+import { refreshSession } from '../data/state/session.js';
+import { useNewPassword } from '../people/users/new-password.js';
 import { Field } from '../ui/field.js';
 import { Mark } from '../ui/icon.js';
 import { ErrorNotice, Notice } from '../ui/notice.js';
-import { useNewPassword } from '../users/new-password.js';
 
 /** Reads the token and removes it from the address, so that it isn't kept in the history. */
 function takeToken(): string {

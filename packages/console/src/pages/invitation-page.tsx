@@ -1,16 +1,16 @@
 import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
-import { requestJson } from '../api/http.js';
-import { logOut } from '../api/session.js';
-import { useQuery } from '../lib/use-query.js';
-import { useRequest } from '../lib/use-request.js';
-import { location, navigate } from '../state/router.js';
-import { refreshSession } from '../state/session.js';
-import { useStore } from '../state/store.js';
+import { requestJson } from '../data/api/http.js';
+import { logOut } from '../data/api/session.js';
+import { useQuery } from '../data/lib/use-query.js';
+import { useRequest } from '../data/lib/use-request.js';
+import { location, navigate } from '../data/state/router.js';
+import { refreshSession } from '../data/state/session.js';
+import { useStore } from '../data/state/store.js';
+import { useNewPassword } from '../people/users/new-password.js';
 import { Mark } from '../ui/icon.js';
 import { Link } from '../ui/link.js';
 import { ErrorNotice, Notice } from '../ui/notice.js';
-import { useNewPassword } from '../users/new-password.js';
 
 /** Sets a password with the one-time link of an invitation or a reset. */
 export function InvitationPage(): JSX.Element {

@@ -1,5 +1,10 @@
 import type { LicenseProblemView, LicenseView } from '@shoal/common';
 import type { JSX } from 'preact';
+import { cluster, updateLicense } from '../data/state/cluster.js';
+import { may } from '../data/state/roles.js';
+import { location, navigate } from '../data/state/router.js';
+import type { PageProps } from '../data/state/session.js';
+import { useStore } from '../data/state/store.js';
 import { AboutLicense } from '../license/about-license.js';
 import { InstallLicense } from '../license/install-license.js';
 import { LeaseCounts, LicenseBadge } from '../license/license-badge.js';
@@ -8,11 +13,6 @@ import { LicenseWarnings } from '../license/license-warnings.js';
 import { Limits } from '../license/limits.js';
 import { NextLicenses } from '../license/next-licenses.js';
 import { RemoveLicense } from '../license/remove-license.js';
-import { cluster, updateLicense } from '../state/cluster.js';
-import { may } from '../state/roles.js';
-import { location, navigate } from '../state/router.js';
-import type { PageProps } from '../state/session.js';
-import { useStore } from '../state/store.js';
 import { Link } from '../ui/link.js';
 import { Loading, Page, Section } from '../ui/page.js';
 

@@ -1,10 +1,10 @@
 import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
-import { ApiError } from '../api/api-error.js';
-import { logIn } from '../api/session.js';
-import { SecondStep } from '../second-factor/second-step.js';
-import { SsoLogin } from '../sso/sso-login.js';
-import { refreshSession } from '../state/session.js';
+import { ApiError } from '../data/api/api-error.js';
+import { logIn } from '../data/api/session.js';
+import { refreshSession } from '../data/state/session.js';
+import { SecondStep } from '../people/second-factor/second-step.js';
+import { SsoLogin } from '../people/sso/sso-login.js';
 import { Field } from '../ui/field.js';
 import { Mark } from '../ui/icon.js';
 import { ErrorNotice, Notice } from '../ui/notice.js';

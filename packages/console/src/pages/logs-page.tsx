@@ -1,9 +1,9 @@
 import { logViewPath, parseLogView } from '@shoal/common/log-search';
 import type { JSX } from 'preact';
-import { LogPanel } from '../logs/log-panel.js';
-import { location, navigate } from '../state/router.js';
-import type { PageProps } from '../state/session.js';
-import { useStore } from '../state/store.js';
+import { location, navigate } from '../data/state/router.js';
+import type { PageProps } from '../data/state/session.js';
+import { useStore } from '../data/state/store.js';
+import { LogPanel } from '../observe/logs/log-panel.js';
 import { Page } from '../ui/page.js';
 
 /** Searches the logs of all nodes. The address holds the whole view, and Back returns to the previous one. */

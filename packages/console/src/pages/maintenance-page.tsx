@@ -1,17 +1,17 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import { call } from '../api/operations.js';
-import { usePoll } from '../lib/use-poll.js';
-import { ControllersPanel } from '../maintenance/controllers-panel.js';
-import { HostUpdates } from '../maintenance/host-updates.js';
-import { RunPanel } from '../maintenance/run-panel.js';
-import { cluster } from '../state/cluster.js';
-import { may } from '../state/roles.js';
-import type { PageProps } from '../state/session.js';
-import { useStore } from '../state/store.js';
+import { call } from '../data/api/operations.js';
+import { usePoll } from '../data/lib/use-poll.js';
+import { cluster } from '../data/state/cluster.js';
+import { may } from '../data/state/roles.js';
+import type { PageProps } from '../data/state/session.js';
+import { useStore } from '../data/state/store.js';
+import { ControllersPanel } from '../nodes/maintenance/controllers-panel.js';
+import { HostUpdates } from '../nodes/maintenance/host-updates.js';
+import { RunPanel } from '../nodes/maintenance/run-panel.js';
+import { UpgradePanel } from '../nodes/upgrade/upgrade-panel.js';
 import { ErrorNotice } from '../ui/notice.js';
 import { Page } from '../ui/page.js';
-import { UpgradePanel } from '../upgrade/upgrade-panel.js';
 
 const pollMs = 2000;
 

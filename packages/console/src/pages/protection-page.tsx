@@ -1,8 +1,8 @@
 import type { JSX } from 'preact';
-import { BansPanel } from '../protection/bans-panel.js';
-import { UnderAttackPanel } from '../protection/under-attack-panel.js';
-import { may } from '../state/roles.js';
-import type { PageProps } from '../state/session.js';
+import { may } from '../data/state/roles.js';
+import type { PageProps } from '../data/state/session.js';
+import { BansPanel } from '../edge/protection/bans-panel.js';
+import { UnderAttackPanel } from '../edge/protection/under-attack-panel.js';
 import { Page } from '../ui/page.js';
 
 /** What keeps floods away from the services. */

@@ -1,12 +1,12 @@
 import type { RecoveryView } from '@shoal/common';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import { call } from '../api/operations.js';
-import { usePoll } from '../lib/use-poll.js';
-import { useRequest } from '../lib/use-request.js';
-import { may } from '../state/roles.js';
-import { navigate } from '../state/router.js';
-import type { PageProps } from '../state/session.js';
+import { call } from '../data/api/operations.js';
+import { usePoll } from '../data/lib/use-poll.js';
+import { useRequest } from '../data/lib/use-request.js';
+import { may } from '../data/state/roles.js';
+import { navigate } from '../data/state/router.js';
+import type { PageProps } from '../data/state/session.js';
 import { Dialog } from '../ui/dialog.js';
 import { Diff } from '../ui/diff.js';
 import { ErrorNotice, Notice } from '../ui/notice.js';

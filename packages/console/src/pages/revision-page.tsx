@@ -1,12 +1,12 @@
 import type { RevisionDetail } from '@shoal/common';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import { call } from '../api/operations.js';
-import { useQuery } from '../lib/use-query.js';
-import { cluster } from '../state/cluster.js';
-import { may } from '../state/roles.js';
-import type { PageProps } from '../state/session.js';
-import { useStore } from '../state/store.js';
+import { call } from '../data/api/operations.js';
+import { useQuery } from '../data/lib/use-query.js';
+import { cluster } from '../data/state/cluster.js';
+import { may } from '../data/state/roles.js';
+import type { PageProps } from '../data/state/session.js';
+import { useStore } from '../data/state/store.js';
 import { CopyButton } from '../ui/copy-button.js';
 import { Changes, Diff } from '../ui/diff.js';
 import { Link } from '../ui/link.js';

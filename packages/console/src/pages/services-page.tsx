@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
-import { ServiceTable } from '../services/service-table.js';
-import { useServices } from '../services/use-services.js';
-import type { PageProps } from '../state/session.js';
+import type { PageProps } from '../data/state/session.js';
+import { ServiceTable } from '../observe/services/service-table.js';
+import { useServices } from '../observe/services/use-services.js';
 import { DataBackupLines } from '../ui/backup-line.js';
 import { Link } from '../ui/link.js';
 import { ErrorNotice } from '../ui/notice.js';

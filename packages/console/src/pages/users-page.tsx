@@ -3,17 +3,17 @@ import { scopeText } from '@shoal/common/scope';
 import { loginText } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import { call } from '../api/operations.js';
-import { useQuery } from '../lib/use-query.js';
-import type { PageProps } from '../state/session.js';
-import { refreshSession } from '../state/session.js';
+import { call } from '../data/api/operations.js';
+import { useQuery } from '../data/lib/use-query.js';
+import type { PageProps } from '../data/state/session.js';
+import { refreshSession } from '../data/state/session.js';
+import { UserActions } from '../people/users/user-actions.js';
+import { ChangeRole, InviteUser } from '../people/users/user-dialogs.js';
 import { Page } from '../ui/page.js';
 import { QueryResult } from '../ui/query-result.js';
 import { Badge, type Look, look } from '../ui/status.js';
 import { type Column, Table } from '../ui/table.js';
 import { Time } from '../ui/text.js';
-import { UserActions } from '../users/user-actions.js';
-import { ChangeRole, InviteUser } from '../users/user-dialogs.js';
 
 type OpenDialog = { readonly kind: 'invite' } | { readonly kind: 'role' | 'manage'; readonly user: UserView };
 

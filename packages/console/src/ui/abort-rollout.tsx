@@ -1,7 +1,7 @@
 import type { RolloutAction, RolloutView } from '@shoal/common';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import { count } from '../lib/format.js';
+import { count } from '../data/lib/format.js';
 import { Dialog } from './dialog.js';
 import { ErrorNotice } from './notice.js';
 import type { RolloutRequests } from './rollout-actions.js';

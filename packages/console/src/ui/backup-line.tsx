@@ -1,7 +1,7 @@
 import { noBackupText } from '@shoal/common/words';
 import type { JSX } from 'preact';
-import { cluster } from '../state/cluster.js';
-import { useStore } from '../state/store.js';
+import { cluster } from '../data/state/cluster.js';
+import { useStore } from '../data/state/store.js';
 import { Time } from './text.js';
 
 /** The services that hold data, with the age of their backups. */

@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
-import { cluster } from '../state/cluster.js';
-import { useStore } from '../state/store.js';
+import { cluster } from '../data/state/cluster.js';
+import { useStore } from '../data/state/store.js';
 import { Icon } from './icon.js';
 import { Time } from './text.js';
 

@@ -2,8 +2,8 @@ import type { SpecChange } from '@shoal/common';
 import { isLongText } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
-import { formatValue } from '../lib/format.js';
-import { type DiffLine, diffPath, parseUnifiedDiff } from '../lib/unified-diff.js';
+import { formatValue } from '../data/lib/format.js';
+import { type DiffLine, diffPath, parseUnifiedDiff } from '../data/lib/unified-diff.js';
 import { Scrollable } from './scrollable.js';
 
 const signs: Readonly<Record<DiffLine['kind'], string>> = {

@@ -1,8 +1,8 @@
 import { drainedWords } from '@shoal/common/words';
 import type { JSX } from 'preact';
-import { sentence } from '../lib/format.js';
-import { cluster } from '../state/cluster.js';
-import { useStore } from '../state/store.js';
+import { sentence } from '../data/lib/format.js';
+import { cluster } from '../data/state/cluster.js';
+import { useStore } from '../data/state/store.js';
 import { Notice } from './notice.js';
 
 /**

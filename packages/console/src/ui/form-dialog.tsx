@@ -1,5 +1,5 @@
 import type { ComponentChildren, JSX } from 'preact';
-import { useRequest } from '../lib/use-request.js';
+import { useRequest } from '../data/lib/use-request.js';
 import { Dialog } from './dialog.js';
 import { ErrorNotice } from './notice.js';
 

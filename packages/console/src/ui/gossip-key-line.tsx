@@ -1,11 +1,11 @@
 import type { GossipKeyRotationView, GossipKeyWait } from '@shoal/common';
 import { capitalized } from '@shoal/common/words';
 import type { JSX } from 'preact';
-import { count } from '../lib/format.js';
-import { rotationState } from '../lib/gossip-keys.js';
-import { clock } from '../state/clock.js';
-import { cluster } from '../state/cluster.js';
-import { useStore } from '../state/store.js';
+import { count } from '../data/lib/format.js';
+import { rotationState } from '../data/lib/gossip-keys.js';
+import { clock } from '../data/state/clock.js';
+import { cluster } from '../data/state/cluster.js';
+import { useStore } from '../data/state/store.js';
 import { Notice } from './notice.js';
 import { Lasting, Time } from './text.js';
 

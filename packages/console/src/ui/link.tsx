@@ -1,5 +1,5 @@
 import type { ComponentChildren, JSX } from 'preact';
-import { navigate } from '../state/router.js';
+import { navigate } from '../data/state/router.js';
 
 interface LinkProps {
   readonly to: string;

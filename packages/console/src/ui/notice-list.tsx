@@ -1,6 +1,6 @@
 import type { Notice } from '@shoal/common';
 import type { JSX } from 'preact';
-import { subjectPath } from '../state/subject-path.js';
+import { subjectPath } from '../data/state/subject-path.js';
 import { Icon } from './icon.js';
 import { Link } from './link.js';
 import { NoticeText } from './notice-text.js';

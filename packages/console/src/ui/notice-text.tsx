@@ -1,9 +1,9 @@
 import type { Notice, NoticeAction, Rights } from '@shoal/common';
 import type { JSX } from 'preact';
-import { withFullStop } from '../lib/format.js';
-import { localText } from '../lib/notices.js';
-import { may } from '../state/roles.js';
-import { useRights } from '../state/session.js';
+import { withFullStop } from '../data/lib/format.js';
+import { localText } from '../data/lib/notices.js';
+import { may } from '../data/state/roles.js';
+import { useRights } from '../data/state/session.js';
 import { Link } from './link.js';
 
 interface NoticeTextProps {

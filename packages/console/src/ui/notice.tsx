@@ -1,6 +1,6 @@
 import { capitalized } from '@shoal/common/words';
 import type { ComponentChildren, JSX } from 'preact';
-import type { ApiError } from '../api/api-error.js';
+import type { ApiError } from '../data/api/api-error.js';
 import { Icon } from './icon.js';
 import { Link } from './link.js';
 

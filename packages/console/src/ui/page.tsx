@@ -1,7 +1,7 @@
 import type { ComponentChildren, JSX } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
-import { cluster } from '../state/cluster.js';
-import { useStore } from '../state/store.js';
+import { cluster } from '../data/state/cluster.js';
+import { useStore } from '../data/state/store.js';
 import type { Tone } from './status.js';
 
 /** False until the first page was shown. On that one, the focus stays where the browser puts it. */

@@ -1,5 +1,5 @@
 import type { ComponentChildren, JSX } from 'preact';
-import type { Query } from '../lib/use-query.js';
+import type { Query } from '../data/lib/use-query.js';
 import { ErrorNotice } from './notice.js';
 import { Loading } from './page.js';
 

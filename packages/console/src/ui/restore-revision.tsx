@@ -1,11 +1,11 @@
 import type { RolloutStrategy } from '@shoal/common';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import { ApiError } from '../api/api-error.js';
-import { call } from '../api/operations.js';
-import { useRequest } from '../lib/use-request.js';
-import { readNewestRevision } from '../state/cluster.js';
-import { navigate } from '../state/router.js';
+import { ApiError } from '../data/api/api-error.js';
+import { call } from '../data/api/operations.js';
+import { useRequest } from '../data/lib/use-request.js';
+import { readNewestRevision } from '../data/state/cluster.js';
+import { navigate } from '../data/state/router.js';
 import { Dialog } from './dialog.js';
 import { DrainedNodes } from './drained-nodes.js';
 import { ErrorNotice } from './notice.js';

@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
-import { call } from '../api/operations.js';
-import { useQuery } from '../lib/use-query.js';
+import { call } from '../data/api/operations.js';
+import { useQuery } from '../data/lib/use-query.js';
 import { Changes, Diff } from './diff.js';
 import { ErrorNotice } from './notice.js';
 import { Loading } from './page.js';

@@ -1,9 +1,9 @@
 import type { OperationInput, RolloutAction, RolloutView } from '@shoal/common';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import { ApiError } from '../api/api-error.js';
-import { call } from '../api/operations.js';
-import { applyEvent, cluster } from '../state/cluster.js';
+import { ApiError } from '../data/api/api-error.js';
+import { call } from '../data/api/operations.js';
+import { applyEvent, cluster } from '../data/state/cluster.js';
 import { AbortRollout } from './abort-rollout.js';
 
 /** Operations on a rollout: `rollout.pause`, ... */

@@ -1,8 +1,8 @@
 import type { RolloutView } from '@shoal/common';
 import type { JSX } from 'preact';
-import { needsOperator } from '../lib/rollout-words.js';
-import { type ClusterState, cluster } from '../state/cluster.js';
-import { useStore } from '../state/store.js';
+import { needsOperator } from '../data/lib/rollout-words.js';
+import { type ClusterState, cluster } from '../data/state/cluster.js';
+import { useStore } from '../data/state/store.js';
 import { Icon } from './icon.js';
 import { Link } from './link.js';
 import { Time } from './text.js';

@@ -2,12 +2,12 @@ import type { EvidenceView, RolloutNodeView, RolloutView, StepEventView } from '
 import { retryText } from '@shoal/common/retry-text';
 import { evidenceWords } from '@shoal/common/words';
 import type { JSX } from 'preact';
-import { count } from '../lib/format.js';
-import { type Batch, batchesOf } from '../lib/rollout-words.js';
-import { duration } from '../lib/time.js';
-import { clock } from '../state/clock.js';
-import { nodePath } from '../state/router.js';
-import { useStore } from '../state/store.js';
+import { count } from '../data/lib/format.js';
+import { type Batch, batchesOf } from '../data/lib/rollout-words.js';
+import { duration } from '../data/lib/time.js';
+import { clock } from '../data/state/clock.js';
+import { nodePath } from '../data/state/router.js';
+import { useStore } from '../data/state/store.js';
 import { Failure } from './failure.js';
 import { Link } from './link.js';
 import { Notice } from './notice.js';

@@ -1,8 +1,8 @@
 import type { StepEventView } from '@shoal/common';
 import type { JSX } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
-import { count } from '../lib/format.js';
-import { clockTime } from '../lib/time.js';
+import { count } from '../data/lib/format.js';
+import { clockTime } from '../data/lib/time.js';
 import { Scrollable } from './scrollable.js';
 
 const tones: Readonly<Record<string, string>> = {

@@ -1,8 +1,8 @@
 import type { JSX } from 'preact';
-import { shortHash } from '../lib/format.js';
-import { absoluteTime, hourAndMinute, lasting, relativeTime } from '../lib/time.js';
-import { clock } from '../state/clock.js';
-import { useStore } from '../state/store.js';
+import { shortHash } from '../data/lib/format.js';
+import { absoluteTime, hourAndMinute, lasting, relativeTime } from '../data/lib/time.js';
+import { clock } from '../data/state/clock.js';
+import { useStore } from '../data/state/store.js';
 
 /** A time relative to now, with the exact time on hover. */
 export function Time({ at, none = '–' }: { at: number | null | undefined; none?: string }): JSX.Element {

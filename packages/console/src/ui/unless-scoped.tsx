@@ -1,6 +1,6 @@
 import { scopeText } from '@shoal/common/scope';
 import type { ComponentChildren, JSX } from 'preact';
-import { useRights } from '../state/session.js';
+import { useRights } from '../data/state/session.js';
 
 /** Shows that the cluster has no such things. For users with a scope, they may exist outside of it. */
 export function UnlessScoped({ what, children }: { what: string; children: ComponentChildren }): JSX.Element {

@@ -1,9 +1,9 @@
 import { scopeText } from '@shoal/common/scope';
 import type { JSX } from 'preact';
 import { useEffect, useId, useRef, useState } from 'preact/hooks';
-import { logOut, type User } from '../api/session.js';
-import { navigate } from '../state/router.js';
-import { refreshSession } from '../state/session.js';
+import { logOut, type User } from '../data/api/session.js';
+import { navigate } from '../data/state/router.js';
+import { refreshSession } from '../data/state/session.js';
 import { Icon } from './icon.js';
 import { Link } from './link.js';
 

@@ -1,9 +1,9 @@
 import { noticeText } from '@shoal/common/notice-text';
 import type { JSX } from 'preact';
-import { count, withFullStop } from '../lib/format.js';
-import { localText, sortNotices } from '../lib/notices.js';
-import { cluster } from '../state/cluster.js';
-import { useStore } from '../state/store.js';
+import { count, withFullStop } from '../data/lib/format.js';
+import { localText, sortNotices } from '../data/lib/notices.js';
+import { cluster } from '../data/state/cluster.js';
+import { useStore } from '../data/state/store.js';
 import { Icon } from './icon.js';
 import { NoticeText } from './notice-text.js';
 

@@ -1,0 +1,129 @@
+import type { Plan, PlanNode } from '@shoal/common';
+import { groupAlike, listed } from '@shoal/common/words';
+import type { JSX } from 'preact';
+import { useEffect, useRef, useState } from 'preact/hooks';
+import { ApiError } from '../../data/api/api-error.js';
+import { call } from '../../data/api/operations.js';
+import { count } from '../../data/lib/format.js';
+import { Notice } from '../../ui/notice.js';
+import { Scrollable } from '../../ui/scrollable.js';
+
+/** How many nodes run their dry run at the same time. */
+const concurrency = 4;
+
+/** The progress and results of a dry run. */
+export interface NodeCheck {
+  /** Results from the nodes, or the planned change where there is none yet. */
+  readonly nodes: readonly PlanNode[];
+  readonly done: number;
+  readonly total: number;
+  readonly busy: boolean;
+  readonly run: () => Promise<void>;
+}
+
+/** Runs a dry run on each node that the plan affects. One request per node, so that progress can be shown. */
+export function useNodeCheck(spec: string, plan: Plan): NodeCheck {
+  const [results, setResults] = useState<ReadonlyMap<string, PlanNode>>(new Map());
+  const [busy, setBusy] = useState(false);
+  const isOpen = useRef(true);
+  useEffect(() => {
+    return () => {
+      isOpen.current = false;
+    };
+  }, []);
+  const affected = plan.nodes.filter(({ action }) => action !== 'same');
+  const run = async () => {
+    const waiting = affected.map(({ node }) => node);
+    setResults(new Map());
+    setBusy(true);
+    const work = async () => {
+      for (let name = waiting.shift(); name !== undefined && isOpen.current; name = waiting.shift()) {
+        const result = await checkNode(spec, name, plan);
+        if (result !== undefined) setResults((known) => new Map(known).set(result.node, result));
+      }
+    };
+    await Promise.all(Array.from({ length: concurrency }, work));
+    setBusy(false);
+  };
+  const nodes = plan.nodes.map((node) => results.get(node.node) ?? node);
+  return { nodes, done: results.size, total: affected.length, busy, run };
+}
+
+async function checkNode(spec: string, name: string, plan: Plan): Promise<PlanNode | undefined> {
+  const planned = plan.nodes.find(({ node }) => node === name);
+  try {
+    const input = { spec, file: 'cluster.yaml', onNodes: true, nodes: [name] };
+    const { nodes } = await call('spec.plan', input);
+    return nodes.find(({ node }) => node === name);
+  } catch (thrown) {
+    return planned && { ...planned, note: ApiError.from(thrown).message };
+  }
+}
+
+/** Problems found on the nodes: `node-1, node-2 service/step` and the reason. Equal ones are shown once. */
+export function problemsOf(
+  nodes: readonly PlanNode[],
+): readonly { readonly where: string; readonly problem: string }[] {
+  return groupAlike(nodes).flatMap(({ nodes: names, plan }) =>
+    plan.differences
+      .filter(({ problem }) => problem !== '')
+      .map(({ service, step, problem }) => ({ where: `${shownNames(names)} ${service}/${step}`, problem })),
+  );
+}
+
+/** Names of nodes; long lists are cut. */
+export function shownNames(names: readonly string[]): string {
+  return listed(names, 12);
+}
+
+/** The button that starts the dry run, its progress, and the problems found. */
+export function NodeCheckPanel({ check, disabled }: { check: NodeCheck; disabled: boolean }): JSX.Element {
+  const { done, total, busy, nodes, run } = check;
+  const problems = problemsOf(nodes);
+  const unchecked = nodes.filter(({ note }) => note !== '');
+  return (
+    <div class="node-check">
+      <div class="node-check-head">
+        <button
+          type="button"
+          class="button"
+          disabled={disabled || busy || total === 0}
+          onClick={() => void run()}
+        >
+          {busy ? 'Checking…' : 'Dry run on the nodes'}
+        </button>
+        <span class="muted" role="status">
+          {(busy || done > 0) && `${done} of ${count(total, 'node')} checked`}
+          {!busy &&
+            done > 0 &&
+            done === total &&
+            problems.length === 0 &&
+            unchecked.length === 0 &&
+            ', no problems found'}
+        </span>
+      </div>
+      {busy && <progress max={total} value={done} aria-label="Nodes checked" />}
+      {unchecked.map(({ node, note }) => (
+        <p key={node} class="muted">
+          {node}: {note}
+        </p>
+      ))}
+      {problems.length > 0 && (
+        <Notice
+          tone="warn"
+          urgent
+          title={`The rollout would fail: ${count(problems.length, 'problem')} found on the nodes`}
+        >
+          {problems.map(({ where, problem }) => (
+            <div key={where}>
+              <code>{where}</code>
+              <Scrollable class="output" label={`Problem in ${where}`}>
+                {problem}
+              </Scrollable>
+            </div>
+          ))}
+        </Notice>
+      )}
+    </div>
+  );
+}

@@ -1,0 +1,93 @@
+import type { CertificateView } from '@shoal/common';
+import { listed } from '@shoal/common/words';
+import type { JSX } from 'preact';
+import { useState } from 'preact/hooks';
+import { call } from '../../data/api/operations.js';
+import { useRequest } from '../../data/lib/use-request.js';
+import { navigate } from '../../data/state/router.js';
+import { FormDialog } from '../../ui/form-dialog.js';
+import { RemovalDialog } from '../../ui/removal-dialog.js';
+import { OrderDialog } from './order-dialog.js';
+
+interface ChangeProps {
+  readonly certificate: CertificateView;
+  readonly onClose: () => void;
+}
+
+/** Confirms the renewal of a certificate from ACME or the cluster's CA, and follows its order. */
+export function RenewCertificate({ certificate: { name, source }, onClose }: ChangeProps): JSX.Element {
+  const [isOrdered, setOrdered] = useState(false);
+  if (isOrdered) return <OrderDialog name={name} onClose={onClose} />;
+  const submit = async () => {
+    await call('certificate.renew', { name });
+    if (source === 'acme') setOrdered(true);
+    else onClose();
+  };
+  return (
+    <FormDialog title={`Renew the certificate ${name} now?`} action="Renew" submit={submit} onClose={onClose}>
+      <p>
+        {source === 'acme'
+          ? 'Shoal renews it on schedule anyway. An extra order counts against the CA’s rate limits.'
+          : 'Each node that uses it gets a new certificate. Nodes also renew it on their own.'}
+      </p>
+    </FormDialog>
+  );
+}
+
+/** Confirms that the previous version of a certificate is used again. */
+export function RestoreCertificate({ certificate: { name }, onClose }: ChangeProps): JSX.Element {
+  const submit = async () => {
+    await call('certificate.renew', { name, previous: true });
+    onClose();
+  };
+  return (
+    <FormDialog
+      title={`Restore the previous version of ${name}?`}
+      action="Restore"
+      submit={submit}
+      onClose={onClose}
+    >
+      <p>Services that use it get that version at once, without a rollout.</p>
+    </FormDialog>
+  );
+}
+
+/** Confirms that a certificate is removed with its key, then opens the list. */
+export function RemoveCertificate({
+  certificate: { name, usedBy, acme },
+  onClose,
+}: ChangeProps): JSX.Element {
+  const [force, setForce] = useState(false);
+  const request = useRequest();
+  const services = usedBy.map(({ service }) => service);
+  const isUsed = services.length > 0;
+  const remove = () =>
+    request.run(async () => {
+      await call('certificate.remove', { name, ...(force ? { force } : {}) });
+      navigate('/certificates');
+    });
+  return (
+    <RemovalDialog
+      title={`Remove the certificate ${name}?`}
+      request={request}
+      disabled={isUsed && !force}
+      remove={remove}
+      onClose={onClose}
+    >
+      <p>
+        It is deleted with its key, but not revoked. {acme !== null && 'Shoal stops renewing it. '}
+        {isUsed && 'Nodes that have it keep working until it expires; others can’t get it.'}
+      </p>
+      {isUsed && (
+        <label class="check">
+          <input
+            type="checkbox"
+            checked={force}
+            onChange={(event) => setForce(event.currentTarget.checked)}
+          />
+          <span>Remove it anyway: it is used by {listed(services, 5)}</span>
+        </label>
+      )}
+    </RemovalDialog>
+  );
+}

@@ -1,0 +1,111 @@
+import type { TokenView } from '@shoal/common';
+import type { JSX } from 'preact';
+import { useState } from 'preact/hooks';
+import { ApiError } from '../data/api/api-error.js';
+import { call } from '../data/api/operations.js';
+import { count } from '../data/lib/format.js';
+import { CopyButton } from '../ui/copy-button.js';
+import { Dialog } from '../ui/dialog.js';
+import { Field } from '../ui/field.js';
+import { ErrorNotice } from '../ui/notice.js';
+import { Scrollable } from '../ui/scrollable.js';
+import { SelectField } from '../ui/select-field.js';
+import { Time } from '../ui/text.js';
+import { AgentSnippet, agentYaml } from './join-help.js';
+
+type Created = TokenView & { readonly token: string };
+
+/** Asks for the lifetime and uses of a new token, then shows it once. */
+export function NewToken({ onClose }: { onClose: () => void }): JSX.Element {
+  const [created, setCreated] = useState<Created>();
+  return (
+    <Dialog title={created === undefined ? 'Create a join token' : 'New join token'} onClose={onClose}>
+      {created === undefined ? (
+        <TokenForm onClose={onClose} onCreated={setCreated} />
+      ) : (
+        <ShownOnce token={created} onClose={onClose} />
+      )}
+    </Dialog>
+  );
+}
+
+const lifetimes = [
+  ['15m', '15 minutes'],
+  ['1h', '1 hour'],
+  ['24h', '1 day'],
+  ['7d', '7 days'],
+  ['30d', '30 days'],
+] as const;
+
+function TokenForm({
+  onClose,
+  onCreated,
+}: {
+  onClose: () => void;
+  onCreated: (token: Created) => void;
+}): JSX.Element {
+  const [ttl, setTtl] = useState('1h');
+  const [uses, setUses] = useState('1');
+  const [error, setError] = useState<ApiError>();
+  const [busy, setBusy] = useState(false);
+  const submit = async (event: Event) => {
+    event.preventDefault();
+    setBusy(true);
+    setError(undefined);
+    try {
+      onCreated(await call('token.create', { ttl, uses: Number(uses) }));
+    } catch (thrown) {
+      setError(ApiError.from(thrown));
+      setBusy(false);
+    }
+  };
+  return (
+    <form class="form" onSubmit={(event) => void submit(event)}>
+      {error !== undefined && <ErrorNotice error={error} />}
+      <SelectField label="Valid for" options={lifetimes} value={ttl} onChange={setTtl} />
+      <Field
+        label="Number of nodes that can join"
+        type="number"
+        min={1}
+        max={1000}
+        required
+        value={uses}
+        onInput={setUses}
+      />
+      <div class="dialog-actions">
+        <button type="button" class="button" onClick={onClose} disabled={busy}>
+          Cancel
+        </button>
+        <button type="submit" class="button primary" disabled={busy}>
+          Create
+        </button>
+      </div>
+    </form>
+  );
+}
+
+function ShownOnce({ token, onClose }: { token: Created; onClose: () => void }): JSX.Element {
+  return (
+    <>
+      <p>
+        <strong>Copy it now. It won’t be shown again.</strong> Valid for {count(token.uses, 'node')}, expires{' '}
+        <Time at={token.expiresAt} />.
+      </p>
+      <Scrollable class="snippet wrap" label="Join token">
+        {token.token}
+      </Scrollable>
+      <CopyButton text={token.token} label="Copy token" />
+      <p>
+        Add these lines to <code>/etc/shoal/agent.yaml</code> on the host, then start the agent. If the host
+        can’t reach the controller at this address, use another one.
+      </p>
+      <AgentSnippet token={token.token} />
+      <CopyButton text={agentYaml(token.token)} label="Copy lines" />
+      <div class="dialog-actions">
+        <button type="button" class="button primary" onClick={onClose}>
+          Done
+        </button>
+      </div>
+    </>
+  );
+}

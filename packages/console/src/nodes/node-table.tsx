@@ -1,0 +1,90 @@
+import type { NodeView, ServiceStatusView } from '@shoal/common';
+import type { JSX } from 'preact';
+import type { NodeGroup } from '../data/lib/node-list.js';
+import { nodePath } from '../data/state/router.js';
+import { Lease } from '../license/license-badge.js';
+import { Link } from '../ui/link.js';
+import { DrainMark, DriftMark, NodeBadge, WordBadge } from '../ui/status.js';
+import { type Column, GroupedTable } from '../ui/table.js';
+import { Time } from '../ui/text.js';
+
+const columns: readonly Column<NodeView>[] = [
+  {
+    heading: 'Status',
+    kind: 'status',
+    cell: (node) => (
+      <>
+        <NodeBadge status={node.status} /> <DriftMark node={node} /> <DrainMark node={node} />
+      </>
+    ),
+  },
+  { heading: 'Node', kind: 'name', cell: ({ name }) => <Link to={nodePath(name)}>{name}</Link> },
+  { heading: 'Site', cell: ({ site }) => site },
+  { heading: 'Revision', cell: (node) => <RevisionCell node={node} /> },
+  {
+    heading: 'Services',
+    class: 'cell-services',
+    cell: ({ services, connected }) => <Services services={services} stale={!connected} />,
+  },
+  { heading: 'Lease', title: 'The node’s license lease', cell: (node) => <Lease node={node} /> },
+  {
+    heading: 'Last seen',
+    cell: ({ connected, lastSeenAt }) =>
+      connected ? (
+        <span title="Connected to the controller">connected</span>
+      ) : (
+        <Time at={lastSeenAt} none="never" />
+      ),
+  },
+];
+
+/** One row per node, or one card on narrow screens. */
+export function NodeTable({ groups }: { groups: readonly NodeGroup[] }): JSX.Element {
+  return (
+    <GroupedTable
+      caption="Nodes of the cluster"
+      columns={columns}
+      groups={groups}
+      rowKey={({ name }) => name}
+      nodeOf={({ name }) => name}
+    />
+  );
+}
+
+function RevisionCell({ node }: { node: NodeView }): JSX.Element {
+  const running = node.running?.revision;
+  const desired = node.desired?.revision;
+  if (running === undefined && desired === undefined) return <span class="muted">–</span>;
+  if (running === desired || desired === undefined) return <>{running}</>;
+  return (
+    <span
+      title={`Runs ${running === undefined ? 'nothing' : `revision ${running}`}, should run revision ${desired}`}
+    >
+      {running ?? '–'} → {desired}
+    </span>
+  );
+}
+
+/** The state of each service. `stale`: the node is offline, and these are the last known states. */
+function Services({
+  services,
+  stale,
+}: {
+  services: readonly ServiceStatusView[];
+  stale: boolean;
+}): JSX.Element {
+  if (services.length === 0) return <span class="muted">none</span>;
+  return (
+    <ul class="inline-list">
+      {services.map(({ service, health, process, detail }) => {
+        const state = health === 'unknown' ? process : health;
+        return (
+          <li key={service}>
+            {service}
+            <WordBadge word={state} title={detail || state} stale={stale} />
+          </li>
+        );
+      })}
+    </ul>
+  );
+}

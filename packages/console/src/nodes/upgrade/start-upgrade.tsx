@@ -1,0 +1,49 @@
+import type { JSX } from 'preact';
+import { PlanWarnings } from '../../changes/editor/planned-rollout.js';
+import { call } from '../../data/api/operations.js';
+import { useQuery } from '../../data/lib/use-query.js';
+import { useRequest } from '../../data/lib/use-request.js';
+import { Dialog } from '../../ui/dialog.js';
+import { ErrorNotice } from '../../ui/notice.js';
+import { QueryResult } from '../../ui/query-result.js';
+import { Plan } from '../maintenance/start-update.js';
+
+interface StartUpgradeProps {
+  readonly version: string;
+  readonly onClose: () => void;
+}
+
+/** Shows the plan of an upgrade, and starts it. */
+export function StartUpgrade({ version, onClose }: StartUpgradeProps): JSX.Element {
+  const plan = useQuery((signal) => call('upgrade.plan', {}, signal), [version]);
+  const { busy, error, run } = useRequest();
+  const start = () => void run(() => call('upgrade.start', { version }).then(onClose));
+  return (
+    <Dialog title={`Upgrade Shoal to ${version}?`} onClose={onClose} closable={!busy}>
+      <QueryResult query={plan} what="the plan">
+        {({ from, nodes, warnings = [] }) => (
+          <div class="form">
+            <p>
+              {from === version
+                ? 'The controller is up to date.'
+                : 'The controller goes first, and restarts.'}{' '}
+              The agents follow in batches, while their services keep running. If a host fails, the upgrade is
+              rolled back.
+            </p>
+            <PlanWarnings warnings={warnings} />
+            <Plan nodes={nodes} />
+            {error !== undefined && <ErrorNotice error={error} />}
+            <div class="dialog-actions">
+              <button type="button" class="button" onClick={onClose} disabled={busy}>
+                Cancel
+              </button>
+              <button type="button" class="button primary" onClick={start} disabled={busy}>
+                {busy ? 'Starting…' : 'Start upgrade'}
+              </button>
+            </div>
+          </div>
+        )}
+      </QueryResult>
+    </Dialog>
+  );
+}

@@ -1,0 +1,104 @@
+import type { Notice, ServiceSummary } from '@shoal/common';
+import type { JSX } from 'preact';
+import { count, withFullStop } from '../../data/lib/format.js';
+import { noticeParts } from '../../data/lib/notices.js';
+import { duration, hourAndMinute, relativeTime } from '../../data/lib/time.js';
+import { clock } from '../../data/state/clock.js';
+import { cluster } from '../../data/state/cluster.js';
+import { useStore } from '../../data/state/store.js';
+import { Icon } from '../../ui/icon.js';
+import { Link } from '../../ui/link.js';
+import { NoticeList, NoticeOrigin } from '../../ui/notice-list.js';
+import { NoticeText } from '../../ui/notice-text.js';
+import { Time } from '../../ui/text.js';
+import { changedBefore, type Verdict } from './verdict.js';
+
+/** One sentence: all is well, or the most severe problem. */
+export function VerdictTitle({ verdict: { tone, first } }: { verdict: Verdict }): JSX.Element {
+  return (
+    <>
+      <Icon name={tone === 'good' ? 'check' : 'alert'} />
+      <span>{first === undefined ? 'Everything is fine' : withFullStop(noticeParts(first).what)}</span>
+    </>
+  );
+}
+
+const mostNotices = 4;
+
+interface VerdictDetailsProps {
+  readonly verdict: Verdict;
+  /** undefined: not known yet. */
+  readonly services: readonly ServiceSummary[] | undefined;
+}
+
+/** What to do about the problem, other problems, and the last change. */
+export function VerdictDetails({ verdict, services }: VerdictDetailsProps): JSX.Element {
+  const { first, others } = verdict;
+  const more = others.slice(mostNotices);
+  return (
+    <div class="verdict-details">
+      {first === undefined ? <Size services={services} /> : <Beginning problem={first} />}
+      <LastChange problem={first} />
+      {first !== undefined && (
+        <p class="verdict-actions">
+          <NoticeText notice={{ text: '', actions: first.actions }} /> <NoticeOrigin notice={first} plain />
+        </p>
+      )}
+      <NoticeList notices={others.slice(0, mostNotices)} />
+      {more.length > 0 && (
+        <details>
+          <summary>{count(more.length, 'more notice')}</summary>
+          <NoticeList notices={more} />
+        </details>
+      )}
+    </div>
+  );
+}
+
+function Size({ services }: Pick<VerdictDetailsProps, 'services'>): JSX.Element {
+  const nodes = useStore(cluster, (state) => state.nodes.size);
+  return (
+    <p>
+      {services !== undefined && `${count(services.length, 'service')} on `}
+      {count(nodes, 'node')}
+    </p>
+  );
+}
+
+/** Since when there is the problem, and what the controller knows about its cause. */
+function Beginning({ problem }: { problem: Notice }): JSX.Element | null {
+  const now = useStore(clock);
+  const { since, more } = noticeParts(problem);
+  if (since === undefined) return problem.at === null ? null : <Time at={problem.at} />;
+  return (
+    <p>
+      <strong>Since {hourAndMinute(since, now)}</strong>, {relativeTime(since, now)}.{' '}
+      {more !== '' && <strong>{withFullStop(more)}</strong>}
+    </p>
+  );
+}
+
+/** The newest revision, and how long before the problem it was made: it may be the reason. */
+function LastChange({ problem }: { problem: Notice | undefined }): JSX.Element | null {
+  const newest = useStore(cluster, (state) => state.newest);
+  if (newest === null) return null;
+  const cause = problem?.actions.find(({ code }) => code === 'revision-diff');
+  // The title already names the change that may be the reason. A later one would only mislead.
+  if (cause !== undefined && cause.link !== `/revisions/${newest.number}`) return null;
+  const before = cause !== undefined ? undefined : changedBefore(problem, newest);
+  return (
+    <p>
+      {'Last change: '}
+      <Link to={`/revisions/${newest.number}`}>revision {newest.number}</Link>
+      {` by ${newest.author}, `}
+      <Time at={newest.createdAt} />
+      {newest.status === 'failed' && ' (failed)'}
+      {before !== undefined && (
+        <>
+          , <strong>{duration(before)} before this problem</strong>
+        </>
+      )}
+      {newest.reason !== '' && `: ${newest.reason}`}
+    </p>
+  );
+}

@@ -1,0 +1,21 @@
+import type { JSX } from 'preact';
+import { blueprintPath } from '../../data/state/router.js';
+import { Link } from '../../ui/link.js';
+import { Section } from '../../ui/page.js';
+
+/** Explains why a service has no traffic figures, and how to get them. */
+export function NoAccessLog({ blueprint }: { blueprint: string }): JSX.Element {
+  return (
+    <Section title="Traffic">
+      <div class="empty">
+        <p>
+          <strong>This service reports no requests,</strong> so rollouts can’t check its traffic either.
+        </p>
+        <p>
+          To see requests, errors and latency, let it write an access log, and set <code>traffic</code> for
+          that log in the blueprint <Link to={blueprintPath(blueprint)}>{blueprint}</Link>.
+        </p>
+      </div>
+    </Section>
+  );
+}

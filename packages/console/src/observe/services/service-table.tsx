@@ -1,0 +1,67 @@
+import type { ServiceSummary } from '@shoal/common';
+import { newLeaderText } from '@shoal/common/words';
+import type { JSX } from 'preact';
+import { servicePath } from '../../data/state/router.js';
+import { Link } from '../../ui/link.js';
+import { NoticeText } from '../../ui/notice-text.js';
+import { type Column, Table } from '../../ui/table.js';
+import { trafficColumns } from '../traffic/traffic-table.js';
+import { ServiceBadge } from './badges.js';
+import { memberWords, sortServices } from './service-state.js';
+
+const columns: readonly Column<ServiceSummary>[] = [
+  { heading: 'Status', kind: 'status', cell: (service) => <ServiceBadge service={service} /> },
+  {
+    heading: 'Service',
+    kind: 'name',
+    cell: ({ name, hasTraffic }) => (
+      <>
+        <Link to={servicePath(name)}>{name}</Link>
+        {!hasTraffic && <span class="hint"> no access log</span>}
+      </>
+    ),
+  },
+  ...trafficColumns<ServiceSummary>(({ hasTraffic, traffic }) => (hasTraffic ? traffic : null)),
+  { heading: 'Nodes', cell: ({ members }) => memberWords(members) },
+];
+
+const notices: Column<ServiceSummary> = {
+  heading: 'Problems',
+  kind: 'text',
+  class: ({ notices: all }) => (all.length === 0 ? 'cell-reason cell-none' : 'cell-reason'),
+  cell: ({ notices: all }) =>
+    all.length === 0 ? (
+      <span class="muted">none</span>
+    ) : (
+      <ul class="plain-list">
+        {all.map((notice) => (
+          <li key={`${notice.code}${notice.text}`}>
+            <NoticeText notice={notice} />
+          </li>
+        ))}
+      </ul>
+    ),
+};
+
+const withProblems: readonly Column<ServiceSummary>[] = [...columns, notices];
+
+interface ServiceTableProps {
+  readonly services: readonly ServiceSummary[];
+  /** Adds a column with the services' problems. */
+  readonly withNotices?: boolean;
+}
+
+/** Services with their traffic in the last minute, problems first. */
+export function ServiceTable({ services, withNotices = false }: ServiceTableProps): JSX.Element {
+  return (
+    <>
+      <Table
+        caption="Services, with their traffic in the last minute"
+        columns={withNotices ? withProblems : columns}
+        rows={sortServices(services)}
+        rowKey={({ name }) => name}
+      />
+      {services[0]?.trafficSince !== undefined && <p class="hint">{newLeaderText}</p>}
+    </>
+  );
+}

@@ -1,0 +1,150 @@
+import type { TrafficGrouping, TrafficView } from '@shoal/common';
+import type { ComponentChildren, JSX } from 'preact';
+import { useMemo, useRef, useState } from 'preact/hooks';
+import { call } from '../../data/api/operations.js';
+import { type Poll, usePoll } from '../../data/lib/use-poll.js';
+import { useChoice } from '../../data/state/parameter.js';
+import { MissingHistory } from '../../ui/missing-history.js';
+import { ErrorNotice } from '../../ui/notice.js';
+import { Loading, Section } from '../../ui/page.js';
+import { Segments } from '../../ui/segments.js';
+import { Chart } from '../charts/chart.js';
+import type { ChartMark } from '../charts/marks.js';
+import { usePointerTime } from '../charts/pointer.js';
+import { markedKinds, marksOf } from '../events/event-kinds.js';
+import { type LineColors, lineColors } from './line-colors.js';
+import { type Period, type PeriodKey, periodKeys, periods } from './periods.js';
+import { chartsOfGroup, chartsOfGroups } from './traffic-charts.js';
+import { TrafficTable } from './traffic-table.js';
+
+const divisionNames: Readonly<Record<TrafficGrouping, string>> = {
+  all: 'Total',
+  service: 'Services',
+  node: 'Nodes',
+  backend: 'Backends',
+  route: 'Routes',
+  client: 'Clients',
+};
+
+const periodChoices = periodKeys.map((value) => ({ value, label: periods[value].name }));
+
+interface TrafficPanelProps {
+  /** Only the traffic of this service. */
+  readonly service?: string;
+  /** What the traffic can be divided by. */
+  readonly divisions: readonly [TrafficGrouping, ...TrafficGrouping[]];
+  /** What to do if there were no requests. */
+  readonly empty: ComponentChildren;
+  /** Explains the total. */
+  readonly note?: string;
+}
+
+/** Requests, errors and latency over time, divided as the user chooses, with marks for what happened. */
+export function TrafficPanel({ service, divisions, empty, note }: TrafficPanelProps): JSX.Element {
+  const [by, setBy] = useChoice('by', divisions);
+  const [period, setPeriod] = useChoice<PeriodKey>('period', periodKeys);
+  const { data, error } = useTraffic(by, periods[period], service);
+  const marks = useMarks(periods[period], service);
+  const choices = divisions.map((value) => ({ value, label: divisionNames[value] }));
+  const hasRequests = data?.view.groups.some(({ total }) => total.requests > 0) ?? false;
+  return (
+    <Section
+      title="Traffic"
+      class="traffic"
+      aside={
+        <div class="traffic-choices">
+          <Segments label="Divide by" choices={choices} value={by} onChange={setBy} />
+          <Segments label="Period" choices={periodChoices} value={period} onChange={setPeriod} />
+        </div>
+      }
+    >
+      {error !== undefined && <ErrorNotice error={error} />}
+      {data === undefined && error === undefined && <Loading what="the traffic" />}
+      <MissingHistory missing={data?.view.missing} what="traffic figures" />
+      {data !== undefined && data.view.missing === undefined && !hasRequests && (
+        <div class="empty">
+          <p>
+            <strong>No requests in the last {periods[period].name}.</strong>
+          </p>
+          {empty}
+        </div>
+      )}
+      {data !== undefined && hasRequests && <Traffic key={data.by} {...data} marks={marks} />}
+      {note !== undefined && hasRequests && by === 'all' && <p class="hint">{note}</p>}
+    </Section>
+  );
+}
+
+interface Divided {
+  readonly by: TrafficGrouping;
+  readonly view: TrafficView;
+}
+
+function useTraffic(
+  by: TrafficGrouping,
+  { ms, everyMs }: Period,
+  service: string | undefined,
+): Poll<Divided> {
+  return usePoll(
+    async (signal) => {
+      const filter = service === undefined ? {} : { service };
+      const view = await call('traffic.query', { by, since: Date.now() - ms, ...filter }, signal);
+      return { by, view };
+    },
+    everyMs,
+    [by, ms, service],
+  );
+}
+
+const marksEveryMs = 5_000;
+const mostMarks = 100;
+
+function useMarks({ ms, everyMs }: Period, service: string | undefined): readonly ChartMark[] {
+  const { data } = usePoll(
+    (signal) => call('event.list', { kinds: markedKinds, since: Date.now() - ms, limit: mostMarks }, signal),
+    Math.max(everyMs, marksEveryMs),
+    [ms],
+  );
+  return useMemo(
+    () => marksOf(data?.events ?? [], service === undefined ? {} : { service }),
+    [data, service],
+  );
+}
+
+/** The charts, and a table of the groups. A group that is chosen there has the charts for itself. */
+function Traffic({ by, view, marks }: Divided & { marks: readonly ChartMark[] }): JSX.Element {
+  const pointer = usePointerTime();
+  const [only, setOnly] = useState<string>();
+  const colors = useRef<LineColors>(new Map());
+  colors.current = lineColors(view, colors.current);
+  const shown = by === 'all' ? view.groups[0] : view.groups.find(({ name }) => name === only);
+  const charts = useMemo(
+    () => (shown === undefined ? chartsOfGroups(view, colors.current) : chartsOfGroup(shown, view)),
+    [view, shown],
+  );
+  return (
+    <>
+      <div class="charts">
+        {charts.map((group) => (
+          <Chart
+            key={group.title}
+            group={group}
+            from={view.since}
+            to={view.until}
+            pointer={pointer}
+            marks={marks}
+          />
+        ))}
+      </div>
+      {by !== 'all' && (
+        <TrafficTable
+          by={by}
+          view={view}
+          colors={shown === undefined ? colors.current : undefined}
+          only={shown?.name}
+          onOnly={setOnly}
+        />
+      )}
+    </>
+  );
+}
