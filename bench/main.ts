@@ -1,13 +1,17 @@
 import { readFile } from 'node:fs/promises';
-import { type BenchFlags, type BenchOptions, readArguments, UsageError } from './arguments.js';
-import { compareBalancers } from './balancers.js';
-import { compareChange } from './change.js';
-import { demoChange } from './demo-change.js';
-import { footprint } from './footprint.js';
-import { gossip } from './gossip.js';
-import { membersOf } from './gossip-options.js';
-import { gossipStress } from './gossip-stress.js';
-import { compareLogs, logSizes } from './logs.js';
+import { compareBalancers } from './balancers/balancers.js';
+import { compareChange } from './change/change.js';
+import { demoChange } from './change/demo-change.js';
+import { footprint } from './footprint/footprint.js';
+import { gossip } from './gossip/gossip.js';
+import { membersOf } from './gossip/options.js';
+import { gossipStress } from './gossip/stress.js';
+import { compareLogs, logSizes } from './logs/logs.js';
+import { operations } from './operations/operations.js';
+import { propagation, sizesOf } from './propagation/propagation.js';
+import { streamModule } from './routing/nginx-by-hand.js';
+import { compareRouting } from './routing/routing.js';
+import { type BenchFlags, type BenchOptions, readArguments, UsageError } from './shared/arguments.js';
 import {
   checkNeeds,
   debian,
@@ -18,13 +22,9 @@ import {
   openFiles,
   program,
   rootUser,
-} from './needs.js';
-import { operations } from './operations.js';
-import { propagation, sizesOf } from './propagation.js';
-import type { Report } from './report.js';
-import { formatReport } from './report.js';
-import { streamModule } from './routing/nginx-by-hand.js';
-import { compareRouting } from './routing.js';
+} from './shared/needs.js';
+import type { Report } from './shared/report.js';
+import { formatReport } from './shared/report.js';
 
 interface Benchmark {
   readonly summary: string;

@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import type { Manifest } from '@shoal/common';
-import type { HostUnderTrial } from '../host-under-trial.js';
-import { childrenOf, sampleProcess } from '../processes.js';
+import type { HostUnderTrial } from '../shared/host-under-trial.js';
+import { childrenOf, sampleProcess } from '../shared/processes.js';
 import { listenPort, type Probe } from './sites.js';
 
 const run = promisify(execFile);

@@ -1,0 +1,152 @@
+import { execFileSync } from 'node:child_process';
+import { setTimeout as delay } from 'node:timers/promises';
+import type { Cluster } from '../../test/lab/cluster.js';
+import type { BenchOptions } from '../shared/arguments.js';
+import { type Figure, machine, type Report } from '../shared/report.js';
+import { AnsibleTool, installAnsible } from './ansible-tool.js';
+import { createCluster, ensureBase } from './lab-modules.js';
+import { Load } from './load.js';
+import { SaltTool, saltBinds, saltVersion } from './salt-tool.js';
+import { ShoalTool } from './shoal-tool.js';
+import type { Tool } from './tool.js';
+import { type Times, Trials } from './trials.js';
+import { Watch } from './watch.js';
+
+const root = new URL('../../..', import.meta.url).pathname;
+const nodeNames = ['web-1', 'web-2', 'web-3', 'web-4', 'web-5'];
+/** The gate compares with the minute before a change, so the load runs that long first. */
+const gateHistoryMs = 60_000;
+
+/** One value of nginx's configuration changed and nginx reloaded on five real hosts: by Shoal, by Ansible and by Salt. */
+export async function compareChange(options: BenchOptions): Promise<Report> {
+  const { trials: rounds = 7, progress } = options;
+  await prepareMachine(progress);
+  let salt = findSalt(progress);
+  progress('a controller and five nodes ...');
+  const cluster = await createCluster({ nodes: nodeNames, binds: salt.binds });
+  const { lab, controller, nodes } = cluster;
+  const urls = nodes.map(({ address }) => `http://${address}:8080/`);
+  const watch = new Watch(lab, urls);
+  const trials = new Trials({ rounds, watch, startLoad: () => new Load(lab, urls), progress });
+  try {
+    const shoal = async (gate: 'off' | 'default'): Promise<void> => {
+      for (const strategy of ['all-at-once', 'one-by-one'] as const) {
+        await trials.using(new ShoalTool(cluster, strategy, gate), (tool) => trials.measure(tool));
+      }
+    };
+    await shoal('off');
+    await trials.busy(async () => {
+      const busySince = Date.now();
+      await shoal('off');
+      await delay(Math.max(0, busySince + gateHistoryMs - Date.now()));
+      await shoal('default');
+    });
+    const template = await templateOf(cluster);
+    await stopShoal(cluster);
+    const idleAndBusy = async (tool: Tool): Promise<void> => {
+      await trials.measure(tool);
+      await trials.busy(() => trials.measure(tool));
+    };
+    const ansible = await installAnsible(controller, nodes);
+    await trials.using(new AnsibleTool({ controller, nodes, template }, false), idleAndBusy);
+    await trials.using(new AnsibleTool({ controller, nodes, template }, true), (tool) =>
+      trials.measure(tool),
+    );
+    if (salt.problem === '') {
+      await trials.using(new SaltTool({ lab, controller, nodes, template }), idleAndBusy).catch((error) => {
+        salt = { ...salt, problem: `didn't run (${problemOf(error)})` };
+      });
+    }
+    const busyRates = trials.rates.map(Math.round).join(', ');
+    return {
+      benchmark: 'change',
+      date: new Date().toISOString().slice(0, 10),
+      machine: machine(),
+      versions: { shoal: options.version, ansible, salt: salt.problem === '' ? salt.version : salt.problem },
+      setup: { hosts: nodeNames.length, rounds, 'requests/s of a busy host, by tool': busyRates },
+      figures: figures(trials.times),
+    };
+  } finally {
+    await watch.stop();
+    await cluster.destroy();
+  }
+}
+
+/** What the lab and the packages need; none of it is measured. */
+async function prepareMachine(progress: (text: string) => void): Promise<void> {
+  const debian = [
+    'scripts/debian-packages.mjs',
+    'systemd-container',
+    'debootstrap',
+    'iproute2',
+    'nftables',
+    'dpkg-dev',
+    'wrk',
+  ];
+  for (const script of [debian, ['scripts/lab-packages.mjs']]) {
+    execFileSync(process.execPath, script, { cwd: root, stdio: ['ignore', 'ignore', 'inherit'] });
+  }
+  await ensureBase(progress);
+}
+
+interface FoundSalt {
+  readonly binds: Readonly<Record<string, string>>;
+  readonly version: string;
+  /** Why there is none; empty: there is. */
+  readonly problem: string;
+}
+
+function findSalt(progress: (text: string) => void): FoundSalt {
+  try {
+    return { binds: saltBinds(progress), version: saltVersion, problem: '' };
+  } catch (error) {
+    const problem = `not installable (${problemOf(error)})`;
+    progress(`Salt: ${problem}`);
+    return { binds: {}, version: '', problem };
+  }
+}
+
+function problemOf(error: unknown): string {
+  return (error instanceof Error ? error.message : String(error)).split('\n')[0] ?? '';
+}
+
+/** nginx's configuration as Shoal wrote it, with a variable in place of the value. */
+async function templateOf({ nodes }: Cluster): Promise<string> {
+  const text = (await nodes[0]?.read('/etc/nginx/nginx.conf')) ?? '';
+  const template = text.replace(/add_header X-Change [\w-]+;/, 'add_header X-Change {{ change }};');
+  if (template === text) throw new Error("the changed value isn't in the node's configuration");
+  return template;
+}
+
+/** What the others are measured beside is nginx alone: it goes on. */
+async function stopShoal({ controller, nodes }: Cluster): Promise<void> {
+  await controller.exec('systemctl stop shoal-controller');
+  await Promise.all(nodes.map((node) => node.exec('systemctl stop shoal-agent')));
+}
+
+function figures(all: readonly Times[]): Figure[] {
+  const isShoal = ({ name }: Times): boolean => name.startsWith('Shoal');
+  return all.flatMap((times): Figure[] => {
+    const { name, isBusy, serving, ended } = times;
+    const label = isBusy ? `${name}, busy` : name;
+    const value = medianOf(serving);
+    const peers = isShoal(times) ? all.filter((other) => !isShoal(other) && other.isBusy === isBusy) : [];
+    return [
+      { name: `${label}: all serve, median`, value, unit: 's' },
+      { name: `${label}: all serve, worst`, value: Math.max(...serving), unit: 's' },
+      { name: `${label}: command ended, median`, value: medianOf(ended), unit: 's' },
+      ...peers.map((other): Figure => {
+        const peer = medianOf(other.serving);
+        const ratio = { to: other.name, value: value / peer, peer };
+        return { name: `${label}: all serve, beside ${other.name}`, value, unit: 's', ratio };
+      }),
+    ];
+  });
+}
+
+function medianOf(values: readonly number[]): number {
+  const sorted = values.toSorted((a, b) => a - b);
+  const middle = Math.floor(sorted.length / 2);
+  const [low = 0, high = 0] = [sorted[Math.ceil(sorted.length / 2) - 1], sorted[middle]];
+  return (low + high) / 2;
+}

@@ -1,0 +1,100 @@
+import type { ChildProcess } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { promisify } from 'node:util';
+import type { BenchOptions } from '../shared/arguments.js';
+import { installDirectory, installInto, packagedNode, root } from '../shared/installed.js';
+import { childrenOf, sampleProcess } from '../shared/processes.js';
+import type { Figure, Report } from '../shared/report.js';
+import { machine } from '../shared/report.js';
+
+const mebibyte = 1024 * 1024;
+/** A loopback network that no demo runs on unasked. */
+const network = '127.97.0';
+
+async function versionOf(node: string): Promise<string> {
+  const { stdout } = await promisify(execFile)(node, ['-p', 'process.versions.node']);
+  return stdout.trim();
+}
+
+function startDemo(command: string, directory: string): ChildProcess {
+  return spawn(command, ['demo', '--dir', join(directory, 'demo'), '--network', network], {
+    stdio: ['ignore', 'pipe', 'inherit'],
+    env: {
+      ...process.env,
+      SHOAL_BLUEPRINTS: join(root, 'blueprints'),
+    },
+  });
+}
+
+function serving(demo: ChildProcess): Promise<void> {
+  return new Promise((resolve, reject) => {
+    demo.stdout?.on('data', (text: Buffer) => {
+      if (text.includes('Serving after')) resolve();
+    });
+    demo.once('exit', (code) => reject(new Error(`the demo ended with code ${code}`)));
+  });
+}
+
+async function stopped(child: ChildProcess): Promise<void> {
+  if (child.exitCode !== null || child.signalCode !== null) return;
+  const ended = new Promise((resolve) => child.once('exit', resolve));
+  child.kill('SIGTERM');
+  await ended;
+}
+
+/** Resident memory and processor time of idle agents (gossip of four, stats and logs on) beside a bare Node that does nothing, in the same run. */
+export async function footprint(options: BenchOptions): Promise<Report> {
+  const seconds = options.seconds ?? 300;
+  const directory = await installDirectory();
+  const node = process.env['SHOAL_BENCH_NODE'] ?? (await packagedNode());
+  const bare = spawn(node, ['-e', 'setInterval(() => {}, 1 << 30)'], { stdio: 'ignore' });
+  const demo = startDemo(await installInto(directory, node), directory);
+  try {
+    await serving(demo);
+    const agents = childrenOf(demo.pid ?? 0).filter((p) => p.command.includes('agent'));
+    if (agents.length !== 3) throw new Error(`expected 3 agents, found ${agents.length}`);
+    options.progress(`serving; measuring for ${seconds} s ...`);
+    const before = agents.map((a) => sampleProcess(a.pid));
+    await delay(seconds * 1000);
+    const after = agents.map((a) => sampleProcess(a.pid));
+    const bareResident = sampleProcess(bare.pid ?? 0).residentBytes;
+    const resident = Math.max(...after.map((s) => s.residentBytes));
+    const cpu = Math.max(...after.map((s, i) => (s.cpuSeconds - (before[i]?.cpuSeconds ?? 0)) / seconds));
+    const figures: Figure[] = [
+      {
+        name: 'agent memory, largest of 3 (RSS)',
+        value: resident / mebibyte,
+        unit: 'MiB',
+        aim: 60,
+        ratio: { to: 'bare Node', value: resident / bareResident },
+      },
+      {
+        name: 'of that, its own (not pages of files)',
+        value: Math.max(...after.map((s) => s.ownBytes)) / mebibyte,
+        unit: 'MiB',
+      },
+      {
+        name: 'agent memory just after the start (RSS)',
+        value: Math.max(...before.map((s) => s.residentBytes)) / mebibyte,
+        unit: 'MiB',
+      },
+      { name: 'bare Node memory (RSS)', value: bareResident / mebibyte, unit: 'MiB' },
+      { name: 'agent processor, largest of 3', value: cpu * 100, unit: '% of a core', aim: 0.5 },
+    ];
+    return {
+      benchmark: 'footprint',
+      date: new Date().toISOString(),
+      machine: machine(),
+      versions: { shoal: options.version, 'Node of agents': await versionOf(node) },
+      setup: { 'measured for (s)': seconds, agents: 3, 'gossip members': 4 },
+      figures,
+    };
+  } finally {
+    bare.kill('SIGKILL');
+    await stopped(demo);
+    await rm(directory, { recursive: true, force: true });
+  }
+}

@@ -1,0 +1,126 @@
+import { canonicalJson, createLogger, type Manifest, type NodeReport } from '@shoal/common';
+import type { ControllerLink } from '../../packages/agent/src/cluster/link/link.js';
+import type { NodeIdentity } from '../../packages/agent/src/trust/enrol/stored-identity.js';
+import { enrollNodes } from '../shared/enroll-nodes.js';
+import { hostState, sendSamples, statusesOf } from './host.js';
+import { type Arrival, usesPerToken } from './messages.js';
+import { inTurn } from './turns.js';
+
+const agent = new URL('../../../packages/agent/dist', import.meta.url).pathname;
+const { ControllerLink: Link } = (await import(
+  `${agent}/cluster/link/link.js`
+)) as typeof import('../../packages/agent/src/cluster/link/link.js');
+
+const logger = createLogger({ name: 'link', level: 'silent' });
+
+/** Nodes of one worker: the agents' own links, with certificates of their own, and no host behind them. */
+export class Links {
+  readonly #controller: string;
+  readonly #arrivals: Arrival[] = [];
+  readonly #connected = new Set<string>();
+  readonly #links: ControllerLink[] = [];
+  /** Size of the first manifest that arrived; 0: none did. */
+  manifestBytes = 0;
+  /** Samples of metrics that the controller has stored. */
+  samplesConfirmed = 0;
+
+  constructor(controller: string) {
+    this.#controller = controller;
+  }
+
+  /** Enrolls the nodes and starts their links. */
+  async open(tokens: readonly string[], nodes: readonly string[]): Promise<void> {
+    for (const [index, token] of tokens.entries()) {
+      const share = nodes.slice(index * usesPerToken, (index + 1) * usesPerToken);
+      for await (const identity of enrollNodes(this.#controller, token, share)) {
+        const link = this.#link(identity);
+        this.#links.push(link);
+        link.start();
+      }
+    }
+  }
+
+  /** How many links are open. */
+  get connected(): number {
+    return this.#connected.size;
+  }
+
+  /** All nodes send metrics from now on. */
+  sendSamples(): Promise<void> {
+    return sendSamples(this.#links, () => {
+      this.samplesConfirmed += 1;
+    });
+  }
+
+  /** What arrived since the last call. */
+  collect(): Arrival[] {
+    return this.#arrivals.splice(0);
+  }
+
+  /** Runs what it is offered as soon as the link has verified it. */
+  #link(identity: NodeIdentity): ControllerLink {
+    const { node } = identity;
+    let running: { readonly manifest: Manifest; readonly hash: string } | undefined;
+    let report: NodeReport = { full: true, state: 'IDLE', services: [], attempt: 0 };
+    const nothing = (): void => undefined;
+    const link = new Link({
+      controller: {
+        address: this.#controller,
+        claim: undefined,
+        choose: () => new Promise<void>(inTurn),
+        check: () => undefined,
+        search: nothing,
+        confirm: nothing,
+      },
+      logger,
+      identity: () => identity,
+      hello: () => ({
+        agentVersion: 'bench',
+        instanceId: node,
+        facts: {},
+        site: 'default',
+        gossipAddress: '',
+      }),
+      report: () => ({ ...report, host: hostState() }),
+      members: () => [],
+      converger: {
+        offer: (manifest, hash, { attempt = 0 }) => {
+          const { revision } = manifest;
+          this.manifestBytes ||= Buffer.byteLength(canonicalJson(manifest));
+          running = { manifest, hash };
+          this.#arrivals.push({ name: node, revision, at: now() });
+          report = {
+            ...report,
+            runningHash: hash,
+            runningRevision: revision,
+            attempt,
+            services: statusesOf(manifest),
+          };
+          link.reportChanged();
+        },
+        supply: () => {},
+        held: (hash) => (running?.hash === hash ? running.manifest : undefined),
+        check: async () => [],
+        findPrograms: async () => [],
+        serviceReport: async () => [],
+        repair: async () => ({ repaired: [], failure: null }),
+        drain: async () => undefined,
+      },
+      leased: nothing,
+      gossipKeys: nothing,
+      seeds: nothing,
+      removed: nothing,
+      copied: nothing,
+      connected: (connected) => {
+        if (connected) this.#connected.add(node);
+        else this.#connected.delete(node);
+      },
+    });
+    return link;
+  }
+}
+
+/** ms since the epoch, with fractions. */
+export function now(): number {
+  return performance.timeOrigin + performance.now();
+}

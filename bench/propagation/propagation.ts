@@ -1,0 +1,56 @@
+import { mkdir, mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { BenchOptions } from '../shared/arguments.js';
+import { type BenchFlags, UsageError } from '../shared/arguments.js';
+import { type Figure, machine, type Report } from '../shared/report.js';
+import { etcdVersion } from './etcd.js';
+import { figuresOf } from './figures.js';
+import { measureEtcd } from './measure-etcd.js';
+import { measureShoal } from './measure-shoal.js';
+import { workerCount } from './workers.js';
+
+/** The numbers of nodes to measure. Throws UsageError if the options make no sense. */
+export function sizesOf({ links, nodes }: BenchFlags): readonly number[] {
+  if (links !== undefined && nodes !== undefined) throw new UsageError('use --links or --nodes, not both');
+  const sizes = links ?? [nodes ?? 1000];
+  if (Math.min(...sizes) >= workerCount) return sizes;
+  throw new UsageError(`propagation needs at least ${workerCount} nodes`);
+}
+
+/** How long a change takes to all nodes: commit to acknowledgment over the agents' own links, beside watches of one key in etcd. */
+export async function propagation(options: BenchOptions): Promise<Report> {
+  const { version, restart } = options;
+  const commits = options.trials ?? 6;
+  // Agents report every 30 s.
+  const idleSeconds = options.seconds ?? 30;
+  const root = await mkdtemp(join(tmpdir(), 'shoal-propagation-'));
+  const figures: Figure[] = [];
+  let manifestBytes = 0;
+  try {
+    for (const nodes of new Set(sizesOf(options))) {
+      const directory = join(root, String(nodes));
+      await mkdir(directory);
+      const progress = (text: string): void => options.progress(`[${nodes}] ${text}`);
+      const input = { directory, nodes, commits, progress };
+      const shoal = await measureShoal({ ...input, idleSeconds, restart });
+      manifestBytes = shoal.manifestBytes;
+      figures.push(...figuresOf(nodes, shoal, await measureEtcd(input, manifestBytes)));
+    }
+  } finally {
+    await rm(root, { recursive: true, force: true });
+  }
+  return {
+    benchmark: 'propagation',
+    date: new Date().toISOString().slice(0, 10),
+    machine: machine(),
+    versions: { shoal: version, etcd: etcdVersion() },
+    setup: {
+      commits,
+      'idle (s)': idleSeconds,
+      'manifest (bytes)': manifestBytes,
+      'client processes': workerCount,
+    },
+    figures,
+  };
+}

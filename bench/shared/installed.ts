@@ -1,0 +1,35 @@
+import { copyFile, mkdir, mkdtemp, readFile, symlink, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+
+export const root: string = new URL('../../..', import.meta.url).pathname;
+
+/** A new directory below node_modules, where the controller's bundle finds lmdb. */
+export async function installDirectory(): Promise<string> {
+  const cache = join(root, 'node_modules/.cache/shoal');
+  await mkdir(cache, { recursive: true });
+  return mkdtemp(join(cache, 'installed-'));
+}
+
+/** The Node.js that the packages contain. */
+export async function packagedNode(): Promise<string> {
+  const runtime = (await import(`${root}scripts/package/node-runtime.mjs`)) as { packagedNode(): string };
+  return join(runtime.packagedNode(), 'bin/node');
+}
+
+/** The files of the Debian packages, bundles and wrapper alike, where the wrapper finds them. Returns the wrapper: what a user's host runs. */
+export async function installInto(directory: string, node: string): Promise<string> {
+  const { bundleProgram } = (await import(`${root}scripts/package/program.mjs`)) as {
+    bundleProgram(directory: string): Promise<unknown>;
+  };
+  await bundleProgram(directory);
+  // The program reads it there.
+  const licenseKeys = 'trusted-license-keys.json';
+  await copyFile(join(root, 'packages/common', licenseKeys), join(directory, licenseKeys));
+  await symlink(node, join(directory, 'node'));
+  const packaged = await readFile(join(root, 'deploy/debian/shoal/shoal.sh'), 'utf8');
+  const wrapper = packaged.replace(/^library=.*$/m, `library='${directory}'`);
+  if (wrapper === packaged) throw new Error('deploy/debian/shoal/shoal.sh has no line "library=..."');
+  const command = join(directory, 'shoal');
+  await writeFile(command, wrapper, { mode: 0o755 });
+  return command;
+}
