@@ -2,7 +2,7 @@
 // and, the first time, the network. Without them it says why and exits with 77; with CI=true that is a failure.
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
-import { installPackages } from './debian-packages.mjs';
+import { installPackages } from './programs/debian-packages.mjs';
 
 const root = join(import.meta.dirname, '..');
 const needed = [
@@ -37,7 +37,7 @@ const slowParts = {
   'truth-': async () => (await lab('truth-scene.js')).ensureCaddyLayer(),
   'containers-|truth-|outside-debian': async () =>
     (await lab('containers-images.js')).buildImage({ version: '1' }),
-  'alone/identity-|people-sso|outside-debian': () => script('keycloak.mjs', '--install'),
+  'alone/identity-|people-sso|outside-debian': () => script('programs/keycloak.mjs', '--install'),
   'outside-debian': async () => {
     const before = process.env.SHOAL_LAB_SUITE ?? 'bookworm';
     process.env.SHOAL_LAB_SUITE = 'trixie';
@@ -47,7 +47,7 @@ const slowParts = {
     await (await lab('containers-layer.js')).ensureContainersLayers();
     process.env.SHOAL_LAB_SUITE = before;
   },
-  'operate-export': () => script('otel-collector.mjs', '--install'),
+  'operate-export': () => script('programs/otel-collector.mjs', '--install'),
 };
 
 const problem = missingPrerequisite();
@@ -56,7 +56,7 @@ if (problem !== undefined) {
   console.error(`Lab tests ${inCi ? 'failed' : 'skipped'}: ${problem}`);
   process.exit(inCi ? 1 : 77);
 }
-if (process.env.SHOAL_LAB_PACKAGES === undefined) script('lab-packages.mjs');
+if (process.env.SHOAL_LAB_PACKAGES === undefined) script('package/lab-packages.mjs');
 await (await lab('base.js')).ensureBase(console.error);
 for (const [names, make] of Object.entries(slowParts)) {
   if (process.argv.slice(2).some((file) => new RegExp(names).test(file))) await make();

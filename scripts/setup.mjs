@@ -6,8 +6,8 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import process from 'node:process';
-import { digestOf } from './digest.mjs';
 import { placeLicenseKeys } from './package/license-keys.mjs';
+import { digestOf } from './shared/digest.mjs';
 
 const root = new URL('..', import.meta.url).pathname;
 const forTests = process.argv.includes('--test');
@@ -54,7 +54,7 @@ once(
   'blueprints',
   digestOf(root, ['blueprints', 'packages/common/src']),
   existsSync(join(root, 'blueprints/.checked.json')),
-  () => run('Checking the built-in blueprints', process.execPath, ['scripts/check-blueprints.mjs']),
+  () => run('Checking the built-in blueprints', process.execPath, ['scripts/lint/check-blueprints.mjs']),
 );
 once(
   'console',
@@ -63,4 +63,4 @@ once(
   () => run('Building the console', 'npm', ['run', 'build', '--workspace', '@shoal/console']),
 );
 
-if (forTests) run('Bundling the program', process.execPath, ['scripts/bundle-for-tests.mjs']);
+if (forTests) run('Bundling the program', process.execPath, ['scripts/package/bundle-for-tests.mjs']);

@@ -3,7 +3,7 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { knownNeeds } from '@shoal/common/testing/needs';
-import { installPackages } from './debian-packages.mjs';
+import { installPackages } from './programs/debian-packages.mjs';
 
 const root = join(import.meta.dirname, '..');
 const all = Object.entries(knownNeeds);

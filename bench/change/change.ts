@@ -75,7 +75,7 @@ export async function compareChange(options: BenchOptions): Promise<Report> {
 /** What the lab and the packages need; none of it is measured. */
 async function prepareMachine(progress: (text: string) => void): Promise<void> {
   const debian = [
-    'scripts/debian-packages.mjs',
+    'scripts/programs/debian-packages.mjs',
     'systemd-container',
     'debootstrap',
     'iproute2',
@@ -83,7 +83,7 @@ async function prepareMachine(progress: (text: string) => void): Promise<void> {
     'dpkg-dev',
     'wrk',
   ];
-  for (const script of [debian, ['scripts/lab-packages.mjs']]) {
+  for (const script of [debian, ['scripts/package/lab-packages.mjs']]) {
     execFileSync(process.execPath, script, { cwd: root, stdio: ['ignore', 'ignore', 'inherit'] });
   }
   await ensureBase(progress);

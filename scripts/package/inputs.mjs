@@ -1,5 +1,5 @@
 import process from 'node:process';
-import { digestOf } from '../digest.mjs';
+import { digestOf } from '../shared/digest.mjs';
 import { root } from './repository.mjs';
 
 const inputs = [

@@ -9,9 +9,9 @@ import { root, sourceFiles } from '../runner/repository.js';
 const checks = {
   'format and lint': 'node_modules/.bin/biome check --error-on-warnings --colors=off .',
   "the console's types": 'node_modules/.bin/tsc -p packages/console',
-  'generated gRPC types': 'node scripts/generate-proto.mjs --check',
-  'generated API schemas': 'node scripts/generate-api-schemas.mjs --check',
-  'generated schemas for editors': 'node scripts/generate-schemas.mjs --check',
+  'generated gRPC types': 'node scripts/generate/proto.mjs --check',
+  'generated API schemas': 'node scripts/generate/api-schemas.mjs --check',
+  'generated schemas for editors': 'node scripts/generate/schemas.mjs --check',
 };
 
 for (const [name, command] of Object.entries(checks)) {

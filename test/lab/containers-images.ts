@@ -48,7 +48,7 @@ let program: Promise<string> | undefined;
  * - Paths: `/healthz`, `/sleep?MILLISECONDS`, `/burn?MILLISECONDS` of processor time, `/eat?MEBIBYTES`.
  */
 export function serviceProgram(): Promise<string> {
-  const script = join(import.meta.dirname, '../../../scripts/containers-service.mjs');
+  const script = join(import.meta.dirname, '../../../scripts/programs/containers-service.mjs');
   program ??= run([process.execPath, script], { timeoutMs: 600_000 }).then(({ stdout }) => stdout.trim());
   return program;
 }

@@ -91,7 +91,7 @@ export function victoriaMetrics(directory: string, address: string): Engine {
 
 /** An OpenTelemetry Collector that writes all it receives to a file. */
 export function collector(directory: string, address: string): Engine & { lines(): string[] } {
-  const script = join(import.meta.dirname, '../../../scripts/otel-collector.mjs');
+  const script = join(import.meta.dirname, '../../../scripts/programs/otel-collector.mjs');
   const command = execFileSync(process.execPath, [script], { encoding: 'utf8' }).trim();
   const [config, path] = [join(directory, 'collector.yaml'), join(directory, 'collector.jsonl')];
   const pipeline = { receivers: ['otlp'], exporters: ['file'] };

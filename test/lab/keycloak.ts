@@ -7,7 +7,7 @@ import { until } from '@shoal/common/testing/until';
 import type { Test } from 'tap';
 import { onExit } from './on-exit.js';
 
-const script = join(import.meta.dirname, '../../../scripts/keycloak.mjs');
+const script = join(import.meta.dirname, '../../../scripts/programs/keycloak.mjs');
 const admin = { username: 'admin', password: 'only for this test' };
 /** A short run gains nothing from the optimizing compiler, a parallel garbage collector or bytecode checks. */
 const javaOptions =

@@ -19,7 +19,7 @@ export interface KrakendPackages {
 
 /** Creates the packages if needed. */
 export function makeKrakendPackages(): KrakendPackages {
-  const script = join(repository, 'scripts', 'krakend.mjs');
+  const script = join(repository, 'scripts/programs/krakend.mjs');
   const install = process.env['CI'] === 'true' ? ['--install'] : [];
   const made = execFileSync(process.execPath, [script, ...install, '--packages', directory], {
     encoding: 'utf8',

@@ -9,7 +9,7 @@ const repository = join(import.meta.dirname, '..', '..', '..');
 /** Shoal's three packages, in the order of their dependencies. */
 export type ShoalPackage = 'shoal' | 'shoal-agent' | 'shoal-controller';
 
-/** The directory of the lab's packages: `SHOAL_LAB_PACKAGES`, or the output of scripts/lab-packages.mjs. */
+/** The directory of the lab's packages: `SHOAL_LAB_PACKAGES`, or the output of scripts/package/lab-packages.mjs. */
 export function packagesDirectory(): string {
   return process.env['SHOAL_LAB_PACKAGES'] ?? join(repository, 'node_modules/.cache/shoal/lab-packages');
 }

@@ -114,7 +114,7 @@ export const subjects: readonly Subject[] = [
     ],
     [lab('controllers-'), integration('controllers- election. takeover.')],
   ),
-  subject([['test/interop/etcd/', 'scripts/etcd.mjs']], [controller('base/etcd/outside-etcd.')]),
+  subject([['test/interop/etcd/', 'scripts/programs/etcd.mjs']], [controller('base/etcd/outside-etcd.')]),
   subject(
     [
       ['packages/hosts/'],
@@ -203,7 +203,7 @@ export const subjects: readonly Subject[] = [
     ],
   ),
   subject(
-    [blueprints('krakend'), ['test/interop/krakend-stand-in/', 'scripts/krakend.mjs']],
+    [blueprints('krakend'), ['test/interop/krakend-stand-in/', 'scripts/programs/krakend.mjs']],
     [
       lab('alone/rolling-change. hosts-adopt.'),
       integration('restart-gap.'),
@@ -274,7 +274,10 @@ export const subjects: readonly Subject[] = [
     [lab('containers- safety-containers.')],
   ),
 
-  subject([['scripts/seaweedfs.mjs']], [controller('recovery/backup/outside-s3. base/outside-proxy.')]),
+  subject(
+    [['scripts/programs/seaweedfs.mjs']],
+    [controller('recovery/backup/outside-s3. base/outside-proxy.')],
+  ),
   subject(
     [controller('base/outgoing/')],
     [
@@ -287,7 +290,7 @@ export const subjects: readonly Subject[] = [
   // The project itself. `npm test` checks the other documents.
   subject([integration('released/')], [integration('released'), lab('controllers-migrate.')]),
   subject(
-    [['blueprints/', 'blueprint-kit/', 'scripts/oldest-python.mjs']],
+    [['blueprints/', 'blueprint-kit/', 'scripts/programs/oldest-python.mjs']],
     [lab('outside-debian.'), integration('outside-python.')],
   ),
   subject([['scripts/lint/']], [integration('checks. python.')]),

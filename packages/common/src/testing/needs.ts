@@ -116,14 +116,14 @@ const isRoot = () => process.getuid?.() === 0;
 const pythonModule = (name: string) => `/usr/lib/python3/dist-packages/${name}`;
 
 const scripted = {
-  'etcd-3.6': installedBy('scripts/etcd.mjs'),
-  krakend: installedBy('scripts/krakend.mjs'),
-  'memberlist-peer': installedBy('scripts/memberlist-peer.mjs'),
-  'oldest-python': installedBy('scripts/oldest-python.mjs'),
-  'packaged-node': installedBy('scripts/packaged-node.mjs'),
-  pebble: installedBy('scripts/pebble.mjs'),
-  'python-tools': installedBy('scripts/python-tools.mjs'),
-  seaweedfs: installedBy('scripts/seaweedfs.mjs'),
+  'etcd-3.6': installedBy('scripts/programs/etcd.mjs'),
+  krakend: installedBy('scripts/programs/krakend.mjs'),
+  'memberlist-peer': installedBy('scripts/programs/memberlist-peer.mjs'),
+  'oldest-python': installedBy('scripts/programs/oldest-python.mjs'),
+  'packaged-node': installedBy('scripts/package/packaged-node.mjs'),
+  pebble: installedBy('scripts/programs/pebble.mjs'),
+  'python-tools': installedBy('scripts/programs/python-tools.mjs'),
+  seaweedfs: installedBy('scripts/programs/seaweedfs.mjs'),
 };
 
 /** All that tests may need beyond Node.js and the tools that every Linux has. */

@@ -54,7 +54,7 @@ export function randomLoopback(): string {
 
 /** The paths of both programs. They are compiled at first use. */
 export async function pebblePrograms(): Promise<{ pebble: string; dns: string }> {
-  const script = join(import.meta.dirname, '../../../../../scripts/pebble.mjs');
+  const script = join(import.meta.dirname, '../../../../../scripts/programs/pebble.mjs');
   return JSON.parse((await promisify(execFile)(process.execPath, [script])).stdout);
 }
 

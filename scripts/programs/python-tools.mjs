@@ -1,12 +1,12 @@
-// ruff and mypy, in a virtual environment below out/: `node scripts/python-tools.mjs [--install | --find]`. Prints their
+// ruff and mypy, in a virtual environment below out/: `node scripts/programs/python-tools.mjs [--install | --find]`. Prints their
 // paths as JSON, {"ruff", "mypy"}. --install gets the versions in scripts/lint/requirements.txt from PyPI.
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { installPackages } from './debian-packages.mjs';
 
-const environment = join(import.meta.dirname, '../out/python-tools');
-const requirements = join(import.meta.dirname, 'lint/requirements.txt');
+const environment = join(import.meta.dirname, '../../out/python-tools');
+const requirements = join(import.meta.dirname, '../lint/requirements.txt');
 const stamp = join(environment, 'installed.txt');
 const bin = (name) => join(environment, 'bin', name);
 // The environment's programs contain its path, so a clone that was moved needs a new one.
@@ -22,7 +22,7 @@ try {
 
 function install() {
   if (!process.argv.includes('--install'))
-    throw new Error('ruff and mypy are not installed: node scripts/python-tools.mjs --install');
+    throw new Error('ruff and mypy are not installed: node scripts/programs/python-tools.mjs --install');
   const problem = installPackages(['python3-venv']);
   if (problem !== undefined) throw new Error(problem);
   console.error('Installing ruff and mypy ...');

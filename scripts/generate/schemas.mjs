@@ -1,11 +1,11 @@
-// Generates docs/schemas/ from the schemas that the programs themselves check by, with the words of scripts/schema-notes/: for
+// Generates docs/schemas/ from the schemas that the programs themselves check by, with the words of scripts/generate/schema-notes/: for
 // editors. `--check` fails when the two have drifted, when a key has no words, or when words have no key.
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 
-const root = new URL('..', import.meta.url).pathname;
+const root = new URL('../..', import.meta.url).pathname;
 const target = join(root, 'docs/schemas');
 const { parse } = createRequire(join(root, 'packages/common/package.json'))('yaml');
 
@@ -25,7 +25,7 @@ const subschemas = new Set(['if', 'then', 'else', 'not', 'propertyNames']);
 /** What turns one schema of the code into one for editors. */
 class Converter {
   constructor(name, defaults = {}) {
-    this.file = `scripts/schema-notes/${name}.yaml`;
+    this.file = `scripts/generate/schema-notes/${name}.yaml`;
     this.notes = parse(readFileSync(join(root, this.file), 'utf8'));
     this.defaults = defaults;
     this.unused = new Set(Object.keys(this.notes));

@@ -1,9 +1,9 @@
-// An etcd that is newer than Debian's: `node scripts/etcd.mjs [--install | --find]`. Compiles it in the version of
+// An etcd that is newer than Debian's: `node scripts/programs/etcd.mjs [--install | --find]`. Compiles it in the version of
 // test/interop/etcd if it is missing, and prints its path as JSON. It needs Go 1.25.
 import { join } from 'node:path';
 import { compileGo, goRelease } from './go-program.mjs';
 
-const root = join(import.meta.dirname, '..');
+const root = join(import.meta.dirname, '../..');
 
 try {
   goRelease({ install: process.argv.includes('--install'), oldest: 25 });

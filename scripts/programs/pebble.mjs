@@ -1,10 +1,10 @@
-// Let's Encrypt's ACME server for tests, and its DNS server: `node scripts/pebble.mjs [--install | --find]`. Compiles what is
+// Let's Encrypt's ACME server for tests, and its DNS server: `node scripts/programs/pebble.mjs [--install | --find]`. Compiles what is
 // missing, in the version of test/interop/pebble, and prints the paths as JSON: {"pebble", "dns"}. It needs Go 1.25.
 // With --install, Debian's Go is installed where there is none.
 import { join } from 'node:path';
 import { compileGo, goRelease } from './go-program.mjs';
 
-const root = join(import.meta.dirname, '..');
+const root = join(import.meta.dirname, '../..');
 
 try {
   goRelease({ install: process.argv.includes('--install'), oldest: 25 });

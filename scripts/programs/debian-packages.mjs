@@ -1,4 +1,4 @@
-// Installs Debian packages that aren't there: `node scripts/debian-packages.mjs NAME...`. Only their programs are
+// Installs Debian packages that aren't there: `node scripts/programs/debian-packages.mjs NAME...`. Only their programs are
 // wanted: none of their services is started. Prints what is missing and exits with 1 when it can't install it.
 import { spawnSync } from 'node:child_process';
 import { existsSync, rmSync, writeFileSync } from 'node:fs';

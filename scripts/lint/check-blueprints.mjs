@@ -6,9 +6,9 @@ import {
   digestOfTexts,
   parseBlueprint,
   readBlueprintFolder,
-} from '../packages/common/dist/index.js';
+} from '../../packages/common/dist/index.js';
 
-const directory = join(import.meta.dirname, '../blueprints');
+const directory = join(import.meta.dirname, '../../blueprints');
 const checked = {};
 for (const { name } of readdirSync(directory, { withFileTypes: true }).filter((entry) =>
   entry.isDirectory(),

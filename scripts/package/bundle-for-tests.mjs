@@ -2,10 +2,10 @@
 // reads are those of the repository.
 import { copyFileSync, mkdirSync, rmSync, symlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { programFile } from '../packages/common/dist/testing/program.js';
-import { licenseKeysFile } from './package/license-keys.mjs';
-import { bundleProgram, sharedDirectories } from './package/program.mjs';
-import { root } from './package/repository.mjs';
+import { programFile } from '../../packages/common/dist/testing/program.js';
+import { licenseKeysFile } from './license-keys.mjs';
+import { bundleProgram, sharedDirectories } from './program.mjs';
+import { root } from './repository.mjs';
 
 const directory = join(root, 'node_modules/.cache/shoal/program');
 

@@ -1,4 +1,4 @@
-// The program that tests run as KrakenD: `node scripts/krakend.mjs [--install | --find] [--packages DIR]`. Prints its path as JSON,
+// The program that tests run as KrakenD: `node scripts/programs/krakend.mjs [--install | --find] [--packages DIR]`. Prints its path as JSON,
 // {"path", "standIn"}: the krakend that SHOAL_KRAKEND names, else the stand-in of test/interop/krakend-stand-in,
 // compiled where it's missing (--install: with Debian's Go where there is none). With --packages, a package repository
 // with two versions of a Debian package krakend around it is made in DIR.
@@ -8,7 +8,7 @@ import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { compileGo, goRelease } from './go-program.mjs';
 
-const root = join(import.meta.dirname, '..');
+const root = join(import.meta.dirname, '../..');
 const sources = join(root, 'test/interop/krakend-stand-in');
 /** An upgrade goes from the first to the second. */
 const versions = ['2.13.7', '2.13.8'];

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 
 /** Prints the paths of `programs` as JSON, by name, from the environment out/NAME with `packages`, such as `python=3.10`. */
 export function printCondaPrograms(name, packages, programs) {
-  const environment = join(import.meta.dirname, '../out', name);
+  const environment = join(import.meta.dirname, '../../out', name);
   const stamp = join(environment, 'installed.txt');
   // The environment's programs contain its path, so a clone that was moved needs a new one.
   const wanted = [environment, ...packages].join('\n');

@@ -1,4 +1,4 @@
-// The Keycloak that tests log in to: `node scripts/keycloak.mjs [--install]`. Prints JSON: `home` is the newer version,
+// The Keycloak that tests log in to: `node scripts/programs/keycloak.mjs [--install]`. Prints JSON: `home` is the newer version,
 // unpacked, `mirror` a Maven repository with the archives of two versions, and `checksums` their SHA-256. The first run
 // downloads them with Maven into the lab's cache. With --install, Java and Maven are installed from Debian if needed.
 import { execFileSync, spawnSync } from 'node:child_process';
@@ -13,7 +13,7 @@ const checksums = {
   '26.7.3': '77657f30b7e90d70f727712ce1c967f430fd6a5e9f458d32d8c6df0635345f47',
 };
 const newer = Object.keys(checksums).at(-1);
-const cache = resolve(process.env.SHOAL_LAB_CACHE ?? join(import.meta.dirname, '../.lab'));
+const cache = resolve(process.env.SHOAL_LAB_CACHE ?? join(import.meta.dirname, '../../.lab'));
 const home = join(cache, `keycloak-${newer}`);
 const mirror = join(cache, 'keycloak-mirror');
 const archiveOf = (version) =>

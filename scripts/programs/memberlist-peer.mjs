@@ -1,10 +1,10 @@
-// Compiles test/interop/memberlist-peer: `node scripts/memberlist-peer.mjs [--install | --find]`. Prints the compiled programs
+// Compiles test/interop/memberlist-peer: `node scripts/programs/memberlist-peer.mjs [--install | --find]`. Prints the compiled programs
 // as JSON, {"older": {"version", "path"}, "newer": {"version", "path"}}, or says what is missing and exits with 1.
 // With --install, Debian's Go is installed where there is none.
 import { join } from 'node:path';
 import { compileGo, goRelease } from './go-program.mjs';
 
-const root = join(import.meta.dirname, '..');
+const root = join(import.meta.dirname, '../..');
 
 /** The versions of memberlist and the Go release that each needs: minor version of Go 1. */
 const older = { version: '0.5.0', modfile: 'go.mod', go: 19 };

@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import process from 'node:process';
 
-const root = join(import.meta.dirname, '..');
+const root = join(import.meta.dirname, '../..');
 const { writeLabKeys } = await import(join(root, 'test/dist/lab/license.js'));
 const { packagesDirectory } = await import(join(root, 'test/dist/lab/shoal.js'));
 
