@@ -27,24 +27,28 @@ const lab = (name) => import(join(root, 'test/dist/lab', name));
 
 /** What takes minutes is made here, because a test's time is limited. Keys are parts of the files' names. */
 const slowParts = {
-  'hosts-rpm': async () => (await lab('rpm-layer.js')).ensureRpmLayer(),
+  'hosts-rpm': async () => (await lab('cluster/rpm-layer.js')).ensureRpmLayer(),
   'identity-|truth-logs|safety-postgresql': async () =>
-    (await lab('postgresql-layer.js')).ensurePostgresqlLayers(),
-  'directory-|truth-logs|safety-redis': async () => (await lab('directory-lab.js')).ensureDirectoryLayers(),
-  'safety-postgresql': async () => (await lab('postgresql-layer.js')).ensurePostgresqlLayers('trixie'),
-  'safety-redis': async () => (await lab('directory-lab.js')).ensureDirectoryLayers('trixie'),
-  'protection-|truth-logs': async () => (await lab('protection-layer.js')).ensureProtectionLayers(),
-  'truth-': async () => (await lab('truth-scene.js')).ensureCaddyLayer(),
+    (await lab('cluster/postgresql-layer.js')).ensurePostgresqlLayers(),
+  'directory-|truth-logs|safety-redis': async () =>
+    (await lab('subjects/directory/directory-lab.js')).ensureDirectoryLayers(),
+  'safety-postgresql': async () =>
+    (await lab('cluster/postgresql-layer.js')).ensurePostgresqlLayers('trixie'),
+  'safety-redis': async () =>
+    (await lab('subjects/directory/directory-lab.js')).ensureDirectoryLayers('trixie'),
+  'protection-|truth-logs': async () =>
+    (await lab('subjects/protection/protection-layer.js')).ensureProtectionLayers(),
+  'truth-': async () => (await lab('subjects/truth/truth-scene.js')).ensureCaddyLayer(),
   'containers-|truth-|outside-debian': async () =>
-    (await lab('containers-images.js')).buildImage({ version: '1' }),
+    (await lab('subjects/containers/containers-images.js')).buildImage({ version: '1' }),
   'alone/identity-|people-sso|outside-debian': () => script('programs/keycloak.mjs', '--install'),
   'outside-debian': async () => {
     const before = process.env.SHOAL_LAB_SUITE ?? 'bookworm';
     process.env.SHOAL_LAB_SUITE = 'trixie';
-    await (await lab('directory-lab.js')).ensureDirectoryLayers();
-    await (await lab('protection-layer.js')).ensureProtectionLayers();
-    await (await lab('postgresql-layer.js')).ensurePostgresqlLayers();
-    await (await lab('containers-layer.js')).ensureContainersLayers();
+    await (await lab('subjects/directory/directory-lab.js')).ensureDirectoryLayers();
+    await (await lab('subjects/protection/protection-layer.js')).ensureProtectionLayers();
+    await (await lab('cluster/postgresql-layer.js')).ensurePostgresqlLayers();
+    await (await lab('subjects/containers/containers-layer.js')).ensureContainersLayers();
     process.env.SHOAL_LAB_SUITE = before;
   },
   'operate-export': () => script('programs/otel-collector.mjs', '--install'),
@@ -57,7 +61,7 @@ if (problem !== undefined) {
   process.exit(inCi ? 1 : 77);
 }
 if (process.env.SHOAL_LAB_PACKAGES === undefined) script('package/lab-packages.mjs');
-await (await lab('base.js')).ensureBase(console.error);
+await (await lab('machine/base.js')).ensureBase(console.error);
 for (const [names, make] of Object.entries(slowParts)) {
   if (process.argv.slice(2).some((file) => new RegExp(names).test(file))) await make();
 }

@@ -1,4 +1,4 @@
-import type { Host } from '../../test/lab/lab.js';
+import type { Host } from '../../test/lab/machine/lab.js';
 import type { Tool } from './tool.js';
 
 const directory = '/root/ansible';

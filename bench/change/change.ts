@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Cluster } from '../../test/lab/cluster.js';
+import type { Cluster } from '../../test/lab/cluster/cluster.js';
 import type { BenchOptions } from '../shared/arguments.js';
 import { type Figure, machine, type Report } from '../shared/report.js';
 import { AnsibleTool, installAnsible } from './ansible-tool.js';

@@ -1,8 +1,10 @@
 const root = new URL('../../..', import.meta.url).pathname;
 const cluster = (await import(
-  `${root}test/dist/lab/cluster.js`
-)) as typeof import('../../test/lab/cluster.js');
-const base = (await import(`${root}test/dist/lab/base.js`)) as typeof import('../../test/lab/base.js');
+  `${root}test/dist/lab/cluster/cluster.js`
+)) as typeof import('../../test/lab/cluster/cluster.js');
+const base = (await import(
+  `${root}test/dist/lab/machine/base.js`
+)) as typeof import('../../test/lab/machine/base.js');
 
 /** What benchmarks on real hosts take of the lab, which another project compiles. */
 export const createCluster: typeof cluster.createCluster = cluster.createCluster;

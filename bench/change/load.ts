@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import type { Lab } from '../../test/lab/lab.js';
+import type { Lab } from '../../test/lab/machine/lab.js';
 
 /** Each connection rests after an answer, so a host gets up to 1,000 requests a second. */
 const connections = 10;

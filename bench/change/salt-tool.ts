@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Host, Lab } from '../../test/lab/lab.js';
+import type { Host, Lab } from '../../test/lab/machine/lab.js';
 import { cacheDirectory } from './lab-modules.js';
 import type { Tool } from './tool.js';
 

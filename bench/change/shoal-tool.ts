@@ -1,4 +1,4 @@
-import type { Cluster } from '../../test/lab/cluster.js';
+import type { Cluster } from '../../test/lab/cluster/cluster.js';
 import type { Tool } from './tool.js';
 
 const specFile = '/root/cluster.yaml';

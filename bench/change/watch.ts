@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { createInterface, type Interface } from 'node:readline';
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Lab } from '../../test/lab/lab.js';
+import type { Lab } from '../../test/lab/machine/lab.js';
 
 /** How long a change may take, in milliseconds. */
 const patienceMs = 180_000;

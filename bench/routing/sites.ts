@@ -2,8 +2,8 @@ import type { Params } from '@shoal/common';
 
 const root = new URL('../../..', import.meta.url).pathname;
 const lab = (await import(
-  `${root}test/dist/lab/edge-routes.js`
-)) as typeof import('../../test/lab/edge-routes.js');
+  `${root}test/dist/lab/subjects/edge/edge-routes.js`
+)) as typeof import('../../test/lab/subjects/edge/edge-routes.js');
 
 /** The backends' ports. */
 export const ports: typeof lab.ports = lab.ports;

@@ -6,7 +6,7 @@ const root = join(import.meta.dirname, '../..');
 
 goRelease({ install: process.env.CI === 'true', oldest: 19 });
 const program = compileGo({
-  sources: join(root, 'test/lab/containers-service'),
+  sources: join(root, 'test/lab/subjects/containers/containers-service'),
   output: join(root, 'out/containers-service/service'),
   what: "the service in the lab's images",
   args: ['-ldflags', '-s -w'],

@@ -6,8 +6,8 @@ import { programFile } from '@shoal/common/testing/program';
 import t from 'tap';
 import { controllerFor } from '../controller.js';
 import { temporaryDirectory } from '../demo.js';
-import { run } from '../lab/command.js';
-import { procedure } from '../lab/procedure.js';
+import { procedure } from '../lab/cluster/procedure.js';
+import { run } from '../lab/machine/command.js';
 
 const example = join(import.meta.dirname, '../../../examples/api-client');
 const specOf = (name: string) => `cluster: shoal\nservices:\n  ${name}: { blueprint: nginx, nodes: all }\n`;

@@ -5,7 +5,7 @@ import t from 'tap';
 import { checkedSpec } from './checked-spec.js';
 import { python } from './python.js';
 
-// What needs no hosts. The lab runs nftables and CrowdSec: test/lab/protection-blocklist.test.ts.
+// What needs no hosts. The lab runs nftables and CrowdSec: test/lab/subjects/protection/protection-blocklist.test.ts.
 
 const root = join(import.meta.dirname, '../../..');
 const blueprints = await loadBlueprints([join(root, 'blueprints')]);

@@ -5,7 +5,7 @@ import t from 'tap';
 import { checkedSpec } from './checked-spec.js';
 import { python } from './python.js';
 
-// What needs no hosts. The lab has whole sites: test/lab/protection-sites.test.ts.
+// What needs no hosts. The lab has whole sites: test/lab/subjects/protection/protection-sites.test.ts.
 
 const root = join(import.meta.dirname, '../../..');
 const blueprints = await loadBlueprints([join(root, 'blueprints')]);

@@ -5,7 +5,7 @@ import t from 'tap';
 import { checkedSpec } from './checked-spec.js';
 import { python } from './python.js';
 
-// What needs no hosts. The lab runs Syncthing: test/lab/directory-files.test.ts.
+// What needs no hosts. The lab runs Syncthing: test/lab/subjects/directory/directory-files.test.ts.
 
 const root = join(import.meta.dirname, '../../..');
 const blueprints = await loadBlueprints([join(root, 'blueprints')]);

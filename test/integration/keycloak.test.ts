@@ -5,7 +5,7 @@ import { needs } from '@shoal/common/testing/needs';
 import t from 'tap';
 import { python } from './python.js';
 
-// What needs no hosts. The lab runs the real programs: test/lab/identity-keycloak.test.ts.
+// What needs no hosts. The lab runs the real programs: test/lab/subjects/identity/alone/identity-keycloak.test.ts.
 
 const root = join(import.meta.dirname, '../../..');
 const blueprints = await loadBlueprints([join(root, 'blueprints')]);

@@ -1,6 +1,6 @@
 import { needs } from '@shoal/common/testing/needs';
 import { type Test, test } from 'tap';
-import { waitFor } from '../lab/wait-for.js';
+import { waitFor } from '../lab/machine/wait-for.js';
 import { Cast } from './cast.js';
 import type { DrivenOptions, DrivenPeer } from './driven-peer.js';
 import { type MemberlistPrograms, memberlistPrograms } from './memberlist-program.js';

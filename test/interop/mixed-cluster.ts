@@ -1,5 +1,5 @@
 import type { Test } from 'tap';
-import { waitFor } from '../lab/wait-for.js';
+import { waitFor } from '../lab/machine/wait-for.js';
 import type { Peer } from './peer.js';
 import { disputes, type Fact, type Viewer } from './views.js';
 

@@ -1,6 +1,6 @@
 import { needs } from '@shoal/common/testing/needs';
 import { test } from 'tap';
-import { waitFor } from '../lab/wait-for.js';
+import { waitFor } from '../lab/machine/wait-for.js';
 import { Cast } from './cast.js';
 import { memberlistPrograms } from './memberlist-program.js';
 import { MixedCluster } from './mixed-cluster.js';

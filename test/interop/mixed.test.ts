@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { needs } from '@shoal/common/testing/needs';
 import { type Test, test } from 'tap';
-import { waitFor } from '../lab/wait-for.js';
+import { waitFor } from '../lab/machine/wait-for.js';
 import { Cast, type Role } from './cast.js';
 import { DrivenPeer } from './driven-peer.js';
 import { type MemberlistPrograms, memberlistPrograms } from './memberlist-program.js';

@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import type { Test } from 'tap';
-import { waitFor } from '../lab/wait-for.js';
+import { waitFor } from '../lab/machine/wait-for.js';
 import { Child, inNamespace } from './child.js';
 import { accusationOf, complaintsOf } from './go-log.js';
 import type { Accusation, Peer, Sight, View } from './peer.js';

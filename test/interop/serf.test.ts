@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { needs } from '@shoal/common/testing/needs';
 import { Gossip, type GossipOptions, type Member } from '@shoal/gossip';
 import { type Test, test } from 'tap';
-import { waitFor } from '../lab/wait-for.js';
+import { waitFor } from '../lab/machine/wait-for.js';
 import type { Sight } from './peer.js';
 import { SerfAgent } from './serf-agent.js';
 

@@ -6,7 +6,7 @@ import { root, sourceFiles } from './repository.js';
 
 const listed = [
   { path: 'packages/agent/src/lease/clock.test.ts', kind: 'shared', seconds: 0.3 },
-  { path: 'test/lab/lease.test.ts', kind: 'lab', seconds: 240 },
+  { path: 'test/lab/subjects/license/lease.test.ts', kind: 'lab', seconds: 240 },
 ] as const;
 
 t.test('the list of durations is read however an editor saved it', async (t) => {
@@ -29,7 +29,7 @@ t.test('files are found by a word in their name, or by a part of their path', as
   t.strictSame(found('lease'), ['lab']);
   t.strictSame(found('clock.test.ts'), ['shared']);
   t.strictSame(found('agent/src/'), ['shared']);
-  t.strictSame(found('test/dist/lab/lease.test.js'), ['lab']);
+  t.strictSame(found('test/dist/lab/subjects/license/lease.test.js'), ['lab']);
   t.throws(() => filesNamed(listed, ['lease', 'test']), { message: /No test file has "test" in its name/ });
   t.equal(compiledPath(listed[0].path), 'packages/agent/dist/lease/clock.test.js');
 });

@@ -19,13 +19,13 @@ export interface Parallelism {
  * Clusters of programs that give each other half a second, and loads at a constant rate. The replicated stores keep two
  * cores busy: side by side, each takes four times as long and runs out of time.
  */
-const alone = ['test/interop/', 'test/lab/alone/', 'test/load/', 'test/lab/directory-'];
+const alone = ['test/interop/', '/alone/', 'test/load/', 'test/lab/subjects/directory/'];
 /** Loading a package costs about a second. Larger groups would save little, and leave a core idle at the end. */
 const groupSeconds = 20;
 
 /** The part of the machine that a file gets. */
 export function machineShare({ path, kind }: TestFile, parallelism: Parallelism): number {
-  if (alone.some((folder) => path.startsWith(folder))) return 1;
+  if (alone.some((folder) => path.includes(folder))) return 1;
   return 1 / (kind === 'lab' ? parallelism.lab : parallelism.others);
 }
 

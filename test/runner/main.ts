@@ -95,7 +95,7 @@ async function main(): Promise<void> {
   );
   rmSync(join(root, '.tap/fixtures'), { recursive: true, force: true });
   const outcomes = await runFiles(jobs, { seconds: seconds - elapsed(), figures: words.length > 0 });
-  if (hasLab) (await import('../lab/run-record.js')).sweepDeadRuns();
+  if (hasLab) (await import('../lab/machine/run-record.js')).sweepDeadRuns();
   if (flags.record) {
     // The others have only a guess.
     const isKnown = (file: TestFile): boolean => listed.includes(file) || !all.includes(file);

@@ -66,7 +66,7 @@ t.test('every test of the lab, and every test that starts the program, has a sub
 
 t.test('a page selects each lab test that runs its procedures', async (t) => {
   const pairs = sources
-    .filter((path) => /^test\/lab\/.*\.ts$/.test(path) && path !== 'test/lab/procedure.ts')
+    .filter((path) => /^test\/lab\/.*\.ts$/.test(path) && path !== 'test/lab/cluster/procedure.ts')
     .filter((path) => read(path).includes('procedure('))
     .flatMap((path) => {
       const pages = read(path).match(/(?<=')[a-z-]+\.md(?=')/g) ?? ['operating.md'];

@@ -19,7 +19,7 @@ const common = below('packages/common/src/');
 const cli = below('packages/cli/src/');
 const blueprints = below('blueprints/');
 const docs = below('docs/');
-const lab = below('test/lab/');
+const lab = below('test/lab/subjects/');
 const integration = below('test/integration/');
 
 const subject = (paths: readonly string[][], tests: readonly string[][]): Subject => ({
@@ -32,13 +32,11 @@ export const subjects: readonly Subject[] = [
   // Changes
   subject(
     [
-      controller(
-        'fleet/rollout fleet/rollout/rollout observe/watch/canary-traffic.test.ts observe/watch/canary-traffic.ts changes/ records/manifests/ records/cluster/',
-      ),
+      controller('fleet/rollout/ observe/watch/canary- changes/ records/manifests/ records/cluster/'),
       agent('converge/gate/ converge/drain/'),
     ],
     [
-      lab('rollout- cluster. faults. alone/rolling-change. containers-traffic. controllers-failover.'),
+      lab('rollouts/ containers/containers-traffic. controllers/controllers-failover.'),
       integration('bad-change. bad-input. traffic-gate. restart-gap. demo. first-steps.'),
       ['test/browser/steering.'],
     ],
@@ -50,14 +48,15 @@ export const subjects: readonly Subject[] = [
       common('logs/traffic/'),
       docs('verification.md'),
     ],
-    [lab('truth- alone/rolling-change.'), integration('traffic-gate. mixed-versions.')],
+    [lab('truth/ rollouts/alone/rolling-change.'), integration('traffic-gate. mixed-versions.')],
   ),
-  subject([agent('observe/tail/')], [lab('truth-logs.')]),
+  subject([agent('observe/tail/')], [lab('truth/truth-logs.')]),
   subject(
     [agent('converge/ supervise/')],
     [
-      lab('cluster. faults. drift. host-conflicts. blueprint. alone/gateway-loss. alone/rolling-change.'),
-      lab('truth-power-cut.'),
+      lab('rollouts/cluster. rollouts/faults. converge/drift. converge/host-conflicts.'),
+      lab('converge/blueprint. membership/alone/gateway-loss. rollouts/alone/rolling-change.'),
+      lab('truth/truth-power-cut.'),
       integration('bad-change. drift. restart-gap. secrets. first-steps.'),
     ],
   ),
@@ -67,7 +66,10 @@ export const subjects: readonly Subject[] = [
       cli('tasks/blueprint/ commands/records/blueprint.'),
       ['examples/blueprints/'],
     ],
-    [lab('blueprint.'), integration('blueprint. bad-input. schemas. mixed-versions. demo. first-steps.')],
+    [
+      lab('converge/blueprint.'),
+      integration('blueprint. bad-input. schemas. mixed-versions. demo. first-steps.'),
+    ],
   ),
   subject(
     [controller('records/vault/'), agent('trust/secrets/'), cli('commands/records/secret.')],
@@ -89,81 +91,80 @@ export const subjects: readonly Subject[] = [
   subject(
     [['packages/gossip/'], agent('membership/'), controller('fleet/gossip-keys/')],
     [
-      lab('partition. alone/gateway-loss. cluster. addresses. operate-networks.'),
+      lab('membership/partition. membership/alone/gateway-loss. rollouts/cluster. membership/addresses.'),
+      lab('operate/operate-networks.'),
       integration('gossip-keys. bad-peers. safety-pools.'),
-      ['test/interop/serf', 'bench/gossip.'],
+      ['test/interop/serf', 'bench/gossip/'],
     ],
   ),
   subject(
     [
-      controller(
-        'fleet/license fleet/license/license observe/alerts/refused-requests.test.ts observe/alerts/refused-requests.ts',
-      ),
+      controller('fleet/license/ observe/alerts/refused-'),
       agent('trust/lease/'),
-      common('license/ license/lease/'),
-      cli('tasks/license terminal/output/issue-warnings.ts'),
+      common('license/'),
+      cli('tasks/license/ terminal/output/issue-warnings.ts'),
     ],
-    [lab('lease.'), ['test/browser/license.', 'packages/agent/src/converge/lease-limits.']],
+    [lab('license/lease.'), ['test/browser/license.', 'packages/agent/src/converge/lease-limits.']],
   ),
   subject(
     [
-      controller(
-        'base/etcd/ base/election/ serve/front/ base/peers/ base/roster/ recovery/moving/ fleet/takeover/',
-      ),
+      controller('base/etcd/ base/election/ serve/front/ base/peers/ base/roster/ recovery/moving/'),
+      controller('fleet/takeover/'),
       docs('controllers.md'),
     ],
-    [lab('controllers-'), integration('controllers- election. takeover.')],
+    [lab('controllers/'), integration('controllers- election. takeover.')],
   ),
   subject([['test/interop/etcd/', 'scripts/programs/etcd.mjs']], [controller('base/etcd/outside-etcd.')]),
   subject(
     [
       ['packages/hosts/'],
-      controller(
-        'upkeep/additions/ upkeep/host-check/ upkeep/names/ upkeep/adoption/ upkeep/packages/ people/enrol/',
-      ),
+      controller('upkeep/additions/ upkeep/host-check/ upkeep/names/ upkeep/adoption/ upkeep/packages/'),
+      controller('people/enrol/'),
       agent('upkeep/names/ trust/enrol/ converge/adopt/'),
       cli('tasks/hosts/ tasks/packages/ commands/upkeep/host'),
       blueprints('adopted-'),
       docs('hosts.md adopt.md offline.md networks.md systems.md'),
     ],
-    [lab('hosts- alone/hosts- addresses.'), integration('node-')],
+    [lab('hosts/ membership/addresses.'), integration('node-')],
   ),
   subject(
     [
-      controller(
-        'people/access/ changes/scopes/ people/sso/ people/second-factor/ people/cli-login/ people/api-tokens/ records/audit/',
-      ),
+      controller('people/access/ changes/scopes/ people/sso/ people/second-factor/ people/cli-login/'),
+      controller('people/api-tokens/ records/audit/'),
       cli('tasks/login/'),
       docs('people.md single-sign-on.md reverse-proxy.md api.md'),
       ['examples/api-client/'],
     ],
     [
-      lab('people-'),
+      lab('people/'),
       integration('people- users. audit. api-tokens. cli-login.'),
       ['test/browser/second-factor.'],
     ],
   ),
-  subject([['packages/console/']], [['test/browser/'], lab('hosts-console. people-sso. people-proxy.')]),
+  subject(
+    [['packages/console/']],
+    [['test/browser/'], lab('hosts/hosts-console. people/people-sso. people/people-proxy.')],
+  ),
 
   // Operating
-  subject([docs('operating.md')], [lab('operate- alone/operate-upgrade.')]),
+  subject([docs('operating.md')], [lab('operate/')]),
   subject(
-    [controller('recovery/backup/ recovery/'), cli('tasks/doctor/')],
+    [controller('recovery/'), cli('tasks/doctor/')],
     [
-      lab('operate-backup. operate-restore. operate-move. operate-doctor. operate-disk.'),
+      lab('operate/operate-backup. operate/operate-restore. operate/operate-move.'),
+      lab('operate/operate-doctor. operate/operate-disk.'),
       integration('backup. doctor. takeover.'),
     ],
   ),
   subject(
     [
-      controller(
-        'upkeep/upgrade/ upkeep/maintenance/ fleet/nodes/failure-drains.ts upkeep/system-update upkeep/system-update/system-update',
-      ),
+      controller('upkeep/upgrade/ upkeep/maintenance/ fleet/nodes/failure-drains.ts upkeep/system-update/'),
       agent('upkeep/upgrade/ upkeep/maintenance/ upkeep/system-update/'),
       cli('tasks/upgrade/'),
     ],
     [
-      lab('operate-upgrade- alone/operate-upgrade. operate-system-update. controllers-upgrade.'),
+      lab('operate/operate-upgrade- operate/alone/operate-upgrade. operate/operate-system-update.'),
+      lab('controllers/controllers-upgrade.'),
       integration('mixed-versions.'),
       cli('tasks/upgrade/sign-packages.'),
     ],
@@ -171,7 +172,8 @@ export const subjects: readonly Subject[] = [
   subject(
     [below('deploy/')('debian/ rpm/ systemd/ config/'), ['scripts/package', 'scripts/prepare.mjs']],
     [
-      lab('packages. hosts-rpm. operate-upgrade- operate-remove. alone/operate-upgrade.'),
+      lab('operate/packages. hosts/hosts-rpm. operate/operate-upgrade- operate/operate-remove.'),
+      lab('operate/alone/operate-upgrade.'),
       integration('packaging. install. scripts.'),
     ],
   ),
@@ -182,7 +184,8 @@ export const subjects: readonly Subject[] = [
       below('deploy/')('prometheus/ grafana/'),
     ],
     [
-      lab('logs. traffic. operate-export. operate-disk. alone/operate-power-cut. containers-metrics.'),
+      lab('observe/ operate/operate-export. operate/operate-disk.'),
+      lab('operate/alone/operate-power-cut. containers/containers-metrics.'),
       integration('alerts. prometheus. traffic-gate.'),
     ],
   ),
@@ -195,9 +198,8 @@ export const subjects: readonly Subject[] = [
   subject(
     [blueprints('nginx haproxy'), ['bench/routing']],
     [
-      lab(
-        'edge- alone/edge- alone/rolling-change. alone/protection- alone/gateway-loss. traffic. lease. cluster.',
-      ),
+      lab('edge/ rollouts/alone/rolling-change. protection/alone/'),
+      lab('membership/alone/gateway-loss. observe/traffic. license/lease. rollouts/cluster.'),
       integration('restart-gap. drift. demo.'),
       agent('converge/'),
     ],
@@ -205,10 +207,10 @@ export const subjects: readonly Subject[] = [
   subject(
     [blueprints('krakend'), ['test/interop/krakend-stand-in/', 'scripts/programs/krakend.mjs']],
     [
-      lab('alone/rolling-change. hosts-adopt.'),
+      lab('rollouts/alone/rolling-change. hosts/hosts-adopt.'),
       integration('restart-gap.'),
       agent('converge/krakend'),
-      lab('safety-krakend.'),
+      lab('safety/safety-krakend.'),
       ['test/interop/krakend.'],
     ],
   ),
@@ -217,7 +219,7 @@ export const subjects: readonly Subject[] = [
       controller('edge/acme/ records/certificates/ fleet/certificate-delivery/'),
       agent('trust/certificates/ converge/certificates/'),
     ],
-    [lab('alone/edge-certificate. edge-bad-input.'), integration('acme. node-certificates.')],
+    [lab('edge/alone/edge-certificate. edge/edge-bad-input.'), integration('acme. node-certificates.')],
   ),
   subject(
     [
@@ -225,40 +227,44 @@ export const subjects: readonly Subject[] = [
       controller('edge/bans/ edge/under-attack/'),
       ['blueprint-kit/'],
     ],
-    [lab('protection- alone/protection-'), integration('bans. blocklist. keepalived. dns-failover. python.')],
+    [lab('protection/'), integration('bans. blocklist. keepalived. dns-failover. python.')],
   ),
   subject(
     [
       blueprints('keycloak/ jwks/'),
       controller('records/signing-keys/ fleet/key-rotation/'),
       ['examples/identity-cluster/'],
-      lab('keycloak-realms.py'),
+      ['test/lab/cluster/keycloak-realms.py'],
     ],
     [
-      lab('alone/identity- outside-keycloak.'),
+      lab('identity/alone/ outside/outside-keycloak.'),
       integration('keycloak. signing-keys. python.'),
       agent('converge/jwks.'),
     ],
   ),
   subject(
     [blueprints('postgresql/')],
-    [lab('identity-database. alone/identity- safety-postgresql.'), integration('postgresql. python.')],
+    [lab('identity/ safety/safety-postgresql.'), integration('postgresql. python.')],
   ),
   subject(
     [blueprints('redis'), ['blueprint-kit/']],
-    [lab('directory-redis. directory-cluster. outside-redis. safety-redis.'), integration('redis. python.')],
+    [
+      lab('directory/directory-redis. directory/directory-cluster. outside/outside-redis.'),
+      lab('safety/safety-redis.'),
+      integration('redis. python.'),
+    ],
   ),
   subject(
     [blueprints('openldap'), ['blueprint-kit/']],
     [
-      lab('directory-openldap. directory-cluster. safety-directory.'),
+      lab('directory/directory-openldap. directory/directory-cluster. safety/safety-directory.'),
       integration('openldap. openldap-servers. python.'),
     ],
   ),
   subject(
     [blueprints('files/'), ['blueprint-kit/']],
     [
-      lab('directory-files. directory-cluster. safety-directory.'),
+      lab('directory/directory-files. directory/directory-cluster. safety/safety-directory.'),
       integration('files. files-nodes. python.'),
     ],
   ),
@@ -269,9 +275,9 @@ export const subjects: readonly Subject[] = [
       agent('converge/container/ converge/images/'),
       cli('tasks/images/'),
       docs('images.md'),
-      lab('containers-service/'),
+      lab('containers/containers-service/'),
     ],
-    [lab('containers- safety-containers.')],
+    [lab('containers/ safety/safety-containers.')],
   ),
 
   subject(
@@ -283,19 +289,19 @@ export const subjects: readonly Subject[] = [
     [
       controller('base/outside-proxy.'),
       integration('acme. alerts. backup.'),
-      lab('people-sso. operate-export.'),
+      lab('people/people-sso. operate/operate-export.'),
     ],
   ),
 
   // The project itself. `npm test` checks the other documents.
-  subject([integration('released/')], [integration('released'), lab('controllers-migrate.')]),
+  subject([integration('released/')], [integration('released'), lab('controllers/controllers-migrate.')]),
   subject(
     [['blueprints/', 'blueprint-kit/', 'scripts/programs/oldest-python.mjs']],
-    [lab('outside-debian.'), integration('outside-python.')],
+    [lab('outside/outside-debian.'), integration('outside-python.')],
   ),
   subject([['scripts/lint/']], [integration('checks. python.')]),
-  subject([lab('base.ts host.ts machine.ts fabric.ts')], [lab('lab.')]),
-  subject([['test/runner/', 'scripts/test.mjs']], [lab('alone/tests-'), ['test/runner/']]),
+  subject([below('test/lab/machine/')('base.ts host.ts machine.ts fabric.ts')], [['test/lab/machine/lab.']]),
+  subject([['test/runner/', 'scripts/test.mjs']], [lab('tests/'), ['test/runner/']]),
   subject(
     [
       [

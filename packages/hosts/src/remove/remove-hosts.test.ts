@@ -4,7 +4,7 @@ import { mostIdle } from '../ssh/each-host.js';
 import { type RemovalOptions, removeHosts } from './remove-hosts.js';
 import { leftoversScript, purgeScript, stopAgentScript, surveyScript } from './scripts.js';
 
-// The scripts themselves run in test/lab/hosts-remove.test.ts.
+// The scripts themselves run in test/lab/subjects/hosts/hosts-remove.test.ts.
 
 const member = (name: string) => `clusterId ours\nnode ${name}\nexpiresAt 5000\ndata\nrunning\ninstalled\n`;
 
