@@ -12,6 +12,10 @@ import { API, SymbolFlags } from 'typescript/unstable/sync';
 const root = new URL('../..', import.meta.url).pathname;
 const project = join(root, 'packages/common/tsconfig.json');
 const source = join(root, 'packages/common/src/api/');
+/** Some views are declared outside of `api/`, next to the code that needs them. */
+const viewFiles = readFileSync(join(source, 'views.ts'), 'utf8')
+  .match(/(?<=from ')[^']+(?=\.js')/g)
+  .map((path) => join(source, `${path}.ts`));
 const target = join(root, 'packages/controller/src/serve/operations/generated/schemas.ts');
 
 /** Converts type nodes to JSON Schemas. Interfaces are collected in `views` and referred to by name. */
@@ -142,9 +146,9 @@ class Converter {
     return declaration;
   }
 
-  /** What the comment of a declaration says. Comments outside of the API's folder are for programmers. */
+  /** What the comment of a declaration says. Comments outside of the API are for programmers. */
   annotations(declaration) {
-    if (!fileOf(declaration).startsWith(source)) return {};
+    if (!fileOf(declaration).startsWith(source) && !viewFiles.includes(fileOf(declaration))) return {};
     const symbol = this.checker.getSymbolAtLocation(declaration.name);
     const description = this.checker.getDocumentationCommentOfSymbol(symbol).replaceAll(/\s+/g, ' ').trim();
     const tags = this.checker.getJsDocTagsOfSymbol(symbol);

@@ -6,7 +6,7 @@
 export type * from '../artifacts/images/image-views.js';
 export type * from '../artifacts/packages/package-views.js';
 export type * from '../base/errors/notice.js';
-export type * from '../base/text/numbers.js';
+export type * from '../base/numbers.js';
 export type * from '../model/adoption/adoption-views.js';
 export type * from '../model/blueprint/report-views.js';
 export type * from '../model/certificates/acme-views.js';

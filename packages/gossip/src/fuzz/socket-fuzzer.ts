@@ -2,7 +2,7 @@ import { createSocket, type Socket as Udp } from 'node:dgram';
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { setImmediate, setTimeout } from 'node:timers/promises';
-import { Gossip } from '../index.js';
+import { Gossip } from '../net/gossip.js';
 import { Dice } from './dice.js';
 import type { Crash } from './fuzzer.js';
 import { packetStaysHere, streamStaysHere } from './loopback-only.js';

@@ -3,9 +3,9 @@ import { type Command, Option } from 'commander';
 import type { ControllerClient } from '../../client/client.js';
 import type { CommandContext } from '../../terminal/context.js';
 import { action } from '../../terminal/context.js';
+import { keepFollowing } from '../../terminal/keep-following.js';
 import { positiveInteger } from '../../terminal/output/arguments.js';
 import { eventKinds, eventLine } from '../../terminal/output/event-line.js';
-import { keepFollowing } from '../../terminal/output/keep-following.js';
 import { parseSince, warnAboutUnknown } from './logs.js';
 
 interface EventFlags {

@@ -1,7 +1,7 @@
 import { cursorSeries, type LogLine, missingHistoryText, type OperationInput } from '@shoal/common';
 import type { ControllerClient } from '../../client/client.js';
 import type { CommandContext } from '../../terminal/context.js';
-import { keepFollowing } from '../../terminal/output/keep-following.js';
+import { keepFollowing } from '../../terminal/keep-following.js';
 
 /** Lines that the controller received this long before an interruption may not have arrived, ms. */
 const inTransitMs = 60_000;

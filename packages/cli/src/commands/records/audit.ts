@@ -9,10 +9,10 @@ import {
 import { type Command, Option } from 'commander';
 import type { ControllerClient } from '../../client/client.js';
 import { action, type CommandContext } from '../../terminal/context.js';
+import { keepFollowing } from '../../terminal/keep-following.js';
 import { positiveInteger } from '../../terminal/output/arguments.js';
 import { auditCheckText, auditJsonLine, auditLine } from '../../terminal/output/audit.js';
 import { confirm } from '../../terminal/output/confirm.js';
-import { keepFollowing } from '../../terminal/output/keep-following.js';
 import { printable } from '../../terminal/output/text.js';
 import { parseSince } from '../observe/logs.js';
 

@@ -1,7 +1,7 @@
 import { type MaintenanceRunView, ShoalError } from '@shoal/common';
 import type { ControllerClient } from '../../client/client.js';
 import type { CommandContext } from '../../terminal/context.js';
-import { keepFollowing } from '../../terminal/output/keep-following.js';
+import { keepFollowing } from '../../terminal/keep-following.js';
 import { maintenanceLine, maintenanceText } from '../../terminal/output/maintenance.js';
 
 /**

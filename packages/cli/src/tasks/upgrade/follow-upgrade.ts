@@ -1,7 +1,7 @@
 import { ShoalError, type UpgradeView, upgradeSummary } from '@shoal/common';
 import type { ControllerClient } from '../../client/client.js';
 import type { CommandContext } from '../../terminal/context.js';
-import { keepFollowing } from '../../terminal/output/keep-following.js';
+import { keepFollowing } from '../../terminal/keep-following.js';
 import { printable } from '../../terminal/output/text.js';
 import { watchMaintenance } from './follow-maintenance.js';
 

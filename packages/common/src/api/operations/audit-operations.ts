@@ -1,4 +1,4 @@
-import type { Integer, Timestamp } from '../../base/text/numbers.js';
+import type { Integer, Timestamp } from '../../base/numbers.js';
 import type { AuditCheck, AuditEntry, AuditResult, AuditStatus } from '../views/audit-views.js';
 import type { ListLimit, Name, NoInput } from './inputs.js';
 

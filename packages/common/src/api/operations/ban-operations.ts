@@ -1,4 +1,4 @@
-import type { Integer } from '../../base/text/numbers.js';
+import type { Integer } from '../../base/numbers.js';
 import type { Ban } from '../views/ban-views.js';
 
 /** An IP address, or a network such as `192.0.2.0/24`. @minLength 1 @maxLength 100 */

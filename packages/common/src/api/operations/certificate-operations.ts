@@ -1,4 +1,4 @@
-import type { Integer } from '../../base/text/numbers.js';
+import type { Integer } from '../../base/numbers.js';
 import type { CertificateFile, CertificateView } from '../../model/certificates/certificate-views.js';
 import type { NoInput } from './inputs.js';
 

@@ -1,4 +1,4 @@
-import type { Integer } from '../../base/text/numbers.js';
+import type { Integer } from '../../base/numbers.js';
 import type { MemberView } from '../../model/template/member-view.js';
 import type { ClusterEvent, NewTokenView, StatusView, TokenView } from '../views/cluster-views.js';
 import type { NodeView } from '../views/node-views.js';

@@ -1,4 +1,4 @@
-import type { Integer } from '../../base/text/numbers.js';
+import type { Integer } from '../../base/numbers.js';
 import type { NewTokenView } from '../views/cluster-views.js';
 import type { Name, NoInput } from './inputs.js';
 

@@ -1,4 +1,4 @@
-import type { Integer } from '../../base/text/numbers.js';
+import type { Integer } from '../../base/numbers.js';
 import type { RolloutStrategy } from '../../model/spec/spec.js';
 
 // Inputs are aliases: unlike interfaces, they can be passed where any record is accepted.

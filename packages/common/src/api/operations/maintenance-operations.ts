@@ -1,4 +1,4 @@
-import type { Integer } from '../../base/text/numbers.js';
+import type { Integer } from '../../base/numbers.js';
 import type { MaintenanceRunView } from '../views/maintenance-views.js';
 
 /** Work that is done on one host after another: system updates, and upgrades of the agents. */

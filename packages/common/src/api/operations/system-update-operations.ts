@@ -1,4 +1,4 @@
-import type { Integer } from '../../base/text/numbers.js';
+import type { Integer } from '../../base/numbers.js';
 import type { MaintenanceRunView } from '../views/maintenance-views.js';
 import type { NodeNames } from './inputs.js';
 

@@ -1,4 +1,4 @@
-import type { Integer, Timestamp } from '../../base/text/numbers.js';
+import type { Integer, Timestamp } from '../../base/numbers.js';
 import type { LatestSample, LogLine, StatSeries } from '../views/cluster-views.js';
 import type { Name } from './inputs.js';
 

@@ -1,4 +1,4 @@
-import type { Integer, Timestamp } from '../../base/text/numbers.js';
+import type { Integer, Timestamp } from '../../base/numbers.js';
 import type { ReportView } from '../../model/blueprint/report-views.js';
 import type { ServiceSummary, ServiceView, TrafficGrouping, TrafficView } from '../views/traffic-views.js';
 import type { Name, NoInput } from './inputs.js';

@@ -1,4 +1,4 @@
-import type { Integer } from '../../base/text/numbers.js';
+import type { Integer } from '../../base/numbers.js';
 import type { Role, Scope } from '../views/operation-views.js';
 import type { InvitationView, SessionView, UserView } from '../views/user-views.js';
 import type { Name, NoInput } from './inputs.js';

@@ -1,4 +1,4 @@
-import type { Integer } from '../../base/text/numbers.js';
+import type { Integer } from '../../base/numbers.js';
 
 /** The steps of adding a host, in their order. */
 export type AddHostStep = 'connect' | 'check' | 'copy' | 'install' | 'configure' | 'start' | 'join' | 'serve';

@@ -1,4 +1,4 @@
-import type { Integer, Timestamp } from '../../base/text/numbers.js';
+import type { Integer, Timestamp } from '../../base/numbers.js';
 import type { AddHostStep, AddHostStepState } from './add-host-views.js';
 import type { HostCheckView } from './host-check-views.js';
 

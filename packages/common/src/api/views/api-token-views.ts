@@ -1,4 +1,4 @@
-import type { Timestamp } from '../../base/text/numbers.js';
+import type { Timestamp } from '../../base/numbers.js';
 import type { Rights } from './operation-views.js';
 
 /** When and from where a token was used. It can be a minute behind. */

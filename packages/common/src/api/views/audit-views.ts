@@ -1,4 +1,4 @@
-import type { Integer, Timestamp } from '../../base/text/numbers.js';
+import type { Integer, Timestamp } from '../../base/numbers.js';
 import type { CredentialKind } from './operation-views.js';
 
 /** `refused`: not allowed, or not valid. `started`: still in progress, or interrupted by a crash. */

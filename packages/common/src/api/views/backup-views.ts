@@ -1,4 +1,4 @@
-import type { Integer, Timestamp } from '../../base/text/numbers.js';
+import type { Integer, Timestamp } from '../../base/numbers.js';
 
 /** What was found in a backup when it was opened and checked. */
 export interface BackupContentView {

@@ -1,4 +1,4 @@
-import type { Timestamp } from '../../base/text/numbers.js';
+import type { Timestamp } from '../../base/numbers.js';
 
 /** A network whose clients are blocked. */
 export interface Ban {

@@ -1,5 +1,5 @@
 import type { Problem } from '../../base/errors/shoal-error.js';
-import type { Timestamp } from '../../base/text/numbers.js';
+import type { Timestamp } from '../../base/numbers.js';
 import type { Blueprint } from '../../model/blueprint/blueprint.js';
 
 /** Where a blueprint came from. */

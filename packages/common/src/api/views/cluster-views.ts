@@ -1,5 +1,5 @@
 import type { Notice } from '../../base/errors/notice.js';
-import type { Integer, Timestamp } from '../../base/text/numbers.js';
+import type { Integer, Timestamp } from '../../base/numbers.js';
 import type { Tier } from '../../license/tiers.js';
 import type { MemberView } from '../../model/template/member-view.js';
 import type { BackupStatusView, DataBackupView } from './backup-views.js';

@@ -1,5 +1,5 @@
 import type { Notice } from '../../base/errors/notice.js';
-import type { Integer, Timestamp } from '../../base/text/numbers.js';
+import type { Integer, Timestamp } from '../../base/numbers.js';
 
 /**
  * `active`: it manages the cluster. `waiting`: its data comes from elsewhere, and it hasn't taken over yet.

@@ -1,5 +1,5 @@
 import type { TextParts } from '../../base/errors/notice.js';
-import type { Timestamp } from '../../base/text/numbers.js';
+import type { Timestamp } from '../../base/numbers.js';
 
 /** Something that happened in the cluster. */
 export type EventKind =

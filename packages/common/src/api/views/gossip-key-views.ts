@@ -1,4 +1,4 @@
-import type { Integer, Timestamp } from '../../base/text/numbers.js';
+import type { Integer, Timestamp } from '../../base/numbers.js';
 
 /** One gossip key. The controller is one of the members that hold it. */
 export interface GossipKeyView {

@@ -1,4 +1,4 @@
-import type { Integer, Timestamp } from '../../base/text/numbers.js';
+import type { Integer, Timestamp } from '../../base/numbers.js';
 
 /** What a finding is about. Stable, for programs. */
 export type HostCheckTopic =

@@ -1,5 +1,5 @@
 import type { Notice, NoticeAction } from '../../base/errors/notice.js';
-import type { Integer, Timestamp } from '../../base/text/numbers.js';
+import type { Integer, Timestamp } from '../../base/numbers.js';
 import type { LeaseState } from '../../license/lease/lease.js';
 import type { LicenseLimits, LicenseRefusal, LicenseState } from '../../license/license.js';
 import type { Tier } from '../../license/tiers.js';

@@ -1,4 +1,4 @@
-import type { Integer, Timestamp } from '../../base/text/numbers.js';
+import type { Integer, Timestamp } from '../../base/numbers.js';
 
 /** `system-update`: the hosts' packages; `upgrade`: Shoal's agents. */
 export type MaintenanceKindName = 'system-update' | 'upgrade';

@@ -1,4 +1,4 @@
-import type { Integer, Timestamp } from '../../base/text/numbers.js';
+import type { Integer, Timestamp } from '../../base/numbers.js';
 import type { DriftPolicy } from '../../model/spec/spec.js';
 import type { MemberState } from '../../model/template/member-view.js';
 import type { GossipKeyState } from '../../wire/identity/gossip-key-state.js';

@@ -1,4 +1,4 @@
-import type { Timestamp } from '../../base/text/numbers.js';
+import type { Timestamp } from '../../base/numbers.js';
 
 /** A node that has seen changes which the controller's data lacks. */
 export interface NodeAheadView {

@@ -1,5 +1,5 @@
 import type { Notice } from '../../base/errors/notice.js';
-import type { Integer, Timestamp } from '../../base/text/numbers.js';
+import type { Integer, Timestamp } from '../../base/numbers.js';
 import type { RolloutStrategy } from '../../model/spec/spec.js';
 import type { FailureView, RetryView } from './node-views.js';
 import type { TrafficFigures } from './traffic-views.js';

@@ -1,4 +1,4 @@
-import type { Integer } from '../../base/text/numbers.js';
+import type { Integer } from '../../base/numbers.js';
 
 /** `app`: an authenticator app with time-based codes (TOTP). */
 export type FactorKind = 'app' | 'passkey';

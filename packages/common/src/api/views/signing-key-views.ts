@@ -1,4 +1,4 @@
-import type { Integer, Timestamp } from '../../base/text/numbers.js';
+import type { Integer, Timestamp } from '../../base/numbers.js';
 import type { SigningAlgorithm } from '../../model/spec/spec.js';
 
 /** A key of a set, without its private part. */

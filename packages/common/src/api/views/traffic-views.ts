@@ -1,5 +1,5 @@
 import type { Notice } from '../../base/errors/notice.js';
-import type { Integer, Timestamp } from '../../base/text/numbers.js';
+import type { Integer, Timestamp } from '../../base/numbers.js';
 import type { ReportSummary } from '../../model/blueprint/report-views.js';
 
 /** Requests by the class of their status. 5xx are `errors`. */

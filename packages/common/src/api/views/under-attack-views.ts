@@ -1,4 +1,4 @@
-import type { Timestamp } from '../../base/text/numbers.js';
+import type { Timestamp } from '../../base/numbers.js';
 
 /** A period in which the providers should protect the cluster. */
 export interface AttackView {

@@ -1,4 +1,4 @@
-import type { Integer, Timestamp } from '../../base/text/numbers.js';
+import type { Integer, Timestamp } from '../../base/numbers.js';
 import type { MaintenanceNodeView } from './maintenance-views.js';
 
 /** An upgrade of Shoal in the whole cluster. */

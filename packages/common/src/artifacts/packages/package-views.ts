@@ -1,4 +1,4 @@
-import type { Integer } from '../../base/text/numbers.js';
+import type { Integer } from '../../base/numbers.js';
 
 /** A package file that the controller serves. */
 export interface PackageView {

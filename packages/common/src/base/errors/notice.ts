@@ -1,4 +1,4 @@
-import type { Timestamp } from '../text/numbers.js';
+import type { Timestamp } from '../numbers.js';
 
 /** What a notice is about. */
 export interface NoticeSubject {

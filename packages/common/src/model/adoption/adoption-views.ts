@@ -1,4 +1,4 @@
-import type { Integer } from '../../base/text/numbers.js';
+import type { Integer } from '../../base/numbers.js';
 
 /** A program that Shoal can adopt. */
 export type AdoptableProgram = 'nginx' | 'haproxy' | 'krakend';

@@ -1,4 +1,4 @@
-import type { Integer } from '../../base/text/numbers.js';
+import type { Integer } from '../../base/numbers.js';
 
 /** A report that a service's blueprint offers. */
 export interface ReportSummary {

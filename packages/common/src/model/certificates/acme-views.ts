@@ -1,4 +1,4 @@
-import type { Integer } from '../../base/text/numbers.js';
+import type { Integer } from '../../base/numbers.js';
 
 /** Why the last attempt to get a certificate failed. */
 export interface AcmeFailure {

@@ -1,4 +1,4 @@
-import type { Integer } from '../../base/text/numbers.js';
+import type { Integer } from '../../base/numbers.js';
 import type { AcmeView } from './acme-views.js';
 
 /** A file with certificates or a key: PEM, DER, PKCS#12 or PKCS#7. */

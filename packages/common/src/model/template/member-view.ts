@@ -1,4 +1,4 @@
-import type { Integer, Timestamp } from '../../base/text/numbers.js';
+import type { Integer, Timestamp } from '../../base/numbers.js';
 
 export type MemberState = 'alive' | 'suspect' | 'dead' | 'left';
 

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { ShoalError } from '@shoal/common';
-import type { CommandContext } from '../context.js';
+import type { CommandContext } from './context.js';
 
 /** Delay before an unreachable controller is asked again, in ms. */
 const againMs = 1000;
