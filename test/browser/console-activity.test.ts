@@ -49,7 +49,7 @@ const logic = await loadLogic<Logic>([
   'data/lib/node-list',
   'observe/events/merge-events',
   'observe/events/event-kinds',
-  'navigation',
+  'ui/navigation',
 ]);
 
 const step = (at: number, perSecond: number, errorRate = 0, seconds = 10): TrafficPoint => ({
