@@ -1,0 +1,1 @@
+../../../../blueprint-kit/1/kit_host.py

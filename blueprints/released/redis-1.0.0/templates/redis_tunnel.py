@@ -1,0 +1,1 @@
+../../../../blueprint-kit/1/redis_tunnel.py
