@@ -63,6 +63,7 @@ function sign(keys) {
 
 async function make(digest) {
   if (!flags['no-build']) execFileSync('npm', ['run', '--silent', 'build'], { cwd: root, stdio: 'inherit' });
+  else execFileSync(process.execPath, ['scripts/generate/blueprints.mjs'], { cwd: root, stdio: 'inherit' });
   const licenseKeys = await readLicenseKeys();
   console.log(licenseKeys.summary);
   const staging = join(out, 'staging');

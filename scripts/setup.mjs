@@ -1,4 +1,5 @@
-// Makes a fresh clone ready: installs the npm packages when they are missing or stale, compiles, builds the console.
+// Makes a fresh clone ready: installs the npm packages when they are missing or stale, compiles, builds the blueprints
+// and the console.
 // `--installed`: the npm packages are there. `--test` also bundles the program that tests start.
 // SHOAL_LICENSE_KEYS=FILE: whose licenses count in what is compiled here, as in packages: a list that `shoal license keygen --trust FILE` made.
 import '../bin/check-node.js';
@@ -50,12 +51,7 @@ if (!process.argv.includes('--installed')) {
 run('Compiling', bin('tsc'), ['-b']);
 const licenseKeys = await placeLicenseKeys().catch(({ message }) => fail(message));
 if (licenseKeys !== undefined) process.stderr.write(`${licenseKeys}\n`);
-once(
-  'blueprints',
-  digestOf(root, ['blueprints', 'packages/common/src']),
-  existsSync(join(root, 'blueprints/.checked.json')),
-  () => run('Checking the built-in blueprints', process.execPath, ['scripts/lint/check-blueprints.mjs']),
-);
+run('Building the blueprints', process.execPath, ['scripts/generate/blueprints.mjs']);
 once(
   'console',
   digestOf(root, ['packages/console', 'packages/common/src', 'package-lock.json']),

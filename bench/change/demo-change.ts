@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
+import { builtinBlueprintsDir } from '@shoal/common';
 import type { BenchOptions } from '../shared/arguments.js';
 import { installDirectory, installInto, packagedNode, root } from '../shared/installed.js';
 import { type Figure, machine, type Report } from '../shared/report.js';
@@ -40,7 +41,7 @@ export async function demoChange({ trials = 5, version, progress }: BenchOptions
 /** The median seconds with rehearsals, and by waiting instead. */
 async function measure(command: string, trials: number): Promise<[number, number]> {
   const cwd = await mkdtemp(join(tmpdir(), 'shoal-'));
-  const env = { ...process.env, SHOAL_BLUEPRINTS: join(root, 'blueprints') };
+  const env = { ...process.env, SHOAL_BLUEPRINTS: builtinBlueprintsDir() };
   const demo = spawn(command, ['demo', '--network', '127.86.0'], { cwd, env });
   const ended = once(demo, 'exit');
   try {

@@ -4,8 +4,9 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
+import { builtinBlueprintsDir } from '@shoal/common';
 import type { BenchOptions } from '../shared/arguments.js';
-import { installDirectory, installInto, packagedNode, root } from '../shared/installed.js';
+import { installDirectory, installInto, packagedNode } from '../shared/installed.js';
 import { childrenOf, sampleProcess } from '../shared/processes.js';
 import type { Figure, Report } from '../shared/report.js';
 import { machine } from '../shared/report.js';
@@ -24,7 +25,7 @@ function startDemo(command: string, directory: string): ChildProcess {
     stdio: ['ignore', 'pipe', 'inherit'],
     env: {
       ...process.env,
-      SHOAL_BLUEPRINTS: join(root, 'blueprints'),
+      SHOAL_BLUEPRINTS: builtinBlueprintsDir(),
     },
   });
 }

@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { builtinBlueprintsDir } from '@shoal/common';
 import { TestVendor } from '@shoal/common/testing';
 import type { ControllerClient } from '../../packages/cli/src/client/client.js';
 import { freePort } from '../shared/free-port.js';
@@ -82,7 +83,7 @@ export class ControllerProcess {
     const start = (): ChildProcess =>
       spawn(process.execPath, [...extra, ...program], {
         stdio: ['ignore', 'inherit', 'inherit'],
-        env: { ...process.env, SHOAL_BLUEPRINTS: join(root, 'blueprints') },
+        env: { ...process.env, SHOAL_BLUEPRINTS: builtinBlueprintsDir() },
       });
     const child = start();
     try {

@@ -3,7 +3,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Manifest, MemberView, Params } from '@shoal/common';
-import { compileManifest, createLogger, loadBlueprints, manifestHash } from '@shoal/common';
+import {
+  builtinBlueprintsDir,
+  compileManifest,
+  createLogger,
+  loadBlueprints,
+  manifestHash,
+} from '@shoal/common';
 import type { Converger, TemplateFacts } from '../../packages/agent/src/converge/converger.js';
 
 const root = new URL('../../..', import.meta.url).pathname;
@@ -103,7 +109,7 @@ export class HostUnderTrial {
 export async function manifestOf(blueprint: string, params: Params, revision = 1): Promise<Manifest> {
   return compileManifest({
     spec: { cluster: 'bench', services: { lb: { blueprint, nodes: 'all', params } } },
-    blueprints: await loadBlueprints([`${root}blueprints`, `${root}bench/routing/blueprints`]),
+    blueprints: await loadBlueprints([builtinBlueprintsDir(), `${root}bench/routing/blueprints`]),
     clusterId: 'bench',
     node: { name: 'lb', site: 'here' },
     revision,

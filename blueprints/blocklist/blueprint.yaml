@@ -94,47 +94,13 @@ variables:
   monitor: http://127.0.0.1:{{ params.healthPort }}
 
 steps:
-  # A file, because a plan on the nodes runs its validation.
-  - id: supported
-    type: file
-    path: "{{ service.directory }}/requirements"
-    content: "The blueprint blocklist needs systemd, apt, and Python 3.10 or later.\n"
-    validate:
-      - sh
-      - -c
-      - >-
-        test "$0" = systemd && test -x /usr/bin/apt-get &&
-        ! /usr/bin/python3 -V 2>&1 | grep -q '^Python 3\.[0-9]\.' || { cat "$1"; exit 1; }
-      - "{{ supervisor }}"
-      - "{{ staged }}"
+  #include shared/python/supported-step.yaml name="blocklist"
   - { id: python, type: package, name: python3 }
   - { id: user, type: user, name: shoal-blocklist, system: true }
   - { id: config, type: directory, path: "{{ config }}" }
   - { id: program, type: directory, path: "{{ program }}" }
-  - {
-      id: kit-command-py,
-      type: file,
-      path: "{{ program }}/kit_command.py",
-      template: kit_command.py,
-      notify: restart,
-    }
-  - { id: kit-host-py, type: file, path: "{{ program }}/kit_host.py", template: kit_host.py, notify: restart }
-  - { id: kit-http-py, type: file, path: "{{ program }}/kit_http.py", template: kit_http.py, notify: restart }
-  - {
-      id: kit-monitor-py,
-      type: file,
-      path: "{{ program }}/kit_monitor.py",
-      template: kit_monitor.py,
-      notify: restart,
-    }
-  - { id: crowdsec-py, type: file, path: "{{ program }}/crowdsec.py", template: crowdsec.py, notify: restart }
-  - { id: detector-py, type: file, path: "{{ program }}/detector.py", template: detector.py, notify: restart }
-  - { id: enforcer-py, type: file, path: "{{ program }}/enforcer.py", template: enforcer.py, notify: restart }
-  - { id: judge-py, type: file, path: "{{ program }}/judge.py", template: judge.py, notify: restart }
-  - { id: local-py, type: file, path: "{{ program }}/local.py", template: local.py, notify: restart }
-  - { id: main-py, type: file, path: "{{ program }}/main.py", template: main.py, notify: restart }
-  - { id: ruleset-py, type: file, path: "{{ program }}/ruleset.py", template: ruleset.py, notify: restart }
-  - { id: tail-py, type: file, path: "{{ program }}/tail.py", template: tail.py, notify: restart }
+  #program kit_command.py kit_host.py kit_http.py kit_monitor.py crowdsec.py detector.py enforcer.py judge.py
+  #program local.py main.py ruleset.py tail.py
   - id: command
     type: file
     path: "{{ command }}"

@@ -158,46 +158,12 @@ variables:
   monitor: http://127.0.0.1:{{ params.healthPort }}
 
 steps:
-  # A file, because a plan on the nodes runs its validation.
-  - id: supported
-    type: file
-    path: "{{ service.directory }}/requirements"
-    content: "The blueprint dns-failover needs systemd, apt, and Python 3.10 or later.\n"
-    validate:
-      - sh
-      - -c
-      - >-
-        test "$0" = systemd && test -x /usr/bin/apt-get &&
-        ! /usr/bin/python3 -V 2>&1 | grep -q '^Python 3\.[0-9]\.' || { cat "$1"; exit 1; }
-      - "{{ supervisor }}"
-      - "{{ staged }}"
+  #include shared/python/supported-step.yaml name="dns-failover"
   - { id: dnspython, type: package, name: python3-dnspython }
   - { id: user, type: user, name: dns-failover, system: true }
   - { id: config, type: directory, path: "{{ config }}" }
   - { id: program, type: directory, path: "{{ program }}" }
-  - {
-      id: kit-command,
-      type: file,
-      path: "{{ program }}/kit_command.py",
-      template: kit_command.py,
-      notify: restart,
-    }
-  - { id: kit-host, type: file, path: "{{ program }}/kit_host.py", template: kit_host.py, notify: restart }
-  - { id: kit-http, type: file, path: "{{ program }}/kit_http.py", template: kit_http.py, notify: restart }
-  - {
-      id: kit-monitor,
-      type: file,
-      path: "{{ program }}/kit_monitor.py",
-      template: kit_monitor.py,
-      notify: restart,
-    }
-  - { id: hooks, type: file, path: "{{ program }}/hooks.py", template: hooks.py, notify: restart }
-  - { id: judge, type: file, path: "{{ program }}/judge.py", template: judge.py, notify: restart }
-  - { id: main, type: file, path: "{{ program }}/main.py", template: main.py, notify: restart }
-  - { id: provider, type: file, path: "{{ program }}/provider.py", template: provider.py, notify: restart }
-  - { id: publisher, type: file, path: "{{ program }}/publisher.py", template: publisher.py, notify: restart }
-  - { id: rfc2136, type: file, path: "{{ program }}/rfc2136.py", template: rfc2136.py, notify: restart }
-  - { id: sites, type: file, path: "{{ program }}/sites.py", template: sites.py, notify: restart }
+  #program kit_command kit_host kit_http kit_monitor hooks judge main provider publisher rfc2136 sites
   - id: command
     type: file
     path: "{{ command }}"

@@ -164,19 +164,7 @@ variables:
     RestartSec=2
 
 steps:
-  # A file, because a plan on the nodes runs its validation.
-  - id: supported
-    type: file
-    path: "{{ service.directory }}/requirements"
-    content: "The blueprint files needs systemd, apt, and Python 3.10 or later.\n"
-    validate:
-      - sh
-      - -c
-      - >-
-        test "$0" = systemd && test -x /usr/bin/apt-get &&
-        ! /usr/bin/python3 -V 2>&1 | grep -q '^Python 3\.[0-9]\.' || { cat "$1"; exit 1; }
-      - "{{ supervisor }}"
-      - "{{ staged }}"
+  #include shared/python/supported-step.yaml name="files"
   - { id: user, type: user, name: shoal-files, system: true, home: /var/lib/shoal-files }
   - { id: python, type: package, name: python3 }
   - { id: syncthing, type: package, name: syncthing }
@@ -192,62 +180,9 @@ steps:
     }
   - { id: config, type: directory, path: "{{ config }}" }
   - { id: program, type: directory, path: "{{ program }}" }
-  - { id: archives-py, type: file, path: "{{ program }}/archives.py", template: archives.py, notify: restart }
-  - { id: backups-py, type: file, path: "{{ program }}/backups.py", template: backups.py, notify: restart }
-  - { id: commands-py, type: file, path: "{{ program }}/commands.py", template: commands.py, notify: restart }
-  - { id: emptied-py, type: file, path: "{{ program }}/emptied.py", template: emptied.py, notify: restart }
-  - {
-      id: hand-over-py,
-      type: file,
-      path: "{{ program }}/hand_over.py",
-      template: hand_over.py,
-      notify: restart,
-    }
-  - { id: judge-py, type: file, path: "{{ program }}/judge.py", template: judge.py, notify: restart }
-  - {
-      id: kit-backups-py,
-      type: file,
-      path: "{{ program }}/kit_backups.py",
-      template: kit_backups.py,
-      notify: restart,
-    }
-  - {
-      id: kit-command-py,
-      type: file,
-      path: "{{ program }}/kit_command.py",
-      template: kit_command.py,
-      notify: restart,
-    }
-  - { id: kit-host-py, type: file, path: "{{ program }}/kit_host.py", template: kit_host.py, notify: restart }
-  - { id: kit-http-py, type: file, path: "{{ program }}/kit_http.py", template: kit_http.py, notify: restart }
-  - {
-      id: kit-monitor-py,
-      type: file,
-      path: "{{ program }}/kit_monitor.py",
-      template: kit_monitor.py,
-      notify: restart,
-    }
-  - {
-      id: kit-peers-py,
-      type: file,
-      path: "{{ program }}/kit_peers.py",
-      template: kit_peers.py,
-      notify: restart,
-    }
-  - { id: main-py, type: file, path: "{{ program }}/main.py", template: main.py, notify: restart }
-  - { id: monitor-py, type: file, path: "{{ program }}/monitor.py", template: monitor.py, notify: restart }
-  - { id: prepare-py, type: file, path: "{{ program }}/prepare.py", template: prepare.py, notify: restart }
-  - { id: sets-py, type: file, path: "{{ program }}/sets.py", template: sets.py, notify: restart }
-  - { id: settings-py, type: file, path: "{{ program }}/settings.py", template: settings.py, notify: restart }
-  - { id: shared-py, type: file, path: "{{ program }}/shared.py", template: shared.py, notify: restart }
-  - {
-      id: syncthing-py,
-      type: file,
-      path: "{{ program }}/syncthing.py",
-      template: syncthing.py,
-      notify: restart,
-    }
-  - { id: tree-py, type: file, path: "{{ program }}/tree.py", template: tree.py, notify: restart }
+  #program archives.py backups.py commands.py emptied.py hand_over.py judge.py kit_backups.py kit_command.py
+  #program kit_host.py kit_http.py kit_monitor.py kit_peers.py main.py monitor.py prepare.py sets.py
+  #program settings.py shared.py syncthing.py tree.py
   - { id: command, type: file, path: "{{ command }}", template: command.sh.liquid, mode: "0755" }
   - {
       id: settings,

@@ -3,60 +3,8 @@ version: 1.5.0
 description: HAProxy as load balancer for sites and TCP services; nodes and certificates change without a reload
 
 parameters:
-  service:
-    type: string
-    pattern: "^(|[A-Za-z0-9][A-Za-z0-9-]{0,62})$"
-    expected: a service's name, as in the spec
-    refersTo: service
-    default: ""
-    description: Service of the spec that gets all requests that belong to no site; without it they get a 404
-  backendPort:
-    type: integer
-    minimum: 0
-    maximum: 65535
-    default: 0
-    formerName: port
-    description: "TCP port that this service listens on, on each of its nodes. Default: its parameter listenPort or port"
-  paths:
-    type: array
-    items:
-      type: object
-      properties:
-        path:
-          {
-            type: string,
-            pattern: "^(/[A-Za-z0-9._~-]+)+$",
-            expected: a path such as /api without a slash at its end,
-          }
-        service:
-          {
-            type: string,
-            pattern: "^[A-Za-z0-9][A-Za-z0-9-]{0,62}$",
-            expected: a service's name,
-            refersTo: service,
-          }
-        port: { type: integer, minimum: 1, maximum: 65535 }
-        rewrite: { type: string, pattern: "^(/[A-Za-z0-9._~-]*)+$", expected: a path such as /v2 or / }
-      required: [path, service, port]
-      additionalProperties: false
-    default: []
-    description: >-
-      Paths that go to other services: the path itself and all below it, the longest first; rewrite takes the path's place in what the service is asked for
-  listenPort:
-    type: integer
-    minimum: 1
-    maximum: 65535
-    default: 80
-    description: TCP port for HTTP
-  listenOn:
-    type: string
-    enum: [all, node]
-    default: all
-    description: Listen on all addresses of the host, or only on the node's own (its gossip address)
-  ipv6:
-    type: boolean
-    default: false
-    description: With listenOn all, listen on all IPv6 addresses as well
+  #include shared/balancers/service-parameters.yaml
+  #include shared/web/listen-parameters.yaml
   sticky:
     type: string
     enum: [none, ip, cookie]
@@ -123,18 +71,7 @@ parameters:
     description: >-
       A node whose host acknowledges nothing for so long (TCP_USER_TIMEOUT, with a probe each second) is lost: requests that wait for it are
       tried on another; however slow its answers, a host that is there acknowledges
-  clientTimeout:
-    type: string
-    pattern: "^[1-9][0-9]{0,5}(ms|s|m)$"
-    expected: a time such as 60s
-    default: 60s
-    description: How long a client may be silent while it sends a request or takes an answer
-  idleTimeout:
-    type: string
-    pattern: "^[1-9][0-9]{0,5}(ms|s|m)$"
-    expected: a time such as 65s
-    default: 65s
-    description: How long a client's connection is kept between two requests
+  #include shared/balancers/client-parameters.yaml
   shutdownTimeout:
     type: string
     pattern: "^[1-9][0-9]{0,5}(ms|s|m|h)$"
@@ -168,46 +105,8 @@ parameters:
     expected: a private key in PEM (a secret)
     default: ""
     description: The text of the private key (a secret), when tlsCertificate is a text
-  tlsPort:
-    type: integer
-    minimum: 1
-    maximum: 65535
-    default: 443
-    description: TCP port for HTTPS
-  tlsProtocols:
-    type: array
-    items: { type: string, enum: [TLSv1.2, TLSv1.3] }
-    minItems: 1
-    uniqueItems: true
-    default: [TLSv1.2, TLSv1.3]
-    description: Versions of TLS
-  tlsRedirect:
-    type: boolean
-    default: true
-    description: With HTTPS, HTTP only leads there
-  healthPath:
-    type: string
-    pattern: "^(|(/[A-Za-z0-9._~-]+)+)$"
-    expected: a path such as /healthz
-    default: /healthz
-    description: Path that this load balancer always answers with 200; empty for none
-  adminPort:
-    type: integer
-    minimum: 1
-    maximum: 65535
-    default: 9180
-    description: TCP port for the agent on this host, which asks there for health and figures
-  trustedProxies:
-    type: array
-    items:
-      type: string
-      pattern: "^(?:(?:(?:25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])(?:\\.(?=[0-9])|(?![0-9.]))){4}(?:/(?:3[0-2]|[12]?[0-9]))?|(?=[0-9A-Fa-f:]*::|(?:[0-9A-Fa-f]+:){7}[0-9A-Fa-f])(?!.*::.*::|.*:::)(?:[0-9A-Fa-f]{0,4}:){2,7}[0-9A-Fa-f]{0,4}(?:/(?:12[0-8]|1[01][0-9]|[1-9]?[0-9]))?)$"
-      expected: an address or a network such as 10.0.0.0/8
-    uniqueItems: true
-    default: []
-    description: >-
-      Addresses and networks of proxies before this service, besides its load balancers in this cluster: what they say of the client is believed, what others say is
-      replaced (X-Forwarded-For, -Proto, -Host, -Port)
+  #include shared/balancers/port-parameters.yaml
+  #include shared/web/proxy-parameters.yaml
   threads:
     type: integer
     minimum: 0
@@ -218,306 +117,8 @@ parameters:
     type: string
     default: ""
     description: Lines for the frontend, passed on as they are; haproxy itself judges them before anything is touched
-  backends:
-    type: object
-    maxProperties: 200
-    propertyNames:
-      pattern: "^[a-z][a-z0-9-]{0,40}$"
-      expected: a name of up to 41 characters from a-z, 0-9 and '-', starting with a letter
-    additionalProperties:
-      type: object
-      properties:
-        service:
-          type: string
-          pattern: "^[A-Za-z0-9][A-Za-z0-9-]{0,62}$"
-          expected: a service's name
-          refersTo: service
-          description: Service of the spec whose nodes get the requests
-        port: { type: integer, minimum: 1, maximum: 65535, description: TCP port of the service on its nodes }
-        weights:
-          type: object
-          additionalProperties: { type: integer, minimum: 1, maximum: 100 }
-          description: Weights by node name. Other nodes have weight 1
-        servers:
-          type: array
-          minItems: 1
-          maxItems: 100
-          items:
-            type: object
-            properties:
-              address:
-                type: string
-                pattern: "^([A-Za-z0-9][A-Za-z0-9.-]{0,252}|\\[[0-9A-Fa-f:.]+\\]):([1-9][0-9]{0,3}|[1-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5])$"
-                expected: host:port, such as 10.0.0.5:8080 or legacy.example:443
-                description: Host name or IP address, and port
-              weight: { type: integer, minimum: 1, maximum: 100, description: "Default: 1" }
-            required: [address]
-            additionalProperties: false
-          description: Servers outside the cluster, instead of a service
-        sticky:
-          type: string
-          enum: [none, ip, cookie]
-          description: "Keep each client on one server, by its address or by a cookie. Default: none"
-        stickyCookie:
-          type: string
-          pattern: "^[A-Za-z][A-Za-z0-9_]{0,62}$"
-          expected: letters, digits and '_', beginning with a letter
-          description: "Name of the cookie. Default: shoal_ and the backend's name"
-        readTimeout:
-          type: string
-          pattern: "^[1-9][0-9]{0,5}(ms|s|m)$"
-          expected: a time such as 30s
-          description: Replaces the parameter readTimeout for this backend
-        hostHeader:
-          type: string
-          pattern: "^[A-Za-z0-9][A-Za-z0-9.-]{0,252}(:[0-9]{1,5})?$"
-          expected: a host name, with or without a port
-          description: "The Host header that the servers get. Default: the client's"
-        tls:
-          type: object
-          properties:
-            serverName:
-              type: string
-              pattern: "^[A-Za-z0-9][A-Za-z0-9.-]{0,252}$"
-              expected: a host name
-              description: The name that the servers' certificates must have
-            ca:
-              type: string
-              pattern: "^(system|cluster|/[A-Za-z0-9/._@+-]+)$"
-              expected: system, cluster, or the path of a PEM file
-              description: "Who signed them: system (default), cluster (needs clientCertificate), or the path of a PEM file"
-            clientCertificate:
-              type: string
-              pattern: &pem "^/[A-Za-z0-9/._@+-]+$"
-              expected: &certificate "{ certificate: NAME }, or the path of a PEM file with chain and key"
-              description: The certificate that the load balancer presents
-          required: [serverName]
-          additionalProperties: false
-          description: Connect to the servers with TLS, and verify their certificates
-        checkPath:
-          type: string
-          pattern: "^/[A-Za-z0-9/._~?&=%-]*$"
-          expected: a path such as /healthz
-          description: Only haproxy. Each server must answer this path with 2xx or 3xx
-        primaryOnly:
-          type: boolean
-          description: Only haproxy, for tcp. Servers that fail checkPath are standbys, and never get connections
-        checkPort:
-          type: integer
-          minimum: 1
-          maximum: 65535
-          description: Only haproxy. The port for checks, if it isn't the one for requests
-        mirror:
-          type: object
-          properties:
-            backend: { type: string, description: The backend that gets the copies }
-            percent: { type: integer, minimum: 1, maximum: 100, description: "Default: 100" }
-            methods:
-              type: array
-              minItems: 1
-              uniqueItems: true
-              items: { type: string, enum: [GET, HEAD, OPTIONS, POST, PUT, PATCH, DELETE] }
-              description: "Default: GET and HEAD"
-          required: [backend]
-          additionalProperties: false
-          description: Only nginx-lb. Send copies of requests to another backend, and discard its answers
-      additionalProperties: false
-    default: {}
-    description: Named groups of servers that sites and tcp send traffic to
-  sites:
-    type: array
-    maxItems: 200
-    items:
-      type: object
-      properties:
-        hosts: &hosts
-          type: array
-          minItems: 1
-          maxItems: 100
-          items:
-            type: string
-            maxLength: 253
-            pattern: "^(\\*\\.)?[A-Za-z0-9_-]{1,63}(\\.[A-Za-z0-9_-]{1,63})*$"
-            expected: a host name such as shop.example or *.shop.example, without a port (international names as xn--)
-          description: Host names. An exact name wins over a wildcard, and a longer wildcard over a shorter one
-        tls:
-          type: string
-          pattern: *pem
-          expected: *certificate
-          certificateFor: hosts
-          description: "The certificate for these names. Default: tlsCertificate"
-        tlsRedirect: { type: boolean, description: Replaces the parameter tlsRedirect for this site }
-        backend: &backend { type: string, description: Send the traffic to this backend }
-        split: &split
-          type: object
-          minProperties: 1
-          additionalProperties: { type: integer, minimum: 0, maximum: 100 }
-          description: Divide the requests between backends, in percent
-        splitBy: &splitBy
-          type: string
-          enum: [request, ip]
-          description: "ip keeps each client address on one side of a split. Default: request"
-        redirect: &redirect
-          type: string
-          pattern: "^(https?://[A-Za-z0-9]|/)[A-Za-z0-9/._~:?#@!&()*+,;=%-]*$"
-          expected: a path or URL, such as /identity or https://shop.example
-          description: Redirect to this path or URL
-        redirectStatus: &redirectStatus
-          type: integer
-          enum: [301, 302, 303, 307, 308]
-          description: "Default: 302"
-        keepPath: &keepPath
-          type: boolean
-          description: Append the request's path and query to the redirect
-        routes:
-          type: array
-          maxItems: 100
-          items:
-            type: object
-            properties:
-              path:
-                type: string
-                pattern: "^(/|(/[A-Za-z0-9._~-]+)+/?)$"
-                expected: a path such as /api
-                description: "Matches this path and all below it. Default: /"
-              exact: { type: boolean, description: Match only the path itself }
-              headers:
-                type: object
-                minProperties: 1
-                maxProperties: 8
-                propertyNames: { pattern: "^[A-Za-z][A-Za-z0-9-]{0,62}$", expected: a header's name }
-                additionalProperties:
-                  type: string
-                  pattern: "^[A-Za-z0-9._~:/=+,;@*-]([A-Za-z0-9 ._~:/=+,;@*-]{0,200}[A-Za-z0-9._~:/=+,;@*-])?$"
-                  expected: text in quotes, from letters, digits, spaces and ._~:/=+,;@*-
-                description: Headers that the request must have, with exactly these values
-              backend: *backend
-              split: *split
-              splitBy: *splitBy
-              rewrite:
-                type: string
-                pattern: "^(/[A-Za-z0-9._~-]*)+$"
-                expected: a path such as /v2 or /
-                description: Replaces the matched path in the request to the backend
-              redirect: *redirect
-              redirectStatus: *redirectStatus
-              keepPath: *keepPath
-            additionalProperties: false
-          description: The first route that matches is used. If none does, the site's own backend, split or redirect
-      required: [hosts]
-      additionalProperties: false
-    default: []
-    description: What to do with HTTP and HTTPS requests, by host name
-  tcp:
-    type: array
-    maxItems: 100
-    items:
-      type: object
-      properties:
-        listenPort: { type: integer, minimum: 1, maximum: 65535, description: TCP port of the load balancer }
-        backend: *backend
-        tls:
-          type: string
-          pattern: *pem
-          expected: *certificate
-          description: End TLS here with this certificate. Without it, all bytes pass through, also TLS
-        routes:
-          type: array
-          minItems: 1
-          maxItems: 100
-          items:
-            type: object
-            properties: { hosts: *hosts, backend: *backend }
-            required: [hosts, backend]
-            additionalProperties: false
-          description: Backends by the server name in the TLS handshake (SNI). Other names go to backend
-        proxyProtocol: { type: boolean, description: "Like the parameter proxyProtocol, for this port" }
-        sendProxyProtocol:
-          type: boolean
-          description: Send the client's address to the backend by PROXY protocol version 1
-        idleTimeout:
-          type: string
-          pattern: "^[1-9][0-9]{0,4}(s|m|h)$"
-          expected: a time such as 1h
-          description: "Close connections that are silent for this long. Default: 1h"
-      required: [listenPort]
-      additionalProperties: false
-    default: []
-    description: Other TCP services, one entry for each port
-  proxyProtocol:
-    type: boolean
-    default: false
-    description: Connections from trustedProxies to listenPort and tlsPort begin with a PROXY protocol header (version 1 or 2)
-  readyPath:
-    type: string
-    pattern: "^(|(/[A-Za-z0-9._~-]+)+)$"
-    expected: a path such as /readyz
-    default: ""
-    description: Path that answers 503 while this load balancer is drained, and 200 otherwise; empty for none
-  healthPort:
-    type: integer
-    minimum: 0
-    maximum: 65535
-    default: 0
-    description: Another TCP port that serves only healthPath and readyPath, without TLS and PROXY protocol; 0 for none
-  protection:
-    type: object
-    properties:
-      mode:
-        type: string
-        enum: ["off", dry-run, enforce]
-        description: "dry-run refuses nothing, and marks requests over a limit in the access log. Default: dry-run"
-      client:
-        type: object
-        properties:
-          requestsPerSecond: { type: integer, minimum: 1, maximum: 100000, description: "Default: 50" }
-          burst:
-            type: integer
-            minimum: 1
-            maximum: 100000
-            description: "Requests that may come at once. Default: 4 times requestsPerSecond"
-          connections: { type: integer, minimum: 1, maximum: 65535, description: "Default: 200" }
-        additionalProperties: false
-        description: Limits for each IPv4 address or IPv6 /64
-      network:
-        type: object
-        properties:
-          requestsPerSecond: { type: integer, minimum: 1, maximum: 100000, description: "Default: 250" }
-          burst:
-            type: integer
-            minimum: 1
-            maximum: 100000
-            description: "Requests that may come at once. Default: 4 times requestsPerSecond"
-          connections: { type: integer, minimum: 1, maximum: 65535, description: "Default: 1000" }
-        additionalProperties: false
-        description: Limits for each IPv4 /24 or IPv6 /48
-      headerTimeout:
-        type: string
-        pattern: "^[1-9][0-9]{0,3}(ms|s|m)$"
-        expected: a time such as 10s
-        description: "How long a client may take to send a request's headers. Default: 10s"
-      bodyTimeout:
-        type: string
-        pattern: "^[1-9][0-9]{0,3}(ms|s|m)$"
-        expected: a time such as 10s
-        description: "How long a client may take to send a body, or its first 30 KiB. Default: 30s"
-      maxHeaderSize:
-        type: string
-        pattern: "^([1-9]|[12][0-9]|30)k$"
-        expected: a size from 1k to 30k
-        description: "Largest size of a request's URL and headers together. Default: 24k"
-      allow:
-        type: array
-        items:
-          type: string
-          pattern: "^(?:(?:(?:25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])(?:\\.(?=[0-9])|(?![0-9.]))){4}(?:/(?:3[0-2]|[12]?[0-9]))?|(?=[0-9A-Fa-f:]*::|(?:[0-9A-Fa-f]+:){7}[0-9A-Fa-f])(?!.*::.*::|.*:::)(?:[0-9A-Fa-f]{0,4}:){2,7}[0-9A-Fa-f]{0,4}(?:/(?:12[0-8]|1[01][0-9]|[1-9]?[0-9]))?)$"
-          expected: an address or a network such as 10.0.0.0/8
-        uniqueItems: true
-        maxItems: 1000
-        description: Addresses and networks without limits on requests and connections
-    additionalProperties: false
-    default: {}
-    description: Limits against floods and slow clients. Each node counts for itself
+  #include shared/balancers/routing-parameters.yaml
+  #include shared/web/protection-parameters.yaml slowBody="take to send a body, or its first 30 KiB"
 
 checks: checks.liquid
 
@@ -535,15 +136,7 @@ variables:
   tcpPorts: |-
     {% for entry in params.tcp %}{{ entry.listenPort }}
     {% endfor %}
-  # The files and host names that backends use, one on each line.
-  backendFiles: |-
-    {% for pair in params.backends %}{% if pair[1].tls.clientCertificate %}{{ pair[1].tls.clientCertificate }}
-    {% endif %}{% if pair[1].tls.ca contains "/" %}{{ pair[1].tls.ca }}
-    {% endif %}{% endfor %}
-  backendHosts: |-
-    {% for pair in params.backends %}{% if pair[1].servers %}{% for server in pair[1].servers %}{{ server.address | split: ":" | first }}
-    {% endfor %}{% endif %}{% endfor %}
-  systemCa: "{% if facts.osFamily == 'redhat' %}/etc/pki/tls/certs/ca-bundle.crt{% else %}/etc/ssl/certs/ca-certificates.crt{% endif %}"
+  #include shared/balancers/backend-variables.yaml
   # haproxy knows each of the cluster's certificates by a link, so that a new version needs no reload. A line each: "shop.pem /path/of/the/version.pem".
   links: "{{ directory }}/shoal-certificates"
   linked: |-
@@ -612,16 +205,7 @@ variables:
   protectionMode: >-
     {%- if params.extraConfig contains 'track-sc0' or params.extraConfig contains 'track-sc1' %}off
     {%- else %}{{ params.protection.mode | default: "dry-run" }}{% endif %}
-  unlimited: "{{ params.protection.allow | default: nil | concat: params.trustedProxies | concat: proxies | uniq | join: ' ' }}"
-  clientRate: "{{ params.protection.client.requestsPerSecond | default: 50 }}"
-  clientBurst: "{% assign usual = clientRate | times: 4 %}{{ params.protection.client.burst | default: usual }}"
-  clientConnections: "{{ params.protection.client.connections | default: 200 }}"
-  networkRate: "{{ params.protection.network.requestsPerSecond | default: 250 }}"
-  networkBurst: "{% assign usual = networkRate | times: 4 %}{{ params.protection.network.burst | default: usual }}"
-  networkConnections: "{{ params.protection.network.connections | default: 1000 }}"
-  headerTimeout: "{{ params.protection.headerTimeout | default: '10s' }}"
-  bodyTimeout: "{{ params.protection.bodyTimeout | default: '30s' }}"
-  maxHeaderSize: "{{ params.protection.maxHeaderSize | default: '24k' }}"
+  #include shared/web/protection-variables.yaml
 
 steps:
   # Before the package, which starts the service at once: with Debian's own configuration it would fail.
@@ -822,24 +406,7 @@ process:
   stopTimeout: 15s
 
 ports:
-  - name: http
-    port: "{{ params.listenPort }}"
-    address: &listen "{% if params.listenOn == 'node' %}{{ node.address }}{% endif %}"
-  - name: https
-    port: "{{ params.tlsPort }}"
-    address: *listen
-    when: tls != ''
-  - name: health
-    port: "{{ params.healthPort }}"
-    address: *listen
-    when: params.healthPort > 0
-  - name: tcp
-    port: "{{ tcpPorts }}"
-    address: *listen
-    when: params.tcp.size > 0
-  - name: admin
-    port: "{{ params.adminPort }}"
-    address: "{{ host }}"
+  #include shared/balancers/ports.yaml
 
 replaces:
   - { path: /etc/haproxy/haproxy.cfg, when: supervisor == 'systemd' }

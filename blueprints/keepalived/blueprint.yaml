@@ -73,19 +73,7 @@ variables:
   monitor: http://127.0.0.1:{{ params.healthPort }}
 
 steps:
-  # A file, because a plan on the nodes runs its validation.
-  - id: supported
-    type: file
-    path: "{{ service.directory }}/requirements"
-    content: "The blueprint keepalived needs systemd, apt, and Python 3.10 or later.\n"
-    validate:
-      - sh
-      - -c
-      - >-
-        test "$0" = systemd && test -x /usr/bin/apt-get &&
-        ! /usr/bin/python3 -V 2>&1 | grep -q '^Python 3\.[0-9]\.' || { cat "$1"; exit 1; }
-      - "{{ supervisor }}"
-      - "{{ staged }}"
+  #include shared/python/supported-step.yaml name="keepalived"
   - { id: python, type: package, name: python3 }
   - { id: iproute, type: package, name: iproute2 }
   - { id: nftables, type: package, name: nftables }
@@ -93,35 +81,8 @@ steps:
   - { id: keepalived, type: package, name: keepalived }
   - { id: config, type: directory, path: "{{ config }}" }
   - { id: program, type: directory, path: "{{ program }}" }
-  - {
-      id: kit-command-py,
-      type: file,
-      path: "{{ program }}/kit_command.py",
-      template: kit_command.py,
-      notify: restart,
-    }
-  - { id: kit-host-py, type: file, path: "{{ program }}/kit_host.py", template: kit_host.py, notify: restart }
-  - { id: kit-http-py, type: file, path: "{{ program }}/kit_http.py", template: kit_http.py, notify: restart }
-  - {
-      id: kit-monitor-py,
-      type: file,
-      path: "{{ program }}/kit_monitor.py",
-      template: kit_monitor.py,
-      notify: restart,
-    }
-  - {
-      id: kit-peers-py,
-      type: file,
-      path: "{{ program }}/kit_peers.py",
-      template: kit_peers.py,
-      notify: restart,
-    }
-  - { id: judge-py, type: file, path: "{{ program }}/judge.py", template: judge.py, notify: restart }
-  - { id: main-py, type: file, path: "{{ program }}/main.py", template: main.py, notify: restart }
-  - { id: monitor-py, type: file, path: "{{ program }}/monitor.py", template: monitor.py, notify: restart }
-  - { id: network-py, type: file, path: "{{ program }}/network.py", template: network.py, notify: restart }
-  - { id: senses-py, type: file, path: "{{ program }}/senses.py", template: senses.py, notify: restart }
-  - { id: vrrp-py, type: file, path: "{{ program }}/vrrp.py", template: vrrp.py, notify: restart }
+  #program kit_command.py kit_host.py kit_http.py kit_monitor.py kit_peers.py judge.py main.py monitor.py
+  #program network.py senses.py vrrp.py
   - { id: peers, type: file, path: "{{ config }}/peers.json", template: peers.json.liquid }
   - id: settings
     type: file

@@ -192,19 +192,7 @@ variables:
   monitor: http://{{ host }}:{{ params.healthPort }}
 
 steps:
-  # A file, because a plan on the nodes runs its validation.
-  - id: supported
-    type: file
-    path: "{{ service.directory }}/requirements"
-    content: "The blueprint keycloak needs systemd, apt, and Python 3.10 or later.\n"
-    validate:
-      - sh
-      - -c
-      - >-
-        test "$0" = systemd && test -x /usr/bin/apt-get &&
-        ! /usr/bin/python3 -V 2>&1 | grep -q '^Python 3\.[0-9]\.' || { cat "$1"; exit 1; }
-      - "{{ supervisor }}"
-      - "{{ staged }}"
+  #include shared/python/supported-step.yaml name="keycloak"
   - id: memory
     type: exec
     check: &memory
@@ -256,29 +244,8 @@ steps:
     content: |
       e {{ logDirectory }} - - - 14d
       x {{ logDirectory }}/access.log
-  - { id: admin-py, type: file, path: "{{ program }}/admin.py", template: admin.py, notify: restart }
-  - { id: adopt-py, type: file, path: "{{ program }}/adopt.py", template: adopt.py, notify: restart }
-  - { id: commands-py, type: file, path: "{{ program }}/commands.py", template: commands.py, notify: restart }
-  - { id: compare-py, type: file, path: "{{ program }}/compare.py", template: compare.py, notify: restart }
-  - {
-      id: definition-py,
-      type: file,
-      path: "{{ program }}/definition.py",
-      template: definition.py,
-      notify: restart,
-    }
-  - { id: database-py, type: file, path: "{{ program }}/database.py", template: database.py, notify: restart }
-  - { id: host-py, type: file, path: "{{ program }}/host.py", template: host.py, notify: restart }
-  - { id: judge-py, type: file, path: "{{ program }}/judge.py", template: judge.py, notify: restart }
-  - { id: keys-py, type: file, path: "{{ program }}/keys.py", template: keys.py, notify: restart }
-  - { id: main-py, type: file, path: "{{ program }}/main.py", template: main.py, notify: restart }
-  - { id: monitor-py, type: file, path: "{{ program }}/monitor.py", template: monitor.py, notify: restart }
-  - { id: peers-py, type: file, path: "{{ program }}/peers.py", template: peers.py, notify: restart }
-  - { id: provide-py, type: file, path: "{{ program }}/provide.py", template: provide.py, notify: restart }
-  - { id: realms-py, type: file, path: "{{ program }}/realms.py", template: realms.py, notify: restart }
-  - { id: serve-py, type: file, path: "{{ program }}/serve.py", template: serve.py, notify: restart }
-  - { id: server-py, type: file, path: "{{ program }}/server.py", template: server.py, notify: restart }
-  - { id: upgrade-py, type: file, path: "{{ program }}/upgrade.py", template: upgrade.py, notify: restart }
+  #program admin.py adopt.py commands.py compare.py definition.py database.py host.py judge.py keys.py
+  #program main.py monitor.py peers.py provide.py realms.py serve.py server.py upgrade.py
   - { id: command, type: file, path: "{{ command }}", template: command.sh.liquid, mode: "0755" }
 
   # Keycloak reads it again each minute.

@@ -11,15 +11,7 @@ parameters:
     maximum: 65535
     default: 80
     description: TCP port to listen on
-  listenOn:
-    type: string
-    enum: [all, node]
-    default: all
-    description: Listen on all addresses of the host, or only on the node's own (its gossip address)
-  ipv6:
-    type: boolean
-    default: false
-    description: With listenOn all, listen on all IPv6 addresses as well
+  #include shared/web/listen-parameters.yaml
   serverName:
     type: string
     pattern: "^[^;{}]+$"
@@ -54,17 +46,7 @@ parameters:
     expected: a time such as 60s
     default: 60s
     description: How long a backend may be silent while it answers. Websockets and event streams may be silent for an hour
-  trustedProxies:
-    type: array
-    items:
-      type: string
-      pattern: "^(?:(?:(?:25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])(?:\\.(?=[0-9])|(?![0-9.]))){4}(?:/(?:3[0-2]|[12]?[0-9]))?|(?=[0-9A-Fa-f:]*::|(?:[0-9A-Fa-f]+:){7}[0-9A-Fa-f])(?!.*::.*::|.*:::)(?:[0-9A-Fa-f]{0,4}:){2,7}[0-9A-Fa-f]{0,4}(?:/(?:12[0-8]|1[01][0-9]|[1-9]?[0-9]))?)$"
-      expected: an address or a network such as 10.0.0.0/8
-    uniqueItems: true
-    default: []
-    description: >-
-      Addresses and networks of proxies before this service, besides its load balancers in this cluster: what they say of the client is believed, what others say is
-      replaced (X-Forwarded-For, -Proto, -Host, -Port)
+  #include shared/web/proxy-parameters.yaml
   workerProcesses:
     type: string
     pattern: "^(auto|[1-9][0-9]{0,2})$"
@@ -98,64 +80,7 @@ parameters:
     type: string
     default: ""
     description: Directives for the server block, passed on as they are; nginx itself judges them before anything is touched
-  protection:
-    type: object
-    properties:
-      mode:
-        type: string
-        enum: ["off", dry-run, enforce]
-        description: "dry-run refuses nothing, and marks requests over a limit in the access log. Default: dry-run"
-      client:
-        type: object
-        properties:
-          requestsPerSecond: { type: integer, minimum: 1, maximum: 100000, description: "Default: 50" }
-          burst:
-            type: integer
-            minimum: 1
-            maximum: 100000
-            description: "Requests that may come at once. Default: 4 times requestsPerSecond"
-          connections: { type: integer, minimum: 1, maximum: 65535, description: "Default: 200" }
-        additionalProperties: false
-        description: Limits for each IPv4 address or IPv6 /64
-      network:
-        type: object
-        properties:
-          requestsPerSecond: { type: integer, minimum: 1, maximum: 100000, description: "Default: 250" }
-          burst:
-            type: integer
-            minimum: 1
-            maximum: 100000
-            description: "Requests that may come at once. Default: 4 times requestsPerSecond"
-          connections: { type: integer, minimum: 1, maximum: 65535, description: "Default: 1000" }
-        additionalProperties: false
-        description: Limits for each IPv4 /24 or IPv6 /48
-      headerTimeout:
-        type: string
-        pattern: "^[1-9][0-9]{0,3}(ms|s|m)$"
-        expected: a time such as 10s
-        description: "How long a client may take to send a request's headers. Default: 10s"
-      bodyTimeout:
-        type: string
-        pattern: "^[1-9][0-9]{0,3}(ms|s|m)$"
-        expected: a time such as 10s
-        description: "How long a client may be silent while it sends a body. Default: 30s"
-      maxHeaderSize:
-        type: string
-        pattern: "^([1-9]|[12][0-9]|30)k$"
-        expected: a size from 1k to 30k
-        description: "Largest size of a request's URL and headers together. Default: 24k"
-      allow:
-        type: array
-        items:
-          type: string
-          pattern: "^(?:(?:(?:25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])(?:\\.(?=[0-9])|(?![0-9.]))){4}(?:/(?:3[0-2]|[12]?[0-9]))?|(?=[0-9A-Fa-f:]*::|(?:[0-9A-Fa-f]+:){7}[0-9A-Fa-f])(?!.*::.*::|.*:::)(?:[0-9A-Fa-f]{0,4}:){2,7}[0-9A-Fa-f]{0,4}(?:/(?:12[0-8]|1[01][0-9]|[1-9]?[0-9]))?)$"
-          expected: an address or a network such as 10.0.0.0/8
-        uniqueItems: true
-        maxItems: 1000
-        description: Addresses and networks without limits on requests and connections
-    additionalProperties: false
-    default: {}
-    description: Limits against floods and slow clients. Each node counts for itself
+  #include shared/web/protection-parameters.yaml slowBody="be silent while it sends a body"
 
 checks: checks.liquid
 
@@ -168,11 +93,7 @@ variables:
     {%- assign parts = node.address | split: "." %}
     {%- if parts.size == 4 %}127.{{ parts[1] | plus: 128 | modulo: 256 }}.{{ parts[2] }}.{{ parts[3] }}{% else %}127.128.0.1{% endif %}
   keepsSites: "{% if params.keepExistingSites and supervisor == 'systemd' %}yes{% endif %}"
-  config: "{% if supervisor == 'systemd' %}/etc/nginx/nginx.conf{% else %}{{ service.directory }}/nginx.conf{% endif %}"
-  pidFile: "{% if supervisor == 'systemd' %}/run/nginx.pid{% else %}{{ service.directory }}/nginx.pid{% endif %}"
-  # What relative names in the configuration are relative to: Debian's own under systemd.
-  prefix: "{% if supervisor == 'systemd' %}/usr/share/nginx/{% else %}{{ service.directory }}/{% endif %}"
-  logDirectory: "{% if supervisor == 'systemd' %}/var/log/nginx{% else %}{{ service.directory }}{% endif %}"
+  #include shared/nginx/path-variables.yaml
   # The host's own sites keep theirs.
   accessLog: "{{ logDirectory }}/{% if keepsSites != '' %}shoal-{{ service.name }}.access.log{% else %}access.log{% endif %}"
   # Under systemd the workers' own user has to read it: the agent's directory is closed to that user.
@@ -185,41 +106,14 @@ variables:
     {%- elsif keepsSites != '' %}off
     {%- elsif params.serverName contains '(' and params.extraConfig contains '$1' %}off
     {%- else %}dry-run{% endif %}
-  unlimited: "{{ params.protection.allow | default: nil | concat: params.trustedProxies | concat: proxies | uniq | join: ' ' }}"
-  clientRate: "{{ params.protection.client.requestsPerSecond | default: 50 }}"
-  clientBurst: "{% assign usual = clientRate | times: 4 %}{{ params.protection.client.burst | default: usual }}"
-  clientConnections: "{{ params.protection.client.connections | default: 200 }}"
-  networkRate: "{{ params.protection.network.requestsPerSecond | default: 250 }}"
-  networkBurst: "{% assign usual = networkRate | times: 4 %}{{ params.protection.network.burst | default: usual }}"
-  networkConnections: "{{ params.protection.network.connections | default: 1000 }}"
-  headerTimeout: "{{ params.protection.headerTimeout | default: '10s' }}"
-  bodyTimeout: "{{ params.protection.bodyTimeout | default: '30s' }}"
-  maxHeaderSize: "{{ params.protection.maxHeaderSize | default: '24k' }}"
+  #include shared/web/protection-variables.yaml
   # nginx has one switch for the dry run of all its rate limits, and the license's limit must stay in force.
   countsRates: >-
     {%- if protectionMode == "enforce" %}yes
     {%- elsif protectionMode == "dry-run" %}{% unless lease.limits.requestsPerSecond %}yes{% endunless %}{% endif %}
 
 steps:
-  # Debian's unit leaves nginx stopped after a crash, and after a boot at which a name couldn't be resolved.
-  - id: restart
-    type: dropin
-    unit: nginx.service
-    name: shoal
-    content: |
-      [Unit]
-      StartLimitIntervalSec=0
-      [Service]
-      Restart=on-failure
-      RestartSec=2s
-      # The master process replaces a worker that ran out of memory.
-      OOMPolicy=continue
-    notify: nothing
-    when: supervisor == 'systemd'
-  - id: package
-    type: package
-    name: nginx
-    when: supervisor == 'systemd'
+  #include shared/nginx/install-steps.yaml
   - id: selinux-tools
     type: package
     name: policycoreutils-python-utils
@@ -239,78 +133,7 @@ steps:
     type: file
     path: "{{ webRoot }}/index.html"
     content: "{{ params.body }}"
-  # nginx can't bind to all addresses of a port while it listens on one of them, or the other way round. So before listenOn changes, it reloads its present
-  # configuration with both, as sockets that may share the port; the new configuration then keeps the one that it wants.
-  - id: listener
-    type: exec
-    check:
-      - sh
-      - -c
-      - &listener |
-        action=$1 config=$2 wanted=$4 own=$5 agent=$6 ports=$7
-        { read -r pid < "$3" && read -r name < "/proc/$pid/comm"; } 2> /dev/null && [ "$name" = nginx ] || exit 0
-        # Whether the sockets at a port are for "all" addresses or those of the "node". The kernel lists listeners first.
-        held() {
-          ls -l "/proc/$pid/fd" | awk -v port="$(printf %04X "$1")" '
-            function look(table) {
-              getline < table
-              while ((getline < table) > 0 && $4 == "0A") {
-                split($2, at, ":")
-                if (($10 in ours) && at[2] "" == port "") printf "%s ", (at[1] ~ /^0+$/ ? "all" : "node")
-              }
-            }
-            sub(/.*socket:./, "") { sub(/.$/, ""); ours[$0] = 1 }
-            END { look("/proc/net/tcp"); look("/proc/net/tcp6") }
-          '
-        }
-        # Whether each port that is in use has a socket of that kind.
-        has() {
-          for port in $ports; do
-            case " $(held "$port")" in " " | *" $1 "*) ;; *) return 1 ;; esac
-          done
-        }
-        [ "$action" = check ] && { has "$wanted"; exit; }
-        cp -p "$config" "$config.shoal-before" && cp -p "$config" "$config.shoal-both" || exit 1
-        awk -v own="$own" -v agent="$agent" -v ports="$ports" '
-          function both(address) { if (!(address in seen)) { seen[address] = 1; printf "listen %s%s reuseport; ", address, flags } else printf "listen %s%s; ", address, flags }
-          BEGIN { count = split(ports, list, " "); for (i = 1; i <= count; i++) used[list[i]] = 1 }
-          FNR == NR { if ($1 == "listen") present[$2] = 1; next }
-          $1 == "worker_processes" { print "worker_processes 1;"; next }
-          $1 != "listen" { print; next }
-          {
-            line = $0; sub(/; *$/, "", line); sub(/^ *listen +/, "", line)
-            address = line; sub(/ .*/, "", address); flags = substr(line, length(address) + 1)
-            port = address; sub(/.*:/, "", port)
-            if (!(port in used)) { print; next }
-            if (address == agent ":" port) both(address)
-            else if (address == "[::]:" port) { if (own !~ /^\[/) print }
-            else {
-              both(own ":" port); both(port)
-              if (own ~ /^\[/) both("[::]:" port)
-              if (agent != "" && !((agent ":" port ";") in present)) both(agent ":" port)
-            }
-            print ""
-          }
-        ' "$config.shoal-before" "$config.shoal-before" > "$config.shoal-both"
-        mv "$config.shoal-both" "$config"
-        kill -HUP "$pid"
-        for try in 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15 16 17 18 19 20; do
-          has all && has node && break
-          sleep 0.2
-        done
-        mv "$config.shoal-before" "$config"
-        [ "$action" = undo ] && { kill -HUP "$pid"; exit; }
-        has "$wanted" || { echo "nginx can't listen on port $ports of other addresses than before: see its error log"; exit 1; }
-      - listener
-      - check
-      - &config "{{ config }}"
-      - &pid "{{ pidFile }}"
-      - &wanted "{{ params.listenOn }}"
-      - &address "{{ address }}"
-      - &agent "{{ agentAddress }}"
-      - &ports "{{ params.listenPort }}"
-    command: [sh, -c, *listener, listener, move, *config, *pid, *wanted, *address, *agent, *ports]
-    undo: [sh, -c, *listener, listener, undo, *config, *pid, *wanted, *address, *agent, *ports]
+  #include shared/nginx/listener-step.yaml agent="{{ agentAddress }}" ports="{{ params.listenPort }}"
   - id: config
     type: file
     path: "{{ config }}"

@@ -189,19 +189,7 @@ variables:
     ProtectSystem=full
 
 steps:
-  # A file, because a plan on the nodes runs its validation.
-  - id: supported
-    type: file
-    path: "{{ service.directory }}/requirements"
-    content: "The blueprint openldap needs systemd, apt, and Python 3.10 or later.\n"
-    validate:
-      - sh
-      - -c
-      - >-
-        test "$0" = systemd && test -x /usr/bin/apt-get &&
-        ! /usr/bin/python3 -V 2>&1 | grep -q '^Python 3\.[0-9]\.' || { cat "$1"; exit 1; }
-      - "{{ supervisor }}"
-      - "{{ staged }}"
+  #include shared/python/supported-step.yaml name="openldap"
   - { id: user, type: user, name: openldap, system: true, home: /var/lib/ldap }
   # Debian's package would start a server of its own. One that a host already has isn't affected.
   - id: no-packaged-server
@@ -227,90 +215,10 @@ steps:
   - { id: backups, type: directory, path: "{{ backups }}", mode: "0700", when: params.backupDirectory == '' }
   - { id: config, type: directory, path: "{{ config }}" }
   - { id: program, type: directory, path: "{{ program }}" }
-  - {
-      id: agreements-py,
-      type: file,
-      path: "{{ program }}/agreements.py",
-      template: agreements.py,
-      notify: restart,
-    }
-  - { id: cleaner-py, type: file, path: "{{ program }}/cleaner.py", template: cleaner.py, notify: restart }
-  - { id: commands-py, type: file, path: "{{ program }}/commands.py", template: commands.py, notify: restart }
-  - { id: compare-py, type: file, path: "{{ program }}/compare.py", template: compare.py, notify: restart }
-  - {
-      id: conflicts-py,
-      type: file,
-      path: "{{ program }}/conflicts.py",
-      template: conflicts.py,
-      notify: restart,
-    }
-  - { id: contacts-py, type: file, path: "{{ program }}/contacts.py", template: contacts.py, notify: restart }
-  - {
-      id: directory-py,
-      type: file,
-      path: "{{ program }}/directory.py",
-      template: directory.py,
-      notify: restart,
-    }
-  - {
-      id: first-data-py,
-      type: file,
-      path: "{{ program }}/first_data.py",
-      template: first_data.py,
-      notify: restart,
-    }
-  - { id: foreign-py, type: file, path: "{{ program }}/foreign.py", template: foreign.py, notify: restart }
-  - {
-      id: importing-py,
-      type: file,
-      path: "{{ program }}/importing.py",
-      template: importing.py,
-      notify: restart,
-    }
-  - { id: judge-py, type: file, path: "{{ program }}/judge.py", template: judge.py, notify: restart }
-  - id: kit-backups-py
-    type: file
-    path: "{{ program }}/kit_backups.py"
-    template: kit_backups.py
-    notify: restart
-  - id: kit-command-py
-    type: file
-    path: "{{ program }}/kit_command.py"
-    template: kit_command.py
-    notify: restart
-  - { id: kit-host-py, type: file, path: "{{ program }}/kit_host.py", template: kit_host.py, notify: restart }
-  - { id: kit-http-py, type: file, path: "{{ program }}/kit_http.py", template: kit_http.py, notify: restart }
-  - id: kit-monitor-py
-    type: file
-    path: "{{ program }}/kit_monitor.py"
-    template: kit_monitor.py
-    notify: restart
-  - {
-      id: kit-peers-py,
-      type: file,
-      path: "{{ program }}/kit_peers.py",
-      template: kit_peers.py,
-      notify: restart,
-    }
-  - {
-      id: ldif-text-py,
-      type: file,
-      path: "{{ program }}/ldif_text.py",
-      template: ldif_text.py,
-      notify: restart,
-    }
-  - { id: main-py, type: file, path: "{{ program }}/main.py", template: main.py, notify: restart }
-  - { id: monitor-py, type: file, path: "{{ program }}/monitor.py", template: monitor.py, notify: restart }
-  - { id: node-py, type: file, path: "{{ program }}/node.py", template: node.py, notify: restart }
-  - { id: server-py, type: file, path: "{{ program }}/server.py", template: server.py, notify: restart }
-  - {
-      id: slapd-conf-py,
-      type: file,
-      path: "{{ program }}/slapd_conf.py",
-      template: slapd_conf.py,
-      notify: restart,
-    }
-  - { id: tools-py, type: file, path: "{{ program }}/tools.py", template: tools.py, notify: restart }
+  #program agreements.py cleaner.py commands.py compare.py conflicts.py contacts.py directory.py
+  #program first_data.py foreign.py importing.py judge.py kit_backups.py kit_command.py kit_host.py
+  #program kit_http.py kit_monitor.py kit_peers.py ldif_text.py main.py monitor.py node.py server.py
+  #program slapd_conf.py tools.py
 
   - id: certificate
     type: file

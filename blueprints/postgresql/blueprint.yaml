@@ -177,19 +177,7 @@ variables:
   twoBackslashes: \\
 
 steps:
-  # A file, because a plan on the nodes runs its validation.
-  - id: supported
-    type: file
-    path: "{{ service.directory }}/requirements"
-    content: "The blueprint postgresql needs systemd, apt, and Python 3.10 or later.\n"
-    validate:
-      - sh
-      - -c
-      - >-
-        test "$0" = systemd && test -x /usr/bin/apt-get &&
-        ! /usr/bin/python3 -V 2>&1 | grep -q '^Python 3\.[0-9]\.' || { cat "$1"; exit 1; }
-      - "{{ supervisor }}"
-      - "{{ staged }}"
+  #include shared/python/supported-step.yaml name="postgresql"
   # The package creates it too, but files are checked before anything is installed.
   - { id: user, type: user, name: postgres, system: true, home: /var/lib/postgresql, shell: /bin/bash }
   # Debian's packages would start servers of their own. Those that a host already has aren't affected.
@@ -220,37 +208,8 @@ steps:
   - { id: home, type: directory, path: "{{ home }}", owner: postgres, group: postgres, mode: "0700" }
   - { id: config, type: directory, path: "{{ config }}" }
   - { id: program, type: directory, path: "{{ program }}" }
-  - { id: judge-py, type: file, path: "{{ program }}/judge.py", template: judge.py, notify: restart }
-  - { id: host-py, type: file, path: "{{ program }}/host.py", template: host.py, notify: restart }
-  - { id: api-py, type: file, path: "{{ program }}/api.py", template: api.py, notify: restart }
-  - { id: database-py, type: file, path: "{{ program }}/database.py", template: database.py, notify: restart }
-  - { id: backups-py, type: file, path: "{{ program }}/backups.py", template: backups.py, notify: restart }
-  - {
-      id: first-data-py,
-      type: file,
-      path: "{{ program }}/first_data.py",
-      template: first_data.py,
-      notify: restart,
-    }
-  - {
-      id: membership-py,
-      type: file,
-      path: "{{ program }}/membership.py",
-      template: membership.py,
-      notify: restart,
-    }
-  - {
-      id: switchover-py,
-      type: file,
-      path: "{{ program }}/switchover.py",
-      template: switchover.py,
-      notify: restart,
-    }
-  - { id: monitor-py, type: file, path: "{{ program }}/monitor.py", template: monitor.py, notify: restart }
-  - { id: serve-py, type: file, path: "{{ program }}/serve.py", template: serve.py, notify: restart }
-  - { id: start-py, type: file, path: "{{ program }}/start.py", template: start.py, notify: restart }
-  - { id: commands-py, type: file, path: "{{ program }}/commands.py", template: commands.py, notify: restart }
-  - { id: main-py, type: file, path: "{{ program }}/main.py", template: main.py, notify: restart }
+  #program judge.py host.py api.py database.py backups.py first_data.py membership.py switchover.py
+  #program monitor.py serve.py start.py commands.py main.py
   - { id: command, type: file, path: "{{ command }}", template: command.sh.liquid, mode: "0755" }
 
   - id: certificate

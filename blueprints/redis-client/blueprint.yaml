@@ -58,40 +58,13 @@ variables:
   monitor: http://127.0.0.1:{{ params.healthPort }}
 
 steps:
-  # A file, because a plan on the nodes runs its validation.
-  - id: supported
-    type: file
-    path: "{{ service.directory }}/requirements"
-    content: "The blueprint redis-client needs systemd, apt, and Python 3.10 or later.\n"
-    validate:
-      - sh
-      - -c
-      - >-
-        test "$0" = systemd && test -x /usr/bin/apt-get &&
-        ! /usr/bin/python3 -V 2>&1 | grep -q '^Python 3\.[0-9]\.' || { cat "$1"; exit 1; }
-      - "{{ supervisor }}"
-      - "{{ staged }}"
+  #include shared/python/supported-step.yaml name="redis-client"
   - { id: python, type: package, name: python3 }
   - { id: stunnel, type: package, name: stunnel4 }
   - { id: user, type: user, name: redis-client, system: true }
   - { id: config, type: directory, path: "{{ config }}" }
   - { id: program, type: directory, path: "{{ program }}" }
-  - { id: kit-host-py, type: file, path: "{{ program }}/kit_host.py", template: kit_host.py, notify: restart }
-  - { id: kit-http-py, type: file, path: "{{ program }}/kit_http.py", template: kit_http.py, notify: restart }
-  - {
-      id: kit-monitor-py,
-      type: file,
-      path: "{{ program }}/kit_monitor.py",
-      template: kit_monitor.py,
-      notify: restart,
-    }
-  - {
-      id: redis-tunnel-py,
-      type: file,
-      path: "{{ program }}/redis_tunnel.py",
-      template: redis_tunnel.py,
-      notify: restart,
-    }
+  #program kit_host.py kit_http.py kit_monitor.py redis_tunnel.py
   - {
       id: authority,
       type: file,

@@ -120,19 +120,7 @@ variables:
   monitor: http://{{ host }}:{{ params.healthPort }}
 
 steps:
-  # A file, because a plan on the nodes runs its validation.
-  - id: supported
-    type: file
-    path: "{{ service.directory }}/requirements"
-    content: "The blueprint redis needs systemd, apt, and Python 3.10 or later.\n"
-    validate:
-      - sh
-      - -c
-      - >-
-        test "$0" = systemd && test -x /usr/bin/apt-get &&
-        ! /usr/bin/python3 -V 2>&1 | grep -q '^Python 3\.[0-9]\.' || { cat "$1"; exit 1; }
-      - "{{ supervisor }}"
-      - "{{ staged }}"
+  #include shared/python/supported-step.yaml name="redis"
   - id: name
     type: exec
     check:
@@ -169,59 +157,9 @@ steps:
     }
   - { id: config, type: directory, path: "{{ config }}" }
   - { id: program, type: directory, path: "{{ program }}" }
-  - {
-      id: kit-backups-py,
-      type: file,
-      path: "{{ program }}/kit_backups.py",
-      template: kit_backups.py,
-      notify: restart,
-    }
-  - {
-      id: kit-command-py,
-      type: file,
-      path: "{{ program }}/kit_command.py",
-      template: kit_command.py,
-      notify: restart,
-    }
-  - { id: kit-host-py, type: file, path: "{{ program }}/kit_host.py", template: kit_host.py, notify: restart }
-  - { id: kit-http-py, type: file, path: "{{ program }}/kit_http.py", template: kit_http.py, notify: restart }
-  - {
-      id: kit-monitor-py,
-      type: file,
-      path: "{{ program }}/kit_monitor.py",
-      template: kit_monitor.py,
-      notify: restart,
-    }
-  - {
-      id: kit-peers-py,
-      type: file,
-      path: "{{ program }}/kit_peers.py",
-      template: kit_peers.py,
-      notify: restart,
-    }
-  - {
-      id: redis-tunnel-py,
-      type: file,
-      path: "{{ program }}/redis_tunnel.py",
-      template: redis_tunnel.py,
-      notify: restart,
-    }
-  - { id: backups-py, type: file, path: "{{ program }}/backups.py", template: backups.py, notify: restart }
-  - { id: group-py, type: file, path: "{{ program }}/group.py", template: group.py, notify: restart }
-  - { id: judge-py, type: file, path: "{{ program }}/judge.py", template: judge.py, notify: restart }
-  - { id: local-py, type: file, path: "{{ program }}/local.py", template: local.py, notify: restart }
-  - { id: main-py, type: file, path: "{{ program }}/main.py", template: main.py, notify: restart }
-  - { id: monitor-py, type: file, path: "{{ program }}/monitor.py", template: monitor.py, notify: restart }
-  - { id: node-py, type: file, path: "{{ program }}/node.py", template: node.py, notify: restart }
-  - { id: sentinel-py, type: file, path: "{{ program }}/sentinel.py", template: sentinel.py, notify: restart }
-  - { id: start-py, type: file, path: "{{ program }}/start.py", template: start.py, notify: restart }
-  - {
-      id: switchover-py,
-      type: file,
-      path: "{{ program }}/switchover.py",
-      template: switchover.py,
-      notify: restart,
-    }
+  #program kit_backups.py kit_command.py kit_host.py kit_http.py kit_monitor.py kit_peers.py redis_tunnel.py
+  #program backups.py group.py judge.py local.py main.py monitor.py node.py sentinel.py start.py
+  #program switchover.py
   - { id: command, type: file, path: "{{ command }}", template: command.sh.liquid, mode: "0755" }
 
   - {

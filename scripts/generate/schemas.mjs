@@ -13,6 +13,7 @@ execFileSync(join(root, 'node_modules/.bin/tsc'), ['-b', 'packages/agent', 'pack
   cwd: root,
   stdio: ['ignore', 'inherit', 'inherit'],
 });
+await import('./blueprints.mjs');
 const common = await import(join(root, 'packages/common/dist/index.js'));
 const { ownKeywords } = await import(join(root, 'packages/common/dist/base/config/validator.js'));
 const agent = await import(join(root, 'packages/agent/dist/host/config.js'));
@@ -149,7 +150,7 @@ function underEachName([name, schema]) {
 
 /** The parameters of the newest version of each built-in blueprint, and what a service of it may set. */
 async function builtins() {
-  const set = await common.loadBlueprints([join(root, 'blueprints')]);
+  const set = await common.loadBlueprints([join(root, '.blueprints')]);
   const names = [...new Set(set.list().map(({ name }) => name))];
   const defs = {};
   const branches = [];

@@ -3,7 +3,7 @@ import { bundle } from './bundle.mjs';
 
 /** Directories that Shoal reads while it runs: their names in `share` beside the program, and where they are in the repository. */
 export const sharedDirectories = {
-  blueprints: 'blueprints',
+  blueprints: '.blueprints',
   'examples/blueprints': 'examples/blueprints',
   'docs/schemas': 'docs/schemas',
   console: 'packages/console/dist',

@@ -34,10 +34,7 @@ export async function stageCommand({ directory, version, licenseKeys }) {
   );
   put(`${library}/keep-package.sh`, keepPackageScript);
   compileOnce(node, join(tree, library));
-  cpSync(join(root, 'blueprints'), join(tree, 'usr/share/shoal/blueprints'), {
-    recursive: true,
-    dereference: true,
-  });
+  cpSync(join(root, '.blueprints'), join(tree, 'usr/share/shoal/blueprints'), { recursive: true });
   const completion = bashCompletion(node, join(tree, library, 'shoal.cjs'));
   if (completion !== undefined) put('usr/share/bash-completion/completions/shoal', completion);
   put('usr/share/doc/shoal/copyright', `${notices(inside)}\n${'-'.repeat(78)}\n\n${nodeNotice(runtime)}`);

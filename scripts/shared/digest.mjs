@@ -3,7 +3,7 @@ import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 
 /** What is made and not written. */
-const made = new Set(['node_modules', 'dist', '.tap', '.checked.json']);
+const made = new Set(['node_modules', 'dist', '.tap']);
 
 /**
  * A digest of the files at and below `paths`, which are relative to `root`, with their names: the same wherever `root` is. Paths

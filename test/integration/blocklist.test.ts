@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { loadBlueprints } from '@shoal/common';
+import { builtinBlueprintsDir, loadBlueprints } from '@shoal/common';
 import { needs } from '@shoal/common/testing/needs';
 import t from 'tap';
 import { checkedSpec } from './checked-spec.js';
@@ -8,7 +8,7 @@ import { python } from './python.js';
 // What needs no hosts. The lab runs nftables and CrowdSec: test/lab/subjects/protection/protection-blocklist.test.ts.
 
 const root = join(import.meta.dirname, '../../..');
-const blueprints = await loadBlueprints([join(root, 'blueprints')]);
+const blueprints = await loadBlueprints([builtinBlueprintsDir()]);
 const nodes = [{ name: 'a', site: 'here' }];
 
 async function check(params: string): Promise<void> {

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { loadBlueprints } from '@shoal/common';
+import { builtinBlueprintsDir, loadBlueprints } from '@shoal/common';
 import { needs } from '@shoal/common/testing/needs';
 import t from 'tap';
 import { checkedSpec } from './checked-spec.js';
@@ -8,7 +8,7 @@ import { python } from './python.js';
 // What needs no hosts. The lab has whole sites: test/lab/subjects/protection/protection-sites.test.ts.
 
 const root = join(import.meta.dirname, '../../..');
-const blueprints = await loadBlueprints([join(root, 'blueprints')]);
+const blueprints = await loadBlueprints([builtinBlueprintsDir()]);
 const nodes = [{ name: 'a', site: 'east' }];
 const hook = { service: 'dns', names: ['www.shop.test'], command: '/bin/hook' };
 const bind = { command: '', servers: ['192.0.2.53'], zone: 'shop.test', keyName: 'k', secret: 'abcd' };

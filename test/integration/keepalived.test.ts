@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { loadBlueprints } from '@shoal/common';
+import { builtinBlueprintsDir, loadBlueprints } from '@shoal/common';
 import { needs } from '@shoal/common/testing/needs';
 import t from 'tap';
 import { checkedSpec } from './checked-spec.js';
@@ -8,7 +8,7 @@ import { python } from './python.js';
 // What needs no hosts. The lab runs the real programs: test/lab/subjects/protection/alone/protection-address.test.ts.
 
 const root = join(import.meta.dirname, '../../..');
-const blueprints = await loadBlueprints([join(root, 'blueprints')]);
+const blueprints = await loadBlueprints([builtinBlueprintsDir()]);
 const nodes = ['a', 'b'].map((name) => ({ name, site: 'here' }));
 
 async function check(params: string): Promise<void> {

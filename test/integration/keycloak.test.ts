@@ -1,6 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { loadBlueprints, parseSpec, parseYaml, runBlueprintChecks, type ShoalError } from '@shoal/common';
+import {
+  builtinBlueprintsDir,
+  loadBlueprints,
+  parseSpec,
+  parseYaml,
+  runBlueprintChecks,
+  type ShoalError,
+} from '@shoal/common';
 import { needs } from '@shoal/common/testing/needs';
 import t from 'tap';
 import { python } from './python.js';
@@ -8,7 +15,7 @@ import { python } from './python.js';
 // What needs no hosts. The lab runs the real programs: test/lab/subjects/identity/alone/identity-keycloak.test.ts.
 
 const root = join(import.meta.dirname, '../../..');
-const blueprints = await loadBlueprints([join(root, 'blueprints')]);
+const blueprints = await loadBlueprints([builtinBlueprintsDir()]);
 const example = readFileSync(join(root, 'examples/identity-cluster/cluster.yaml'), 'utf8');
 const nodes = ['node1', 'node2', 'node3'].map((name) => ({ name, site: 'here' }));
 

@@ -28,8 +28,8 @@ t.test('it has all names that the programs import', { skip: needs('oldest-python
     );
     return stdout + stderr;
   };
-  const newest = readdirSync(join(import.meta.dirname, '../../../blueprints')).filter(
-    (name) => !/\d$/.test(name),
+  const newest = readdirSync(join(import.meta.dirname, '../../../.blueprints')).filter(
+    (name) => !/^\.|\d$/.test(name),
   );
   for (const blueprint of newest) t.equal(missingIn(blueprint), '', blueprint);
   t.match(missingIn('keepalived-1.0.0'), /(?=.*datetime\.UTC)(?=.*sys\.exception)/s);

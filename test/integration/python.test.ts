@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { needs } from '@shoal/common/testing/needs';
 import t from 'tap';
@@ -9,9 +9,14 @@ import { newPython, oldPython, pythonFaults } from './python-checks.js';
 const root = join(import.meta.dirname, '../../..');
 
 t.test('all Python passes pyflakes', { skip: needs('python3', 'pyflakes') }, async (t) => {
-  const folders = ['blueprints', 'blueprint-kit', 'test/lab', 'test/integration'].map((folder) =>
-    join(root, folder),
-  );
+  // Released programs are templates, and may have Liquid in them.
+  const sources = readdirSync(join(root, 'blueprints')).filter((name) => !/^released$|\.md$/.test(name));
+  const folders = [
+    ...sources.map((name) => `blueprints/${name}`),
+    'blueprint-kit',
+    'test/lab',
+    'test/integration',
+  ].map((folder) => join(root, folder));
   const { status, stdout, stderr } = python(['-m', 'pyflakes', ...folders]);
   t.equal(status, 0, `${stdout}${stderr}`);
 });
@@ -41,7 +46,7 @@ t.test('the checks find faults in new files, and only there', { skip }, async (t
     'ignored.py': 'import os\n',
     blueprints: {
       redis: {
-        templates: {
+        program: {
           // The path of an old file.
           'judge.py': `import os\nCOUNT: int = ''\n${untyped}`,
           'good.py': 'import judge\n\nprint(judge.double(1))\n',
@@ -51,7 +56,8 @@ t.test('the checks find faults in new files, and only there', { skip }, async (t
           'untyped.py': untyped,
         },
       },
-      'redis-0.0.1': { templates: { 'main.py': readFileSync(join(root, 'blueprint-kit/1/kit_host.py')) } },
+      copy: { program: { 'main.py': readFileSync(join(root, 'blueprint-kit/1/kit_host.py')) } },
+      released: { 'redis-0.0.1': { templates: { 'main.py': 'import os\n' } } },
     },
     test: { 'helper.py': untyped, 'unused.py': 'import os\n' },
   });
@@ -59,7 +65,7 @@ t.test('the checks find faults in new files, and only there', { skip }, async (t
   execFileSync('git', ['add', 'test'], { cwd });
   t.same(newPython(cwd), [
     ...['good', 'layout', 'lint', 'untyped', 'wrong_type'].map(
-      (name) => `blueprints/redis/templates/${name}.py`,
+      (name) => `blueprints/redis/program/${name}.py`,
     ),
     'test/helper.py',
     'test/unused.py',

@@ -4,14 +4,15 @@ import { installed, type NeedName } from '@shoal/common/testing/needs';
 
 /**
  * Runs Debian's Python, or with `SHOAL_TEST_PYTHON=oldest` Python 3.10, after the words of `wrapper`. It can import the
- * program of this blueprint, and the kit.
+ * program of this blueprint (`NAME` or `NAME-VERSION`), and the kit.
  */
 export function python(
   args: readonly string[],
   blueprint = '',
   wrapper: readonly string[] = [],
 ): { status: number | null; stdout: string; stderr: string } {
-  const folders = [join('blueprints', blueprint, 'templates'), 'blueprint-kit/2', 'blueprint-kit/1'];
+  const program = /\d$/.test(blueprint) ? `released/${blueprint}/templates` : `${blueprint}/program`;
+  const folders = [join('blueprints', program), 'blueprint-kit/2', 'blueprint-kit/1'];
   const interpreter =
     process.env['SHOAL_TEST_PYTHON'] === 'oldest'
       ? installed<{ python3: string }>('oldest-python').python3
@@ -19,8 +20,8 @@ export function python(
   const env = {
     PYTHONPATH: folders.map((folder) => join(import.meta.dirname, '../../..', folder)).join(':'),
   };
-  const [program = '', ...rest] = [...wrapper, interpreter, '-B', ...args];
-  return spawnSync(program, rest, { encoding: 'utf8', env });
+  const [command = '', ...rest] = [...wrapper, interpreter, '-B', ...args];
+  return spawnSync(command, rest, { encoding: 'utf8', env });
 }
 
 /** What `pythonOnNodes` needs. */

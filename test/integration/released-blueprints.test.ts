@@ -1,15 +1,17 @@
 import { createHash } from 'node:crypto';
-import { appendFileSync, readdirSync, readFileSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { appendFileSync, cpSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { join, relative } from 'node:path';
+import { builtinBlueprintsDir } from '@shoal/common';
 import t from 'tap';
 import { parse } from 'yaml';
 
-// Released versions of the built-in blueprints and of the kit never change. At a release, add the new ones with:
+// Released versions of the built-in blueprints and of the kit never change. At a release, freeze and list the new ones:
 //   node test/dist/integration/released-blueprints.test.js --release
 
 const root = join(import.meta.dirname, '../../..');
 const list = 'test/integration/released/blueprints.txt';
 const kit = 'blueprint-kit';
+const frozen = 'blueprints/released';
 
 const sha256 = (content: string | Buffer): string => createHash('sha256').update(content).digest('hex');
 
@@ -32,12 +34,12 @@ function foldersIn(parent: string): string[] {
 }
 
 function versionIn(folder: string, name: string, version: string) {
-  return { folder, name, id: `${name}@${version}`, digest: sha256(sumsOf(folder).join('')) };
+  return { folder, name, version, id: `${name}@${version}`, digest: sha256(sumsOf(folder).join('')) };
 }
 
 const present = [
   ...foldersIn(kit).map((folder) => versionIn(folder, kit, folder.slice(kit.length + 1))),
-  ...foldersIn('blueprints').map((folder) => {
+  ...[frozen, relative(root, builtinBlueprintsDir())].flatMap(foldersIn).map((folder) => {
     const { name, version } = parse(readFileSync(join(root, folder, 'blueprint.yaml'), 'utf8'));
     return versionIn(folder, name, version);
   }),
@@ -50,15 +52,15 @@ const unreleased = present.filter(({ id }) => !released.some(([known]) => known 
 
 const changed = released.flatMap(([id, digest]) => {
   const found = present.filter((one) => one.id === id);
-  if (found.length === 0)
-    return `${id} is released, but no folder has it. Restore it: a blueprint as blueprints/NAME-VERSION/, the kit as ${kit}/NUMBER/.`;
+  if (!found.some(({ folder }) => folder.startsWith(kit) || folder.startsWith(frozen)))
+    return `${id} is released, but no folder has it. Restore it: a blueprint as ${frozen}/NAME-VERSION/, the kit as ${kit}/NUMBER/.`;
   return found
     .filter((one) => one.digest !== digest)
     .map(({ folder, name }) => {
       const advice =
         name === kit
           ? 'make it in a copy with the next number'
-          : `make it in the next version: if blueprints/${name}/ is released, copy it to blueprints/${name}-VERSION/ with cp -a, then raise its version`;
+          : `make it in blueprints/${name}/, with a new version`;
       return `${id} is released, but a file in ${folder}/ (or one that it links to) was changed, added or removed. Undo the change, and ${advice}. Don't edit ${list}.`;
     });
 });
@@ -73,6 +75,8 @@ t.same(changed, [], 'released versions are unchanged');
 t.same(surplus, [], 'each blueprint and the kit have at most one unreleased version');
 
 if (process.argv.includes('--release') && t.passing()) {
+  for (const { folder, name, version } of unreleased.filter((one) => one.name !== kit))
+    cpSync(join(root, folder), join(root, frozen, `${name}-${version}`), { recursive: true });
   appendFileSync(join(root, list), unreleased.map(({ id, digest }) => `${id} ${digest}\n`).join(''));
   t.comment(`added to ${list}: ${unreleased.map(({ id }) => id).join(', ') || 'nothing'}`);
 }

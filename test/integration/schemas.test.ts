@@ -75,7 +75,7 @@ t.test('every example fits its schema', async (t) => {
       t.strictSame(faults('cluster', parse(read(`deploy/examples/${file}`))), [], file);
   for (const name of ['agent', 'controller'] as const)
     t.strictSame(faults(name, parse(read(`deploy/config/${name}.yaml`)) ?? {}), [], name);
-  for (const parent of ['blueprints', 'examples/blueprints'])
+  for (const parent of ['.blueprints', 'examples/blueprints'])
     for (const entry of readdirSync(join(root, parent), { withFileTypes: true }))
       if (entry.isDirectory())
         t.strictSame(

@@ -40,6 +40,24 @@ t.test('a change selects the labs of its subject, and no others', async (t) => {
   t.notOk(operating.includes('rollout-crash'));
 });
 
+t.test('a shared fragment selects the labs of each blueprint that includes it', async (t) => {
+  const sources = readdirSync(join(root, 'blueprints'), { recursive: true, encoding: 'utf8' });
+  const uses = sources
+    .filter((path) => /\.(yaml|liquid)$/.test(path))
+    .flatMap((path) => {
+      const fragments = readFileSync(join(root, 'blueprints', path), 'utf8').match(
+        /(?<=#include )shared\/\S+/g,
+      );
+      return (fragments ?? []).map((fragment) => ({ path, fragment }));
+    });
+  t.ok(uses.length > 0);
+  for (const { path, fragment } of uses) {
+    const selected = labFor(`blueprints/${fragment}`);
+    const missing = labFor(`blueprints/${path}`).filter((name) => !selected.includes(name));
+    t.strictSame(missing, [], `${fragment} in ${path}`);
+  }
+});
+
 t.test('every declared path exists', async (t) => {
   const exists = (prefix: string): boolean => {
     const folder = join(root, dirname(`${prefix}x`));

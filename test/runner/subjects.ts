@@ -196,7 +196,7 @@ export const subjects: readonly Subject[] = [
     [integration('released-blueprints. schemas.'), agent('converge/families. converge/trial-render.')],
   ),
   subject(
-    [blueprints('nginx haproxy'), ['bench/routing']],
+    [blueprints('nginx haproxy shared/web/ shared/nginx/ shared/balancers/'), ['bench/routing']],
     [
       lab('edge/ rollouts/alone/rolling-change. protection/alone/'),
       lab('membership/alone/gateway-loss. observe/traffic. license/lease. rollouts/cluster.'),
@@ -223,7 +223,7 @@ export const subjects: readonly Subject[] = [
   ),
   subject(
     [
-      blueprints('blocklist/ keepalived/ dns-failover/'),
+      blueprints('blocklist/ keepalived/ dns-failover/ shared/python/'),
       controller('edge/bans/ edge/under-attack/'),
       ['blueprint-kit/'],
     ],
@@ -231,7 +231,7 @@ export const subjects: readonly Subject[] = [
   ),
   subject(
     [
-      blueprints('keycloak/ jwks/'),
+      blueprints('keycloak/ jwks/ shared/python/'),
       controller('records/signing-keys/ fleet/key-rotation/'),
       ['examples/identity-cluster/'],
       ['test/lab/cluster/keycloak-realms.py'],
@@ -243,11 +243,11 @@ export const subjects: readonly Subject[] = [
     ],
   ),
   subject(
-    [blueprints('postgresql/')],
+    [blueprints('postgresql/ shared/python/')],
     [lab('identity/ safety/safety-postgresql.'), integration('postgresql. python.')],
   ),
   subject(
-    [blueprints('redis'), ['blueprint-kit/']],
+    [blueprints('redis shared/python/'), ['blueprint-kit/']],
     [
       lab('directory/directory-redis. directory/directory-cluster. outside/outside-redis.'),
       lab('safety/safety-redis.'),
@@ -255,14 +255,14 @@ export const subjects: readonly Subject[] = [
     ],
   ),
   subject(
-    [blueprints('openldap'), ['blueprint-kit/']],
+    [blueprints('openldap shared/python/'), ['blueprint-kit/']],
     [
       lab('directory/directory-openldap. directory/directory-cluster. safety/safety-directory.'),
       integration('openldap. openldap-servers. python.'),
     ],
   ),
   subject(
-    [blueprints('files/'), ['blueprint-kit/']],
+    [blueprints('files/ shared/python/'), ['blueprint-kit/']],
     [
       lab('directory/directory-files. directory/directory-cluster. safety/safety-directory.'),
       integration('files. files-nodes. python.'),

@@ -101,7 +101,6 @@ export * from './model/blueprint/blueprint-directory.js';
 export * from './model/blueprint/blueprint-files.js';
 export { blueprintSchema } from './model/blueprint/blueprint-schema.js';
 export * from './model/blueprint/blueprint-set.js';
-export { type CheckedBlueprints, checkedFile, digestOfTexts } from './model/blueprint/checked-blueprints.js';
 export * from './model/blueprint/lint-blueprint.js';
 export * from './model/blueprint/load-blueprints.js';
 export { withReferencesAsText } from './model/blueprint/parameters.js';

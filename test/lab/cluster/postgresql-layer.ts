@@ -5,7 +5,7 @@ import { ensureDatabaseLayer, ensurePreinstalledLayers } from '../machine/reposi
 
 /** Layers in which the packages of the blueprint `postgresql` are installed. */
 export async function ensurePostgresqlLayers(suite?: Suite): Promise<string> {
-  const file = join(import.meta.dirname, '../../../../blueprints/postgresql/blueprint.yaml');
+  const file = join(import.meta.dirname, '../../../../.blueprints/postgresql/blueprint.yaml');
   const packages =
     readFileSync(file, 'utf8').match(/(?<=type: package, name: )[a-z0-9-]+(?= }|, when: .*== 0)/g) ?? [];
   const units = ['etcd', 'patroni'];

@@ -2,16 +2,22 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import type { Manifest, MemberView, Params } from '@shoal/common';
-import { certificateUses, checkSpec, compileManifest, loadBlueprints, parseYaml } from '@shoal/common';
+import {
+  builtinBlueprintsDir,
+  certificateUses,
+  checkSpec,
+  compileManifest,
+  loadBlueprints,
+  parseYaml,
+} from '@shoal/common';
 import type { NeedName } from '@shoal/common/testing/needs';
 import { until } from '@shoal/common/testing/until';
 import { ask } from './backend.test.support.js';
 import type { TestCase, TestHost } from './harness.test.support.js';
 import { member } from './harness.test.support.js';
 
-const blueprints = await loadBlueprints([fileURLToPath(new URL('../../../../blueprints', import.meta.url))]);
+const blueprints = await loadBlueprints([builtinBlueprintsDir()]);
 /** The blueprints of load balancers. */
 export const balancers = ['nginx-lb', 'haproxy'] as const;
 /** One of them. */

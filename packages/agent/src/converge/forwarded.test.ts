@@ -1,8 +1,7 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import { createServer } from 'node:http';
-import { fileURLToPath } from 'node:url';
 import type { Manifest, NodeSelector, Params } from '@shoal/common';
-import { compileManifest, loadBlueprints } from '@shoal/common';
+import { builtinBlueprintsDir, compileManifest, loadBlueprints } from '@shoal/common';
 import { needs } from '@shoal/common/testing/needs';
 import { t } from 'tap';
 import { ask } from './backend.test.support.js';
@@ -11,7 +10,7 @@ import { startHost, type TestCase } from './harness.test.support.js';
 
 // What applications are told of the client, behind one proxy or several, with the real programs.
 
-const blueprints = await loadBlueprints([fileURLToPath(new URL('../../../../blueprints', import.meta.url))]);
+const blueprints = await loadBlueprints([builtinBlueprintsDir()]);
 const skip = needs('haproxy', 'nginx');
 
 interface Service {

@@ -1,9 +1,9 @@
 import { spawnSync } from 'node:child_process';
 import { chmodSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import type { Params } from '@shoal/common';
 import {
+  builtinBlueprintsDir,
   checkSpec,
   failedChecks,
   formatProblems,
@@ -16,8 +16,7 @@ import { t } from 'tap';
 import { endpoint, krakendManifest } from './krakend.test.support.js';
 import { renderManifest } from './render/render-manifest.js';
 
-const root = fileURLToPath(new URL('../../../../', import.meta.url));
-const blueprints = await loadBlueprints([join(root, 'blueprints')]);
+const blueprints = await loadBlueprints([builtinBlueprintsDir()]);
 
 /** What the blueprint makes of parameters. */
 async function rendered(

@@ -3,9 +3,8 @@ import { writeFileSync } from 'node:fs';
 import { createServer, type IncomingMessage, type Server } from 'node:http';
 import { connect, type Socket } from 'node:net';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import type { Manifest, Params } from '@shoal/common';
-import { compileManifest, loadBlueprints } from '@shoal/common';
+import { builtinBlueprintsDir, compileManifest, loadBlueprints } from '@shoal/common';
 import { needs } from '@shoal/common/testing/needs';
 import { type Test, t } from 'tap';
 import { ask } from './backend.test.support.js';
@@ -15,7 +14,7 @@ import { callGrpc, certificateFor, grpcBackend } from './http2.test.support.js';
 
 // The blueprint nginx with the real program, before applications as people run them.
 
-const blueprints = await loadBlueprints([fileURLToPath(new URL('../../../../blueprints', import.meta.url))]);
+const blueprints = await loadBlueprints([builtinBlueprintsDir()]);
 const skip = needs('nginx');
 /** No other test has it: listening on all addresses needs it to be free on each of them. */
 const port = 18510;

@@ -1,6 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import {
   type BlueprintSet,
+  builtinBlueprintsDir,
   compileManifest,
   loadBlueprints,
   type Manifest,
@@ -10,9 +11,10 @@ import {
 const root = new URL('../../../../', import.meta.url);
 
 /** The blueprints that come with Shoal, and the examples. */
-const blueprints: BlueprintSet = await loadBlueprints(
-  ['blueprints', 'examples/blueprints'].map((path) => fileURLToPath(new URL(path, root))),
-);
+const blueprints: BlueprintSet = await loadBlueprints([
+  builtinBlueprintsDir(),
+  fileURLToPath(new URL('examples/blueprints', root)),
+]);
 
 /** The manifest of a node whose only service is `name`. */
 export function oneService(name: string, blueprint: string, revision: number, params: Params): Manifest {

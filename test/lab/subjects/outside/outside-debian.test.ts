@@ -1,5 +1,4 @@
-import { join } from 'node:path';
-import { loadBlueprints, type RevisionDetail } from '@shoal/common';
+import { builtinBlueprintsDir, loadBlueprints, type RevisionDetail } from '@shoal/common';
 import t, { type Test } from 'tap';
 import { createCluster } from '../../cluster/cluster.js';
 import { javaOptions, serveKeycloak } from '../../cluster/identity.js';
@@ -191,7 +190,7 @@ function timed(title: string, act: (t: Test) => Promise<void>): void {
 
 t.test('each blueprint has a client, and each host has Debian 13', async (t) => {
   const tried = Object.keys({ ...clients(1), ...adopted('') }).flatMap((names) => names.split(', '));
-  const all = await loadBlueprints([join(import.meta.dirname, '../../../../../blueprints')]);
+  const all = await loadBlueprints([builtinBlueprintsDir()]);
   t.same(new Set([...tried, ...notInstallable]), new Set(all.list().map(({ name }) => name)));
   for (const host of [cluster.controller, ...cluster.nodes])
     t.match(await host.read('/etc/debian_version'), /^13\./);

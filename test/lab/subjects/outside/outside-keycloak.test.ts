@@ -20,7 +20,7 @@ t.test('realms change in a real Keycloak', { skip: needs('python3'), timeout: 90
     clientSecret,
     '--verbose',
   ];
-  const env = { PYTHONPATH: join(root, 'blueprints/keycloak/templates') };
+  const env = { PYTHONPATH: join(root, 'blueprints/keycloak/program') };
   // Not synchronously: Keycloak would block when nobody reads its log.
   const { stderr } = await promisify(execFile)('/usr/bin/python3', words, { env });
   t.comment(stderr);

@@ -1,5 +1,5 @@
-import { fileURLToPath } from 'node:url';
 import {
+  builtinBlueprintsDir,
   checkSpec,
   loadBlueprints,
   type Params,
@@ -11,9 +11,7 @@ import {
 import { t } from 'tap';
 import { type Balancer, balancers } from '../balancers.test.support.js';
 
-const blueprints = await loadBlueprints([
-  fileURLToPath(new URL('../../../../../blueprints', import.meta.url)),
-]);
+const blueprints = await loadBlueprints([builtinBlueprintsDir()]);
 const nodes = [{ name: 'lb', site: 'here' }];
 
 /** The problems of a spec, as `line:column message`. */

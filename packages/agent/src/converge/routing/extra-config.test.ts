@@ -83,15 +83,6 @@ for (const [index, blueprint] of ['nginx', 'nginx-lb'].entries()) {
   });
 }
 
-t.test('nginx and nginx-lb read extraConfig with the same text', async (t) => {
-  const [one, other] = ['nginx', 'nginx-lb'].map((name) => {
-    const url = new URL(`../../../../../blueprints/${name}/templates/nginx.conf.liquid`, import.meta.url);
-    return /capture extraConfig.*?endcapture/s.exec(readFileSync(url, 'utf8'))?.[0];
-  });
-  t.ok(one);
-  t.equal(one, other);
-});
-
 t.test('sites and paths of nginx-lb', { skip }, async (t) => {
   const behind = '127.57.2.2';
   await application(t, 'app', [behind, 18400]);

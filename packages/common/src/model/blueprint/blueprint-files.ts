@@ -57,6 +57,11 @@ export function blueprintFilesOf(texts: Readonly<Record<string, string>>, place:
   return { place, texts: new Map(entries) };
 }
 
+/** Whether both have the same files with the same texts. */
+export function areSame(one: BlueprintFiles['texts'], other: BlueprintFiles['texts']): boolean {
+  return one.size === other.size && [...one].every(([name, text]) => other.get(name) === text);
+}
+
 /** Whether a blueprint can contain this path: `blueprint.yaml`, or a plain name in `templates/`. */
 export function isBlueprintPath(path: string): boolean {
   return path === blueprintFile || /^templates\/[A-Za-z0-9_][A-Za-z0-9._-]*$/.test(path);

@@ -12,7 +12,7 @@ import { parseBlueprint } from './parse-blueprint.js';
  */
 export const checkedFile = '.checked.json';
 
-export type CheckedBlueprints = Readonly<Record<string, LoadedBlueprint>>;
+type CheckedBlueprints = Readonly<Record<string, LoadedBlueprint>>;
 
 let checked: Promise<CheckedBlueprints> | undefined;
 
@@ -28,7 +28,7 @@ export async function parseFolder(files: BlueprintFiles): Promise<LoadedBlueprin
 }
 
 /** SHA-256 (hex) of the texts, which doesn't depend on their place. */
-export function digestOfTexts({ texts }: BlueprintFiles): string {
+export function digestOfTexts({ texts }: Pick<BlueprintFiles, 'texts'>): string {
   const sorted = [...texts].sort(([a], [b]) => (a < b ? -1 : 1));
   return createHash('sha256').update(JSON.stringify(sorted)).digest('hex');
 }

@@ -1,4 +1,4 @@
-import type { BlueprintFiles } from './blueprint-files.js';
+import { areSame, type BlueprintFiles } from './blueprint-files.js';
 import type { LoadedBlueprint } from './blueprint-set.js';
 import { parseFolder } from './checked-blueprints.js';
 
@@ -25,8 +25,4 @@ export function rememberBlueprints(): (files: BlueprintFiles) => Promise<LoadedB
     known.set(files.place, { texts: files.texts, blueprint });
     return blueprint;
   };
-}
-
-function areSame(one: BlueprintFiles['texts'], other: BlueprintFiles['texts']): boolean {
-  return one.size === other.size && [...one].every(([name, text]) => other.get(name) === text);
 }

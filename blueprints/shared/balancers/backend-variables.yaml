@@ -1,0 +1,9 @@
+# The files and host names that backends use, one on each line.
+backendFiles: |-
+  {% for pair in params.backends %}{% if pair[1].tls.clientCertificate %}{{ pair[1].tls.clientCertificate }}
+  {% endif %}{% if pair[1].tls.ca contains "/" %}{{ pair[1].tls.ca }}
+  {% endif %}{% endfor %}
+backendHosts: |-
+  {% for pair in params.backends %}{% if pair[1].servers %}{% for server in pair[1].servers %}{{ server.address | split: ":" | first }}
+  {% endfor %}{% endif %}{% endfor %}
+systemCa: "{% if facts.osFamily == 'redhat' %}/etc/pki/tls/certs/ca-bundle.crt{% else %}/etc/ssl/certs/ca-certificates.crt{% endif %}"

@@ -1,0 +1,11 @@
+#note The parameter protection with its defaults.
+unlimited: "{{ params.protection.allow | default: nil | concat: params.trustedProxies | concat: proxies | uniq | join: ' ' }}"
+clientRate: "{{ params.protection.client.requestsPerSecond | default: 50 }}"
+clientBurst: "{% assign usual = clientRate | times: 4 %}{{ params.protection.client.burst | default: usual }}"
+clientConnections: "{{ params.protection.client.connections | default: 200 }}"
+networkRate: "{{ params.protection.network.requestsPerSecond | default: 250 }}"
+networkBurst: "{% assign usual = networkRate | times: 4 %}{{ params.protection.network.burst | default: usual }}"
+networkConnections: "{{ params.protection.network.connections | default: 1000 }}"
+headerTimeout: "{{ params.protection.headerTimeout | default: '10s' }}"
+bodyTimeout: "{{ params.protection.bodyTimeout | default: '30s' }}"
+maxHeaderSize: "{{ params.protection.maxHeaderSize | default: '24k' }}"
