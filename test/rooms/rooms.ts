@@ -20,8 +20,7 @@ export const houses: readonly House[] = [
   house('packages/controller/src', 'serve upkeep recovery changes edge people observe fleet records base'),
   house('packages/agent/src', 'local-api cluster upkeep converge supervise observe membership trust host', {
     circles: [
-      'converge: . adopt attempt certificates container drain drift existing follow images ports rehearsal render reports steps written',
-      'observe: . containers traffic',
+      'converge: . adopt attempt certificates container context drain drift dry-run existing files follow images loop model ports rehearsal render reports steps template watcher written',
     ],
   }),
   house('packages/common/src', 'testing bans words logs api license model artifacts wire base', {

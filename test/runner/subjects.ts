@@ -104,7 +104,7 @@ export const subjects: readonly Subject[] = [
       common('license/'),
       cli('tasks/license/ terminal/output/issue-warnings.ts'),
     ],
-    [lab('license/lease.'), ['test/browser/license.', 'packages/agent/src/converge/lease-limits.']],
+    [lab('license/lease.'), ['test/browser/license.', 'packages/agent/src/converge/built-in/lease-limits.']],
   ),
   subject(
     [
@@ -193,7 +193,10 @@ export const subjects: readonly Subject[] = [
   // Services
   subject(
     [['blueprints/', 'blueprint-kit/']],
-    [integration('released-blueprints. schemas.'), agent('converge/families. converge/trial-render.')],
+    [
+      integration('released-blueprints. schemas.'),
+      agent('converge/built-in/families. converge/trial-render.'),
+    ],
   ),
   subject(
     [blueprints('nginx haproxy shared/web/ shared/nginx/ shared/balancers/'), ['bench/routing']],
@@ -209,7 +212,7 @@ export const subjects: readonly Subject[] = [
     [
       lab('rollouts/alone/rolling-change. hosts/hosts-adopt.'),
       integration('restart-gap.'),
-      agent('converge/krakend'),
+      agent('converge/built-in/krakend'),
       lab('safety/safety-krakend.'),
       ['test/interop/krakend.'],
     ],
@@ -239,7 +242,7 @@ export const subjects: readonly Subject[] = [
     [
       lab('identity/alone/ outside/outside-keycloak.'),
       integration('keycloak. signing-keys. python.'),
-      agent('converge/jwks.'),
+      agent('converge/built-in/jwks.'),
     ],
   ),
   subject(

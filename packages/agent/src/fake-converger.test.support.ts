@@ -1,6 +1,6 @@
 import type { FoundProgram, Manifest, NodeReport, ReportValues, StepDifference } from '@shoal/common';
 import type { ConvergeListener, Converger, OfferOptions, RepairOutcome } from './converge/converger.js';
-import type { ObservedService } from './observe/observed-service.js';
+import type { ObservedService } from './observe/model/observed-service.js';
 
 /** A converger that applies every offer immediately. */
 export class FakeConverger implements Converger {

@@ -4,7 +4,14 @@ import { join } from 'node:path';
 import { until } from '@shoal/common/testing/until';
 import { t } from 'tap';
 import { runCommand } from '../host/command.js';
-import { fetchText, manifestOf, member, notesOf, startHost, toyService } from './harness.test.support.js';
+import {
+  fetchText,
+  manifestOf,
+  member,
+  notesOf,
+  startHost,
+  toyService,
+} from './testing/harness.test.support.js';
 
 const address = '127.40.0.1';
 

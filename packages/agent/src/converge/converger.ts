@@ -10,11 +10,11 @@ import type {
 } from '@shoal/common';
 import type { Enrolled } from '../membership/enrolled.js';
 import type { BackendPorts } from '../membership/offline-backends.js';
-import type { ObservedService } from '../observe/observed-service.js';
+import type { ObservedService } from '../observe/model/observed-service.js';
 import type { Supply } from '../trust/certificates/supply.js';
 import type { Grant } from '../trust/lease/lease-states.js';
 import type { SecretValue } from '../trust/secrets/secret-store.js';
-import type { ConvergeState, Failure } from './state.js';
+import type { ConvergeState, Failure } from './model/state.js';
 
 /**
  * What templates know about the host and the cluster, besides the service's parameters (docs/blueprints.md).

@@ -6,10 +6,10 @@ import type { TrafficReader } from '../observe/traffic/window.js';
 import type { ProcessTiming } from '../supervise/supervised-process.js';
 import type { SignCertificate } from '../trust/certificates/issuer.js';
 import type { SecretStore } from '../trust/secrets/secret-store.js';
+import type { ControllerPackages } from './context/controller-packages.js';
+import type { Probe } from './context/health.js';
 import type { ConvergeListener, TemplateFacts } from './converger.js';
 import type { Lookup } from './follow/host-addresses.js';
-import type { Probe } from './health.js';
-import type { ControllerPackages } from './steps/controller-packages.js';
 
 /** Options of a converger. The optional ones are for tuning and tests. */
 export interface ConvergerOptions {

@@ -3,7 +3,7 @@ import { builtinBlueprintsDir, type LoadedBlueprint, loadBlueprints, templateNam
 import t from 'tap';
 import { heldKeySetOf } from '../trust/certificates/held-key-set.js';
 import { suppliedWith } from './certificates/supplied.js';
-import { templateContext } from './render/context.js';
+import { templateContext } from './template/context.js';
 import { trialRender } from './trial-render.js';
 
 const blueprint = (text: string, more: Partial<LoadedBlueprint> = {}): LoadedBlueprint => ({

@@ -13,8 +13,8 @@ import { heldKeySetOf } from '../trust/certificates/held-key-set.js';
 import { freeGrant } from '../trust/lease/lease-machine.js';
 import { type Supplied, suppliedWith } from './certificates/supplied.js';
 import type { TemplateFacts } from './converger.js';
-import { templateContext } from './render/context.js';
 import { RenderError, renderService } from './render/render-service.js';
+import { templateContext } from './template/context.js';
 
 /** Why a blueprint's trial rendering failed. */
 export interface TrialFailure {

@@ -2,7 +2,7 @@ import type { ParserName } from '@shoal/common';
 import { type LogSource, noRedactor, type Redactor } from '@shoal/common';
 import type { Logger } from 'pino';
 import { isPattern } from '../host/name-pattern.js';
-import type { ObservedService } from './observed-service.js';
+import type { ObservedService } from './model/observed-service.js';
 import { shownFields, shownLine } from './shown-line.js';
 import type { Spool } from './spool/spool.js';
 import { containerSelection } from './tail/container-lines.js';

@@ -5,7 +5,7 @@ import { untilNextRound } from '../host/next-round.js';
 import { ContainerSampler } from './containers/container-sampler.js';
 import { HostSampler, type MetricValues } from './host/host-sampler.js';
 import { readServiceMetrics, type SourceMemory } from './host/service-metrics.js';
-import type { ObservedService } from './observed-service.js';
+import type { ObservedService } from './model/observed-service.js';
 import { timeBetweenSamples } from './sample-pace.js';
 import type { Spool } from './spool/spool.js';
 import { CountedPlaces } from './traffic/counted-places.js';

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { type Logger, type Redactor, ShoalError } from '@shoal/common';
 import type { MetricValues } from './host/host-sampler.js';
 import { LogCollector, type SpooledLine } from './log-collector.js';
-import type { ObservedService } from './observed-service.js';
+import type { ObservedService } from './model/observed-service.js';
 import { Spool } from './spool/spool.js';
 import { type SpooledSample, StatCollector } from './stat-collector.js';
 import { CountedPlaces } from './traffic/counted-places.js';

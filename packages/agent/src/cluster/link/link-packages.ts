@@ -1,6 +1,6 @@
 import { status } from '@grpc/grpc-js';
 import { fromServiceError, type LinkClient, ownPlatform, ShoalError } from '@shoal/common';
-import type { ControllerPackages } from '../../converge/steps/controller-packages.js';
+import type { ControllerPackages } from '../../converge/context/controller-packages.js';
 import { PassingError, StepError } from '../../host/step-error.js';
 import { downloadFile, type FetchPart, overLink } from '../../upkeep/upgrade/download.js';
 

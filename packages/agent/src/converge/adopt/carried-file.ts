@@ -1,9 +1,9 @@
 import { isUtf8 } from 'node:buffer';
 import type { CarriedFile } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
-import type { AdoptedFile } from '../render/rendered.js';
-import { absolutePath, parseMode } from '../render/values.js';
-import { octal } from '../steps/ownership.js';
+import { octal } from '../files/ownership.js';
+import type { AdoptedFile } from '../model/rendered.js';
+import { absolutePath, parseMode } from '../template/values.js';
 import { extractSecrets, insertSecrets } from './inline-secrets.js';
 
 /** Latin-1 has a character for every byte, so it also preserves other encodings. */

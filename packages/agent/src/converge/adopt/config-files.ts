@@ -1,9 +1,9 @@
 import { readFile, readlink, realpath } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { StepError } from '../../host/step-error.js';
-import { sha256 } from '../render/file-digest.js';
-import type { AdoptedFile } from '../render/rendered.js';
-import { statOf } from '../steps/disk.js';
+import { statOf } from '../files/disk.js';
+import { sha256 } from '../files/file-digest.js';
+import type { AdoptedFile } from '../model/rendered.js';
 import { decodeFile } from './carried-file.js';
 
 /** Limits for one program. A whole spec can have 900,000 bytes. */

@@ -1,9 +1,9 @@
 import { listed } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
-import type { AdoptedFile, RenderedAdopted } from '../render/rendered.js';
-import type { Applied } from '../state.js';
-import { diff } from '../steps/file-difference.js';
-import { octal } from '../steps/ownership.js';
+import { diff } from '../files/file-difference.js';
+import { octal } from '../files/ownership.js';
+import type { AdoptedFile, RenderedAdopted } from '../model/rendered.js';
+import type { Applied } from '../model/state.js';
 import { digestOfFile, fileAt } from './config-files.js';
 import { maskSecrets } from './inline-secrets.js';
 

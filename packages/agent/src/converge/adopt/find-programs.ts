@@ -11,10 +11,10 @@ import {
 import { readStat } from '../../host/proc-stat.js';
 import { StepError } from '../../host/step-error.js';
 import { controlGroupOf } from '../../supervise/control-group.js';
+import { probeHealth } from '../context/health.js';
+import type { HostAccess } from '../context/host-access.js';
 import { isAsPackaged } from '../existing/package-files.js';
-import { probeHealth } from '../health.js';
-import type { HostAccess } from '../host-access.js';
-import type { AdoptedFile } from '../render/rendered.js';
+import type { AdoptedFile } from '../model/rendered.js';
 import { toCarried } from './carried-file.js';
 import { ConfigFiles } from './config-files.js';
 import { executableOf, programs, type RunningUnit, runningUnit } from './running-unit.js';

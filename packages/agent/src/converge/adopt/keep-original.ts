@@ -1,8 +1,8 @@
 import { mkdir, readdir, rm, symlink } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { writeFileAtomic } from '@shoal/common';
-import type { AdoptedFile } from '../render/rendered.js';
-import { statOf } from '../steps/disk.js';
+import { statOf } from '../files/disk.js';
+import type { AdoptedFile } from '../model/rendered.js';
 import { digestOfFile, fileAt } from './config-files.js';
 
 /** Of each file: the first, which may be the host's original, and the newest ones. */

@@ -2,7 +2,7 @@ import { readdirSync } from 'node:fs';
 import { uptime } from 'node:os';
 import { readStat } from '../../host/proc-stat.js';
 import { StepError } from '../../host/step-error.js';
-import type { StepContext } from '../steps/handler.js';
+import type { StepContext } from '../context/step-handler.js';
 
 const msPerTick = 10;
 const reloadTimeoutMs = 30_000;

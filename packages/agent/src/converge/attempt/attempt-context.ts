@@ -1,14 +1,14 @@
 import type { Redactor } from '@shoal/common';
 import type { TrafficReader } from '../../observe/traffic/window.js';
+import type { HostAccess } from '../context/host-access.js';
+import type { AttemptSignals } from '../context/signals.js';
 import type { TemplateFacts } from '../converger.js';
 import type { Drains } from '../drain/drains.js';
 import type { TriedTimes } from '../gate/tried-times.js';
-import type { HostAccess } from '../host-access.js';
-import type { ServiceWatcher } from '../service-watcher.js';
+import type { ServiceWatcher } from '../watcher/service-watcher.js';
 import type { AttemptProgress } from './attempt-progress.js';
 import type { Journal } from './journal.js';
 import type { ObservedChanges } from './observed-changes.js';
-import type { AttemptSignals } from './signals.js';
 
 /** What one attempt works with. Each function names the parts that it uses. */
 export interface AttemptContext {

@@ -1,4 +1,4 @@
-import type { Phase, Progress } from '../progress.js';
+import type { Phase, Progress } from '../context/progress.js';
 import type { AttemptBegin } from './journal.js';
 
 export type StepEventKind = 'started' | 'output' | 'warning' | 'unchanged' | 'done' | 'failed' | 'undone';

@@ -1,14 +1,16 @@
 import type { ServiceEvidence__Output } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
 import { withoutSupplied } from '../certificates/supplied.js';
-import { conflictReport, conflictsStep } from '../conflicts.js';
 import { isPreparation } from '../container/preparation.js';
+import { Interrupted, Superseded, throwIfStopped } from '../context/signals.js';
 import { keepCopies, replacedFiles, replacedWords, replacesStep } from '../existing/replaced-files.js';
+import type { RenderedService, RenderedStep } from '../model/rendered.js';
+import type { ConvergeState } from '../model/state.js';
+import { StepFailed } from '../model/step-failed.js';
 import { portsStep, refuseTakenPorts } from '../ports/taken-ports.js';
-import type { RenderedService, RenderedStep } from '../render/rendered.js';
-import { notifyingFiles } from '../service-action.js';
-import type { ConvergeState } from '../state.js';
+import { conflictReport, conflictsStep } from '../render/conflicts.js';
 import { applyStep, checkStep, prepareStep } from '../steps/run-step.js';
+import { notifyingFiles } from '../steps/service-action.js';
 import { keepEdits } from '../written/edits.js';
 import type { AttemptContext } from './attempt-context.js';
 import { disturbs } from './disturbs.js';
@@ -24,9 +26,7 @@ import { noteOldAnswers } from './rehearse.js';
 import { removeService } from './remove-service.js';
 import { isInForce, servicesToApply, servicesToRemove, stepsToApply } from './selection.js';
 import { ServiceChange } from './service-change.js';
-import { Interrupted, Superseded, throwIfStopped } from './signals.js';
 import { type StepParts, stepContext } from './step-context.js';
-import { StepFailed } from './step-failed.js';
 
 /**
  * Applies the rendered services to the host: first the preflight of all, then the steps and gate of each

@@ -1,6 +1,6 @@
 import t from 'tap';
 import type { ProcessSpec, ProcessStatus } from '../../supervise/supervisor.js';
-import type { HostAccess } from '../host-access.js';
+import type { HostAccess } from '../context/host-access.js';
 import { disturbs } from './disturbs.js';
 
 const drain = { on: 'restart', quietMs: 0, settleMs: 0, timeoutMs: 0 } as const;

@@ -1,8 +1,8 @@
 import type { ProcessSpec } from '../../supervise/supervisor.js';
-import type { HostAccess } from '../host-access.js';
-import type { RenderedDrain, RenderedStep } from '../render/rendered.js';
-import { decideAction, wantedOf } from '../service-action.js';
-import type { NotifyingFiles } from '../state.js';
+import type { HostAccess } from '../context/host-access.js';
+import type { RenderedDrain, RenderedStep } from '../model/rendered.js';
+import type { NotifyingFiles } from '../model/state.js';
+import { decideAction, wantedOf } from '../steps/service-action.js';
 
 /** What predicting the effect of a change on a service's process needs. */
 export interface FutureService {

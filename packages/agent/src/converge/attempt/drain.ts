@@ -1,9 +1,9 @@
 import { formatDuration } from '@shoal/common';
+import { throwIfStopped } from '../context/signals.js';
 import { type Elsewhere, elsewhere } from '../drain/elsewhere.js';
 import { drainProgress } from '../drain/progress.js';
-import type { RenderedDrain, RenderedService } from '../render/rendered.js';
+import type { RenderedDrain, RenderedService } from '../model/rendered.js';
 import type { AttemptContext } from './attempt-context.js';
-import { throwIfStopped } from './signals.js';
 
 /** Name of the drain step in events. */
 const step = 'drain';

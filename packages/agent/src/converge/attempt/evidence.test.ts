@@ -1,7 +1,7 @@
 import type { GatePolicy, ManifestService, TrafficWindow } from '@shoal/common';
 import { type Test, t } from 'tap';
 import { change, goodMinute, type Scene, scene } from '../drain/scene.test.support.js';
-import { toyService } from '../harness.test.support.js';
+import { toyService } from '../testing/harness.test.support.js';
 
 const plenty: TrafficWindow = { ms: 300, requests: 600, errors: 0, latency: [] };
 const adapting: GatePolicy = { observeMs: 1000, adapts: true };

@@ -1,7 +1,7 @@
 import type { GateRules, TrafficWindow } from '@shoal/common';
 import type { OpenTally } from '../../observe/traffic/window.js';
 import { proves } from '../gate/proof.js';
-import type { RenderedService } from '../render/rendered.js';
+import type { RenderedService } from '../model/rendered.js';
 import type { AttemptContext } from './attempt-context.js';
 
 /** For this long after a reload, the old configuration may still answer, milliseconds: with `provedByTraffic`, and without. */

@@ -1,9 +1,9 @@
 import { readFile, readlink } from 'node:fs/promises';
 import { digestOfFile, fileAt } from '../adopt/config-files.js';
-import { sha256 } from '../render/file-digest.js';
-import type { RenderedStep } from '../render/rendered.js';
-import type { StateFile } from '../state.js';
-import { checksumOf } from '../steps/checksum.js';
+import { checksumOf } from '../files/checksum.js';
+import { sha256 } from '../files/file-digest.js';
+import type { RenderedStep } from '../model/rendered.js';
+import type { StateFile } from '../model/state.js';
 
 /**
  * Call this before a step replaces something that the process reads. If the content on disk isn't what the

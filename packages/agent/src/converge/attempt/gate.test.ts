@@ -4,10 +4,10 @@ import type { ManifestService } from '@shoal/common';
 import { t } from 'tap';
 import { systemClock } from '../../host/clock.js';
 import type { ProcessStatus, Supervisor } from '../../supervise/supervisor.js';
-import { fetchText, manifestOf, startHost } from '../harness.test.support.js';
-import type { HostAccess } from '../host-access.js';
+import type { HostAccess } from '../context/host-access.js';
+import { neverSuperseded as never } from '../context/signals.js';
+import { fetchText, manifestOf, startHost } from '../testing/harness.test.support.js';
 import { type GateContext, type GatedService, passGate } from './gate.js';
-import { neverSuperseded as never } from './signals.js';
 
 const service: GatedService = {
   name: 'web',

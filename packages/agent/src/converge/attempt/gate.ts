@@ -1,12 +1,12 @@
 import { formatDuration, type ListeningPort } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
 import type { ProcessSpec, ProcessStatus } from '../../supervise/supervisor.js';
-import type { HealthResult } from '../health.js';
-import type { HostAccess } from '../host-access.js';
+import type { HealthResult } from '../context/health.js';
+import type { HostAccess } from '../context/host-access.js';
+import { throwIfStopped } from '../context/signals.js';
+import type { RenderedHealth, RenderedStep } from '../model/rendered.js';
 import { refuseForeignAnswers } from '../ports/taken-ports.js';
-import type { RenderedHealth, RenderedStep } from '../render/rendered.js';
 import type { AttemptContext } from './attempt-context.js';
-import { throwIfStopped } from './signals.js';
 
 /** Longest time between two checks of a gate, in milliseconds: rollouts wait for it. */
 const mostIntervalMs = 500;

@@ -1,8 +1,8 @@
 import t from 'tap';
 import { systemClock } from '../../host/clock.js';
-import { imageStep } from '../render/render-image.js';
-import type { RenderedService } from '../render/rendered.js';
-import type { StepContext } from '../steps/handler.js';
+import { imageStep } from '../container/render-image.js';
+import type { StepContext } from '../context/step-handler.js';
+import type { RenderedService } from '../model/rendered.js';
 import type { AttemptContext } from './attempt-context.js';
 import { getReady } from './get-ready.js';
 import { ServiceChange } from './service-change.js';

@@ -1,5 +1,5 @@
-import type { RenderedStep } from '../render/rendered.js';
-import type { StepContext } from '../steps/handler.js';
+import type { StepContext } from '../context/step-handler.js';
+import type { RenderedStep } from '../model/rendered.js';
 import { readyStep } from '../steps/run-step.js';
 import { meanwhileEveryMs } from './drain.js';
 import type { ServiceChange } from './service-change.js';

@@ -1,7 +1,7 @@
 import { failureOf } from '../../host/command.js';
 import { StepError } from '../../host/step-error.js';
 import { guardsOf, inPlace } from '../drain/guards.js';
-import type { RenderedDrain, RenderedStep } from '../render/rendered.js';
+import type { RenderedDrain, RenderedStep } from '../model/rendered.js';
 import { disturbs, type FutureService } from './disturbs.js';
 import { type StepParts, undoContext } from './step-context.js';
 

@@ -1,7 +1,7 @@
 import type { Manifest } from '@shoal/common';
-import type { HostRendering, Rendering } from '../host-rendering.js';
-import type { RenderedService } from '../render/rendered.js';
-import type { ConvergeState } from '../state.js';
+import type { RenderedService } from '../model/rendered.js';
+import type { ConvergeState } from '../model/state.js';
+import type { HostRendering, Rendering } from '../render/host-rendering.js';
 import { isInForce } from './selection.js';
 
 /** The desired state of an attempt: as rendered at its start, and updated when members change. */

@@ -1,8 +1,8 @@
-import type { Rendering } from '../host-rendering.js';
+import type { RenderedService } from '../model/rendered.js';
+import type { ConvergeState, ServiceInForce } from '../model/state.js';
 import { originsOf } from '../rehearsal/origins.js';
-import type { RenderedService } from '../render/rendered.js';
-import { notifyingFiles } from '../service-action.js';
-import type { ConvergeState, ServiceInForce } from '../state.js';
+import type { Rendering } from '../render/host-rendering.js';
+import { notifyingFiles } from '../steps/service-action.js';
 import type { AttemptBegin } from './journal.js';
 import { isLater } from './selection.js';
 

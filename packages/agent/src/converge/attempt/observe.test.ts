@@ -1,10 +1,10 @@
 import type { LogSource, TrafficWindow } from '@shoal/common';
 import { t } from 'tap';
 import { systemClock } from '../../host/clock.js';
+import type { HostAccess } from '../context/host-access.js';
 import { change, goodMinute, scene } from '../drain/scene.test.support.js';
 import { TriedTimes } from '../gate/tried-times.js';
-import type { HostAccess } from '../host-access.js';
-import type { ServiceInForce } from '../state.js';
+import type { ServiceInForce } from '../model/state.js';
 import type { AttemptContext } from './attempt-context.js';
 import { trafficBefore } from './observe.js';
 

@@ -9,17 +9,17 @@ import {
   noRequests,
 } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
+import type { HostAccess } from '../context/host-access.js';
+import { throwIfStopped } from '../context/signals.js';
 import { together } from '../gate/tried-times.js';
-import type { HostAccess } from '../host-access.js';
-import type { RenderedService } from '../render/rendered.js';
-import type { ServiceInForce } from '../state.js';
+import type { RenderedService } from '../model/rendered.js';
+import type { ServiceInForce } from '../model/state.js';
+import { StepFailed } from '../model/step-failed.js';
 import type { AttemptContext } from './attempt-context.js';
 import { type Meanwhile, meanwhileEveryMs } from './drain.js';
 import type { Evidence } from './evidence.js';
 import { healthOf, requireSameProcess } from './gate.js';
 import { serviceInForce } from './new-state.js';
-import { throwIfStopped } from './signals.js';
-import { StepFailed } from './step-failed.js';
 
 /** Name of the traffic comparison in events and failures. */
 export const gateStep = 'gate';

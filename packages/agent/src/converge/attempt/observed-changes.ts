@@ -1,8 +1,8 @@
-import type { ObservedService } from '../../observe/observed-service.js';
+import type { ObservedService } from '../../observe/model/observed-service.js';
 import type { ConvergeListener } from '../converger.js';
-import type { RenderedService } from '../render/rendered.js';
-import { observedServices } from '../report.js';
-import type { StateFile } from '../state.js';
+import type { RenderedService } from '../model/rendered.js';
+import type { StateFile } from '../model/state.js';
+import { observedServices } from '../reports/report.js';
 
 /**
  * Logs are read for the services in force. This adds those that an attempt has changed, so that the requests of

@@ -1,14 +1,14 @@
 import { join } from 'node:path';
 import { StepError } from '../../host/step-error.js';
+import type { StepContext } from '../context/step-handler.js';
+import { lookUpEarly } from '../files/ownership.js';
+import { refuseUnsafePaths } from '../files/safe-path.js';
 import { pemFaultsIn } from '../follow/certificate-fault.js';
-import type { RenderedFile, RenderedService, RenderedStep, StagedPaths } from '../render/rendered.js';
+import type { RenderedFile, RenderedService, RenderedStep, StagedPaths } from '../model/rendered.js';
+import { StepFailed } from '../model/step-failed.js';
 import { preflightAdopted } from '../steps/adopted.js';
-import type { StepContext } from '../steps/handler.js';
-import { lookUpEarly } from '../steps/ownership.js';
 import { checkStep } from '../steps/run-step.js';
-import { refuseUnsafePaths } from '../steps/safe-path.js';
 import { filesOf, stage, unstage, validateFile } from '../steps/staging.js';
-import { StepFailed } from './step-failed.js';
 
 /** What a preflight works with. */
 export type PreflightContext = Pick<StepContext, 'ask' | 'service' | 'supervisor' | 'directory'> & {

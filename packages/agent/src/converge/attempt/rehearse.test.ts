@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import type { GatePolicy, ManifestService } from '@shoal/common';
 import t from 'tap';
 import { change, goodMinute, type Scene, scene } from '../drain/scene.test.support.js';
-import { fetchText, toyService } from '../harness.test.support.js';
+import { fetchText, toyService } from '../testing/harness.test.support.js';
 
 /** A toy that reloads, has no drain, answers with the status in its body, and notes the requests that it gets. */
 function toy({ directory }: Scene, port: number, status: number): ManifestService {

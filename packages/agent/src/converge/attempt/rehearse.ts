@@ -1,5 +1,8 @@
 import { acceptWords, gateRules, isIdle, type Rehearsal } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
+import { throwIfStopped } from '../context/signals.js';
+import type { RenderedService } from '../model/rendered.js';
+import { StepFailed } from '../model/step-failed.js';
 import { type Backends, lostBackends, lostWords, readBackends } from '../rehearsal/backends.js';
 import {
   type Compared,
@@ -11,10 +14,7 @@ import {
 } from '../rehearsal/compare.js';
 import { originsOf, type Stage, stagesOf } from '../rehearsal/origins.js';
 import { send } from '../rehearsal/send.js';
-import type { RenderedService } from '../render/rendered.js';
 import type { AttemptContext } from './attempt-context.js';
-import { throwIfStopped } from './signals.js';
-import { StepFailed } from './step-failed.js';
 
 /** How the old version of a service answered. */
 export interface OldAnswers {

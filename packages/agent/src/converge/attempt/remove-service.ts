@@ -1,13 +1,13 @@
 import { changeUnit, showUnit } from '../../supervise/systemctl.js';
-import type { ServiceInForce } from '../state.js';
+import { Interrupted, Superseded, throwIfStopped } from '../context/signals.js';
+import type { ServiceInForce } from '../model/state.js';
+import { StepFailed } from '../model/step-failed.js';
 import { keepEditsOfRemoved } from '../written/edits.js';
 import type { AttemptContext } from './attempt-context.js';
 import { disturbs } from './disturbs.js';
 import { drainService, type Meanwhile } from './drain.js';
 import { handOver, handOverGuards } from './hand-over.js';
-import { Interrupted, Superseded, throwIfStopped } from './signals.js';
 import { type StepParts, undoContext } from './step-context.js';
-import { StepFailed } from './step-failed.js';
 
 /** Name of a removal in events and failures. */
 const step = 'remove';

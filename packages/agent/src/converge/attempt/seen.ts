@@ -1,7 +1,7 @@
 import type { ServiceEvidence__Output } from '@shoal/common';
+import type { RenderedService } from '../model/rendered.js';
 import type { RehearsalResult } from '../rehearsal/compare.js';
 import { originsOf } from '../rehearsal/origins.js';
-import type { RenderedService } from '../render/rendered.js';
 import type { AttemptContext } from './attempt-context.js';
 import { type Observed, reportsRequests } from './observe.js';
 

@@ -1,6 +1,6 @@
 import { withoutSupplied } from '../certificates/supplied.js';
-import type { RenderedService } from '../render/rendered.js';
-import type { ConvergeState, ServiceInForce } from '../state.js';
+import type { RenderedService } from '../model/rendered.js';
+import type { ConvergeState, ServiceInForce } from '../model/state.js';
 import type { AttemptBegin } from './journal.js';
 
 /** Whether the service is in force exactly as it is rendered now, so it already passed its gate. */

@@ -1,9 +1,9 @@
 import { formatDuration, gateRules, isIdle, type ServiceEvidence__Output } from '@shoal/common';
 import { isPreparation } from '../container/preparation.js';
 import { guardsOf } from '../drain/guards.js';
+import type { RenderedDrain, RenderedService, RenderedStep } from '../model/rendered.js';
 import type { RehearsalResult } from '../rehearsal/compare.js';
-import type { RenderedDrain, RenderedService, RenderedStep } from '../render/rendered.js';
-import { notifyingFiles } from '../service-action.js';
+import { notifyingFiles } from '../steps/service-action.js';
 import type { AttemptContext } from './attempt-context.js';
 import { disturbs } from './disturbs.js';
 import { drainService, type Meanwhile, meanwhileEveryMs, undrainService, waitForReturn } from './drain.js';

@@ -1,8 +1,8 @@
 import type { CommandOptions, RunCommand } from '../../host/command.js';
 import { identifyProcess } from '../../host/proc-stat.js';
+import type { StepContext, UndoContext } from '../context/step-handler.js';
 import { withFetched } from '../images/kept-images.js';
-import type { RenderedService } from '../render/rendered.js';
-import type { StepContext, UndoContext } from '../steps/handler.js';
+import type { RenderedService } from '../model/rendered.js';
 import type { AttemptContext } from './attempt-context.js';
 
 /** The parts of an attempt that steps need. */

@@ -9,10 +9,10 @@ import { t } from 'tap';
 import { systemClock } from '../../host/clock.js';
 import type { ProcessSpec } from '../../supervise/supervisor.js';
 import { change, goodMinute, type Scene, scene } from '../drain/scene.test.support.js';
-import { fetchText, manifestOf, notesOf } from '../harness.test.support.js';
-import { decideAction, wantedOf } from '../service-action.js';
-import type { Applied } from '../state.js';
+import type { Applied } from '../model/state.js';
 import { serviceHandler } from '../steps/service.js';
+import { decideAction, wantedOf } from '../steps/service-action.js';
+import { fetchText, manifestOf, notesOf } from '../testing/harness.test.support.js';
 
 /** Offers what runs while another manifest waits at `at`; resolves once it is all as before, and with how long that took, in milliseconds. */
 async function takeBack(

@@ -1,17 +1,17 @@
 import { StepError } from '../../host/step-error.js';
 import type { Supervisor } from '../../supervise/supervisor.js';
-import type { HostAccess } from '../host-access.js';
-import { decideAction, wantedOf } from '../service-action.js';
-import type { Applied, Failure, ServiceInForce } from '../state.js';
+import type { HostAccess } from '../context/host-access.js';
+import { Interrupted } from '../context/signals.js';
+import type { Applied, Failure, ServiceInForce } from '../model/state.js';
 import { undoStep } from '../steps/run-step.js';
 import type { ServiceUndo } from '../steps/service.js';
+import { decideAction, wantedOf } from '../steps/service-action.js';
 import type { AttemptContext } from './attempt-context.js';
 import { disturbs } from './disturbs.js';
 import { drainService, undrainService } from './drain.js';
 import { passGate } from './gate.js';
 import { handOver, handOverGuards } from './hand-over.js';
 import type { BegunStep, Journal } from './journal.js';
-import { Interrupted } from './signals.js';
 import { undoContext } from './step-context.js';
 
 /**

@@ -7,9 +7,16 @@ import { ownNetwork } from '@shoal/common/testing/own-network';
 import { until } from '@shoal/common/testing/until';
 import { t } from 'tap';
 import type { KeyPair } from '../../trust/certificates/supply.js';
-import { Backend } from '../backend.test.support.js';
-import { balancers, dataDirectory, fewer, manifest, programs, serving } from '../balancers.test.support.js';
-import { fetchText, manifestOf, member, startHost, type TestHost } from '../harness.test.support.js';
+import {
+  balancers,
+  dataDirectory,
+  fewer,
+  manifest,
+  programs,
+  serving,
+} from '../built-in/balancers.test.support.js';
+import { Backend } from '../testing/backend.test.support.js';
+import { fetchText, manifestOf, member, startHost, type TestHost } from '../testing/harness.test.support.js';
 import { testPair } from './test-supply.test.support.js';
 
 const network = await ownNetwork('127.118');

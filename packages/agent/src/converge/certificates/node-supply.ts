@@ -4,8 +4,8 @@ import { Issuer, type SignCertificate } from '../../trust/certificates/issuer.js
 import { heldOf, type Supply } from '../../trust/certificates/supply.js';
 import type { Outcome } from '../attempt/attempts.js';
 import type { AttemptBegin } from '../attempt/journal.js';
-import type { HostAccess } from '../host-access.js';
-import type { RenderedService } from '../render/rendered.js';
+import type { HostAccess } from '../context/host-access.js';
+import type { RenderedService } from '../model/rendered.js';
 import { keySetReport, usedKeySets } from './key-set-report.js';
 import { PublishedWatch } from './published-watch.js';
 import { type Borrowed, ServiceSupply, type ServiceSupplyOptions } from './service-supply.js';

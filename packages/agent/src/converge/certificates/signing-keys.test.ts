@@ -9,8 +9,8 @@ import { t } from 'tap';
 import { systemClock } from '../../host/clock.js';
 import { heldKeySetOf } from '../../trust/certificates/held-key-set.js';
 import { noSupply } from '../../trust/certificates/supply.js';
-import { dataDirectory } from '../balancers.test.support.js';
-import { manifestOf, startHost, type TestHost } from '../harness.test.support.js';
+import { dataDirectory } from '../built-in/balancers.test.support.js';
+import { manifestOf, startHost, type TestHost } from '../testing/harness.test.support.js';
 import { fetchKids } from './fetch-kids.js';
 
 const [a, b] = await Promise.all([createTokenKey('login', 'RS256', 0), createTokenKey('login', 'RS256', 0)]);

@@ -3,7 +3,7 @@ import { type CertificateFile, caFileOf, fileOf } from '../../trust/certificates
 import { heldNameOf } from '../../trust/certificates/held-key-set.js';
 import { type Held, isCertificate, isKeySet } from '../../trust/certificates/supply.js';
 import { withTexts } from '../../trust/secrets/with-values.js';
-import type { RenderedFile, RenderedService } from '../render/rendered.js';
+import type { RenderedFile, RenderedService } from '../model/rendered.js';
 import { keySetVariable } from './key-set-variable.js';
 
 /** What a service is rendered with. */

@@ -1,6 +1,6 @@
 import { answersChallenges, challengesDigest, type Manifest, type SupplyReport } from '@shoal/common';
 import { isKeySet } from '../../trust/certificates/supply.js';
-import type { ServiceInForce } from '../state.js';
+import type { ServiceInForce } from '../model/state.js';
 import type { ServiceSupplyOptions } from './service-supply.js';
 import type { Candidate } from './trials.js';
 

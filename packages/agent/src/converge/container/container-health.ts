@@ -1,8 +1,8 @@
 import { type ContainerSettings, parseDuration } from '@shoal/common';
 import { type CommandResult, failureOf } from '../../host/command.js';
-import type { HealthResult } from '../health.js';
+import type { HealthResult } from '../context/health.js';
 import type { PodmanActivity } from '../images/podman-activity.js';
-import type { RenderedHealth } from '../render/rendered.js';
+import type { RenderedHealth } from '../model/rendered.js';
 import { podman } from './container-unit.js';
 
 /** podman needs far more time and processor than a request. */

@@ -10,7 +10,7 @@ import {
   parseDuration,
   ShoalError,
 } from '@shoal/common';
-import type { Renderer } from '../render/renderer.js';
+import type { Renderer } from '../template/renderer.js';
 
 /** All other fields end up in the unit, in `ps` or in `podman inspect`. */
 const confidential = ['registry', 'secrets', 'files'];

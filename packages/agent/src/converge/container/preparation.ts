@@ -1,4 +1,4 @@
-import type { RenderedService, RenderedStep } from '../render/rendered.js';
+import type { RenderedService, RenderedStep } from '../model/rendered.js';
 
 /** Whether a step only brings podman or the image to the host. That takes long, and disturbs no running process. */
 export function isPreparation(

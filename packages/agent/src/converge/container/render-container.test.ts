@@ -12,11 +12,11 @@ import { fixedLimits } from '../../host/host-facts.js';
 import { freeGrant } from '../../trust/lease/lease-machine.js';
 import { withValues } from '../../trust/secrets/with-values.js';
 import { suppliedWith } from '../certificates/supplied.js';
-import { oneService } from '../one-service.test.support.js';
-import { templateContext } from '../render/context.js';
+import type { RenderedService } from '../model/rendered.js';
 import { renderService } from '../render/render-service.js';
-import type { RenderedService } from '../render/rendered.js';
-import { notifyingFiles } from '../service-action.js';
+import { notifyingFiles } from '../steps/service-action.js';
+import { templateContext } from '../template/context.js';
+import { oneService } from '../testing/one-service.test.support.js';
 
 interface Options {
   /** In place of the blueprint's own. */

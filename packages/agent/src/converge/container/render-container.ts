@@ -11,12 +11,12 @@ import {
   plainAddress,
 } from '@shoal/common';
 import type { ProcessSpec } from '../../supervise/supervisor.js';
-import type { TemplateContext } from '../render/context.js';
-import { sha256 } from '../render/file-digest.js';
-import { imageStep } from '../render/render-image.js';
-import type { RenderedFile, RenderedStep } from '../render/rendered.js';
+import { sha256 } from '../files/file-digest.js';
+import type { RenderedFile, RenderedStep } from '../model/rendered.js';
+import type { TemplateContext } from '../template/context.js';
 import { invalid, secretsDirectory } from './container-settings.js';
 import { containerUnit, type MountedFile } from './container-unit.js';
+import { imageStep } from './render-image.js';
 
 /** A service with a container, in the terms of any other service. */
 export interface RenderedContainer {

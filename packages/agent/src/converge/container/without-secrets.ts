@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { ManifestService } from '@shoal/common';
 import { withValues } from '../../trust/secrets/with-values.js';
-import type { TemplateContext } from '../render/context.js';
+import type { TemplateContext } from '../template/context.js';
 
 /** The members of `certificates` and `signingKeys` that hold private keys. */
 const privateMembers = ['key', 'privateKey', 'privateJwk'];

@@ -3,8 +3,15 @@ import type { ManifestService, MemberView } from '@shoal/common';
 import { until } from '@shoal/common/testing/until';
 import t from 'tap';
 import { systemClock } from '../../host/clock.js';
-import { FactsSchedule } from '../facts-schedule.js';
-import { fetchText, manifestOf, member, notesOf, startHost, toyService } from '../harness.test.support.js';
+import { FactsSchedule } from '../loop/facts-schedule.js';
+import {
+  fetchText,
+  manifestOf,
+  member,
+  notesOf,
+  startHost,
+  toyService,
+} from '../testing/harness.test.support.js';
 import { Drains } from './drains.js';
 import { elsewhere } from './elsewhere.js';
 import { drainProgress } from './progress.js';

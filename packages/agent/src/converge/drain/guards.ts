@@ -1,5 +1,5 @@
-import type { RenderedDrain } from '../render/rendered.js';
-import type { ServiceInForce } from '../state.js';
+import type { RenderedDrain } from '../model/rendered.js';
+import type { ServiceInForce } from '../model/state.js';
 
 /** The drain of services that have none: only restarts interrupt them. */
 export const inPlace: RenderedDrain = { on: 'restart', quietMs: 0, settleMs: 0, timeoutMs: 0 };

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { until } from '@shoal/common/testing/until';
 import t from 'tap';
-import { fetchText, manifestOf } from '../harness.test.support.js';
+import { fetchText, manifestOf } from '../testing/harness.test.support.js';
 import { change, scene } from './scene.test.support.js';
 
 t.test('a service hands over before a restart and before its removal, and can refuse', async (t) => {

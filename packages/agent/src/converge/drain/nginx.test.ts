@@ -7,7 +7,7 @@ import { type Test, t } from 'tap';
 import { LogCollector, type SpooledLine } from '../../observe/log-collector.js';
 import { Spool } from '../../observe/spool/spool.js';
 import { Traffic } from '../../observe/traffic/traffic.js';
-import { manifestOf, member, startHost } from '../harness.test.support.js';
+import { manifestOf, member, startHost } from '../testing/harness.test.support.js';
 import { change } from './scene.test.support.js';
 
 const address = '127.41.1.1';

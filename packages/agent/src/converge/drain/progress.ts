@@ -1,4 +1,4 @@
-import type { RenderedDrain } from '../render/rendered.js';
+import type { RenderedDrain } from '../model/rendered.js';
 
 /** State of a service that is being drained. */
 export interface DrainSight {

@@ -1,8 +1,8 @@
 import type { GatePolicy, ManifestService, MemberView, NodeReport, TrafficWindow } from '@shoal/common';
 import { until } from '@shoal/common/testing/until';
 import type { OpenTally, TrafficReader } from '../../observe/traffic/window.js';
-import type { TestHost, Toy } from '../harness.test.support.js';
-import { manifestOf, member, startHost, toyService } from '../harness.test.support.js';
+import type { TestHost, Toy } from '../testing/harness.test.support.js';
+import { manifestOf, member, startHost, toyService } from '../testing/harness.test.support.js';
 
 type Case = { testdir(): string; teardown(f: () => unknown): void };
 

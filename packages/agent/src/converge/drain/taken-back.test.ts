@@ -4,10 +4,17 @@ import { fileURLToPath } from 'node:url';
 import type { ManifestService } from '@shoal/common';
 import { until } from '@shoal/common/testing/until';
 import t from 'tap';
-import { fetchText, manifestOf, member, notesOf, startHost, toyService } from '../harness.test.support.js';
+import {
+  fetchText,
+  manifestOf,
+  member,
+  notesOf,
+  startHost,
+  toyService,
+} from '../testing/harness.test.support.js';
 import { change, drainingToy, goodMinute, other, scene } from './scene.test.support.js';
 
-const program = fileURLToPath(new URL('../agent.test.support.js', import.meta.url));
+const program = fileURLToPath(new URL('../testing/agent.test.support.js', import.meta.url));
 
 t.test('traffic that is worse than before takes the change back, drained again', async (t) => {
   const s = await scene(t, 18403);

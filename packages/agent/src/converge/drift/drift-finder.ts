@@ -1,7 +1,7 @@
 import { performance } from 'node:perf_hooks';
 import { messageOf } from '@shoal/common';
-import type { RenderedService, RenderedStep } from '../render/rendered.js';
-import type { StepContext } from '../steps/handler.js';
+import type { StepContext } from '../context/step-handler.js';
+import type { RenderedService, RenderedStep } from '../model/rendered.js';
 import { checkStep } from '../steps/run-step.js';
 import { fingerprintOf, watchingOf } from './watched.js';
 

@@ -1,7 +1,7 @@
 import type { DriftPolicy } from '@shoal/common';
 import { t } from 'tap';
-import { member } from '../harness.test.support.js';
-import type { RenderedService, RenderedStep } from '../render/rendered.js';
+import type { RenderedService, RenderedStep } from '../model/rendered.js';
+import { member } from '../testing/harness.test.support.js';
 import { DriftLedger } from './drift-ledger.js';
 import { mayRepairNow } from './repair-turn.js';
 

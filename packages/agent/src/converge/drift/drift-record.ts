@@ -1,11 +1,11 @@
 import type { Drift, DriftPolicy, Logger } from '@shoal/common';
-import type { AgentStop } from '../agent-stop.js';
 import type { Outcome } from '../attempt/attempts.js';
 import type { AttemptBegin } from '../attempt/journal.js';
+import type { AgentStop } from '../context/agent-stop.js';
+import type { HostAccess } from '../context/host-access.js';
 import type { ConvergeListener } from '../converger.js';
-import type { Discretion } from '../discretion.js';
-import type { HostAccess } from '../host-access.js';
-import type { RenderedService } from '../render/rendered.js';
+import type { Discretion } from '../model/discretion.js';
+import type { RenderedService } from '../model/rendered.js';
 import { checkContext } from '../steps/check-context.js';
 import type { FoundDrift } from './drift-finder.js';
 import { DriftFinder, keyOf } from './drift-finder.js';

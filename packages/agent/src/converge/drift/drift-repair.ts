@@ -1,14 +1,14 @@
 import { type Logger, ShoalError } from '@shoal/common';
 import type { Attempts, Outcome } from '../attempt/attempts.js';
 import type { AttemptBegin } from '../attempt/journal.js';
-import type { ConvergeLoop, Job } from '../converge-loop.js';
+import type { HostAccess } from '../context/host-access.js';
 import type { RepairOutcome } from '../converger.js';
-import type { HostAccess } from '../host-access.js';
-import type { RenderedService } from '../render/rendered.js';
-import type { ConvergeState } from '../state.js';
+import type { ConvergeLoop, Job } from '../loop/converge-loop.js';
+import type { RenderedService } from '../model/rendered.js';
+import type { ConvergeState } from '../model/state.js';
+import type { RenderedInForce } from '../render/rendered-in-force.js';
 import { type FoundDrift, keyOf, type StepName } from './drift-finder.js';
 import type { DriftRecord } from './drift-record.js';
-import type { RenderedInForce } from './rendered-in-force.js';
 
 export interface DriftRepairOptions {
   readonly host: HostAccess;

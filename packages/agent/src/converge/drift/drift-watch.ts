@@ -1,13 +1,13 @@
 import type { Logger } from '@shoal/common';
-import type { AgentStop } from '../agent-stop.js';
-import type { ConvergeLoop } from '../converge-loop.js';
+import type { AgentStop } from '../context/agent-stop.js';
+import type { HostAccess } from '../context/host-access.js';
 import type { TemplateFacts } from '../converger.js';
-import type { HostAccess } from '../host-access.js';
-import type { RenderedService } from '../render/rendered.js';
+import type { ConvergeLoop } from '../loop/converge-loop.js';
+import type { RenderedService } from '../model/rendered.js';
+import type { RenderedInForce } from '../render/rendered-in-force.js';
 import type { TrackedDrift } from './drift-ledger.js';
 import type { DriftRecord } from './drift-record.js';
 import { byService, type DriftRepair } from './drift-repair.js';
-import type { RenderedInForce } from './rendered-in-force.js';
 import { mayRepairNow } from './repair-turn.js';
 
 export interface DriftWatchOptions {

@@ -7,8 +7,15 @@ import type { Test } from 'tap';
 import { t } from 'tap';
 import type { RunCommand } from '../../host/command.js';
 import { runCommand } from '../../host/command.js';
-import type { TestHost, Toy } from '../harness.test.support.js';
-import { fetchText, manifestOf, member, notesOf, startHost, toyService } from '../harness.test.support.js';
+import type { TestHost, Toy } from '../testing/harness.test.support.js';
+import {
+  fetchText,
+  manifestOf,
+  member,
+  notesOf,
+  startHost,
+  toyService,
+} from '../testing/harness.test.support.js';
 
 const address = '127.40.7.1';
 const driftIntervalMs = 50;

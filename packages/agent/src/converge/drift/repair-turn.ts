@@ -1,6 +1,6 @@
 import type { MemberView } from '@shoal/common';
 import { drainingOfTags, servicesOfTags } from '@shoal/common';
-import type { RenderedService, RenderedStep } from '../render/rendered.js';
+import type { RenderedService, RenderedStep } from '../model/rendered.js';
 
 /**
  * Extra delay for each further node of a service, in milliseconds: enough for the previous node to announce

@@ -1,7 +1,7 @@
 import type { BigIntStats } from 'node:fs';
 import { lstat, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { RenderedService, RenderedStep } from '../render/rendered.js';
+import type { RenderedService, RenderedStep } from '../model/rendered.js';
 import { markerOf } from '../steps/archive.js';
 import { rpmDatabase } from '../steps/dnf.js';
 

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { t } from 'tap';
 import type { RunCommand } from '../../host/command.js';
 import type { Supervisor } from '../../supervise/supervisor.js';
-import type { RenderedService } from '../render/rendered.js';
-import type { ConvergeState, ServiceInForce } from '../state.js';
+import type { RenderedService } from '../model/rendered.js';
+import type { ConvergeState, ServiceInForce } from '../model/state.js';
 import { packagedDigest } from './package-files.js';
 import { keepCopies, replacedFiles, replacedWords } from './replaced-files.js';
 

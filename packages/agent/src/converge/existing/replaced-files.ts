@@ -3,8 +3,8 @@ import { copyFile, readFile } from 'node:fs/promises';
 import { listed } from '@shoal/common';
 import type { RunCommand } from '../../host/command.js';
 import type { Supervisor } from '../../supervise/supervisor.js';
-import type { RenderedService } from '../render/rendered.js';
-import type { ConvergeState } from '../state.js';
+import type { RenderedService } from '../model/rendered.js';
+import type { ConvergeState } from '../model/state.js';
 import { filesAt } from './existing-files.js';
 import { isAsPackaged } from './package-files.js';
 

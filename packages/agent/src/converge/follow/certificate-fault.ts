@@ -1,5 +1,5 @@
 import { decodeText, ShoalError } from '@shoal/common';
-import type { Follows } from '../render/rendered.js';
+import type { Follows } from '../model/rendered.js';
 import { contentOf, filesIn } from './followed.js';
 
 /**

@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto';
-import type { ServiceInForce } from '../state.js';
+import type { ServiceInForce } from '../model/state.js';
 import { contentOf, filesIn } from './followed.js';
 
 /** A certificate that a service uses. */

@@ -1,7 +1,7 @@
-import type { ConvergeLoop } from '../converge-loop.js';
+import type { HostAccess } from '../context/host-access.js';
 import type { ConvergeListener } from '../converger.js';
-import type { HostAccess } from '../host-access.js';
-import type { ServiceInForce } from '../state.js';
+import type { ConvergeLoop } from '../loop/converge-loop.js';
+import type { ServiceInForce } from '../model/state.js';
 import { type Certificate, certificatesOf } from './certificates.js';
 import { followedNow } from './followed.js';
 import type { HostAddresses } from './host-addresses.js';

@@ -4,7 +4,6 @@ import type { Params } from '@shoal/common';
 import { needs } from '@shoal/common/testing/needs';
 import { until } from '@shoal/common/testing/until';
 import { t } from 'tap';
-import { ask, Backend } from '../backend.test.support.js';
 import {
   type Balancer,
   balancers,
@@ -14,9 +13,10 @@ import {
   manifest,
   programs,
   serving,
-} from '../balancers.test.support.js';
-import { member, startHost } from '../harness.test.support.js';
-import { certificateFor } from '../http2.test.support.js';
+} from '../built-in/balancers.test.support.js';
+import { ask, Backend } from '../testing/backend.test.support.js';
+import { member, startHost } from '../testing/harness.test.support.js';
+import { certificateFor } from '../testing/http2.test.support.js';
 import { HostAddresses } from './host-addresses.js';
 
 const minute = 60_000;

@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs';
 import { diskSpace, formatBytes, spareBytes } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
-import type { StepContext } from '../steps/handler.js';
+import type { StepContext } from '../context/step-handler.js';
 
 const lookEveryMs = 100;
 const reportEveryMs = 10_000;

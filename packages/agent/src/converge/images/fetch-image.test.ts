@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import t, { type Test } from 'tap';
 import { systemClock } from '../../host/clock.js';
 import type { RunCommand } from '../../host/command.js';
-import { imageStep } from '../render/render-image.js';
-import type { StepContext } from '../steps/handler.js';
+import { imageStep } from '../container/render-image.js';
+import type { StepContext } from '../context/step-handler.js';
 import { fetchImage } from './fetch-image.js';
 import { ownArchitecture } from './podman.js';
 

@@ -9,9 +9,9 @@ import {
   messageOf,
 } from '@shoal/common';
 import { PassingError, StepError } from '../../host/step-error.js';
-import type { RenderedImage } from '../render/rendered.js';
-import { statOf } from '../steps/disk.js';
-import type { StepContext } from '../steps/handler.js';
+import type { StepContext } from '../context/step-handler.js';
+import { statOf } from '../files/disk.js';
+import type { RenderedImage } from '../model/rendered.js';
 import { guardingDisks, noRoom, requireRoom } from './disk-guard.js';
 import { removeOrphanLayers } from './orphan-layers.js';
 import {

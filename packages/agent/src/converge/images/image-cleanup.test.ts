@@ -3,8 +3,8 @@ import { until } from '@shoal/common/testing/until';
 import t, { type Test } from 'tap';
 import { systemClock } from '../../host/clock.js';
 import type { RunCommand } from '../../host/command.js';
-import { convergePaths } from '../paths.js';
-import { StateFile } from '../state.js';
+import { convergePaths } from '../context/paths.js';
+import { StateFile } from '../model/state.js';
 import { ImageCleanup } from './image-cleanup.js';
 import { imageGraceMs, withFetched } from './kept-images.js';
 

@@ -1,7 +1,7 @@
 import { rm } from 'node:fs/promises';
 import { isDeepStrictEqual } from 'node:util';
 import type { Logger } from '@shoal/common';
-import type { HostAccess } from '../host-access.js';
+import type { HostAccess } from '../context/host-access.js';
 import { type Cleanup, type KeptImage, planCleanup } from './kept-images.js';
 import { removeImage } from './podman.js';
 

@@ -12,7 +12,7 @@ import {
   startHost,
   type TestCase,
   toyService,
-} from '../harness.test.support.js';
+} from '../testing/harness.test.support.js';
 
 const host = '127.40.0.1';
 

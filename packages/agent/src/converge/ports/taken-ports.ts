@@ -4,8 +4,8 @@ import { StepError } from '../../host/step-error.js';
 import type { ProcessSpec, Supervisor } from '../../supervise/supervisor.js';
 import { socketUnits } from '../../supervise/systemctl.js';
 import { isInForce } from '../attempt/selection.js';
-import type { RenderedService, RenderedStep } from '../render/rendered.js';
-import type { ConvergeState } from '../state.js';
+import type { RenderedService, RenderedStep } from '../model/rendered.js';
+import type { ConvergeState } from '../model/state.js';
 import { otherHolder, type PortHolder } from './port-holder.js';
 
 /** Name of the port check in events, failures and dry runs. */

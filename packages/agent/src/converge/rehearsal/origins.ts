@@ -1,5 +1,5 @@
 import { formatAddress, plainAddress } from '@shoal/common';
-import type { RenderedService } from '../render/rendered.js';
+import type { RenderedService } from '../model/rendered.js';
 
 /** Ports that are for Shoal or for other nodes, not for clients. */
 const internal = /^(admin|health|management|metrics|monitor|peers|statistics)$/;

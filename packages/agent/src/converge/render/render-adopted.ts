@@ -1,8 +1,8 @@
 import type { AdoptedStep, CarriedFile } from '@shoal/common';
 import { fromCarried } from '../adopt/carried-file.js';
-import type { RenderedAdopted } from './rendered.js';
-import type { Renderer } from './renderer.js';
-import { common } from './values.js';
+import type { RenderedAdopted } from '../model/rendered.js';
+import type { Renderer } from '../template/renderer.js';
+import { common } from '../template/values.js';
 
 /** Renders the step of an adopted program. The files' own texts aren't templates. */
 export async function renderAdopted(step: AdoptedStep, renderer: Renderer): Promise<RenderedAdopted> {

@@ -1,8 +1,16 @@
 import type { ArchiveStep, DownloadStep } from '@shoal/common';
 import { defaultArchiveBytes, defaultArchiveEntries, defaultDownloadBytes, ShoalError } from '@shoal/common';
-import type { RenderedArchive, RenderedDownload } from './rendered.js';
-import type { Renderer } from './renderer.js';
-import { absolutePath, checksum, common, httpUrl, ownership, parseMode, relativePath } from './values.js';
+import type { RenderedArchive, RenderedDownload } from '../model/rendered.js';
+import type { Renderer } from '../template/renderer.js';
+import {
+  absolutePath,
+  checksum,
+  common,
+  httpUrl,
+  ownership,
+  parseMode,
+  relativePath,
+} from '../template/values.js';
 
 /** Renders a download step, and makes its file available to later templates and archive steps. */
 export async function renderDownload(step: DownloadStep, renderer: Renderer): Promise<RenderedDownload> {

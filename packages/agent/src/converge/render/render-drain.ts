@@ -1,6 +1,6 @@
 import { type DrainDefinition, parseDuration } from '@shoal/common';
-import type { RenderedDrain } from './rendered.js';
-import type { Renderer } from './renderer.js';
+import type { RenderedDrain } from '../model/rendered.js';
+import type { Renderer } from '../template/renderer.js';
 
 /**
  * How a service is drained; undefined if it isn't. `outerMs`: how long load balancers outside the cluster need

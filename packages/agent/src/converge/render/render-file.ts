@@ -1,10 +1,10 @@
 import type { DirectoryStep, DropinStep, FileStep, LinkStep } from '@shoal/common';
 import { ownerPattern, ShoalError } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
-import { digestPlaceholder, sealDigest } from './file-digest.js';
-import type { RenderedDirectory, RenderedDropin, RenderedFile, RenderedLink } from './rendered.js';
-import type { Renderer } from './renderer.js';
-import { absolutePath, common, ownership, parseMode, unitName } from './values.js';
+import { digestPlaceholder, sealDigest } from '../files/file-digest.js';
+import type { RenderedDirectory, RenderedDropin, RenderedFile, RenderedLink } from '../model/rendered.js';
+import type { Renderer } from '../template/renderer.js';
+import { absolutePath, common, ownership, parseMode, unitName } from '../template/values.js';
 
 /** Renders a directory step. */
 export async function renderDirectory(step: DirectoryStep, renderer: Renderer): Promise<RenderedDirectory> {

@@ -7,9 +7,17 @@ import type {
   RenderedUser,
   RenderedWait,
   WaitFor,
-} from './rendered.js';
-import type { Renderer } from './renderer.js';
-import { absolutePath, common, hostAndPort, hostName, httpUrl, ipAddress, timeLimit } from './values.js';
+} from '../model/rendered.js';
+import type { Renderer } from '../template/renderer.js';
+import {
+  absolutePath,
+  common,
+  hostAndPort,
+  hostName,
+  httpUrl,
+  ipAddress,
+  timeLimit,
+} from '../template/values.js';
 
 /** Renders a group step. */
 export function renderGroup(step: GroupStep): RenderedGroup {

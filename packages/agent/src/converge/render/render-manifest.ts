@@ -1,14 +1,14 @@
 import { mkdir } from 'node:fs/promises';
 import type { Manifest, ManifestService, PoolMemory } from '@shoal/common';
 import type { SupervisorKind } from '../../host/config.js';
-import { StepFailed } from '../attempt/step-failed.js';
 import type { Supplied } from '../certificates/supplied.js';
 import type { TemplateFacts } from '../converger.js';
-import type { ProxiesOn, SizeOf } from './context.js';
-import { templateContext } from './context.js';
-import type { DigestOf } from './file-digest.js';
+import type { DigestOf } from '../files/file-digest.js';
+import type { RenderedService } from '../model/rendered.js';
+import { StepFailed } from '../model/step-failed.js';
+import type { ProxiesOn, SizeOf } from '../template/context.js';
+import { templateContext } from '../template/context.js';
 import { RenderError, renderService } from './render-service.js';
-import type { RenderedService } from './rendered.js';
 
 /**
  * Renders all services of a manifest. Also creates their directories, because programs that validate a

@@ -1,8 +1,8 @@
 import type { PackageStep } from '@shoal/common';
 import { ShoalError } from '@shoal/common';
-import type { RenderedPackage } from './rendered.js';
-import type { Renderer } from './renderer.js';
-import { common } from './values.js';
+import type { RenderedPackage } from '../model/rendered.js';
+import type { Renderer } from '../template/renderer.js';
+import { common } from '../template/values.js';
 
 /**
  * Renders a package step. An empty version means none. The version is checked again, because it becomes an

@@ -1,6 +1,6 @@
 import { StepError } from '../../host/step-error.js';
-import type { Published } from './rendered.js';
-import type { Renderer } from './renderer.js';
+import type { Published } from '../model/rendered.js';
+import type { Renderer } from '../template/renderer.js';
 
 /** Renders the lines `PATH URL`. `keySets`: the names of the service's sets, by path. Throws StepError. */
 export async function renderPublishes(

@@ -25,13 +25,19 @@ import { containerHealth } from '../container/container-health.js';
 import { renderSettings } from '../container/container-settings.js';
 import { renderContainer } from '../container/render-container.js';
 import { withoutSecrets } from '../container/without-secrets.js';
-import { isConfidential } from '../discretion.js';
-import { outerWaitOf, type TemplateContext } from './context.js';
+import { isConfidential } from '../model/discretion.js';
+import type {
+  Follows,
+  RenderedHealth,
+  RenderedReport,
+  RenderedService,
+  RenderedStep,
+} from '../model/rendered.js';
+import { outerWaitOf, type TemplateContext } from '../template/context.js';
+import { Renderer } from '../template/renderer.js';
 import { renderDrain } from './render-drain.js';
 import { renderPublishes } from './render-publishes.js';
 import { renderStep } from './render-step.js';
-import type { Follows, RenderedHealth, RenderedReport, RenderedService, RenderedStep } from './rendered.js';
-import { Renderer } from './renderer.js';
 
 /**
  * Rendering failed. `step`: id of the step, or `variables`, `process`, `health` and so on for other parts.

@@ -1,10 +1,10 @@
 import type { PoolMemory, Step } from '@shoal/common';
 import { poolMemory, ShoalError } from '@shoal/common';
 import { t } from 'tap';
-import { digestOf, outerWaitOf } from './context.js';
+import type { RenderedStep } from '../model/rendered.js';
+import { digestOf, outerWaitOf } from '../template/context.js';
+import { Renderer } from '../template/renderer.js';
 import { renderStep } from './render-step.js';
-import type { RenderedStep } from './rendered.js';
-import { Renderer } from './renderer.js';
 
 const params = {
   big: 'x'.repeat(3 * 1024 * 1024),

@@ -1,13 +1,13 @@
 import type { ExecStep, ServiceStep, Step, UnitStep } from '@shoal/common';
 import { ShoalError } from '@shoal/common';
+import type { RenderedExec, RenderedServiceStep, RenderedStep, RenderedUnit } from '../model/rendered.js';
+import type { Renderer } from '../template/renderer.js';
+import { common, timeLimit, unitName } from '../template/values.js';
 import { renderAdopted } from './render-adopted.js';
 import { renderArchive, renderDownload } from './render-download.js';
 import { renderDirectory, renderDropin, renderFile, renderLink } from './render-file.js';
 import { renderGroup, renderHosts, renderSelinux, renderUser, renderWait } from './render-host.js';
 import { renderPackage } from './render-package.js';
-import type { RenderedExec, RenderedServiceStep, RenderedStep, RenderedUnit } from './rendered.js';
-import type { Renderer } from './renderer.js';
-import { common, timeLimit, unitName } from './values.js';
 
 /** Renders a step whose condition is true. */
 export async function renderStep(step: Step, renderer: Renderer, service: string): Promise<RenderedStep> {

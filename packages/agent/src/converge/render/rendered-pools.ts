@@ -1,7 +1,7 @@
 import type { PoolMemory, TemplateMember } from '@shoal/common';
 import { type Enrolled, stillEnrolled } from '../../membership/enrolled.js';
 import type { BackendPorts } from '../../membership/offline-backends.js';
-import { templateMember } from './context.js';
+import { templateMember } from '../template/context.js';
 
 type Pools = Readonly<Record<string, readonly TemplateMember[]>>;
 

@@ -8,8 +8,8 @@ import {
   ShoalError,
 } from '@shoal/common';
 import { failureOf, type RunCommand } from '../../host/command.js';
-import type { RenderedReport } from '../render/rendered.js';
-import type { ServiceInForce } from '../state.js';
+import type { RenderedReport } from '../model/rendered.js';
+import type { ServiceInForce } from '../model/state.js';
 
 export interface ServiceReportsOptions {
   readonly run: RunCommand;

@@ -4,7 +4,7 @@ import { systemClock } from '../../host/clock.js';
 import type { Supervisor } from '../../supervise/supervisor.js';
 import { fromCarried } from '../adopt/carried-file.js';
 import { expectNewWorkers } from '../adopt/workers.js';
-import type { RenderedAdopted, RenderedService } from '../render/rendered.js';
+import type { RenderedAdopted, RenderedService } from '../model/rendered.js';
 import { adoptedHandler, preflightAdopted } from './adopted.js';
 import { testContext } from './context.test.support.js';
 

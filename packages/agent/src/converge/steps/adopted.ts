@@ -8,18 +8,18 @@ import { ConfigFiles } from '../adopt/config-files.js';
 import { carriedPaths, describeChange, type FileChange, fileChanges } from '../adopt/file-changes.js';
 import { keepOriginal } from '../adopt/keep-original.js';
 import { programs, type RunningUnit, runningUnit } from '../adopt/running-unit.js';
-import type { AdoptedFile, RenderedAdopted } from '../render/rendered.js';
-import { holds, type StepContext, type StepHandler } from './handler.js';
+import { holds, type StepContext, type StepHandler } from '../context/step-handler.js';
 import {
   forgetReplacement,
   prepareReplacement,
   type Replacement,
   stagedPath,
   undoReplacement,
-} from './replace.js';
-import { isWithin } from './safe-path.js';
+} from '../files/replace.js';
+import { isWithin } from '../files/safe-path.js';
+import { writeStaged } from '../files/write-staged.js';
+import type { AdoptedFile, RenderedAdopted } from '../model/rendered.js';
 import { unstage } from './staging.js';
-import { writeStaged } from './write-staged.js';
 
 /** The files that the step replaced, added or removed. */
 export interface AdoptedUndo {

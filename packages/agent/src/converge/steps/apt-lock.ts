@@ -1,6 +1,6 @@
 import { readdir, readFile, readlink, stat } from 'node:fs/promises';
 import { PassingError } from '../../host/step-error.js';
-import type { StepContext } from './handler.js';
+import type { StepContext } from '../context/step-handler.js';
 
 /** The lock files of apt and dpkg. */
 const lockFiles = [

@@ -1,7 +1,7 @@
 import type { CommandResult, RunCommand } from '../../host/command.js';
 import { failureOf } from '../../host/command.js';
 import { PassingError, StepError } from '../../host/step-error.js';
-import type { RenderedPackage } from '../render/rendered.js';
+import type { RenderedPackage } from '../model/rendered.js';
 import { isPassing } from './passing.js';
 
 /** How apt-get ended. */

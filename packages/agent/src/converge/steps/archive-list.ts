@@ -1,7 +1,7 @@
 import type { RunCommand } from '../../host/command.js';
 import { failureOf } from '../../host/command.js';
 import { StepError } from '../../host/step-error.js';
-import type { RenderedArchive } from '../render/rendered.js';
+import type { RenderedArchive } from '../model/rendered.js';
 
 /** What an archive's listing contains. */
 export interface ArchiveContents {

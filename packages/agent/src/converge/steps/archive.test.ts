@@ -13,7 +13,7 @@ import {
 import { join } from 'node:path';
 import { needs } from '@shoal/common/testing/needs';
 import { type Test, t } from 'tap';
-import type { RenderedArchive } from '../render/rendered.js';
+import type { RenderedArchive } from '../model/rendered.js';
 import { archiveHandler } from './archive.js';
 import { testContext } from './context.test.support.js';
 

@@ -1,7 +1,7 @@
 import { wrapping } from '../../host/command.js';
-import type { HostAccess } from '../host-access.js';
-import type { RenderedService } from '../render/rendered.js';
-import type { StepContext } from './handler.js';
+import type { HostAccess } from '../context/host-access.js';
+import type { StepContext } from '../context/step-handler.js';
+import type { RenderedService } from '../model/rendered.js';
 
 /**
  * For checks outside of attempts: nothing is reported or saved. Commands without a signal of their own are

@@ -1,9 +1,9 @@
 import { systemClock } from '../../host/clock.js';
 import { runCommand } from '../../host/command.js';
 import type { Supervisor } from '../../supervise/supervisor.js';
-import { probeHealth } from '../health.js';
-import type { RenderedService } from '../render/rendered.js';
-import type { StepContext } from './handler.js';
+import { probeHealth } from '../context/health.js';
+import type { StepContext } from '../context/step-handler.js';
+import type { RenderedService } from '../model/rendered.js';
 
 /** What a step works with in a test: the host itself, but for what is given. */
 export function testContext(given: Partial<StepContext> & Pick<StepContext, 'directory'>): StepContext {

@@ -6,8 +6,8 @@ import { needs } from '@shoal/common/testing/needs';
 import t, { type Test } from 'tap';
 import { type RunCommand, runCommand } from '../../host/command.js';
 import { PassingError } from '../../host/step-error.js';
+import type { ControllerPackages } from '../context/controller-packages.js';
 import { testContext } from './context.test.support.js';
-import type { ControllerPackages } from './controller-packages.js';
 import { chooseSource, sourceOf } from './controller-source.js';
 import { packageHandler } from './package.js';
 

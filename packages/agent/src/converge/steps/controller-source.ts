@@ -5,10 +5,10 @@ import { pathToFileURL } from 'node:url';
 import { diskError, listed, privateAptOption, setUpPrivateApt, writeFileAtomic } from '@shoal/common';
 import { type RunCommand, wrapping } from '../../host/command.js';
 import { PassingError } from '../../host/step-error.js';
-import type { RenderedPackage } from '../render/rendered.js';
+import type { ControllerPackages, Offered } from '../context/controller-packages.js';
+import type { StepContext } from '../context/step-handler.js';
+import type { RenderedPackage } from '../model/rendered.js';
 import { apt, mustSucceed, simulate, wordOf } from './apt.js';
-import type { ControllerPackages, Offered } from './controller-packages.js';
-import type { StepContext } from './handler.js';
 
 /** Where a step takes its packages from, and commands whose apt-get uses that source. */
 export interface PackageSource extends Pick<StepContext, 'ask' | 'run'> {

@@ -16,12 +16,12 @@ import { join } from 'node:path';
 import { t } from 'tap';
 import type { RunCommand } from '../../host/command.js';
 import { runCommand } from '../../host/command.js';
-import type { Freezer } from '../freeze.test.support.js';
-import { createFreezer } from '../freeze.test.support.js';
-import { hasOwnEtc, hostSnapshot, runWithOwnEtc } from '../own-etc.test.support.js';
-import type { RenderedStep } from '../render/rendered.js';
+import type { StepContext } from '../context/step-handler.js';
+import type { RenderedStep } from '../model/rendered.js';
+import type { Freezer } from '../testing/freeze.test.support.js';
+import { createFreezer } from '../testing/freeze.test.support.js';
+import { hasOwnEtc, hostSnapshot, runWithOwnEtc } from '../testing/own-etc.test.support.js';
 import { testContext } from './context.test.support.js';
-import type { StepContext } from './handler.js';
 import type { UndoRecord } from './index.js';
 import { handlerOf } from './index.js';
 

@@ -2,11 +2,11 @@ import { mkdir } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { restoreLabels } from '../../host/selinux.js';
 import { StepError } from '../../host/step-error.js';
-import type { RenderedDirectory } from '../render/rendered.js';
-import { removeIfEmpty, statOf } from './disk.js';
-import type { StepHandler } from './handler.js';
-import { holds } from './handler.js';
-import { lookUp, lookUpEarly, octal, ownershipDifference, setOwnership } from './ownership.js';
+import type { StepHandler } from '../context/step-handler.js';
+import { holds } from '../context/step-handler.js';
+import { removeIfEmpty, statOf } from '../files/disk.js';
+import { lookUp, lookUpEarly, octal, ownershipDifference, setOwnership } from '../files/ownership.js';
+import type { RenderedDirectory } from '../model/rendered.js';
 
 export interface DirectoryUndo {
   readonly path: string;

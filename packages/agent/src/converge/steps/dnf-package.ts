@@ -1,11 +1,11 @@
 import { listed } from '@shoal/common';
 import type { RunCommand } from '../../host/command.js';
 import { StepError } from '../../host/step-error.js';
-import type { RenderedPackage } from '../render/rendered.js';
+import { holds, type StepHandler } from '../context/step-handler.js';
+import type { RenderedPackage } from '../model/rendered.js';
 import { undoWaitMs } from './apt-lock.js';
 import { dnf, erase, rpmVersion, simulate, waitForDnf } from './dnf.js';
 import { isVersion } from './dnf-output.js';
-import { holds, type StepHandler } from './handler.js';
 import type { PackageVersion } from './keep-package.js';
 
 /** What undoing a package step with dnf needs. */

@@ -1,6 +1,6 @@
 import t from 'tap';
 import type { RunCommand } from '../../host/command.js';
-import type { RenderedPackage } from '../render/rendered.js';
+import type { RenderedPackage } from '../model/rendered.js';
 import { testContext } from './context.test.support.js';
 import { erase, rpmVersion } from './dnf.js';
 import { dnfProblem, isVersion, readTransaction } from './dnf-output.js';

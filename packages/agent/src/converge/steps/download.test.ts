@@ -8,7 +8,7 @@ import { type AddressInfo, connect, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { needs } from '@shoal/common/testing/needs';
 import { t } from 'tap';
-import type { RenderedDownload } from '../render/rendered.js';
+import type { RenderedDownload } from '../model/rendered.js';
 import { testContext } from './context.test.support.js';
 import { downloadHandler } from './download.js';
 

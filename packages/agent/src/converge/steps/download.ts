@@ -2,16 +2,16 @@ import { copyFile, open, rename, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { syncDirectory } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
-import type { RenderedDownload } from '../render/rendered.js';
-import { checksumOf } from './checksum.js';
-import { statOf } from './disk.js';
+import type { StepContext, StepHandler } from '../context/step-handler.js';
+import { holds } from '../context/step-handler.js';
+import { checksumOf } from '../files/checksum.js';
+import { statOf } from '../files/disk.js';
+import { lookUp, lookUpEarly, octal, ownershipDifference } from '../files/ownership.js';
+import type { Replacement } from '../files/replace.js';
+import { forgetReplacement, needDirectory, prepareReplacement, undoReplacement } from '../files/replace.js';
+import type { RenderedDownload } from '../model/rendered.js';
 import { fetchFile } from './fetch-file.js';
-import type { StepContext, StepHandler } from './handler.js';
-import { holds } from './handler.js';
 import { shownUrl } from './http-get.js';
-import { lookUp, lookUpEarly, octal, ownershipDifference } from './ownership.js';
-import type { Replacement } from './replace.js';
-import { forgetReplacement, needDirectory, prepareReplacement, undoReplacement } from './replace.js';
 
 /** What undoing a download step needs. */
 export interface DownloadUndo {

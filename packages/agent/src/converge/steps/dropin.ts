@@ -3,15 +3,15 @@ import { dirname } from 'node:path';
 import { syncDirectory } from '@shoal/common';
 import type { RunCommand } from '../../host/command.js';
 import { showUnit } from '../../supervise/systemctl.js';
-import type { RenderedDropin, RenderedFile } from '../render/rendered.js';
-import { removeIfEmpty, statOf } from './disk.js';
-import { contentDifference } from './file-difference.js';
-import type { StepHandler } from './handler.js';
-import { holds, mustRun } from './handler.js';
-import { ownershipDifference, setOwnership } from './ownership.js';
-import type { Replacement } from './replace.js';
-import { forgetReplacement, prepareReplacement, stagedPath, undoReplacement } from './replace.js';
-import { writeStaged } from './write-staged.js';
+import type { StepHandler } from '../context/step-handler.js';
+import { holds, mustRun } from '../context/step-handler.js';
+import { removeIfEmpty, statOf } from '../files/disk.js';
+import { contentDifference } from '../files/file-difference.js';
+import { ownershipDifference, setOwnership } from '../files/ownership.js';
+import type { Replacement } from '../files/replace.js';
+import { forgetReplacement, prepareReplacement, stagedPath, undoReplacement } from '../files/replace.js';
+import { writeStaged } from '../files/write-staged.js';
+import type { RenderedDropin, RenderedFile } from '../model/rendered.js';
 
 /** What undoing a drop-in step needs. */
 export interface DropinUndo {

@@ -4,9 +4,9 @@ import { syncDirectory } from '@shoal/common';
 import { runCommand } from '../../host/command.js';
 import { restoreLabels } from '../../host/selinux.js';
 import { StepError } from '../../host/step-error.js';
-import { statOf } from './disk.js';
-import { stagedPath } from './replace.js';
-import { writeStaged } from './write-staged.js';
+import { statOf } from '../files/disk.js';
+import { stagedPath } from '../files/replace.js';
+import { writeStaged } from '../files/write-staged.js';
 
 export const hostsPath = '/etc/hosts';
 /** Shoal shouldn't rewrite a larger file. */

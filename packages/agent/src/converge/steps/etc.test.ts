@@ -7,12 +7,12 @@ import { until } from '@shoal/common/testing/until';
 import { t } from 'tap';
 import type { CommandResult, RunCommand } from '../../host/command.js';
 import { runCommand } from '../../host/command.js';
-import { manifestOf, startHost, toyService } from '../harness.test.support.js';
-import { hasOwnEtc, runWithOwnEtc } from '../own-etc.test.support.js';
-import type { RenderedDropin, RenderedHosts, RenderedStep, RenderedUser } from '../render/rendered.js';
+import type { StepContext } from '../context/step-handler.js';
+import type { RenderedDropin, RenderedHosts, RenderedStep, RenderedUser } from '../model/rendered.js';
+import { manifestOf, startHost, toyService } from '../testing/harness.test.support.js';
+import { hasOwnEtc, runWithOwnEtc } from '../testing/own-etc.test.support.js';
 import { waitForApt } from './apt-lock.js';
 import { testContext } from './context.test.support.js';
-import type { StepContext } from './handler.js';
 import { handlerOf } from './index.js';
 
 /** What a step may not change but by its own entry. */

@@ -1,7 +1,7 @@
 import { StepError } from '../../host/step-error.js';
-import type { RenderedExec } from '../render/rendered.js';
-import type { StepContext, StepHandler } from './handler.js';
-import { holds, mustRun } from './handler.js';
+import type { StepContext, StepHandler } from '../context/step-handler.js';
+import { holds, mustRun } from '../context/step-handler.js';
+import type { RenderedExec } from '../model/rendered.js';
 
 export interface ExecUndo {
   readonly command: readonly string[] | null;

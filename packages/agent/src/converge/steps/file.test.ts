@@ -2,12 +2,12 @@ import { chmod, mkdir, rename, rm, stat, symlink, utimes, writeFile } from 'node
 import { join } from 'node:path';
 import { t } from 'tap';
 import type { RunCommand } from '../../host/command.js';
-import type { RenderedFile, RenderedService } from '../render/rendered.js';
+import type { StepContext, UndoContext } from '../context/step-handler.js';
+import { lookUp, setOwnership } from '../files/ownership.js';
+import type { Replacement } from '../files/replace.js';
+import type { RenderedFile, RenderedService } from '../model/rendered.js';
 import { testContext } from './context.test.support.js';
 import { fileHandler } from './file.js';
-import type { StepContext, UndoContext } from './handler.js';
-import { lookUp, setOwnership } from './ownership.js';
-import type { Replacement } from './replace.js';
 import { stage } from './staging.js';
 
 const unused = {} as UndoContext;

@@ -3,14 +3,14 @@ import { dirname } from 'node:path';
 import { syncDirectory } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
 import { reloadUnits } from '../../supervise/systemd-supervisor.js';
-import type { RenderedFile } from '../render/rendered.js';
-import { statOf } from './disk.js';
-import { contentDifference } from './file-difference.js';
-import type { StepContext, StepHandler } from './handler.js';
-import { holds } from './handler.js';
-import { lookUp, lookUpEarly, ownershipDifference } from './ownership.js';
-import type { Replacement } from './replace.js';
-import { forgetReplacement, needDirectory, prepareReplacement, undoReplacement } from './replace.js';
+import type { StepContext, StepHandler } from '../context/step-handler.js';
+import { holds } from '../context/step-handler.js';
+import { statOf } from '../files/disk.js';
+import { contentDifference } from '../files/file-difference.js';
+import { lookUp, lookUpEarly, ownershipDifference } from '../files/ownership.js';
+import type { Replacement } from '../files/replace.js';
+import { forgetReplacement, needDirectory, prepareReplacement, undoReplacement } from '../files/replace.js';
+import type { RenderedFile } from '../model/rendered.js';
 import { filesOf, stage, unstage, validateFile } from './staging.js';
 
 /** What undoing a file step needs. `isLoaded`: see the function of that name. */

@@ -1,8 +1,8 @@
 import { StepError } from '../../host/step-error.js';
-import type { RenderedGroup } from '../render/rendered.js';
+import type { StepHandler } from '../context/step-handler.js';
+import { holds, mustRun } from '../context/step-handler.js';
+import type { RenderedGroup } from '../model/rendered.js';
 import { findGroup } from './accounts.js';
-import type { StepHandler } from './handler.js';
-import { holds, mustRun } from './handler.js';
 
 /** What undoing a group step needs. */
 export interface GroupUndo {

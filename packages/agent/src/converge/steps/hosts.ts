@@ -1,11 +1,11 @@
 import { rm } from 'node:fs/promises';
 import { StepError } from '../../host/step-error.js';
-import type { RenderedHosts } from '../render/rendered.js';
+import type { StepHandler } from '../context/step-handler.js';
+import { holds } from '../context/step-handler.js';
+import { stagedPath } from '../files/replace.js';
+import type { RenderedHosts } from '../model/rendered.js';
 import { editHosts, hostsPath, readHosts } from './edit-hosts.js';
-import type { StepHandler } from './handler.js';
-import { holds } from './handler.js';
 import { contradiction, formatLine, markedLine, withLine } from './hosts-file.js';
-import { stagedPath } from './replace.js';
 
 /** What undoing a hosts step needs. */
 export interface HostsUndo {

@@ -1,8 +1,8 @@
 import { formatBytes, formatImageReference } from '@shoal/common';
+import { holds, type StepHandler } from '../context/step-handler.js';
 import { archiveOf, fetchImage } from '../images/fetch-image.js';
 import { hasImage } from '../images/podman.js';
-import type { RenderedImage } from '../render/rendered.js';
-import { holds, type StepHandler } from './handler.js';
+import type { RenderedImage } from '../model/rendered.js';
 
 /**
  * podman has a container's image. It is fetched in `ready`, so that a failure leaves the service untouched. An

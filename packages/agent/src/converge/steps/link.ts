@@ -2,18 +2,18 @@ import { readlink, rename, rm, symlink } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { syncDirectory } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
-import type { RenderedLink } from '../render/rendered.js';
-import { statOf } from './disk.js';
-import type { StepHandler } from './handler.js';
-import { holds } from './handler.js';
-import type { Replacement } from './replace.js';
+import type { StepHandler } from '../context/step-handler.js';
+import { holds } from '../context/step-handler.js';
+import { statOf } from '../files/disk.js';
+import type { Replacement } from '../files/replace.js';
 import {
   forgetReplacement,
   needDirectory,
   prepareReplacement,
   stagedPath,
   undoReplacement,
-} from './replace.js';
+} from '../files/replace.js';
+import type { RenderedLink } from '../model/rendered.js';
 
 /** A symbolic link points to its target, which needn't exist. */
 export const linkHandler: StepHandler<RenderedLink, Replacement> = {

@@ -1,6 +1,6 @@
-import type { RenderedPackage } from '../render/rendered.js';
+import type { StepHandler } from '../context/step-handler.js';
+import type { RenderedPackage } from '../model/rendered.js';
 import { type DnfUndo, dnfPackageHandler } from './dnf-package.js';
-import type { StepHandler } from './handler.js';
 import { type PackageUndo, packageHandler } from './package.js';
 
 const handlerFor = ({ manager }: RenderedPackage) => (manager === 'dnf' ? dnfPackageHandler : packageHandler);

@@ -1,11 +1,11 @@
 import { PassingError, StepError } from '../../host/step-error.js';
-import type { RenderedPackage } from '../render/rendered.js';
+import type { StepHandler } from '../context/step-handler.js';
+import { holds } from '../context/step-handler.js';
+import type { RenderedPackage } from '../model/rendered.js';
 import type { AptResult } from './apt.js';
 import { apt, lacksSource, mustSucceed, needsUpdate, simulate, wordOf } from './apt.js';
 import { undoWaitMs, waitForApt } from './apt-lock.js';
 import { chooseSource, type PackageSource, sourceOf } from './controller-source.js';
-import type { StepHandler } from './handler.js';
-import { holds } from './handler.js';
 import { installedVersion } from './installed-version.js';
 import { isOffered, keepPackage, type PackageVersion } from './keep-package.js';
 

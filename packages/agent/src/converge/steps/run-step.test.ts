@@ -4,7 +4,7 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { needs } from '@shoal/common/testing/needs';
 import { t } from 'tap';
-import type { RenderedLink, RenderedStep, RenderedWait, WaitFor } from '../render/rendered.js';
+import type { RenderedLink, RenderedStep, RenderedWait, WaitFor } from '../model/rendered.js';
 import { testContext } from './context.test.support.js';
 import { applyStep, checkStep, undoStep } from './run-step.js';
 

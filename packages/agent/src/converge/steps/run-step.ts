@@ -1,10 +1,10 @@
 import { restoreLabels } from '../../host/selinux.js';
-import type { RenderedStep } from '../render/rendered.js';
-import type { StepCheck, StepContext, UndoContext } from './handler.js';
+import type { StepCheck, StepContext, UndoContext } from '../context/step-handler.js';
+import { refuseUnsafePaths } from '../files/safe-path.js';
+import type { RenderedStep } from '../model/rendered.js';
 import type { UndoRecord } from './index.js';
 import { handlerOf } from './index.js';
 import { withinTime } from './limit.js';
-import { refuseUnsafePaths } from './safe-path.js';
 
 /**
  * Checks whether a step is applied, within its time limit. Rejects with a StepError, also for an unsafe path.

@@ -1,5 +1,5 @@
 import { StepError } from '../../host/step-error.js';
-import type { RenderedSelinux } from '../render/rendered.js';
+import type { RenderedSelinux } from '../model/rendered.js';
 
 /** The output of `semanage`. */
 export interface SelinuxSettings {

@@ -1,8 +1,8 @@
 import { readFile } from 'node:fs/promises';
 import { isReal, type RunCommand } from '../../host/command.js';
 import { StepError } from '../../host/step-error.js';
-import type { RenderedSelinux } from '../render/rendered.js';
-import { holds, mustRun, type StepHandler } from './handler.js';
+import { holds, mustRun, type StepHandler } from '../context/step-handler.js';
+import type { RenderedSelinux } from '../model/rendered.js';
 import { type SelinuxChanges, type SelinuxSettings, selinuxChanges, typesOf } from './selinux-settings.js';
 
 /** Each change compiles the whole policy. */

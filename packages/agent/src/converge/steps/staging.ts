@@ -3,11 +3,11 @@ import { basename, dirname, join } from 'node:path';
 import type { RunCommand } from '../../host/command.js';
 import { failureOf } from '../../host/command.js';
 import { StepError } from '../../host/step-error.js';
-import type { RenderedFile, RenderedService, StagedPaths } from '../render/rendered.js';
-import { statOf } from './disk.js';
-import { nameOriginals } from './handler.js';
-import type { Ownership } from './ownership.js';
-import { writeStaged } from './write-staged.js';
+import { nameOriginals } from '../context/step-handler.js';
+import { statOf } from '../files/disk.js';
+import type { Ownership } from '../files/ownership.js';
+import { writeStaged } from '../files/write-staged.js';
+import type { RenderedFile, RenderedService, StagedPaths } from '../model/rendered.js';
 
 const validateTimeoutMs = 60_000;
 const mostReasonCharacters = 500;

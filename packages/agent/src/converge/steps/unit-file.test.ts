@@ -2,8 +2,8 @@ import { readFileSync } from 'node:fs';
 import t from 'tap';
 import type { RunCommand } from '../../host/command.js';
 import type { Supervisor } from '../../supervise/supervisor.js';
-import { hasOwnEtc, runWithOwnEtc } from '../own-etc.test.support.js';
-import type { RenderedFile } from '../render/rendered.js';
+import type { RenderedFile } from '../model/rendered.js';
+import { hasOwnEtc, runWithOwnEtc } from '../testing/own-etc.test.support.js';
 import { testContext } from './context.test.support.js';
 import { fileHandler } from './file.js';
 

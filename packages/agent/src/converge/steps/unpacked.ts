@@ -1,8 +1,8 @@
 import { chmod, chown, lstat, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { StepError } from '../../host/step-error.js';
-import type { Ownership } from './ownership.js';
-import { isWithin, resolveDirectory } from './safe-path.js';
+import type { Ownership } from '../files/ownership.js';
+import { isWithin, resolveDirectory } from '../files/safe-path.js';
 
 /** Limits for the contents of an archive. */
 export interface UnpackedLimits {

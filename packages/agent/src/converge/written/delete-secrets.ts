@@ -1,7 +1,7 @@
 import { rm } from 'node:fs/promises';
 import { deleteCopies } from '../adopt/keep-original.js';
-import type { HostAccess } from '../host-access.js';
-import { statOf } from '../steps/disk.js';
+import type { HostAccess } from '../context/host-access.js';
+import { statOf } from '../files/disk.js';
 import { secretPaths } from './written-files.js';
 
 /**

@@ -2,11 +2,11 @@ import type { Redactor } from '@shoal/common';
 import { digestOfFile, fileAt } from '../adopt/config-files.js';
 import { carriedPaths } from '../adopt/file-changes.js';
 import { keepOriginal } from '../adopt/keep-original.js';
-import type { HostAccess } from '../host-access.js';
-import { sha256 } from '../render/file-digest.js';
-import type { AdoptedFile, RenderedStep } from '../render/rendered.js';
-import type { ConvergeState } from '../state.js';
-import { statOf } from '../steps/disk.js';
+import type { HostAccess } from '../context/host-access.js';
+import { statOf } from '../files/disk.js';
+import { sha256 } from '../files/file-digest.js';
+import type { AdoptedFile, RenderedStep } from '../model/rendered.js';
+import type { ConvergeState } from '../model/state.js';
 import { privateKeyPattern, secretPaths } from './written-files.js';
 
 type Host = Pick<HostAccess, 'state' | 'paths'>;

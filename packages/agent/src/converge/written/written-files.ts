@@ -1,8 +1,8 @@
 import type { Redactor } from '@shoal/common';
 import { digestOfFile } from '../adopt/config-files.js';
 import { withoutSupplied } from '../certificates/supplied.js';
-import { sha256 } from '../render/file-digest.js';
-import type { RenderedService } from '../render/rendered.js';
+import { sha256 } from '../files/file-digest.js';
+import type { RenderedService } from '../model/rendered.js';
 
 /** A file as Shoal last wrote it. */
 export interface WrittenFile {

@@ -2,7 +2,7 @@ import { type ContainerMetric, containerMetric } from '@shoal/common';
 import { type Clock, systemClock } from '../../host/clock.js';
 import { type RunCommand, runCommand } from '../../host/command.js';
 import type { MetricValues } from '../host/host-sampler.js';
-import type { ObservedService } from '../observed-service.js';
+import type { ObservedService } from '../model/observed-service.js';
 import { readContainerCgroup, readHostOomKills } from './container-cgroup.js';
 import { type ContainerCounters, containerValues, countContainer } from './container-counters.js';
 import { FatalOomKills } from './fatal-oom-kills.js';

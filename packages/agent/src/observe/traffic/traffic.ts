@@ -6,7 +6,7 @@ import {
   rehearsalAddress,
 } from '@shoal/common';
 import { quantile, toSparse } from '@shoal/common/latency-buckets';
-import type { ObservedService } from '../observed-service.js';
+import type { ObservedService } from '../model/observed-service.js';
 import { AnswerLog } from './answer-log.js';
 import { PopularPaths } from './popular-paths.js';
 import { RequestGroups } from './request-groups.js';

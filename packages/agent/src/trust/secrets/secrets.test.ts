@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { createKeyAndCsr, forNode, type ManifestService, manifestHash, sealForKey } from '@shoal/common';
 import { until } from '@shoal/common/testing/until';
 import t from 'tap';
-import { manifestOf, startHost } from '../../converge/harness.test.support.js';
+import { manifestOf, startHost } from '../../converge/testing/harness.test.support.js';
 import { openSealed } from './open-sealed.js';
 import { SecretStore } from './secret-store.js';
 

@@ -2,7 +2,7 @@ import type { GatePolicy, TrafficWindow } from '@shoal/common';
 import { gateRules, judge } from '@shoal/common';
 import type { Converger } from '../../converge/converger.js';
 import { drainProgress } from '../../converge/drain/progress.js';
-import type { RenderedDrain } from '../../converge/render/rendered.js';
+import type { RenderedDrain } from '../../converge/model/rendered.js';
 import type { Clock } from '../../host/clock.js';
 import { StepError } from '../../host/step-error.js';
 import type { TrafficReader } from '../../observe/traffic/window.js';

@@ -7,7 +7,7 @@ import {
 } from '@shoal/common';
 import { until } from '@shoal/common/testing/until';
 import { t } from 'tap';
-import type { ServiceInForce } from '../../converge/state.js';
+import type { ServiceInForce } from '../../converge/model/state.js';
 import { StepError } from '../../host/step-error.js';
 import { ServiceChecks } from './service-checks.js';
 import type { TaskHandler } from './task-handler.js';

@@ -1,0 +1,44 @@
+import { join } from 'node:path';
+import type { SupervisorKind } from '../../host/config.js';
+import type { PathGuard } from '../files/safe-path.js';
+
+/** Where the converger keeps its own files, below the agent's data directory. */
+export interface ConvergePaths {
+  readonly state: string;
+  /** The current attempt: journal and backups. */
+  readonly attempt: string;
+  /** The last attempt whose rollback failed in part; kept for people. */
+  readonly unfinished: string;
+  /** Staged copies of dry runs, for files whose directory doesn't exist yet. */
+  readonly dryRun: string;
+  /** Downloads of images, and podman's temporary files. */
+  readonly images: string;
+  /** Process ids and output of child processes. */
+  readonly run: string;
+  /** Detected drift, and since when. */
+  readonly drift: string;
+  /** The files of the controller's certificates. SELinux lets services read /etc/ssl, but not the data directory. */
+  readonly certificates: string;
+  /** A service's own directory: `{{ service.directory }}`. */
+  service(name: string): string;
+  /** Paths that the steps of a service must not touch. */
+  guard(service: string): PathGuard;
+}
+
+export function convergePaths(dataDir: string, supervisor: SupervisorKind = 'process'): ConvergePaths {
+  const certificates = supervisor === 'systemd' ? '/etc/ssl/shoal' : join(dataDir, 'certificates');
+  const own = join(dataDir, 'converge');
+  const service = (name: string): string => join(dataDir, 'services', name);
+  return {
+    state: join(own, 'state.json'),
+    attempt: join(own, 'attempt'),
+    unfinished: join(own, 'unfinished'),
+    dryRun: join(own, 'dry-run'),
+    images: join(own, 'images'),
+    run: join(dataDir, 'run'),
+    drift: join(own, 'drift.json'),
+    certificates,
+    service,
+    guard: (name) => ({ dataDir, own: service(name), shared: certificates }),
+  };
+}

@@ -1,0 +1,98 @@
+import { messageOf, type StepDifference } from '@shoal/common';
+import { preflight } from '../attempt/preflight.js';
+import type { HostAccess } from '../context/host-access.js';
+import type { StepContext } from '../context/step-handler.js';
+import { replacedFiles, replacedWords, replacesStep } from '../existing/replaced-files.js';
+import type { RenderedService } from '../model/rendered.js';
+import { StepFailed } from '../model/step-failed.js';
+import { portsStep, refuseTakenPorts } from '../ports/taken-ports.js';
+import { type Conflict, conflictReport, conflictsStep } from '../render/conflicts.js';
+import { checkContext } from '../steps/check-context.js';
+import { checkStep } from '../steps/run-step.js';
+
+/**
+ * What applying these services would change. Changed files with a validation are staged and validated.
+ * Everything that is rejected or can't be checked is returned as a problem. `signal` ends it early.
+ */
+export async function dryRun(
+  services: readonly RenderedService[],
+  conflicts: readonly Conflict[],
+  host: HostAccess,
+  signal: AbortSignal,
+): Promise<readonly StepDifference[]> {
+  const differences: StepDifference[] = [];
+  const state = host.state.current;
+  for (const { name, process } of state.services.toReversed()) {
+    if (services.some((service) => service.name === name)) continue;
+    const difference = process.adopted
+      ? `release ${name}; it keeps running`
+      : `stop ${name}; its data and its files without secrets are kept`;
+    differences.push({ service: name, step: 'remove', difference });
+  }
+  for (const service of services) {
+    const { problem, warnings } = conflictReport(service.name, conflicts);
+    const check = { service: service.name, step: conflictsStep };
+    if (problem !== undefined) differences.push({ ...check, problem });
+    for (const difference of warnings) differences.push({ ...check, difference });
+    const context = checkContext(service, host, signal);
+    for (const step of service.steps) {
+      const found = await differenceOf(() => checkStep(step, context));
+      if (found !== undefined) differences.push({ service: service.name, step: step.id, ...found });
+    }
+    const replaced = await replacedFiles(service, state, host);
+    if (replaced !== undefined) {
+      const difference = replacedWords(replaced);
+      differences.push({ service: service.name, step: replacesStep, difference });
+    }
+    const taken = await problemOf(service.name, portsStep, () =>
+      refuseTakenPorts(service, services, state, host),
+    );
+    if (taken !== undefined) differences.push(taken);
+    const refusal = await refusalOf(context);
+    if (refusal !== undefined && !isReported(refusal, differences)) differences.push(refusal);
+  }
+  return differences;
+}
+
+/** The check of a step may have found the same problem. */
+function isReported(
+  { service, step, problem }: StepDifference,
+  differences: readonly StepDifference[],
+): boolean {
+  return differences.some(
+    (known) => known.service === service && known.step === step && known.problem === problem,
+  );
+}
+
+async function differenceOf(
+  check: () => Promise<{ holds: boolean; difference: string }>,
+): Promise<Pick<StepDifference, 'difference' | 'problem'> | undefined> {
+  try {
+    const { holds, difference } = await check();
+    return holds ? undefined : { difference };
+  } catch (thrown) {
+    // An attempt also runs the check first, so it would fail with the same error.
+    return { problem: messageOf(thrown) };
+  }
+}
+
+function refusalOf(context: StepContext): Promise<StepDifference | undefined> {
+  return problemOf(context.service.name, 'preflight', () =>
+    preflight('check', { ...context, refused: () => {} }, context),
+  );
+}
+
+/** Why an attempt would fail before changing anything. */
+async function problemOf(
+  name: string,
+  check: string,
+  act: () => Promise<unknown>,
+): Promise<StepDifference | undefined> {
+  try {
+    await act();
+    return undefined;
+  } catch (thrown) {
+    const { service, step, message, output } = StepFailed.of(name, check, thrown).failure;
+    return { service, step, problem: output === '' ? message : `${message}\n${output}` };
+  }
+}

@@ -1,0 +1,63 @@
+import { type Manifest, redactTexts, type StepDifference } from '@shoal/common';
+import { noSupply, type Supply } from '../../trust/certificates/supply.js';
+import type { SecretStore, SecretValue } from '../../trust/secrets/secret-store.js';
+import type { NodeSupply } from '../certificates/node-supply.js';
+import type { Borrowed } from '../certificates/service-supply.js';
+import { withoutSupplied } from '../certificates/supplied.js';
+import type { AgentStop } from '../context/agent-stop.js';
+import type { HostAccess } from '../context/host-access.js';
+import { StepFailed } from '../model/step-failed.js';
+import type { HostRendering, Rendering } from '../render/host-rendering.js';
+import { dryRun } from './dry-run.js';
+
+export interface ManifestCheckOptions {
+  readonly host: HostAccess;
+  readonly rendering: HostRendering;
+  readonly secrets: SecretStore;
+  readonly supply: NodeSupply;
+  readonly stop: AgentStop;
+}
+
+/** Shows what applying a manifest would change, without changing anything. */
+export class ManifestCheck {
+  readonly #options: ManifestCheckOptions;
+  #last: Promise<unknown> = Promise.resolve();
+
+  constructor(options: ManifestCheckOptions) {
+    this.#options = options;
+  }
+
+  /**
+   * One check at a time: all stage their copies under the same names. `values` and `certificates`: those of
+   * the manifest.
+   */
+  run(
+    manifest: Manifest,
+    values: readonly SecretValue[],
+    certificates: Supply = noSupply,
+  ): Promise<readonly StepDifference[]> {
+    const { secrets, supply } = this.#options;
+    secrets.remember(values);
+    const check = async (borrowed: Borrowed) =>
+      redactTexts(await this.#check(manifest, values, borrowed), secrets.redactor);
+    const checked = this.#last.then(() => supply.borrowing(certificates, check));
+    this.#last = checked.catch(() => undefined);
+    return checked;
+  }
+
+  async #check(
+    manifest: Manifest,
+    values: readonly SecretValue[],
+    borrowed: Borrowed,
+  ): Promise<readonly StepDifference[]> {
+    const { host, rendering, stop } = this.#options;
+    let rendered: Rendering;
+    try {
+      rendered = await rendering.render(manifest, values, borrowed);
+    } catch (thrown) {
+      const { service, step, message } = StepFailed.of('', 'render', thrown).failure;
+      return [{ service, step, problem: message }];
+    }
+    return dryRun(rendered.services.map(withoutSupplied), await rendered.conflicts(), host, stop.stopping);
+  }
+}

@@ -1,0 +1,104 @@
+import { constants, type Stats } from 'node:fs';
+import { open } from 'node:fs/promises';
+import type { RunCommand } from '../../host/command.js';
+import { StepError } from '../../host/step-error.js';
+import type { RenderedService } from '../model/rendered.js';
+
+/** Ids of an owner and a group; -1 means unchanged, as in chown(2). */
+export interface Ownership {
+  readonly uid: number;
+  readonly gid: number;
+}
+
+/** Owner and group as defined in a step. */
+interface Names {
+  readonly owner?: string;
+  readonly group?: string;
+}
+
+/**
+ * Looks up the names with all sources of the host (files, LDAP, ...). Throws a StepError for an unknown name.
+ */
+export async function lookUp(wanted: Names, ask: RunCommand): Promise<Ownership> {
+  return {
+    uid: wanted.owner === undefined ? -1 : await idOf('passwd', 'user', wanted.owner, ask),
+    gid: wanted.group === undefined ? -1 : await idOf('group', 'group', wanted.group, ask),
+  };
+}
+
+/** Ownership that may depend on earlier steps. */
+export interface ExpectedOwnership extends Ownership {
+  /** Names that don't exist yet, but that a step of the service creates; for people, empty if none. */
+  readonly coming: string;
+}
+
+/** Like `lookUp`, for use before the service's user and group steps are applied. */
+export async function lookUpEarly(
+  wanted: Names,
+  context: { readonly ask: RunCommand; readonly service: Pick<RenderedService, 'steps'> },
+): Promise<ExpectedOwnership> {
+  const coming: string[] = [];
+  const find = async (type: 'owner' | 'group'): Promise<number> => {
+    const name = wanted[type];
+    if (name === undefined) return -1;
+    const [database, kind] = type === 'owner' ? (['passwd', 'user'] as const) : (['group', 'group'] as const);
+    try {
+      return await idOf(database, kind, name, context.ask);
+    } catch (thrown) {
+      if (!brings(context.service, type, name)) throw thrown;
+      coming.push(`${type} -> ${name}`);
+      return -1;
+    }
+  };
+  return { uid: await find('owner'), gid: await find('group'), coming: coming.join(', ') };
+}
+
+/** Creating a user also creates a group with its name, unless it has another one. */
+function brings({ steps }: Pick<RenderedService, 'steps'>, type: 'owner' | 'group', name: string): boolean {
+  return steps.some((step) => {
+    if (step.type === 'user') return step.name === name && (type === 'owner' || step.group === undefined);
+    return step.type === 'group' && type === 'group' && step.name === name;
+  });
+}
+
+async function idOf(database: string, kind: string, name: string, ask: RunCommand): Promise<number> {
+  const result = await ask(['getent', database, name], { timeoutMs: 10_000 });
+  const id = Number(result.lines[0]?.split(':')[2]);
+  if (result.code === 0 && Number.isInteger(id)) return id;
+  throw new StepError(`${kind} "${name}" doesn't exist on this host`, result.missing ? result.lines : []);
+}
+
+/** Describes differences in mode and ownership; empty if none. */
+export function ownershipDifference(
+  stat: Stats,
+  mode: number,
+  wanted: Ownership & Partial<ExpectedOwnership>,
+): string {
+  const differences: string[] = wanted.coming ? [wanted.coming] : [];
+  const found = stat.mode & 0o7777;
+  if (found !== mode) differences.push(`mode ${octal(found)} -> ${octal(mode)}`);
+  if (wanted.uid !== -1 && stat.uid !== wanted.uid) differences.push(`owner ${stat.uid} -> ${wanted.uid}`);
+  if (wanted.gid !== -1 && stat.gid !== wanted.gid) differences.push(`group ${stat.gid} -> ${wanted.gid}`);
+  return differences.join(', ');
+}
+
+/**
+ * Sets a directory's owner and then its mode, since chown(2) may clear set-id bits. Uses a file handle and
+ * doesn't follow links: otherwise somebody with write access could replace the directory by a link and be
+ * given its target.
+ */
+export async function setOwnership(directory: string, mode: number, wanted: Ownership): Promise<void> {
+  const { O_RDONLY, O_DIRECTORY, O_NOFOLLOW } = constants;
+  const handle = await open(directory, O_RDONLY | O_DIRECTORY | O_NOFOLLOW);
+  try {
+    if (wanted.uid !== -1 || wanted.gid !== -1) await handle.chown(wanted.uid, wanted.gid);
+    await handle.chmod(mode);
+  } finally {
+    await handle.close();
+  }
+}
+
+/** `0644` */
+export function octal(mode: number): string {
+  return mode.toString(8).padStart(4, '0');
+}

@@ -1,0 +1,72 @@
+import type { Logger, Manifest } from '@shoal/common';
+import { disturbs } from '../attempt/disturbs.js';
+import type { HostAccess } from '../context/host-access.js';
+import type { ConvergeListener, TemplateFacts } from '../converger.js';
+import { inPlace } from '../drain/guards.js';
+import type { RenderedService } from '../model/rendered.js';
+import type { HostRendering } from '../render/host-rendering.js';
+import { notifyingFiles } from '../steps/service-action.js';
+import { RestartTurns } from './restart-turns.js';
+
+/** The effect of changed members or a changed lease. */
+export interface FactsChange {
+  /** Something has to be applied now. */
+  readonly isDue: boolean;
+  /** Services that would restart and have to wait for their turn. */
+  readonly later: readonly string[];
+  /** See `Rendering.changesInMs`. Absent if the manifest couldn't be rendered. */
+  readonly changesInMs?: number;
+}
+
+export interface ChangedFactsOptions {
+  readonly host: HostAccess;
+  readonly rendering: HostRendering;
+  readonly facts: () => TemplateFacts;
+  readonly logger: Logger;
+  readonly listener: Pick<ConvergeListener, 'backendPorts'>;
+}
+
+/** Decides whether changed members or a changed lease require changes on this host. */
+export class ChangedFacts {
+  readonly #options: ChangedFactsOptions;
+  readonly #turns = new RestartTurns();
+
+  constructor(options: ChangedFactsOptions) {
+    this.#options = options;
+  }
+
+  /**
+   * Renders the manifest in force again. If that fails, logs the error, and services keep running unchanged.
+   */
+  async effectOn(manifest: Manifest): Promise<FactsChange> {
+    const { rendering, logger, listener } = this.#options;
+    try {
+      const { services, changesInMs, ports } = await rendering.render(manifest);
+      listener.backendPorts(ports);
+      return { ...(await this.#compare(services)), changesInMs };
+    } catch (thrown) {
+      logger.warn(
+        { err: thrown },
+        'templates failed for the changed members or lease; services keep running unchanged',
+      );
+      return { isDue: false, later: [] };
+    }
+  }
+
+  async #compare(services: readonly RenderedService[]): Promise<FactsChange> {
+    const { host, facts } = this.#options;
+    const inForce = new Set(host.state.current.services.map(({ digest }) => digest));
+    const changed = services.filter(({ digest }) => !inForce.has(digest));
+    const { node, members, membersFrozen = false } = facts();
+    const asked = { node: node.name, members, membersFrozen, now: host.clock.elapsed() };
+    const later: string[] = [];
+    for (const service of changed) {
+      const { name, process, drain = inPlace } = service;
+      const future = { name, process, drain, files: notifyingFiles(service) };
+      if (!(await disturbs(future, undefined, host))) continue;
+      if (!this.#turns.mayRestartNow({ ...asked, service: name })) later.push(name);
+    }
+    this.#turns.keep(later);
+    return { isDue: changed.length > later.length, later };
+  }
+}

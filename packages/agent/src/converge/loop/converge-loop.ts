@@ -1,0 +1,294 @@
+import type { BackoffLimits, Logger } from '@shoal/common';
+import type { Attempts, Outcome } from '../attempt/attempts.js';
+import { cleanUpAfter } from '../attempt/attempts.js';
+import { confidentialServices, Journal } from '../attempt/journal.js';
+import type { HostAccess } from '../context/host-access.js';
+import type { Discretion } from '../model/discretion.js';
+import { StepFailed } from '../model/step-failed.js';
+import type { AfterAttempt } from './after-attempt.js';
+import type { ChangedFacts } from './changed-facts.js';
+import { FactsSchedule } from './facts-schedule.js';
+import { effectOf, isRefused, offerOf, type PendingOffer } from './pending-offer.js';
+import { type Postponed, Postponement } from './postponement.js';
+
+export interface LoopOptions {
+  readonly host: Pick<HostAccess, 'state' | 'paths' | 'clock'>;
+  readonly secrets: Discretion;
+  readonly logger: Logger;
+  /** Waits between retries after temporary failures. Default: 5 s to 2 minutes. */
+  readonly retry?: BackoffLimits | undefined;
+  /** How long to collect changed facts, in milliseconds. */
+  readonly factsDelayMs: number;
+  readonly attempts: Pick<Attempts, 'begin' | 'resume'>;
+  readonly changedFacts: Pick<ChangedFacts, 'effectOn'>;
+  readonly afterAttempt: Pick<AfterAttempt, 'update'>;
+}
+
+/** A task of another part. `superseded` aborts when another manifest is requested. */
+export type Job = (superseded: AbortSignal) => Promise<Outcome | undefined>;
+
+/** How often to check a service that is waiting for its turn to restart, in milliseconds. */
+const turnIntervalMs = 1000;
+/** How Shoal and other programs report a full disk. */
+const fullDisk = /no space left|quota exceeded/i;
+const fullDiskRetryMs = 10_000;
+/** How long to collect changed certificates, in milliseconds. */
+const supplyDelayMs = 100;
+
+/**
+ * Runs one task at a time: first an unfinished attempt of an earlier agent, then the latest offer, a due
+ * retry, changed facts, and finally other jobs.
+ */
+export class ConvergeLoop {
+  readonly #options: LoopOptions;
+  /** Holds an offer that will be retried. */
+  readonly #postponement: Postponement;
+  readonly #factsSchedule: FactsSchedule;
+  /** An attempt of an earlier agent. */
+  #unfinished: Journal | undefined;
+  #offer: PendingOffer | undefined;
+  #lastOffer: PendingOffer | undefined;
+  #factsDue = false;
+  /**
+   * A manifest was just applied, but members may have changed meanwhile, so it has to be rendered once more.
+   */
+  #completes = false;
+  #jobs: Job[] = [];
+  #works = 0;
+  #processedAttempt = 0;
+  #stopped = false;
+  #working: Promise<void> | undefined;
+  /**
+   * The current task: the content hash that it leads to, and what aborts it when another one is requested.
+   */
+  #currentTask: { readonly hash: string | undefined; readonly superseded: AbortController } | undefined;
+
+  constructor(options: LoopOptions) {
+    this.#options = options;
+    this.#postponement = new Postponement(options.host.clock, () => this.run(), options.retry);
+    this.#factsSchedule = new FactsSchedule(options.factsDelayMs, () => {
+      this.#factsDue = true;
+      this.run();
+    });
+  }
+
+  /** Reads an unfinished attempt of an earlier agent; `run` resumes it. */
+  async open(): Promise<Journal | undefined> {
+    const { host, secrets, logger } = this.#options;
+    const { state, paths } = host;
+    const journal = await Journal.open(paths.attempt, (begin) => ({
+      discretion: secrets,
+      services: confidentialServices(begin.manifest, state.current.services),
+    }));
+    if (journal === undefined) return undefined;
+    if (journal.begin.id === state.current.endedAttempt) {
+      await cleanUpAfter(journal, logger);
+      return undefined;
+    }
+    this.#unfinished = journal;
+    return journal;
+  }
+
+  offer(offer: PendingOffer): void {
+    this.#offer = offer;
+    this.#lastOffer = offer;
+    this.#supersede();
+    this.run();
+  }
+
+  /** The last offer since the agent started. */
+  get lastOffer(): PendingOffer | undefined {
+    return this.#lastOffer;
+  }
+
+  /** Aborts the current task if the next offer has other content and will be applied. */
+  #supersede(): void {
+    const offer = this.#offer;
+    const hash = this.#currentTask?.hash;
+    if (offer === undefined || hash === undefined || hash === offer.hash) return;
+    if (isRefused(offer, this.#options.host.state.current)) return;
+    this.#currentTask?.superseded.abort();
+  }
+
+  /** Starts to follow members and lease. One change is assumed, because the agent was away. */
+  followFacts(): void {
+    this.#factsSchedule.start();
+  }
+
+  /** Members or lease changed. They are compared with what is in force after a short delay. */
+  factsChanged(): void {
+    this.#factsSchedule.changed();
+  }
+
+  /** Certificates or challenges changed. Somebody may be waiting for them, and they don't flap like members. */
+  supplyChanged(): void {
+    this.#factsSchedule.lookIn(Math.min(supplyDelayMs, this.#options.factsDelayMs));
+  }
+
+  /** Runs the job when nothing else is left to do. */
+  enqueue(job: Job): void {
+    this.#jobs.push(job);
+    this.run();
+  }
+
+  /** Whether the last manifest still has to be updated to the current members. */
+  get completes(): boolean {
+    return this.#completes;
+  }
+
+  /** Number of the last processed offer; 0: none. */
+  get processedAttempt(): number {
+    return this.#processedAttempt;
+  }
+
+  /** Content hash of the next task; undefined if no offer or unfinished attempt is waiting. */
+  get awaits(): string | undefined {
+    return this.#offer?.hash ?? this.#unfinished?.begin.hash ?? this.postponed?.offer.hash;
+  }
+
+  /** The attempt that will be retried because its failure is temporary; undefined if none. */
+  get postponed(): Postponed | undefined {
+    return this.#postponement.current;
+  }
+
+  /** Changes after every task; undefined while one is running. */
+  get quiet(): number | undefined {
+    return this.#working === undefined ? this.#works : undefined;
+  }
+
+  /** Starts nothing new, and resolves when the current task has ended. */
+  async stop(): Promise<void> {
+    this.#stopped = true;
+    this.#factsSchedule.stop();
+    this.#postponement.clear();
+    await this.#working;
+    this.#postponement.clear();
+    await this.#unfinished?.close();
+  }
+
+  /** Works until nothing is left to do. */
+  run(): void {
+    if (this.#working !== undefined || this.#stopped) return;
+    this.#works += 1;
+    this.#working = this.#work().finally(() => {
+      this.#working = undefined;
+      if (this.#unfinished || this.#offer || this.#factsDue || this.#jobs.length > 0) this.run();
+    });
+  }
+
+  async #work(): Promise<void> {
+    while (!this.#stopped) {
+      const next = this.#next();
+      if (next === undefined) return;
+      try {
+        const outcome = await next();
+        // Drift is detected again, but changed members aren't reported twice.
+        if (outcome?.kind === 'superseded') this.#factsDue = true;
+        await this.#afterAttempt(outcome);
+      } catch (thrown) {
+        this.#options.logger.error({ err: thrown }, 'applying the configuration failed unexpectedly');
+        await this.#settleAfter(thrown);
+      } finally {
+        this.#currentTask = undefined;
+      }
+    }
+  }
+
+  #afterAttempt(outcome: Outcome | undefined): Promise<void> {
+    const waiting = { offered: this.#lastOffer?.manifest, postponed: this.postponed };
+    return this.#options.afterAttempt.update(outcome, waiting);
+  }
+
+  /** Even after an unexpected error, drained services must be released and the report updated. */
+  async #settleAfter(thrown: unknown): Promise<void> {
+    const { failure } = StepFailed.of('', 'converge', thrown);
+    try {
+      await this.#afterAttempt({ kind: 'failed', failure: { ...failure, undone: false } });
+    } catch (error) {
+      this.#options.logger.error({ err: error }, 'the services are not monitored');
+    }
+  }
+
+  /** Returns what aborts when a manifest with other content is requested. */
+  #startTask(hash: string | undefined): AbortSignal {
+    const superseded = new AbortController();
+    this.#currentTask = { hash, superseded };
+    this.#supersede();
+    return superseded.signal;
+  }
+
+  #next(): (() => Promise<Outcome | undefined>) | undefined {
+    const { attempts, host } = this.#options;
+    const unfinished = this.#unfinished;
+    if (unfinished !== undefined) {
+      this.#unfinished = undefined;
+      const { begin } = unfinished;
+      const superseded = this.#startTask(begin.hash);
+      return async () => this.#ended(offerOf(begin), await attempts.resume(unfinished, superseded));
+    }
+    const offer = this.#offer;
+    if (offer !== undefined) {
+      this.#offer = undefined;
+      this.#postponement.clear();
+      const superseded = this.#startTask(offer.hash);
+      return () =>
+        this.#take(offer, superseded).finally(() => {
+          this.#processedAttempt = offer.attempt;
+        });
+    }
+    const again = this.#postponement.take();
+    if (again !== undefined) {
+      const superseded = this.#startTask(again.hash);
+      return () => this.#take({ ...again, retryFailed: true }, superseded);
+    }
+    const superseded = this.#startTask(host.state.current.running?.hash);
+    if (!this.#factsDue && !this.#completes) {
+      const job = this.#jobs.shift();
+      return job === undefined ? undefined : () => job(superseded);
+    }
+    this.#factsDue = false;
+    return () =>
+      this.#followFacts(superseded).finally(() => {
+        this.#completes = false;
+      });
+  }
+
+  async #take(offer: PendingOffer, superseded: AbortSignal): Promise<Outcome | undefined> {
+    const { host, attempts } = this.#options;
+    const effect = effectOf(offer, host.state.current);
+    if (effect === 'ignore') return undefined;
+    if (effect !== 'apply') {
+      const err = await host.state.remember(effect);
+      if (err !== undefined) this.#options.logger.warn({ err }, 'the revision could not be saved');
+      return undefined;
+    }
+    const { retryFailed: _, ...given } = offer;
+    const begin = { ...given, purpose: 'manifest', revision: offer.manifest.revision } as const;
+    const outcome = await attempts.begin(begin, superseded);
+    this.#completes = outcome.kind === 'done';
+    return this.#ended(offer, outcome);
+  }
+
+  /** Schedules a retry for a temporary failure. Any other outcome cancels it. */
+  #ended(offer: PendingOffer, outcome: Outcome): Outcome {
+    if (outcome.kind === 'postponed' && !this.#stopped) this.#postponement.failed(offer, outcome.failure);
+    else this.#postponement.clear();
+    return outcome;
+  }
+
+  async #followFacts(superseded: AbortSignal): Promise<Outcome | undefined> {
+    const { host, changedFacts, attempts } = this.#options;
+    const { manifest, running } = host.state.current;
+    if (manifest === null || running === null) return undefined;
+    const { isDue, later, changesInMs } = await changedFacts.effectOn(manifest);
+    if (changesInMs !== undefined) this.#factsSchedule.lookAgainIn(changesInMs);
+    if (later.length > 0) this.#factsSchedule.lookIn(turnIntervalMs);
+    if (!isDue) return undefined;
+    const outcome = await attempts.begin({ purpose: 'facts', ...running, manifest, later }, superseded);
+    // Changed members aren't reported twice, so nothing else would repeat this attempt.
+    if (outcome.kind === 'failed' && fullDisk.test(`${outcome.failure.message} ${outcome.failure.output}`)) {
+      this.#factsSchedule.lookIn(fullDiskRetryMs);
+    }
+    return outcome;
+  }
+}

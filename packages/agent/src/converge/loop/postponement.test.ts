@@ -1,0 +1,88 @@
+import { createHash } from 'node:crypto';
+import { createServer } from 'node:http';
+import { join } from 'node:path';
+import type { Manifest } from '@shoal/common';
+import { until } from '@shoal/common/testing/until';
+import { type Test, t } from 'tap';
+import { type Clock, systemClock } from '../../host/clock.js';
+import { manifestOf, startHost, type TestHost, toyService } from '../testing/harness.test.support.js';
+
+/** Waits within an attempt take no time. */
+const hasty: Clock = { ...systemClock, sleep: (ms, signal) => systemClock.sleep(Math.min(ms, 50), signal) };
+const content = 'a package';
+
+interface Scene {
+  readonly host: TestHost;
+  /** What the server answers from now on. */
+  status: number;
+  manifest(revision: number): Manifest;
+}
+
+async function sceneOf(t: Test, port: number, clock: Clock = hasty): Promise<Scene> {
+  const directory = t.testdir();
+  const server = createServer((_request, response) => {
+    response.statusCode = scene.status;
+    response.end(content);
+  });
+  await new Promise<void>((resolve) => server.listen(port, '127.40.0.1', resolve));
+  t.teardown(() => server.close());
+  const host = await startHost(t, { dataDir: join(directory, 'data'), clock });
+  const sha256 = createHash('sha256').update(content).digest('hex');
+  const url = `http://127.40.0.1:${port}/package`;
+  const scene: Scene = {
+    host,
+    status: 503,
+    manifest: (revision) =>
+      manifestOf(
+        revision,
+        toyService({
+          directory,
+          port: port + 1,
+          body: `revision ${revision}`,
+          steps: [{ type: 'download', id: 'get', url, path: join(directory, 'package'), sha256 }],
+        }),
+      ),
+  };
+  return scene;
+}
+
+t.test('what fails for a reason that passes is tried again until it works', async (t) => {
+  const scene = await sceneOf(t, 18260);
+  const { host } = scene;
+  const hash = host.offer(scene.manifest(1));
+  const report = await until('a third attempt', () => {
+    const now = host.converger.report();
+    return (now.retry?.attempt ?? 0) > 2 ? now : undefined;
+  });
+  t.match(report, { state: 'CONVERGING', convergingHash: hash, failedHash: '', runningHash: '' });
+  t.match(report.retry, { service: 'toy', step: 'get', message: /answered 503$/ });
+  t.ok(host.kinds().includes('get:retrying'), 'whoever follows the rollout sees it');
+  scene.status = 200;
+  await until('the manifest to run', () => host.converger.report().state === 'IDLE');
+  t.match(host.converger.report(), { runningHash: hash, retry: null });
+});
+
+t.test('what fails for a reason that lasts is not', async (t) => {
+  const scene = await sceneOf(t, 18262);
+  scene.status = 404;
+  t.match(await scene.host.converge(scene.manifest(1)), { state: 'FAILED', retry: null });
+});
+
+t.test('an offer ends the wait: the same one tries now, another one takes its place', async (t) => {
+  const patient: Clock = {
+    ...systemClock,
+    sleep: (ms, signal) => systemClock.sleep(ms > 4000 ? 3_600_000 : Math.min(ms, 50), signal),
+  };
+  const scene = await sceneOf(t, 18264, patient);
+  const { host } = scene;
+  const waits = () => until('the node to wait', () => host.converger.report().retry);
+  host.offer(scene.manifest(1));
+  await waits();
+  t.match(await host.converge(manifestOf(2)), { state: 'IDLE', runningRevision: 2, retry: null });
+  host.offer(scene.manifest(3));
+  await waits();
+  scene.status = 200;
+  host.offer(scene.manifest(3));
+  await until('it to run', () => host.converger.report().state === 'IDLE');
+  t.match(host.converger.report(), { runningRevision: 3, retry: null });
+});

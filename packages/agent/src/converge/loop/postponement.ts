@@ -1,0 +1,71 @@
+import { Backoff, type BackoffLimits } from '@shoal/common';
+import type { Clock } from '../../host/clock.js';
+import type { Failure } from '../model/state.js';
+import type { PendingOffer } from './pending-offer.js';
+
+/** Waits between attempts after temporary failures, milliseconds. */
+const defaultLimits: BackoffLimits = { first: 5000, longest: 120_000 };
+
+/** A manifest that will be retried. */
+export interface Postponed {
+  readonly offer: PendingOffer;
+  readonly failure: Failure;
+  /** Number of the next attempt: 2 after the first. */
+  readonly attempt: number;
+  /** When it starts, milliseconds since the epoch. */
+  readonly nextAt: number;
+}
+
+/**
+ * Holds an offer after a temporary failure until its retry is due. Retries are unlimited: only another offer
+ * or a lasting failure ends them.
+ */
+export class Postponement {
+  readonly #clock: Clock;
+  readonly #due: () => void;
+  readonly #backoff: Backoff;
+  #current: Postponed | undefined;
+  #waiting = new AbortController();
+  #isDue = false;
+
+  /** `due` is called when `take` should be called. */
+  constructor(clock: Clock, due: () => void, limits: BackoffLimits = defaultLimits) {
+    this.#clock = clock;
+    this.#due = due;
+    this.#backoff = new Backoff(limits);
+  }
+
+  /** What is waiting for a retry or being retried; undefined if nothing. */
+  get current(): Postponed | undefined {
+    return this.#current;
+  }
+
+  /** The attempt failed: schedules the next one, with a longer wait each time. */
+  failed(offer: PendingOffer, failure: Failure): void {
+    const attempt = (this.#current?.attempt ?? 1) + 1;
+    const waitMs = Math.round(this.#backoff.next());
+    this.#current = { offer, failure, attempt, nextAt: this.#clock.now() + waitMs };
+    const { signal } = this.#waiting;
+    void this.#clock.sleep(waitMs, signal).then(() => {
+      if (signal.aborted) return;
+      this.#isDue = true;
+      this.#due();
+    });
+  }
+
+  /** The offer to retry now; undefined if none is due. */
+  take(): PendingOffer | undefined {
+    if (!this.#isDue) return undefined;
+    this.#isDue = false;
+    return this.#current?.offer;
+  }
+
+  /** Cancels retries: it worked, failed for good, or something else is requested. */
+  clear(): void {
+    this.#waiting.abort();
+    this.#waiting = new AbortController();
+    this.#backoff.reset();
+    this.#current = undefined;
+    this.#isDue = false;
+  }
+}

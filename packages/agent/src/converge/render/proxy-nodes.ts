@@ -1,0 +1,61 @@
+import type { NodeSelector, TemplateMember } from '@shoal/common';
+import { runsOn } from '@shoal/common';
+import type { Enrolled } from '../../membership/enrolled.js';
+
+/** A node with a load balancer, as last seen in the gossip. */
+export interface ProxyNode {
+  readonly name: string;
+  readonly site: string;
+  readonly host: string;
+}
+
+/** What finding a service's load balancers needs. */
+export interface ProxyQuestion {
+  /** Where the spec places them. */
+  readonly selectors: readonly NodeSelector[];
+  /** The living members. */
+  readonly members: readonly Pick<TemplateMember, 'name' | 'site' | 'host'>[];
+  /** The nodes that templates last received. */
+  readonly known: readonly ProxyNode[];
+  /** Limits the known nodes. Absent: this node has no list. */
+  readonly enrolled?: Enrolled | undefined;
+  /** By `Clock.elapsed`. */
+  readonly now: number;
+}
+
+/** A node that is offline this long, in milliseconds, isn't expected back. */
+export const goneMs: number = 24 * 60 * 60_000;
+
+/**
+ * Decides which nodes are load balancers of a service. This depends on the spec and not on what is running,
+ * so services don't reload when a load balancer crashes, restarts or is drained. Only one that is offline for
+ * a day, or was removed from the cluster, is dropped.
+ */
+export class ProxyNodes {
+  readonly #awaySince = new Map<string, number>();
+
+  ask({ selectors, members, known, enrolled, now }: ProxyQuestion): ProxyNode[] {
+    const isMeant = (node: Pick<ProxyNode, 'name' | 'site'>) =>
+      selectors.some((nodes) => runsOn({ nodes }, node));
+    const living = new Set(members.map(({ name }) => name));
+    for (const name of living) this.#awaySince.delete(name);
+    const listed = known.flatMap((node) => {
+      const { site, host } =
+        enrolled === undefined ? node : (enrolled.get(node.name) ?? { site: '', host: '' });
+      return host === '' ? [] : { name: node.name, site, host };
+    });
+    const away = listed.filter((node) => !living.has(node.name) && isMeant(node) && !this.#isGone(node, now));
+    return [...members.filter(isMeant), ...away].map(({ name, site, host }) => ({ name, site, host }));
+  }
+
+  #isGone({ name }: ProxyNode, now: number): boolean {
+    const since = this.#awaySince.get(name) ?? now;
+    this.#awaySince.set(name, since);
+    return now - since >= goneMs;
+  }
+}
+
+/** What templates see: the unique addresses, sorted. */
+export function proxyAddresses(nodes: readonly ProxyNode[]): string[] {
+  return [...new Set(nodes.map(({ host }) => host))].sort();
+}

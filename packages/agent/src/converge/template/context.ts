@@ -1,0 +1,108 @@
+import { userInfo } from 'node:os';
+import type { ManifestService, MemberView, NodeSelector, PoolMemory, TemplateMember } from '@shoal/common';
+import { drainingOfTags, parseAddress, poolMemory, servicesOfTags } from '@shoal/common';
+import type { SupervisorKind } from '../../host/config.js';
+import type { TemplateFacts } from '../converger.js';
+import { type DigestOf, sha256 } from '../files/file-digest.js';
+
+/** Key of the function that makes digests of the service's texts. */
+export const digestOf: unique symbol = Symbol('digestOf');
+
+/** Key of the function that returns `RenderedDrain.outerMs`. Call it after the templates are rendered. */
+export const outerWaitOf: unique symbol = Symbol('outerWaitOf');
+
+/** What a service's templates see besides its own variables; docs/blueprints.md describes each name. */
+export interface TemplateContext extends Readonly<Record<string, unknown>> {
+  readonly params: ManifestService['params'];
+  readonly facts: TemplateFacts['facts'];
+  readonly supervisor: SupervisorKind;
+  readonly service: {
+    readonly name: string;
+    readonly directory: string;
+    readonly nodes: number;
+    readonly peers: readonly string[];
+    readonly healthAddress: string;
+  };
+  readonly [poolMemory]: PoolMemory;
+  /** Hidden from templates. */
+  readonly [digestOf]: DigestOf;
+  readonly [outerWaitOf]: () => number | undefined;
+}
+
+/** The number of nodes that run a service, for its templates. */
+export type SizeOf = (service: string, members: readonly TemplateMember[]) => number;
+
+/** Addresses of the load balancers on these nodes. */
+export type ProxiesOn = (
+  selectors: readonly NodeSelector[],
+  members: readonly TemplateMember[],
+) => readonly string[];
+
+/** Creates the context for all templates of a service. `variables` are added as they are rendered. */
+export function templateContext(
+  service: ManifestService,
+  facts: TemplateFacts,
+  options: {
+    readonly supervisor: SupervisorKind;
+    readonly directory: string;
+    /** For services with secrets. Default: without a key, if nothing leaves the process. */
+    readonly keyedDigest?: DigestOf;
+    readonly pools: PoolMemory;
+    readonly sizeOf: SizeOf;
+    readonly proxiesOn: ProxiesOn;
+  },
+): TemplateContext {
+  const members = facts.members.map(templateMember);
+  const { name } = service;
+  const { address = '', isExposed = false, drainWaitMs } = facts.health ?? {};
+  let isChecked = isExposed;
+  return {
+    params: service.params,
+    node: facts.node,
+    facts: facts.facts,
+    members,
+    // Absent if the templates don't use it, because they may have a variable with this name.
+    ...(service.proxies === undefined ? {} : { proxies: options.proxiesOn(service.proxies, members) }),
+    lease: facts.lease,
+    supervisor: options.supervisor,
+    service: {
+      name,
+      directory: options.directory,
+      nodes: options.sizeOf(name, members),
+      peers: service.peers ?? [],
+      // A service that uses the address passes the agent's answers on to load balancers outside the cluster.
+      get healthAddress(): string {
+        isChecked ||= address !== '';
+        return address;
+      },
+    },
+    nodeBinary: process.execPath,
+    agentUser: userName(),
+    [poolMemory]: options.pools,
+    [outerWaitOf]: () => (isChecked ? drainWaitMs : undefined),
+    [digestOf]: service.secrets === undefined ? sha256 : (options.keyedDigest ?? sha256),
+  };
+}
+
+/**
+ * Adds what a member's tags say. `host` is the address without the gossip port, which templates rarely need.
+ */
+export function templateMember(member: MemberView): TemplateMember {
+  const { address, tags } = member;
+  return {
+    ...member,
+    host: parseAddress(address, 0).host,
+    site: tags['site'] ?? '',
+    services: servicesOfTags(tags),
+    draining: drainingOfTags(tags),
+  };
+}
+
+/** A user id may have no name in the user database. */
+function userName(): string {
+  try {
+    return userInfo().username;
+  } catch {
+    return String(process.getuid?.() ?? '');
+  }
+}
