@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { cached, defaultSuite, ensureBase, type Suite, withBase } from './base.js';
 import { run } from './command.js';
 
-const scripts = join(import.meta.dirname, '../../../lab');
+const scripts = join(import.meta.dirname, '../../../lab/machine');
 const databasePackages = [
   'postgresql',
   'etcd-server',
