@@ -10,7 +10,8 @@ import {
   loadBlueprints,
   manifestHash,
 } from '@shoal/common';
-import type { Converger, TemplateFacts } from '../../packages/agent/src/converge/converger.js';
+import type { Converger } from '../../packages/agent/src/converge/converger.js';
+import type { TemplateFacts } from '../../packages/agent/src/converge/model/facts.js';
 
 const root = new URL('../../..', import.meta.url).pathname;
 const { createConverger } = (await import(

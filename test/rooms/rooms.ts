@@ -18,11 +18,7 @@ const house = (folder: string, rooms: string, rest: Partial<House> = {}): House 
 /** docs/architecture.md says what each room is for. */
 export const houses: readonly House[] = [
   house('packages/controller/src', 'serve upkeep recovery changes edge people observe fleet records base'),
-  house('packages/agent/src', 'local-api cluster upkeep converge supervise observe membership trust host', {
-    circles: [
-      'converge: . adopt attempt certificates container context drain drift dry-run existing files follow images loop model ports rehearsal render reports steps template watcher written',
-    ],
-  }),
+  house('packages/agent/src', 'local-api cluster upkeep converge supervise observe membership trust host'),
   house('packages/common/src', 'testing bans words logs api license model artifacts wire base', {
     circles: ['model: blueprint certificates containers manifest secrets signing-keys spec template'],
   }),

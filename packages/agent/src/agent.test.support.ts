@@ -4,7 +4,8 @@ import { Backoff, type BackoffLimits, createLogger, type Manifest } from '@shoal
 import { ownNetwork } from '@shoal/common/testing/own-network';
 import type { Test } from 'tap';
 import { Agent } from './agent.js';
-import type { ConvergeListener, TemplateFacts } from './converge/converger.js';
+import type { ConvergeListener } from './converge/context/listener.js';
+import type { TemplateFacts } from './converge/model/facts.js';
 import type { AgentSeams } from './create-parts.js';
 import { FakeController } from './fake-controller.test.support.js';
 import { FakeConverger } from './fake-converger.test.support.js';

@@ -1,7 +1,7 @@
 import { parseAddress, version } from '@shoal/common';
 import type { AgentParts } from './agent-parts.js';
 import { standaloneClusterId } from './cluster/standalone/compile-local.js';
-import type { HealthFacts, TemplateFacts } from './converge/converger.js';
+import type { HealthFacts, TemplateFacts } from './converge/model/facts.js';
 import type { AgentConfig } from './host/config.js';
 import type { NodeFacts } from './membership/tags.js';
 

@@ -1,5 +1,7 @@
 import type { FoundProgram, Manifest, NodeReport, ReportValues, StepDifference } from '@shoal/common';
-import type { ConvergeListener, Converger, OfferOptions, RepairOutcome } from './converge/converger.js';
+import type { ConvergeListener } from './converge/context/listener.js';
+import type { Converger, OfferOptions } from './converge/converger.js';
+import type { RepairOutcome } from './converge/model/outcome.js';
 import type { ObservedService } from './observe/model/observed-service.js';
 
 /** A converger that applies every offer immediately. */

@@ -1,6 +1,6 @@
 import { lockDirectory } from '@shoal/common';
 import { convergePaths } from './converge/context/paths.js';
-import { StateFile } from './converge/model/state.js';
+import { StateFile } from './converge/model/state-file.js';
 import { runCommand } from './host/command.js';
 import { type AgentConfigSources, readAgentConfig } from './host/config.js';
 import { changeUnit, showUnit } from './supervise/systemctl.js';

@@ -2,58 +2,15 @@ import type {
   FoundProgram,
   GatePolicy,
   Manifest,
-  MemberView,
   NodeReport,
   ReportValues,
   StepDifference,
-  StepEvent,
 } from '@shoal/common';
-import type { Enrolled } from '../membership/enrolled.js';
-import type { BackendPorts } from '../membership/offline-backends.js';
 import type { ObservedService } from '../observe/model/observed-service.js';
 import type { Supply } from '../trust/certificates/supply.js';
-import type { Grant } from '../trust/lease/lease-states.js';
 import type { SecretValue } from '../trust/secrets/secret-store.js';
-import type { ConvergeState, Failure } from './model/state.js';
-
-/**
- * What templates know about the host and the cluster, besides the service's parameters (docs/blueprints.md).
- */
-export interface TemplateFacts {
-  readonly node: {
-    readonly name: string;
-    readonly site: string /** Host part of the gossip address. */;
-    readonly address: string;
-  };
-  readonly facts: Readonly<Record<string, string>>;
-  /** Living members including this node, sorted by name; never empty. */
-  readonly members: readonly MemberView[];
-  /** Limits remembered pools and proxies. Absent: this node has no list. */
-  readonly enrolled?: Enrolled | undefined;
-  /** The members are from when this node left the gossip. Default: they are current. */
-  readonly membersFrozen?: boolean;
-  /** This node has started and hasn't found any of the members yet that it knew before. Default false. */
-  readonly isRejoining?: boolean;
-  readonly lease: Grant;
-  /** Absent: the agent answers no health checks. */
-  readonly health?: HealthFacts;
-}
-
-/** How load balancers outside the cluster check this node. */
-export interface HealthFacts {
-  /** The host:port at which this host reaches the agent's health address; empty if there is none. */
-  readonly address: string;
-  /** The agent has a port for checks from other hosts. */
-  readonly isExposed: boolean;
-  /** How long these load balancers need to notice a change, in milliseconds. */
-  readonly drainWaitMs: number;
-}
-
-/** The repaired steps, or the step that failed; after a failure the repair was rolled back. */
-export interface RepairOutcome {
-  readonly repaired: readonly { readonly service: string; readonly step: string }[];
-  readonly failure: Failure | null;
-}
+import type { RepairOutcome } from './model/outcome.js';
+import type { ConvergeState } from './model/state.js';
 
 /** How a manifest was offered. */
 export interface OfferOptions {
@@ -123,16 +80,4 @@ export interface Converger {
   drain(services: readonly string[]): Promise<void>;
   /** Members or lease changed: renders the templates again after a short delay, and applies them. */
   factsChanged(): void;
-}
-
-/** Receives the converger's events. Calls are synchronous and must not throw. */
-export interface ConvergeListener {
-  /** `Converger.report` returns something else now. */
-  reportChanged(): void;
-  stepEvent(event: StepEvent): void;
-  observedChanged(services: readonly ObservedService[]): void;
-  /** The ports that load balancers on this host send requests to, after each rendering. */
-  backendPorts(ports: BackendPorts): void;
-  /** A line of a child process's output (process supervisor). */
-  processOutput(service: string, line: string): void;
 }

@@ -28,7 +28,8 @@ import { PodmanActivity } from './images/podman-activity.js';
 import { AfterAttempt } from './loop/after-attempt.js';
 import { ChangedFacts } from './loop/changed-facts.js';
 import { ConvergeLoop } from './loop/converge-loop.js';
-import { type ServiceInForce, StateFile } from './model/state.js';
+import type { ServiceInForce } from './model/state.js';
+import { StateFile } from './model/state-file.js';
 import type { ConvergerOptions } from './options.js';
 import { HostRendering } from './render/host-rendering.js';
 import { RenderedInForce } from './render/rendered-in-force.js';
@@ -66,7 +67,10 @@ export function createConverger(options: ConvergerOptions): Converger {
   const drains = new Drains(() => listener.reportChanged());
   const progress = new Progress({ ...base, clock: host.clock });
   const parts = { ...base, rendering, inForce, drift, drains, watcher, traffic, progress };
-  const attempts = new Attempts(parts);
+  const attempts = new Attempts({
+    ...parts,
+    ended: (purpose, outcome) => drift.attemptEnded(purpose, outcome),
+  });
   const images = new ImageCleanup({ ...base, stopping: stop.stopping, enqueue: (job) => loop.enqueue(job) });
 
   const loop: ConvergeLoop = new ConvergeLoop({
@@ -79,8 +83,12 @@ export function createConverger(options: ConvergerOptions): Converger {
   });
   const driftRepair = new DriftRepair({ ...parts, loop, attempts });
   const driftWatch = new DriftWatch({ ...parts, loop, repair: driftRepair });
-  const followIntervalMs = options.followIntervalMs ?? 10_000;
-  const follow = new FollowWatch({ ...base, addresses, loop, intervalMs: followIntervalMs });
+  const follow = new FollowWatch({
+    ...base,
+    addresses,
+    changed: () => loop.factsChanged(),
+    intervalMs: options.followIntervalMs ?? 10_000,
+  });
 
   return new HostConverger({
     ...parts,

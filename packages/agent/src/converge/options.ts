@@ -8,8 +8,9 @@ import type { SignCertificate } from '../trust/certificates/issuer.js';
 import type { SecretStore } from '../trust/secrets/secret-store.js';
 import type { ControllerPackages } from './context/controller-packages.js';
 import type { Probe } from './context/health.js';
-import type { ConvergeListener, TemplateFacts } from './converger.js';
+import type { ConvergeListener } from './context/listener.js';
 import type { Lookup } from './follow/host-addresses.js';
+import type { TemplateFacts } from './model/facts.js';
 
 /** Options of a converger. The optional ones are for tuning and tests. */
 export interface ConvergerOptions {

@@ -12,7 +12,7 @@ import type { SupervisorKind } from '../host/config.js';
 import { heldKeySetOf } from '../trust/certificates/held-key-set.js';
 import { freeGrant } from '../trust/lease/lease-machine.js';
 import { type Supplied, suppliedWith } from './certificates/supplied.js';
-import type { TemplateFacts } from './converger.js';
+import type { TemplateFacts } from './model/facts.js';
 import { RenderError, renderService } from './render/render-service.js';
 import { templateContext } from './template/context.js';
 

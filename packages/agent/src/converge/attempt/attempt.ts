@@ -4,8 +4,10 @@ import { withoutSupplied } from '../certificates/supplied.js';
 import { isPreparation } from '../container/preparation.js';
 import { Interrupted, Superseded, throwIfStopped } from '../context/signals.js';
 import { keepCopies, replacedFiles, replacedWords, replacesStep } from '../existing/replaced-files.js';
+import type { Purpose } from '../model/outcome.js';
 import type { RenderedService, RenderedStep } from '../model/rendered.js';
 import type { ConvergeState } from '../model/state.js';
+import { isInForce } from '../model/state.js';
 import { StepFailed } from '../model/step-failed.js';
 import { portsStep, refuseTakenPorts } from '../ports/taken-ports.js';
 import { conflictReport, conflictsStep } from '../render/conflicts.js';
@@ -24,7 +26,7 @@ import { gateStep } from './observe.js';
 import { preflight } from './preflight.js';
 import { noteOldAnswers } from './rehearse.js';
 import { removeService } from './remove-service.js';
-import { isInForce, servicesToApply, servicesToRemove, stepsToApply } from './selection.js';
+import { servicesToApply, servicesToRemove, stepsToApply } from './selection.js';
 import { ServiceChange } from './service-change.js';
 import { type StepParts, stepContext } from './step-context.js';
 
@@ -227,7 +229,7 @@ function canEndHalfway({ type }: RenderedStep): boolean {
  * Waits, and commands without a check, only run for a new manifest, not for changed members or drift.
  * Otherwise an unreachable database would keep a dead member in a load balancer's pool.
  */
-function isSkipped(step: RenderedStep, purpose: ServiceChange['purpose']): boolean {
+function isSkipped(step: RenderedStep, purpose: Purpose): boolean {
   if (purpose === 'manifest') return false;
   return step.type === 'wait' || (step.type === 'exec' && step.check === undefined);
 }

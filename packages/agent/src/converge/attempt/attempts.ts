@@ -5,13 +5,15 @@ import type { SecretStore } from '../../trust/secrets/secret-store.js';
 import type { NodeSupply } from '../certificates/node-supply.js';
 import type { AgentStop } from '../context/agent-stop.js';
 import type { HostAccess } from '../context/host-access.js';
+import type { ConvergeListener } from '../context/listener.js';
 import type { Progress } from '../context/progress.js';
 import { attemptSignals, Interrupted, neverSuperseded, Superseded } from '../context/signals.js';
-import type { ConvergeListener, TemplateFacts } from '../converger.js';
 import type { Drains } from '../drain/drains.js';
-import type { DriftRecord } from '../drift/drift-record.js';
 import { TriedTimes } from '../gate/tried-times.js';
+import type { TemplateFacts } from '../model/facts.js';
+import type { Outcome, Purpose } from '../model/outcome.js';
 import type { Failure } from '../model/state.js';
+import { isInForce } from '../model/state.js';
 import { StepFailed } from '../model/step-failed.js';
 import type { HostRendering } from '../render/host-rendering.js';
 import type { RenderedInForce } from '../render/rendered-in-force.js';
@@ -27,17 +29,8 @@ import { confidentialServices, Journal } from './journal.js';
 import { newState } from './new-state.js';
 import { ObservedChanges } from './observed-changes.js';
 import { waitForOrphan } from './orphan.js';
-import { isInForce, isLater } from './selection.js';
+import { isLater } from './selection.js';
 import { undoAttempt } from './undo.js';
-
-/**
- * How an attempt ended. `interrupted`: the agent is stopping, the next one resumes it; `superseded`: rolled
- * back because another manifest is requested; `postponed`: rolled back, and to be retried because the cause
- * is temporary.
- */
-export type Outcome =
-  | { readonly kind: 'done' | 'interrupted' | 'superseded' }
-  | { readonly kind: 'failed' | 'postponed'; readonly failure: Failure };
 
 /** The parts of the converger that attempts use. */
 export interface AttemptsOptions {
@@ -47,7 +40,8 @@ export interface AttemptsOptions {
   readonly rendering: HostRendering;
   /** Receives what an attempt applied. */
   readonly inForce: RenderedInForce;
-  readonly drift: DriftRecord;
+  /** Receives each outcome first. */
+  readonly ended: (purpose: Purpose, outcome: Outcome) => void;
   readonly drains: Drains;
   readonly watcher: ServiceWatcher;
   readonly traffic: TrafficReader;
@@ -74,24 +68,24 @@ export class Attempts {
   }
 
   async begin(given: Omit<AttemptBegin, 'id'>, superseded: AbortSignal): Promise<Outcome> {
-    const { progress, drift, supply } = this.#options;
+    const { progress, ended, supply } = this.#options;
     const begin = { ...given, id: randomUUID() };
     progress.enter('converging', begin.hash);
     const outcome = await this.#begin(begin, superseded);
-    drift.attemptEnded(begin.purpose, outcome);
+    ended(begin.purpose, outcome);
     supply.attemptEnded(begin.purpose, outcome);
     return outcome;
   }
 
   /** Resumes the attempt or rollback that an earlier agent left unfinished. */
   async resume(journal: Journal, superseded: AbortSignal): Promise<Outcome> {
-    const { progress, drift, supply, logger } = this.#options;
+    const { progress, ended, supply, logger } = this.#options;
     const { revision, hash, purpose } = journal.begin;
     const undoing = journal.failure() !== undefined;
     logger.warn({ revision, undoing }, 'resuming an interrupted attempt');
     progress.enter(undoing ? 'undoing' : 'converging', hash);
     const outcome = await this.#resume(journal, superseded);
-    drift.attemptEnded(purpose, outcome);
+    ended(purpose, outcome);
     supply.attemptEnded(purpose, outcome);
     return outcome;
   }

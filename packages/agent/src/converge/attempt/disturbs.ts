@@ -1,7 +1,6 @@
 import type { ProcessSpec } from '../../supervise/supervisor.js';
 import type { HostAccess } from '../context/host-access.js';
-import type { RenderedDrain, RenderedStep } from '../model/rendered.js';
-import type { NotifyingFiles } from '../model/state.js';
+import type { NotifyingFiles, RenderedDrain, RenderedStep } from '../model/rendered.js';
 import { decideAction, wantedOf } from '../steps/service-action.js';
 
 /** What predicting the effect of a change on a service's process needs. */

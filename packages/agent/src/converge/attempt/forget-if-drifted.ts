@@ -3,7 +3,7 @@ import { digestOfFile, fileAt } from '../adopt/config-files.js';
 import { checksumOf } from '../files/checksum.js';
 import { sha256 } from '../files/file-digest.js';
 import type { RenderedStep } from '../model/rendered.js';
-import type { StateFile } from '../model/state.js';
+import type { StateFile } from '../model/state-file.js';
 
 /**
  * Call this before a step replaces something that the process reads. If the content on disk isn't what the

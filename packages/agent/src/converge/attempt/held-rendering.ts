@@ -1,8 +1,8 @@
 import type { Manifest } from '@shoal/common';
 import type { RenderedService } from '../model/rendered.js';
 import type { ConvergeState } from '../model/state.js';
+import { isInForce } from '../model/state.js';
 import type { HostRendering, Rendering } from '../render/host-rendering.js';
-import { isInForce } from './selection.js';
 
 /** The desired state of an attempt: as rendered at its start, and updated when members change. */
 export class HeldRendering {

@@ -6,6 +6,7 @@ import { diskError, redactTexts, syncDirectory, writeFileAtomic } from '@shoal/c
 import { bucketCount } from '@shoal/common/latency-buckets';
 import type { ProcessIdentity } from '../../host/proc-stat.js';
 import { type Discretion, isConfidential, openly } from '../model/discretion.js';
+import type { Purpose } from '../model/outcome.js';
 import type { RenderedStep } from '../model/rendered.js';
 import type { Failure, ServiceInForce } from '../model/state.js';
 import type { ExecUndo } from '../steps/exec.js';
@@ -16,11 +17,7 @@ import type { OldAnswers } from './rehearse.js';
 export interface AttemptBegin {
   /** Random. */
   readonly id: string;
-  /**
-   * `manifest`: a new manifest; `facts`: the manifest in force with changed members or lease; `repair`:
-   * drifted steps.
-   */
-  readonly purpose: 'manifest' | 'facts' | 'repair';
+  readonly purpose: Purpose;
   /** The steps to repair, by service; only for repairs. */
   readonly drifted?: Readonly<Record<string, readonly string[]>>;
   /**

@@ -1,8 +1,18 @@
 import type { ObservedService } from '../../observe/model/observed-service.js';
-import type { ConvergeListener } from '../converger.js';
+import type { ConvergeListener } from '../context/listener.js';
 import type { RenderedService } from '../model/rendered.js';
-import type { StateFile } from '../model/state.js';
-import { observedServices } from '../reports/report.js';
+import type { ServiceInForce } from '../model/state.js';
+import type { StateFile } from '../model/state-file.js';
+
+/** Where logs and metrics of the services in force are. */
+export function observedServices(services: readonly ServiceInForce[]): readonly ObservedService[] {
+  return services.map(({ name, logs, metrics, process: { unit, container } }) => ({
+    service: name,
+    logs,
+    metrics,
+    ...(container !== undefined && unit !== undefined && { containerUnit: unit }),
+  }));
+}
 
 /**
  * Logs are read for the services in force. This adds those that an attempt has changed, so that the requests of

@@ -8,7 +8,7 @@ import { systemClock } from '../../host/clock.js';
 import { convergePaths } from '../context/paths.js';
 import { ConvergeLoop } from '../loop/converge-loop.js';
 import { openly } from '../model/discretion.js';
-import { StateFile } from '../model/state.js';
+import { StateFile } from '../model/state-file.js';
 import type { TestHost, Toy } from '../testing/harness.test.support.js';
 import { fetchText, manifestOf, notesOf, startHost, toyService } from '../testing/harness.test.support.js';
 import { killAgentAt } from '../testing/kill-agent.test.support.js';

@@ -1,12 +1,8 @@
 import { withoutSupplied } from '../certificates/supplied.js';
 import type { RenderedService } from '../model/rendered.js';
 import type { ConvergeState, ServiceInForce } from '../model/state.js';
+import { isInForce } from '../model/state.js';
 import type { AttemptBegin } from './journal.js';
-
-/** Whether the service is in force exactly as it is rendered now, so it already passed its gate. */
-export function isInForce(service: RenderedService, state: ConvergeState): boolean {
-  return state.services.some(({ name, digest }) => name === service.name && digest === service.digest);
-}
 
 /** Whether the service keeps its present rendering because it has to wait for its turn. */
 export function isLater({ name }: RenderedService, { later = [] }: AttemptBegin): boolean {

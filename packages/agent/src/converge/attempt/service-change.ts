@@ -1,6 +1,7 @@
 import { formatDuration, gateRules, isIdle, type ServiceEvidence__Output } from '@shoal/common';
 import { isPreparation } from '../container/preparation.js';
 import { guardsOf } from '../drain/guards.js';
+import type { Purpose } from '../model/outcome.js';
 import type { RenderedDrain, RenderedService, RenderedStep } from '../model/rendered.js';
 import type { RehearsalResult } from '../rehearsal/compare.js';
 import { notifyingFiles } from '../steps/service-action.js';
@@ -10,7 +11,6 @@ import { drainService, type Meanwhile, meanwhileEveryMs, undrainService, waitFor
 import { Evidence } from './evidence.js';
 import type { BetweenChecks } from './gate.js';
 import { handOver, handOverGuards } from './hand-over.js';
-import type { AttemptBegin } from './journal.js';
 import { type Observed, observe, refuseWorse, trafficBefore } from './observe.js';
 import { noteOldAnswers, rehearsalOf, rehearse } from './rehearse.js';
 import { seenOf } from './seen.js';
@@ -31,7 +31,7 @@ export class ServiceChange implements BetweenChecks {
   readonly service: RenderedService;
   readonly attempt: AttemptContext;
   /** `facts` also if the service only follows the members while the attempt changes another one. */
-  readonly purpose: AttemptBegin['purpose'];
+  readonly purpose: Purpose;
   readonly #meanwhile: Meanwhile | undefined;
   readonly #evidence: Evidence;
   #isDrainDecided = false;
@@ -46,12 +46,7 @@ export class ServiceChange implements BetweenChecks {
    */
   #process: { readonly startedAt: number | null; readonly touchedAt: number } | undefined;
 
-  constructor(
-    service: RenderedService,
-    attempt: AttemptContext,
-    purpose: AttemptBegin['purpose'],
-    meanwhile?: Meanwhile,
-  ) {
+  constructor(service: RenderedService, attempt: AttemptContext, purpose: Purpose, meanwhile?: Meanwhile) {
     this.service = service;
     this.attempt = attempt;
     this.purpose = purpose;

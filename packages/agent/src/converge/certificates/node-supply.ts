@@ -2,9 +2,8 @@ import type { Logger, SupplyReport } from '@shoal/common';
 import { CertificateKeeper, type KeeperOptions } from '../../trust/certificates/certificate-keeper.js';
 import { Issuer, type SignCertificate } from '../../trust/certificates/issuer.js';
 import { heldOf, type Supply } from '../../trust/certificates/supply.js';
-import type { Outcome } from '../attempt/attempts.js';
-import type { AttemptBegin } from '../attempt/journal.js';
 import type { HostAccess } from '../context/host-access.js';
+import type { Outcome, Purpose } from '../model/outcome.js';
 import type { RenderedService } from '../model/rendered.js';
 import { keySetReport, usedKeySets } from './key-set-report.js';
 import { PublishedWatch } from './published-watch.js';
@@ -80,7 +79,7 @@ export class NodeSupply {
     this.#applying = services;
   }
 
-  attemptEnded(purpose: AttemptBegin['purpose'], outcome: Outcome): void {
+  attemptEnded(purpose: Purpose, outcome: Outcome): void {
     const applied = this.#applying;
     this.#applying = [];
     this.#watchPublished();

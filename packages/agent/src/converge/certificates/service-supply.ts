@@ -11,8 +11,9 @@ import { heldNameOf } from '../../trust/certificates/held-key-set.js';
 import type { Issuer } from '../../trust/certificates/issuer.js';
 import { type Held, isCertificate, isKeySet } from '../../trust/certificates/supply.js';
 import type { HostAccess } from '../context/host-access.js';
+import type { SuppliedVersions } from '../model/rendered.js';
 import type { Failure, ServiceInForce } from '../model/state.js';
-import { type Choice, type Supplied, type SuppliedVersions, suppliedWith } from './supplied.js';
+import { type Choice, type Supplied, suppliedWith } from './supplied.js';
 import type { Candidate, Trials } from './trials.js';
 
 export interface ServiceSupplyOptions {

@@ -3,7 +3,7 @@ import { type CertificateFile, caFileOf, fileOf } from '../../trust/certificates
 import { heldNameOf } from '../../trust/certificates/held-key-set.js';
 import { type Held, isCertificate, isKeySet } from '../../trust/certificates/supply.js';
 import { withTexts } from '../../trust/secrets/with-values.js';
-import type { RenderedFile, RenderedService } from '../model/rendered.js';
+import type { RenderedFile, RenderedService, SuppliedVersions } from '../model/rendered.js';
 import { keySetVariable } from './key-set-variable.js';
 
 /** What a service is rendered with. */
@@ -13,13 +13,6 @@ export interface Choice {
   /** The cluster's CA for services, as PEM; empty: unknown. */
   readonly ca: string;
   readonly challenges: Challenges | undefined;
-}
-
-/** What the state keeps of a `Choice`. */
-export interface SuppliedVersions {
-  /** `Held.id` by `Held.name`. */
-  readonly certificates: Readonly<Record<string, string>>;
-  readonly challenges?: Challenges;
 }
 
 /** A `Choice` as rendering needs it. */

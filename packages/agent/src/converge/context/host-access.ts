@@ -1,7 +1,7 @@
 import type { Clock } from '../../host/clock.js';
 import type { RunCommand } from '../../host/command.js';
 import type { Supervisor } from '../../supervise/supervisor.js';
-import type { StateFile } from '../model/state.js';
+import type { StateFile } from '../model/state-file.js';
 import type { ControllerPackages } from './controller-packages.js';
 import type { Probe } from './health.js';
 import type { ConvergePaths } from './paths.js';

@@ -1,7 +1,7 @@
 import type { StepEvent } from '@shoal/common';
 import type { Clock } from '../../host/clock.js';
-import type { ConvergeListener } from '../converger.js';
 import type { Discretion } from '../model/discretion.js';
+import type { ConvergeListener } from './listener.js';
 
 /** What the converger is doing now. */
 export type Phase = 'idle' | 'converging' | 'gating' | 'undoing';

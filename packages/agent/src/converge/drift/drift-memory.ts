@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { type Logger, writeFileAtomic } from '@shoal/common';
-import type { StateFile } from '../model/state.js';
+import type { StateFile } from '../model/state-file.js';
 import type { KnownDrift } from './drift-ledger.js';
 
 /** The stored drift. */

@@ -1,10 +1,9 @@
 import type { Drift, DriftPolicy, Logger } from '@shoal/common';
-import type { Outcome } from '../attempt/attempts.js';
-import type { AttemptBegin } from '../attempt/journal.js';
 import type { AgentStop } from '../context/agent-stop.js';
 import type { HostAccess } from '../context/host-access.js';
-import type { ConvergeListener } from '../converger.js';
+import type { ConvergeListener } from '../context/listener.js';
 import type { Discretion } from '../model/discretion.js';
+import type { Outcome, Purpose } from '../model/outcome.js';
 import type { RenderedService } from '../model/rendered.js';
 import { checkContext } from '../steps/check-context.js';
 import type { FoundDrift } from './drift-finder.js';
@@ -64,7 +63,7 @@ export class DriftRecord {
   }
 
   /** After an attempt, earlier results may be outdated. */
-  attemptEnded(purpose: AttemptBegin['purpose'], outcome: Outcome): void {
+  attemptEnded(purpose: Purpose, outcome: Outcome): void {
     this.#finder.reset();
     if (purpose === 'manifest' && outcome.kind === 'done') this.ledger.clear();
   }

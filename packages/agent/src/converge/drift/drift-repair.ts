@@ -1,9 +1,9 @@
 import { type Logger, ShoalError } from '@shoal/common';
-import type { Attempts, Outcome } from '../attempt/attempts.js';
+import type { Attempts } from '../attempt/attempts.js';
 import type { AttemptBegin } from '../attempt/journal.js';
 import type { HostAccess } from '../context/host-access.js';
-import type { RepairOutcome } from '../converger.js';
 import type { ConvergeLoop, Job } from '../loop/converge-loop.js';
+import type { Outcome, RepairOutcome } from '../model/outcome.js';
 import type { RenderedService } from '../model/rendered.js';
 import type { ConvergeState } from '../model/state.js';
 import type { RenderedInForce } from '../render/rendered-in-force.js';

@@ -1,8 +1,8 @@
 import type { Logger } from '@shoal/common';
 import type { AgentStop } from '../context/agent-stop.js';
 import type { HostAccess } from '../context/host-access.js';
-import type { TemplateFacts } from '../converger.js';
 import type { ConvergeLoop } from '../loop/converge-loop.js';
+import type { TemplateFacts } from '../model/facts.js';
 import type { RenderedService } from '../model/rendered.js';
 import type { RenderedInForce } from '../render/rendered-in-force.js';
 import type { TrackedDrift } from './drift-ledger.js';

@@ -1,6 +1,5 @@
 import type { HostAccess } from '../context/host-access.js';
-import type { ConvergeListener } from '../converger.js';
-import type { ConvergeLoop } from '../loop/converge-loop.js';
+import type { ConvergeListener } from '../context/listener.js';
 import type { ServiceInForce } from '../model/state.js';
 import { type Certificate, certificatesOf } from './certificates.js';
 import { followedNow } from './followed.js';
@@ -11,7 +10,7 @@ export interface FollowWatchOptions {
   readonly host: HostAccess;
   readonly addresses: HostAddresses;
   /** Applies what has changed since a service last read it. */
-  readonly loop: ConvergeLoop;
+  readonly changed: () => void;
   readonly listener: ConvergeListener;
   /** Time between two checks, milliseconds. */
   readonly intervalMs: number;
@@ -67,7 +66,7 @@ export class FollowWatch {
       .join('\n');
     if (differing !== '' && differing === this.#seen && differing !== this.#passedOn) {
       this.#passedOn = differing;
-      this.#options.loop.factsChanged();
+      this.#options.changed();
     }
     this.#seen = differing;
     const certificates = await certificatesOf(services);

@@ -1,8 +1,8 @@
 import { readdir, readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { sha256 } from '../files/file-digest.js';
-import type { Follows, RenderedService } from '../model/rendered.js';
-import type { ConvergeState, NotifyingFiles } from '../model/state.js';
+import type { Follows, NotifyingFiles, RenderedService } from '../model/rendered.js';
+import type { ConvergeState } from '../model/state.js';
 import type { HostAddresses } from './host-addresses.js';
 
 /** No certificate is this large. */

@@ -4,7 +4,7 @@ import t, { type Test } from 'tap';
 import { systemClock } from '../../host/clock.js';
 import type { RunCommand } from '../../host/command.js';
 import { convergePaths } from '../context/paths.js';
-import { StateFile } from '../model/state.js';
+import { StateFile } from '../model/state-file.js';
 import { ImageCleanup } from './image-cleanup.js';
 import { imageGraceMs, withFetched } from './kept-images.js';
 

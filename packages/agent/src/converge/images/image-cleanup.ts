@@ -2,7 +2,8 @@ import { rm } from 'node:fs/promises';
 import { isDeepStrictEqual } from 'node:util';
 import type { Logger } from '@shoal/common';
 import type { HostAccess } from '../context/host-access.js';
-import { type Cleanup, type KeptImage, planCleanup } from './kept-images.js';
+import type { KeptImage } from '../model/state.js';
+import { type Cleanup, planCleanup } from './kept-images.js';
 import { removeImage } from './podman.js';
 
 export interface ImageCleanupOptions {

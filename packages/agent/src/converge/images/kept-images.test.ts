@@ -1,5 +1,6 @@
 import t from 'tap';
-import { type KeptImage, planCleanup, withFetched } from './kept-images.js';
+import type { KeptImage } from '../model/state.js';
+import { planCleanup, withFetched } from './kept-images.js';
 
 const day = 86_400_000;
 const web = (image: string) => [{ name: 'web', image }];

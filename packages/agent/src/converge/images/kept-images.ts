@@ -1,13 +1,4 @@
-/** An image that Shoal brought to this host for a service. */
-export interface KeptImage {
-  readonly service: string;
-  /** `RenderedImage.localName` */
-  readonly name: string;
-  /** `fetched`: it was never in force. */
-  readonly state: 'fetched' | 'in-force' | 'replaced';
-  /** When it got this state, in milliseconds since the epoch. */
-  readonly since: number;
-}
+import type { KeptImage } from '../model/state.js';
 
 /** What to do with the images of a host. */
 export interface Cleanup {

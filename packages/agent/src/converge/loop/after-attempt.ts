@@ -1,13 +1,13 @@
 import { formatDuration, type Logger, type Manifest, redactTexts } from '@shoal/common';
 import type { SecretStore } from '../../trust/secrets/secret-store.js';
-import type { Outcome } from '../attempt/attempts.js';
+import { observedServices } from '../attempt/observed-changes.js';
 import type { NodeSupply } from '../certificates/node-supply.js';
 import type { HostAccess } from '../context/host-access.js';
+import type { ConvergeListener } from '../context/listener.js';
 import type { Progress } from '../context/progress.js';
-import type { ConvergeListener } from '../converger.js';
 import type { Drains } from '../drain/drains.js';
 import type { ImageCleanup } from '../images/image-cleanup.js';
-import { observedServices } from '../reports/report.js';
+import type { Outcome } from '../model/outcome.js';
 import type { ServiceWatcher } from '../watcher/service-watcher.js';
 import { deleteSecretFiles } from '../written/delete-secrets.js';
 import type { Postponed } from './postponement.js';

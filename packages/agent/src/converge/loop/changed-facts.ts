@@ -1,8 +1,9 @@
 import type { Logger, Manifest } from '@shoal/common';
 import { disturbs } from '../attempt/disturbs.js';
 import type { HostAccess } from '../context/host-access.js';
-import type { ConvergeListener, TemplateFacts } from '../converger.js';
+import type { ConvergeListener } from '../context/listener.js';
 import { inPlace } from '../drain/guards.js';
+import type { TemplateFacts } from '../model/facts.js';
 import type { RenderedService } from '../model/rendered.js';
 import type { HostRendering } from '../render/host-rendering.js';
 import { notifyingFiles } from '../steps/service-action.js';

@@ -1,9 +1,10 @@
 import type { BackoffLimits, Logger } from '@shoal/common';
-import type { Attempts, Outcome } from '../attempt/attempts.js';
+import type { Attempts } from '../attempt/attempts.js';
 import { cleanUpAfter } from '../attempt/attempts.js';
 import { confidentialServices, Journal } from '../attempt/journal.js';
 import type { HostAccess } from '../context/host-access.js';
 import type { Discretion } from '../model/discretion.js';
+import type { Outcome } from '../model/outcome.js';
 import { StepFailed } from '../model/step-failed.js';
 import type { AfterAttempt } from './after-attempt.js';
 import type { ChangedFacts } from './changed-facts.js';

@@ -1,5 +1,6 @@
 import type {
   AdoptableProgram,
+  Challenges,
   ImageReference,
   ListeningPort,
   LogSource,
@@ -8,8 +9,6 @@ import type {
   RegistryAccess,
 } from '@shoal/common';
 import type { ProcessSpec } from '../../supervise/supervisor.js';
-import type { SuppliedVersions } from '../certificates/supplied.js';
-import type { NotifyingFiles } from './state.js';
 
 /** Steps as they apply to this host: conditions evaluated, templates rendered, units converted. */
 
@@ -282,6 +281,26 @@ export interface RenderedReport {
   readonly name: string;
   readonly command: readonly string[];
   readonly timeoutMs: number;
+}
+
+/** Digest of each file that requires a reload or restart when it changes, by path. */
+export type NotifyingFiles = Readonly<
+  Record<
+    string,
+    {
+      readonly digest: string;
+      readonly notify: 'reload' | 'restart';
+      /** It belongs to an adopted program, and is removed once the spec no longer carries it. */
+      readonly carried?: true;
+    }
+  >
+>;
+
+/** The certificates and challenges that a service was rendered with. */
+export interface SuppliedVersions {
+  /** `Held.id` by `Held.name`. */
+  readonly certificates: Readonly<Record<string, string>>;
+  readonly challenges?: Challenges;
 }
 
 /** A service that is ready to be applied. */

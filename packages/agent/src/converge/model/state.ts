@@ -1,4 +1,3 @@
-import { readFile } from 'node:fs/promises';
 import type {
   LogSource,
   Manifest,
@@ -6,35 +5,33 @@ import type {
   ServiceEvidence__Output,
   TemplateMember,
 } from '@shoal/common';
-import { redactTexts, ShoalError, writeFileAtomic } from '@shoal/common';
 import type { BackendPorts } from '../../membership/offline-backends.js';
 import type { ProcessSpec } from '../../supervise/supervisor.js';
-import type { SuppliedVersions } from '../certificates/supplied.js';
-import type { KeptImage } from '../images/kept-images.js';
-import type { Origin } from '../rehearsal/origins.js';
-import type { ProxyNode } from '../render/proxy-nodes.js';
-import type { WrittenFiles } from '../written/written-files.js';
-import { type Discretion, openly } from './discretion.js';
-import type { Follows, Published, RenderedDrain, RenderedHealth, RenderedReport } from './rendered.js';
-
-/** Digest of each file that requires a reload or restart when it changes, by path. */
-export type NotifyingFiles = Readonly<
-  Record<
-    string,
-    {
-      readonly digest: string;
-      readonly notify: 'reload' | 'restart';
-      /** It belongs to an adopted program, and is removed once the spec no longer carries it. */
-      readonly carried?: true;
-    }
-  >
->;
+import type {
+  Follows,
+  NotifyingFiles,
+  Published,
+  RenderedDrain,
+  RenderedHealth,
+  RenderedReport,
+  RenderedService,
+  SuppliedVersions,
+} from './rendered.js';
 
 /** What a process was started or last reloaded with. */
 export interface Applied {
   /** Digest of how the process is run: unit, or command and environment. */
   readonly definition: string;
   readonly files: NotifyingFiles;
+}
+
+/** A place where a service answers HTTP. An empty host means the node's own address. */
+export interface Origin {
+  /** Stays the same if the port changes. */
+  readonly name: string;
+  readonly protocol: 'http' | 'https';
+  readonly host: string;
+  readonly port: number;
 }
 
 /** A service in force on this host, with everything needed to supervise, observe and restore it. */
@@ -82,6 +79,35 @@ export interface Failure {
   readonly passing?: boolean;
 }
 
+/** A node with a load balancer, as last seen in the gossip. */
+export interface ProxyNode {
+  readonly name: string;
+  readonly site: string;
+  readonly host: string;
+}
+
+/** An image that Shoal brought to this host for a service. */
+export interface KeptImage {
+  readonly service: string;
+  /** `RenderedImage.localName` */
+  readonly name: string;
+  /** `fetched`: it was never in force. */
+  readonly state: 'fetched' | 'in-force' | 'replaced';
+  /** When it got this state, in milliseconds since the epoch. */
+  readonly since: number;
+}
+
+/** A file as Shoal last wrote it. */
+export interface WrittenFile {
+  /** As `digestOfFile` returns it; empty: unknown. */
+  readonly digest: string;
+  /** It may hold a secret, or did so earlier. Never set for the files of an adopted program: they are the host's. */
+  readonly secret?: true;
+}
+
+/** By service and path. Includes files and services that are no longer in the manifest. */
+export type WrittenFiles = Readonly<Record<string, Readonly<Record<string, WrittenFile>>>>;
+
 /** What the converger knows about this host. The file is replaced as a whole, so it is always consistent. */
 export interface ConvergeState {
   readonly format: 1;
@@ -118,114 +144,7 @@ export interface ConvergeState {
   readonly endedAttempt: string;
 }
 
-const nothing: ConvergeState = {
-  format: 1,
-  running: null,
-  failed: null,
-  manifest: null,
-  services: [],
-  applied: {},
-  pools: {},
-  ports: {},
-  sizes: {},
-  proxies: [],
-  drained: [],
-  endedAttempt: '',
-};
-
-/** A service with secrets, as stored in the file. */
-interface SealedService {
-  readonly name: string;
-  readonly sealed: string;
-}
-
-/** The state as stored in the file. */
-type StoredState = Omit<ConvergeState, 'services'> & {
-  readonly services: readonly (ServiceInForce | SealedService)[];
-};
-
-/** Keeps the state in memory and on disk (mode 0600). Parts that may contain secrets are encrypted. */
-export class StateFile {
-  readonly #path: string;
-  readonly #discretion: Discretion;
-  #state: ConvergeState = nothing;
-
-  constructor(path: string, discretion: Discretion = openly) {
-    this.#path = path;
-    this.#discretion = discretion;
-  }
-
-  get current(): ConvergeState {
-    return this.#state;
-  }
-
-  async load(): Promise<void> {
-    let text: string;
-    try {
-      text = await readFile(this.#path, 'utf8');
-    } catch (thrown) {
-      if ((thrown as NodeJS.ErrnoException).code === 'ENOENT') return;
-      throw thrown;
-    }
-    this.#state = this.#open(parseState(text, this.#path));
-  }
-
-  /** Saved when it resolves. On failure the old state stays, also in memory. */
-  async update(change: Partial<Omit<ConvergeState, 'format'>>): Promise<void> {
-    const next = { ...this.#state, ...redactedFailure(change, this.#discretion) };
-    await writeFileAtomic(this.#path, JSON.stringify(this.#sealed(next)), { mode: 0o600 });
-    this.#state = next;
-  }
-
-  /**
-   * Like `update`, but keeps the change in memory even if it can't be saved. Resolves with the error in that
-   * case.
-   */
-  async remember(change: Partial<Omit<ConvergeState, 'format'>>): Promise<Error | undefined> {
-    try {
-      await this.update(change);
-      return undefined;
-    } catch (thrown) {
-      this.#state = { ...this.#state, ...redactedFailure(change, this.#discretion) };
-      return ShoalError.from(thrown);
-    }
-  }
-
-  #sealed(state: ConvergeState): StoredState {
-    const services = state.services.map((service) =>
-      service.confidential === true
-        ? { name: service.name, sealed: this.#discretion.seal(JSON.stringify(service)) }
-        : service,
-    );
-    return { ...state, services };
-  }
-
-  #open(stored: StoredState): ConvergeState {
-    const services = stored.services.map((service) => {
-      if (!('sealed' in service)) return service;
-      const what = `service "${service.name}" in ${this.#path}`;
-      return JSON.parse(this.#discretion.open(service.sealed, what)) as ServiceInForce;
-    });
-    return { ...stored, services };
-  }
-}
-
-function redactedFailure(
-  change: Partial<Omit<ConvergeState, 'format'>>,
-  { redactor }: Discretion,
-): Partial<Omit<ConvergeState, 'format'>> {
-  return change.failed == null ? change : { ...change, failed: redactTexts(change.failed, redactor) };
-}
-
-function parseState(text: string, path: string): StoredState {
-  try {
-    // Files of earlier versions also contain the members.
-    const { members: _, ...state } = JSON.parse(text) as StoredState & { readonly members?: unknown };
-    if (state.format === 1) return { ...nothing, ...state };
-  } catch {
-    // Invalid JSON is handled like a format of a later version.
-  }
-  throw new ShoalError('converge-state-unreadable', `this version of Shoal can't read ${path}`, {
-    hint: 'restore it from a backup, or delete it; the agent then applies the configuration again',
-  });
+/** Whether the service is in force exactly as it is rendered now, so it already passed its gate. */
+export function isInForce(service: RenderedService, state: ConvergeState): boolean {
+  return state.services.some(({ name, digest }) => name === service.name && digest === service.digest);
 }

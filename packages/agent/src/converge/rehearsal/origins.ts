@@ -1,17 +1,9 @@
 import { formatAddress, plainAddress } from '@shoal/common';
 import type { RenderedService } from '../model/rendered.js';
+import type { Origin } from '../model/state.js';
 
 /** Ports that are for Shoal or for other nodes, not for clients. */
 const internal = /^(admin|health|management|metrics|monitor|peers|statistics)$/;
-
-/** A place where a service answers HTTP. An empty host means the node's own address. */
-export interface Origin {
-  /** Stays the same if the port changes. */
-  readonly name: string;
-  readonly protocol: 'http' | 'https';
-  readonly host: string;
-  readonly port: number;
-}
 
 /** Where clients reach a service: its ports `http` and `https`, or else the port of its health check. */
 export function originsOf({ ports, health }: Pick<RenderedService, 'ports' | 'health'>): Origin[] {

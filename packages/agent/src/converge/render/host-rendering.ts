@@ -3,15 +3,15 @@ import type { SecretStore, SecretValue } from '../../trust/secrets/secret-store.
 import type { NodeSupply } from '../certificates/node-supply.js';
 import type { Borrowed } from '../certificates/service-supply.js';
 import type { HostAccess } from '../context/host-access.js';
-import type { TemplateFacts } from '../converger.js';
 import { withFollowed } from '../follow/followed.js';
 import type { HostAddresses } from '../follow/host-addresses.js';
+import type { TemplateFacts } from '../model/facts.js';
 import type { RenderedService } from '../model/rendered.js';
-import type { ConvergeState } from '../model/state.js';
+import type { ConvergeState, ProxyNode } from '../model/state.js';
 import { StepFailed } from '../model/step-failed.js';
 import type { ProxiesOn, SizeOf } from '../template/context.js';
 import { type Conflict, conflictsOf } from './conflicts.js';
-import { type ProxyNode, ProxyNodes, proxyAddresses } from './proxy-nodes.js';
+import { ProxyNodes, proxyAddresses } from './proxy-nodes.js';
 import { renderManifest } from './render-manifest.js';
 import { RenderedPools } from './rendered-pools.js';
 import { ServiceSizes } from './service-sizes.js';

@@ -1,5 +1,6 @@
 import { t } from 'tap';
-import { goneMs, type ProxyNode, ProxyNodes, proxyAddresses } from './proxy-nodes.js';
+import type { ProxyNode } from '../model/state.js';
+import { goneMs, ProxyNodes, proxyAddresses } from './proxy-nodes.js';
 
 const [lb1, lb2, gw1] = ['lb1', 'lb2', 'gw1'].map((name, i) => ({
   name,

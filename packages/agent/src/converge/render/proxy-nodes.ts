@@ -1,13 +1,7 @@
 import type { NodeSelector, TemplateMember } from '@shoal/common';
 import { runsOn } from '@shoal/common';
 import type { Enrolled } from '../../membership/enrolled.js';
-
-/** A node with a load balancer, as last seen in the gossip. */
-export interface ProxyNode {
-  readonly name: string;
-  readonly site: string;
-  readonly host: string;
-}
+import type { ProxyNode } from '../model/state.js';
 
 /** What finding a service's load balancers needs. */
 export interface ProxyQuestion {

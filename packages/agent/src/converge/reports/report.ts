@@ -1,9 +1,8 @@
 import type { NodeReport, ServiceStatus } from '@shoal/common';
-import type { ObservedService } from '../../observe/model/observed-service.js';
 import type { Phase } from '../context/progress.js';
 import { everyService } from '../drain/drains.js';
 import type { Postponed } from '../loop/postponement.js';
-import type { ConvergeState, ServiceInForce } from '../model/state.js';
+import type { ConvergeState } from '../model/state.js';
 
 const names = { converging: 'CONVERGING', gating: 'GATING', undoing: 'UNDOING' } as const;
 
@@ -42,16 +41,6 @@ export function buildReport(
       : [...now.draining],
     retry: now.postponed === undefined ? null : retryOf(now.postponed),
   };
-}
-
-/** Where logs and metrics of the services in force are. */
-export function observedServices(services: readonly ServiceInForce[]): readonly ObservedService[] {
-  return services.map(({ name, logs, metrics, process: { unit, container } }) => ({
-    service: name,
-    logs,
-    metrics,
-    ...(container !== undefined && unit !== undefined && { containerUnit: unit }),
-  }));
 }
 
 function retryOf({ failure, attempt, nextAt }: Postponed): NonNullable<NodeReport['retry']> {

@@ -2,8 +2,8 @@ import { canonicalJson } from '@shoal/common';
 import type { ProcessSpec } from '../../supervise/supervisor.js';
 import { digestOfFile } from '../adopt/config-files.js';
 import { sha256 } from '../files/file-digest.js';
-import type { RenderedService, RenderedStep } from '../model/rendered.js';
-import type { Applied, NotifyingFiles } from '../model/state.js';
+import type { NotifyingFiles, RenderedService, RenderedStep } from '../model/rendered.js';
+import type { Applied } from '../model/state.js';
 
 /** What a service's process needs, and why (for people; empty if nothing). */
 export interface ServiceAction {

@@ -2,8 +2,8 @@ import { userInfo } from 'node:os';
 import type { ManifestService, MemberView, NodeSelector, PoolMemory, TemplateMember } from '@shoal/common';
 import { drainingOfTags, parseAddress, poolMemory, servicesOfTags } from '@shoal/common';
 import type { SupervisorKind } from '../../host/config.js';
-import type { TemplateFacts } from '../converger.js';
 import { type DigestOf, sha256 } from '../files/file-digest.js';
+import type { TemplateFacts } from '../model/facts.js';
 
 /** Key of the function that makes digests of the service's texts. */
 export const digestOf: unique symbol = Symbol('digestOf');

@@ -6,8 +6,9 @@ import { createLogger, manifestHash } from '@shoal/common';
 import { until } from '@shoal/common/testing/until';
 import type { ObservedService } from '../../observe/model/observed-service.js';
 import { TestSupply } from '../certificates/test-supply.test.support.js';
-import type { Converger, TemplateFacts } from '../converger.js';
+import type { Converger } from '../converger.js';
 import { createConverger } from '../create-converger.js';
+import type { TemplateFacts } from '../model/facts.js';
 import type { ConvergerOptions } from '../options.js';
 
 /** What a tap test offers that the harness needs. */

@@ -1,7 +1,7 @@
 import t, { type Test } from 'tap';
 import { systemClock } from '../../host/clock.js';
 import type { Supervisor } from '../../supervise/supervisor.js';
-import type { ConvergeListener } from '../converger.js';
+import type { ConvergeListener } from '../context/listener.js';
 import type { ServiceInForce } from '../model/state.js';
 import { ServiceWatcher } from './service-watcher.js';
 

@@ -4,7 +4,7 @@ import type { Clock } from '../../host/clock.js';
 import { untilNextRound } from '../../host/next-round.js';
 import type { ProcessStatus, Supervisor } from '../../supervise/supervisor.js';
 import type { HealthResult, Probe } from '../context/health.js';
-import type { ConvergeListener } from '../converger.js';
+import type { ConvergeListener } from '../context/listener.js';
 import { outerDrainMs } from '../drain/guards.js';
 import type { ServiceInForce } from '../model/state.js';
 

@@ -3,17 +3,7 @@ import { digestOfFile } from '../adopt/config-files.js';
 import { withoutSupplied } from '../certificates/supplied.js';
 import { sha256 } from '../files/file-digest.js';
 import type { RenderedService } from '../model/rendered.js';
-
-/** A file as Shoal last wrote it. */
-export interface WrittenFile {
-  /** As `digestOfFile` returns it; empty: unknown. */
-  readonly digest: string;
-  /** It may hold a secret, or did so earlier. Never set for the files of an adopted program: they are the host's. */
-  readonly secret?: true;
-}
-
-/** By service and path. Includes files and services that are no longer in the manifest. */
-export type WrittenFiles = Readonly<Record<string, Readonly<Record<string, WrittenFile>>>>;
+import type { WrittenFiles } from '../model/state.js';
 
 /** A private key in PEM. */
 export const privateKeyPattern: RegExp =

@@ -6,7 +6,7 @@ import t, { type Test } from 'tap';
 import { fromCarried } from '../adopt/carried-file.js';
 import { convergePaths } from '../context/paths.js';
 import type { RenderedAdopted, RenderedService } from '../model/rendered.js';
-import { StateFile } from '../model/state.js';
+import { StateFile } from '../model/state-file.js';
 import { notifyingFiles } from '../steps/service-action.js';
 import { manifestOf, startHost } from '../testing/harness.test.support.js';
 import { deleteSecretFiles } from './delete-secrets.js';

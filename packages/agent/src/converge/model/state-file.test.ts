@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { t } from 'tap';
-import { StateFile } from './state.js';
+import { StateFile } from './state-file.js';
 
 t.test('a file of an earlier version opens, and loses what is no longer used', async (t) => {
   const running = { hash: 'h', revision: 7 };

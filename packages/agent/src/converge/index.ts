@@ -1,2 +1,0 @@
-export * from './converger.js';
-export * from './create-converger.js';

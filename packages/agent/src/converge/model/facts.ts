@@ -1,0 +1,36 @@
+import type { MemberView } from '@shoal/common';
+import type { Enrolled } from '../../membership/enrolled.js';
+import type { Grant } from '../../trust/lease/lease-states.js';
+
+/**
+ * What templates know about the host and the cluster, besides the service's parameters (docs/blueprints.md).
+ */
+export interface TemplateFacts {
+  readonly node: {
+    readonly name: string;
+    readonly site: string /** Host part of the gossip address. */;
+    readonly address: string;
+  };
+  readonly facts: Readonly<Record<string, string>>;
+  /** Living members including this node, sorted by name; never empty. */
+  readonly members: readonly MemberView[];
+  /** Limits remembered pools and proxies. Absent: this node has no list. */
+  readonly enrolled?: Enrolled | undefined;
+  /** The members are from when this node left the gossip. Default: they are current. */
+  readonly membersFrozen?: boolean;
+  /** This node has started and hasn't found any of the members yet that it knew before. Default false. */
+  readonly isRejoining?: boolean;
+  readonly lease: Grant;
+  /** Absent: the agent answers no health checks. */
+  readonly health?: HealthFacts;
+}
+
+/** How load balancers outside the cluster check this node. */
+export interface HealthFacts {
+  /** The host:port at which this host reaches the agent's health address; empty if there is none. */
+  readonly address: string;
+  /** The agent has a port for checks from other hosts. */
+  readonly isExposed: boolean;
+  /** How long these load balancers need to notice a change, in milliseconds. */
+  readonly drainWaitMs: number;
+}

@@ -1,0 +1,116 @@
+import { readFile } from 'node:fs/promises';
+import { redactTexts, ShoalError, writeFileAtomic } from '@shoal/common';
+import { type Discretion, openly } from './discretion.js';
+import type { ConvergeState, ServiceInForce } from './state.js';
+
+const nothing: ConvergeState = {
+  format: 1,
+  running: null,
+  failed: null,
+  manifest: null,
+  services: [],
+  applied: {},
+  pools: {},
+  ports: {},
+  sizes: {},
+  proxies: [],
+  drained: [],
+  endedAttempt: '',
+};
+
+/** A service with secrets, as stored in the file. */
+interface SealedService {
+  readonly name: string;
+  readonly sealed: string;
+}
+
+/** The state as stored in the file. */
+type StoredState = Omit<ConvergeState, 'services'> & {
+  readonly services: readonly (ServiceInForce | SealedService)[];
+};
+
+/** Keeps the state in memory and on disk (mode 0600). Parts that may contain secrets are encrypted. */
+export class StateFile {
+  readonly #path: string;
+  readonly #discretion: Discretion;
+  #state: ConvergeState = nothing;
+
+  constructor(path: string, discretion: Discretion = openly) {
+    this.#path = path;
+    this.#discretion = discretion;
+  }
+
+  get current(): ConvergeState {
+    return this.#state;
+  }
+
+  async load(): Promise<void> {
+    let text: string;
+    try {
+      text = await readFile(this.#path, 'utf8');
+    } catch (thrown) {
+      if ((thrown as NodeJS.ErrnoException).code === 'ENOENT') return;
+      throw thrown;
+    }
+    this.#state = this.#open(parseState(text, this.#path));
+  }
+
+  /** Saved when it resolves. On failure the old state stays, also in memory. */
+  async update(change: Partial<Omit<ConvergeState, 'format'>>): Promise<void> {
+    const next = { ...this.#state, ...redactedFailure(change, this.#discretion) };
+    await writeFileAtomic(this.#path, JSON.stringify(this.#sealed(next)), { mode: 0o600 });
+    this.#state = next;
+  }
+
+  /**
+   * Like `update`, but keeps the change in memory even if it can't be saved. Resolves with the error in that
+   * case.
+   */
+  async remember(change: Partial<Omit<ConvergeState, 'format'>>): Promise<Error | undefined> {
+    try {
+      await this.update(change);
+      return undefined;
+    } catch (thrown) {
+      this.#state = { ...this.#state, ...redactedFailure(change, this.#discretion) };
+      return ShoalError.from(thrown);
+    }
+  }
+
+  #sealed(state: ConvergeState): StoredState {
+    const services = state.services.map((service) =>
+      service.confidential === true
+        ? { name: service.name, sealed: this.#discretion.seal(JSON.stringify(service)) }
+        : service,
+    );
+    return { ...state, services };
+  }
+
+  #open(stored: StoredState): ConvergeState {
+    const services = stored.services.map((service) => {
+      if (!('sealed' in service)) return service;
+      const what = `service "${service.name}" in ${this.#path}`;
+      return JSON.parse(this.#discretion.open(service.sealed, what)) as ServiceInForce;
+    });
+    return { ...stored, services };
+  }
+}
+
+function redactedFailure(
+  change: Partial<Omit<ConvergeState, 'format'>>,
+  { redactor }: Discretion,
+): Partial<Omit<ConvergeState, 'format'>> {
+  return change.failed == null ? change : { ...change, failed: redactTexts(change.failed, redactor) };
+}
+
+function parseState(text: string, path: string): StoredState {
+  try {
+    // Files of earlier versions also contain the members.
+    const { members: _, ...state } = JSON.parse(text) as StoredState & { readonly members?: unknown };
+    if (state.format === 1) return { ...nothing, ...state };
+  } catch {
+    // Invalid JSON is handled like a format of a later version.
+  }
+  throw new ShoalError('converge-state-unreadable', `this version of Shoal can't read ${path}`, {
+    hint: 'restore it from a backup, or delete it; the agent then applies the configuration again',
+  });
+}
