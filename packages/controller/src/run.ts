@@ -1,5 +1,4 @@
-import { runUntilSignal } from '@shoal/common';
-import { SerialQueue } from './base/store/serial-queue.js';
+import { runUntilSignal, SerialQueue } from '@shoal/common';
 import { type ControllerOptions, startController } from './controller.js';
 import { hasStagedData } from './recovery/backup/replace-data.js';
 import { saveMemory } from './save-memory.js';

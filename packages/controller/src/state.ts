@@ -3,11 +3,11 @@ import {
   ignoreDiskFull,
   type Logger,
   type Parts,
+  SerialQueue,
   type TrustedLicenseKeys,
 } from '@shoal/common';
 import type { ControllerConfig } from './base/config/config.js';
 import type { Roster } from './base/roster/roster.js';
-import { SerialQueue } from './base/store/serial-queue.js';
 import type { Store } from './base/store/store.js';
 import { usedBlueprints } from './changes/blueprint-changes.js';
 import { Commits } from './changes/commits.js';

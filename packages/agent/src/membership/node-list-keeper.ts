@@ -4,6 +4,7 @@ import {
   type ListedNode,
   type Logger,
   readIfExists,
+  SerialQueue,
   type SignedNodeList,
   verifyNodeList,
   writeFileAtomic,
@@ -22,7 +23,7 @@ export class NodeListKeeper {
   readonly #logger: Logger;
   readonly #changed: () => void;
   #held: HeldList | undefined;
-  #saving: Promise<void> = Promise.resolve();
+  readonly #saving = new SerialQueue();
 
   constructor(dataDir: string, logger: Logger, changed: () => void) {
     this.#path = join(dataDir, 'node-list.json');
@@ -78,13 +79,13 @@ export class NodeListKeeper {
 
   /** Resolves when nothing is being written. */
   saved(): Promise<void> {
-    return this.#saving;
+    return this.#saving.idle();
   }
 
   #use(held: HeldList | undefined): void {
     this.#held = held;
-    this.#saving = this.#saving
-      .then(async () => {
+    void this.#saving
+      .run(async () => {
         if (held !== this.#held) return;
         if (held === undefined) await rm(this.#path, { force: true });
         else

@@ -1,5 +1,4 @@
-import type { ParserName } from '@shoal/common';
-import { type LogSource, noRedactor, type Redactor } from '@shoal/common';
+import { type LogSource, noRedactor, type ParserName, type Redactor, SerialQueue } from '@shoal/common';
 import type { Logger } from 'pino';
 import { isPattern } from '../host/name-pattern.js';
 import type { ObservedService } from './model/observed-service.js';
@@ -56,7 +55,7 @@ export class LogCollector {
   readonly #redactor: () => Redactor;
   readonly #tails = new Map<string, Tail>();
   readonly #outputs = new Map<string, (line: string) => void>();
-  #work: Promise<void> = Promise.resolve();
+  readonly #work = new SerialQueue();
 
   constructor(options: LogCollectorOptions) {
     this.#spool = options.spool;
@@ -69,9 +68,8 @@ export class LogCollector {
   }
 
   /** Starts and stops tails for exactly these services. Unchanged sources continue. */
-  update(services: readonly ObservedService[]): Promise<void> {
-    this.#work = this.#work.then(() => this.#reconcile(services));
-    return this.#work;
+  async update(services: readonly ObservedService[]): Promise<void> {
+    return this.#work.run(() => this.#reconcile(services));
   }
 
   /** A line of a supervised process's output. Dropped if no source of the service reads it. */

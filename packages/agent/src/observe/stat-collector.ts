@@ -1,4 +1,4 @@
-import { serviceMetric } from '@shoal/common';
+import { SerialQueue, serviceMetric } from '@shoal/common';
 import type { Logger } from 'pino';
 import { type Clock, systemClock } from '../host/clock.js';
 import { untilNextRound } from '../host/next-round.js';
@@ -62,8 +62,8 @@ export class StatCollector {
   #measured: MetricValues = {};
   /** The last of them that were in a sample. */
   #sampled: MetricValues | undefined;
-  #measuring: Promise<void> = Promise.resolve();
-  #saving: Promise<void> = Promise.resolve();
+  readonly #measuring = new SerialQueue();
+  readonly #saving = new SerialQueue();
   #latest: SpooledSample | undefined;
   #dropped = 0;
   /** A sample wasn't saved. The next agent counts its requests again, unless a later one is saved. */
@@ -96,8 +96,8 @@ export class StatCollector {
   async stop(): Promise<void> {
     clearTimeout(this.#timer);
     this.#abort.abort();
-    await this.#measuring;
-    await this.#saving;
+    await this.#measuring.idle();
+    await this.#saving.idle();
   }
 
   /** Saves the requests that were counted since the last sample. */
@@ -148,7 +148,7 @@ export class StatCollector {
   #measure(): void {
     // With another reading of the clock, the next sample could be due before its metrics are.
     this.#measuredAt = this.#sampledAt;
-    this.#measuring = this.#measuring.then(async () => {
+    void this.#measuring.run(async () => {
       const { signal } = this.#abort;
       if (signal.aborted) return;
       try {
@@ -175,7 +175,7 @@ export class StatCollector {
   }
 
   /** Saves a sample with the latest metrics and all requests that wait. One after another, so that none is older. */
-  #save(signal: AbortSignal): Promise<void> {
+  async #save(signal: AbortSignal): Promise<void> {
     const { spool, traffic, intervalMs, logger } = this.#options;
     const save = async (): Promise<void> => {
       // The controller only stores the metrics of a sample if those of the host are new.
@@ -200,8 +200,7 @@ export class StatCollector {
     };
     // An earlier sample may be waiting for disk space. Metrics must stay current meanwhile.
     if (spool?.hasRoom === false) return save();
-    this.#saving = this.#saving.then(save);
-    return this.#saving;
+    return this.#saving.run(save);
   }
 }
 

@@ -14,10 +14,10 @@ import { fileURLToPath } from 'node:url';
 import { until } from '@shoal/common/testing/until';
 import { t } from 'tap';
 import { groupLives, identifyProcess, isAlive, parseStat } from '../host/proc-stat.js';
-import { backoffDelay } from './backoff.js';
 import { noteOf, readNote } from './launch.js';
 import { OutputFile } from './output-file.js';
 import { ProcessSupervisor } from './process-supervisor.js';
+import { backoffDelay } from './supervised-process.js';
 import type { ProcessSpec } from './supervisor.js';
 
 const agentProgram = fileURLToPath(new URL('hanging-agent.test.support.js', import.meta.url));

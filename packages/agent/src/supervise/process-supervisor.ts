@@ -2,10 +2,8 @@ import type { Redactor } from '@shoal/common';
 import type { Clock } from '../host/clock.js';
 import { systemClock } from '../host/clock.js';
 import { descendsFrom, isAlive, isReused } from '../host/proc-stat.js';
-import { defaultBackoff } from './backoff.js';
 import { noteOf, readNote } from './launch.js';
-import type { ProcessTiming } from './supervised-process.js';
-import { SupervisedProcess } from './supervised-process.js';
+import { defaultTiming, type ProcessTiming, SupervisedProcess } from './supervised-process.js';
 import type { ProcessSpec, ProcessStatus, Supervisor, SupervisorListener } from './supervisor.js';
 
 export interface ProcessSupervisorOptions {
@@ -85,7 +83,7 @@ export class ProcessSupervisor implements Supervisor {
   }
 
   #create(service: string): SupervisedProcess {
-    const timing = { ...defaultBackoff, settleMs: 300, pollMs: 1000, ...this.#options.timing };
+    const timing = { ...defaultTiming, ...this.#options.timing };
     const { clock = systemClock, listener, directory, redactor } = this.#options;
     return new SupervisedProcess(service, directory, { clock, timing, listener, redactor });
   }

@@ -1,24 +1,40 @@
 import { rm } from 'node:fs/promises';
 import { uptime } from 'node:os';
 import { join } from 'node:path';
-import type { Redactor } from '@shoal/common';
+import { doubledWait, type Redactor } from '@shoal/common';
 import type { Clock } from '../host/clock.js';
 import { killGroup } from '../host/command.js';
 import type { ProcessIdentity } from '../host/proc-stat.js';
 import { groupLives, identifyProcess, isAlive, isEndedBy, isReused } from '../host/proc-stat.js';
 import { StepError } from '../host/step-error.js';
-import type { BackoffOptions } from './backoff.js';
-import { backoffDelay } from './backoff.js';
 import { launch, noteOf, prepareLaunch, readNote } from './launch.js';
 import { OutputFile } from './output-file.js';
 import type { ProcessSpec, ProcessStatus, SupervisorListener } from './supervisor.js';
 
 /** Timing of a supervised process, in milliseconds. */
-export interface ProcessTiming extends BackoffOptions {
+export interface ProcessTiming {
+  /** The wait before the first restart after it exited by itself. It doubles each time, up to `mostMs`. */
+  readonly firstMs: number;
+  readonly mostMs: number;
+  /** After running this long, the process starts with the first wait again. */
+  readonly stableMs: number;
   /** A process that exits within this time has failed to start. */
   readonly settleMs: number;
   /** How often to check a process that isn't a child of this agent. */
   readonly pollMs: number;
+}
+
+export const defaultTiming: ProcessTiming = {
+  firstMs: 500,
+  mostMs: 30_000,
+  stableMs: 10_000,
+  settleMs: 300,
+  pollMs: 1000,
+};
+
+/** The wait before restart number `failures` (1 is the first in a row). */
+export function backoffDelay(failures: number, { firstMs, mostMs }: ProcessTiming = defaultTiming): number {
+  return doubledWait(firstMs, failures - 1, mostMs);
 }
 
 interface Running {

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import type { Ban } from '../api/views/ban-views.js';
 import { writeFileAtomic } from '../base/files/write-file-atomic.js';
 import type { Logger } from '../base/log/logger.js';
+import { SerialQueue } from '../base/process/serial-queue.js';
 import { BanList, type BanRecord } from './ban-list.js';
 import { digestOfBans, recordsOf, rowsOf } from './ban-wire.js';
 
@@ -19,7 +20,7 @@ export class BanStore extends EventEmitter<{ news: [readonly BanRecord[]] }> {
   #clusterId = '';
   #digest: { readonly count: number; readonly text: string } | undefined;
   #timer: NodeJS.Timeout | undefined;
-  #saving: Promise<void> = Promise.resolve();
+  readonly #saving = new SerialQueue();
 
   constructor(dataDir: string, logger: Logger, now: () => number = Date.now) {
     super();
@@ -45,7 +46,7 @@ export class BanStore extends EventEmitter<{ news: [readonly BanRecord[]] }> {
   }
 
   async stop(): Promise<void> {
-    await (this.#timer === undefined ? this.#saving : this.save());
+    await (this.#timer === undefined ? this.#saving.idle() : this.save());
   }
 
   /** A host that joins another cluster doesn't bring its bans along. */
@@ -92,9 +93,8 @@ export class BanStore extends EventEmitter<{ news: [readonly BanRecord[]] }> {
         clusterId: this.#clusterId,
         records: rowsOf(this.#list.records(this.now())),
       });
-    this.#saving = this.#saving
-      .then(() => writeFileAtomic(this.#file, text()))
+    return this.#saving
+      .run(() => writeFileAtomic(this.#file, text()))
       .catch((err: unknown) => this.#logger.warn({ err }, "bans.json can't be saved"));
-    return this.#saving;
   }
 }

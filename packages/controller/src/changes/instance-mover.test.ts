@@ -1,6 +1,5 @@
-import { type Logger, type Placement, parseSpec, ShoalError } from '@shoal/common';
+import { type Logger, type Placement, parseSpec, SerialQueue, ShoalError } from '@shoal/common';
 import t from 'tap';
-import { SerialQueue } from '../base/store/serial-queue.js';
 import { policyOf } from '../fleet/rollout/policy.js';
 import { beginRollout, type RolloutNode, type RolloutState } from '../fleet/rollout/state.js';
 import { type NodePlace, withDecisions } from '../records/manifests/manifests.js';

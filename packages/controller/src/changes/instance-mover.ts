@@ -7,9 +7,9 @@ import {
   type PlanPlacement,
   renamedSince,
   runsOn,
+  type SerialQueue,
   ShoalError,
 } from '@shoal/common';
-import type { SerialQueue } from '../base/store/serial-queue.js';
 import type { Nodes } from '../fleet/nodes/nodes.js';
 import type { Targets } from '../fleet/nodes/targets.js';
 import type { Rollouts } from '../fleet/rollout/rollouts.js';

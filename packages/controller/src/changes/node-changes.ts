@@ -1,5 +1,4 @@
-import type { NodeView } from '@shoal/common';
-import type { SerialQueue } from '../base/store/serial-queue.js';
+import type { NodeView, SerialQueue } from '@shoal/common';
 import type { GossipKeys } from '../fleet/gossip-keys/gossip-keys.js';
 import { checkDrainable, type DrainRequests } from '../fleet/nodes/drain-requests.js';
 import type { Nodes } from '../fleet/nodes/nodes.js';

@@ -6,10 +6,10 @@ import {
   type Placement,
   parseSpecInTurns,
   type RolloutStrategy,
+  type SerialQueue,
   ShoalError,
   type Spec,
 } from '@shoal/common';
-import type { SerialQueue } from '../base/store/serial-queue.js';
 import type { Transaction } from '../base/store/store.js';
 import type { Rollouts } from '../fleet/rollout/rollouts.js';
 import { wantedRevision } from '../fleet/rollout/wanted-revision.js';

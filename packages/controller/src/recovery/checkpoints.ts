@@ -1,8 +1,7 @@
 import { randomBytes } from 'node:crypto';
-import { type Logger, ShoalError, type SigningKey, signDocument } from '@shoal/common';
+import { type Logger, type SerialQueue, ShoalError, type SigningKey, signDocument } from '@shoal/common';
 import { getJson, putJson } from '../base/store/json.js';
 import { keys } from '../base/store/keys.js';
-import type { SerialQueue } from '../base/store/serial-queue.js';
 import type { Store, Write } from '../base/store/store.js';
 import type { Nodes } from '../fleet/nodes/nodes.js';
 import type { NodePlace } from '../records/manifests/manifests.js';

@@ -1,5 +1,5 @@
 import { setMaxListeners } from 'node:events';
-import type { AddHostResult } from '@shoal/common';
+import { type AddHostResult, inParallel } from '@shoal/common';
 import { addHost } from './add-host.js';
 import { Downloads } from './downloads.js';
 import { HostJob } from './host-job.js';
@@ -24,29 +24,16 @@ export async function installHosts(
   setMaxListeners(0, signal);
   const shared = { cluster, downloads: new Downloads(cluster, signal), nodes: new NodeWatch(cluster) };
   const following = shared.nodes.follow(signal);
-  const results: AddHostResult[] = [];
-  const queue = targets.entries();
-  const work = async (): Promise<void> => {
-    for (const [index, target] of queue) {
-      const job = new HostJob(target, { ...options, signal });
-      const ending = await addHost(
-        job,
-        checks.find(({ name }) => name === target.name),
-        shared,
-      );
-      const result = {
-        host: target.name,
-        step: job.step,
-        ...ending,
-        elapsedMs: Math.round(performance.now() - began),
-      };
-      results[index] = result;
-      onEvent({ type: 'result', ...result });
-    }
-  };
   try {
-    await Promise.all(Array.from({ length: Math.min(parallel, targets.length) }, work));
-    return results;
+    return await inParallel(targets, parallel, async (target) => {
+      const job = new HostJob(target, { ...options, signal });
+      const check = checks.find(({ name }) => name === target.name);
+      const ending = await addHost(job, check, shared);
+      const elapsedMs = Math.round(performance.now() - began);
+      const result = { host: target.name, step: job.step, ...ending, elapsedMs };
+      onEvent({ type: 'result', ...result });
+      return result;
+    });
   } finally {
     ended.abort();
     await following;

@@ -1,4 +1,4 @@
-import { ShoalError } from '@shoal/common';
+import { SerialQueue, ShoalError } from '@shoal/common';
 import { sudoPasswordFailure } from './failures.js';
 import type { Target } from './target.js';
 
@@ -10,7 +10,7 @@ export class SudoGuard {
   /** The names of the hosts that accepted their password. They can always log in again. */
   readonly #accepted = new Set<string>();
   #refusals = 0;
-  #queue: Promise<unknown> = Promise.resolve();
+  readonly #queue = new SerialQueue();
 
   /** Whether more hosts may try a password. */
   get mayTry(): boolean {
@@ -23,7 +23,7 @@ export class SudoGuard {
    */
   attempt(target: Target, send: () => Promise<unknown>): Promise<void> {
     if (this.#accepted.has(target.name)) return this.#record(target, send);
-    const turn = this.#queue.then(async () => {
+    return this.#queue.run(async () => {
       if (!this.mayTry)
         throw sudoPasswordFailure(
           target,
@@ -32,8 +32,6 @@ export class SudoGuard {
       await this.#record(target, send);
       this.#refusals = 0;
     });
-    this.#queue = turn.catch(() => {});
-    return turn;
   }
 
   async #record({ name }: Target, send: () => Promise<unknown>): Promise<void> {

@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import { doubledWait } from '@shoal/common';
 import { fetchKids, type Served } from './fetch-kids.js';
 
 /** A URL at which a service should serve a version of a set. */
@@ -32,7 +33,7 @@ export class PublishedWatch {
     this.#cancel();
     this.#publications = publications;
     this.#watching = new AbortController();
-    if (publications.length > 0) void this.#look(this.#watching.signal, firstMs);
+    if (publications.length > 0) void this.#look(this.#watching.signal, 0);
   }
 
   /** The last answer since this version came into force. */
@@ -50,7 +51,7 @@ export class PublishedWatch {
     clearTimeout(this.#timer);
   }
 
-  async #look(signal: AbortSignal, againInMs: number): Promise<void> {
+  async #look(signal: AbortSignal, looks: number): Promise<void> {
     const fetching = this.#publications.map(
       async (one) => [keyOf(one), await fetchKids(one.url, signal)] as const,
     );
@@ -59,8 +60,8 @@ export class PublishedWatch {
     const isNew = !isDeepStrictEqual(served, this.#served);
     this.#served = served;
     if (isNew) this.#changed();
-    const look = (): void => void this.#look(signal, Math.min(2 * againInMs, longestMs));
-    this.#timer = setTimeout(look, againInMs).unref();
+    const look = (): void => void this.#look(signal, looks + 1);
+    this.#timer = setTimeout(look, doubledWait(firstMs, looks, longestMs)).unref();
   }
 }
 

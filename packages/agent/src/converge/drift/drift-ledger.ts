@@ -1,5 +1,4 @@
-import type { Drift, DriftPolicy } from '@shoal/common';
-import { formatDuration } from '@shoal/common';
+import { type Drift, type DriftPolicy, doubledWait, formatDuration } from '@shoal/common';
 import type { FoundDrift, StepName } from './drift-finder.js';
 import { keyOf } from './drift-finder.js';
 
@@ -120,7 +119,7 @@ export class DriftLedger {
     for (const step of steps) {
       const history = this.#historyOf(keyOf(step), now);
       history.failures += 1;
-      history.retryAt = now + Math.min(retry.firstMs * 2 ** (history.failures - 1), retry.mostMs);
+      history.retryAt = now + doubledWait(retry.firstMs, history.failures - 1, retry.mostMs);
       history.detail = message;
     }
   }

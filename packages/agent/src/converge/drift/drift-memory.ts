@@ -1,5 +1,5 @@
 import { readFile } from 'node:fs/promises';
-import { type Logger, writeFileAtomic } from '@shoal/common';
+import { type Logger, SerialQueue, writeFileAtomic } from '@shoal/common';
 import type { StateFile } from '../model/state-file.js';
 import type { KnownDrift } from './drift-ledger.js';
 
@@ -17,7 +17,7 @@ export class DriftMemory {
   readonly #state: StateFile;
   readonly #logger: Logger;
   #written = '';
-  #writing: Promise<void> = Promise.resolve();
+  readonly #writing = new SerialQueue();
 
   constructor(path: string, state: StateFile, logger: Logger) {
     this.#path = path;
@@ -45,9 +45,9 @@ export class DriftMemory {
     const text = JSON.stringify(kept);
     if (text !== this.#written && (found.length > 0 || this.#written !== '')) {
       this.#written = text;
-      this.#writing = this.#writing.then(() => this.#write(text));
+      void this.#writing.run(() => this.#write(text));
     }
-    return this.#writing;
+    return this.#writing.idle();
   }
 
   async #write(text: string): Promise<void> {

@@ -1,4 +1,4 @@
-import { type Manifest, redactTexts, type StepDifference } from '@shoal/common';
+import { type Manifest, redactTexts, SerialQueue, type StepDifference } from '@shoal/common';
 import { noSupply, type Supply } from '../../trust/certificates/supply.js';
 import type { SecretStore, SecretValue } from '../../trust/secrets/secret-store.js';
 import type { NodeSupply } from '../certificates/node-supply.js';
@@ -21,7 +21,7 @@ export interface ManifestCheckOptions {
 /** Shows what applying a manifest would change, without changing anything. */
 export class ManifestCheck {
   readonly #options: ManifestCheckOptions;
-  #last: Promise<unknown> = Promise.resolve();
+  readonly #checks = new SerialQueue();
 
   constructor(options: ManifestCheckOptions) {
     this.#options = options;
@@ -40,9 +40,7 @@ export class ManifestCheck {
     secrets.remember(values);
     const check = async (borrowed: Borrowed) =>
       redactTexts(await this.#check(manifest, values, borrowed), secrets.redactor);
-    const checked = this.#last.then(() => supply.borrowing(certificates, check));
-    this.#last = checked.catch(() => undefined);
-    return checked;
+    return this.#checks.run(() => supply.borrowing(certificates, check));
   }
 
   async #check(

@@ -1,6 +1,6 @@
 import { readFile, realpath, rename, rm, truncate, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { syncDirectory } from '@shoal/common';
+import { SerialQueue, syncDirectory } from '@shoal/common';
 import { runCommand } from '../../host/command.js';
 import { restoreLabels } from '../../host/selinux.js';
 import { StepError } from '../../host/step-error.js';
@@ -12,19 +12,17 @@ export const hostsPath = '/etc/hosts';
 /** Shoal shouldn't rewrite a larger file. */
 const mostBytes = 4 * 1024 * 1024;
 
-let lastEdit: Promise<unknown> = Promise.resolve();
+let edits = new SerialQueue();
 
 /** Changes the hosts file, after the edits in progress. It is only written if its text changes. */
 export function editHosts(edit: (text: string) => string, file: string = hostsPath): Promise<void> {
-  const edited = lastEdit.then(async () => {
+  return edits.run(async () => {
     const text = (await readHosts(file)) ?? '';
     const next = edit(text);
     if (next === text) return;
     if (text.includes('\0')) throw new StepError(`${file} is binary or UTF-16, expected plain text`);
     await writeHosts(file, Buffer.from(next, 'latin1'));
   });
-  lastEdit = edited.catch(() => undefined);
-  return edited;
 }
 
 /** The file with one character for each byte, so that any encoding survives; undefined if there is none. */
@@ -58,5 +56,5 @@ async function writeHosts(file: string, content: Buffer): Promise<void> {
 
 /** For tests that simulate a kill: a new process doesn't wait for the edits of the old one. */
 export function forgetHostsEdits(): void {
-  lastEdit = Promise.resolve();
+  edits = new SerialQueue();
 }

@@ -1,7 +1,7 @@
 import type { FileHandle } from 'node:fs/promises';
 import { mkdir, unlink } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
-import { ignoreDiskFull, messageOf, ShoalError } from '@shoal/common';
+import { ignoreDiskFull, messageOf, SerialQueue, ShoalError } from '@shoal/common';
 import type { Logger } from 'pino';
 import type { Position, SpoolRecord } from './entry.js';
 import { createSegment, type OpenedSpool, openSpoolFiles } from './recover.js';
@@ -59,7 +59,7 @@ export class Spool<T> {
   #ackWritten: number;
   #reader: SegmentReader<T> | undefined;
   #readerAfter = 0;
-  #queue: Promise<unknown> = Promise.resolve();
+  readonly #queue = new SerialQueue();
   #syncTimer: NodeJS.Timeout | undefined;
   #syncedAt = 0;
   #blocked: ShoalError | undefined;
@@ -217,18 +217,16 @@ export class Spool<T> {
     this.#closed = true;
     clearTimeout(this.#syncTimer);
     for (const wake of [...this.#roomWaiters]) wake();
-    await this.#queue.catch(() => undefined);
+    await this.#queue.idle();
     await this.#reader?.close();
     await this.#current.close();
   }
 
-  async #serially<R>(work: () => Promise<R>): Promise<R> {
-    const result = this.#queue.then(() => {
+  #serially<R>(work: () => Promise<R>): Promise<R> {
+    return this.#queue.run(() => {
       if (this.#closed) throw new ShoalError('spool-closed', 'the spool is closed');
       return work();
     });
-    this.#queue = result.catch(() => undefined);
-    return await result;
   }
 
   async #write(inputs: readonly SpoolInput<T>[]): Promise<void> {

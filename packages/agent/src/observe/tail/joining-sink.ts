@@ -1,3 +1,4 @@
+import { SerialQueue } from '@shoal/common';
 import { maxLineBytes } from '../../host/line-splitter.js';
 import type { Position } from '../spool/entry.js';
 import type { LineSink, SourceLine } from './line-sink.js';
@@ -37,7 +38,7 @@ export class JoiningSink implements LineSink {
   /** Of the last `append`. Once it aborts, the open entry is no longer sent. */
   #signal: AbortSignal = AbortSignal.abort();
   #timer: NodeJS.Timeout | undefined;
-  #flushing: Promise<void> = Promise.resolve();
+  readonly #flushing = new SerialQueue();
 
   constructor(sink: LineSink, waits: JoinWaits = defaultWaits) {
     this.since = sink.since;
@@ -70,21 +71,19 @@ export class JoiningSink implements LineSink {
   /** Sends the open entry now. */
   flush(): Promise<void> {
     clearTimeout(this.#timer);
-    this.#flushing = this.#flushing
-      .then(async () => {
-        if (this.#open === undefined) return;
-        await this.#sink.append([this.#open.line], this.#signal);
-        this.#open = undefined;
-      })
-      // The tail or the spool was stopped. The entry stays open.
-      .catch(() => undefined);
-    return this.#flushing;
+    const flushed = this.#flushing.run(async () => {
+      if (this.#open === undefined) return;
+      await this.#sink.append([this.#open.line], this.#signal);
+      this.#open = undefined;
+    });
+    // The tail or the spool was stopped. The entry stays open.
+    return flushed.catch(() => undefined);
   }
 
   /** Resolves when nothing is being sent, and nothing will be until the next call. */
   settle(): Promise<void> {
     clearTimeout(this.#timer);
-    return this.#flushing;
+    return this.#flushing.idle();
   }
 
   /** Returns the entry before the line, if the line starts a new one. */

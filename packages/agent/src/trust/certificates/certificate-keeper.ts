@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Challenges, type Logger, readIfExists, writeFileAtomic } from '@shoal/common';
+import { type Challenges, type Logger, readIfExists, SerialQueue, writeFileAtomic } from '@shoal/common';
 import type { SecretStore } from '../secrets/secret-store.js';
 import {
   type CertificateFile,
@@ -56,7 +56,7 @@ export class CertificateKeeper {
   #borrowed: readonly Held[] = [];
   /** Whether an earlier agent may have left files that aren't needed. */
   #hasSpare = false;
-  #writes: Promise<unknown> = Promise.resolve();
+  readonly #writes = new SerialQueue();
 
   /** Nothing is read before `load`. */
   constructor(options: KeeperOptions) {
@@ -140,7 +140,7 @@ export class CertificateKeeper {
     } finally {
       this.#borrowed = [];
       for (const held of fresh) {
-        await this.#inTurn(async () => {
+        await this.#writes.run(async () => {
           if (this.find(held.name, held.id) === undefined) await removeFile(pathOf(this.directory, held));
         });
       }
@@ -149,7 +149,7 @@ export class CertificateKeeper {
 
   /** Saved when it resolves. */
   save(): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#writes.run(async () => {
       const kept = this.#kept;
       if (kept === this.#saved) return;
       await writeFileAtomic(this.#path, this.#options.secrets.seal(JSON.stringify(kept)));
@@ -161,7 +161,7 @@ export class CertificateKeeper {
   async write(files: readonly CertificateFile[]): Promise<void> {
     // After a restart, the agent must know every certificate that a service uses.
     await this.save();
-    for (const file of files) await this.#inTurn(() => ensureFile(file));
+    for (const file of files) await this.#writes.run(() => ensureFile(file));
   }
 
   /** Deletes the older certificates that aren't in use, with their files. */
@@ -172,7 +172,7 @@ export class CertificateKeeper {
     if (older.length < this.#kept.older.length) this.#change({ ...this.#kept, older });
     else if (!this.#hasSpare) return;
     this.#hasSpare = false;
-    await this.#inTurn(() => removeOthers(this.directory, [...used, ...this.#all(), ...this.#borrowed]));
+    await this.#writes.run(() => removeOthers(this.directory, [...used, ...this.#all(), ...this.#borrowed]));
     await this.save();
   }
 
@@ -196,11 +196,5 @@ export class CertificateKeeper {
           : [{ name: `key of ${held.name}`, value: held.key }],
       ),
     );
-  }
-
-  #inTurn(write: () => Promise<void>): Promise<void> {
-    const done = this.#writes.then(write);
-    this.#writes = done.catch(() => undefined);
-    return done;
   }
 }

@@ -1,7 +1,13 @@
 import { existsSync } from 'node:fs';
 import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type Checkpoint__Output, type KeptCheckpoint, type Logger, writeFileAtomic } from '@shoal/common';
+import {
+  type Checkpoint__Output,
+  type KeptCheckpoint,
+  type Logger,
+  SerialQueue,
+  writeFileAtomic,
+} from '@shoal/common';
 
 /** Names of the files in the data directory. */
 export const checkpointFiles = { mark: 'checkpoint.mark', copy: 'checkpoint.copy' } as const;
@@ -17,7 +23,7 @@ export class CheckpointFiles {
   readonly #copyPath: string;
   readonly #logger: Logger;
   #kept: KeptCheckpoint = {};
-  #saving: Promise<void> = Promise.resolve();
+  readonly #saving = new SerialQueue();
 
   constructor(dataDir: string, logger: Logger) {
     this.#markPath = join(dataDir, checkpointFiles.mark);
@@ -39,8 +45,8 @@ export class CheckpointFiles {
 
   /** Replaces the checkpoint. After a failure, the controller sends it again on the next connection. */
   keep(checkpoint: Checkpoint__Output): void {
-    this.#saving = this.#saving
-      .then(() => this.#save(checkpoint))
+    void this.#saving
+      .run(() => this.#save(checkpoint))
       .catch((error: unknown) =>
         this.#logger.warn({ err: error }, "the controller's checkpoint was not saved"),
       );
@@ -57,7 +63,7 @@ export class CheckpointFiles {
 
   /** Resolves when nothing is being written. */
   saved(): Promise<void> {
-    return this.#saving;
+    return this.#saving.idle();
   }
 
   /** The encrypted copy of the controller's state; empty if there is none. */
@@ -66,7 +72,7 @@ export class CheckpointFiles {
   }
 
   async delete(): Promise<void> {
-    await this.#saving;
+    await this.#saving.idle();
     for (const path of [this.#markPath, this.#copyPath]) await rm(path, { force: true });
   }
 }

@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type Identity__Output, readIfExists, ShoalError, writeFileAtomic } from '@shoal/common';
+import { type Identity__Output, readIfExists, SerialQueue, ShoalError, writeFileAtomic } from '@shoal/common';
 
 /** This node's identity in its cluster: the result of enrollment, and the key that never leaves the host. */
 export interface NodeIdentity {
@@ -46,7 +46,7 @@ export function confirmedAddress(known: KnownController | undefined, configured:
 export class IdentityFile {
   readonly #path: string;
   readonly #asidePath: string;
-  #saving: Promise<void> = Promise.resolve();
+  readonly #saving = new SerialQueue();
 
   constructor(dataDir: string) {
     this.#path = join(dataDir, 'identity.json');
@@ -60,7 +60,7 @@ export class IdentityFile {
 
   /** Keeps the identity for when the node returns to the same cluster. */
   async putAside(): Promise<void> {
-    await this.#saving;
+    await this.#saving.idle();
     await rename(this.#path, this.#asidePath);
   }
 
@@ -84,14 +84,12 @@ export class IdentityFile {
   /** Saves the identity; the last of several calls wins. */
   save(identity: NodeIdentity): Promise<void> {
     const text = `${JSON.stringify(identity, null, 2)}\n`;
-    const saved = this.#saving.then(() => writeFileAtomic(this.#path, text, { mode: 0o600 }));
-    this.#saving = saved.catch(() => undefined);
-    return saved;
+    return this.#saving.run(() => writeFileAtomic(this.#path, text, { mode: 0o600 }));
   }
 
   /** Deletes the identity. */
   async remove(): Promise<void> {
-    await this.#saving;
+    await this.#saving.idle();
     await rm(this.#path, { force: true });
   }
 }

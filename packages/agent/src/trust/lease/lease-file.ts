@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import {
   type Lease,
   type Logger,
+  SerialQueue,
   ShoalError,
   type SignedDocument__Output,
   writeFileAtomic,
@@ -30,7 +31,7 @@ interface KeptLease {
 export class LeaseFile {
   readonly #path: string;
   readonly #logger: Logger;
-  #writing: Promise<void> = Promise.resolve();
+  readonly #writing = new SerialQueue();
 
   constructor(dataDir: string, logger: Logger) {
     this.#path = join(dataDir, 'lease.json');
@@ -72,8 +73,7 @@ export class LeaseFile {
       clock,
     };
     const text = `${JSON.stringify(stored)}\n`;
-    this.#writing = this.#writing.then(() => this.#put(text));
-    await this.#writing;
+    await this.#writing.run(() => this.#put(text));
   }
 
   #entries({ document, term, serials, clock }: Stored, trust: LeaseTrust | undefined): KeptLease {

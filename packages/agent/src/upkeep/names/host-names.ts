@@ -7,6 +7,7 @@ import {
   messageOf,
   parseAddress,
   readIfExists,
+  SerialQueue,
   writeFileAtomic,
 } from '@shoal/common';
 import { editHosts } from '../../converge/steps/edit-hosts.js';
@@ -47,7 +48,7 @@ export class HostNames {
   #isStopped = false;
   #check: NodeJS.Timeout | undefined;
   #collect: NodeJS.Timeout | undefined;
-  #writing: Promise<void> = Promise.resolve();
+  readonly #writing = new SerialQueue();
 
   constructor(options: HostNamesOptions) {
     this.#options = options;
@@ -81,7 +82,7 @@ export class HostNames {
     this.#isStopped = true;
     clearTimeout(this.#collect);
     clearTimeout(this.#check);
-    await this.#writing;
+    await this.#writing.idle();
   }
 
   report(): { readonly hostsDigest: string; readonly hostsProblem: string } {
@@ -121,8 +122,8 @@ export class HostNames {
     }, collectMs).unref();
   }
 
-  #update(): Promise<void> {
-    this.#writing = this.#writing.then(async () => {
+  async #update(): Promise<void> {
+    return this.#writing.run(async () => {
       const problem = await this.#write().then(() => '', messageOf);
       clearTimeout(this.#check);
       if (!this.#isStopped && (this.isOn || problem !== ''))
@@ -133,7 +134,6 @@ export class HostNames {
         this.#options.logger.warn({ reason: problem }, 'updating /etc/hosts failed; retrying');
       this.#options.problemChanged();
     });
-    return this.#writing;
   }
 
   /** The state file is written first and deleted last, so that no crash leaves a forgotten block. */

@@ -6,6 +6,11 @@ export interface BackoffLimits {
   readonly longest?: number;
 }
 
+/** A wait that starts at `firstMs`, after it was doubled `times` times (at most 20), up to `longestMs`. */
+export function doubledWait(firstMs: number, times: number, longestMs: number = Infinity): number {
+  return Math.min(firstMs * 2 ** Math.min(times, 20), longestMs);
+}
+
 /**
  * Waits between retries: each is twice as long, up to a limit. They are randomized between half and one and a
  * half times their length, so that agents that lost the same controller don't reconnect together.
@@ -28,9 +33,9 @@ export class Backoff {
    */
   next(atLeast = 0, atMost: number = this.#longest): number {
     const longest = Math.min(this.#longest, atMost);
-    const wait = this.#first * 2 ** Math.min(this.#failures, 20);
+    const wait = doubledWait(this.#first, this.#failures, longest);
     this.#failures += 1;
-    const spread = Math.min(wait, longest) * (0.5 + this.#random());
+    const spread = wait * (0.5 + this.#random());
     // Agents that the same controller asked to wait also have to return at different times.
     return Math.max(Math.min(spread, longest), atLeast * (1 + this.#random() / 2));
   }

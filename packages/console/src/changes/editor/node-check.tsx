@@ -1,4 +1,5 @@
 import type { Plan, PlanNode } from '@shoal/common';
+import { inParallel } from '@shoal/common/in-parallel';
 import { groupAlike, listed } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
@@ -33,16 +34,13 @@ export function useNodeCheck(spec: string, plan: Plan): NodeCheck {
   }, []);
   const affected = plan.nodes.filter(({ action }) => action !== 'same');
   const run = async () => {
-    const waiting = affected.map(({ node }) => node);
     setResults(new Map());
     setBusy(true);
-    const work = async () => {
-      for (let name = waiting.shift(); name !== undefined && isOpen.current; name = waiting.shift()) {
-        const result = await checkNode(spec, name, plan);
-        if (result !== undefined) setResults((known) => new Map(known).set(result.node, result));
-      }
-    };
-    await Promise.all(Array.from({ length: concurrency }, work));
+    await inParallel(affected, concurrency, async ({ node }) => {
+      if (!isOpen.current) return;
+      const result = await checkNode(spec, node, plan);
+      if (result !== undefined) setResults((known) => new Map(known).set(result.node, result));
+    });
     setBusy(false);
   };
   const nodes = plan.nodes.map((node) => results.get(node.node) ?? node);

@@ -1,4 +1,5 @@
 import type { OperationInput, OperationOutput, StreamOperationName } from '@shoal/common';
+import { doubledWait } from '@shoal/common/backoff';
 import { ApiError, unreachable } from './api-error.js';
 import { createEventParser } from './event-stream.js';
 import { request } from './http.js';
@@ -51,7 +52,7 @@ export function watch<N extends StreamOperationName>(
         if (thrown instanceof HiddenPage) continue;
         const error = ApiError.from(thrown);
         if (isRefusal(error)) return handlers.onRefused?.(error);
-        const pause = Math.min(slowestRetryMs, firstRetryMs * 2 ** failures) * (0.75 + Math.random() / 2);
+        const pause = doubledWait(firstRetryMs, failures, slowestRetryMs) * (0.75 + Math.random() / 2);
         failures += 1;
         handlers.onLost?.(error, Date.now() + pause);
         await retryPause(pause, signal);

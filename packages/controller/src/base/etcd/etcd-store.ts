@@ -1,10 +1,9 @@
 import { setMaxListeners } from 'node:events';
 import { setTimeout as pause } from 'node:timers/promises';
-import { ShoalError } from '@shoal/common';
+import { SerialQueue, ShoalError } from '@shoal/common';
 import { type Applied, applyTransaction } from '../store/apply-transaction.js';
 import { ChangeLog } from '../store/change-log.js';
 import { checkKey, checkListLimit, checkTransaction, closedError } from '../store/checks.js';
-import { SerialQueue } from '../store/serial-queue.js';
 import type {
   Change,
   Entry,

@@ -4,6 +4,7 @@ import {
   formatProblem,
   type ImageReference,
   imageArchitecture,
+  inParallel,
   listed,
   type PinnedImage,
   type PinnedImages,
@@ -120,15 +121,11 @@ export class ImagePins {
       groups.set(key, [...(groups.get(key) ?? []), task]);
     }
     const results = new Map<Task, Found | RegistryError>();
-    const queue = groups.values();
-    const work = async () => {
-      for (const group of queue) {
-        const neediest = group.find(({ earlier }) => earlier === undefined) ?? (group[0] as Task);
-        const result = await this.#find(neediest, round);
-        for (const task of group) results.set(task, result);
-      }
-    };
-    await Promise.all(Array.from({ length: namesAtOnce }, work));
+    await inParallel(groups.values(), namesAtOnce, async (group) => {
+      const neediest = group.find(({ earlier }) => earlier === undefined) ?? (group[0] as Task);
+      const result = await this.#find(neediest, round);
+      for (const task of group) results.set(task, result);
+    });
     return results;
   }
 

@@ -1,6 +1,6 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import { setTimeout as delay } from 'node:timers/promises';
-import { clockLead, jsonObject, lengthOfTime, ShoalError } from '@shoal/common';
+import { clockLead, doubledWait, jsonObject, lengthOfTime, ShoalError } from '@shoal/common';
 import type { ProxySettings } from '../../base/config/proxy-settings.js';
 import { OutgoingError } from '../../base/outgoing/outgoing-error.js';
 import { send } from '../../base/outgoing/send.js';
@@ -91,7 +91,7 @@ export class CaConnection {
         const isShort =
           reason === 'acme-ca-unavailable' || (reason === 'acme-ca-limit' && this.retryAfterMs > 0);
         if (!isShort || repeated === repetitions || this.retryAfterMs > longestPauseMs) throw error;
-        const pauseMs = Math.max(this.retryAfterMs, this.#timing.repeatMs * 2 ** repeated);
+        const pauseMs = Math.max(this.retryAfterMs, doubledWait(this.#timing.repeatMs, repeated));
         await delay(pauseMs, undefined, { signal: this.#options.signal });
       }
     }

@@ -1,7 +1,7 @@
 import { lookup, Resolver } from 'node:dns/promises';
 import { isIPv6 } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
-import { lengthOfTime, ShoalError } from '@shoal/common';
+import { doubledWait, lengthOfTime, ShoalError } from '@shoal/common';
 import type { DnsProvider } from '../../base/config/acme-settings.js';
 import type { TxtRecord } from './dns-hook.js';
 
@@ -70,7 +70,7 @@ export async function waitUntilVisible(
       resolvers.length > 0 ? resolvers : await nameServersOf(record.fqdn, await createResolver([]));
     for (const server of servers.length > 0 ? servers : [undefined]) {
       const resolver = await createResolver(server === undefined ? [] : [server]);
-      for (let pauseMs = 250; ; pauseMs = Math.min(2 * pauseMs, 4000)) {
+      for (let looks = 0; ; looks += 1) {
         const problem = await whyMissing(record, resolver);
         if (problem === undefined) break;
         if (performance.now() > deadline) {
@@ -82,7 +82,7 @@ export async function waitUntilVisible(
             },
           );
         }
-        await delay(pauseMs, undefined, { signal });
+        await delay(doubledWait(250, looks, 4000), undefined, { signal });
       }
     }
   }

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
-import { lengthOfTime, listed, ShoalError } from '@shoal/common';
+import { doubledWait, lengthOfTime, listed, ShoalError } from '@shoal/common';
 import type { Ca, CaClient } from './ca-client.js';
 import { CaError, type CaProblem, detailOf, foreignText, invalidAnswer } from './ca-error.js';
 import type { OrderSettings } from './order-settings.js';
@@ -152,8 +152,8 @@ async function waitWhile(
   const deadline = performance.now() + longestWorkMs;
   let order = first;
   let askedMs = 0;
-  for (let pauseMs = 250; order.status === status; pauseMs = Math.min(2 * pauseMs, 5000)) {
-    const waitMs = Math.max(pauseMs, askedMs > longestPauseMs ? 0 : askedMs);
+  for (let looks = 0; order.status === status; looks += 1) {
+    const waitMs = Math.max(doubledWait(250, looks, 5000), askedMs > longestPauseMs ? 0 : askedMs);
     if (performance.now() + waitMs > deadline) {
       throw new ShoalError(
         'acme-timeout',

@@ -1,4 +1,10 @@
-import { type AcmeFailure, type AcmeView, clockOffsetLimitMs, clockOffsetText } from '@shoal/common';
+import {
+  type AcmeFailure,
+  type AcmeView,
+  clockOffsetLimitMs,
+  clockOffsetText,
+  doubledWait,
+} from '@shoal/common';
 import type { Issued } from './check-issued.js';
 import type { OrderSettings } from './order-settings.js';
 
@@ -72,7 +78,7 @@ export function nextAttemptAt(renewal: Renewal, now: number): number {
   const { issued, advice, failures, lastFailure, receivedAt, clockAheadMs } = renewal;
   if (lastFailure !== undefined) {
     // Let's Encrypt allows one failed validation of a name every 12 minutes.
-    const ms = Math.min(15 * minute * 2 ** (failures - 1), 6 * hour);
+    const ms = doubledWait(15 * minute, failures - 1, 6 * hour);
     return Math.max(endOf({ since: lastFailure.at, ms }, now), blockedUntil(renewal, now));
   }
   const lifetime = issued.notAfter - issued.notBefore;

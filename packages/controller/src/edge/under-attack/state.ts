@@ -1,7 +1,6 @@
-import type { ProtectionProviderView } from '@shoal/common';
+import { type ProtectionProviderView, SerialQueue } from '@shoal/common';
 import { getJson, putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
-import { SerialQueue } from '../../base/store/serial-queue.js';
 import type { Store } from '../../base/store/store.js';
 import { type Mode, neverAttacked } from './decide.js';
 import type { Change } from './provider.js';

@@ -1,7 +1,13 @@
-import { CertificateAuthority, type Logger, openBytes, ShoalError, sealText } from '@shoal/common';
+import {
+  CertificateAuthority,
+  type Logger,
+  openBytes,
+  SerialQueue,
+  ShoalError,
+  sealText,
+} from '@shoal/common';
 import { getJson, putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
-import { SerialQueue } from '../../base/store/serial-queue.js';
 import type { Store } from '../../base/store/store.js';
 
 /** Key `service-authority`. */

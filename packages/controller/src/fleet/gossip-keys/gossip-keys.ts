@@ -1,5 +1,4 @@
-import { type GossipKeysView, type Logger, ShoalError } from '@shoal/common';
-import { SerialQueue } from '../../base/store/serial-queue.js';
+import { type GossipKeysView, type Logger, SerialQueue, ShoalError } from '@shoal/common';
 import type { Write } from '../../base/store/store.js';
 import type { Actor } from '../../records/audit/actor.js';
 import { auditWrite } from '../../records/audit/audit.js';

@@ -7,9 +7,9 @@ import {
   listed,
   mostSigningKeys,
   type OperationInput,
+  type SerialQueue,
   ShoalError,
 } from '@shoal/common';
-import type { SerialQueue } from '../../base/store/serial-queue.js';
 import type { Actor } from '../../records/audit/actor.js';
 import type { RevisionContent } from '../../records/manifests/manifests.js';
 import { type KeySet, keyIn } from '../../records/signing-keys/key-set.js';

@@ -1,4 +1,4 @@
-import { SerialQueue } from '../../base/store/serial-queue.js';
+import { SerialQueue } from '@shoal/common';
 import type { NodePlace } from '../../records/manifests/manifests.js';
 import { checkMove, checkNewNode, type GrowthLimits } from './growth.js';
 

@@ -6,9 +6,9 @@ import {
   type LicenseWarningView,
   type Logger,
   licenseBeginsAt,
+  SerialQueue,
   type TrustedLicenseKeys,
 } from '@shoal/common';
-import { SerialQueue } from '../../base/store/serial-queue.js';
 import type { Store, Write } from '../../base/store/store.js';
 import type { Actor } from '../../records/audit/actor.js';
 import { auditWrite } from '../../records/audit/audit.js';

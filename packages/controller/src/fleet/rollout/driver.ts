@@ -3,9 +3,9 @@ import {
   type Logger,
   type RolloutRequestView,
   type RolloutView,
+  type SerialQueue,
   ShoalError,
 } from '@shoal/common';
-import type { SerialQueue } from '../../base/store/serial-queue.js';
 import type { Actor } from '../../records/audit/actor.js';
 import { auditWrite } from '../../records/audit/audit.js';
 import type { Manifests } from '../../records/manifests/manifests.js';

@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import type { SerialQueue } from '../../base/store/serial-queue.js';
+import type { SerialQueue } from '@shoal/common';
 import { isSettled } from '../nodes/report.js';
 import type { TargetSources } from './keep-targets.js';
 import type { Rollouts } from './rollouts.js';

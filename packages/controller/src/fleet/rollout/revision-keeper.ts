@@ -1,9 +1,8 @@
 import { setImmediate } from 'node:timers/promises';
-import type { Logger } from '@shoal/common';
+import type { Logger, SerialQueue } from '@shoal/common';
 import type { RevisionRetentionConfig } from '../../base/config/config.js';
 import { getJson, listJson, pagesUnder, putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
-import type { SerialQueue } from '../../base/store/serial-queue.js';
 import type { Store, Write } from '../../base/store/store.js';
 import { byController } from '../../records/audit/actor.js';
 import { auditWrite } from '../../records/audit/audit.js';

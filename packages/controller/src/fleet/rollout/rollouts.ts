@@ -1,7 +1,13 @@
-import { isRolloutEnded, type Logger, type RolloutView, ShoalError, type StepEventView } from '@shoal/common';
+import {
+  isRolloutEnded,
+  type Logger,
+  type RolloutView,
+  type SerialQueue,
+  ShoalError,
+  type StepEventView,
+} from '@shoal/common';
 import { putJson, type Stored } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
-import type { SerialQueue } from '../../base/store/serial-queue.js';
 import type { Compare, Store, Write } from '../../base/store/store.js';
 import type { Manifests } from '../../records/manifests/manifests.js';
 import type { Head, Revisions } from '../../records/manifests/revisions.js';

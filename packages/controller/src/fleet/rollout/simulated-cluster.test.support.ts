@@ -1,8 +1,6 @@
-import type { RevisionView, RolloutPolicy } from '@shoal/common';
-import { createLogger } from '@shoal/common';
+import { createLogger, type RevisionView, type RolloutPolicy, SerialQueue } from '@shoal/common';
 import { putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
-import { SerialQueue } from '../../base/store/serial-queue.js';
 import type { Transaction, TransactionResult } from '../../base/store/store.js';
 import type { CompiledManifest } from '../../records/manifests/compiler.js';
 import type { NodePlace } from '../../records/manifests/manifests.js';

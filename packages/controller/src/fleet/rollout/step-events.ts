@@ -1,4 +1,4 @@
-import type { Logger, StepEventView } from '@shoal/common';
+import { type Logger, SerialQueue, type StepEventView } from '@shoal/common';
 import { decodeJson, numberKey, putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import type { Store } from '../../base/store/store.js';
@@ -21,7 +21,7 @@ export class StepEvents {
   readonly #pending = new Map<number, StepEventView[]>();
   /** Number of stored events and chunks, by revision. */
   readonly #counts = new Map<number, { events: number; chunks: number }>();
-  #flushing: Promise<void> = Promise.resolve();
+  readonly #flushing = new SerialQueue();
 
   constructor(store: Store, logger: Logger) {
     this.#store = store;
@@ -55,9 +55,8 @@ export class StepEvents {
   }
 
   /** Writes pending events. */
-  flush(): Promise<void> {
-    this.#flushing = this.#flushing.then(() => this.#write());
-    return this.#flushing;
+  async flush(): Promise<void> {
+    return this.#flushing.run(() => this.#write());
   }
 
   async #write(): Promise<void> {

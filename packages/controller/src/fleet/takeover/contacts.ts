@@ -4,6 +4,7 @@ import {
   type ControllerPlace,
   type ControllerRole,
   exchangeClaims,
+  inParallel,
   readStatement,
   signStatement,
 } from '@shoal/common';
@@ -46,16 +47,12 @@ export class Contacts {
   async call(addresses: readonly string[]): Promise<Record<'claims' | 'rivals', (string | undefined)[]>> {
     const { listen, stopping } = this.#parts;
     const request = this.#message('');
-    const waiting = new Set(addresses).values();
     const answers: ClaimMessage[] = [];
-    const work = async (): Promise<void> => {
-      for (const address of waiting) {
-        if (stopping.aborted) return;
-        const answer = await exchangeClaims(address, request, listen);
-        if (answer !== undefined) answers.push(answer);
-      }
-    };
-    await Promise.all(Array.from({ length: Math.min(callsAtOnce, addresses.length) }, work));
+    await inParallel(new Set(addresses), callsAtOnce, async (address) => {
+      if (stopping.aborted) return;
+      const answer = await exchangeClaims(address, request, listen);
+      if (answer !== undefined) answers.push(answer);
+    });
     const isFromRival = (answer: ClaimMessage): boolean => {
       const sender = this.#senderOf(answer);
       return sender?.role === 'active' && sender.to === this.#process;

@@ -5,13 +5,13 @@ import {
   type ControllerView,
   type Logger,
   readClaim,
+  SerialQueue,
   type SignedClaim,
   signStatement,
   supersedes,
 } from '@shoal/common';
 import { getJson, putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
-import { SerialQueue } from '../../base/store/serial-queue.js';
 import type { Store } from '../../base/store/store.js';
 import type { ClusterIdentity } from '../../records/cluster/cluster-identity.js';
 import type { Nodes } from '../nodes/nodes.js';

@@ -1,7 +1,6 @@
-import type { Logger } from '@shoal/common';
+import { type Logger, SerialQueue } from '@shoal/common';
 import { getJson, putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
-import { SerialQueue } from '../../base/store/serial-queue.js';
 import type { Store } from '../../base/store/store.js';
 import type { ToldAlerts } from './delivery/next-message.js';
 import { type Alert, idOf, isActive } from './track-alerts.js';

@@ -1,3 +1,4 @@
+import { doubledWait } from '@shoal/common';
 import { type AlertCode, type Condition, keyOf } from './condition.js';
 import { consequencesIn } from './conditions/consequences.js';
 
@@ -68,7 +69,7 @@ function updated(
 }
 
 function rested(alert: Alert, now: number): Alert {
-  const wait = Math.min(holdMs * 2 ** alert.returns, longestHoldMs);
+  const wait = doubledWait(holdMs, alert.returns, longestHoldMs);
   return now - alert.seenAt >= wait ? { ...alert, endedAt: now } : alert;
 }
 

@@ -1,5 +1,4 @@
-import { type Parts, ShoalError } from '@shoal/common';
-import { SerialQueue } from '../../base/store/serial-queue.js';
+import { type Parts, SerialQueue, ShoalError } from '@shoal/common';
 import { openTelemetry, type Telemetry, type TelemetryComponents } from '../telemetry/open-telemetry.js';
 import type { LogStorage, StatStorage, TrafficStorage } from '../telemetry/storage.js';
 import { deleteAbandonedCopies, type HandOverOptions, takeHistory } from './hand-over.js';

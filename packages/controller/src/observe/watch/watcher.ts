@@ -5,9 +5,9 @@ import {
   type Manifest,
   messageOf,
   type Rehearsal__Output,
+  type SerialQueue,
   type WatchView,
 } from '@shoal/common';
-import type { SerialQueue } from '../../base/store/serial-queue.js';
 import type { Transaction } from '../../base/store/store.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { Target } from '../../fleet/nodes/targets.js';

@@ -1,6 +1,6 @@
+import { SerialQueue } from '@shoal/common';
 import { updateJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
-import { SerialQueue } from '../../base/store/serial-queue.js';
 import type { Store } from '../../base/store/store.js';
 import type { ClusterIdentity } from '../../records/cluster/cluster-identity.js';
 import { keepCredentialsFile } from '../../records/cluster/credentials-file.js';

@@ -5,11 +5,11 @@ import {
   type CliLoginView,
   certificateFingerprint,
   plainText,
+  SerialQueue,
   ShoalError,
 } from '@shoal/common';
 import type { Stored } from '../../base/store/json.js';
 import { RateLimiter } from '../../base/store/rate-limiter.js';
-import { SerialQueue } from '../../base/store/serial-queue.js';
 import type { Store } from '../../base/store/store.js';
 import type { Actor } from '../../records/audit/actor.js';
 import type { ClusterIdentity } from '../../records/cluster/cluster-identity.js';

@@ -1,7 +1,6 @@
-import { type Logger, listed, ShoalError } from '@shoal/common';
+import { type Logger, listed, SerialQueue, ShoalError } from '@shoal/common';
 import { updateJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
-import { SerialQueue } from '../../base/store/serial-queue.js';
 import type { Store, Write } from '../../base/store/store.js';
 import type { GrowthGate } from '../../fleet/license/growth-gate.js';
 import type { LicenseKeeper } from '../../fleet/license/license-keeper.js';

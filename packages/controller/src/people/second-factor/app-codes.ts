@@ -1,4 +1,4 @@
-import { type FactorSetupView, ShoalError } from '@shoal/common';
+import { doubledWait, type FactorSetupView, ShoalError } from '@shoal/common';
 import { Secret, TOTP } from 'otpauth';
 import type { FactorRecord, StoredApp } from '../access/factor-record.js';
 
@@ -79,7 +79,7 @@ function wrongClock(offset: number, now: number): ShoalError {
  */
 export function countAttempt(failures: FactorRecord['failures'], now: number): FactorRecord['failures'] {
   const { count, at } = failures ?? { count: 0, at: now };
-  const delay = count < freeFailures ? 0 : Math.min(stepMs * 2 ** (count - freeFailures), longestWaitMs);
+  const delay = count < freeFailures ? 0 : doubledWait(stepMs, count - freeFailures, longestWaitMs);
   // A clock that was set far back must not extend the wait.
   if (Math.abs(now - at) >= delay) return { count: count + 1, at: now };
   throw new ShoalError('second-factor-rate-limited', 'Too many wrong codes', {

@@ -1,4 +1,4 @@
-import { type Rights, ShoalError } from '@shoal/common';
+import { inParallel, type Rights, ShoalError } from '@shoal/common';
 import { ignoreUnwritable } from '../../base/store/ignore-unwritable.js';
 import { byController } from '../../records/audit/actor.js';
 import type { Session } from '../access/sessions.js';
@@ -87,15 +87,11 @@ export class SessionChecks {
    * refresh token may work only once. `provider`: or why it can't be reached.
    */
   async run(provider: Provider | ShoalError, stopping: AbortSignal): Promise<ShoalError[]> {
-    const waiting = (await loggedIn(this.#components)).values();
     const problems: ShoalError[] = [];
     const report = (thrown: unknown) => void problems.push(ShoalError.from(thrown));
-    const work = async () => {
-      for (const { user, own } of waiting) {
-        if (!stopping.aborted) await this.#checkUser(provider, user, own, report).catch(report);
-      }
-    };
-    await Promise.all(Array.from({ length: concurrency }, work));
+    await inParallel(await loggedIn(this.#components), concurrency, async ({ user, own }) => {
+      if (!stopping.aborted) await this.#checkUser(provider, user, own, report).catch(report);
+    });
     return problems;
   }
 

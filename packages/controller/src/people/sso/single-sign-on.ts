@@ -4,11 +4,11 @@ import {
   messageOf,
   type Notice,
   plainText,
+  SerialQueue,
   ShoalError,
   utcTime,
 } from '@shoal/common';
 import type { SsoSettings } from '../../base/config/sso-settings.js';
-import { SerialQueue } from '../../base/store/serial-queue.js';
 import type { Actor } from '../../records/audit/actor.js';
 import type { User } from '../access/users.js';
 import { type Attempt, Attempts } from './attempts.js';

@@ -7,11 +7,11 @@ import {
   type Logger,
   type Notice,
   type OperationInput,
+  SerialQueue,
   ShoalError,
 } from '@shoal/common';
 import type { RetentionConfig } from '../../base/config/config.js';
 import type { SyslogSettings } from '../../base/config/syslog-settings.js';
-import { SerialQueue } from '../../base/store/serial-queue.js';
 import type { Actor } from './actor.js';
 import { createAuditLog } from './audit.js';
 import { pruneAudit } from './audit-retention.js';

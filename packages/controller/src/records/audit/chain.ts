@@ -1,6 +1,5 @@
-import { ShoalError } from '@shoal/common';
+import { SerialQueue, ShoalError } from '@shoal/common';
 import { keys } from '../../base/store/keys.js';
-import { SerialQueue } from '../../base/store/serial-queue.js';
 import type { Entry, Store, Transaction, TransactionResult, Write } from '../../base/store/store.js';
 import { auditPages, decodeEntry, keyOf, type StoredEntry, sequenceOf, viewOf } from './entries.js';
 import { type ChainState, emptyChain, extend, type Lane, laneOf, linkTo, Signer } from './links.js';

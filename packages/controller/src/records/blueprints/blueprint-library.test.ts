@@ -1,9 +1,14 @@
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { blueprintFilesOf, createBlueprintSet, type LoadedBlueprint, parseSpec } from '@shoal/common';
+import {
+  blueprintFilesOf,
+  createBlueprintSet,
+  type LoadedBlueprint,
+  parseSpec,
+  SerialQueue,
+} from '@shoal/common';
 import t, { type Test } from 'tap';
 import { MemoryStore } from '../../base/store/memory-store.js';
-import { SerialQueue } from '../../base/store/serial-queue.js';
 import { blueprintChanges } from '../../changes/blueprint-changes.js';
 import { BlueprintLibrary } from './blueprint-library.js';
 

@@ -14,12 +14,12 @@ import {
   parseBlueprint,
   problemsError,
   rememberBlueprints,
+  type SerialQueue,
   ShoalError,
   scanBlueprints,
 } from '@shoal/common';
 import { getJson, listJson, putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
-import type { SerialQueue } from '../../base/store/serial-queue.js';
 import type { Store } from '../../base/store/store.js';
 import type { Actor } from '../audit/actor.js';
 

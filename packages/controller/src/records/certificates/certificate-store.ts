@@ -1,8 +1,7 @@
 import { randomBytes } from 'node:crypto';
-import { openText, ShoalError, sealText, secretNamePattern } from '@shoal/common';
+import { openText, SerialQueue, ShoalError, sealText, secretNamePattern } from '@shoal/common';
 import { getJson, listJson, putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
-import { SerialQueue } from '../../base/store/serial-queue.js';
 import type { Staged } from '../../base/store/staged.js';
 import type { Store, Write } from '../../base/store/store.js';
 import { unknownName } from '../../base/store/unknown-name.js';

@@ -6,10 +6,10 @@ import {
   type CertificateView,
   type Logger,
   listed,
+  SerialQueue,
   ShoalError,
   utcTime,
 } from '@shoal/common';
-import { SerialQueue } from '../../base/store/serial-queue.js';
 import type { Actor } from '../audit/actor.js';
 import type { NodePlace, RevisionContent } from '../manifests/manifests.js';
 import { browserWarning } from './browser-warning.js';

@@ -10,13 +10,13 @@ import {
   type MemberView,
   memberView,
   parseAddress,
+  SerialQueue,
   ShoalError,
   serveClaims,
 } from '@shoal/common';
 import { Gossip, GossipError, type GossipStats } from '@shoal/gossip';
 import { getJson, putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
-import { SerialQueue } from '../../base/store/serial-queue.js';
 import type { Store } from '../../base/store/store.js';
 import { hostsFacing } from './hosts-facing.js';
 import type { Membership } from './membership.js';

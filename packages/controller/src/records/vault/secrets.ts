@@ -1,8 +1,7 @@
-import type { Logger, SecretView, Spec } from '@shoal/common';
+import type { Logger, SecretView, SerialQueue, Spec } from '@shoal/common';
 import { resolveParams, runsOn, ShoalError, secretReferences } from '@shoal/common';
 import { listJson, putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
-import type { SerialQueue } from '../../base/store/serial-queue.js';
 import type { Store, Write } from '../../base/store/store.js';
 import type { Actor } from '../audit/actor.js';
 import type { Manifests, NodePlace } from '../manifests/manifests.js';

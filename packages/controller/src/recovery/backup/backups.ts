@@ -6,6 +6,7 @@ import {
   type OperationOutput,
   readLicenseFile,
   readTextFile,
+  SerialQueue,
   ShoalError,
   utcTime,
 } from '@shoal/common';
@@ -13,7 +14,6 @@ import type { ControllerConfig } from '../../base/config/config.js';
 import { getJson, putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import type { RestoredMark } from '../../base/store/restored.js';
-import { SerialQueue } from '../../base/store/serial-queue.js';
 import type { Store, Write } from '../../base/store/store.js';
 import type { Timeline } from '../../observe/timeline/timeline.js';
 import type { Actor } from '../../records/audit/actor.js';

@@ -1,8 +1,7 @@
-import { ShoalError } from '@shoal/common';
+import { SerialQueue, ShoalError } from '@shoal/common';
 import { listJson, putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import { isRestored } from '../../base/store/restored.js';
-import { SerialQueue } from '../../base/store/serial-queue.js';
 import type { Store, Write } from '../../base/store/store.js';
 import type { Timeline } from '../../observe/timeline/timeline.js';
 import { byController } from '../../records/audit/actor.js';

@@ -1,7 +1,6 @@
-import { type AdditionLine, plainText } from '@shoal/common';
+import { type AdditionLine, plainText, SerialQueue } from '@shoal/common';
 import { getJson, putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
-import { SerialQueue } from '../../base/store/serial-queue.js';
 import type { Store } from '../../base/store/store.js';
 import { redact } from '../../records/audit/redact.js';
 

@@ -5,13 +5,13 @@ import {
   type MaintenanceRunView,
   type Notice,
   nodeRanks,
+  type SerialQueue,
   ShoalError,
   type Spec,
 } from '@shoal/common';
 import type { Roster } from '../../base/roster/roster.js';
 import { keys } from '../../base/store/keys.js';
 import { isRestored } from '../../base/store/restored.js';
-import type { SerialQueue } from '../../base/store/serial-queue.js';
 import type { Store } from '../../base/store/store.js';
 import type { DrainRequests } from '../../fleet/nodes/drain-requests.js';
 import { gateOf, observationMs } from '../../fleet/nodes/gate.js';

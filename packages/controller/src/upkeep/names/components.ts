@@ -1,5 +1,4 @@
-import type { Logger } from '@shoal/common';
-import type { SerialQueue } from '../../base/store/serial-queue.js';
+import type { Logger, SerialQueue } from '@shoal/common';
 import type { Store } from '../../base/store/store.js';
 import type { SpecChanges } from '../../changes/spec-changes.js';
 import type { DrainRequests } from '../../fleet/nodes/drain-requests.js';

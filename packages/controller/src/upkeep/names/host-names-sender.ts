@@ -1,7 +1,13 @@
 import { isIP } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { isRolloutEnded, parseAddress, presentNames, type Spec, wordsInParams } from '@shoal/common';
-import { SerialQueue } from '../../base/store/serial-queue.js';
+import {
+  isRolloutEnded,
+  parseAddress,
+  presentNames,
+  SerialQueue,
+  type Spec,
+  wordsInParams,
+} from '@shoal/common';
 import type { Session } from '../../fleet/nodes/session.js';
 import type { NamesComponents } from './components.js';
 import { HostList } from './host-list.js';

@@ -1,7 +1,6 @@
 import { isIP } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { type ListedNode, normalHost, parseAddress, presentNames } from '@shoal/common';
-import { SerialQueue } from '../../base/store/serial-queue.js';
+import { type ListedNode, normalHost, parseAddress, presentNames, SerialQueue } from '@shoal/common';
 import { gatherTime } from '../../fleet/nodes/gather-time.js';
 import type { Session } from '../../fleet/nodes/session.js';
 import type { NamesComponents } from './components.js';

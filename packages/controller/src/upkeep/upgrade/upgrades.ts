@@ -11,6 +11,7 @@ import {
   type OperationInput,
   readPackageKeys,
   readStagedPackages,
+  SerialQueue,
   ShoalError,
   type UpgradeHost,
   type UpgradePlanView,
@@ -22,7 +23,6 @@ import type { Roster } from '../../base/roster/roster.js';
 import { getJson, updateJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import { isRestored } from '../../base/store/restored.js';
-import { SerialQueue } from '../../base/store/serial-queue.js';
 import type { Store } from '../../base/store/store.js';
 import { storeFormat } from '../../base/store/store-version.js';
 import { WakeUp } from '../../fleet/rollout/wake-up.js';

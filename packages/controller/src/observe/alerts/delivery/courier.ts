@@ -1,4 +1,4 @@
-import { type Logger, messageOf, ShoalError } from '@shoal/common';
+import { doubledWait, type Logger, messageOf, ShoalError } from '@shoal/common';
 import type { Alert } from '../track-alerts.js';
 import { type Message, nextMessage, type ToldAlerts, toldAfter } from './next-message.js';
 import type { AlertMessage, Receiver } from './receiver.js';
@@ -125,7 +125,7 @@ export class Courier {
     this.#problem = { since, failures: failures + 1, message };
     // A receiver that expects repetitions would resolve its alerts during a longer pause.
     const longestMs = receiver.repeatMs ?? longestPauseMs;
-    this.#pausedUntil = now() + Math.min(firstPauseMs * 2 ** Math.min(failures, 20), longestMs);
+    this.#pausedUntil = now() + doubledWait(firstPauseMs, failures, longestMs);
     return now() - since >= retryMs;
   }
 }

@@ -1,4 +1,4 @@
-import type { Logger } from '@shoal/common';
+import { inParallel, type Logger } from '@shoal/common';
 import { blocksOf, recordsOf } from '../block.js';
 import { JournalSet, type Retention } from '../journal-set.js';
 import type { DiskIo } from '../segment-writer.js';
@@ -135,15 +135,8 @@ export class StoredLevel {
   /** Writes all counts. Returns false if that failed for some tables; they are written next time. */
   async write(): Promise<boolean> {
     this.#lastWrite = this.#options.now();
-    const tables = [...this.#open.keys()];
-    let isWritten = true;
-    const next = async (): Promise<void> => {
-      for (let table = tables.pop(); table !== undefined; table = tables.pop()) {
-        isWritten = (await this.#writeTable(table)) && isWritten;
-      }
-    };
-    await Promise.all(Array.from({ length: writtenAtOnce }, next));
-    return isWritten;
+    const tables = [...this.#open.keys()].reverse();
+    return (await inParallel(tables, writtenAtOnce, (table) => this.#writeTable(table))).every(Boolean);
   }
 
   async #writeTable(table: string): Promise<boolean> {
