@@ -10,7 +10,7 @@ import t, { type Test } from 'tap';
 
 const root = join(import.meta.dirname, '../../..');
 const scripts = join(root, 'scripts');
-const { digestOf } = (await import(join(scripts, 'digest.mjs'))) as {
+const { digestOf } = (await import(join(scripts, 'shared/digest.mjs'))) as {
   digestOf(root: string, paths: readonly string[], salt?: string): string;
 };
 const { placeLicenseKeys, readLicenseKeys } = (await import(join(scripts, 'package/license-keys.mjs'))) as {
