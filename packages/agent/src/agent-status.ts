@@ -22,7 +22,7 @@ export function agentStatus(parts: AgentParts, config: AgentConfig, startedAt: n
     requestsRefused: telemetry.traffic.refused,
     members: membership.stats()?.members ?? null,
     tcpOnly: membership.stats()?.tcpOnly ?? [],
-    pools: { state: lease.demands.pools, nodes: membership.nodes().length },
+    pools: { state: lease.demands.pools, nodes: membership.pool.nodes().length },
     report: converger.report(),
     problems: source.problems.map(({ text }) => text).filter((text) => text !== ''),
     spool: telemetry.waiting,

@@ -43,7 +43,7 @@ export class Agent {
       const members = parts.membership.members();
       const services = parts.converger.inForce().manifest?.services ?? [];
       // Alone or outside the gossip, the last known nodes count.
-      return { members: members.length > 1 ? members : parts.membership.nodes(), services };
+      return { members: members.length > 1 ? members : parts.membership.pool.nodes(), services };
     };
     this.#localApi = new LocalApi({
       dataDir: config.dataDir,
@@ -122,10 +122,10 @@ export class Agent {
     await lease.start(identity.current);
     if (source.mode === 'standalone') await telemetry.delete();
     else {
-      await membership.load();
-      running.add('node list', () => membership.nodeList.saved());
-      if (identity.current !== undefined) await membership.nodeList.load(identity.current.clusterId);
-      membership.usePools(lease.demands.pools);
+      await membership.pool.load();
+      running.add('node list', () => membership.pool.nodeList.saved());
+      if (identity.current !== undefined) await membership.pool.nodeList.load(identity.current.clusterId);
+      membership.pool.usePools(lease.demands.pools);
       running.add('logs', () => telemetry.close());
       await telemetry.open();
     }

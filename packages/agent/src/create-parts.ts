@@ -58,7 +58,7 @@ export function createParts(basis: AgentBasis, seams: AgentSeams): AgentParts {
     dataDir,
     logger,
     perform: (action) => {
-      if (action.kind === 'pools') membership.usePools(action.pools);
+      if (action.kind === 'pools') membership.pool.usePools(action.pools);
       else source.connection?.follow(action);
     },
     changed: () => {
@@ -103,7 +103,7 @@ export function createParts(basis: AgentBasis, seams: AgentSeams): AgentParts {
         source.connection?.link.stepEvent(event);
       },
       observedChanged: (services) => telemetry.observe(services),
-      backendPorts: (ports) => membership.useBackendPorts(ports),
+      backendPorts: (ports) => membership.pool.useBackendPorts(ports),
       processOutput: (service, line) => telemetry.processOutput(service, line),
     },
     logger,

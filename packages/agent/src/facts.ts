@@ -13,10 +13,10 @@ export function templateFacts(
   return {
     node: { ...node, address: parseAddress(membership.address, 0).host },
     facts,
-    members: membership.nodes(),
-    enrolled: membership.nodeList.nodes,
+    members: membership.pool.nodes(),
+    enrolled: membership.pool.nodeList.nodes,
     membersFrozen: lease.demands.pools === 'frozen',
-    isRejoining: membership.isRejoining,
+    isRejoining: membership.pool.isRejoining,
     lease: lease.demands.grant,
   };
 }

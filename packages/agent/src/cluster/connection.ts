@@ -161,9 +161,9 @@ export class Connection {
       address: (request) => owner.address(request),
       hostNames: (names) => void this.#options.hostNames.receive(names),
       nodeList: (list) => {
-        const isFirst = membership.nodeList.digest === '';
-        if (list === null) membership.nodeList.clear();
-        else membership.nodeList.receive(list, identity.enrolled);
+        const isFirst = membership.pool.nodeList.digest === '';
+        if (list === null) membership.pool.nodeList.clear();
+        else membership.pool.nodeList.receive(list, identity.enrolled);
         if (isFirst && list !== null) this.link.reportChanged();
       },
       ended: (error) => {

@@ -21,7 +21,7 @@ export function findController(options: ClusterOptions, moved: () => void): Cont
     save: (known) => identity.saveController(known),
     listens: (address) => listens(address, identity.enrolled.caPem),
     askPeers: (request) => {
-      const peers = new Set([...membership.knownPeers, ...identity.enrolled.gossipSeeds]);
+      const peers = new Set([...membership.pool.known.peers, ...identity.enrolled.gossipSeeds]);
       peers.delete(membership.address);
       return someOf([...peers]).map((peer) => exchangeClaims(peer, request, config.gossip.listen));
     },

@@ -14,7 +14,7 @@ export function hostState({
     ...diskSpace(dataDir),
     tcpOnly: [...(membership.stats()?.tcpOnly ?? [])],
     naming: { chosenAddress: identity.current?.chosenAddress ?? '', ...hostNames.report() },
-    nodeList: membership.nodeList.digest,
+    nodeList: membership.pool.nodeList.digest,
     gossipAddress: membership.address,
   };
 }

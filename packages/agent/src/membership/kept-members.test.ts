@@ -41,7 +41,7 @@ function node(t: Test, name: string, host: string, dataDir: string, service = 'w
   return made;
 }
 
-const names = ({ membership }: Node) => membership.nodes().map(({ name }) => name);
+const names = ({ membership }: Node) => membership.pool.nodes().map(({ name }) => name);
 
 t.test('who left for want of a lease stays in the pools of those who come to that too', async (t) => {
   const dirs = t.testdir({ a: {}, b: {}, c: {} });
@@ -52,29 +52,29 @@ t.test('who left for want of a lease stays in the pools of those who come to tha
   for (const { membership } of [a, b, c]) await membership.start(seeds, []);
   const all = [a, b, c];
   await until('three members', () => all.every((made) => names(made).join() === 'a,b,c'));
-  a.membership.usePools('kept');
+  a.membership.pool.usePools('kept');
   const stateOf = (name: string) => a.membership.members().find((member) => member.name === name)?.state;
 
   b.lease = 'degraded';
-  b.membership.usePools('frozen');
+  b.membership.pool.usePools('frozen');
   await b.membership.leave({ publishFacts: true });
   await until('the leave', () => stateOf('b') === 'left');
   t.strictSame(names(a), ['a', 'b', 'c'], 'it serves on');
-  t.match(a.membership.nodes()[1], { state: 'alive', tags: { svc: 'web:h' } });
+  t.match(a.membership.pool.nodes()[1], { state: 'alive', tags: { svc: 'web:h' } });
   t.strictSame(names(b), ['a', 'b', 'c'], 'and keeps what it knew itself');
   await c.membership.leave();
   await until('the other leave', () => stateOf('c') === 'left');
   t.strictSame(names(a), ['a', 'b'], 'who goes for another reason is gone');
-  a.membership.usePools('live');
+  a.membership.pool.usePools('live');
   t.strictSame(names(a), ['a'], 'a node whose lease is in order believes the gossip');
 
   b.lease = 'active';
-  b.membership.usePools('kept');
+  b.membership.pool.usePools('kept');
   await b.membership.start(seeds, []);
   const met = () => b.membership.members().some(({ name }) => name === 'a');
   await until('the return', () => names(a).join() === 'a,b' && met());
   t.strictSame(names(b), ['a', 'b', 'c'], 'whom nobody tells of may be on the way back too');
-  b.membership.usePools('live');
+  b.membership.pool.usePools('live');
   await until('the end of that', () => names(b).join() === 'a,b');
 });
 

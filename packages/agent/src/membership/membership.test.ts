@@ -129,7 +129,7 @@ function node(t: Test, name: string, host: string, dataDir: string, log: Logger 
   return made;
 }
 
-const names = (made: Node) => made.membership.nodes().map(({ name }) => name);
+const names = (made: Node) => made.membership.pool.nodes().map(({ name }) => name);
 
 t.test('nodes find each other, see changes, and rejoin without the controller', async (t) => {
   const dirs = t.testdir({ a: {}, b: {}, c: {} });
@@ -147,7 +147,7 @@ t.test('nodes find each other, see changes, and rejoin without the controller', 
 
   b.facts = { ...facts, revision: 4 };
   b.membership.factsChanged();
-  await until('the new tag', () => a.membership.nodes()[1]?.tags['rev'] === '4');
+  await until('the new tag', () => a.membership.pool.nodes()[1]?.tags['rev'] === '4');
 
   await b.membership.leave();
   await until('the leave', () => names(a).join() === 'a,c');
@@ -155,12 +155,12 @@ t.test('nodes find each other, see changes, and rejoin without the controller', 
   t.strictSame(names(b), ['a', 'b', 'c'], 'who left keeps the members that it knew');
 
   const again = node(t, 'b', '127.50.4.12', `${dirs}/b`);
-  await again.membership.load();
+  await again.membership.pool.load();
   t.strictSame(names(again), ['a', 'b', 'c'], 'and so does its next start');
   const frozen = node(t, 'b', '127.50.4.12', `${dirs}/b`);
-  frozen.membership.usePools('frozen');
-  await frozen.membership.load();
-  frozen.membership.usePools('frozen');
+  frozen.membership.pool.usePools('frozen');
+  await frozen.membership.pool.load();
+  frozen.membership.pool.usePools('frozen');
   t.strictSame(names(frozen), ['a', 'b', 'c'], 'what is frozen again is frozen as it is known by then');
   await again.membership.start([], []);
   await until('the return', () => names(a).join() === 'a,b,c' && names(again).join() === 'a,b,c');
@@ -179,14 +179,14 @@ t.test('a node that starts before all others keeps the members that it knew', as
   await first[1].membership.leave();
 
   const again = node(t, 'a', '127.50.4.51', `${dirs}/a`);
-  await again.membership.load();
+  await again.membership.pool.load();
   await again.membership.start([], []);
   t.equal(again.membership.members().length, 1, 'the gossip shows only itself');
   t.strictSame(names(again), ['a', 'b']);
-  t.equal(again.membership.isRejoining, true);
+  t.equal(again.membership.pool.isRejoining, true);
   const other = node(t, 'b', '127.50.4.52', `${dirs}/b`);
   await other.membership.start(seeds, []);
-  await until('the other one', () => !again.membership.isRejoining);
+  await until('the other one', () => !again.membership.pool.isRejoining);
   t.strictSame(names(again), ['a', 'b']);
 });
 
@@ -308,7 +308,7 @@ t.test('a service stays in the pools when only its agent died', async (t) => {
   b.facts = { ...facts, services: [{ name: 'web', health: 'healthy' }] };
   const service = createServer().listen(8080, '127.50.4.42');
   t.teardown(() => service.close());
-  a.membership.useBackendPorts({ web: [8080] });
+  a.membership.pool.useBackendPorts({ web: [8080] });
   await a.membership.start([], []);
   await b.membership.start(['127.50.4.41:9896'], []);
   await c.membership.start(['127.50.4.41:9896'], []);
@@ -321,10 +321,10 @@ t.test('a service stays in the pools when only its agent died', async (t) => {
 
   await a.membership.stop();
   const again = node(t, 'a', '127.50.4.41', `${dirs}/a`);
-  again.membership.useBackendPorts({ web: [8080] });
-  await again.membership.load();
+  again.membership.pool.useBackendPorts({ web: [8080] });
+  await again.membership.pool.load();
   await again.membership.start([], []);
-  await until('the cluster', () => !again.membership.isRejoining);
+  await until('the cluster', () => !again.membership.pool.isRejoining);
   t.strictSame(names(again), ['a', 'b', 'c'], 'also after a restart of the agent that uses it');
   t.equal(a.changes, changes);
   service.close();
@@ -361,7 +361,7 @@ t.test('others see the health and the drains of 200 services with long names', a
   const dirs = t.testdir({ a: {}, b: {} });
   const a = node(t, 'a', '127.50.4.81', `${dirs}/a`);
   const b = node(t, 'b', '127.50.4.82', `${dirs}/b`);
-  const tagsOfA = (seer: Node) => seer.membership.nodes().find(({ name }) => name === 'a')?.tags ?? {};
+  const tagsOfA = (seer: Node) => seer.membership.pool.nodes().find(({ name }) => name === 'a')?.tags ?? {};
   const publish = async (services: NodeFacts['services'], draining: readonly string[]) => {
     a.facts = { ...facts, site: 's'.repeat(63), services, draining };
     a.membership.factsChanged();
@@ -392,6 +392,6 @@ t.test('others see the health and the drains of 200 services with long names', a
 
   await b.membership.stop();
   const restarted = node(t, 'b', '127.50.4.82', `${dirs}/b`);
-  await restarted.membership.load();
+  await restarted.membership.pool.load();
   t.equal(Object.keys(servicesOfTags(tagsOfA(restarted))).length, 199, 'and over a restart');
 });

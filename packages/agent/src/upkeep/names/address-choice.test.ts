@@ -10,7 +10,7 @@ const [old, next] = ['10.0.0.1:9896', '10.0.0.2:9896'];
 function node({ listen = '0.0.0.0:9896', trialMs = 600_000 } = {}) {
   const hints = { listen, advertise: old, chosen: '' };
   const addresses = ['127.0.0.1', '10.0.0.1', 'fd00::1', '10.0.0.2'];
-  const membership = { address: old, nodes: () => [], backendPorts: {} };
+  const membership = { address: old, pool: { nodes: () => [], backendPorts: {} } };
   const changed = (address: string) => void Object.assign(membership, { address });
   const network = {
     addresses: () => addresses,

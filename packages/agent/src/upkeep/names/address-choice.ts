@@ -8,13 +8,16 @@ import {
   messageOf,
   parseAddress,
 } from '@shoal/common';
-import type { Membership } from '../../membership/membership.js';
 import { type AddressHints, hostAddresses, ownAddress, usableChoice } from '../../membership/own-address.js';
+import type { PoolKeeper } from '../../membership/pool-keeper.js';
 import { probeAddress } from './probe-address.js';
 
 /** What the choice needs. */
 export interface AddressChoiceOptions {
-  readonly membership: Pick<Membership, 'address' | 'nodes' | 'backendPorts'>;
+  readonly membership: {
+    readonly address: string;
+    readonly pool: Pick<PoolKeeper, 'nodes' | 'backendPorts'>;
+  };
   readonly logger: Logger;
   /** The settings, with the stored choice. */
   stored(): AddressHints;
@@ -63,7 +66,7 @@ export class AddressChoice {
     const { step, address: chosen } = request;
     switch (step) {
       case 'probe':
-        return { error: await probeAddress(request, membership.nodes(), membership.backendPorts) };
+        return { error: await probeAddress(request, membership.pool.nodes(), membership.pool.backendPorts) };
       case 'check':
         return this.#check({ ...this.hints, chosen });
       case 'try':
