@@ -38,8 +38,7 @@ async function cluster(t: Test, network: string) {
 /** Waits until the controller and these nodes see each other alive. */
 async function allMeet({ parts }: RunningController, names: readonly string[]): Promise<void> {
   const alive = async (node?: string): Promise<string> => {
-    const members =
-      node === undefined ? parts.membership.members() : await parts.nodes.session(node).members();
+    const members = node === undefined ? parts.membership.members() : await parts.nodes.ask(node).members();
     const found = members.filter(({ state }) => state === 'alive').map(({ name }) => name);
     return found.sort().join();
   };

@@ -22,7 +22,7 @@ t.test('an agent takes its new name, also if it crashed before it stored it', as
     until(
       `the nodes ${names}`,
       async () => {
-        const members = await parts.nodes.session('n2').members();
+        const members = await parts.nodes.ask('n2').members();
         const alive = members.filter(({ state, tags }) => state === 'alive' && tags['role'] === 'agent');
         const leased = parts.nodes
           .views()

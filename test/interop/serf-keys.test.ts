@@ -52,7 +52,7 @@ async function cluster(t: Test): Promise<{ controller: RunningController; keys: 
 /** How Serf and Shoal see each other. */
 async function sight({ parts }: RunningController, serf: SerfAgent): Promise<string> {
   const view = await serf.view();
-  const ours = await parts.nodes.session('n1').members();
+  const ours = await parts.nodes.ask('n1').members();
   const judge = ours.find(({ name }) => name === serf.name)?.state;
   return `controller ${view.get('controller')?.state}, n1 ${view.get('n1')?.state}, serf ${judge}`;
 }
@@ -90,9 +90,7 @@ t.test(
     t.match(await serf.changeKeys('remove', old), '1/3 nodes reported success');
     await serf.setTags({ after: 'rotation' });
     await until('the node sees serf', async () => {
-      const judge = (await controller.parts.nodes.session('n1').members()).find(
-        ({ name }) => name === serf.name,
-      );
+      const judge = (await controller.parts.nodes.ask('n1').members()).find(({ name }) => name === serf.name);
       return judge?.tags['after'] === 'rotation';
     });
     await until('all members see each other', async () => (await sight(controller, serf)) === together);

@@ -318,11 +318,11 @@ t.test('logs are acknowledged once they are stored, and stored only once', async
 t.test("nodes return their view of the gossip, and the controller's own view includes itself", async (t) => {
   const controller = await start(t, fixture(t));
   await agents(t, controller, ['a']);
-  t.match(await controller.parts.nodes.session('a').members(), [{ name: 'm', address: '127.20.0.9:1' }]);
+  t.match(await controller.parts.nodes.ask('a').members(), [{ name: 'm', address: '127.20.0.9:1' }]);
   t.match(await controller.parts.membership.members(), [
     { name: 'controller', state: 'alive', tags: { role: 'controller' } },
   ]);
-  t.throws(() => controller.parts.nodes.session('b'), { code: 'not_found' });
+  t.throws(() => controller.parts.nodes.ask('b'), { code: 'not_found' });
 });
 
 t.test('a gap in the sequence makes the controller ask for a full report', async (t) => {

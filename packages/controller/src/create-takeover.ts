@@ -66,7 +66,7 @@ function follow(
   membership.suspend(isStandby);
   for (const session of nodes.sessions()) {
     if (isStandby) session.close(standbyError(after));
-    else session.claim(claim);
+    else if (claim !== undefined) session.outbox.put({ claim });
   }
 }
 

@@ -260,7 +260,7 @@ export class SpecPlanner {
       const differences = await certificateDelivery.dryRun(
         session,
         { manifest: next.manifest, spec },
-        (supply) => session.check({ ...request, supply }, checkTimeoutMs),
+        (supply) => session.ask.check({ ...request, supply }, checkTimeoutMs),
         creation.certificates,
       );
       return { ...planned, differences };

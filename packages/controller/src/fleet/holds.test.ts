@@ -14,7 +14,7 @@ t.test('nodes get nothing during a hold, and everything after it', async (t) => 
   const [a] = (await agents(t, controller, ['a'])) as [FakeAgent];
   await apply(controller, specOf('one'));
   await nodeChanges.drain('a', undefined, admin);
-  await nodes.session('a').members();
+  await nodes.ask('a').members();
   t.notOk(a.received.some(({ offer, drain, gossipKeys }) => offer || drain || gossipKeys.length > 0));
   t.match((await status.view()).notices, [notice]);
   t.throws(() => holds.check('spec.apply'), { reason: 'controller-on-hold', message: 'Wait' });

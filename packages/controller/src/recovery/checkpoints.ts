@@ -109,7 +109,7 @@ export class Checkpoints {
       const kept = this.#kept.get(session.node);
       if (kept?.mark === undefined || !kept.hasCopy || !isNewer(kept.mark)) return;
       try {
-        const copy = await openCopy(await session.stateCopy(), cluster.signingKey);
+        const copy = await openCopy(await session.ask.stateCopy(), cluster.signingKey);
         if (isNewer(copy.mark)) this.#fetched = copy;
       } catch (error) {
         logger.warn({ node: session.node, reason: ShoalError.from(error).message }, 'state copy not usable');
@@ -171,7 +171,7 @@ export class Checkpoints {
       const kept = this.#kept.get(name);
       const hasCopy = chosen.has(name);
       if (kept?.mark?.run === mark.run && kept.mark.at === mark.at && kept.hasCopy === hasCopy) continue;
-      nodes.session(name).checkpoint({ mark: signed, ...(hasCopy ? { copy } : {}) });
+      nodes.session(name).outbox.put({ checkpoint: { mark: signed, ...(hasCopy ? { copy } : {}) } });
       this.#kept.set(name, { mark, hasCopy });
     }
   }

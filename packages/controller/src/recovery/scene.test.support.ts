@@ -78,7 +78,7 @@ export class Scene {
   /** Waits until the connected agents have received everything that was sent to them. */
   async delivered(): Promise<void> {
     await this.parts.queue.idle();
-    await Promise.all(this.parts.nodes.sessions().map((session) => session.members()));
+    await Promise.all(this.parts.nodes.sessions().map((session) => session.ask.members()));
   }
 
   /** Waits until the connected agents have the checkpoint of the current state. */

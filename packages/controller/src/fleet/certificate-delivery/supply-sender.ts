@@ -66,13 +66,13 @@ export class SupplySender {
   send(session: Session): boolean {
     const { needs, keySets } = this.#parts;
     const { node } = session;
-    if (!session.takesCertificates) return true;
+    if (!session.can('takesCertificates')) return true;
     const stored = this.#stored(needs.certificates(node));
     if (stored.length > 0 && !this.#hasTriedCa()) return false;
     const challenges = this.challenges && needs.answersChallenges(node) ? this.challenges : undefined;
     const caPem = stored.length > 0 ? this.#caPem : '';
     const versions = stored.map((one) => [one.version, one.source === 'cluster' && needs.hosts(node, one)]);
-    const sets = session.takesSigningKeys ? needs.keySets(node) : [];
+    const sets = session.can('takesSigningKeys') ? needs.keySets(node) : [];
     const description = JSON.stringify([
       versions,
       keySets.describe(sets),
@@ -81,12 +81,13 @@ export class SupplySender {
     ]);
     if (this.#sent.get(session) === description) return true;
     this.#sent.set(session, description);
-    session.supply({
+    const supply = {
       certificates: stored.length === 0 ? [] : this.#sealed(session, stored),
       caPem,
       ...(sets.length > 0 && { keySets: keySets.sealed(session, sets) }),
       ...(challenges && { challenges: { thumbprint: challenges.thumbprint, hosts: [...challenges.hosts] } }),
-    });
+    };
+    session.outbox.put({ supply });
     return true;
   }
 

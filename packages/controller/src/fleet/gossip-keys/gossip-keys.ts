@@ -308,7 +308,7 @@ export class GossipKeys {
     if (names === this.#sent || this.#parts.holds?.isHeld) return;
     const keys = this.current();
     membership.useKeys(keys);
-    for (const session of nodes.sessions()) session.gossipKeys(keys);
+    for (const session of nodes.sessions()) session.outbox.put({ gossipKeys: [...keys] });
     this.#sent = names;
   }
 

@@ -103,7 +103,7 @@ export function renewLeases(
     const tier = nodes.measured(session.node)?.lease?.tier ?? 'free';
     if (nodes.holds.isHeld && tier !== 'free' && tier !== leases.tier) return false;
     try {
-      session.lease(leases.grant(session.node));
+      session.outbox.put({ lease: leases.grant(session.node) });
       return true;
     } catch (error) {
       failed += 1;

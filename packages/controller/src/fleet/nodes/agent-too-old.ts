@@ -5,6 +5,7 @@ import type { Session } from './session.js';
 
 /** Older agents cut an encrypted secret at 128 KiB, of which the encryption for the node needs a little. */
 const longestForOlder = 128 * 1024 - 65;
+const needed = ['takesCertificates', 'takesSigningKeys', 'runsContainers', 'takesLongSecrets'] as const;
 
 /**
  * Why the connected agent must not get this manifest: it would render a reference to a certificate or a signing
@@ -16,25 +17,19 @@ export function agentTooOld(
   vault: Pick<Vault, 'sealedBytes'>,
 ): ShoalError | undefined {
   if (!session?.begun) return undefined;
-  if (
-    session.takesCertificates &&
-    session.takesSigningKeys &&
-    session.runsContainers &&
-    session.takesLongSecrets
-  )
-    return undefined;
+  if (needed.every((ability) => session.can(ability))) return undefined;
   if (compiled === undefined || ShoalError.is(compiled)) return undefined;
   const text = (what: string, service: string): string =>
     `The agent on ${session.node} is too old for the ${what} of service "${service}". Upgrade it first: shoal upgrade`;
   for (const { name, certificates, signingKeys, process, secrets } of compiled.manifest.services) {
-    if (certificates !== undefined && !session.takesCertificates)
+    if (certificates !== undefined && !session.can('takesCertificates'))
       return new ShoalError('certificate-agent-too-old', text('certificates', name));
-    if (signingKeys !== undefined && !session.takesSigningKeys)
+    if (signingKeys !== undefined && !session.can('takesSigningKeys'))
       return new ShoalError('signing-key-agent-too-old', text('signing keys', name));
-    if (process.container !== undefined && !session.runsContainers)
+    if (process.container !== undefined && !session.can('runsContainers'))
       return new ShoalError('container-agent-too-old', text('container', name));
     const long = secrets?.find((one) => vault.sealedBytes(one.name, one.version) > longestForOlder);
-    if (long !== undefined && !session.takesLongSecrets)
+    if (long !== undefined && !session.can('takesLongSecrets'))
       return new ShoalError('secret-agent-too-old', text(`large secret "${long.name}"`, name));
   }
   return undefined;

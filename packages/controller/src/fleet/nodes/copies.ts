@@ -56,7 +56,7 @@ export class Copies {
   async refusal(session: Session, newcomer: LinkedAgent): Promise<ShoalError | undefined> {
     const holder = this.#linked.get(session);
     if (holder === undefined || holder.instanceId === newcomer.instanceId) return undefined;
-    const answers = await session.members(answerMs).then(
+    const answers = await session.ask.members(answerMs).then(
       () => true,
       () => false,
     );

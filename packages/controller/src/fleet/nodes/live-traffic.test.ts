@@ -7,7 +7,10 @@ function nodesOf(names: readonly string[]) {
   const asked: [node: string, everyMs: number, forMs: number][] = [];
   const sessions = names.map((node) => ({
     node,
-    liveTraffic: (everyMs: number, forMs: number) => asked.push([node, everyMs, forMs]),
+    outbox: {
+      put: ({ liveTraffic: { everyMs, forMs } }: { liveTraffic: { everyMs: number; forMs: number } }) =>
+        asked.push([node, everyMs, forMs]),
+    },
   }));
   const nodes = {
     sessions: () => sessions,

@@ -49,7 +49,7 @@ export class LiveTraffic {
     for (const session of sessions) this.#live.set(session.node, now + liveMs);
     const everyMs = Math.ceil(this.#live.size / samplesPerSecond) * 1000;
     if (everyMs >= normalMs) return;
-    for (const session of sessions) session.liveTraffic(everyMs, liveMs);
+    for (const session of sessions) session.outbox.put({ liveTraffic: { everyMs, forMs: liveMs } });
   }
 
   /** `service` undefined: any. */

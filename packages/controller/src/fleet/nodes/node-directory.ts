@@ -17,6 +17,7 @@ import type { ObservedNode, Presence } from './observed-node.js';
 import { Offers } from './offers.js';
 import { Places } from './places.js';
 import { presenceOf } from './presence.js';
+import type { Questions } from './questions.js';
 import type { MeasuredState } from './report.js';
 import type { Session } from './session.js';
 import type { Targets } from './targets.js';
@@ -111,6 +112,11 @@ export abstract class NodeDirectory {
     throw new ShoalError('node-not-connected', `Node "${name}" is not connected`, {
       hint: `Check when it was last seen: shoal node show ${name}`,
     });
+  }
+
+  /** Throws like `session`. */
+  ask(name: string): Questions {
+    return this.session(name).ask;
   }
 
   /** The node's connection; null if it has none. */

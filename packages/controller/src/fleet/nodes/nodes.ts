@@ -235,7 +235,8 @@ export class Nodes extends NodeDirectory {
 
   /** Call this after changing a node's drain request. */
   drainChanged(name: string): void {
-    if (!this.holds.isHeld) this.entries.get(name)?.session?.drain(this.#parts.drains.get(name));
+    const services = [...this.#parts.drains.get(name)];
+    if (!this.holds.isHeld) this.entries.get(name)?.session?.outbox.put({ drain: { services } });
     this.#changed(name);
   }
 

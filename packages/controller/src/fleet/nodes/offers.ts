@@ -121,10 +121,10 @@ export class Offers {
     desired: CompiledManifest,
   ): OfferedDocument['form'] {
     const { manifests } = this.#parts;
-    const runs = session.takesDeltas && measured !== null ? measured : undefined;
+    const runs = session.can('manifestDeltas') && measured !== null ? measured : undefined;
     const base =
       runs === undefined ? undefined : manifests.held(record, runs.runningRevision, runs.runningHash);
-    const { form, bytes } = this.#documents.choose(desired, base, session.takesCompressed);
+    const { form, bytes } = this.#documents.choose(desired, base, session.can('compressedManifests'));
     const count = this.counts[form.delta ? 'delta' : 'full'];
     count.offers += 1;
     count.bytes += bytes;

@@ -13,7 +13,7 @@ export interface MessageSink {
 /** Parts of which only the latest is sent. */
 type State = Omit<ControllerMessage, 'sequence' | keyof Request>;
 /** Parts that must all arrive, one per message. */
-type Request = Pick<
+export type Request = Pick<
   ControllerMessage,
   | 'check'
   | 'probe'
@@ -45,6 +45,10 @@ export class Outbox {
   constructor(sink: MessageSink) {
     this.#sink = sink;
     this.#unsubscribe = sink.permit?.onChange(() => this.#schedule());
+  }
+
+  get isClosed(): boolean {
+    return this.#closed;
   }
 
   /** Merges these parts into the next message. */

@@ -187,7 +187,7 @@ t.test('a failed offer is repeated on the next call', async (t) => {
 t.test('requests end with an answer, a timeout or the connection', async (t) => {
   const { session, sink, ends } = setup();
   session.receive(message(1, { hello, report }));
-  const members = session.members(60_000);
+  const members = session.ask.members(60_000);
   await turn();
   const id = sink.sent[0]?.members?.id ?? '';
   const membersJson =
@@ -197,8 +197,11 @@ t.test('requests end with an answer, a timeout or the connection', async (t) => 
     { name: 'b', address: '[::1]:7', state: 'alive', incarnation: 3, since: 4, tags: { x: 'y' } },
   ]);
   session.receive(message(3, { membersResult: { id, membersJson } }));
-  await t.rejects(session.members(1), { code: 'deadline_exceeded', message: /"a" didn't answer/ });
-  const check = session.check({ manifest: { payload: Buffer.alloc(0), signature: Buffer.alloc(0) } }, 60_000);
+  await t.rejects(session.ask.members(1), { code: 'deadline_exceeded', message: /"a" didn't answer/ });
+  const check = session.ask.check(
+    { manifest: { payload: Buffer.alloc(0), signature: Buffer.alloc(0) } },
+    60_000,
+  );
   await turn();
   session.receive(
     message(4, {
@@ -208,7 +211,7 @@ t.test('requests end with an answer, a timeout or the connection', async (t) => 
   await t.rejects(check, { code: 'step_failed', message: 'no template' });
   let sequence = 5;
   const repair = async (part: Partial<RepairResult__Output>): Promise<unknown> => {
-    const repaired = session.repair('web', 60_000);
+    const repaired = session.ask.repair('web', 60_000);
     await turn();
     const { id = '', service } = sink.sent.at(-1)?.repair ?? {};
     t.equal(service, 'web');
@@ -225,11 +228,11 @@ t.test('requests end with an answer, a timeout or the connection', async (t) => 
     code: 'step_failed',
     message: /^a: web\/conf: no; .* undone\nemerg$/,
   });
-  const unanswered = session.members(60_000);
+  const unanswered = session.ask.members(60_000);
   session.close();
   session.close();
   await t.rejects(unanswered, { code: 'unavailable' });
-  await t.rejects(session.members(1), { code: 'unavailable' });
+  await t.rejects(session.ask.members(1), { code: 'unavailable' });
   t.same(ends, [undefined], 'ends once');
   t.throws(() => parseMembers('nonsense', 'a'), { code: 'internal' });
 });
@@ -270,7 +273,7 @@ t.test('manifests are compressed only for agents that accept that, and not after
   older.receive(message(1, { hello, report }));
   const { session } = setup();
   session.receive(message(1, { hello: { ...hello, compressedManifests: true }, report }));
-  t.same([older.takesCompressed, session.takesCompressed], [false, true]);
+  t.same([older.can('compressedManifests'), session.can('compressedManifests')], [false, true]);
   session.receive(message(2, { fullOffer: { hash: 'h', revision: 1, reason: 'damaged' } }));
-  t.equal(session.takesCompressed, false);
+  t.equal(session.can('compressedManifests'), false);
 });

@@ -77,15 +77,15 @@ export class NodeQuestions {
   /** Whether a node's agent answers now. A host without power stays connected for a while. */
   async answers(node: string): Promise<boolean> {
     const session = this.#parts.nodes.connection(node);
-    if (session === null || !session.givesEvidence) return session !== null;
-    return (await session.answers({}, timeoutMs).catch(() => undefined)) !== undefined;
+    if (session === null || !session.can('givesEvidence')) return session !== null;
+    return (await session.ask.answers({}, timeoutMs).catch(() => undefined)) !== undefined;
   }
 
   /** Connected nodes first. */
   #chosen(topology: Topology, balancer: string): string[] {
     const { nodes } = this.#parts;
     const all = topology.nodesOf(balancer, nodes.places()).map(({ name }) => name);
-    const able = all.filter((name) => nodes.connection(name)?.givesEvidence);
+    const able = all.filter((name) => nodes.connection(name)?.can('givesEvidence'));
     return (able.length > 0 ? able : all).slice(0, mostBalancers);
   }
 
@@ -105,11 +105,12 @@ export class NodeQuestions {
     const session = this.#parts.nodes.connection(node);
     const nothing = (gap: string): Reading => ({ windows: new Map(), paths: [], seenBy: '', gap });
     if (session === null) return nothing(`${node}, which runs ${service}, isn't connected`);
-    if (!session.givesEvidence) return nothing(`the agent on ${node} is too old to report on ${service}`);
+    if (!session.can('givesEvidence'))
+      return nothing(`the agent on ${node} is too old to report on ${service}`);
     const now = this.#parts.now();
     const ago = (at: number): number => Math.min(Math.max(0, Math.round(now - at)), 3_600_000);
     const asked = periods.map((one) => ({ ...one, sinceMsAgo: ago(one.since), untilMsAgo: ago(one.until) }));
-    const result = await session
+    const result = await session.ask
       .answers({ service, periods: asked, paths }, timeoutMs)
       .catch(() => undefined);
     if (result === undefined) return nothing(`${node}, which runs ${service}, didn't answer`);

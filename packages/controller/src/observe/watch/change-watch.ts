@@ -159,7 +159,7 @@ export class ChangeWatch {
     return state.nodes
       .filter(({ batch }) => batch > 0)
       .map(({ node, status }) => {
-        const isKnown = status === 'succeeded' && nodes.connection(node)?.givesEvidence;
+        const isKnown = status === 'succeeded' && nodes.connection(node)?.can('givesEvidence');
         const [before, after] = [this.#servicesAt(node, state.from), this.#servicesAt(node, state.revision)];
         return { node, before, after, lasting: isKnown ? this.#lastingOn(node) : undefined };
       });
@@ -193,7 +193,7 @@ export class ChangeWatch {
     const { node, batch, status, startedAt } = rolloutNode;
     const { nodes, goodUntil, changed } = this.#parts;
     const reported = nodes.measured(node)?.evidence ?? [];
-    const isReporting = reported.length > 0 || nodes.connection(node)?.givesEvidence;
+    const isReporting = reported.length > 0 || nodes.connection(node)?.can('givesEvidence');
     const services = isReporting
       ? reported.map(({ service }) => service)
       : this.#servicesAt(node, state.revision).flatMap(({ name }) => (changed.has(name) ? [name] : []));

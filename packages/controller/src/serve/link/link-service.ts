@@ -284,9 +284,11 @@ class ControlLink implements SessionListener {
       logParsers: [...parserNames],
       sendsNodeList: true,
     };
-    this.#session.claim(this.#parts.takeover.claim);
-    this.#session.welcome(welcome, isHeld ? [] : gossipKeys(), lease);
-    if (!isHeld) this.#session.drain(drains.get(this.#node));
+    const { outbox } = this.#session;
+    const { claim } = this.#parts.takeover;
+    if (claim !== undefined) outbox.put({ claim });
+    outbox.put({ welcome, gossipKeys: isHeld ? [] : [...gossipKeys()], ...(lease && { lease }) });
+    if (!isHeld) outbox.put({ drain: { services: [...drains.get(this.#node)] } });
     logger.info(
       { node: this.#node, agentVersion: hello.agentVersion, peer: this.#call.getPeer() },
       'agent connected',

@@ -179,7 +179,7 @@ export const clusterOperations: Rows<ClusterOperations> = {
     stream: false,
     http: { method: 'GET', path: '/members' },
     run: async ({ node }, { parts }) => ({
-      members: node === undefined ? parts.membership.members() : await parts.nodes.session(node).members(),
+      members: node === undefined ? parts.membership.members() : await parts.nodes.ask(node).members(),
     }),
   },
   'event.watch': {

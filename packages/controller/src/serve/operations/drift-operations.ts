@@ -25,7 +25,7 @@ export const driftOperations: Rows<DriftOperations> = {
     audit: { input: ({ node, service }) => ({ node, service }) },
     run: async ({ node, service }, { parts }) => ({
       node,
-      repaired: await parts.nodes.session(node).repair(service),
+      repaired: await parts.nodes.ask(node).repair(service),
     }),
   },
 };

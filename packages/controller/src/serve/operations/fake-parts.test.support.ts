@@ -116,7 +116,7 @@ function fakeCluster(
         if (name === node.name) return node;
         throw new ShoalError('not_found', `no node "${name}"`, { hint: 'did you mean web1?' });
       },
-      session: (name) => ({
+      ask: (name) => ({
         members: async () => {
           note('session.members', name);
           return [member];

@@ -13,7 +13,7 @@ import type { LicenseKeeper } from '../../fleet/license/license-keeper.js';
 import type { EventBus } from '../../fleet/nodes/event-bus.js';
 import type { LiveTraffic } from '../../fleet/nodes/live-traffic.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
-import type { Session } from '../../fleet/nodes/session.js';
+import type { Questions } from '../../fleet/nodes/questions.js';
 import type { RolloutDriver } from '../../fleet/rollout/driver.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
 import type { Takeover } from '../../fleet/takeover/takeover.js';
@@ -57,7 +57,7 @@ export interface OperationParts {
   readonly hostChecks: Pick<HostChecks, 'requirements' | 'probe'>;
   readonly apiTokens: Pick<ApiTokens, 'create' | 'list' | 'rotate' | 'revoke'>;
   readonly nodes: Pick<Nodes, 'view' | 'views'> & {
-    session(name: string): Pick<Session, 'members' | 'repair'>;
+    ask(name: string): Pick<Questions, 'members' | 'repair'>;
   };
   readonly nodeChanges: Pick<NodeChanges, 'drain' | 'undrain' | 'remove'>;
   readonly moves: Pick<NodeMoves, 'approve'>;

@@ -85,11 +85,11 @@ function nodeParts(
         reach.check({ node });
         return scopedNode(nodes.view(node), reach);
       },
-      session: (node) => ({
-        members: () => nodes.session(node).members(),
+      ask: (node) => ({
+        members: () => nodes.ask(node).members(),
         repair(service) {
           reach.checkChange(node, service);
-          return nodes.session(node).repair(service);
+          return nodes.ask(node).repair(service);
         },
       }),
     },

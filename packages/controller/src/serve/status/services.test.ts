@@ -83,7 +83,7 @@ services:
 
 const figures = (requests: number, errors = 0) => ({ ...noRequests, requests, errors });
 
-const session = () => ({ serviceReport: async () => [] });
+const ask = () => ({ serviceReport: async () => [] });
 
 function services(change: Partial<ServicesComponents> = {}): Services {
   const place = (name: string, site: string, address: string, service: string): NodeView => ({
@@ -116,7 +116,7 @@ function services(change: Partial<ServicesComponents> = {}): Services {
     membership: { member: () => undefined },
     manifests: { content: async () => ({ spec, blueprints, secrets: {} }) },
     rollouts: { head: { latest: 3, active: 2 } },
-    nodes: { views: () => nodes, session },
+    nodes: { views: () => nodes, ask },
     traffic: {
       recent: () => recent,
       query: async () => ({ since: 0, until: 1, stepMs: 1, groups }) satisfies TrafficView,
@@ -178,7 +178,7 @@ t.test("a backend isn't up because it answered earlier in the minute", async (t)
       { ...ok, name: 'web-9', address: '10.0.0.9:9896', ...server },
     ];
     const { backends } = await services({
-      nodes: { views: () => nodes, session },
+      nodes: { views: () => nodes, ask },
       stats: { query: async () => [], latest: () => [{ node: 'lb-1', at: 100_000, values }] },
       traffic: {
         recent: (ms) => [
@@ -205,7 +205,7 @@ t.test('a service without a serving node is a critical problem', async (t) => {
     ...ok,
     ...{ name: 'web-1', site: 'berlin', status: 'down', connected: false, member: 'dead' },
   };
-  const [, , found] = await services({ nodes: { views: () => [down], session } }).list();
+  const [, , found] = await services({ nodes: { views: () => [down], ask } }).list();
   t.match(found?.notices, [{ code: 'service-down', severity: 'critical', text: /web-1 \(offline\)/ }]);
 });
 
@@ -273,7 +273,7 @@ t.test('a node that an old agent leaves out of the pool is not shown as serving'
       incarnation: 1,
       since: 0,
     });
-    const { nodes } = await services({ nodes: { views, session }, membership: { member } }).get('web');
+    const { nodes } = await services({ nodes: { views, ask }, membership: { member } }).get('web');
     return nodes.find(({ node }) => node === 'web-9');
   };
   const cut = { svc: 'db:h,+30' };

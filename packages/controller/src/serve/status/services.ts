@@ -13,7 +13,7 @@ import { outsideScope } from '../../changes/scopes/outside-scope.js';
 import type { Reach } from '../../changes/scopes/reach.js';
 import { CutTags } from '../../fleet/nodes/cut-tags.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
-import type { Session } from '../../fleet/nodes/session.js';
+import type { Questions } from '../../fleet/nodes/questions.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
 import type { Alerts } from '../../observe/alerts/alerts.js';
 import type { StatStorage, TrafficStorage } from '../../observe/telemetry/storage.js';
@@ -27,7 +27,7 @@ import { type KnownServices, serviceView } from './service-view.js';
 export interface ServicesComponents {
   readonly manifests: Pick<Manifests, 'content'>;
   readonly rollouts: Pick<Rollouts, 'head'>;
-  readonly nodes: Pick<Nodes, 'views'> & { session(name: string): Pick<Session, 'serviceReport'> };
+  readonly nodes: Pick<Nodes, 'views'> & { ask(name: string): Pick<Questions, 'serviceReport'> };
   readonly membership: Pick<Membership, 'member'>;
   readonly traffic: Pick<TrafficStorage, 'query' | 'recent' | 'receivingSince'>;
   readonly stats: Pick<StatStorage, 'query' | 'latest'>;
@@ -86,7 +86,7 @@ export class Services {
     const { spec, blueprints } = await manifests.content(rollouts.head.latest);
     const definitions = blueprints.get(spec.services[input.name]?.blueprint ?? '')?.reports ?? [];
     return collectReport(input, definitions, service.nodes, async (node, report, timeoutMs) =>
-      nodes.session(node).serviceReport(input.name, report, timeoutMs),
+      nodes.ask(node).serviceReport(input.name, report, timeoutMs),
     );
   }
 

@@ -20,7 +20,7 @@ import { type Proposal, propose } from './propose.js';
 
 export interface AdoptionsComponents {
   readonly clusterName: string;
-  readonly nodes: Pick<Nodes, 'view' | 'session'>;
+  readonly nodes: Pick<Nodes, 'view' | 'ask'>;
   readonly revisions: Pick<Revisions, 'head' | 'record'>;
   readonly planner: Pick<SpecPlanner, 'plan'>;
   readonly specChanges: Pick<SpecChanges, 'apply'>;
@@ -81,7 +81,7 @@ export class Adoptions {
   ): Promise<{ plan: AdoptionPlan; secrets: Proposal['secrets'] }> {
     const { nodes, revisions, vault, clusterName } = this.#parts;
     const node = nodes.view(request.node);
-    const { adoptable, warnings } = select(await nodes.session(node.name).findPrograms(), request);
+    const { adoptable, warnings } = select(await nodes.ask(node.name).findPrograms(), request);
     const basedOn = (await revisions.head()).value.latest;
     const before = basedOn === 0 ? '' : (await revisions.record(basedOn)).spec;
     const base = before || editYaml('', { cluster: clusterName, services: {} });

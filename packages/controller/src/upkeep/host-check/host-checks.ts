@@ -32,7 +32,7 @@ export interface HostChecksComponents {
   readonly config: { readonly grpc: { readonly advertise: readonly string[] } };
   readonly addresses: Pick<CommandAddresses, 'all' | 'others'>;
   readonly membership: Pick<GossipMembership, 'address' | 'pingPacket'>;
-  readonly nodes: Pick<Nodes, 'has' | 'view' | 'views' | 'places' | 'session'>;
+  readonly nodes: Pick<Nodes, 'has' | 'view' | 'views' | 'places' | 'ask'>;
   readonly revisions: Pick<Revisions, 'head'>;
   readonly manifests: Pick<Manifests, 'content'>;
   readonly growth: Pick<GrowthGate, 'limits'>;
@@ -81,7 +81,7 @@ export class HostChecks {
   /** Runs all probes at once. The result of a node that can't be asked is `unknown`. */
   async probe({ probes }: OperationInput<'host.probe'>): Promise<OperationOutput<'host.probe'>> {
     const run = async (from: string, to: string): Promise<ProbeView> =>
-      from === controllerName ? probeHost(to) : this.#parts.nodes.session(from).probe(to);
+      from === controllerName ? probeHost(to) : this.#parts.nodes.ask(from).probe(to);
     return { results: await Promise.all(probes.map(({ from, to }) => run(from, to).catch(() => notProbed))) };
   }
 

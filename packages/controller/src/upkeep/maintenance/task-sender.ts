@@ -30,7 +30,8 @@ export class TaskSender {
     const task = run?.endedAt === null ? this.#taskOf(name, run) : undefined;
     const key = task === undefined ? '' : `${task.id}/${task.stage}`;
     if (key === (this.#sent.get(session) ?? nodes.measured(name)?.tasks?.id ?? '')) return;
-    session.task(task === undefined ? null : signDocument(task, cluster.signingKey.privateKeyPem));
+    const signed = task === undefined ? null : signDocument(task, cluster.signingKey.privateKeyPem);
+    session.outbox.put({ taskOrder: { task: signed } });
     this.#sent.set(session, key);
   }
 

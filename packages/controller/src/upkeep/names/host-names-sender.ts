@@ -59,7 +59,7 @@ export class HostNamesSender {
       const digest = this.#sent.get(session) ?? nodes.hosts.naming(session.node)?.hostsDigest;
       const message = digest === undefined ? undefined : this.#list.messageFor(digest);
       if (message === undefined) continue;
-      session.hostNames(message);
+      session.outbox.request({ hostNames: message });
       this.#sent.set(session, this.#list.digest);
       await nextTurn();
     }

@@ -76,7 +76,7 @@ export class NodeListSender {
       const digest = this.#digestAt(session);
       const message = digest === undefined ? undefined : list.messageFor(digest);
       if (message === undefined) continue;
-      session.nodeList(message);
+      session.outbox.request({ nodeList: message });
       this.#sent.set(session, list.digest);
       await nextTurn();
     }

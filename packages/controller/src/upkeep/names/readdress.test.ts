@@ -15,17 +15,17 @@ const web = {
 /** `there`: how the node does at its new address. `errors`: by step. */
 function scene(there: Partial<NodeView>, errors: Record<string, string> = {}) {
   const steps: string[] = [];
-  const agent = (node: string) => ({
-    node,
+  const ask = {
     address: async ({ step = '' }: AddressRequest) => {
       steps.push(step);
       return { address: next, error: errors[step] ?? '' };
     },
-  });
+  };
+  const sessions = () => ['a', 'lb'].map((node) => ({ node, ask }));
   const before = { address: old, connected: true, status: 'ok', member: 'alive', services: [web] } as const;
   const view = () => (steps.includes('try') ? { ...before, address: next, ...there } : before);
   const parts = {
-    nodes: { view, session: agent, sessions: () => ['a', 'lb'].map(agent), hosts: { naming: () => ({}) } },
+    nodes: { view, ask: () => ask, sessions, hosts: { naming: () => ({}) } },
     membership: { member: () => ({ state: view().member ?? '', address: view().address }) },
   };
   const { signal } = new AbortController();

@@ -1,6 +1,6 @@
 import { isIP, isIPv4, SocketAddress } from 'node:net';
 import { listed, type NodeView, type OperationOutput, plainText, ShoalError } from '@shoal/common';
-import type { Session } from '../../fleet/nodes/session.js';
+import type { Questions } from '../../fleet/nodes/questions.js';
 import { waitUntil } from './wait-until.js';
 
 /** So many nodes try the new address, besides the load balancers that use the node. */
@@ -8,15 +8,15 @@ const witnesses = 16;
 /** The node must work at its new address for `forMs`. Its agent ends the trial by itself after a minute. */
 const trial = { withinMs: 30_000, forMs: 3000 };
 
-type Agent = Pick<Session, 'node' | 'address'>;
+type Agent = Pick<Questions, 'address'>;
 type Seen = Pick<NodeView, 'address' | 'connected' | 'services' | 'status'>;
 
 /** What `readdress` needs. */
 export interface ReaddressComponents {
   readonly nodes: {
     view(name: string): Seen;
-    session(name: string): Agent;
-    sessions(): readonly Agent[];
+    ask(name: string): Agent;
+    sessions(): readonly { readonly node: string; readonly ask: Agent }[];
     readonly hosts: { naming(name: string): unknown };
   };
   readonly membership: {
@@ -38,7 +38,7 @@ export async function readdress(
   const { name, signal } = request;
   const chosen = parseChoice(request.address);
   const before = parts.nodes.view(name);
-  const ask = async (step: string) => parts.nodes.session(name).address({ step, address: chosen });
+  const ask = async (step: string) => parts.nodes.ask(name).address({ step, address: chosen });
   const { address, error } = await ask('check');
   if (error !== '') {
     const message = `${name} can't use ${request.address}: ${plainText(error, 500)}`;
@@ -71,9 +71,9 @@ async function probe({ nodes }: ReaddressComponents, name: string, address: stri
   const others = nodes
     .sessions()
     .filter(({ node }) => node !== name && nodes.hosts.naming(node) !== undefined);
-  const answers = others.map(async (agent, index) => {
-    const { error } = await agent.address({ step: 'probe', node: name, address, always: index < witnesses });
-    return error === '' ? [] : [`${agent.node} ${plainText(error, 200)}`];
+  const answers = others.map(async ({ node, ask }, index) => {
+    const { error } = await ask.address({ step: 'probe', node: name, address, always: index < witnesses });
+    return error === '' ? [] : [`${node} ${plainText(error, 200)}`];
   });
   const problems = (await Promise.all(answers)).flat();
   if (problems.length === 0) return;

@@ -183,7 +183,7 @@ t.test("runs and rollouts wait while the controller's disk is full", { skip: nee
   await startWork();
   fill();
   await finish(agent, 'work');
-  await nodes.session('a').members();
+  await nodes.ask('a').members();
   t.equal(await refusal(maintenance.abort({})), 'controller-disk-full');
   t.equal(taskOf(agent)?.stage, 'work');
   rmSync(filler);
@@ -197,7 +197,7 @@ t.test("runs and rollouts wait while the controller's disk is full", { skip: nee
   await until('the offer', () => agent.report.state === 'CONVERGING');
   fill();
   agent.finish(agent.report.convergingHash ?? '', 2);
-  await nodes.session('a').members();
+  await nodes.ask('a').members();
   t.equal((await rollouts.get(2)).endedAt, null);
   rmSync(filler);
   await ended(controller, 2);

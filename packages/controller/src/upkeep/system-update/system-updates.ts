@@ -65,7 +65,7 @@ export class SystemUpdates {
       );
     const answered = (node: string): number => nodes.measured(node)?.updates?.request ?? 0;
     const request = Math.max(now(), ...asked.map(({ node }) => answered(node) + 1));
-    for (const session of asked) session.checkUpdates(request);
+    for (const session of asked) session.outbox.put({ checkUpdates: request });
     const end = performance.now() + checkMs;
     for (;;) {
       const silent = asked.map(({ node }) => node).filter((node) => answered(node) < request);

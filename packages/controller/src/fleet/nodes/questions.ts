@@ -1,0 +1,158 @@
+import {
+  type AddressRequest,
+  type AddressResult__Output,
+  type AnswersRequest,
+  type AnswersResult__Output,
+  type CheckRequest,
+  type FoundProgram,
+  type Hello__Output,
+  type MemberView,
+  notProbed,
+  type ProbeView,
+  parseRows,
+  probeOutcome,
+  probeTimeoutMs,
+  type ReportValues,
+  ShoalError,
+  type StepDifference__Output,
+  type StepFailure__Output,
+} from '@shoal/common';
+import { parseMembers } from './members-result.js';
+import type { PendingAnswers } from './pending-answers.js';
+
+/** What an agent understands, according to its hello. Older agents lack some. */
+export type Ability = {
+  [K in keyof Hello__Output]-?: true extends Hello__Output[K] ? K : never;
+}[keyof Hello__Output];
+
+/** Time limit for the members of a node, ms. */
+const membersTimeoutMs = 10_000;
+/** Time limit for a copy of the controller's state, ms. */
+const stateCopyTimeoutMs = 10_000;
+/** Time limit for reading the programs of a node, ms. */
+const programsTimeoutMs = 90_000;
+/** Time limit for a step in changing an address, ms. */
+const addressTimeoutMs = 10_000;
+/** Time limit for a repair, ms; packages may have to be installed. */
+const repairTimeoutMs = 600_000;
+
+/** What the controller can ask a connected agent. All throw ShoalError `deadline_exceeded` and `unavailable`. */
+export class Questions {
+  readonly #node: string;
+  readonly #abilities: ReadonlySet<Ability>;
+  readonly #pending: PendingAnswers;
+
+  constructor(node: string, abilities: ReadonlySet<Ability>, pending: PendingAnswers) {
+    this.#node = node;
+    this.#abilities = abilities;
+    this.#pending = pending;
+  }
+
+  /** Returns the copy in the node's last checkpoint; empty if it has none. */
+  async stateCopy(): Promise<Buffer> {
+    const { copy } = await this.#pending.request('stateCopy', stateCopyTimeoutMs, (id) => ({
+      stateCopy: { id },
+    }));
+    return copy;
+  }
+
+  /** Returns whether the node reaches a new host. With an older agent, that is unknown. */
+  async probe(address: string): Promise<ProbeView> {
+    if (!this.#abilities.has('probes')) return notProbed;
+    const { tcp, udp } = await this.#pending.request('probeResult', 2 * probeTimeoutMs, (id) => ({
+      probe: { id, address },
+    }));
+    return { tcp: probeOutcome(tcp), udp: probeOutcome(udp) };
+  }
+
+  /**
+   * Returns what applying the manifest would change on the node.
+   * @throws ShoalError `step_failed`
+   */
+  async check(
+    request: Pick<CheckRequest, 'manifest' | 'secrets' | 'supply'>,
+    timeoutMs: number,
+  ): Promise<readonly StepDifference__Output[]> {
+    const check = await this.#pending.request('checkResult', timeoutMs, (id) => ({
+      check: { id, ...request },
+    }));
+    if (check.error !== '') throw new ShoalError('node-check-failed', check.error);
+    return check.differences;
+  }
+
+  /**
+   * Repairs drift on the node, of one service or (default) of all. Returns the repaired steps.
+   * @throws ShoalError `failed_precondition` if it couldn't start, `step_failed`
+   */
+  async repair(
+    service = '',
+    timeoutMs: number = repairTimeoutMs,
+  ): Promise<readonly { readonly service: string; readonly step: string }[]> {
+    const repair = await this.#pending.request('repairResult', timeoutMs, (id) => ({
+      repair: { id, service },
+    }));
+    if (repair.error !== '') throw new ShoalError('node-repair-refused', repair.error);
+    if (repair.failure !== null) throw repairFailed(this.#node, repair.failure);
+    return repair.repaired;
+  }
+
+  /** Returns the gossip members as the node sees them. */
+  async members(timeoutMs: number = membersTimeoutMs): Promise<readonly MemberView[]> {
+    const answer = await this.#pending.request('membersResult', timeoutMs, (id) => ({ members: { id } }));
+    return parseMembers(answer.membersJson, this.#node);
+  }
+
+  /**
+   * Returns the running programs that can be adopted, with their configuration.
+   * @throws ShoalError `failed_precondition`
+   */
+  async findPrograms(): Promise<readonly FoundProgram[]> {
+    if (!this.#abilities.has('adopts')) {
+      throw new ShoalError(
+        'adoption-agent-too-old',
+        `The agent on ${this.#node} is too old to adopt programs`,
+        { hint: 'Upgrade it first: shoal upgrade' },
+      );
+    }
+    const found = await this.#pending.request('programsResult', programsTimeoutMs, (id) => ({
+      findPrograms: id,
+    }));
+    if (found.error === '') return JSON.parse(found.programsJson) as FoundProgram[];
+    throw new ShoalError('adoption-impossible', `Can't adopt programs on ${this.#node}: ${found.error}`);
+  }
+
+  /**
+   * Returns the rows of a service's report.
+   * @throws ShoalError `step_failed`
+   */
+  async serviceReport(service: string, report: string, timeoutMs: number): Promise<readonly ReportValues[]> {
+    if (!this.#abilities.has('makesReports'))
+      throw new ShoalError('report-failed', 'its agent is too old for reports; upgrade it: shoal upgrade');
+    const rows = await this.#pending.request('serviceReportResult', timeoutMs, (id) => ({
+      serviceReport: { id, service, report },
+    }));
+    if (rows.error !== '') throw new ShoalError('report-failed', rows.error);
+    const parsed = parseRows(rows.rowsJson);
+    if ('fault' in parsed) throw new ShoalError('report-failed', `the agent sent no report: ${parsed.fault}`);
+    return parsed;
+  }
+
+  /** Runs a step in changing a node's address. */
+  address(request: AddressRequest): Promise<Omit<AddressResult__Output, 'id'>> {
+    return this.#pending.request('addressResult', addressTimeoutMs, (id) => ({
+      address: { ...request, id },
+    }));
+  }
+
+  /** Returns how a service has answered lately. */
+  answers(request: AnswersRequest, timeoutMs: number): Promise<AnswersResult__Output> {
+    return this.#pending.request('answersResult', timeoutMs, (id) => ({ answers: { ...request, id } }));
+  }
+}
+
+function repairFailed(node: string, failure: StepFailure__Output): ShoalError {
+  const { service, step, message, output, undone } = failure;
+  const said = output === '' ? '' : `\n${output}`;
+  const after = undone ? 'its changes were undone' : 'not all of its changes could be undone';
+  return new ShoalError('node-repair-failed', `${node}: ${service}/${step}: ${message}; ${after}${said}`);
+}
