@@ -5,7 +5,7 @@ import type { Palette } from './terminal/output/text.js';
 import { jsonLine, palette, writeTo } from './terminal/output/text.js';
 
 /** An error as text: each problem with its position on its own line, then the hint. */
-export function explainError(error: ShoalError, paint: Palette = palette(process.stderr)): string {
+function explainError(error: ShoalError, paint: Palette = palette(process.stderr)): string {
   const problems = error.problems.length === 0 ? error.message : formatProblems(error).trimEnd();
   const hint = error.hint === undefined ? '' : `\n${paint.dim(error.hint)}`;
   return `${paint.bad('error')}: ${problems}${hint}\n`;

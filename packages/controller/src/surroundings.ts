@@ -14,7 +14,7 @@ export function consoleDirectory(): string | undefined {
 }
 
 /** Whether the address (host:port) can only be reached from this host. */
-export function isLoopback(address: string): boolean {
+function isLoopback(address: string): boolean {
   const { host } = parseAddress(address);
   return host === 'localhost' || host === '::1' || /^127\./.test(host);
 }

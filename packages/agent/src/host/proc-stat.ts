@@ -113,7 +113,7 @@ export function isEndedBy(pid: number, signal: NodeJS.Signals): boolean {
 let knownBootId: string | undefined;
 
 /** A random id of the current boot. */
-export function bootId(): string {
+function bootId(): string {
   knownBootId ??= readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim();
   return knownBootId;
 }

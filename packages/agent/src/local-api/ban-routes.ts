@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { setTimeout as pause } from 'node:timers/promises';
 import {
@@ -9,6 +8,7 @@ import {
   isMapping,
   ProtectedNetworks,
   ShoalError,
+  sha256,
 } from '@shoal/common';
 import type { LocalRoutes } from './local-api.js';
 
@@ -54,7 +54,7 @@ function rememberedProtection(surroundings: () => BanSurroundings): () => Protec
       given.members.map(({ name, address }) => `${name} ${address}`).sort(),
       given.services.map(({ params }) => params),
     ];
-    const digest = createHash('sha256').update(JSON.stringify(inputs)).digest('hex').slice(0, 16);
+    const digest = sha256(JSON.stringify(inputs)).slice(0, 16);
     if (digest === last.digest) return last;
     last = {
       digest,

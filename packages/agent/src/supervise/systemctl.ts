@@ -80,7 +80,7 @@ async function askSystemctl(run: RunCommand, unit: string): Promise<UnitState> {
 }
 
 /** Parses `Name=value` lines from systemctl. */
-export function parseUnit(lines: readonly string[]): UnitState {
+function parseUnit(lines: readonly string[]): UnitState {
   const values = new Map(
     lines.map((line) => [line.slice(0, line.indexOf('=')), line.slice(line.indexOf('=') + 1)]),
   );

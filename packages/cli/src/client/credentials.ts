@@ -46,7 +46,7 @@ export function demoCredentialsFile(cwd: string): string {
 /**
  * Files that are searched for credentials, in this order, unless `--credentials` or SHOAL_CREDENTIALS is set.
  */
-export function defaultCredentialFiles(env: NodeJS.ProcessEnv, cwd: string): string[] {
+function defaultCredentialFiles(env: NodeJS.ProcessEnv, cwd: string): string[] {
   return [demoCredentialsFile(cwd), join(configDirectory(env), 'credentials.json'), installedCredentialsFile];
 }
 

@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { sha256 } from '../base/files/sha256.js';
 import { jsonObject } from '../base/text/json-object.js';
 import type { BanRecord } from './ban-list.js';
 import { banLimits, isBannable } from './ban-rules.js';
@@ -58,7 +58,7 @@ export function recordsOf(rows: unknown, now: number, isKnown?: (network: string
 /** The same for equal lists, in any order. */
 export function digestOfBans(records: readonly BanRecord[]): string {
   const lines = records.map((record) => JSON.stringify(rowOf(record))).sort();
-  return createHash('sha256').update(lines.join()).digest('hex').slice(0, 16);
+  return sha256(lines.join()).slice(0, 16);
 }
 
 export function encodeBanMessage(message: BanMessage): Uint8Array {

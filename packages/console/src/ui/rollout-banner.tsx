@@ -8,7 +8,7 @@ import { Link } from './link.js';
 import { Time } from './text.js';
 
 /** The known rollout with the highest revision. */
-export function newestRollout({ rollouts }: ClusterState): RolloutView | undefined {
+function newestRollout({ rollouts }: ClusterState): RolloutView | undefined {
   let newest: RolloutView | undefined;
   for (const rollout of rollouts.values()) {
     if (newest === undefined || rollout.revision > newest.revision) newest = rollout;

@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { sha256 } from '@shoal/common';
 import { decodeJson, getJson, pagesUnder } from '../base/store/json.js';
 import { keys } from '../base/store/keys.js';
 import type { Store } from '../base/store/store.js';
@@ -91,7 +91,7 @@ export class Snapshot extends Map<string, unknown> {
       ...this.under<StoredCertificate>(keys.certificates).map(({ name, version }) => [name, version]),
       ...this.under<KeySet>(keys.keySets).map((set) => ['signing key', set.name, versionOf(set)]),
     ];
-    return createHash('sha256').update(JSON.stringify(decided)).digest('hex');
+    return sha256(JSON.stringify(decided));
   }
 }
 

@@ -1,8 +1,8 @@
 import { readFile, readlink, realpath } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
+import { sha256 } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
 import { statOf } from '../files/disk.js';
-import { sha256 } from '../files/file-digest.js';
 import type { AdoptedFile } from '../model/rendered.js';
 import { decodeFile } from './carried-file.js';
 

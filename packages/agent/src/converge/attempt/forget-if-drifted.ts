@@ -1,7 +1,7 @@
 import { readFile, readlink } from 'node:fs/promises';
+import { sha256 } from '@shoal/common';
 import { digestOfFile, fileAt } from '../adopt/config-files.js';
 import { checksumOf } from '../files/checksum.js';
-import { sha256 } from '../files/file-digest.js';
 import type { RenderedStep } from '../model/rendered.js';
 import type { StateFile } from '../model/state-file.js';
 

@@ -1,8 +1,16 @@
 import type { FileHandle } from 'node:fs/promises';
-import { mkdir, open, readFile, rename, rm } from 'node:fs/promises';
+import { mkdir, open, rename, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import type { GatePolicy, Manifest, TrafficWindow } from '@shoal/common';
-import { diskError, redactTexts, syncDirectory, writeFileAtomic } from '@shoal/common';
+import {
+  diskError,
+  type GatePolicy,
+  type Manifest,
+  readIfExists,
+  redactTexts,
+  syncDirectory,
+  type TrafficWindow,
+  writeFileAtomic,
+} from '@shoal/common';
 import { bucketCount } from '@shoal/common/latency-buckets';
 import type { ProcessIdentity } from '../../host/proc-stat.js';
 import { type Discretion, isConfidential, openly } from '../model/discretion.js';
@@ -133,11 +141,11 @@ export class Journal {
     directory: string,
     privacyOf: (begin: AttemptBegin) => JournalPrivacy = () => nothingPrivate,
   ): Promise<Journal | undefined> {
-    const text = await readText(join(directory, 'attempt.json'));
+    const text = await readIfExists(join(directory, 'attempt.json'));
     if (text === undefined) return undefined;
     const begin = JSON.parse(text) as AttemptBegin;
     const privacy = privacyOf(begin);
-    const entries = parseEntries((await readText(join(directory, 'journal'))) ?? '', privacy.discretion);
+    const entries = parseEntries((await readIfExists(join(directory, 'journal'))) ?? '', privacy.discretion);
     const file = await open(join(directory, 'journal'), 'a', 0o600);
     const journal = new Journal(begin, directory, file, entries, privacy);
     // The next entry ends a torn last line, which is then ignored.
@@ -283,13 +291,4 @@ function lineOf(entry: Entry, { discretion, services }: JournalPrivacy): string 
 
 function redactedFailure(entry: Entry, { redactor }: Discretion): Entry {
   return entry.kind === 'undoing' ? { ...entry, failure: redactTexts(entry.failure, redactor) } : entry;
-}
-
-async function readText(path: string): Promise<string | undefined> {
-  try {
-    return await readFile(path, 'utf8');
-  } catch (thrown) {
-    if ((thrown as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
-    throw thrown;
-  }
 }

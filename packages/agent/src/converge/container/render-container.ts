@@ -9,9 +9,9 @@ import {
   parseDuration,
   parseImageReference,
   plainAddress,
+  sha256,
 } from '@shoal/common';
 import type { ProcessSpec } from '../../supervise/supervisor.js';
-import { sha256 } from '../files/file-digest.js';
 import type { RenderedFile, RenderedStep } from '../model/rendered.js';
 import type { TemplateContext } from '../template/context.js';
 import { invalid, secretsDirectory } from './container-settings.js';

@@ -3,8 +3,8 @@ import {
   type ImageReference,
   type PinnedImages,
   type RegistryAccess,
+  sha256,
 } from '@shoal/common';
-import { sha256 } from '../files/file-digest.js';
 import { ownArchitecture } from '../images/podman.js';
 import type { RenderedImage } from '../model/rendered.js';
 

@@ -1,7 +1,6 @@
-import { createHash } from 'node:crypto';
 import type { BigIntStats } from 'node:fs';
-import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
+import { fileSha256 } from '@shoal/common';
 
 /** Identifies the state of a file with a known checksum. */
 interface Known {
@@ -20,9 +19,7 @@ export async function checksumOf(path: string, signal?: AbortSignal): Promise<st
   const identity = identityOf(before);
   const found = known.get(path);
   if (found?.identity === identity) return found.sha256;
-  const hash = createHash('sha256');
-  for await (const chunk of createReadStream(path, { signal })) hash.update(chunk as Buffer);
-  const sha256 = hash.digest('hex');
+  const sha256 = await fileSha256(path, signal);
   known.delete(path);
   if (Date.now() - Number(before.ctimeMs) > settledMs) {
     known.set(path, { identity, sha256 });

@@ -1,5 +1,3 @@
-import { createHash } from 'node:crypto';
-
 /**
  * What `{{ digest }}` renders to at first. A text can't contain its own digest, so the digest is made with
  * this placeholder.
@@ -22,9 +20,4 @@ export function sealDigest(
 ): { readonly content: string; readonly digest: string } {
   const digest = digestOf(text).slice(0, shownCharacters);
   return { content: text.replaceAll(digestPlaceholder, digest), digest };
-}
-
-/** SHA-256 in hex. */
-export function sha256(data: string | Uint8Array): string {
-  return createHash('sha256').update(data).digest('hex');
 }

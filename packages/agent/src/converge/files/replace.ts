@@ -1,9 +1,8 @@
 import { link, lutimes, readFile, readlink, rename, rm, symlink } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { syncDirectory, writeFileAtomic } from '@shoal/common';
+import { sha256, syncDirectory, writeFileAtomic } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
 import { statOf } from './disk.js';
-import { sha256 } from './file-digest.js';
 import { writeStaged } from './write-staged.js';
 
 /** How a file or link was replaced, to restore it. */

@@ -1,6 +1,6 @@
 import { readdir, readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { sha256 } from '../files/file-digest.js';
+import { sha256 } from '@shoal/common';
 import type { Follows, NotifyingFiles, RenderedService } from '../model/rendered.js';
 import type { ConvergeState } from '../model/state.js';
 import type { HostAddresses } from './host-addresses.js';

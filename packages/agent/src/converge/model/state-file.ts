@@ -1,5 +1,4 @@
-import { readFile } from 'node:fs/promises';
-import { redactTexts, ShoalError, writeFileAtomic } from '@shoal/common';
+import { readIfExists, redactTexts, ShoalError, writeFileAtomic } from '@shoal/common';
 import { type Discretion, openly } from './discretion.js';
 import type { ConvergeState, ServiceInForce } from './state.js';
 
@@ -45,14 +44,8 @@ export class StateFile {
   }
 
   async load(): Promise<void> {
-    let text: string;
-    try {
-      text = await readFile(this.#path, 'utf8');
-    } catch (thrown) {
-      if ((thrown as NodeJS.ErrnoException).code === 'ENOENT') return;
-      throw thrown;
-    }
-    this.#state = this.#open(parseState(text, this.#path));
+    const text = await readIfExists(this.#path);
+    if (text !== undefined) this.#state = this.#open(parseState(text, this.#path));
   }
 
   /** Saved when it resolves. On failure the old state stays, also in memory. */

@@ -1,4 +1,4 @@
-import { sha256 } from '../files/file-digest.js';
+import { sha256 } from '@shoal/common';
 import type { RenderedService, RenderedStep } from '../model/rendered.js';
 
 /** Name of the check for conflicts in events, failures and dry runs. */

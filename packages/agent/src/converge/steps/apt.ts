@@ -22,7 +22,7 @@ export const aptEnvironment: Readonly<Record<string, string>> = {
 };
 
 /** Options for every apt-get. Its lock timeout only covers locks taken in this very moment. */
-export const aptOptions: readonly string[] = [
+const aptOptions: readonly string[] = [
   '--yes',
   '--quiet',
   '--option=DPkg::Lock::Timeout=10',

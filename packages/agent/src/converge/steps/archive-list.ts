@@ -71,7 +71,7 @@ function listCommand({ source, format }: RenderedArchive): readonly string[] {
 }
 
 /** `-rw-r--r-- 0/0   3 2026-11-21 18:47:12 "a/b" -> "c"` */
-export function parseTarLine(line: string): ArchiveEntry | undefined {
+function parseTarLine(line: string): ArchiveEntry | undefined {
   const match = /^(\S)\S{9}\S? +\d+\/\d+ +(\d+)(?:,\d+)? +\S+ +\S+ "((?:[^"\\]|\\.)*)"(?: .*)?$/.exec(line);
   if (match === null) return undefined;
   const [, kind = '', bytes, name = ''] = match;
@@ -79,7 +79,7 @@ export function parseTarLine(line: string): ArchiveEntry | undefined {
 }
 
 /** `-rw-r--r--  3.0 unx        3 tx stor 26-Nov-21 18:47 a/b` */
-export function parseZipLine(line: string): ArchiveEntry | undefined {
+function parseZipLine(line: string): ArchiveEntry | undefined {
   const match = /^(\S)\S{5,9} +\d+\.\d+ \S+ +(\d+) \S+ +\S+ \S+ \S+ (.*)$/.exec(line);
   if (match === null) return undefined;
   const [, kind = '', bytes, name = ''] = match;

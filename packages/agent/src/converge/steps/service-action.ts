@@ -1,7 +1,6 @@
-import { canonicalJson } from '@shoal/common';
+import { canonicalJson, sha256 } from '@shoal/common';
 import type { ProcessSpec } from '../../supervise/supervisor.js';
 import { digestOfFile } from '../adopt/config-files.js';
-import { sha256 } from '../files/file-digest.js';
 import type { NotifyingFiles, RenderedService, RenderedStep } from '../model/rendered.js';
 import type { Applied } from '../model/state.js';
 

@@ -1,8 +1,8 @@
 import { userInfo } from 'node:os';
 import type { ManifestService, MemberView, NodeSelector, PoolMemory, TemplateMember } from '@shoal/common';
-import { drainingOfTags, parseAddress, poolMemory, servicesOfTags } from '@shoal/common';
+import { drainingOfTags, parseAddress, poolMemory, servicesOfTags, sha256 } from '@shoal/common';
 import type { SupervisorKind } from '../../host/config.js';
-import { type DigestOf, sha256 } from '../files/file-digest.js';
+import type { DigestOf } from '../files/file-digest.js';
 import type { TemplateFacts } from '../model/facts.js';
 
 /** Key of the function that makes digests of the service's texts. */

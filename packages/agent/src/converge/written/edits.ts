@@ -1,10 +1,9 @@
-import type { Redactor } from '@shoal/common';
+import { type Redactor, sha256 } from '@shoal/common';
 import { digestOfFile, fileAt } from '../adopt/config-files.js';
 import { carriedPaths } from '../adopt/file-changes.js';
 import { keepOriginal } from '../adopt/keep-original.js';
 import type { HostAccess } from '../context/host-access.js';
 import { statOf } from '../files/disk.js';
-import { sha256 } from '../files/file-digest.js';
 import type { AdoptedFile, RenderedStep } from '../model/rendered.js';
 import type { ConvergeState } from '../model/state.js';
 import { privateKeyPattern, secretPaths } from './written-files.js';

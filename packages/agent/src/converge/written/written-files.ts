@@ -1,7 +1,6 @@
-import type { Redactor } from '@shoal/common';
+import { type Redactor, sha256 } from '@shoal/common';
 import { digestOfFile } from '../adopt/config-files.js';
 import { withoutSupplied } from '../certificates/supplied.js';
-import { sha256 } from '../files/file-digest.js';
 import type { RenderedService } from '../model/rendered.js';
 import type { WrittenFiles } from '../model/state.js';
 

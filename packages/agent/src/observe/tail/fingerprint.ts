@@ -1,5 +1,5 @@
-import { createHash } from 'node:crypto';
 import type { FileHandle } from 'node:fs/promises';
+import { sha256 } from '@shoal/common';
 import type { Position } from '../spool/entry.js';
 
 /** How many bytes a digest covers at most. */
@@ -45,7 +45,7 @@ export async function bytesBefore(file: FileHandle, end: number): Promise<Buffer
 
 /** A short hash. */
 export function digest(bytes: Buffer): string {
-  return createHash('sha256').update(bytes).digest('hex').slice(0, 16);
+  return sha256(bytes).slice(0, 16);
 }
 
 /** A test whether a position is from a file that begins with `head`. */

@@ -9,13 +9,13 @@ export type LeaseInput =
   | { readonly kind: 'forget' };
 
 /** How long before a license expires the agent warns, milliseconds. */
-export const licenseWarnMs: number = 7 * 24 * 3600_000;
+const licenseWarnMs: number = 7 * 24 * 3600_000;
 /** How long a node reports `restored` before it is `active`, milliseconds. */
-export const restoredMs: number = 5_000;
+const restoredMs: number = 5_000;
 /**
  * How long pools keep peers without a lease after a late renewal, milliseconds: by then they have returned.
  */
-export const keepMs: number = 60_000;
+const keepMs: number = 60_000;
 
 /** What a node without a lease may use. */
 export const freeGrant: Grant = { tier: freeTier, limits: freeLimits.service };

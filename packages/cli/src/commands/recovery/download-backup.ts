@@ -1,8 +1,6 @@
-import { createHash } from 'node:crypto';
-import { createReadStream } from 'node:fs';
 import { lstat, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type BackupView, messageOf, ShoalError, writeFileAtomic } from '@shoal/common';
+import { type BackupView, fileSha256, messageOf, ShoalError, writeFileAtomic } from '@shoal/common';
 import type { ControllerClient } from '../../client/client.js';
 import type { CommandContext } from '../../terminal/context.js';
 
@@ -41,9 +39,7 @@ export async function downloadBackup(
     const [problem] = messageOf(cause).split(',');
     throw new ShoalError('backup-folder-unusable', `${location} can't be written: ${problem}`, { cause });
   });
-  const hash = createHash('sha256');
-  for await (const part of createReadStream(location)) hash.update(part);
-  const sha256 = hash.digest('hex');
+  const sha256 = await fileSha256(location);
   if (received.backup?.sha256 !== sha256) {
     throw new ShoalError('backup-damaged', `${location} differs from what the controller sent`, {
       hint: 'Check the disk, and make another backup.',

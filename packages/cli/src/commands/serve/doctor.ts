@@ -1,4 +1,4 @@
-import { capitalized, errorStatus } from '@shoal/common';
+import { capitalized, counted, errorStatus } from '@shoal/common';
 import type { Command } from 'commander';
 import { supportBundle } from '../../tasks/doctor/bundle.js';
 import type { Check, Examination } from '../../tasks/doctor/check.js';
@@ -32,8 +32,7 @@ function reportText({ checks, problems, warnings }: DoctorReport, paint: Palette
     const lines = checks.filter((check) => check.scope === scope).map((check) => checkText(check, paint));
     return `${paint.bold(capitalized(scope))}\n${lines.join('')}\n`;
   });
-  const count = (number: number, word: string) => `${number} ${word}${number === 1 ? '' : 's'}`;
-  return `${sections.join('')}${count(problems, 'problem')}, ${count(warnings, 'warning')}\n`;
+  return `${sections.join('')}${counted(problems, 'problem')}, ${counted(warnings, 'warning')}\n`;
 }
 
 async function doctor(context: CommandContext, flags: DoctorFlags): Promise<void> {

@@ -5,7 +5,7 @@ import { builtinBlueprintsDir } from '@shoal/common';
 const installed = '/usr/share/doc/shoal/docs/schemas';
 
 /** The directory of the JSON Schemas for editors: of the installed package, or of the repository. */
-export function schemasDir(): string {
+function schemasDir(): string {
   return existsSync(installed) ? installed : join(dirname(builtinBlueprintsDir()), 'docs', 'schemas');
 }
 

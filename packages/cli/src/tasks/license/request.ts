@@ -7,8 +7,7 @@ import {
   defaultWarnDays,
   didYouMean,
   documentOfValue,
-  durationExpected,
-  durationPattern,
+  durationSchema,
   formatPath,
   type JsonSchema,
   type License,
@@ -54,7 +53,6 @@ const count: JsonSchema = {
   anyOf: [{ type: 'integer', minimum: 1, maximum: 1_000_000 }, { enum: ['unlimited', null] }],
   expected: 'a whole number of at least 1, or "unlimited"',
 };
-const duration: JsonSchema = { type: 'string', pattern: durationPattern, expected: durationExpected };
 const timeExpected = 'a date such as 2027-03-01 (midnight UTC) or a time such as 2027-03-01T12:00:00Z';
 const time: JsonSchema = {
   type: 'string',
@@ -78,9 +76,9 @@ const validator = compileSchema<LicenseRequest>({
     },
     notBefore: time,
     expires: time,
-    validFor: duration,
-    grace: duration,
-    lease: duration,
+    validFor: durationSchema,
+    grace: durationSchema,
+    lease: durationSchema,
     warnDays,
   },
 });

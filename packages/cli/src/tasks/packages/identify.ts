@@ -5,9 +5,9 @@ import { stat } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { buffer, text } from 'node:stream/consumers';
 import {
+  fileSha256,
   isStoredPackage,
   type Platform,
-  packageChecksum,
   parsePackageFileName,
   ShoalError,
   type StoredPackage,
@@ -38,7 +38,7 @@ export async function identify(copy: string, original: string, platform: Platfor
     start.toString('hex', 0, 4) === rpm.magic
       ? identifyRpm(start, bytes, original)
       : await identifyDeb(copy, original, platform);
-  const stored = { ...identity, bytes, sha256: await packageChecksum(copy) };
+  const stored = { ...identity, bytes, sha256: await fileSha256(copy) };
   if (!isStoredPackage(stored)) throw invalidPackage(original, 'has an invalid name, version or processor');
   return stored;
 }

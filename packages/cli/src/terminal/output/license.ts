@@ -1,4 +1,5 @@
 import {
+  counted,
   type InstalledLicenseView,
   type LicenseView,
   type LimitUseView,
@@ -123,8 +124,8 @@ function nowInForceText(before: LicenseView, after: LicenseView): string {
   const { sites, nodes, service } = limits;
   const { requestsPerSecond: rate } = service;
   const allowed = [
-    ...(sites.limit === null ? [] : [`${sites.limit} site${sites.limit === 1 ? '' : 's'}`]),
-    ...(nodes.limit === null ? [] : [`${nodes.limit} node${nodes.limit === 1 ? '' : 's'}`]),
+    ...(sites.limit === null ? [] : [counted(sites.limit, 'site')]),
+    ...(nodes.limit === null ? [] : [counted(nodes.limit, 'node')]),
     ...(rate === undefined ? [] : [`${rate} requests/s per node and service`]),
   ];
   return `the ${tier} tier ${was ? 'now' : 'still'} applies: ${allowed.join(', ')}`;

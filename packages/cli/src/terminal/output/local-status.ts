@@ -1,5 +1,5 @@
 import type { AgentStatus } from '@shoal/agent';
-import { retryText } from '@shoal/common';
+import { counted, retryText } from '@shoal/common';
 import type { Palette } from './text.js';
 import { lasting, left, localTime, printable, shortHash } from './text.js';
 
@@ -102,7 +102,7 @@ function membersLines({ mode, members, pools }: AgentStatus, paint: Palette): [s
     members === null
       ? paint.warn('not in the gossip cluster')
       : counts.map(([state, n]) => `${n} ${state}`).join(', ');
-  const nodes = `${pools.nodes} node${pools.nodes === 1 ? '' : 's'}`;
+  const nodes = counted(pools.nodes, 'node');
   const kept =
     pools.state === 'frozen'
       ? paint.warn(`frozen: load balancers here keep the last known ${nodes}`)
@@ -132,9 +132,7 @@ function warningsOf({ lease, report, spool }: AgentStatus): string[] {
     if (health === 'unhealthy') warnings.push(`${service} is unhealthy${detail === '' ? '' : `: ${detail}`}`);
   const drifts = report.drifts?.found?.length ?? 0;
   if (drifts > 0)
-    warnings.push(
-      `configuration drift in ${drifts} step${drifts === 1 ? '' : 's'}. For details: shoal drift`,
-    );
+    warnings.push(`configuration drift in ${counted(drifts, 'step')}. For details: shoal drift`);
   if (spool?.hasRoom === false)
     warnings.push('the log spool is full: reading logs is paused until the controller accepts some');
   return warnings;

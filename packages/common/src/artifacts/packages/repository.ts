@@ -1,5 +1,3 @@
-import { createHash } from 'node:crypto';
-import { createReadStream } from 'node:fs';
 import { join } from 'node:path';
 import { ShoalError } from '../../base/errors/shoal-error.js';
 import { readJsonList } from '../../base/files/read-json-list.js';
@@ -61,11 +59,4 @@ export function parsePackageFileName(
   if (name === undefined) return undefined;
   const format = file.endsWith('.deb') ? 'deb' : 'rpm';
   return { name, version, architecture: debianArchitecture(architecture), format };
-}
-
-/** The SHA-256 of a file of any size, in hex. */
-export async function packageChecksum(path: string): Promise<string> {
-  const hash = createHash('sha256');
-  for await (const chunk of createReadStream(path)) hash.update(chunk as Buffer);
-  return hash.digest('hex');
 }

@@ -1,9 +1,10 @@
-import { createHash, createPublicKey } from 'node:crypto';
+import { createPublicKey } from 'node:crypto';
 import { mkdir } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { messageOf } from '../../base/errors/message-of.js';
 import { ShoalError } from '../../base/errors/shoal-error.js';
 import { readJsonList } from '../../base/files/read-json-list.js';
+import { sha256 } from '../../base/files/sha256.js';
 import { writeFileAtomic } from '../../base/files/write-file-atomic.js';
 
 /** The public keys whose packages this host accepts: a JSON list of PEM texts. Only root can change it. */
@@ -27,7 +28,7 @@ export function publicPackageKey(pem: string): string | undefined {
 
 /** 16 hexadecimal digits that name a key from `publicPackageKey`. */
 export function packageKeyId(publicKeyPem: string): string {
-  return createHash('sha256').update(publicKeyPem).digest('hex').slice(0, 16);
+  return sha256(publicKeyPem).slice(0, 16);
 }
 
 /**

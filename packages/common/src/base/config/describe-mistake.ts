@@ -113,7 +113,7 @@ function countExpectation(keyword: string, limit: unknown): string {
 }
 
 /** Describes a found value by its type and, if it is short and not secret, the value itself. */
-export function describeFound(value: unknown, path: DocumentPath): string {
+function describeFound(value: unknown, path: DocumentPath): string {
   if (value === null || value === undefined) return 'nothing';
   if (Array.isArray(value)) return value.length === 0 ? 'an empty list' : 'a list';
   if (typeof value === 'object') return 'a mapping';

@@ -1,4 +1,5 @@
 import { ShoalError } from '../errors/shoal-error.js';
+import type { JsonSchema } from './validator.js';
 
 const unitMs: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 };
 
@@ -7,6 +8,13 @@ export const durationPattern: string = '^([0-9]+(\\.[0-9]+)?(ms|s|m|h|d))+$';
 
 /** Describes a valid duration in error messages. */
 export const durationExpected: string = 'a length of time such as 500ms, 10s, 5m, 24h or 7d';
+
+/** The JSON Schema of a duration. */
+export const durationSchema: JsonSchema = {
+  type: 'string',
+  pattern: durationPattern,
+  expected: durationExpected,
+};
 
 /**
  * Parses a duration such as `500ms`, `10s`, `1h30m` or `7d` to milliseconds. Throws `invalid_input` for other

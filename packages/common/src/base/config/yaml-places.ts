@@ -85,7 +85,7 @@ function oddityOf(text: string, isPlain: boolean): string | undefined {
 }
 
 /** The offset at which a node begins. */
-export function startOf(node: unknown): number | undefined {
+function startOf(node: unknown): number | undefined {
   return (node as Node | null | undefined)?.range?.[0];
 }
 

@@ -3,3 +3,8 @@ export function listed(texts: readonly string[], most: number, separator = ', ')
   const shown = texts.slice(0, most).join(separator);
   return texts.length > most ? `${shown} and ${texts.length - most} more` : shown;
 }
+
+/** A number with its noun: `1 node`, `2 nodes`. */
+export function counted(count: number, noun: string): string {
+  return `${count} ${noun}${count === 1 ? '' : 's'}`;
+}

@@ -32,7 +32,7 @@ export function leapHoldMs(termMs: number): number {
 }
 
 /** How far the wall clock can be off before that is reported, for a term of `termMs`; in ms. */
-export function clockToleranceMs(termMs: number): number {
+function clockToleranceMs(termMs: number): number {
   return Math.min(slackMs, termMs / 24);
 }
 

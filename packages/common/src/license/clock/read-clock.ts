@@ -1,5 +1,6 @@
-import { createHash, randomUUID } from 'node:crypto';
+import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
+import { sha256 } from '../../base/files/sha256.js';
 import type { ClockReading } from './trusted-clock.js';
 
 /**
@@ -39,7 +40,7 @@ export function readClock(sources: ClockSources = linux): ClockReading {
 /** A hash, because machine-id(5) says that the id itself must stay on the host. */
 function hostId(machineId: string): string | undefined {
   if (machineId === '') return undefined;
-  return createHash('sha256').update(`shoal clock ${machineId}`).digest('hex').slice(0, 32);
+  return sha256(`shoal clock ${machineId}`).slice(0, 32);
 }
 
 function read(file: string): string {

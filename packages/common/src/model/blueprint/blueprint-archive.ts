@@ -1,15 +1,14 @@
 import { readFile, stat } from 'node:fs/promises';
 import { gunzipSync } from 'node:zlib';
 import { ShoalError } from '../../base/errors/shoal-error.js';
-import type { BlueprintFiles } from './blueprint-files.js';
 import {
+  type BlueprintFiles,
   blueprintFile,
   blueprintFilesOf,
-  blueprintLimits,
   blueprintText,
   isBlueprintPath,
-  largeFilesHint,
   templatesFolder,
+  tooLarge,
 } from './blueprint-files.js';
 import type { TarEntry } from './tar.js';
 import { readTar } from './tar.js';
@@ -28,7 +27,7 @@ export async function readBlueprintArchive(path: string): Promise<BlueprintFiles
     if (cause.code !== 'ENOENT') throw cause;
     throw new ShoalError('file-not-found', `${path} doesn't exist`, { cause });
   });
-  if (found.size > maxPacked) throw tooLargeArchive(path);
+  if (found.size > maxPacked) throw tooLarge(path);
   return unpackBlueprint(await readFile(path), path);
 }
 
@@ -39,7 +38,7 @@ export async function readBlueprintArchive(path: string): Promise<BlueprintFiles
  * limit is exceeded.
  */
 export function unpackBlueprint(archive: Uint8Array, place: string): BlueprintFiles {
-  if (archive.length > maxPacked) throw tooLargeArchive(place);
+  if (archive.length > maxPacked) throw tooLarge(place);
   const entries = readTar(gunzip(archive, place), place, maxEntries);
   const files = new Map<string, TarEntry>();
   for (const entry of entries) {
@@ -63,7 +62,7 @@ function gunzip(archive: Uint8Array, place: string): Uint8Array {
     return gunzipSync(archive, { maxOutputLength: maxUnpacked });
   } catch (cause) {
     const { code } = cause as NodeJS.ErrnoException;
-    if (code === 'ERR_BUFFER_TOO_LARGE') throw tooLargeArchive(place);
+    if (code === 'ERR_BUFFER_TOO_LARGE') throw tooLarge(place);
     throw new ShoalError('blueprint-archive-corrupt', `${place}: not a gzipped tar archive`, { cause });
   }
 }
@@ -95,9 +94,4 @@ function rootOf(paths: readonly string[], place: string): string {
   const what = first === undefined ? `no ${blueprintFile}` : `several: ${found.join(', ')}`;
   const expected = `expected ${blueprintFile} and ${templatesFolder}/, or one folder with these`;
   throw new ShoalError('blueprint-layout-invalid', `${place}: ${what}; ${expected}`);
-}
-
-function tooLargeArchive(place: string): ShoalError {
-  const message = `${place} is too large; a blueprint can have at most ${blueprintLimits.bytes} bytes in total`;
-  return new ShoalError('blueprint-too-large', message, { hint: largeFilesHint });
 }

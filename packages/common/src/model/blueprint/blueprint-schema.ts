@@ -1,6 +1,7 @@
+import { durationSchema } from '../../base/config/duration.js';
 import type { JsonSchema } from '../../base/config/validator.js';
 import { containerSchema } from '../containers/container-schema.js';
-import { command, duration, environment, identifier, stepSchema } from './step-schema.js';
+import { command, environment, identifier, stepSchema } from './step-schema.js';
 
 const text: JsonSchema = { type: 'string', minLength: 1 };
 
@@ -34,7 +35,7 @@ const process: JsonSchema = {
     environment,
     reloadSignal: { type: 'string', enum: ['SIGHUP', 'SIGUSR1', 'SIGUSR2'] },
     stopSignal: { type: 'string', enum: ['SIGTERM', 'SIGQUIT', 'SIGINT'] },
-    stopTimeout: duration,
+    stopTimeout: durationSchema,
   },
   additionalProperties: false,
 };
@@ -76,11 +77,11 @@ const health: JsonSchema = {
   properties: {
     url: text,
     probes: { type: 'array', items: text, maxItems: 20 },
-    interval: duration,
-    timeout: duration,
-    healthyFor: duration,
+    interval: durationSchema,
+    timeout: durationSchema,
+    healthyFor: durationSchema,
     provedByTraffic: { type: 'boolean' },
-    deadline: duration,
+    deadline: durationSchema,
   },
   required: ['url'],
   additionalProperties: false,
@@ -90,9 +91,9 @@ const drain: JsonSchema = {
   type: 'object',
   properties: {
     on: { type: 'string', enum: ['restart', 'change'] },
-    quiet: duration,
-    settle: duration,
-    timeout: duration,
+    quiet: durationSchema,
+    settle: durationSchema,
+    timeout: durationSchema,
     handOver: command,
     guards: { type: 'string', minLength: 1 },
   },
@@ -154,7 +155,7 @@ const report: JsonSchema = {
     description: text,
     command,
     from: { type: 'string', enum: ['each', 'one'] },
-    timeout: duration,
+    timeout: durationSchema,
   },
   required: ['name', 'description', 'command'],
   additionalProperties: false,

@@ -1,6 +1,6 @@
-import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { sha256 } from '../../base/files/sha256.js';
 import { builtinBlueprintsDir } from './blueprint-directory.js';
 import type { BlueprintFiles } from './blueprint-files.js';
 import type { LoadedBlueprint } from './blueprint-set.js';
@@ -30,7 +30,7 @@ export async function parseFolder(files: BlueprintFiles): Promise<LoadedBlueprin
 /** SHA-256 (hex) of the texts, which doesn't depend on their place. */
 export function digestOfTexts({ texts }: Pick<BlueprintFiles, 'texts'>): string {
   const sorted = [...texts].sort(([a], [b]) => (a < b ? -1 : 1));
-  return createHash('sha256').update(JSON.stringify(sorted)).digest('hex');
+  return sha256(JSON.stringify(sorted));
 }
 
 async function readChecked(path: string): Promise<CheckedBlueprints> {

@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto';
 import { didYouMean } from '../../base/config/nearest.js';
 import { validationProblems } from '../../base/config/validate.js';
 import type { Validator } from '../../base/config/validator.js';
@@ -8,6 +7,7 @@ import { parseYaml } from '../../base/config/yaml-document.js';
 import { problemsError } from '../../base/errors/problems.js';
 import type { Problem } from '../../base/errors/shoal-error.js';
 import { ShoalError } from '../../base/errors/shoal-error.js';
+import { sha256 } from '../../base/files/sha256.js';
 import { canonicalJson } from '../../wire/identity/canonical-json.js';
 import { checkTemplate } from '../template/render-template.js';
 import type { Blueprint } from './blueprint.js';
@@ -116,8 +116,7 @@ const hashes = new WeakMap<LoadedBlueprint, string>();
 export function blueprintHash(blueprint: LoadedBlueprint): string {
   let hash = hashes.get(blueprint);
   if (hash === undefined) {
-    const content = canonicalJson({ ...blueprint, directory: '' });
-    hash = createHash('sha256').update(content).digest('hex');
+    hash = sha256(canonicalJson({ ...blueprint, directory: '' }));
     hashes.set(blueprint, hash);
   }
   return hash;

@@ -1,4 +1,4 @@
-import { durationExpected, durationPattern } from '../../base/config/duration.js';
+import { durationSchema } from '../../base/config/duration.js';
 import type { JsonSchema } from '../../base/config/validator.js';
 import { adoptablePrograms } from '../adoption/found-program.js';
 import { ownerPattern } from './step.js';
@@ -8,8 +8,6 @@ const text: JsonSchema = { type: 'string', minLength: 1 };
 export const command: JsonSchema = { type: 'array', items: { type: 'string' }, minItems: 1 };
 /** Environment variables. */
 export const environment: JsonSchema = { type: 'object', additionalProperties: { type: 'string' } };
-/** A length of time. */
-export const duration: JsonSchema = { type: 'string', pattern: durationPattern, expected: durationExpected };
 
 const path: JsonSchema = {
   type: 'string',
@@ -53,7 +51,7 @@ function step(type: string, properties: JsonSchema, required: readonly string[])
       type: { type: 'string', const: type },
       id: identifier,
       when: text,
-      timeout: duration,
+      timeout: durationSchema,
       ...properties,
     },
     required: ['type', 'id', ...required],
@@ -148,7 +146,7 @@ const wait: JsonSchema = {
   },
   url: text,
   command,
-  interval: duration,
+  interval: durationSchema,
 };
 
 const systemPackage: JsonSchema = {

@@ -8,7 +8,7 @@ import type { PlacedReference } from '../secrets/references.js';
 import type { Params, Spec } from '../spec/spec.js';
 
 /** Whether a value has the form `{ certificate: NAME }`. Only its place makes it a reference. */
-export function isCertificateReference(value: unknown): value is { readonly certificate: string } {
+function isCertificateReference(value: unknown): value is { readonly certificate: string } {
   return isMapping(value) && Object.keys(value).length === 1 && typeof value['certificate'] === 'string';
 }
 

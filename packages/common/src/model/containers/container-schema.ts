@@ -1,6 +1,6 @@
+import { durationSchema } from '../../base/config/duration.js';
 import { findMistakes } from '../../base/config/schema-mistakes.js';
 import { compileSchema, type JsonSchema } from '../../base/config/validator.js';
-import { duration } from '../blueprint/step-schema.js';
 import type { ContainerSettings } from './container.js';
 
 const matching = (pattern: string, expected: string): JsonSchema => ({ type: 'string', pattern, expected });
@@ -59,11 +59,11 @@ const settings = {
   pids: { type: 'integer', minimum: 16, maximum: 4_194_304 },
   readOnly: flag,
   healthCommand: words,
-  startTimeout: duration,
+  startTimeout: durationSchema,
   reloadCheck: words,
   reloadSignal: { type: 'string', enum: ['SIGHUP', 'SIGUSR1', 'SIGUSR2'] },
   stopSignal: { type: 'string', enum: ['SIGTERM', 'SIGQUIT', 'SIGINT', 'SIGUSR1', 'SIGUSR2', 'SIGWINCH'] },
-  stopTimeout: duration,
+  stopTimeout: durationSchema,
 } satisfies Record<keyof ContainerSettings, JsonSchema>;
 
 /** The same shape, with a template allowed in place of any value. */

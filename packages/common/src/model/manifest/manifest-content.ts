@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { sha256 } from '../../base/files/sha256.js';
 import { canonicalJson } from '../../wire/identity/canonical-json.js';
 import type { Manifest } from './manifest.js';
 
@@ -12,7 +12,7 @@ export function manifestContent({ format, services }: Manifest): string {
 
 /** The hash of a manifest's content, or of a spec's text: SHA-256, hex. */
 export function contentHash(content: string | Uint8Array): string {
-  return createHash('sha256').update(content).digest('hex');
+  return sha256(content);
 }
 
 function contentHead({ format }: Manifest): string {

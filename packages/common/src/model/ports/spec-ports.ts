@@ -101,7 +101,7 @@ export function textsOfPort({ port, address = '', when }: PortDefinition): reado
  * The root names of all variables in these texts, including those used indirectly through the blueprint's
  * `variables`.
  */
-export async function usedNames(
+async function usedNames(
   texts: readonly string[],
   variables: Readonly<Record<string, string>>,
 ): Promise<ReadonlySet<string>> {

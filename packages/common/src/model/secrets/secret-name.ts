@@ -15,7 +15,7 @@ export const longestSecret: number = 512 * 1024;
  * Minimum length of a value, in characters. Redacting shorter ones would damage other text and make them easy
  * to guess.
  */
-export const shortestSecret = 4;
+const shortestSecret = 4;
 
 /** Throws `invalid_input` if this isn't a valid secret name. */
 export function validateSecretName(name: string): void {

@@ -1,9 +1,8 @@
-import { durationExpected, durationPattern } from '../../base/config/duration.js';
+import { durationExpected, durationPattern, durationSchema } from '../../base/config/duration.js';
 import type { JsonSchema } from '../../base/config/validator.js';
 import { nodeNameExpected, nodeNamePattern } from '../../wire/identity/node-name.js';
 import type { RolloutStrategy } from './spec.js';
 
-const duration: JsonSchema = { type: 'string', pattern: durationPattern, expected: durationExpected };
 const share = '^([1-9][0-9]?|100)%$';
 
 const nodeCount: JsonSchema = {
@@ -62,13 +61,13 @@ export const rolloutSchema: JsonSchema = {
     },
     maxUnavailable: nodeCount,
     order: { type: 'array', items: { type: 'string', minLength: 1 }, uniqueItems: true },
-    nodeDeadline: duration,
-    deadline: duration,
+    nodeDeadline: durationSchema,
+    deadline: durationSchema,
     onFailure: { type: 'string', enum: ['undo', 'stop'] },
     gate: {
       type: 'object',
       properties: {
-        observe: duration,
+        observe: durationSchema,
         maxErrorRateIncrease: { type: 'number', minimum: 0, maximum: 1 },
         maxLatencyIncrease: { type: 'number', minimum: 0 },
         minRequests: { type: 'integer', minimum: 1 },
@@ -86,7 +85,7 @@ export const rolloutSchema: JsonSchema = {
       },
       additionalProperties: false,
     },
-    watch: duration,
+    watch: durationSchema,
   },
   additionalProperties: false,
 };

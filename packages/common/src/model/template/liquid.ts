@@ -1,6 +1,7 @@
 import type { Context, Emitter, Liquid, Template } from 'liquidjs';
 import { isMapping } from '../../base/config/is-mapping.js';
 import { meantOrKnown } from '../../base/config/nearest.js';
+import { inTurns } from '../../base/time/steps.js';
 import { runInSlices } from './run-in-slices.js';
 import { servingFilter } from './serving-filter.js';
 import { textsFilter } from './texts-filter.js';
@@ -97,7 +98,7 @@ export async function renderParsed(
   const output = new LimitedOutput();
   // The library's own limit uses elapsed time, which also depends on other processes.
   const work = engine.renderer.renderTemplates(templates, scope, output) as Generator;
-  await runInSlices(work, maxRenderMs, () => new Error('template render limit exceeded'));
+  await inTurns(runInSlices(work, maxRenderMs, () => new Error('template render limit exceeded')));
   return output.buffer;
 }
 

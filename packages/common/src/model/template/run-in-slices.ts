@@ -1,4 +1,4 @@
-import { setImmediate as pause } from 'node:timers/promises';
+import type { Steps } from '../../base/time/steps.js';
 
 /** How long the work may keep the process from other tasks, in ms. */
 const sliceMs = 20;
@@ -8,11 +8,10 @@ const stepsPerLook = 256;
 type Task = Generator<unknown, unknown, unknown>;
 
 /**
- * Runs a generator that yields other generators to get their results, as LiquidJS does. Long work pauses
- * regularly, so that the process keeps answering. After `mostMs` of its own processor time, `tooSlow()` is
- * thrown inside the work.
+ * Runs a generator that yields other generators to get their results, as LiquidJS does, in steps for `inTurns`.
+ * After `mostMs` of its own processor time, `tooSlow()` is thrown inside the work.
  */
-export async function runInSlices(work: Task, mostMs: number, tooSlow: () => Error): Promise<void> {
+export function* runInSlices(work: Task, mostMs: number, tooSlow: () => Error): Steps<void> {
   const stack = [work];
   const slice = { began: performance.now(), cpu: process.cpuUsage() };
   let usedMs = 0;
@@ -22,7 +21,7 @@ export async function runInSlices(work: Task, mostMs: number, tooSlow: () => Err
     if (step % stepsPerLook === 0 && !isThrown && performance.now() - slice.began >= sliceMs) {
       const { user, system } = process.cpuUsage(slice.cpu);
       usedMs += (user + system) / 1000;
-      await pause();
+      yield;
       slice.began = performance.now();
       slice.cpu = process.cpuUsage();
       if (usedMs >= mostMs) [value, isThrown] = [tooSlow(), true];

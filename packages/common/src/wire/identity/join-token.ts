@@ -1,6 +1,6 @@
-import { createHash } from 'node:crypto';
 import type { ErrorReason } from '../../base/errors/reasons.js';
 import { ShoalError } from '../../base/errors/shoal-error.js';
+import { sha256 } from '../../base/files/sha256.js';
 
 /** The content of a join token. */
 export interface JoinToken {
@@ -61,11 +61,11 @@ export function parseJoinToken(text: string, command = 'shoal token create'): Jo
  * The secret must have at least 128 random bits.
  */
 export function hashSecret(secret: string): string {
-  return createHash('sha256').update(secret).digest('hex');
+  return sha256(secret);
 }
 
 function checksumOf(body: string): string {
-  return createHash('sha256').update(body).digest('hex').slice(0, checksumLength);
+  return sha256(body).slice(0, checksumLength);
 }
 
 function parseFields(payload: string): [string, string, string, string] | undefined {

@@ -30,7 +30,7 @@ export async function clockError(cause: ShoalError, server: string, now: number)
 }
 
 /** Describes which certificate isn't valid at `now`, and by how much. */
-export function describeClock(chain: readonly X509Certificate[], server: string, now: number): string {
+function describeClock(chain: readonly X509Certificate[], server: string, now: number): string {
   const clock = `this host's clock says ${clockTime(now)}`;
   const begins = Math.max(...chain.map(({ validFrom }) => Date.parse(validFrom)));
   const ends = Math.min(...chain.map(({ validTo }) => Date.parse(validTo)));

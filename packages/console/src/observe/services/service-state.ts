@@ -3,7 +3,7 @@ import { compareNames } from '../../data/lib/names.js';
 import { isFailing } from '../traffic/failing.js';
 
 /** How much attention a service needs, most first. */
-export const serviceStates = ['down', 'problem', 'warning', 'changing', 'ok', 'empty'] as const;
+const serviceStates = ['down', 'problem', 'warning', 'changing', 'ok', 'empty'] as const;
 
 export type ServiceState = (typeof serviceStates)[number];
 

@@ -16,7 +16,7 @@ export function failingNow(group: Pick<TrafficGroup, 'points'>, view: Steps): nu
 const minuteMs = 60_000;
 
 /** Requests and share of errors in about the last minute. undefined: the steps are longer than that. */
-export function lastMinute(
+function lastMinute(
   points: readonly TrafficPoint[],
   { stepMs, until }: Steps,
 ): Pick<TrafficPoint, 'requests' | 'errorRate'> | undefined {

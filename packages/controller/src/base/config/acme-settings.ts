@@ -1,8 +1,7 @@
 import {
   addressExpected,
   addressPattern,
-  durationExpected,
-  durationPattern,
+  durationSchema,
   type JsonSchema,
   parseDuration,
   ShoalError,
@@ -45,7 +44,6 @@ export interface AcmeSettings {
 }
 
 const path = { type: 'string', pattern: '^/', expected: 'an absolute path' };
-const duration = { type: 'string', pattern: durationPattern, expected: durationExpected };
 
 const provider = {
   type: 'object',
@@ -62,8 +60,8 @@ const provider = {
     },
     user: { type: 'string', minLength: 1 },
     passwordFile: path,
-    timeout: duration,
-    propagationTimeout: duration,
+    timeout: durationSchema,
+    propagationTimeout: durationSchema,
     resolvers: {
       type: 'array',
       maxItems: 10,

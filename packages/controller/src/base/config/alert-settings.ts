@@ -1,8 +1,7 @@
 import {
   addressExpected,
   addressPattern,
-  durationExpected,
-  durationPattern,
+  durationSchema,
   type JsonSchema,
   parseDuration,
   ShoalError,
@@ -79,7 +78,6 @@ export interface AlertsFile
   readonly receivers: readonly ReceiverFile[];
 }
 
-const duration = { type: 'string', pattern: durationPattern, expected: durationExpected };
 const share = { type: 'number', exclusiveMinimum: 0, maximum: 1 };
 const path = { type: 'string', pattern: '^/', expected: 'an absolute path' };
 /** JSON Schema of an address for HTTP requests. */
@@ -127,12 +125,12 @@ export const alertsSchema: JsonSchema = {
   type: 'object',
   additionalProperties: false,
   properties: {
-    after: duration,
-    repeat: duration,
+    after: durationSchema,
+    repeat: durationSchema,
     errorRate: share,
     minRequests: { type: 'integer', minimum: 1 },
     latencyFactor: { type: 'number', exclusiveMinimum: 1 },
-    latencyFloor: duration,
+    latencyFloor: durationSchema,
     diskUsed: share,
     memoryUsed: share,
     console: httpUrlSchema,

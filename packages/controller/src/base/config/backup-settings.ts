@@ -1,4 +1,4 @@
-import { durationExpected, durationPattern, type JsonSchema, parseDuration, ShoalError } from '@shoal/common';
+import { durationSchema, type JsonSchema, parseDuration, ShoalError } from '@shoal/common';
 
 /** A bucket of S3-compatible storage. */
 export interface S3Settings {
@@ -50,7 +50,7 @@ export const backupSchema: JsonSchema = {
         secretKeyFile: path,
       },
     },
-    every: { type: 'string', pattern: durationPattern, expected: durationExpected },
+    every: durationSchema,
     keep: { type: 'integer', minimum: 1, maximum: 10_000 },
   },
 };

@@ -1,6 +1,5 @@
 import {
-  durationExpected,
-  durationPattern,
+  durationSchema,
   type JsonSchema,
   parseDuration,
   parseSize,
@@ -85,7 +84,7 @@ export const exportSchema: JsonSchema = {
       send: { type: 'array', minItems: 1, uniqueItems: true, items: { enum: ['logs', 'metrics'] } },
       services: names,
       sources: names,
-      interval: { type: 'string', pattern: durationPattern, expected: durationExpected },
+      interval: durationSchema,
       spool: sizeSchema,
       labels: {
         type: 'object',

@@ -1,6 +1,5 @@
 import {
-  durationExpected,
-  durationPattern,
+  durationSchema,
   type JsonSchema,
   parseDuration,
   type Role,
@@ -49,7 +48,6 @@ export interface SsoFile extends Partial<Omit<SsoSettings, 'gracePeriodMs' | 'ch
 
 const text = { type: 'string', minLength: 1 };
 const path = { type: 'string', pattern: '^/', expected: 'an absolute path' };
-const duration = { type: 'string', pattern: durationPattern, expected: durationExpected };
 const role = { enum: ['viewer', 'operator', 'admin'] };
 const names = { type: 'array', items: text, minItems: 1, maxItems: 100 };
 
@@ -85,8 +83,8 @@ export const ssoSchema: JsonSchema = {
       },
     },
     defaultRole: role,
-    gracePeriod: duration,
-    checkEvery: duration,
+    gracePeriod: durationSchema,
+    checkEvery: durationSchema,
   },
 };
 

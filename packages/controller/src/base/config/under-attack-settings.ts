@@ -1,4 +1,4 @@
-import { durationExpected, durationPattern, type JsonSchema, parseDuration, ShoalError } from '@shoal/common';
+import { durationSchema, type JsonSchema, parseDuration, ShoalError } from '@shoal/common';
 import { checkUrl, httpUrlSchema, type ReceiverSettings } from './alert-settings.js';
 
 /** A zone at Cloudflare. `api`: without a slash at the end. */
@@ -57,7 +57,6 @@ export interface UnderAttackFile {
   readonly providers: readonly ProviderFile[];
 }
 
-const duration = { type: 'string', pattern: durationPattern, expected: durationExpected };
 const path = { type: 'string', pattern: '^/', expected: 'an absolute path' };
 
 const provider = {
@@ -98,12 +97,12 @@ export const underAttackSchema: JsonSchema = {
       properties: {
         services: { type: 'array', minItems: 1, uniqueItems: true, items: { type: 'string', minLength: 1 } },
         requestsPerSecond: { type: 'integer', minimum: 1 },
-        for: duration,
-        calm: duration,
-        minimum: duration,
+        for: durationSchema,
+        calm: durationSchema,
+        minimum: durationSchema,
       },
     },
-    check: duration,
+    check: durationSchema,
     providers: { type: 'array', minItems: 1, maxItems: 50, items: provider },
   },
 };

@@ -2,7 +2,7 @@ import type { Notice } from '@shoal/common';
 import type { EtcdClient } from './client.js';
 import type { Endpoint } from './endpoint.js';
 import { causeOf, isDenied } from './errors.js';
-import { readMetrics } from './metrics.js';
+import { type MemberMetrics, readMetrics } from './metrics.js';
 import { type EtcdMeasurements, etcdNotices, type MemberHealth } from './notices.js';
 
 /** The state of etcd, and what people should know about it. */
@@ -13,6 +13,7 @@ export interface EtcdHealth extends EtcdMeasurements {
 const timeoutMs = 2000;
 
 type Status = Omit<MemberHealth, 'endpoint' | 'reachable'>;
+type Metrics = (url: string) => Promise<MemberMetrics>;
 
 async function statusOf(endpoint: Endpoint): Promise<Status> {
   const answer = await endpoint.call('Maintenance/Status', {}, timeoutMs, { local: true });
@@ -28,19 +29,19 @@ async function statusOf(endpoint: Endpoint): Promise<Status> {
 }
 
 /** Some versions of etcd show their status only to root. A read proves the quorum, and the metrics have the rest. */
-async function statusByRead(endpoint: Endpoint, { connection, keys }: EtcdClient): Promise<Status> {
+async function statusByRead(endpoint: Endpoint, { keys }: EtcdClient, metrics: Metrics): Promise<Status> {
   const [problem, { leader, version, sizeBytes, quotaBytes }] = await Promise.all([
     endpoint.call('KV/Range', { from: keys.full('health') }, timeoutMs).then(() => null, causeOf),
-    readMetrics(endpoint.url, connection.credentials, timeoutMs),
+    metrics(endpoint.url),
   ]);
   return { leader, version, sizeBytes, full: (sizeBytes ?? 0) >= (quotaBytes ?? Infinity), problem };
 }
 
-async function ask(endpoint: Endpoint, client: EtcdClient): Promise<MemberHealth> {
+async function ask(endpoint: Endpoint, client: EtcdClient, metrics: Metrics): Promise<MemberHealth> {
   try {
     const status = await statusOf(endpoint).catch((thrown: unknown) => {
       if (!isDenied(thrown)) throw thrown;
-      return statusByRead(endpoint, client);
+      return statusByRead(endpoint, client, metrics);
     });
     return { endpoint: endpoint.url, reachable: true, ...status };
   } catch (thrown) {
@@ -61,7 +62,13 @@ export async function health(client: EtcdClient, now: number): Promise<EtcdHealt
   const { connection, writeTimes } = client;
   await connection.reload();
   const { credentials, settings } = connection;
-  const members = await Promise.all(connection.endpoints.map((endpoint) => ask(endpoint, client)));
+  const read = new Map<string, MemberMetrics>();
+  const metrics: Metrics = async (url) => {
+    const found = read.get(url) ?? (await readMetrics(url, credentials, timeoutMs));
+    read.set(url, found);
+    return found;
+  };
+  const members = await Promise.all(connection.endpoints.map((endpoint) => ask(endpoint, client, metrics)));
   const [largest] = members
     .filter(({ reachable }) => reachable)
     .sort((a, b) => (b.sizeBytes ?? 0) - (a.sizeBytes ?? 0));
@@ -69,7 +76,7 @@ export async function health(client: EtcdClient, now: number): Promise<EtcdHealt
     members,
     quorum: members.some(({ problem }) => problem === null),
     sizeBytes: largest?.sizeBytes ?? null,
-    quotaBytes: largest ? (await readMetrics(largest.endpoint, credentials, timeoutMs)).quotaBytes : null,
+    quotaBytes: largest ? (await metrics(largest.endpoint)).quotaBytes : null,
     writeMs: writeTimes.median(performance.now()),
     certificateExpiresAt: credentials.expiresAt ?? null,
   };

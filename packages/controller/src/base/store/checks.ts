@@ -2,10 +2,10 @@ import { ShoalError } from '@shoal/common';
 import type { ListOptions, Transaction } from './store.js';
 
 /** Limits of the `Store` contract, in bytes. */
-export const maximumKeyBytes: number = 1000;
-export const maximumValueBytes: number = 1024 * 1024;
+const maximumKeyBytes: number = 1000;
+const maximumValueBytes: number = 1024 * 1024;
 /** Largest limit of `list`. */
-export const maximumListLimit: number = 10_000;
+const maximumListLimit: number = 10_000;
 const defaultListLimit = 1000;
 
 /** @throws ShoalError `invalid_input` if the key is empty, too long or contains a NUL character */

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
-import { createReadStream } from 'node:fs';
 import {
   archivePath,
+  firstPart,
   formatImageReference,
   type ImageReference,
   imagesDirectory,
@@ -10,12 +10,10 @@ import {
   messageOf,
   type PinnedImage,
   readImages,
+  readParts,
   ShoalError,
   type StoredImage,
 } from '@shoal/common';
-
-/** Small, so that other messages on the connection don't wait for long. */
-const partBytes = 256 * 1024;
 
 /** The archives that `shoal image add` stored on this host. They are read each time, because root changes them. */
 export class ImageArchives {
@@ -55,9 +53,7 @@ export class ImageArchives {
   async part(sha256: string, start: number): Promise<Buffer | undefined> {
     if (!isChecksum(sha256)) return undefined;
     try {
-      const path = archivePath(this.#directory, sha256);
-      for await (const part of createReadStream(path, { start, highWaterMark: partBytes })) return part;
-      return Buffer.alloc(0);
+      return await firstPart(readParts(archivePath(this.#directory, sha256), start));
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
       throw new ShoalError(

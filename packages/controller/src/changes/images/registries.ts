@@ -1,5 +1,4 @@
-import { createHash } from 'node:crypto';
-import { type ImageReference, jsonObject, type RegistryAccess } from '@shoal/common';
+import { type ImageReference, jsonObject, type RegistryAccess, sha256 } from '@shoal/common';
 import type { ProxySettings } from '../../base/config/proxy-settings.js';
 import { isTemporary } from '../../observe/export/destinations/refusal.js';
 import {
@@ -84,7 +83,7 @@ async function readConfig(client: RepositoryClient, digest: string): Promise<Arc
 }
 
 function digestOf(body: Buffer): string {
-  return `sha256:${createHash('sha256').update(body).digest('hex')}`;
+  return `sha256:${sha256(body)}`;
 }
 
 function verify(body: Buffer, digest: string): void {

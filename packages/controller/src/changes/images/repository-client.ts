@@ -6,6 +6,7 @@ import {
   type NamedValue,
   plainText,
 } from '@shoal/common';
+import { basicLogin } from '../../base/outgoing/basic-login.js';
 import type { Answer } from '../../base/outgoing/send.js';
 import { type Challenge, parseChallenge } from './challenge.js';
 import { RegistryError } from './registry-error.js';
@@ -42,9 +43,8 @@ export class RepositoryClient {
     this.#connection = { ...connection, hostname: this.#base.hostname };
     const { username, password = '' } = connection.access;
     if (username === undefined) return;
-    const login = `${username}:${password}`;
-    this.#basicLogin = `Basic ${Buffer.from(login).toString('base64')}`;
-    this.#secrets.push({ name: 'login', value: login });
+    this.#basicLogin = basicLogin(username, password);
+    this.#secrets.push({ name: 'login', value: `${username}:${password}` });
     if (password.trim() !== '') this.#secrets.push({ name: 'password', value: password });
   }
 

@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto';
 import {
   blueprintHash,
   canonicalJson,
@@ -11,6 +10,7 @@ import {
   type ServiceSpec,
   scopeListHas,
   secretReferences,
+  sha256,
   usesProxies,
 } from '@shoal/common';
 import type { NodePlace, RevisionContent } from '../../records/manifests/manifests.js';
@@ -184,7 +184,7 @@ function own<T>(record: Readonly<Record<string, T>> | undefined, name: string): 
 }
 
 function hashOf(value: unknown): string {
-  return createHash('sha256').update(canonicalJson(value)).digest('hex');
+  return sha256(canonicalJson(value));
 }
 
 function isSame(a: unknown, b: unknown): boolean {

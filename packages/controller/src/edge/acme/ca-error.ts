@@ -38,7 +38,7 @@ export function foreignText(text: string): string {
 }
 
 /** The last part of a problem's type; empty if there is none. */
-export function typeOf(problem: CaProblem | undefined): string {
+function typeOf(problem: CaProblem | undefined): string {
   return /^urn:ietf:params:acme:error:(\w+)$/.exec(String(problem?.type))?.[1] ?? '';
 }
 

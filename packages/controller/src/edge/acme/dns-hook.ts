@@ -1,9 +1,8 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { lengthOfTime, messageOf, ShoalError } from '@shoal/common';
-import type { DnsHook, DnsProvider } from '../../base/config/acme-settings.js';
-import { readSecretFile } from '../../base/config/secret-file.js';
-import { postJson } from '../../observe/alerts/delivery/post-json.js';
+import type { DnsProvider } from '../../base/config/acme-settings.js';
+import { postJson } from '../../base/outgoing/post-json.js';
 import { foreignText } from './ca-error.js';
 
 /** A TXT record. The name ends with a dot. */
@@ -24,7 +23,11 @@ export async function callHook(
   try {
     signal.throwIfAborted();
     if ('command' in hook) await runCommand(hook.command, [action, record.fqdn, record.value], signal);
-    else await post(hook, action, record, { proxy, timeoutMs, signal });
+    else {
+      const { url, user = '', passwordFile } = hook;
+      const login = passwordFile === undefined ? undefined : { user, passwordFile };
+      await postJson(`${url.replace(/\/$/, '')}/${action}`, record, { login, proxy, timeoutMs, signal });
+    }
   } catch (error) {
     const why = timeout.aborted ? `it didn't finish within ${lengthOfTime(timeoutMs)}` : messageOf(error);
     throw new ShoalError(
@@ -60,15 +63,4 @@ function killGroup(pid: number): void {
   } catch {
     // It has just ended.
   }
-}
-
-async function post(
-  { url, user, passwordFile }: Extract<DnsHook, { url: string }>,
-  action: string,
-  record: TxtRecord,
-  options: Parameters<typeof postJson>[2],
-): Promise<void> {
-  const basicLogin =
-    passwordFile && Buffer.from(`${user}:${await readSecretFile(passwordFile)}`).toString('base64');
-  await postJson(`${url.replace(/\/$/, '')}/${action}`, record, { ...options, basicLogin });
 }

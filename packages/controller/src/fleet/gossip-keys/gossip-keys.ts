@@ -34,7 +34,7 @@ const gatherMs = 20;
 /**
  * How long the old key is kept after all members use the new one, ms: as long as a gossip stream can take.
  */
-export const defaultSettleMs = 10_000;
+const defaultSettleMs = 10_000;
 
 export interface GossipKeysComponents {
   readonly keyStore: KeyStore;

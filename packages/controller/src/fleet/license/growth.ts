@@ -1,4 +1,4 @@
-import { listed, ShoalError } from '@shoal/common';
+import { counted, listed, ShoalError } from '@shoal/common';
 import type { NodePlace } from '../../records/manifests/manifests.js';
 
 /** The limits of the license in force. */
@@ -61,7 +61,3 @@ function checkSite(node: NodePlace, places: readonly NodePlace[], limits: Growth
 
 /** How many sites a message names. */
 const named = 10;
-
-function counted(count: number, what: string): string {
-  return `${count} ${what}${count === 1 ? '' : 's'}`;
-}

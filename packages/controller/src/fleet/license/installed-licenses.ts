@@ -1,5 +1,4 @@
-import { createHash } from 'node:crypto';
-import { type License, type LicenseSummaryView, ShoalError } from '@shoal/common';
+import { type License, type LicenseSummaryView, ShoalError, sha256 } from '@shoal/common';
 import { listJson, putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import type { Store, Write } from '../../base/store/store.js';
@@ -56,7 +55,7 @@ export function installedWrites(
 
 /** Identifies a license by its text. */
 export function textHash(text: string): string {
-  return createHash('sha256').update(text.trim()).digest('hex').slice(0, 32);
+  return sha256(text.trim()).slice(0, 32);
 }
 
 /**

@@ -1,7 +1,6 @@
-import { createHash } from 'node:crypto';
 import { readFile, realpath } from 'node:fs/promises';
 import { hostname, networkInterfaces } from 'node:os';
-import { type ControllerClaim, formatAddress, isWildcard, parseAddress } from '@shoal/common';
+import { type ControllerClaim, formatAddress, isWildcard, parseAddress, sha256 } from '@shoal/common';
 
 /** The part of a claim that says who and where a controller is. */
 export type Place = Omit<ControllerClaim, 'kind' | 'term' | 'issuedAt'>;
@@ -13,7 +12,7 @@ const maxAddresses = 16;
 export async function holderOf(dataDir: string): Promise<string> {
   const machine = (await readFile('/etc/machine-id', 'utf8').catch(() => '')).trim() || hostname();
   const text = `shoal controller\0${machine}\0${await realpath(dataDir)}`;
-  return createHash('sha256').update(text).digest('hex').slice(0, 32);
+  return sha256(text).slice(0, 32);
 }
 
 /**

@@ -32,7 +32,7 @@ const holdMs = 60_000;
 /** The same for alerts that keep returning: it doubles each time, up to this. */
 const longestHoldMs = 30 * 60_000;
 /** Ended alerts are kept for this long, ms: for receivers that were offline, and to recognize them. */
-export const keepEndedMs = 3_600_000;
+const keepEndedMs = 3_600_000;
 /** Most alerts at once. The others begin when some of these end. */
 const maxAlerts = 500;
 

@@ -19,7 +19,7 @@ const routesMs = 15 * 60_000;
  * The median of the p95 in the parts of the hour, so that a short problem doesn't change it; null if there
  * were requests in less than two parts.
  */
-export function usualLatency({ points }: Pick<TrafficGroup, 'points'>, minRequests: number): number | null {
+function usualLatency({ points }: Pick<TrafficGroup, 'points'>, minRequests: number): number | null {
   const values = points
     .flatMap(({ requests, p95 }) => (p95 === null || requests < minRequests ? [] : [p95]))
     .sort((a, b) => a - b);

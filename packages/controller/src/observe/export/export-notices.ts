@@ -1,4 +1,4 @@
-import { createNotice, formatDuration, type Notice, plainText, utcTime } from '@shoal/common';
+import { counted, createNotice, formatDuration, type Notice, plainText, utcTime } from '@shoal/common';
 import type { SenderState } from './sender.js';
 
 /** How long lost data is reported. */
@@ -25,7 +25,7 @@ export function exportNotices(state: SenderState, now: number): Notice[] {
     add('export-behind', now - backlogMs, `Export of ${data} to ${name} is ${minutes} behind`);
   }
   if (lastDrop !== undefined && now - lastDrop.at < lossShownMs) {
-    const what = `${dropped} ${data === 'logs' ? 'log line' : 'data point'}${dropped === 1 ? '' : 's'}`;
+    const what = counted(dropped, data === 'logs' ? 'log line' : 'data point');
     const { at, reason } = lastDrop;
     add(
       'export-rejected',

@@ -1,8 +1,15 @@
-import { mkdir, readdir, readFile, rm, stat } from 'node:fs/promises';
+import { mkdir, readFile, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { gunzip, gzip } from 'node:zlib';
-import { diskFullBytes, type Logger, messageOf, requireSpace, writeFileAtomic } from '@shoal/common';
+import {
+  diskFullBytes,
+  type Logger,
+  listIfExists,
+  messageOf,
+  requireSpace,
+  writeFileAtomic,
+} from '@shoal/common';
 import { type Point, pointsOf, type Snapshot } from './snapshot.js';
 import type { Batch, Source } from './source.js';
 
@@ -59,10 +66,7 @@ export class MetricSpool implements Source<Point> {
 
   static async open(parts: MetricSpoolComponents): Promise<MetricSpool> {
     const entries: Entry[] = [];
-    const names = await readdir(parts.dir).catch((thrown: NodeJS.ErrnoException) => {
-      if (thrown.code !== 'ENOENT') throw thrown;
-      return [];
-    });
+    const names = await listIfExists(parts.dir);
     for (const name of names) {
       const path = join(parts.dir, name);
       const [, number, at] = /^(\d+)-(\d+)\.json\.gz$/.exec(name) ?? [];

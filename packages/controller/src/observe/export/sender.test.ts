@@ -220,6 +220,21 @@ t.test('a server that answers 503 to large requests gets smaller ones', async (t
   t.match(sender.state, { sent: 4000, dropped: 0 });
 });
 
+t.test('OTLP sends smaller requests after repeated 503, but never repeats one after 500', async (t) => {
+  const answers = [503, 503, 500];
+  const { url, received } = await startServer(t, (response) =>
+    response.writeHead(answers.shift() ?? 200).end(),
+  );
+  const batches = [
+    { items: Array.from({ length: 400 }, (_, index) => lineOf(index)), done: () => undefined },
+  ];
+  const source = { backlogMs: 0, take: async () => batches.pop() };
+  const sender = send(t, source, otlpLogs(settingsOf({ otlp: url }), origin));
+  await until('all lines', () => sender.state.sent + sender.state.dropped === 400);
+  t.match(sender.state, { sent: 200, dropped: 200 });
+  t.equal(received.length, 4);
+});
+
 t.test('OTLP requests stay below 4 MiB, although fields repeat their lines', async (t) => {
   const { url, received } = await startServer(t);
   const path = 'p'.repeat(700);

@@ -1,9 +1,10 @@
-import { mkdir, readdir, rename, rm, stat, utimes } from 'node:fs/promises';
+import { mkdir, rename, rm, stat, utimes } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import {
   diskError,
   diskFullBytes,
+  listIfExists,
   requireSpace,
   ShoalError,
   syncDirectory,
@@ -14,7 +15,6 @@ import {
   directoryOf,
   filesIn,
   historyDirectory,
-  ignoreMissing,
   ownPartId,
   type PartFile,
   type PartName,
@@ -34,7 +34,7 @@ const partialMs = 7 * 86_400_000;
 
 /** Deletes interrupted copies that nobody has continued. Retention doesn't see them. */
 export async function deleteAbandonedCopies(dataDir: string, now: number): Promise<void> {
-  const names = (await readdir(historyDirectory(dataDir)).catch(ignoreMissing)) ?? [];
+  const names = await listIfExists(historyDirectory(dataDir));
   for (const name of names.filter((one) => one.endsWith('.partial'))) {
     const path = join(historyDirectory(dataDir), name);
     if (now - (await stat(path)).mtimeMs > partialMs) await rm(path, { recursive: true });

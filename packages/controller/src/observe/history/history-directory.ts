@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
-import { mkdir, readdir, readFile, stat } from 'node:fs/promises';
+import { mkdir, readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { writeFileAtomic } from '@shoal/common';
+import { ignoreMissing, listIfExists, readIfExists, writeFileAtomic } from '@shoal/common';
 
 /** All that one data directory received from nodes, or a copy of it. */
 export interface PartName {
@@ -32,12 +32,6 @@ export function isPartId(id: string): boolean {
   return /^[0-9a-f]{16}$/.test(id);
 }
 
-/** For `catch`: a missing file gives undefined. */
-export function ignoreMissing(thrown: unknown): undefined {
-  if ((thrown as NodeJS.ErrnoException).code !== 'ENOENT') throw thrown;
-  return undefined;
-}
-
 /** Contains the identity of a data directory's own part, and the copies. */
 export function historyDirectory(dataDir: string): string {
   return join(dataDir, 'history');
@@ -51,7 +45,7 @@ export function directoryOf(dataDir: string, { id, changedAt }: PartName): strin
 /** The identity of a data directory's own part. The first call creates it. */
 export async function ownPartId(dataDir: string): Promise<string> {
   const file = join(historyDirectory(dataDir), 'id');
-  const stored = (await readFile(file, 'utf8').catch(ignoreMissing)) ?? '';
+  const stored = (await readIfExists(file)) ?? '';
   if (isPartId(stored)) return stored;
   const id = randomBytes(8).toString('hex');
   await mkdir(historyDirectory(dataDir), { recursive: true, mode: 0o700 });
@@ -61,7 +55,7 @@ export async function ownPartId(dataDir: string): Promise<string> {
 
 /** The complete copies in a data directory. */
 export async function copiesIn(dataDir: string): Promise<CopyName[]> {
-  const names = (await readdir(historyDirectory(dataDir)).catch(ignoreMissing)) ?? [];
+  const names = await listIfExists(historyDirectory(dataDir));
   return names.flatMap((name) => {
     const [, id = '', changedAt] = /^(\w+)\.(\d+)$/.exec(name) ?? [];
     return isPartId(id) ? [{ id, changedAt: Number(changedAt) }] : [];

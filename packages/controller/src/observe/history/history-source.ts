@@ -1,13 +1,12 @@
 import { createReadStream } from 'node:fs';
 import { join } from 'node:path';
-import { ShoalError } from '@shoal/common';
+import { ignoreMissing, ShoalError } from '@shoal/common';
 import type { Peers } from '../../base/peers/peers.js';
 import { chunksOf } from './chunks.js';
 import {
   copiesIn,
   directoryOf,
   filesIn,
-  ignoreMissing,
   isPartFile,
   isPartId,
   newestParts,

@@ -1,11 +1,9 @@
 import { type FileHandle, open } from 'node:fs/promises';
+import { ignoreMissing } from '@shoal/common';
 
 /** Opens a file for reading; undefined if it doesn't exist. */
 export function openIfExists(path: string): Promise<FileHandle | undefined> {
-  return open(path, 'r').catch((thrown: NodeJS.ErrnoException) => {
-    if (thrown.code !== 'ENOENT') throw thrown;
-    return undefined;
-  });
+  return open(path, 'r').catch(ignoreMissing);
 }
 
 /** Reads a part of a file; less if the file ends before. */

@@ -80,7 +80,7 @@ function canaryOf({ strategy, status, nodes }: RolloutView): readonly RolloutNod
 }
 
 /** The traffic of these services on the canary's nodes, and on all others. */
-export function compareTraffic(
+function compareTraffic(
   recent: readonly RecentTraffic[],
   services: ReadonlySet<string>,
   canary: ReadonlySet<string>,

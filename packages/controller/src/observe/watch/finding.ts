@@ -35,7 +35,7 @@ export interface Witnesses {
 }
 
 /** Time for a short disturbance to pass, and for the failure of something else to be noticed, ms. */
-export const confirmMs: number = 5000;
+const confirmMs: number = 5000;
 /** A suspicion that nothing confirms within this time is dropped, ms. */
 const suspicionMs = { busy: 5000, quiet: 20_000 } as const;
 /** A backend must get no requests for this long, ms: its return to the pool takes a few seconds. */

@@ -13,7 +13,7 @@ const minuteMs = 60_000;
 const hourMs = 60 * minuteMs;
 
 /** A session ends this long after its last use. */
-export const idleMs: number = 12 * hourMs;
+const idleMs: number = 12 * hourMs;
 /** A session ends this long after the login, unless it has its own expiry. */
 export const absoluteMs: number = 7 * 24 * hourMs;
 /** One more login ends the session that was unused for the longest time. */

@@ -36,7 +36,7 @@ export interface TokenRecord {
 }
 
 /** The token as operations return it. */
-export function tokenView(record: TokenRecord, now: number): TokenView {
+function tokenView(record: TokenRecord, now: number): TokenView {
   const { id, createdAt, createdBy, expiresAt, uses, used } = record;
   return {
     id,

@@ -1,5 +1,5 @@
 import { type KeyObject, X509Certificate } from 'node:crypto';
-import { type CertificateDetails, certificateFingerprint } from '@shoal/common';
+import { type CertificateDetails, certificateFingerprint, splitPem } from '@shoal/common';
 
 const curveNames: Readonly<Record<string, string>> = {
   prime256v1: 'P-256',
@@ -7,14 +7,9 @@ const curveNames: Readonly<Record<string, string>> = {
   secp521r1: 'P-521',
 };
 
-/** The PEM blocks of the certificates in a text. */
-export function certificateBlocks(pem: string): string[] {
-  return pem.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [];
-}
-
 /** The certificates of a PEM text, in its order. @throws Error if one is damaged */
 export function parseChain(pem: string): X509Certificate[] {
-  return certificateBlocks(pem).map((block) => new X509Certificate(block));
+  return splitPem(pem).map((block) => new X509Certificate(block));
 }
 
 /** Such as `ECDSA P-256`, `RSA 2048` or `Ed25519`. */

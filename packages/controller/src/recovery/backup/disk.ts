@@ -1,19 +1,9 @@
-import { type FileHandle, open, readdir } from 'node:fs/promises';
+import { type FileHandle, open } from 'node:fs/promises';
 import { diskSpace, messageOf, ShoalError } from '@shoal/common';
 
 const mebibyte = 1024 * 1024;
 /** Left for the controller's own writes. */
 const reserveBytes = 8 * mebibyte;
-
-/** The sorted names in a directory; none if it doesn't exist. */
-export async function namesIn(directory: string): Promise<string[]> {
-  try {
-    return (await readdir(directory)).sort();
-  } catch (thrown) {
-    if ((thrown as NodeJS.ErrnoException).code === 'ENOENT') return [];
-    throw thrown;
-  }
-}
 
 /** @throws ShoalError `controller-disk-full` unless `bytes` fit on the directory's disk */
 export function checkSpace(directory: string, bytes: number, purpose: string): void {

@@ -1,14 +1,14 @@
 import { mkdir, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { messageOf, ShoalError, writeFileAtomic } from '@shoal/common';
+import { listIfExists, messageOf, ShoalError, writeFileAtomic } from '@shoal/common';
 import type { Destination } from './destination.js';
-import { namesIn, openToRead } from './disk.js';
+import { openToRead } from './disk.js';
 import { parseBackupName } from './names.js';
 
 /** Removes what a crash left of this cluster's unfinished backups. */
 async function removeUnfinished(folder: string, name: string): Promise<void> {
   const prefix = `.${name.slice(0, name.lastIndexOf('-'))}-`;
-  for (const file of await namesIn(folder)) {
+  for (const file of await listIfExists(folder)) {
     if (file.startsWith(prefix) && file.endsWith('.tmp')) await rm(join(folder, file), { force: true });
   }
 }
@@ -40,7 +40,7 @@ export function folderDestination(folder: string): Destination {
     },
     list: () =>
       explained(async () => {
-        const names = (await namesIn(folder)).filter((name) => parseBackupName(name) !== undefined);
+        const names = (await listIfExists(folder)).filter((name) => parseBackupName(name) !== undefined);
         const found = await Promise.allSettled(
           names.map(async (name) => ({ name, bytes: (await stat(join(folder, name))).size })),
         );

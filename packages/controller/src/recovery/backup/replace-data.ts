@@ -1,9 +1,8 @@
 import { existsSync } from 'node:fs';
 import { mkdir, rename, rm, rmdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { diskError, lockDirectory, ShoalError, syncDirectory } from '@shoal/common';
+import { diskError, listIfExists, lockDirectory, ShoalError, syncDirectory } from '@shoal/common';
 import { credentialsFile } from '../../records/cluster/credentials-file.js';
-import { namesIn } from './disk.js';
 import { timeStamp } from './names.js';
 
 /*
@@ -70,12 +69,12 @@ async function move(name: string, from: string, to: string): Promise<void> {
 /** Moves committed data into place, if there is any. It can be interrupted and repeated. Needs the lock. */
 export async function applyStagedData(dataDir: string): Promise<void> {
   if (!hasStagedData(dataDir)) return;
-  for (const stamp of await namesIn(readyIn(dataDir))) {
+  for (const stamp of await listIfExists(readyIn(dataDir))) {
     const [staged, replaced] = [join(readyIn(dataDir), stamp), join(dataDir, 'replaced', stamp)];
     await mkdir(replaced, { recursive: true, mode: 0o700 });
     await syncDirectory(join(dataDir, 'replaced'));
     await move(credentialsFile, dataDir, replaced);
-    for (const name of await namesIn(staged)) {
+    for (const name of await listIfExists(staged)) {
       await move(name, dataDir, replaced);
       await move(name, staged, dataDir);
     }

@@ -1,5 +1,6 @@
 import { mkdir, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import { listIfExists } from '@shoal/common';
 import { needs } from '@shoal/common/testing/needs';
 import { until } from '@shoal/common/testing/until';
 import t from 'tap';
@@ -10,7 +11,6 @@ import { requireSealingKey } from '../../records/vault/sealing-key.js';
 import { addController } from '../moving/add-controller.js';
 import { installed, type TestHost } from '../moving/moving.test.support.js';
 import { killedAt } from './backup.test.support.js';
-import { namesIn } from './disk.js';
 import { withEtcd } from './etcd-access.js';
 import { restoreBackup } from './restore.js';
 import { prepareSharedStore } from './shared-store.js';
@@ -85,10 +85,10 @@ t.test('the data is copied before its format changes, and that copy can be resto
       prepareSharedStore(store, first.dataDir, logger, Date.now(), program),
     );
   await lead({ ...thisProgram, version: '0.0.9' });
-  t.same(await namesIn(copies), []);
+  t.same(await listIfExists(copies), []);
   await lead({ version: '99.0.0', migrations: [...thisProgram.migrations, async () => []] });
   await t.rejects(first.migrate('embedded'), /Shoal 99.0.0 wrote the controller's data/);
-  await restore(first, join(copies, ...(await namesIn(copies))));
+  await restore(first, join(copies, ...(await listIfExists(copies))));
   t.same(await secretsOf(first), ['before', 'later']);
 });
 

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { listIfExists } from '@shoal/common';
 import { TestVendor } from '@shoal/common/testing';
 import { needs } from '@shoal/common/testing/needs';
 import t from 'tap';
@@ -13,7 +14,6 @@ import type { ControllerState } from '../../state.js';
 import { writeArchive } from './archive.js';
 import { fillDisk, killedAt, smallDisk } from './backup.test.support.js';
 import { ensureBackupKey } from './backup-key.js';
-import { namesIn } from './disk.js';
 import { recordsOf } from './records.js';
 import { type RestoreOptions, restoreBackup, verifyBackup } from './restore.js';
 import { openStore, storeFileIn, withStore } from './store-copies.js';
@@ -189,7 +189,7 @@ t.test(
     });
     await t.rejects(restore(disk), { code: 'resource_exhausted', message: /MiB needed/ });
     t.ok(before.equals(await readFile(join(disk, 'data/store/data.mdb'))));
-    t.same(await namesIn(join(disk, 'data/restore')), []);
+    t.same(await listIfExists(join(disk, 'data/restore')), []);
     await fillDisk(disk)();
     await t.resolves(restore(disk));
   },
@@ -211,7 +211,7 @@ t.test('after SIGKILL at any step, all data is old or all is restored', async (t
     if (!killedAt(step, `await (await import('./restore.js')).restoreBackup({ ...${given}, confirm() {} })`))
       break;
     await (await openStore(dataDir, logger, 0)).close();
-    const [replaced] = await namesIn(join(dataDir, 'replaced'));
+    const [replaced] = await listIfExists(join(dataDir, 'replaced'));
     const stayed = replaced === undefined;
     t.same(await isOld(dataDir), [stayed, stayed], `step ${step}`);
     if (stayed) await t.resolves(restore(root, { config: { dataDir } }), 'it can be repeated');

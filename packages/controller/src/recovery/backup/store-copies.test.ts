@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { version } from '@shoal/common';
+import { listIfExists, version } from '@shoal/common';
 import { needs } from '@shoal/common/testing/needs';
 import t from 'tap';
 import { getJson, putJson } from '../../base/store/json.js';
@@ -11,7 +11,6 @@ import {
 } from '../../base/store/store-version.js';
 import { logger } from '../../controller.test.support.js';
 import { fillDisk, killedAt, smallDisk } from './backup.test.support.js';
-import { namesIn } from './disk.js';
 import { openStore, returnToStoreCopy, withStore } from './store-copies.js';
 
 /** Shows how often it ran. */
@@ -32,7 +31,7 @@ const contentOf = (directory: string) =>
   }));
 const copiesOf = async (directory: string) =>
   Promise.all(
-    (await namesIn(join(directory, 'copies'))).map((name) => contentOf(join(directory, 'copies', name))),
+    (await listIfExists(join(directory, 'copies'))).map((name) => contentOf(join(directory, 'copies', name))),
   );
 
 t.test('each change of version makes a copy, and three are kept', async (t) => {

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { mkdir, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { diskError, type Logger, syncDirectory, writeFileAtomic } from '@shoal/common';
+import { diskError, type Logger, listIfExists, syncDirectory, writeFileAtomic } from '@shoal/common';
 import { LmdbStore } from '../../base/store/lmdb-store.js';
 import type { Store } from '../../base/store/store.js';
 import {
@@ -11,7 +11,7 @@ import {
   storeFormat,
   thisProgram,
 } from '../../base/store/store-version.js';
-import { checkSpace, namesIn, openToRead } from './disk.js';
+import { checkSpace, openToRead } from './disk.js';
 import { timeStamp } from './names.js';
 import { applyStagedData, stageData } from './replace-data.js';
 import { refuseStorePointer } from './store-pointer.js';
@@ -41,7 +41,7 @@ async function copyStore(from: string, to: string): Promise<void> {
 
 /** Paths of the complete copies, newest first. */
 async function copiesIn(dataDir: string): Promise<string[]> {
-  const names = (await namesIn(join(dataDir, 'copies'))).filter((name) => /^\d{8}T/.test(name));
+  const names = (await listIfExists(join(dataDir, 'copies'))).filter((name) => /^\d{8}T/.test(name));
   return names.reverse().map((name) => join(dataDir, 'copies', name));
 }
 

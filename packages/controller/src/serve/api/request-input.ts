@@ -25,10 +25,7 @@ function coerce(schema: JsonSchema | undefined, value: unknown): unknown {
  * Converts the texts of a query or path to the types in the schema. Others stay as they are and fail the
  * validation.
  */
-export function coerceTexts(
-  row: AnyOperation,
-  texts: Readonly<Record<string, unknown>>,
-): Record<string, unknown> {
+function coerceTexts(row: AnyOperation, texts: Readonly<Record<string, unknown>>): Record<string, unknown> {
   const properties = (operationSchemas[row.name].input['properties'] ?? {}) as Properties;
   return Object.fromEntries(Object.entries(texts).map(([key, text]) => [key, coerce(properties[key], text)]));
 }

@@ -1,10 +1,9 @@
 import { execFile } from 'node:child_process';
-import { createHash } from 'node:crypto';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { ShoalError } from '@shoal/common';
+import { ShoalError, sha256 } from '@shoal/common';
 
 /** In OpenSSH's formats. */
 export interface KeyPair {
@@ -38,7 +37,7 @@ export async function createKeyPair(): Promise<KeyPair> {
 
 /** The comment that identifies the key's line. Ids can't do that: other clusters have the same ones. */
 function markOf(publicKey: string): string {
-  return `shoal-addition-${createHash('sha256').update(publicKey).digest('hex').slice(0, 12)}`;
+  return `shoal-addition-${sha256(publicKey).slice(0, 12)}`;
 }
 
 /** One line for any login shell. It lets the key log in until `expiresAt`, without forwarding or a terminal. */

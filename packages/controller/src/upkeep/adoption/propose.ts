@@ -48,6 +48,17 @@ export async function propose(
   return proposal;
 }
 
+/** The two texts only differ by secrets, and editing a large one is slow. */
+async function edit(
+  before: Proposal,
+  changes: Record<string, unknown>,
+  trialChanges: Record<string, unknown>,
+) {
+  const spec = await editYamlInTurns(before.spec, changes);
+  const isEqual = before.trial === before.spec && isDeepStrictEqual(changes, trialChanges);
+  return { spec, trial: isEqual ? spec : await editYamlInTurns(before.trial, trialChanges) };
+}
+
 async function add(before: Proposal, found: FoundProgram, { node, vault }: Surroundings): Promise<Proposal> {
   const { program, unit, files } = found;
   const { services } = await parseSpecInTurns(before.spec, 'cluster.yaml');
@@ -63,8 +74,7 @@ async function add(before: Proposal, found: FoundProgram, { node, vault }: Surro
     const secrets = [...secretReferences(same?.params)].map(({ name }) => name);
     return {
       ...before,
-      spec: await editYamlInTurns(before.spec, changes),
-      trial: await editYamlInTurns(before.trial, changes),
+      ...(await edit(before, changes, changes)),
       programs: [...before.programs, { ...summary, service: twin, joins: true, secrets }],
     };
   }
@@ -82,12 +92,9 @@ async function add(before: Proposal, found: FoundProgram, { node, vault }: Surro
     ...definition(services, service, node.name, found, secrets),
   });
   const missing = named.filter(({ name, value }) => !vault.holds(name, value));
+  const references = Object.fromEntries(named.map(({ key, name }) => [key, { secret: name }]));
   return {
-    spec: await editYamlInTurns(
-      before.spec,
-      changes(Object.fromEntries(named.map(({ key, name }) => [key, { secret: name }]))),
-    ),
-    trial: await editYamlInTurns(before.trial, changes(found.secrets)),
+    ...(await edit(before, changes(references), changes(found.secrets))),
     programs: [
       ...before.programs,
       { ...summary, service, joins: false, secrets: named.map(({ name }) => name) },

@@ -1,5 +1,4 @@
-import { createHash } from 'node:crypto';
-import type { HostNames } from '@shoal/common';
+import { type HostNames, sha256 } from '@shoal/common';
 
 /** One version of the nodes for /etc/hosts, with the messages that bring a node to it. */
 export class HostList {
@@ -12,7 +11,7 @@ export class HostList {
   /** `addresses`: by name, always in the same order; undefined: switched off. */
   constructor(addresses?: ReadonlyMap<string, string>, previous?: HostList) {
     const entries = [...(addresses ?? [])];
-    const digest = addresses ? createHash('sha256').update(entries.join()).digest('hex').slice(0, 16) : '';
+    const digest = addresses ? sha256(entries.join()).slice(0, 16) : '';
     this.digest = digest;
     this.#addresses = addresses ?? new Map();
     this.#whole = { digest, addresses: Object.fromEntries(entries) };

@@ -1,9 +1,10 @@
-import { readdir, stat } from 'node:fs/promises';
+import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
+  fileSha256,
   installedFiles,
+  listIfExists,
   type PackageView,
-  packageChecksum,
   parsePackageFileName,
   readRepository,
   repositoryDirectory,
@@ -47,7 +48,7 @@ export class Catalog {
   /** All packages, the built-in ones first. */
   async all(): Promise<CatalogEntry[]> {
     const { bundled, libraries, staged } = this.#directories;
-    const systems = await namesIn(libraries);
+    const systems = await listIfExists(libraries);
     const found = await Promise.all([
       this.#scan(bundled, 'built-in', null),
       ...systems.map((system) => this.#scan(join(libraries, system), 'built-in', system)),
@@ -72,24 +73,17 @@ export class Catalog {
     system: string | null,
   ): Promise<CatalogEntry[]> {
     const entries: CatalogEntry[] = [];
-    for (const file of await namesIn(directory)) {
+    for (const file of await listIfExists(directory)) {
       const named = parsePackageFileName(file);
       if (named === undefined) continue;
       const path = join(directory, file);
       const { size: bytes, ino, ctimeMs } = await stat(path);
       const stamp = `${ino} ${bytes} ${ctimeMs}`;
       const known = this.#checksums.get(path);
-      const sha256 = known?.stamp === stamp ? known.sha256 : await packageChecksum(path);
+      const sha256 = known?.stamp === stamp ? known.sha256 : await fileSha256(path);
       this.#checksums.set(path, { stamp, sha256 });
       entries.push({ view: { ...named, system, file, bytes, sha256, origin }, path });
     }
     return entries;
   }
-}
-
-function namesIn(directory: string): Promise<string[]> {
-  return readdir(directory).catch((error: NodeJS.ErrnoException) => {
-    if (error.code !== 'ENOENT') throw error;
-    return [];
-  });
 }

@@ -1,20 +1,18 @@
-import { createReadStream } from 'node:fs';
 import { hostname } from 'node:os';
 import {
+  firstPart,
   type HostPackages,
   messageOf,
   type OperationInput,
   type OperationOutput,
   type Platform,
+  readParts,
   ShoalError,
   type StoredPackage,
   version,
 } from '@shoal/common';
 import { Catalog, type PackageDirectories } from './catalog.js';
 import { hostPackages } from './host-packages.js';
-
-/** Small, so that other messages on the connection don't wait for long. */
-const partBytes = 256 * 1024;
 
 /** Serves the packages on this controller's host. It never changes them. */
 export class Packages {
@@ -48,9 +46,8 @@ export class Packages {
   }
 
   /** The next bytes of a package; none at its end. */
-  async part(sha256: string, offset: number): Promise<Buffer> {
-    for await (const part of this.read(sha256, offset)) return part;
-    return Buffer.alloc(0);
+  part(sha256: string, offset: number): Promise<Buffer> {
+    return firstPart(this.read(sha256, offset));
   }
 
   /** A package's bytes. The receiver must verify the checksum. Throws `package-missing`. */
@@ -66,7 +63,7 @@ export class Packages {
       });
     }
     try {
-      yield* createReadStream(path, { start, highWaterMark: partBytes });
+      yield* readParts(path, start);
     } catch (error) {
       throw new ShoalError('package-missing', `The controller can't read a package: ${messageOf(error)}`, {
         hint: "Add it again on the controller's host: sudo shoal package add FILE",

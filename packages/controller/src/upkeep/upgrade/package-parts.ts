@@ -1,10 +1,12 @@
-import { createReadStream } from 'node:fs';
 import { join } from 'node:path';
-import { buffer } from 'node:stream/consumers';
-import { messageOf, packageFileName, readStagedPackages, ShoalError } from '@shoal/common';
-
-/** Small, so that other messages on the link don't wait for long. */
-const partBytes = 256 * 1024;
+import {
+  firstPart,
+  messageOf,
+  packageFileName,
+  readParts,
+  readStagedPackages,
+  ShoalError,
+} from '@shoal/common';
 
 /**
  * A part of a staged package, for an agent; empty at its end.
@@ -14,8 +16,7 @@ export async function readPackagePart(directory: string, sha256: string, offset:
   try {
     const found = (await readStagedPackages(directory)).find((one) => one.sha256 === sha256);
     if (found === undefined) throw new Error('it is no longer staged');
-    const range = { start: offset, end: offset + partBytes - 1, highWaterMark: partBytes };
-    return await buffer(createReadStream(join(directory, packageFileName(found)), range));
+    return await firstPart(readParts(join(directory, packageFileName(found)), offset));
   } catch (error) {
     throw new ShoalError(
       'upgrade-package-missing',

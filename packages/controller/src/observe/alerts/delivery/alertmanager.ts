@@ -1,8 +1,7 @@
-import { plainText } from '@shoal/common';
+import { capitalized, plainText } from '@shoal/common';
 import type { ReceiverSettings } from '../../../base/config/alert-settings.js';
 import type { ProxySettings } from '../../../base/config/proxy-settings.js';
-import { readSecretFile } from '../../../base/config/secret-file.js';
-import { postJson } from './post-json.js';
+import { postJson } from '../../../base/outgoing/post-json.js';
 import type { AlertMessage, Receiver, SentAlert } from './receiver.js';
 
 /** Alertmanager expects active alerts to be sent again within 30 s to 3 min. */
@@ -12,8 +11,7 @@ const silenceMs = 5 * 60_000;
 
 /** `errors-high` as `ShoalErrorsHigh`, like the rules in deploy/prometheus. */
 function alertName(code: string): string {
-  const words = code.split('-').map((word) => `${word.slice(0, 1).toUpperCase()}${word.slice(1)}`);
-  return `Shoal${words.join('')}`;
+  return `Shoal${code.split('-').map(capitalized).join('')}`;
 }
 
 function alertBody(alert: SentAlert, { cluster, console }: AlertMessage, now: number): object {
@@ -50,10 +48,7 @@ export function createAlertmanager(
   return {
     name: `alertmanager ${new URL(url).host}`,
     repeatMs,
-    send: async (message, signal) => {
-      const both = login && `${login.user}:${await readSecretFile(login.passwordFile)}`;
-      const basicLogin = both && Buffer.from(both).toString('base64');
-      await postJson(api, alertmanagerBody(message, now()), { tokenFile, basicLogin, proxy, signal });
-    },
+    send: async (message, signal) =>
+      postJson(api, alertmanagerBody(message, now()), { tokenFile, login, proxy, signal }),
   };
 }

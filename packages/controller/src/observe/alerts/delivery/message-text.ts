@@ -1,13 +1,9 @@
-import { lengthOfTime, noticeText, plainText } from '@shoal/common';
+import { counted, lengthOfTime, noticeText, plainText } from '@shoal/common';
 import type { AlertMessage, SentAlert } from './receiver.js';
 
 /** Most alerts that a text lists. */
 const listedAlerts = 20;
 const longestLine = 600;
-
-function plural(count: number, word: string): string {
-  return `${count} ${word}${count === 1 ? '' : 's'}`;
-}
 
 /** The message in one short line. */
 export function messageTitle({ cluster, alerts }: AlertMessage): string {
@@ -18,7 +14,7 @@ export function messageTitle({ cluster, alerts }: AlertMessage): string {
   }
   const active = alerts.filter(({ endedAt }) => endedAt === null).length;
   const counts = [
-    ...(active > 0 ? [plural(active, 'alert')] : []),
+    ...(active > 0 ? [counted(active, 'alert')] : []),
     ...(alerts.length > active ? [`${alerts.length - active} resolved`] : []),
   ];
   return `[${cluster}] ${counts.join(', ')}`;

@@ -2,8 +2,8 @@ import { ShoalError } from '@shoal/common';
 import type { ReceiverSettings } from '../../../base/config/alert-settings.js';
 import type { ProxySettings } from '../../../base/config/proxy-settings.js';
 import { readSecretFile } from '../../../base/config/secret-file.js';
+import { postJson } from '../../../base/outgoing/post-json.js';
 import { messageText } from './message-text.js';
-import { postJson } from './post-json.js';
 import type { AlertMessage, Receiver } from './receiver.js';
 
 type WebhookSettings = Extract<ReceiverSettings, { readonly kind: 'webhook' }>;
@@ -21,7 +21,7 @@ function chatText(text: string): string {
 }
 
 /** The body of a request. `text` is for chats, the rest for programs. */
-export function webhookBody(message: AlertMessage): object {
+function webhookBody(message: AlertMessage): object {
   const { cluster, console, alerts } = message;
   return {
     text: chatText(messageText(message)),

@@ -13,7 +13,7 @@ import type { ExportSettings } from '../../../base/config/export-settings.js';
 import type { Buckets, Metric, Point } from '../snapshot.js';
 import type { Destination, Origin, Outcome } from './destination.js';
 import { lineId, severityOf } from './line-facts.js';
-import { type Answer, post } from './post.js';
+import { type Post, post } from './post.js';
 import { refusalOf } from './refusal.js';
 
 const scope = { name: 'shoal', version };
@@ -22,15 +22,19 @@ const headers = { 'content-type': 'application/x-protobuf' };
 /** Collectors pass requests on by gRPC, whose usual limit is 4 MiB, and add to them. */
 const largestBody = 3 * 1024 * 1024;
 
+/** OTLP forbids retrying any other status, even 500. */
 const isRetried = (status: number): boolean => [429, 502, 503, 504].includes(status);
 const hrTime = (ms: number): HrTime => [Math.floor(ms / 1000), Math.floor(ms % 1000) * 1_000_000];
 
 /** `partOf` decodes a partial success: how many items were rejected, and why. They must not be sent again. */
-function outcomeOf<T>(
-  answer: Answer,
+async function deliver<T>(
+  settings: ExportSettings,
+  request: Omit<Post, 'headers'>,
   items: readonly T[],
   partOf: (body: Buffer) => readonly [rejected: number | undefined, why: string | undefined],
-): Outcome<T> {
+): Promise<Outcome<T>> {
+  if (request.body.length > largestBody && items.length > 1) return { isTooLarge: true };
+  const answer = await post(settings, { ...request, headers });
   const refusal = refusalOf(answer, items, isRetried);
   if (refusal !== undefined) return refusal;
   try {
@@ -81,8 +85,7 @@ function logRecords(lines: readonly LogLine[], origin: Origin): ReadableLogRecor
 export function otlpLogs(settings: ExportSettings, origin: Origin): Destination<LogLine> {
   return async (lines, signal) => {
     const body = ProtobufLogsSerializer.serializeRequest(logRecords(lines, origin)) ?? '';
-    if (body.length > largestBody && lines.length > 1) return { isTooLarge: true };
-    return outcomeOf(await post(settings, { path: '/v1/logs', headers, body, signal }), lines, (answer) => {
+    return deliver(settings, { path: '/v1/logs', body, signal }, lines, (answer) => {
       const part = ProtobufLogsSerializer.deserializeResponse(answer).partialSuccess;
       return [part?.rejectedLogRecords, part?.errorMessage];
     });
@@ -132,14 +135,9 @@ export function otlpMetrics(settings: ExportSettings, { cluster, controller }: O
     const metrics = [...byMetric].map(([metric, own]) => metricData(metric, own));
     const body =
       ProtobufMetricsSerializer.serializeRequest({ resource, scopeMetrics: [{ scope, metrics }] }) ?? '';
-    if (body.length > largestBody && points.length > 1) return { isTooLarge: true };
-    return outcomeOf(
-      await post(settings, { path: '/v1/metrics', headers, body, signal }),
-      points,
-      (answer) => {
-        const part = ProtobufMetricsSerializer.deserializeResponse(answer).partialSuccess;
-        return [part?.rejectedDataPoints, part?.errorMessage];
-      },
-    );
+    return deliver(settings, { path: '/v1/metrics', body, signal }, points, (answer) => {
+      const part = ProtobufMetricsSerializer.deserializeResponse(answer).partialSuccess;
+      return [part?.rejectedDataPoints, part?.errorMessage];
+    });
   };
 }

@@ -4,6 +4,7 @@ import type { NamedValue } from '@shoal/common';
 import type { ExportSettings } from '../../../base/config/export-settings.js';
 import { readSecretFile } from '../../../base/config/secret-file.js';
 import { readTlsFiles } from '../../../base/config/tls-files.js';
+import { basicLogin } from '../../../base/outgoing/basic-login.js';
 import { send } from '../../../base/outgoing/send.js';
 
 /** A request to a destination. */
@@ -34,7 +35,7 @@ const longestAnswer = 8 * 1024 * 1024;
 async function secretHeaders(
   settings: ExportSettings,
 ): Promise<{ headers: Record<string, string>; secrets: NamedValue[] }> {
-  const { headerFiles = {}, tokenFile, apiKeyFile, user, passwordFile } = settings;
+  const { headerFiles = {}, tokenFile, apiKeyFile, user = '', passwordFile } = settings;
   const secrets: NamedValue[] = [];
   const read = async (file: string): Promise<string> => {
     const secret = await readSecretFile(file);
@@ -45,10 +46,7 @@ async function secretHeaders(
   for (const [name, file] of Object.entries(headerFiles)) headers[name] = await read(file);
   if (tokenFile !== undefined) headers['authorization'] = `Bearer ${await read(tokenFile)}`;
   if (apiKeyFile !== undefined) headers['authorization'] = `ApiKey ${await read(apiKeyFile)}`;
-  if (passwordFile !== undefined) {
-    const login = Buffer.from(`${user}:${await read(passwordFile)}`).toString('base64');
-    headers['authorization'] = `Basic ${login}`;
-  }
+  if (passwordFile !== undefined) headers['authorization'] = basicLogin(user, await read(passwordFile));
   return { headers, secrets };
 }
 

@@ -1,11 +1,10 @@
-import { createHash } from 'node:crypto';
-import { type OperationInput, type Scope, scopeListHas } from '@shoal/common';
+import { type OperationInput, type Scope, scopeListHas, sha256 } from '@shoal/common';
 import type { CountRow, Selection } from './period-counts.js';
 import type { ReceivedTraffic } from './traffic-intake.js';
 
 /** The table of a site. Site names can contain any character, but tables are directories. */
 function siteTable(site: string): string {
-  return `site-${createHash('sha256').update(site).digest('hex').slice(0, 16)}`;
+  return `site-${sha256(site).slice(0, 16)}`;
 }
 
 /** Rows that are counted in a table. */

@@ -1,7 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import { json } from 'node:stream/consumers';
-import { hostAuthorities, ShoalError } from '@shoal/common';
-import { certificateBlocks } from '../certificate-details.js';
+import { hostAuthorities, ShoalError, splitPem } from '@shoal/common';
 import { checkImport } from './check-import.js';
 import type { ImportAnswer, ImportRequest } from './import-files.js';
 import { readFiles } from './read-files.js';
@@ -9,7 +8,7 @@ import { readFiles } from './read-files.js';
 /* The process that `importFiles` starts. It reads a request from standard input, and prints the answer. */
 
 async function trustedRoots(): Promise<X509Certificate[]> {
-  return [...new Set((await hostAuthorities()).flatMap(certificateBlocks))].flatMap((block) => {
+  return [...new Set((await hostAuthorities()).flatMap(splitPem))].flatMap((block) => {
     try {
       return [new X509Certificate(block)];
     } catch {

@@ -1,13 +1,13 @@
 import { messageOf, ShoalError } from '@shoal/common';
-import type { ProxySettings } from '../../../base/config/proxy-settings.js';
-import { readSecretFile } from '../../../base/config/secret-file.js';
-import { send } from '../../../base/outgoing/send.js';
+import type { ProxySettings } from '../config/proxy-settings.js';
+import { readSecretFile } from '../config/secret-file.js';
+import { basicLogin } from './basic-login.js';
+import { send } from './send.js';
 
 interface PostOptions {
   /** Contains a bearer token. */
   readonly tokenFile?: string | undefined;
-  /** `user:password`, as base64. */
-  readonly basicLogin?: string | undefined;
+  readonly login?: { readonly user: string; readonly passwordFile: string } | undefined;
   readonly proxy: ProxySettings | undefined;
   readonly signal: AbortSignal;
   /** Default: 30 s. */
@@ -23,15 +23,16 @@ interface PostOptions {
 export async function postJson(
   url: string,
   body: unknown,
-  { tokenFile, basicLogin, ...rest }: PostOptions,
+  { tokenFile, login, ...rest }: PostOptions,
 ): Promise<void> {
+  const basic = login && basicLogin(login.user, await readSecretFile(login.passwordFile));
   const token = tokenFile === undefined ? undefined : await readSecretFile(tokenFile);
   const { status } = await send(url, {
     method: 'POST',
     headers: {
       'content-type': 'application/json',
       ...(token === undefined ? {} : { authorization: `Bearer ${token}` }),
-      ...(basicLogin === undefined ? {} : { authorization: `Basic ${basicLogin}` }),
+      ...(basic === undefined ? {} : { authorization: basic }),
     },
     body: JSON.stringify(body),
     ...rest,
