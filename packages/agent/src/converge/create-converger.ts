@@ -25,7 +25,7 @@ import { HostAddresses, type Lookup } from './follow/host-addresses.js';
 import { HostConverger } from './host-converger.js';
 import { ImageCleanup } from './images/image-cleanup.js';
 import { PodmanActivity } from './images/podman-activity.js';
-import { AfterAttempt } from './loop/after-attempt.js';
+import { afterAttempt } from './loop/after-attempt.js';
 import { ChangedFacts } from './loop/changed-facts.js';
 import { ConvergeLoop } from './loop/converge-loop.js';
 import type { ServiceInForce } from './model/state.js';
@@ -33,7 +33,6 @@ import { StateFile } from './model/state-file.js';
 import type { ConvergerOptions } from './options.js';
 import { HostRendering } from './render/host-rendering.js';
 import { RenderedInForce } from './render/rendered-in-force.js';
-import { Reporter } from './reports/reporter.js';
 import { ServiceReports } from './reports/service-reports.js';
 import { reviveService } from './watcher/revive-service.js';
 import { ServiceWatcher } from './watcher/service-watcher.js';
@@ -62,7 +61,7 @@ export function createConverger(options: ConvergerOptions): Converger {
 
   const addresses = new HostAddresses(options.lookup ?? addressesOf, () => host.clock.elapsed());
   const rendering = new HostRendering({ ...base, addresses });
-  const inForce = new RenderedInForce({ ...base, rendering });
+  const inForce = new RenderedInForce(host, rendering, logger);
   const drift = new DriftRecord({ ...base, intervalMs: options.driftIntervalMs ?? 10_000 });
   const drains = new Drains(() => listener.reportChanged());
   const progress = new Progress({ ...base, clock: host.clock });
@@ -77,7 +76,8 @@ export function createConverger(options: ConvergerOptions): Converger {
     ...base,
     attempts,
     changedFacts: new ChangedFacts(parts),
-    afterAttempt: new AfterAttempt({ ...parts, images }),
+    afterAttempt: (outcome, offered, postponed) =>
+      afterAttempt({ ...parts, images }, outcome, offered, postponed),
     factsDelayMs: options.factsDelayMs ?? 500,
     retry: options.retry,
   });
@@ -97,7 +97,6 @@ export function createConverger(options: ConvergerOptions): Converger {
     driftWatch,
     follow,
     check: new ManifestCheck(parts),
-    reporter: new Reporter({ ...parts, loop, follow }),
     reports: new ServiceReports({
       run: host.run,
       services: () => host.state.current.services,

@@ -6,41 +6,26 @@ import type { ObservedService } from '../observe/model/observed-service.js';
 import type { Supply } from '../trust/certificates/supply.js';
 import type { SecretStore, SecretValue } from '../trust/secrets/secret-store.js';
 import { observedServices } from './attempt/observed-changes.js';
-import type { NodeSupply } from './certificates/node-supply.js';
 import type { AgentStop } from './context/agent-stop.js';
-import type { HostAccess } from './context/host-access.js';
 import type { ConvergeListener } from './context/listener.js';
 import type { Converger, OfferOptions } from './converger.js';
-import type { Drains } from './drain/drains.js';
-import type { DriftRecord } from './drift/drift-record.js';
 import type { DriftRepair } from './drift/drift-repair.js';
 import type { DriftWatch } from './drift/drift-watch.js';
 import type { ManifestCheck } from './dry-run/manifest-check.js';
-import type { FollowWatch } from './follow/follow-watch.js';
-import type { ConvergeLoop } from './loop/converge-loop.js';
 import type { RepairOutcome } from './model/outcome.js';
 import type { HostRendering } from './render/host-rendering.js';
-import type { Reporter } from './reports/reporter.js';
+import { buildReport, type ReportParts } from './reports/report.js';
 import type { ServiceReports } from './reports/service-reports.js';
-import type { ServiceWatcher } from './watcher/service-watcher.js';
 
 /** How long to wait for the services' health at the start, in milliseconds, before members are followed. */
 const healthyWithinMs = 5000;
 
-export interface ConvergerParts {
-  readonly host: HostAccess;
+export interface ConvergerParts extends ReportParts {
   readonly rendering: HostRendering;
   readonly secrets: SecretStore;
-  readonly supply: NodeSupply;
-  readonly loop: ConvergeLoop;
-  readonly drains: Drains;
-  readonly watcher: ServiceWatcher;
-  readonly drift: DriftRecord;
   readonly driftRepair: DriftRepair;
   readonly driftWatch: DriftWatch;
-  readonly follow: FollowWatch;
   readonly check: ManifestCheck;
-  readonly reporter: Reporter;
   readonly reports: ServiceReports;
   readonly stop: AgentStop;
   readonly stopGraceMs: number;
@@ -140,7 +125,7 @@ export class HostConverger implements Converger {
   }
 
   report(): NodeReport {
-    return this.#parts.reporter.report();
+    return buildReport(this.#parts);
   }
 
   inForce(): ReturnType<Converger['inForce']> {

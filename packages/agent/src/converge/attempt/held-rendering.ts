@@ -1,7 +1,6 @@
 import type { Manifest } from '@shoal/common';
 import type { RenderedService } from '../model/rendered.js';
-import type { ConvergeState } from '../model/state.js';
-import { isInForce } from '../model/state.js';
+import { type ConvergeState, isInForce } from '../model/state.js';
 import type { HostRendering, Rendering } from '../render/host-rendering.js';
 
 /** The desired state of an attempt: as rendered at its start, and updated when members change. */

@@ -3,8 +3,7 @@ import { join } from 'node:path';
 import type { Manifest, Step } from '@shoal/common';
 import { until } from '@shoal/common/testing/until';
 import type { Test } from 'tap';
-import type { TestHost } from '../testing/harness.test.support.js';
-import { manifestOf, startHost, toyService } from '../testing/harness.test.support.js';
+import { manifestOf, startHost, type TestHost, toyService } from '../testing/harness.test.support.js';
 import { killAgentAt } from '../testing/kill-agent.test.support.js';
 import { hostSnapshot } from '../testing/own-etc.test.support.js';
 

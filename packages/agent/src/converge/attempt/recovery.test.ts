@@ -251,7 +251,7 @@ t.test('what goes wrong beside the steps leaves nobody waiting', async (t) => {
       resume: () => Promise.reject(new Error('not asked for')),
     },
     changedFacts: { effectOn: async () => ({ isDue: false, later: [] }) },
-    afterAttempt: { update: async (outcome) => void settled.push(outcome) },
+    afterAttempt: async (outcome) => void settled.push(outcome),
   });
   const manifest = manifestOf(1);
   loop.offer({ manifest, hash: 'h', retryFailed: false, attempt: 1 });

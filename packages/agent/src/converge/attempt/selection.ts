@@ -1,7 +1,6 @@
 import { withoutSupplied } from '../certificates/supplied.js';
 import type { RenderedService } from '../model/rendered.js';
-import type { ConvergeState, ServiceInForce } from '../model/state.js';
-import { isInForce } from '../model/state.js';
+import { type ConvergeState, isInForce, type ServiceInForce } from '../model/state.js';
 import type { AttemptBegin } from './journal.js';
 
 /** Whether the service keeps its present rendering because it has to wait for its turn. */

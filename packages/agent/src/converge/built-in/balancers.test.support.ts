@@ -14,8 +14,7 @@ import {
 import type { NeedName } from '@shoal/common/testing/needs';
 import { until } from '@shoal/common/testing/until';
 import { ask } from '../testing/backend.test.support.js';
-import type { TestCase, TestHost } from '../testing/harness.test.support.js';
-import { member } from '../testing/harness.test.support.js';
+import { member, type TestCase, type TestHost } from '../testing/harness.test.support.js';
 
 const blueprints = await loadBlueprints([builtinBlueprintsDir()]);
 /** The blueprints of load balancers. */

@@ -1,6 +1,5 @@
 import { type Drift, type DriftPolicy, doubledWait, formatDuration } from '@shoal/common';
-import type { FoundDrift, StepName } from './drift-finder.js';
-import { keyOf } from './drift-finder.js';
+import { type FoundDrift, keyOf, type StepName } from './drift-finder.js';
 
 /** A step that was repaired this often within `flappingMs` and drifted again isn't repaired any more. */
 const mostRepairs = 3;

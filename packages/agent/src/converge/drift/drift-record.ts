@@ -6,8 +6,7 @@ import type { Discretion } from '../model/discretion.js';
 import type { Outcome, Purpose } from '../model/outcome.js';
 import type { RenderedService } from '../model/rendered.js';
 import { checkContext } from '../steps/check-context.js';
-import type { FoundDrift } from './drift-finder.js';
-import { DriftFinder, keyOf } from './drift-finder.js';
+import { DriftFinder, type FoundDrift, keyOf } from './drift-finder.js';
 import { DriftLedger, type TrackedDrift } from './drift-ledger.js';
 import { DriftMemory } from './drift-memory.js';
 

@@ -5,8 +5,7 @@ import { manifestHash } from '@shoal/common';
 import { until } from '@shoal/common/testing/until';
 import type { Test } from 'tap';
 import { t } from 'tap';
-import type { RunCommand } from '../../host/command.js';
-import { runCommand } from '../../host/command.js';
+import { type RunCommand, runCommand } from '../../host/command.js';
 import type { TestHost, Toy } from '../testing/harness.test.support.js';
 import {
   fetchText,

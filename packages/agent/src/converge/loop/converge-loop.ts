@@ -1,12 +1,10 @@
-import type { BackoffLimits, Logger } from '@shoal/common';
-import type { Attempts } from '../attempt/attempts.js';
-import { cleanUpAfter } from '../attempt/attempts.js';
+import type { BackoffLimits, Logger, Manifest } from '@shoal/common';
+import { type Attempts, cleanUpAfter } from '../attempt/attempts.js';
 import { confidentialServices, Journal } from '../attempt/journal.js';
 import type { HostAccess } from '../context/host-access.js';
 import type { Discretion } from '../model/discretion.js';
 import type { Outcome } from '../model/outcome.js';
 import { StepFailed } from '../model/step-failed.js';
-import type { AfterAttempt } from './after-attempt.js';
 import type { ChangedFacts } from './changed-facts.js';
 import { FactsSchedule } from './facts-schedule.js';
 import { effectOf, isRefused, offerOf, type PendingOffer } from './pending-offer.js';
@@ -22,7 +20,7 @@ export interface LoopOptions {
   readonly factsDelayMs: number;
   readonly attempts: Pick<Attempts, 'begin' | 'resume'>;
   readonly changedFacts: Pick<ChangedFacts, 'effectOn'>;
-  readonly afterAttempt: Pick<AfterAttempt, 'update'>;
+  readonly afterAttempt: (outcome?: Outcome, offered?: Manifest, postponed?: Postponed) => Promise<void>;
 }
 
 /** A task of another part. `superseded` aborts when another manifest is requested. */
@@ -196,8 +194,7 @@ export class ConvergeLoop {
   }
 
   #afterAttempt(outcome: Outcome | undefined): Promise<void> {
-    const waiting = { offered: this.#lastOffer?.manifest, postponed: this.postponed };
-    return this.#options.afterAttempt.update(outcome, waiting);
+    return this.#options.afterAttempt(outcome, this.#lastOffer?.manifest, this.postponed);
   }
 
   /** Even after an unexpected error, drained services must be released and the report updated. */

@@ -4,8 +4,7 @@ import { StepError } from '../../host/step-error.js';
 import type { ProcessSpec, Supervisor } from '../../supervise/supervisor.js';
 import { socketUnits } from '../../supervise/systemctl.js';
 import type { RenderedService, RenderedStep } from '../model/rendered.js';
-import type { ConvergeState } from '../model/state.js';
-import { isInForce } from '../model/state.js';
+import { type ConvergeState, isInForce } from '../model/state.js';
 import { otherHolder, type PortHolder } from './port-holder.js';
 
 /** Name of the port check in events, failures and dry runs. */

@@ -6,8 +6,7 @@ import type { DigestOf } from '../files/file-digest.js';
 import type { TemplateFacts } from '../model/facts.js';
 import type { RenderedService } from '../model/rendered.js';
 import { StepFailed } from '../model/step-failed.js';
-import type { ProxiesOn, SizeOf } from '../template/context.js';
-import { templateContext } from '../template/context.js';
+import { type ProxiesOn, type SizeOf, templateContext } from '../template/context.js';
 import { RenderError, renderService } from './render-service.js';
 
 /**

@@ -1,6 +1,5 @@
 import { t } from 'tap';
-import type { CountedMember } from './service-sizes.js';
-import { ServiceSizes, settleMs, staggerMs } from './service-sizes.js';
+import { type CountedMember, ServiceSizes, settleMs, staggerMs } from './service-sizes.js';
 
 /** Members that run the gateway; `d`: it is being drained there. */
 function members(names: string): CountedMember[] {

@@ -1,46 +1,64 @@
-import type { NodeReport, ServiceStatus } from '@shoal/common';
-import type { Phase } from '../context/progress.js';
-import { everyService } from '../drain/drains.js';
+import { type NodeReport, redactTexts } from '@shoal/common';
+import type { NodeSupply } from '../certificates/node-supply.js';
+import type { HostAccess } from '../context/host-access.js';
+import type { Progress } from '../context/progress.js';
+import { type Drains, everyService } from '../drain/drains.js';
+import type { DriftRecord } from '../drift/drift-record.js';
+import type { FollowWatch } from '../follow/follow-watch.js';
+import type { ConvergeLoop } from '../loop/converge-loop.js';
 import type { Postponed } from '../loop/postponement.js';
-import type { ConvergeState } from '../model/state.js';
+import type { Discretion } from '../model/discretion.js';
+import type { ServiceWatcher } from '../watcher/service-watcher.js';
+
+/** The parts that know something for the report. */
+export interface ReportParts {
+  readonly host: HostAccess;
+  readonly secrets: Discretion;
+  readonly progress: Progress;
+  readonly loop: ConvergeLoop;
+  readonly watcher: ServiceWatcher;
+  readonly drains: Drains;
+  readonly drift: DriftRecord;
+  readonly follow: FollowWatch;
+  readonly supply: NodeSupply;
+}
 
 const names = { converging: 'CONVERGING', gating: 'GATING', undoing: 'UNDOING' } as const;
 
-/** Creates the full report. `offered`: hash of the last offer since the agent started. */
-export function buildReport(
-  state: ConvergeState,
-  now: {
-    readonly phase: Phase;
-    readonly convergingHash: string;
-    readonly offered: string;
-    readonly draining: readonly string[];
-    /** Number of the last processed offer. */
-    readonly attempt: number;
-    /** What is waiting for a retry or being retried; undefined if nothing. */
-    readonly postponed?: Postponed | undefined;
-  },
-  services: ServiceStatus[],
-): NodeReport {
-  const { running, failed } = state;
-  const lastFailed = failed !== null && (now.offered === '' || now.offered === failed.hash);
-  return {
+/** The node's full report, without secrets. */
+export function buildReport(parts: ReportParts): NodeReport {
+  const { host, secrets, progress, loop, watcher, drains, drift, follow, supply } = parts;
+  const { running, failed, evidence = [], services } = host.state.current;
+  const { awaits, completes, lastOffer, postponed } = loop;
+  // With work waiting, the node isn't idle: that work may replace what is running.
+  const phase =
+    progress.phase === 'idle' && (awaits !== undefined || completes) ? 'converging' : progress.phase;
+  const lastFailed = failed !== null && (!lastOffer?.hash || lastOffer.hash === failed.hash);
+  const certificates = follow.certificates.map(({ service, path, expiresAt }) => ({
+    service,
+    path,
+    expiresAtMs: expiresAt,
+  }));
+  const report: NodeReport = {
     full: true,
     runningHash: running?.hash ?? '',
     runningRevision: running?.revision ?? 0,
     failedHash: failed?.hash ?? '',
     failedRevision: failed?.revision ?? 0,
     failedAttempt: failed?.attempt ?? 0,
-    attempt: now.attempt,
+    attempt: loop.processedAttempt,
     failure: failed?.failure ?? null,
-    state: now.phase !== 'idle' ? names[now.phase] : lastFailed ? 'FAILED' : 'IDLE',
-    services,
-    evidence: [...(state.evidence ?? [])],
-    convergingHash: now.phase === 'idle' ? '' : now.convergingHash,
-    draining: now.draining.includes(everyService)
-      ? state.services.map(({ name }) => name)
-      : [...now.draining],
-    retry: now.postponed === undefined ? null : retryOf(now.postponed),
+    state: phase !== 'idle' ? names[phase] : lastFailed ? 'FAILED' : 'IDLE',
+    services: watcher.statuses(),
+    evidence: [...evidence],
+    convergingHash: phase === 'idle' ? '' : (awaits ?? progress.hash),
+    draining: drains.names.includes(everyService) ? services.map(({ name }) => name) : [...drains.names],
+    retry: postponed === undefined ? null : retryOf(postponed),
+    drifts: { found: drift.report() },
+    certificates: { found: certificates },
+    supply: supply.report(),
   };
+  return redactTexts(report, secrets.redactor);
 }
 
 function retryOf({ failure, attempt, nextAt }: Postponed): NonNullable<NodeReport['retry']> {

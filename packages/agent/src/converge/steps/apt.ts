@@ -1,5 +1,4 @@
-import type { CommandResult, RunCommand } from '../../host/command.js';
-import { failureOf } from '../../host/command.js';
+import { type CommandResult, failureOf, type RunCommand } from '../../host/command.js';
 import { PassingError, StepError } from '../../host/step-error.js';
 import type { RenderedPackage } from '../model/rendered.js';
 import { isPassing } from './passing.js';

@@ -1,5 +1,4 @@
-import type { RunCommand } from '../../host/command.js';
-import { failureOf } from '../../host/command.js';
+import { failureOf, type RunCommand } from '../../host/command.js';
 import { StepError } from '../../host/step-error.js';
 import type { RenderedArchive } from '../model/rendered.js';
 

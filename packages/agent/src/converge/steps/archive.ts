@@ -3,15 +3,13 @@ import { basename, dirname, join } from 'node:path';
 import { syncDirectory } from '@shoal/common';
 import { failureOf } from '../../host/command.js';
 import { StepError } from '../../host/step-error.js';
-import type { StepContext, StepHandler } from '../context/step-handler.js';
-import { holds } from '../context/step-handler.js';
+import { holds, type StepContext, type StepHandler } from '../context/step-handler.js';
 import { checksumOf } from '../files/checksum.js';
 import { statOf } from '../files/disk.js';
 import { lookUp } from '../files/ownership.js';
 import { needDirectory } from '../files/replace.js';
 import type { RenderedArchive } from '../model/rendered.js';
-import type { ArchiveContents } from './archive-list.js';
-import { listArchive } from './archive-list.js';
+import { type ArchiveContents, listArchive } from './archive-list.js';
 import { settleUnpacked } from './unpacked.js';
 
 /** What undoing an archive step needs. */

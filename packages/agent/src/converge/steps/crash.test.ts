@@ -14,16 +14,13 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { t } from 'tap';
-import type { RunCommand } from '../../host/command.js';
-import { runCommand } from '../../host/command.js';
+import { type RunCommand, runCommand } from '../../host/command.js';
 import type { StepContext } from '../context/step-handler.js';
 import type { RenderedStep } from '../model/rendered.js';
-import type { Freezer } from '../testing/freeze.test.support.js';
-import { createFreezer } from '../testing/freeze.test.support.js';
+import { createFreezer, type Freezer } from '../testing/freeze.test.support.js';
 import { hasOwnEtc, hostSnapshot, runWithOwnEtc } from '../testing/own-etc.test.support.js';
 import { testContext } from './context.test.support.js';
-import type { UndoRecord } from './index.js';
-import { handlerOf } from './index.js';
+import { handlerOf, type UndoRecord } from './index.js';
 
 /** Hundreds of runs, each of which waits for the disk several times. */
 const fastDisk = existsSync('/dev/shm') ? '/dev/shm' : tmpdir();

@@ -1,6 +1,5 @@
 import { StepError } from '../../host/step-error.js';
-import type { StepContext, StepHandler } from '../context/step-handler.js';
-import { holds, mustRun } from '../context/step-handler.js';
+import { holds, mustRun, type StepContext, type StepHandler } from '../context/step-handler.js';
 import type { RenderedExec } from '../model/rendered.js';
 
 export interface ExecUndo {

@@ -1,6 +1,5 @@
 import { StepError } from '../../host/step-error.js';
-import type { StepHandler } from '../context/step-handler.js';
-import { holds, mustRun } from '../context/step-handler.js';
+import { holds, mustRun, type StepHandler } from '../context/step-handler.js';
 import type { RenderedGroup } from '../model/rendered.js';
 import { findGroup } from './accounts.js';
 

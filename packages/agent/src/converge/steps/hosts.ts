@@ -1,7 +1,6 @@
 import { rm } from 'node:fs/promises';
 import { StepError } from '../../host/step-error.js';
-import type { StepHandler } from '../context/step-handler.js';
-import { holds } from '../context/step-handler.js';
+import { holds, type StepHandler } from '../context/step-handler.js';
 import { stagedPath } from '../files/replace.js';
 import type { RenderedHosts } from '../model/rendered.js';
 import { editHosts, hostsPath, readHosts } from './edit-hosts.js';

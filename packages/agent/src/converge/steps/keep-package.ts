@@ -1,6 +1,5 @@
 import { join } from 'node:path';
-import type { RunCommand } from '../../host/command.js';
-import { failureOf } from '../../host/command.js';
+import { failureOf, type RunCommand } from '../../host/command.js';
 import { StepError } from '../../host/step-error.js';
 
 /** A package in a version. */

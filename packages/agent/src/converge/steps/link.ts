@@ -2,8 +2,7 @@ import { readlink, rename, rm, symlink } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { syncDirectory } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
-import type { StepHandler } from '../context/step-handler.js';
-import { holds } from '../context/step-handler.js';
+import { holds, type StepHandler } from '../context/step-handler.js';
 import { statOf } from '../files/disk.js';
 import type { Replacement } from '../files/replace.js';
 import {

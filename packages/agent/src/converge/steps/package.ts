@@ -1,9 +1,7 @@
 import { PassingError, StepError } from '../../host/step-error.js';
-import type { StepHandler } from '../context/step-handler.js';
-import { holds } from '../context/step-handler.js';
+import { holds, type StepHandler } from '../context/step-handler.js';
 import type { RenderedPackage } from '../model/rendered.js';
-import type { AptResult } from './apt.js';
-import { apt, lacksSource, mustSucceed, needsUpdate, simulate, wordOf } from './apt.js';
+import { type AptResult, apt, lacksSource, mustSucceed, needsUpdate, simulate, wordOf } from './apt.js';
 import { undoWaitMs, waitForApt } from './apt-lock.js';
 import { chooseSource, type PackageSource, sourceOf } from './controller-source.js';
 import { installedVersion } from './installed-version.js';

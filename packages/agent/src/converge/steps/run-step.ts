@@ -2,8 +2,7 @@ import { restoreLabels } from '../../host/selinux.js';
 import type { StepCheck, StepContext, UndoContext } from '../context/step-handler.js';
 import { refuseUnsafePaths } from '../files/safe-path.js';
 import type { RenderedStep } from '../model/rendered.js';
-import type { UndoRecord } from './index.js';
-import { handlerOf } from './index.js';
+import { handlerOf, type UndoRecord } from './index.js';
 import { withinTime } from './limit.js';
 
 /**

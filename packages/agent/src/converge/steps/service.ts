@@ -1,12 +1,10 @@
 import type { ProcessSpec } from '../../supervise/supervisor.js';
 import { expectNewWorkers } from '../adopt/workers.js';
 import { Superseded } from '../context/signals.js';
-import type { StepContext, StepHandler } from '../context/step-handler.js';
-import { aborted, holds, mustRun } from '../context/step-handler.js';
+import { aborted, holds, mustRun, type StepContext, type StepHandler } from '../context/step-handler.js';
 import type { RenderedServiceStep } from '../model/rendered.js';
 import type { Applied } from '../model/state.js';
-import type { ServiceAction } from './service-action.js';
-import { decideAction, notifyingFiles, wantedOf } from './service-action.js';
+import { decideAction, notifyingFiles, type ServiceAction, wantedOf } from './service-action.js';
 
 /** Process of the step. The attempt restores it after all other steps are undone. */
 export interface ServiceUndo {

@@ -1,7 +1,6 @@
 import { mkdir, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import type { RunCommand } from '../../host/command.js';
-import { failureOf } from '../../host/command.js';
+import { failureOf, type RunCommand } from '../../host/command.js';
 import { StepError } from '../../host/step-error.js';
 import { nameOriginals } from '../context/step-handler.js';
 import { statOf } from '../files/disk.js';

@@ -1,9 +1,7 @@
 import { StepError } from '../../host/step-error.js';
-import type { UnitState } from '../../supervise/systemctl.js';
-import { changeUnit, showUnit } from '../../supervise/systemctl.js';
+import { changeUnit, showUnit, type UnitState } from '../../supervise/systemctl.js';
 import { reloadUnits } from '../../supervise/systemd-supervisor.js';
-import type { StepHandler, UndoContext } from '../context/step-handler.js';
-import { holds } from '../context/step-handler.js';
+import { holds, type StepHandler, type UndoContext } from '../context/step-handler.js';
 import type { RenderedUnit } from '../model/rendered.js';
 
 export interface UnitUndo {

@@ -1,10 +1,8 @@
 import type { RunCommand } from '../../host/command.js';
 import { StepError } from '../../host/step-error.js';
-import type { StepHandler, UndoContext } from '../context/step-handler.js';
-import { holds, mustRun } from '../context/step-handler.js';
+import { holds, mustRun, type StepHandler, type UndoContext } from '../context/step-handler.js';
 import type { RenderedUser } from '../model/rendered.js';
-import type { UserEntry } from './accounts.js';
-import { findGroup, findUser, groupsOf } from './accounts.js';
+import { findGroup, findUser, groupsOf, type UserEntry } from './accounts.js';
 
 /** What undoing a user step needs. */
 export interface UserUndo {

@@ -2,8 +2,7 @@ import { formatDuration } from '@shoal/common';
 import { connectionProblem } from '../../host/connection-problem.js';
 import { StepError } from '../../host/step-error.js';
 import { Superseded } from '../context/signals.js';
-import type { StepContext, StepHandler } from '../context/step-handler.js';
-import { aborted, holds } from '../context/step-handler.js';
+import { aborted, holds, type StepContext, type StepHandler } from '../context/step-handler.js';
 import type { RenderedWait } from '../model/rendered.js';
 
 /** Time limit of one check, in milliseconds. */
