@@ -1,4 +1,4 @@
-import { type Logger, type MemberView, memberView, ShoalError } from '@shoal/common';
+import { SerialQueue, type Logger, type MemberView, memberView, ShoalError } from '@shoal/common';
 import type { Gossip } from '@shoal/gossip';
 import type { Pools } from '../trust/lease/lease-states.js';
 import { enrolledMembers, stillEnrolled } from './enrolled.js';
@@ -42,7 +42,7 @@ export class PoolKeeper {
   #frozen: readonly MemberView[] | undefined;
   readonly #offline = new OfflineBackends({ changed: () => this.#poolChanged() });
   #save: NodeJS.Timeout | undefined;
-  #saving: Promise<void> = Promise.resolve();
+  readonly #saving = new SerialQueue();
 
   /** `self` returns this node, also outside the gossip. */
   constructor(options: PoolOptions, self: () => MemberView) {
@@ -82,7 +82,7 @@ export class PoolKeeper {
     if (this.#save !== undefined) await this.saveNow();
     this.use(undefined);
     await this.#offline.stop();
-    await this.#saving;
+    await this.#saving.idle();
   }
 
   /** What was saved last, also by an earlier run. */
@@ -192,8 +192,7 @@ export class PoolKeeper {
     };
     const known = this.#known;
     // Save one after the other. If two overlapped, the older one could finish last.
-    this.#saving = this.#saving.then(() => this.#write(known));
-    await this.#saving;
+    await this.#saving.run(() => this.#write(known));
   }
 
   async #write(known: KnownMembers): Promise<void> {

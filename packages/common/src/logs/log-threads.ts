@@ -5,6 +5,7 @@ export type { LogLine } from '../api/views.js';
 export type { ErrorReason } from '../base/errors/reasons.js';
 export { ShoalError } from '../base/errors/shoal-error.js';
 export { diskFullBytes, requireSpace } from '../base/files/disk-space.js';
+export { ignoreMissing } from '../base/files/read-if-exists.js';
 export { writeFileAtomic } from '../base/files/write-file-atomic.js';
 export { escapeText } from '../base/text/escape-text.js';
 export { fieldsOfLine } from './log-lines/parse-line.js';

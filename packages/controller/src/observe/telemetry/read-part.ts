@@ -1,5 +1,5 @@
 import { type FileHandle, open } from 'node:fs/promises';
-import { ignoreMissing } from '@shoal/common';
+import { ignoreMissing } from '@shoal/common/log-threads';
 
 /** Opens a file for reading; undefined if it doesn't exist. */
 export function openIfExists(path: string): Promise<FileHandle | undefined> {
