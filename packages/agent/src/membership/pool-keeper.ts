@@ -1,4 +1,4 @@
-import { SerialQueue, type Logger, type MemberView, memberView, ShoalError } from '@shoal/common';
+import { type Logger, type MemberView, memberView, SerialQueue, ShoalError } from '@shoal/common';
 import type { Gossip } from '@shoal/gossip';
 import type { Pools } from '../trust/lease/lease-states.js';
 import { enrolledMembers, stillEnrolled } from './enrolled.js';

@@ -6,7 +6,7 @@ import { useRequest } from '../data/lib/use-request.js';
 import { applyEvent, cluster } from '../data/state/cluster.js';
 import { useRights } from '../data/state/session.js';
 import { useStore } from '../data/state/store.js';
-import { Dialog } from '../ui/dialog.js';
+import { Dialog, DialogActions } from '../ui/dialog.js';
 import { ErrorNotice, Notice } from '../ui/notice.js';
 
 /** Says that a node or some of its services are drained, and why. Operators can undrain it. */
@@ -86,14 +86,9 @@ export function DrainDialog({ node, service, onClose }: DrainDialogProps): JSX.E
         </Notice>
       )}
       {error !== undefined && <ErrorNotice error={error} />}
-      <div class="dialog-actions">
-        <button type="button" class="button" onClick={onClose} disabled={busy}>
-          Cancel
-        </button>
-        <button type="button" class="button danger" onClick={() => void drain()} disabled={busy}>
-          {busy ? 'Draining…' : 'Drain'}
-        </button>
-      </div>
+      <DialogActions danger busy={busy} onAction={() => void drain()} onCancel={onClose}>
+        {busy ? 'Draining…' : 'Drain'}
+      </DialogActions>
     </Dialog>
   );
 }

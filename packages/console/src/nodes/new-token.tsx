@@ -1,11 +1,11 @@
 import type { TokenView } from '@shoal/common';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import { ApiError } from '../data/api/api-error.js';
 import { call } from '../data/api/operations.js';
 import { count } from '../data/lib/format.js';
+import { useRequest } from '../data/lib/use-request.js';
 import { CopyButton } from '../ui/copy-button.js';
-import { Dialog } from '../ui/dialog.js';
+import { Dialog, DialogActions, DoneButton } from '../ui/dialog.js';
 import { Field } from '../ui/field.js';
 import { ErrorNotice } from '../ui/notice.js';
 import { Scrollable } from '../ui/scrollable.js';
@@ -46,21 +46,13 @@ function TokenForm({
 }): JSX.Element {
   const [ttl, setTtl] = useState('1h');
   const [uses, setUses] = useState('1');
-  const [error, setError] = useState<ApiError>();
-  const [busy, setBusy] = useState(false);
-  const submit = async (event: Event) => {
+  const { busy, error, run } = useRequest();
+  const submit = (event: Event) => {
     event.preventDefault();
-    setBusy(true);
-    setError(undefined);
-    try {
-      onCreated(await call('token.create', { ttl, uses: Number(uses) }));
-    } catch (thrown) {
-      setError(ApiError.from(thrown));
-      setBusy(false);
-    }
+    void run(async () => onCreated(await call('token.create', { ttl, uses: Number(uses) })));
   };
   return (
-    <form class="form" onSubmit={(event) => void submit(event)}>
+    <form class="form" onSubmit={submit}>
       {error !== undefined && <ErrorNotice error={error} />}
       <SelectField label="Valid for" options={lifetimes} value={ttl} onChange={setTtl} />
       <Field
@@ -72,14 +64,9 @@ function TokenForm({
         value={uses}
         onInput={setUses}
       />
-      <div class="dialog-actions">
-        <button type="button" class="button" onClick={onClose} disabled={busy}>
-          Cancel
-        </button>
-        <button type="submit" class="button primary" disabled={busy}>
-          Create
-        </button>
-      </div>
+      <DialogActions busy={busy} onCancel={onClose}>
+        Create
+      </DialogActions>
     </form>
   );
 }
@@ -101,11 +88,7 @@ function ShownOnce({ token, onClose }: { token: Created; onClose: () => void }):
       </p>
       <AgentSnippet token={token.token} />
       <CopyButton text={agentYaml(token.token)} label="Copy lines" />
-      <div class="dialog-actions">
-        <button type="button" class="button primary" onClick={onClose}>
-          Done
-        </button>
-      </div>
+      <DoneButton onClick={onClose} />
     </>
   );
 }

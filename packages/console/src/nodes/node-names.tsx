@@ -3,7 +3,7 @@ import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { call } from '../data/api/operations.js';
 import { navigate, nodePath } from '../data/state/router.js';
-import { Dialog } from '../ui/dialog.js';
+import { Dialog, DoneButton } from '../ui/dialog.js';
 import { Field } from '../ui/field.js';
 import { FormDialog } from '../ui/form-dialog.js';
 import { Link } from '../ui/link.js';
@@ -57,11 +57,7 @@ function Renamed({
       {warnings.map((warning) => (
         <Notice key={warning} tone="warn" title={warning} urgent />
       ))}
-      <div class="dialog-actions">
-        <button type="button" class="button primary" onClick={open}>
-          Done
-        </button>
-      </div>
+      <DoneButton onClick={open} />
     </Dialog>
   );
 }

@@ -7,7 +7,7 @@ import { useRequest } from '../data/lib/use-request.js';
 import { may } from '../data/state/roles.js';
 import { navigate } from '../data/state/router.js';
 import type { PageProps } from '../data/state/session.js';
-import { Dialog } from '../ui/dialog.js';
+import { Dialog, DialogActions } from '../ui/dialog.js';
 import { Diff } from '../ui/diff.js';
 import { ErrorNotice, Notice } from '../ui/notice.js';
 import { Loading, Page, Section } from '../ui/page.js';
@@ -112,14 +112,9 @@ function Confirmation({ choice, onClose }: { choice: Choice; onClose: () => void
     <Dialog title={`${title}?`} onClose={onClose} closable={!busy}>
       <p>{effect}</p>
       {error !== undefined && <ErrorNotice error={error} />}
-      <div class="dialog-actions">
-        <button type="button" class="button" onClick={onClose} disabled={busy}>
-          Cancel
-        </button>
-        <button type="button" class="button primary" onClick={() => void decide()} disabled={busy}>
-          {action}
-        </button>
-      </div>
+      <DialogActions busy={busy} onAction={() => void decide()} onCancel={onClose}>
+        {action}
+      </DialogActions>
     </Dialog>
   );
 }

@@ -35,3 +35,46 @@ export function Dialog({ title, onClose, children, closable = true }: DialogProp
     </dialog>
   );
 }
+
+interface DialogActionsProps {
+  /** The request is in progress, which disables both buttons. */
+  readonly busy: boolean;
+  readonly disabled?: boolean;
+  readonly danger?: boolean;
+  /** Without it, the button submits the form around it. */
+  readonly onAction?: () => void;
+  readonly onCancel: () => void;
+  /** The label of the action. */
+  readonly children: ComponentChildren;
+}
+
+/** A dialog's last row: Cancel, and its action. */
+export function DialogActions(props: DialogActionsProps): JSX.Element {
+  const { busy, disabled, danger, onAction, onCancel, children } = props;
+  return (
+    <div class="dialog-actions">
+      <button type="button" class="button" onClick={onCancel} disabled={busy}>
+        Cancel
+      </button>
+      <button
+        type={onAction ? 'button' : 'submit'}
+        class={danger ? 'button danger' : 'button primary'}
+        onClick={onAction}
+        disabled={busy || disabled}
+      >
+        {children}
+      </button>
+    </div>
+  );
+}
+
+/** The last row of a dialog that only shows a result. */
+export function DoneButton({ onClick }: { readonly onClick: () => void }): JSX.Element {
+  return (
+    <div class="dialog-actions">
+      <button type="button" class="button primary" onClick={onClick}>
+        Done
+      </button>
+    </div>
+  );
+}

@@ -1,6 +1,6 @@
 import type { ComponentChildren, JSX } from 'preact';
 import { useRequest } from '../data/lib/use-request.js';
-import { Dialog } from './dialog.js';
+import { Dialog, DialogActions } from './dialog.js';
 import { ErrorNotice } from './notice.js';
 
 interface FormDialogProps {
@@ -35,14 +35,9 @@ export function FormDialog({
       <form class="form" onSubmit={onSubmit}>
         {children}
         {error !== undefined && <ErrorNotice error={error} />}
-        <div class="dialog-actions">
-          <button type="button" class="button" onClick={onClose} disabled={busy}>
-            Cancel
-          </button>
-          <button type="submit" class="button primary" disabled={busy || disabled}>
-            {busy ? busyAction : action}
-          </button>
-        </div>
+        <DialogActions busy={busy} disabled={disabled} onCancel={onClose}>
+          {busy ? busyAction : action}
+        </DialogActions>
       </form>
     </Dialog>
   );

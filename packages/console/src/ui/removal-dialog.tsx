@@ -1,6 +1,6 @@
 import type { ComponentChildren, JSX } from 'preact';
 import type { RequestState } from '../data/lib/use-request.js';
-import { Dialog } from './dialog.js';
+import { Dialog, DialogActions } from './dialog.js';
 import { ErrorNotice } from './notice.js';
 
 interface RemovalDialogProps {
@@ -30,14 +30,9 @@ export function RemovalDialog({
     <Dialog title={title} onClose={onClose} closable={!busy}>
       {children}
       {error !== undefined && <ErrorNotice error={error} />}
-      <div class="dialog-actions">
-        <button type="button" class="button" onClick={onClose} disabled={busy}>
-          Cancel
-        </button>
-        <button type="button" class="button danger" onClick={() => void remove()} disabled={busy || disabled}>
-          {action}
-        </button>
-      </div>
+      <DialogActions danger busy={busy} disabled={disabled} onAction={() => void remove()} onCancel={onClose}>
+        {action}
+      </DialogActions>
     </Dialog>
   );
 }

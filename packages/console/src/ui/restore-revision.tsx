@@ -6,7 +6,7 @@ import { call } from '../data/api/operations.js';
 import { useRequest } from '../data/lib/use-request.js';
 import { readNewestRevision } from '../data/state/cluster.js';
 import { navigate } from '../data/state/router.js';
-import { Dialog } from './dialog.js';
+import { Dialog, DialogActions } from './dialog.js';
 import { DrainedNodes } from './drained-nodes.js';
 import { ErrorNotice } from './notice.js';
 import { ReasonField } from './reason-field.js';
@@ -61,14 +61,9 @@ export function RestoreRevision({ revision, newest, onClose }: RestoreRevisionPr
         {unchanged && <p role="status">The cluster already runs this. Nothing was committed.</p>}
         <StrategyField value={strategy} onChange={setStrategy} specDefault={`As in revision ${revision}`} />
         <ReasonField value={reason} onInput={setReason} />
-        <div class="dialog-actions">
-          <button type="button" class="button" onClick={onClose} disabled={busy}>
-            Cancel
-          </button>
-          <button type="submit" class="button primary" disabled={busy}>
-            {busy ? 'Restoring…' : 'Restore'}
-          </button>
-        </div>
+        <DialogActions busy={busy} onCancel={onClose}>
+          {busy ? 'Restoring…' : 'Restore'}
+        </DialogActions>
       </form>
     </Dialog>
   );

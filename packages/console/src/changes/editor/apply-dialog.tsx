@@ -8,7 +8,8 @@ import { count } from '../../data/lib/format.js';
 import { readNewestRevision } from '../../data/state/cluster.js';
 import { type Draft, draft } from '../../data/state/draft.js';
 import { navigate } from '../../data/state/router.js';
-import { Dialog } from '../../ui/dialog.js';
+import { Checkbox } from '../../ui/checkbox.js';
+import { Dialog, DialogActions } from '../../ui/dialog.js';
 import { DrainedNodes } from '../../ui/drained-nodes.js';
 import { ErrorNotice, Notice } from '../../ui/notice.js';
 import { ReasonField } from '../../ui/reason-field.js';
@@ -88,23 +89,13 @@ export function ApplyDialog({ value, plan, onClose }: ApplyDialogProps): JSX.Ele
         />
         <ReasonField value={reason} onInput={setReason} />
         {mustConfirm && (
-          <label class="check">
-            <input
-              type="checkbox"
-              checked={isConfirmed}
-              onChange={(event) => setIsConfirmed(event.currentTarget.checked)}
-            />{' '}
+          <Checkbox checked={isConfirmed} onChange={setIsConfirmed}>
             Apply anyway
-          </label>
+          </Checkbox>
         )}
-        <div class="dialog-actions">
-          <button type="button" class="button" onClick={onClose} disabled={busy}>
-            Cancel
-          </button>
-          <button type="submit" class="button primary" disabled={busy || (mustConfirm && !isConfirmed)}>
-            {busy ? 'Applying…' : 'Apply'}
-          </button>
-        </div>
+        <DialogActions busy={busy} disabled={mustConfirm && !isConfirmed} onCancel={onClose}>
+          {busy ? 'Applying…' : 'Apply'}
+        </DialogActions>
       </form>
     </Dialog>
   );

@@ -6,6 +6,7 @@ import { call } from '../../data/api/operations.js';
 import { type ClusterState, cluster } from '../../data/state/cluster.js';
 import { type Draft, draft, isEdited } from '../../data/state/draft.js';
 import { useStore } from '../../data/state/store.js';
+import { Checkbox } from '../../ui/checkbox.js';
 import { ApplyDialog } from './apply-dialog.js';
 import { ConflictNotice } from './conflict-notice.js';
 import { PlanView } from './plan-view.js';
@@ -50,14 +51,9 @@ export function ChangeEditor({ value, reload }: ChangeEditorProps): JSX.Element 
         <button type="button" class="button primary" disabled={busy} onClick={() => void request()}>
           {busy ? 'Planning…' : 'Plan'}
         </button>
-        <label class="check">
-          <input
-            type="checkbox"
-            checked={onNodes}
-            onChange={(event) => setOnNodes(event.currentTarget.checked)}
-          />{' '}
+        <Checkbox checked={onNodes} onChange={setOnNodes}>
           Include a dry run on the nodes
-        </label>
+        </Checkbox>
       </div>
       <div role="status" class="visually-hidden">
         {plan !== undefined && 'The plan is ready.'}

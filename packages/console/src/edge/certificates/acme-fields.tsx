@@ -1,4 +1,5 @@
 import type { JSX } from 'preact';
+import { Checkbox } from '../../ui/checkbox.js';
 import { Field } from '../../ui/field.js';
 import { LinesField } from '../../ui/lines-field.js';
 import { SelectField } from '../../ui/select-field.js';
@@ -62,14 +63,9 @@ export function AcmeFields({ draft, change }: DraftProps): JSX.Element {
         <summary>DNS provider and other options</summary>
         <MoreFields draft={draft} change={change} />
       </details>
-      <label class="check">
-        <input
-          type="checkbox"
-          checked={draft.agreeTerms}
-          onChange={(event) => change({ agreeTerms: event.currentTarget.checked })}
-        />
+      <Checkbox checked={draft.agreeTerms} onChange={(checked) => change({ agreeTerms: checked })}>
         <span>I agree to this CA’s terms of service (needed for the first order)</span>
-      </label>
+      </Checkbox>
     </>
   );
 }

@@ -5,6 +5,7 @@ import { useState } from 'preact/hooks';
 import { call } from '../../data/api/operations.js';
 import { useRequest } from '../../data/lib/use-request.js';
 import { navigate } from '../../data/state/router.js';
+import { Checkbox } from '../../ui/checkbox.js';
 import { FormDialog } from '../../ui/form-dialog.js';
 import { RemovalDialog } from '../../ui/removal-dialog.js';
 import { OrderDialog } from './order-dialog.js';
@@ -79,14 +80,9 @@ export function RemoveCertificate({
         {isUsed && 'Nodes that have it keep working until it expires; others can’t get it.'}
       </p>
       {isUsed && (
-        <label class="check">
-          <input
-            type="checkbox"
-            checked={force}
-            onChange={(event) => setForce(event.currentTarget.checked)}
-          />
+        <Checkbox checked={force} onChange={setForce}>
           <span>Remove it anyway: it is used by {listed(services, 5)}</span>
-        </label>
+        </Checkbox>
       )}
     </RemovalDialog>
   );

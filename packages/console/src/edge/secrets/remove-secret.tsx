@@ -3,6 +3,7 @@ import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { call } from '../../data/api/operations.js';
 import { useRequest } from '../../data/lib/use-request.js';
+import { Checkbox } from '../../ui/checkbox.js';
 import { RemovalDialog } from '../../ui/removal-dialog.js';
 
 interface RemoveSecretProps {
@@ -37,14 +38,9 @@ export function RemoveSecret({ secret, onClose }: RemoveSecretProps): JSX.Elemen
         </p>
       )}
       {isUsed && (
-        <label class="check">
-          <input
-            type="checkbox"
-            checked={force}
-            onChange={(event) => setForce(event.currentTarget.checked)}
-          />
+        <Checkbox checked={force} onChange={setForce}>
           <span>Remove it anyway: {usage(usedBy)} in the newest revision</span>
-        </label>
+        </Checkbox>
       )}
     </RemovalDialog>
   );

@@ -3,7 +3,7 @@ import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { call } from '../../data/api/operations.js';
 import { useRequest } from '../../data/lib/use-request.js';
-import { Dialog } from '../../ui/dialog.js';
+import { Dialog, DialogActions } from '../../ui/dialog.js';
 import { Field } from '../../ui/field.js';
 import { ErrorNotice } from '../../ui/notice.js';
 import { SecretValue } from './secret-value.js';
@@ -53,14 +53,9 @@ export function SetSecret({ secret, onClose }: SetSecretProps): JSX.Element {
         <SecretValue value={value} onChange={setValue} />
         {isUsed && <p class="hint">Nodes keep the current value until a spec is applied.</p>}
         {error !== undefined && <ErrorNotice error={error} />}
-        <div class="dialog-actions">
-          <button type="button" class="button" onClick={() => onClose()} disabled={busy}>
-            Cancel
-          </button>
-          <button type="submit" class="button primary" disabled={busy || value === ''}>
-            {busy ? 'Saving…' : 'Set'}
-          </button>
-        </div>
+        <DialogActions busy={busy} disabled={value === ''} onCancel={() => onClose()}>
+          {busy ? 'Saving…' : 'Set'}
+        </DialogActions>
       </form>
     </Dialog>
   );

@@ -1,5 +1,6 @@
 import type { AdditionView } from '@shoal/common';
 import type { JSX } from 'preact';
+import { Checkbox } from '../../ui/checkbox.js';
 import { Section } from '../../ui/page.js';
 
 /** A host key that nobody has confirmed yet. */
@@ -35,18 +36,15 @@ export function ConfirmKeys({ keys, ticked, onChange }: ConfirmKeysProps): JSX.E
         fingerprints, run <code>cat /etc/ssh/ssh_host_*.pub | ssh-keygen -lf -</code> there.
       </p>
       {keys.map(({ id, name, fingerprint }) => (
-        <label key={id} class="check">
-          <input
-            type="checkbox"
-            checked={ticked.includes(id)}
-            onChange={(event) =>
-              onChange(event.currentTarget.checked ? [...ticked, id] : ticked.filter((one) => one !== id))
-            }
-          />
+        <Checkbox
+          key={id}
+          checked={ticked.includes(id)}
+          onChange={(checked) => onChange(checked ? [...ticked, id] : ticked.filter((one) => one !== id))}
+        >
           <span>
             <strong>{name}</strong> <code>{fingerprint}</code>
           </span>
-        </label>
+        </Checkbox>
       ))}
       {keys.length > 1 && (
         <div class="actions">

@@ -4,9 +4,9 @@ import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { call } from '../../data/api/operations.js';
 import { useQuery } from '../../data/lib/use-query.js';
-import { useRequest } from '../../data/lib/use-request.js';
-import { Dialog } from '../../ui/dialog.js';
-import { ErrorNotice, Notice } from '../../ui/notice.js';
+import { Checkbox } from '../../ui/checkbox.js';
+import { FormDialog } from '../../ui/form-dialog.js';
+import { Notice } from '../../ui/notice.js';
 import { QueryResult } from '../../ui/query-result.js';
 
 const choices = [
@@ -21,40 +21,30 @@ export function StartUpdate({ onClose }: { readonly onClose: () => void }): JSX.
   const { reboots, ...flags } = chosen;
   const input = { ...flags, reboot: reboots ? 'if-needed' : 'never' } as const;
   const plan = useQuery((signal) => call('system-update.plan', input, signal), [flags.allowDowntime]);
-  const { busy, error, run } = useRequest();
   const hasHosts = plan.data?.nodes.some(({ status }) => status === 'pending') === true;
-  const submit = (event: Event) => {
-    event.preventDefault();
-    void run(() => call('system-update.start', input).then(onClose));
-  };
   return (
-    <Dialog title="Update the hosts?" onClose={onClose} closable={!busy}>
-      <form class="form" onSubmit={submit}>
-        <p>One host after another is drained, updated and checked. The first failure stops the update.</p>
-        {choices.map(([key, label]) => (
-          <label key={key} class="check">
-            <input
-              type="checkbox"
-              checked={chosen[key]}
-              onChange={() => setChosen({ ...chosen, [key]: !chosen[key] })}
-            />{' '}
-            {label}
-          </label>
-        ))}
-        <QueryResult query={plan} what="the plan">
-          {({ nodes }) => <Plan nodes={nodes} />}
-        </QueryResult>
-        {error !== undefined && <ErrorNotice error={error} />}
-        <div class="dialog-actions">
-          <button type="button" class="button" onClick={onClose} disabled={busy}>
-            Cancel
-          </button>
-          <button type="submit" class="button primary" disabled={busy || plan.loading || !hasHosts}>
-            {busy ? 'Starting…' : 'Start update'}
-          </button>
-        </div>
-      </form>
-    </Dialog>
+    <FormDialog
+      title="Update the hosts?"
+      action="Start update"
+      busyAction="Starting…"
+      disabled={plan.loading || !hasHosts}
+      submit={() => call('system-update.start', input).then(onClose)}
+      onClose={onClose}
+    >
+      <p>One host after another is drained, updated and checked. The first failure stops the update.</p>
+      {choices.map(([key, label]) => (
+        <Checkbox
+          key={key}
+          checked={chosen[key]}
+          onChange={() => setChosen({ ...chosen, [key]: !chosen[key] })}
+        >
+          {label}
+        </Checkbox>
+      ))}
+      <QueryResult query={plan} what="the plan">
+        {({ nodes }) => <Plan nodes={nodes} />}
+      </QueryResult>
+    </FormDialog>
   );
 }
 

@@ -3,7 +3,7 @@ import { PlanWarnings } from '../../changes/editor/planned-rollout.js';
 import { call } from '../../data/api/operations.js';
 import { useQuery } from '../../data/lib/use-query.js';
 import { useRequest } from '../../data/lib/use-request.js';
-import { Dialog } from '../../ui/dialog.js';
+import { Dialog, DialogActions } from '../../ui/dialog.js';
 import { ErrorNotice } from '../../ui/notice.js';
 import { QueryResult } from '../../ui/query-result.js';
 import { Plan } from '../maintenance/start-update.js';
@@ -33,14 +33,9 @@ export function StartUpgrade({ version, onClose }: StartUpgradeProps): JSX.Eleme
             <PlanWarnings warnings={warnings} />
             <Plan nodes={nodes} />
             {error !== undefined && <ErrorNotice error={error} />}
-            <div class="dialog-actions">
-              <button type="button" class="button" onClick={onClose} disabled={busy}>
-                Cancel
-              </button>
-              <button type="button" class="button primary" onClick={start} disabled={busy}>
-                {busy ? 'Starting…' : 'Start upgrade'}
-              </button>
-            </div>
+            <DialogActions busy={busy} onAction={start} onCancel={onClose}>
+              {busy ? 'Starting…' : 'Start upgrade'}
+            </DialogActions>
           </div>
         )}
       </QueryResult>

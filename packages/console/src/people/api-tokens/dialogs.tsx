@@ -4,7 +4,7 @@ import { useState } from 'preact/hooks';
 import { call } from '../../data/api/operations.js';
 import { useRequest } from '../../data/lib/use-request.js';
 import { CopyButton } from '../../ui/copy-button.js';
-import { Dialog } from '../../ui/dialog.js';
+import { Dialog, DoneButton } from '../../ui/dialog.js';
 import { Field } from '../../ui/field.js';
 import { FormDialog } from '../../ui/form-dialog.js';
 import { RemovalDialog } from '../../ui/removal-dialog.js';
@@ -122,11 +122,7 @@ function ShownOnce({ issued, onClose }: { issued: NewApiTokenView; onClose: () =
       <Scrollable class="snippet wrap" label="Example request">
         {`curl -H "Authorization: Bearer $SHOAL_TOKEN" ${location.origin}/api/v1/whoami`}
       </Scrollable>
-      <div class="dialog-actions">
-        <button type="button" class="button primary" onClick={onClose}>
-          Done
-        </button>
-      </div>
+      <DoneButton onClick={onClose} />
     </Dialog>
   );
 }

@@ -1,6 +1,7 @@
 import type { ComponentChildren, JSX } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 import type { RequestState } from '../../data/lib/use-request.js';
+import { DialogActions } from '../../ui/dialog.js';
 import { ErrorNotice } from '../../ui/notice.js';
 
 interface StepFormProps {
@@ -24,14 +25,9 @@ export function StepForm({ action, request, submit, onCancel, children }: StepFo
     <form ref={ref} class="factor-step" onSubmit={onSubmit}>
       {children}
       {request.error !== undefined && <ErrorNotice error={request.error} />}
-      <div class="dialog-actions">
-        <button type="button" class="button" onClick={onCancel} disabled={request.busy}>
-          Cancel
-        </button>
-        <button type="submit" class="button primary" disabled={request.busy}>
-          {action}
-        </button>
-      </div>
+      <DialogActions busy={request.busy} onCancel={onCancel}>
+        {action}
+      </DialogActions>
     </form>
   );
 }

@@ -3,7 +3,7 @@ import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { call } from '../../data/api/operations.js';
 import { CopyButton } from '../../ui/copy-button.js';
-import { Dialog } from '../../ui/dialog.js';
+import { Dialog, DoneButton } from '../../ui/dialog.js';
 import { Field } from '../../ui/field.js';
 import { FormDialog } from '../../ui/form-dialog.js';
 import { RightsField } from '../../ui/rights-field.js';
@@ -57,11 +57,7 @@ export function LinkDialog({ link, onClose }: { link: InvitationView; onClose: (
         {link.url}
       </Scrollable>
       <CopyButton text={link.url} label="Copy link" />
-      <div class="dialog-actions">
-        <button type="button" class="button primary" onClick={onClose}>
-          Done
-        </button>
-      </div>
+      <DoneButton onClick={onClose} />
     </Dialog>
   );
 }
