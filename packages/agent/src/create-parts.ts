@@ -1,5 +1,4 @@
-import type { Logger } from '@shoal/common';
-import { Backoff, BanGossip, BanStore } from '@shoal/common';
+import { Backoff, BanGossip, BanStore, type Logger } from '@shoal/common';
 import type { GossipOptions } from '@shoal/gossip';
 import type { AgentParts } from './agent-parts.js';
 import { ClusterNode } from './cluster/cluster-node.js';

@@ -1,8 +1,6 @@
 import { errorStatus, formatProblems, ShoalError } from '@shoal/common';
-import type { Command } from 'commander';
-import { CommanderError } from 'commander';
-import type { Palette } from './terminal/output/text.js';
-import { jsonLine, palette, writeTo } from './terminal/output/text.js';
+import { type Command, CommanderError } from 'commander';
+import { jsonLine, type Palette, palette, writeTo } from './terminal/output/text.js';
 
 /** An error as text: each problem with its position on its own line, then the hint. */
 function explainError(error: ShoalError, paint: Palette = palette(process.stderr)): string {

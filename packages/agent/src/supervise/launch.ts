@@ -1,11 +1,9 @@
-import type { ChildProcess } from 'node:child_process';
-import { spawn } from 'node:child_process';
+import { type ChildProcess, spawn } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
 import { commandEnvironment } from '../host/command.js';
-import type { ProcessIdentity } from '../host/proc-stat.js';
-import { parseStat } from '../host/proc-stat.js';
+import { type ProcessIdentity, parseStat } from '../host/proc-stat.js';
 import { StepError } from '../host/step-error.js';
 import type { ProcessSpec } from './supervisor.js';
 

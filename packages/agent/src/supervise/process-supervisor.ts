@@ -1,6 +1,5 @@
 import type { Redactor } from '@shoal/common';
-import type { Clock } from '../host/clock.js';
-import { systemClock } from '../host/clock.js';
+import { type Clock, systemClock } from '../host/clock.js';
 import { descendsFrom, isAlive, isReused } from '../host/proc-stat.js';
 import { noteOf, readNote } from './launch.js';
 import { defaultTiming, type ProcessTiming, SupervisedProcess } from './supervised-process.js';

@@ -1,6 +1,5 @@
 import { uptime } from 'node:os';
-import type { CommandOptions, RunCommand } from '../host/command.js';
-import { failureOf, isReal } from '../host/command.js';
+import { type CommandOptions, failureOf, isReal, type RunCommand } from '../host/command.js';
 import { StepError } from '../host/step-error.js';
 import { askUnit, systemdSocket, type WantedProperties } from './systemd-bus.js';
 

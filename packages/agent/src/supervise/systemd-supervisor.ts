@@ -4,8 +4,7 @@ import { containerOutput } from './container-output.js';
 import { controlGroupOf, isOfUnit } from './control-group.js';
 import { lastExit } from './last-exit.js';
 import type { ProcessSpec, ProcessStatus, Supervisor, SupervisorListener } from './supervisor.js';
-import type { UnitActivity } from './systemctl.js';
-import { changeUnit, journalOf, showActivity, showUnit } from './systemctl.js';
+import { changeUnit, journalOf, showActivity, showUnit, type UnitActivity } from './systemctl.js';
 
 /** Runs services as systemd units, which outlive the agent. */
 export class SystemdSupervisor implements Supervisor {

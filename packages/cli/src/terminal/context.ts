@@ -1,9 +1,7 @@
 import type { Command } from 'commander';
-import type { ControllerClient } from '../client/client.js';
-import { withConnection } from '../client/client.js';
+import { type ControllerClient, withConnection } from '../client/client.js';
 import { findTarget } from '../client/find-target.js';
-import type { Palette } from './output/text.js';
-import { jsonLine, palette, writeTo } from './output/text.js';
+import { jsonLine, type Palette, palette, writeTo } from './output/text.js';
 
 /** Flags that every command takes. */
 export interface GlobalFlags {

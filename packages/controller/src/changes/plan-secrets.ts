@@ -1,5 +1,4 @@
-import type { BlueprintSet, PlanSecret, Spec } from '@shoal/common';
-import { secretWarnings } from '@shoal/common';
+import { type BlueprintSet, type PlanSecret, type Spec, secretWarnings } from '@shoal/common';
 import { servicesBySecret } from '../records/manifests/changed-secrets.js';
 import { secretsOf } from '../records/vault/secrets.js';
 import type { Vault } from '../records/vault/vault.js';

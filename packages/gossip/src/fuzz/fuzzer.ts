@@ -1,6 +1,5 @@
 import { Dice } from './dice.js';
-import type { Door } from './door.js';
-import { outline } from './door.js';
+import { type Door, outline } from './door.js';
 import { minimize } from './minimize.js';
 import { mutate } from './mutate.js';
 import { freshInput, type Target } from './targets.js';

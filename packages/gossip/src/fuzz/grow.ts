@@ -1,5 +1,4 @@
-import type { CorpusEntry } from './corpus.js';
-import { bytesOfHex, hexOfBytes } from './corpus.js';
+import { bytesOfHex, type CorpusEntry, hexOfBytes } from './corpus.js';
 import type { Door } from './door.js';
 import type { Case } from './fuzzer.js';
 import { minimize } from './minimize.js';

@@ -1,5 +1,4 @@
-import type { LogBatch, StatBatch, TrafficCounts } from '@shoal/common';
-import { earliestLogTime, parseLine } from '@shoal/common';
+import { earliestLogTime, type LogBatch, parseLine, type StatBatch, type TrafficCounts } from '@shoal/common';
 import type { SpooledLine } from '../../observe/log-collector.js';
 import type { SpoolRecord } from '../../observe/spool/entry.js';
 import type { SpooledSample } from '../../observe/stat-collector.js';

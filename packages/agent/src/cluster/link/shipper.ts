@@ -1,6 +1,5 @@
 import type { ClientDuplexStream } from '@grpc/grpc-js';
-import type { BatchAck__Output, Logger } from '@shoal/common';
-import { Backoff, fromServiceError, ShoalError } from '@shoal/common';
+import { Backoff, type BatchAck__Output, fromServiceError, type Logger, ShoalError } from '@shoal/common';
 import { retryFields } from '../../host/retry-fields.js';
 import type { SpoolRecord } from '../../observe/spool/entry.js';
 import type { Spool } from '../../observe/spool/spool.js';

@@ -1,6 +1,5 @@
 import type { Clock } from '../../host/clock.js';
-import type { CommandOptions, CommandResult, RunCommand } from '../../host/command.js';
-import { failureOf } from '../../host/command.js';
+import { type CommandOptions, type CommandResult, failureOf, type RunCommand } from '../../host/command.js';
 import { StepError } from '../../host/step-error.js';
 import type { Supervisor } from '../../supervise/supervisor.js';
 import type { PathGuard } from '../files/safe-path.js';

@@ -1,5 +1,4 @@
-import type { MemberView } from '@shoal/common';
-import { drainingOfTags, servicesOfTags } from '@shoal/common';
+import { drainingOfTags, type MemberView, servicesOfTags } from '@shoal/common';
 
 /**
  * Whether other living members run a service: `serves`: at least one is available for requests; `runs`: all

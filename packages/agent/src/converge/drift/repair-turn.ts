@@ -1,5 +1,4 @@
-import type { MemberView } from '@shoal/common';
-import { drainingOfTags, servicesOfTags } from '@shoal/common';
+import { drainingOfTags, type MemberView, servicesOfTags } from '@shoal/common';
 import type { RenderedService, RenderedStep } from '../model/rendered.js';
 
 /**

@@ -1,5 +1,4 @@
-import type { TrafficWindow } from '@shoal/common';
-import { sumOfWindows } from '@shoal/common';
+import { sumOfWindows, type TrafficWindow } from '@shoal/common';
 
 /** A period, milliseconds since the epoch. */
 export interface Stretch {

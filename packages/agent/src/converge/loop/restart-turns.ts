@@ -1,5 +1,4 @@
-import type { MemberView } from '@shoal/common';
-import { drainingOfTags, servicesOfTags } from '@shoal/common';
+import { drainingOfTags, type MemberView, servicesOfTags } from '@shoal/common';
 
 /**
  * Extra delay for each further node of a service, in milliseconds: enough for the previous node to announce

@@ -1,5 +1,4 @@
-import type { ManifestService, Redactor } from '@shoal/common';
-import { noRedactor } from '@shoal/common';
+import { type ManifestService, noRedactor, type Redactor } from '@shoal/common';
 
 /** Encrypts stored data of services with secrets, and removes secrets from texts. */
 export interface Discretion {

@@ -1,5 +1,4 @@
-import type { NodeSelector, TemplateMember } from '@shoal/common';
-import { runsOn } from '@shoal/common';
+import { type NodeSelector, runsOn, type TemplateMember } from '@shoal/common';
 import type { Enrolled } from '../../membership/enrolled.js';
 import type { ProxyNode } from '../model/state.js';
 

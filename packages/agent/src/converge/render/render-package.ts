@@ -1,5 +1,4 @@
-import type { PackageStep } from '@shoal/common';
-import { ShoalError } from '@shoal/common';
+import { type PackageStep, ShoalError } from '@shoal/common';
 import type { RenderedPackage } from '../model/rendered.js';
 import type { Renderer } from '../template/renderer.js';
 import { common } from '../template/values.js';

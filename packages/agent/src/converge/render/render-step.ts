@@ -1,5 +1,4 @@
-import type { ExecStep, ServiceStep, Step, UnitStep } from '@shoal/common';
-import { ShoalError } from '@shoal/common';
+import { type ExecStep, type ServiceStep, ShoalError, type Step, type UnitStep } from '@shoal/common';
 import type { RenderedExec, RenderedServiceStep, RenderedStep, RenderedUnit } from '../model/rendered.js';
 import type { Renderer } from '../template/renderer.js';
 import { common, timeLimit, unitName } from '../template/values.js';

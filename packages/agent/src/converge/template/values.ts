@@ -1,7 +1,6 @@
 import { isIP } from 'node:net';
 import { isAbsolute, normalize } from 'node:path';
-import type { ErrorReason, Step } from '@shoal/common';
-import { defaultStepTimeout, parseDuration, ShoalError } from '@shoal/common';
+import { defaultStepTimeout, type ErrorReason, parseDuration, ShoalError, type Step } from '@shoal/common';
 
 /**
  * Checks rendered values of steps. The blueprint's own check only saw the templates. All functions throw

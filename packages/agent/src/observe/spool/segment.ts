@@ -1,7 +1,6 @@
 import { type FileHandle, open, readFile, truncate } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Position, SpoolEntry, SpoolHeader, SpoolRecord } from './entry.js';
-import { parseEntry } from './entry.js';
+import { type Position, parseEntry, type SpoolEntry, type SpoolHeader, type SpoolRecord } from './entry.js';
 import type { SpoolId } from './spool-ids.js';
 
 /** An append-only file of the spool. */

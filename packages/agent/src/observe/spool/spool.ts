@@ -1,5 +1,4 @@
-import type { FileHandle } from 'node:fs/promises';
-import { mkdir, unlink } from 'node:fs/promises';
+import { type FileHandle, mkdir, unlink } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
 import { ignoreDiskFull, messageOf, SerialQueue, ShoalError } from '@shoal/common';
 import type { Logger } from 'pino';

@@ -1,5 +1,4 @@
-import type { TrafficFields } from '@shoal/common';
-import { jsonObject, type ParserName, parseLine, timeOfMembers } from '@shoal/common';
+import { jsonObject, type ParserName, parseLine, type TrafficFields, timeOfMembers } from '@shoal/common';
 
 /** A request from a line of an access log. Texts are as in the log. */
 export interface LoggedRequest {

@@ -1,5 +1,4 @@
-import type { ManifestService, ParamValue } from '@shoal/common';
-import { ShoalError } from '@shoal/common';
+import { type ManifestService, type ParamValue, ShoalError } from '@shoal/common';
 
 /** A text for a place in the parameters. `what`: its source, for errors. */
 export interface Inserted {

@@ -1,5 +1,4 @@
-import type { GatePolicy, TrafficWindow } from '@shoal/common';
-import { gateRules, judge } from '@shoal/common';
+import { type GatePolicy, gateRules, judge, type TrafficWindow } from '@shoal/common';
 import type { Converger } from '../../converge/converger.js';
 import { drainProgress } from '../../converge/drain/progress.js';
 import type { RenderedDrain } from '../../converge/model/rendered.js';

@@ -1,5 +1,4 @@
-import type { ControllersView } from '@shoal/common';
-import { formatBytes } from '@shoal/common';
+import { type ControllersView, formatBytes } from '@shoal/common';
 import type { Command } from 'commander';
 import { action } from '../../terminal/context.js';
 import { noticeLine } from '../../terminal/output/notice-line.js';

@@ -6,14 +6,12 @@ import {
   type RolloutStrategy,
 } from '@shoal/common';
 import type { Command } from 'commander';
-import type { CommandContext } from '../../terminal/context.js';
-import { action } from '../../terminal/context.js';
+import { action, type CommandContext } from '../../terminal/context.js';
 import { positiveInteger } from '../../terminal/output/arguments.js';
 import { changeLines, diffText, secretLines } from '../../terminal/output/changes.js';
 import { strategyLine, strategyOption } from '../../terminal/output/strategy.js';
 import { formatTable } from '../../terminal/output/table.js';
-import type { Palette } from '../../terminal/output/text.js';
-import { localTime, printable } from '../../terminal/output/text.js';
+import { localTime, type Palette, printable } from '../../terminal/output/text.js';
 import { followApplied } from './applied.js';
 import { commitOnce } from './commit-once.js';
 

@@ -1,7 +1,6 @@
 import { errorStatus, type RolloutStrategy, reportLimits } from '@shoal/common';
 import type { Command } from 'commander';
-import type { CommandContext } from '../../terminal/context.js';
-import { action } from '../../terminal/context.js';
+import { action, type CommandContext } from '../../terminal/context.js';
 import { nonNegativeInteger } from '../../terminal/output/arguments.js';
 import { reportText } from '../../terminal/output/report.js';
 import { strategyOption } from '../../terminal/output/strategy.js';

@@ -1,9 +1,7 @@
-import type { Plan, RolloutStrategy } from '@shoal/common';
-import { contentHash, ShoalError } from '@shoal/common';
+import { contentHash, type Plan, type RolloutStrategy, ShoalError } from '@shoal/common';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { readSpec } from '../../tasks/blueprint/read-spec.js';
-import type { CommandContext } from '../../terminal/context.js';
-import { action } from '../../terminal/context.js';
+import { action, type CommandContext } from '../../terminal/context.js';
 import { positiveInteger } from '../../terminal/output/arguments.js';
 import { planText } from '../../terminal/output/plan.js';
 import { strategyOption } from '../../terminal/output/strategy.js';

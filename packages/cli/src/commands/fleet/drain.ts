@@ -8,8 +8,7 @@ import {
 } from '@shoal/common';
 import type { Command } from 'commander';
 import type { ControllerClient } from '../../client/client.js';
-import type { CommandContext } from '../../terminal/context.js';
-import { action } from '../../terminal/context.js';
+import { action, type CommandContext } from '../../terminal/context.js';
 import { waitingTime } from '../../terminal/output/arguments.js';
 
 /** Polling interval of `--wait`, in ms. */

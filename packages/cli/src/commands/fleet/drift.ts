@@ -1,10 +1,8 @@
 import { type DriftView, errorStatus } from '@shoal/common';
 import type { Command } from 'commander';
-import type { CommandContext } from '../../terminal/context.js';
-import { action } from '../../terminal/context.js';
+import { action, type CommandContext } from '../../terminal/context.js';
 import { diffText } from '../../terminal/output/changes.js';
-import type { Palette } from '../../terminal/output/text.js';
-import { ago, localTime, printable } from '../../terminal/output/text.js';
+import { ago, localTime, type Palette, printable } from '../../terminal/output/text.js';
 
 /** A repair may install packages. The controller waits up to ten minutes. */
 const repairTimeoutMs = 620_000;

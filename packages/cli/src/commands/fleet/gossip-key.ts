@@ -1,8 +1,7 @@
 import { type GossipKeysView, type GossipKeyView, ShoalError } from '@shoal/common';
 import type { Command } from 'commander';
 import type { ControllerClient } from '../../client/client.js';
-import type { CommandContext } from '../../terminal/context.js';
-import { action } from '../../terminal/context.js';
+import { action, type CommandContext } from '../../terminal/context.js';
 import { waitingTime } from '../../terminal/output/arguments.js';
 import { confirm } from '../../terminal/output/confirm.js';
 import { gossipKeysText, rotateQuestion, waitedForLines } from '../../terminal/output/gossip-keys.js';

@@ -33,8 +33,7 @@ import {
   timeOf,
 } from '../../tasks/license/request.js';
 import { licenseText } from '../../tasks/license/text.js';
-import type { CommandContext } from '../../terminal/context.js';
-import { action } from '../../terminal/context.js';
+import { action, type CommandContext } from '../../terminal/context.js';
 import { issueWarnings } from '../../terminal/output/issue-warnings.js';
 import { printable } from '../../terminal/output/text.js';
 import { addIssueFlags, type IssueFlags, requestOfFlags } from './license-issue-flags.js';

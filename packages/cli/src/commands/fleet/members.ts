@@ -1,11 +1,9 @@
 import type { MemberView } from '@shoal/common';
 import type { Command } from 'commander';
 import { askAgent } from '../../client/agent-socket.js';
-import type { CommandContext } from '../../terminal/context.js';
-import { action } from '../../terminal/context.js';
+import { action, type CommandContext } from '../../terminal/context.js';
 import { formatTable } from '../../terminal/output/table.js';
-import type { Palette } from '../../terminal/output/text.js';
-import { ago, printable } from '../../terminal/output/text.js';
+import { ago, type Palette, printable } from '../../terminal/output/text.js';
 import { localOption } from '../base/local-option.js';
 import { paintStatus } from './node.js';
 

@@ -1,7 +1,6 @@
 import { type NodeView, retryText } from '@shoal/common';
 import type { Command } from 'commander';
-import type { CommandContext } from '../../terminal/context.js';
-import { action } from '../../terminal/context.js';
+import { action, type CommandContext } from '../../terminal/context.js';
 import { failureLines } from '../../terminal/output/failure.js';
 import { leaseText } from '../../terminal/output/license.js';
 import { formatTable } from '../../terminal/output/table.js';

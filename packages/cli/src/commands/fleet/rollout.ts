@@ -1,8 +1,7 @@
 import { isRolloutEnded, type RolloutRequestView, type RolloutView } from '@shoal/common';
 import type { Command } from 'commander';
 import type { ControllerClient } from '../../client/client.js';
-import type { CommandContext } from '../../terminal/context.js';
-import { action } from '../../terminal/context.js';
+import { action, type CommandContext } from '../../terminal/context.js';
 import { positiveInteger } from '../../terminal/output/arguments.js';
 import { paintRolloutStatus, rolloutTable, rolloutText } from '../../terminal/output/rollout.js';
 import { printable } from '../../terminal/output/text.js';

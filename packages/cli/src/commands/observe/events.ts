@@ -1,8 +1,7 @@
 import type { EventKind, EventView, OperationInput } from '@shoal/common';
 import { type Command, Option } from 'commander';
 import type { ControllerClient } from '../../client/client.js';
-import type { CommandContext } from '../../terminal/context.js';
-import { action } from '../../terminal/context.js';
+import { action, type CommandContext } from '../../terminal/context.js';
 import { keepFollowing } from '../../terminal/keep-following.js';
 import { positiveInteger } from '../../terminal/output/arguments.js';
 import { eventKinds, eventLine } from '../../terminal/output/event-line.js';

@@ -1,7 +1,6 @@
 import { formatBytes } from '@shoal/common';
 import type { Command } from 'commander';
-import type { CommandContext } from '../../terminal/context.js';
-import { action } from '../../terminal/context.js';
+import { action, type CommandContext } from '../../terminal/context.js';
 import { formatTable } from '../../terminal/output/table.js';
 import { ago } from '../../terminal/output/text.js';
 import { readServiceStats, serviceStatsText } from './service-stats.js';

@@ -7,8 +7,7 @@ import {
 } from '@shoal/common';
 import { type Command, Option } from 'commander';
 import type { ControllerClient } from '../../client/client.js';
-import type { CommandContext } from '../../terminal/context.js';
-import { action } from '../../terminal/context.js';
+import { action, type CommandContext } from '../../terminal/context.js';
 import { positiveInteger } from '../../terminal/output/arguments.js';
 import { trafficTable } from '../../terminal/output/traffic.js';
 import { parseSince } from './logs.js';

@@ -1,13 +1,11 @@
 import { access, mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import type { BlueprintList, Finding } from '@shoal/common';
-import { formatProblem, ShoalError } from '@shoal/common';
+import { type BlueprintList, type Finding, formatProblem, ShoalError } from '@shoal/common';
 import type { Command } from 'commander';
 import { findingLine, lint, readFiles } from '../../tasks/blueprint/lint.js';
 import { skeleton } from '../../tasks/blueprint/skeleton.js';
 import { blueprintTable, blueprintText } from '../../tasks/blueprint/text.js';
-import type { CommandContext } from '../../terminal/context.js';
-import { action } from '../../terminal/context.js';
+import { action, type CommandContext } from '../../terminal/context.js';
 
 function names({ blueprints }: BlueprintList): string {
   const all = blueprints.flatMap((b) => [...(b.newest ? [b.name] : []), `${b.name}@${b.version}`]);

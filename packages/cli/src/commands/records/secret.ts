@@ -1,5 +1,4 @@
-import type { SecretView } from '@shoal/common';
-import { validateSecretName, validateSecretValue } from '@shoal/common';
+import { type SecretView, validateSecretName, validateSecretValue } from '@shoal/common';
 import type { Command } from 'commander';
 import { action } from '../../terminal/context.js';
 import { lineEndNote, readSecret } from '../../terminal/output/read-secret.js';

@@ -1,5 +1,4 @@
-import type { OperationOutput } from '@shoal/common';
-import { formatBytes } from '@shoal/common';
+import { formatBytes, type OperationOutput } from '@shoal/common';
 import type { AddResult, MigrateOptions, MigrateResult } from '@shoal/controller';
 import { type Command, Option } from 'commander';
 import { action, type CommandContext } from '../../terminal/context.js';

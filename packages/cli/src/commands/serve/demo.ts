@@ -2,8 +2,7 @@ import type { Command } from 'commander';
 import { demoDirectory } from '../../client/credentials.js';
 import { defaultNetwork } from '../../tasks/demo/configuration.js';
 import type { DemoFlags } from '../../tasks/demo/demo.js';
-import type { CommandContext } from '../../terminal/context.js';
-import { action, contextOf } from '../../terminal/context.js';
+import { action, type CommandContext, contextOf } from '../../terminal/context.js';
 
 /** `shoal demo`. */
 export function addDemoCommand(program: Command): void {

@@ -2,14 +2,12 @@ import type { AgentStatus } from '@shoal/agent';
 import { type StatusView, scopeText } from '@shoal/common';
 import type { Command } from 'commander';
 import { askAgent } from '../../client/agent-socket.js';
-import type { CommandContext } from '../../terminal/context.js';
-import { action } from '../../terminal/context.js';
+import { action, type CommandContext } from '../../terminal/context.js';
 import { backupLine, dataBackupLine } from '../../terminal/output/backup.js';
 import { licenseLine } from '../../terminal/output/license.js';
 import { localStatusText } from '../../terminal/output/local-status.js';
 import { noticeLine } from '../../terminal/output/notice-line.js';
-import type { Palette } from '../../terminal/output/text.js';
-import { lasting, printable } from '../../terminal/output/text.js';
+import { lasting, type Palette, printable } from '../../terminal/output/text.js';
 import { localOption } from '../base/local-option.js';
 import { paintStatus } from '../fleet/node.js';
 

@@ -1,7 +1,6 @@
 import { version } from '@shoal/common';
 import type { Command } from 'commander';
-import type { CommandContext } from '../../terminal/context.js';
-import { action } from '../../terminal/context.js';
+import { action, type CommandContext } from '../../terminal/context.js';
 
 /** `shoal version`. */
 export function addVersionCommand(program: Command): void {

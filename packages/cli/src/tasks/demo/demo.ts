@@ -3,14 +3,12 @@ import { access, constants, mkdir, rm, writeFile } from 'node:fs/promises';
 import { delimiter, dirname, join, relative } from 'node:path';
 import type { NodeView } from '@shoal/common';
 import { builtinBlueprintsDir, isCheckout, isRolloutEnded, lockHolder, ShoalError } from '@shoal/common';
-import type { ControllerClient } from '../../client/client.js';
-import { connect } from '../../client/client.js';
+import { type ControllerClient, connect } from '../../client/client.js';
 import { findCredentials } from '../../client/credentials.js';
 import type { CommandContext } from '../../terminal/context.js';
 import type { DemoLayout, DemoNode, DemoService } from './configuration.js';
 import { layoutOf, servicePort, writeConfigurations, writeSpec } from './configuration.js';
-import type { DemoProcess } from './processes.js';
-import { endWords, startProcess, unlessEnded } from './processes.js';
+import { type DemoProcess, endWords, startProcess, unlessEnded } from './processes.js';
 import { until } from './until.js';
 
 /** Flags of `shoal demo`. */

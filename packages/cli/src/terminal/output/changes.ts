@@ -1,7 +1,6 @@
 import type { BlueprintChange, SecretChange, SpecChange } from '@shoal/common';
 import { stringify } from 'yaml';
-import type { Palette } from './text.js';
-import { printable, shortHash } from './text.js';
+import { type Palette, printable, shortHash } from './text.js';
 
 const sign = { added: '+', removed: '-', changed: '~' } as const;
 

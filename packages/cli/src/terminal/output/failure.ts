@@ -1,6 +1,5 @@
 import type { FailureView } from '@shoal/common';
-import type { Palette } from './text.js';
-import { printable } from './text.js';
+import { type Palette, printable } from './text.js';
 
 /** A failure on a node as text: node, service, step, and the output of the failed command. */
 export function failureLines(node: string, failure: FailureView, paint: Palette): string {

@@ -6,8 +6,7 @@ import {
   type NodeView,
 } from '@shoal/common';
 import { formatTable } from './table.js';
-import type { Palette } from './text.js';
-import { ago, localTime } from './text.js';
+import { ago, localTime, type Palette } from './text.js';
 
 const waitWords: Readonly<Record<GossipKeyWait, string>> = {
   away: 'offline',

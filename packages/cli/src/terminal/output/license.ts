@@ -8,8 +8,7 @@ import {
   timeLeft,
 } from '@shoal/common';
 import { unaskedLimits } from './issue-warnings.js';
-import type { Palette } from './text.js';
-import { left, localTime, printable } from './text.js';
+import { left, localTime, type Palette, printable } from './text.js';
 
 /**
  * The license in one line for `shoal status`: tier, license, expiry, the next license, usage of each limit,

@@ -1,7 +1,6 @@
 import type { AgentStatus } from '@shoal/agent';
 import { counted, retryText } from '@shoal/common';
-import type { Palette } from './text.js';
-import { lasting, left, localTime, printable, shortHash } from './text.js';
+import { lasting, left, localTime, type Palette, printable, shortHash } from './text.js';
 
 /**
  * The status of this host's agent as text, one fact per line, with problems and warnings last. `now`: by this

@@ -12,8 +12,7 @@ import { canaryText } from './canary.js';
 import { diffText } from './changes.js';
 import { failureLines } from './failure.js';
 import { formatTable } from './table.js';
-import type { Palette } from './text.js';
-import { ago, printable } from './text.js';
+import { ago, type Palette, printable } from './text.js';
 
 function seconds({ startedAt, endedAt }: Pick<RolloutNodeView, 'startedAt' | 'endedAt'>): string {
   return startedAt === null || endedAt === null ? '-' : `${((endedAt - startedAt) / 1000).toFixed(1)} s`;

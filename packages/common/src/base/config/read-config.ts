@@ -1,14 +1,12 @@
 import { problemsError } from '../errors/problems.js';
-import type { Problem } from '../errors/shoal-error.js';
-import { ShoalError } from '../errors/shoal-error.js';
+import { type Problem, ShoalError } from '../errors/shoal-error.js';
 import { readTextFile } from '../text/read-text.js';
 import { environmentLayer, flagLayer } from './config-layers.js';
 import { isMapping } from './is-mapping.js';
 import { findMistakes } from './schema-mistakes.js';
 import { pointer } from './validate.js';
 import type { Validator } from './validator.js';
-import type { DocumentPath, YamlDocument } from './yaml-document.js';
-import { documentOfValue, parseYaml } from './yaml-document.js';
+import { type DocumentPath, documentOfValue, parseYaml, type YamlDocument } from './yaml-document.js';
 
 /** The sources of a process's configuration. */
 export interface ConfigSources<T> {

@@ -1,7 +1,6 @@
 import type { LineCounter } from 'yaml';
 import { problemsError } from '../errors/problems.js';
-import type { Problem, SourcePosition } from '../errors/shoal-error.js';
-import { ShoalError } from '../errors/shoal-error.js';
+import { type Problem, ShoalError, type SourcePosition } from '../errors/shoal-error.js';
 import { withPlainLineEnds } from '../text/decode-text.js';
 import { atOnce, inTurns, type Steps } from '../time/steps.js';
 import { composeYaml, maxYamlDepth } from './compose-yaml.js';

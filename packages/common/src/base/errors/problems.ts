@@ -1,6 +1,5 @@
 import type { ErrorReason } from './reasons.js';
-import type { ErrorCode, Problem, ShoalErrorOptions } from './shoal-error.js';
-import { ShoalError } from './shoal-error.js';
+import { type ErrorCode, type Problem, ShoalError, type ShoalErrorOptions } from './shoal-error.js';
 
 /** How many problems an error lists. */
 const mostProblems = 100;

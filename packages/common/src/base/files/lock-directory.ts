@@ -11,8 +11,7 @@ import {
   symlink,
   writeFile,
 } from 'node:fs/promises';
-import type { Server } from 'node:net';
-import { createServer } from 'node:net';
+import { createServer, type Server } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { ShoalError } from '../errors/shoal-error.js';

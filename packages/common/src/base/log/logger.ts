@@ -1,5 +1,4 @@
-import type { Bindings, ChildLoggerOptions, DestinationStream, Logger } from 'pino';
-import { pino } from 'pino';
+import { type Bindings, type ChildLoggerOptions, type DestinationStream, type Logger, pino } from 'pino';
 import { isSecretName } from '../config/describe-mistake.js';
 import { limitDiskErrors, outputFile } from './full-disk.js';
 

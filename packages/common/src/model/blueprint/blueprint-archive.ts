@@ -10,8 +10,7 @@ import {
   templatesFolder,
   tooLarge,
 } from './blueprint-files.js';
-import type { TarEntry } from './tar.js';
-import { readTar } from './tar.js';
+import { readTar, type TarEntry } from './tar.js';
 
 /** Size limits of an archive, in bytes: packed, and unpacked with tar headers and padding. */
 const maxPacked = 1024 * 1024;

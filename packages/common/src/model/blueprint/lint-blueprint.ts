@@ -3,10 +3,8 @@ import type { DocumentPath, YamlDocument } from '../../base/config/yaml-document
 import type { Problem, SourcePosition } from '../../base/errors/shoal-error.js';
 import { secretExposures } from '../secrets/secret-uses.js';
 import { unknownName } from '../template/template-names.js';
-import type { UsedVariable } from '../template/used-variables.js';
-import { usedInCondition, usedVariables } from '../template/used-variables.js';
-import type { BlueprintFiles } from './blueprint-files.js';
-import { templatesFolder } from './blueprint-files.js';
+import { type UsedVariable, usedInCondition, usedVariables } from '../template/used-variables.js';
+import { type BlueprintFiles, templatesFolder } from './blueprint-files.js';
 import type { LoadedBlueprint } from './blueprint-set.js';
 import { templated, textsOf } from './check-blueprint.js';
 import { lintChecks } from './lint-checks.js';

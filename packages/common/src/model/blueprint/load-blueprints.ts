@@ -1,13 +1,10 @@
 import { readdir } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { problemsError } from '../../base/errors/problems.js';
-import type { Problem } from '../../base/errors/shoal-error.js';
-import { ShoalError } from '../../base/errors/shoal-error.js';
+import { type Problem, ShoalError } from '../../base/errors/shoal-error.js';
 import { readBlueprintArchive } from './blueprint-archive.js';
-import type { BlueprintFiles } from './blueprint-files.js';
-import { readBlueprintFolder } from './blueprint-files.js';
-import type { BlueprintSet, LoadedBlueprint } from './blueprint-set.js';
-import { createBlueprintSet } from './blueprint-set.js';
+import { type BlueprintFiles, readBlueprintFolder } from './blueprint-files.js';
+import { type BlueprintSet, createBlueprintSet, type LoadedBlueprint } from './blueprint-set.js';
 import { parseFolder } from './checked-blueprints.js';
 import { blueprintHash } from './parse-blueprint.js';
 

@@ -1,10 +1,8 @@
 import { formatPath } from '../../base/config/describe-mistake.js';
 import { didYouMean } from '../../base/config/nearest.js';
-import type { Mistake } from '../../base/config/schema-mistakes.js';
-import { findMistakes } from '../../base/config/schema-mistakes.js';
+import { findMistakes, type Mistake } from '../../base/config/schema-mistakes.js';
 import { pointer } from '../../base/config/validate.js';
-import type { Validator } from '../../base/config/validator.js';
-import { compileSchema, ownKeywords, schemaRules } from '../../base/config/validator.js';
+import { compileSchema, ownKeywords, schemaRules, type Validator } from '../../base/config/validator.js';
 import type { DocumentPath } from '../../base/config/yaml-document.js';
 import {
   certificateReferences,

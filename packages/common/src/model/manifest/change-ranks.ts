@@ -1,7 +1,6 @@
 import type { ServiceSpec, Spec } from '../spec/spec.js';
 import { nodeRanks } from './node-ranks.js';
-import type { NodePlace } from './resolve-params.js';
-import { runsOn } from './resolve-params.js';
+import { type NodePlace, runsOn } from './resolve-params.js';
 
 type Services = Spec['services'];
 

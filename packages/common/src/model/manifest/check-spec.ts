@@ -15,8 +15,7 @@ import { needsCycle } from '../spec/service-order.js';
 import type { CreateSpec, ServiceSpec, Spec } from '../spec/spec.js';
 import { mostServicesOnNode } from '../template/service-tags.js';
 import { createFindings, withCreated } from './check-create.js';
-import type { NodePlace, ParamLayer } from './resolve-params.js';
-import { paramLayers, resolveParams, runsOn } from './resolve-params.js';
+import { type NodePlace, type ParamLayer, paramLayers, resolveParams, runsOn } from './resolve-params.js';
 
 /** Secrets and certificates that exist, but are outside the scope of the spec's author. */
 export interface HiddenNames {

@@ -12,8 +12,7 @@ import { mayOverflowTags } from '../template/service-tags.js';
 import { withBackendPort } from './backend-ports.js';
 import type { Manifest, ManifestSecret, ManifestService } from './manifest.js';
 import { proxiesOf, usersByService, usesProxies } from './proxies.js';
-import type { NodePlace } from './resolve-params.js';
-import { resolveParams, runsOn, servicesOn } from './resolve-params.js';
+import { type NodePlace, resolveParams, runsOn, servicesOn } from './resolve-params.js';
 
 /** The input for a manifest. */
 export interface ManifestSources {

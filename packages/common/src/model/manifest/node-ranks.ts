@@ -1,6 +1,5 @@
 import type { Spec } from '../spec/spec.js';
-import type { NodePlace } from './resolve-params.js';
-import { servicesOn } from './resolve-params.js';
+import { type NodePlace, servicesOn } from './resolve-params.js';
 
 /** Nodes that run the same services. */
 interface Group {

@@ -1,6 +1,5 @@
 import { validate } from '../../base/config/validate.js';
-import type { Validator } from '../../base/config/validator.js';
-import { compileSchema } from '../../base/config/validator.js';
+import { compileSchema, type Validator } from '../../base/config/validator.js';
 import { parseYaml, parseYamlInTurns } from '../../base/config/yaml-document.js';
 import type { Spec } from './spec.js';
 import { specSchema } from './spec-schema.js';

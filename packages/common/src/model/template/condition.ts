@@ -1,8 +1,7 @@
 import type { Value } from 'liquidjs';
 import { problemsError } from '../../base/errors/problems.js';
 import type { Problem } from '../../base/errors/shoal-error.js';
-import type { LiquidEngine } from './liquid.js';
-import { loadLiquid } from './liquid.js';
+import { type LiquidEngine, loadLiquid } from './liquid.js';
 import { templateProblem } from './template-problem.js';
 
 /**

@@ -1,7 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
-import type { ConnectionOptions, DetailedPeerCertificate, TLSSocket } from 'node:tls';
-import { connect } from 'node:tls';
+import { type ConnectionOptions, connect, type DetailedPeerCertificate, type TLSSocket } from 'node:tls';
 import { messageOf } from '../../base/errors/message-of.js';
 import { ShoalError } from '../../base/errors/shoal-error.js';
 import { formatAddress } from './address.js';

@@ -1,7 +1,5 @@
-import type { ServiceError } from '@grpc/grpc-js';
-import { Metadata, status } from '@grpc/grpc-js';
-import type { Problem, ShoalErrorJson } from '../../base/errors/shoal-error.js';
-import { ShoalError } from '../../base/errors/shoal-error.js';
+import { Metadata, type ServiceError, status } from '@grpc/grpc-js';
+import { type Problem, ShoalError, type ShoalErrorJson } from '../../base/errors/shoal-error.js';
 import { codeOfGrpcStatus, errorStatus } from '../../base/errors/status.js';
 
 /** Metadata key for a ShoalError as JSON. */

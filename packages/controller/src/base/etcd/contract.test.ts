@@ -1,6 +1,6 @@
 import { needs } from '@shoal/common/testing/needs';
 import t from 'tap';
-import { storeContract } from '../store/contract.js';
+import { storeContract } from '../store/contract.test.support.js';
 import { startEtcd, takeFence } from './etcd.test.support.js';
 import { EtcdStore } from './etcd-store.js';
 

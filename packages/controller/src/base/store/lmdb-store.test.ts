@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import t from 'tap';
-import { storeContract } from './contract.js';
+import { storeContract } from './contract.test.support.js';
 import { LmdbStore } from './lmdb-store.js';
 
 const run = promisify(execFile);

@@ -1,6 +1,5 @@
 import { type Lease, longestLeaseMs, type SignedDocument, signDocument, type Tier } from '@shoal/common';
-import type { EffectiveLicense } from './effective-license.js';
-import { isLicensed } from './effective-license.js';
+import { type EffectiveLicense, isLicensed } from './effective-license.js';
 
 const hourMs = 3_600_000;
 /** Term of a lease without a license, ms: 7 days. */

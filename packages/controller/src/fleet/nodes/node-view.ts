@@ -1,7 +1,6 @@
 import type { DriftView, HashView, MemberState, NodeView } from '@shoal/common';
 import { certificateExpiry, type NodeRecord } from '../../records/cluster/node-record.js';
-import type { MeasuredState } from './report.js';
-import { isHealthy, isSettled } from './report.js';
+import { isHealthy, isSettled, type MeasuredState } from './report.js';
 import type { Writable } from './writable.js';
 
 /** What a node's agent reported about itself when it last connected. */

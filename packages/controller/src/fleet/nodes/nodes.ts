@@ -1,6 +1,5 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { Hello__Output, NodeReport__Output } from '@shoal/common';
-import { ShoalError } from '@shoal/common';
+import { type Hello__Output, type NodeReport__Output, ShoalError } from '@shoal/common';
 import type { NodeRecord } from '../../records/cluster/node-record.js';
 import { Copies, type LinkedAgent } from './copies.js';
 import { Holds } from './holds.js';

@@ -1,8 +1,6 @@
 import type { ObservedNode } from '../nodes/observed-node.js';
-import type { Policy } from './policy.js';
-import { countOf } from './policy.js';
-import type { RolloutNode, RolloutState } from './state.js';
-import { isHalfUndone } from './state.js';
+import { countOf, type Policy } from './policy.js';
+import { isHalfUndone, type RolloutNode, type RolloutState } from './state.js';
 
 type Named = readonly [name: string, observed: ObservedNode];
 

@@ -7,8 +7,7 @@ import {
 } from '@shoal/common';
 import type { TargetChange } from '../nodes/targets.js';
 import { nextTarget } from './offer-next.js';
-import type { Advance, Observation, RolloutNode, RolloutState } from './state.js';
-import { withoutTurn } from './state.js';
+import { type Advance, type Observation, type RolloutNode, type RolloutState, withoutTurn } from './state.js';
 import { beginUndo, previousTarget } from './undo.js';
 
 /** An operator's request to a rollout. */

@@ -1,5 +1,4 @@
-import type { SecretChange, Spec } from '@shoal/common';
-import { secretReferences } from '@shoal/common';
+import { type SecretChange, type Spec, secretReferences } from '@shoal/common';
 
 /** Secrets of the spec whose version has changed (versions by name). */
 export function changedSecrets(

@@ -1,7 +1,6 @@
 import { formatAddress } from '../address.js';
 import type { Claim } from '../application.js';
-import type { Context } from '../context.js';
-import { warn } from '../context.js';
+import { type Context, warn } from '../context.js';
 import type { MemberChange } from '../events.js';
 import { Suspicion } from '../judgment/suspicion.js';
 import { suspicionTerms } from '../judgment/suspicion-terms.js';

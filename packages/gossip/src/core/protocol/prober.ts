@@ -1,5 +1,4 @@
-import type { Context } from '../context.js';
-import { warn } from '../context.js';
+import { type Context, warn } from '../context.js';
 import { dropOldest } from '../drop-oldest.js';
 import type { ExchangeResult, ProbeStage, Timer } from '../host.js';
 import { isActive, type NodeRecord } from '../nodes/node-record.js';

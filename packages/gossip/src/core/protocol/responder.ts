@@ -1,6 +1,5 @@
 import { type Address, formatAddress, hostOfBytes } from '../address.js';
-import type { Context } from '../context.js';
-import { warn } from '../context.js';
+import { type Context, warn } from '../context.js';
 import type { Timer } from '../host.js';
 import { accusationOf, nameFits } from '../nodes/claims.js';
 import type { Ack, IndirectPing, Ping, Source } from '../wire/message-types.js';

@@ -1,7 +1,6 @@
 import { type Address, formatAddress, hostOfBytes } from '../address.js';
 import type { Claim } from '../application.js';
-import type { Context } from '../context.js';
-import { warn } from '../context.js';
+import { type Context, warn } from '../context.js';
 import { pushPullInterval } from '../formulas.js';
 import type { Exchange, ExchangeResult } from '../host.js';
 import type { Membership } from '../nodes/membership.js';

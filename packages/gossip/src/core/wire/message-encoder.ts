@@ -1,5 +1,4 @@
-import type { PacketMessage, Source } from './message-types.js';
-import { MessageType } from './message-types.js';
+import { MessageType, type PacketMessage, type Source } from './message-types.js';
 import { MsgpackWriter } from './msgpack-writer.js';
 
 /* Fields are written in alphabetical order, because Go's codec sorts them. */

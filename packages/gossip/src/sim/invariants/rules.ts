@@ -1,6 +1,5 @@
 import type { GossipEvent, MemberChange } from '../../core/index.js';
-import type { Told } from './beliefs.js';
-import { Belief } from './beliefs.js';
+import { Belief, type Told } from './beliefs.js';
 import type { Bounds } from './bounds.js';
 import type { Fate, Truth } from './truth.js';
 import type { InvariantName } from './violation.js';

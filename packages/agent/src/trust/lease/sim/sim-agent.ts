@@ -1,5 +1,4 @@
-import type { ClockReading, Lease } from '@shoal/common';
-import { Backoff } from '@shoal/common';
+import { Backoff, type ClockReading, type Lease } from '@shoal/common';
 import { type BookEntries, type LeaseBook, openBook } from '../lease-book.js';
 import { longestWait } from '../lease-contact.js';
 import { untilChange } from '../lease-machine.js';
