@@ -17,7 +17,7 @@ await import('./blueprints.mjs');
 const common = await import(join(root, 'packages/common/dist/index.js'));
 const { ownKeywords } = await import(join(root, 'packages/common/dist/base/config/validator.js'));
 const agent = await import(join(root, 'packages/agent/dist/host/config.js'));
-const controller = await import(join(root, 'packages/controller/dist/base/config/config.js'));
+const controller = await import(join(root, 'packages/controller/dist/config.js'));
 
 /** Keywords that only our own checks know, or that say what `title` and notes say. */
 const dropped = new Set([...Object.keys(ownKeywords), 'discriminator']);
@@ -265,7 +265,7 @@ async function generate() {
   const cluster = new Converter('cluster');
   const blueprint = new Converter('blueprint');
   const agentConfig = new Converter('agent', agent.agentConfigDefaults());
-  const controllerConfig = new Converter('controller', controller.controllerConfigDefaults);
+  const controllerConfig = new Converter('controller', controller.configFormat.defaults);
   // What depends on the host that generates is no default.
   for (const machines of ['node.name', 'supervisor']) {
     const [first, second] = machines.split('.');
@@ -291,7 +291,7 @@ async function generate() {
     controller: document(
       'Shoal controller',
       "controller.yaml: the controller's configuration.",
-      controllerConfig.convert(controller.controllerConfigSchema, ''),
+      controllerConfig.convert(controller.configFormat.schema, ''),
     ),
   };
   const converters = [cluster, blueprint, agentConfig, controllerConfig];

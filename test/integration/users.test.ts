@@ -37,7 +37,7 @@ t.test('users and their sessions are managed on the command line', async (t) => 
 
   const own = `${controller.credentialsFile}.own`;
   const { keyPem, csrPem } = await createKeyAndCsr();
-  const user = await controller.access.users.require('zoë');
+  const user = await controller.parts.users.require('zoë');
   const { certificatePem } = await controller.parts.cliLogins.issue(user, {
     csrPem,
     client: '',

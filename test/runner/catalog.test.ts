@@ -47,11 +47,11 @@ t.test(
       list.filter(({ path, kind }) => path.startsWith('test/lab/') !== (kind === 'lab')),
       [],
     );
-    const essential = ['checks', 'first-steps', 'layers', 'people-rights', 'released', 'released-blueprints'];
-    const files = filesNamed(
-      catalog(sources, list),
-      essential.map((name) => `test/integration/${name}.test.ts`),
-    );
+    const essential = ['checks', 'first-steps', 'people-rights', 'released', 'released-blueprints'];
+    const files = filesNamed(catalog(sources, list), [
+      ...essential.map((name) => `test/integration/${name}.test.ts`),
+      'test/rooms/house-layers.test.ts',
+    ]);
     t.strictSame(
       files.filter(({ kind }) => kind === 'slow'),
       [],

@@ -130,7 +130,7 @@ export const subjects: readonly Subject[] = [
   subject(
     [
       controller('people/access/ changes/scopes/ people/sso/ people/second-factor/ people/cli-login/'),
-      controller('people/api-tokens/ records/audit/'),
+      controller('people/api-tokens/ records/audit/ base/callers/'),
       cli('tasks/login/'),
       docs('people.md single-sign-on.md reverse-proxy.md api.md'),
       ['examples/api-client/'],
@@ -219,7 +219,7 @@ export const subjects: readonly Subject[] = [
   ),
   subject(
     [
-      controller('edge/acme/ records/certificates/ fleet/certificate-delivery/'),
+      controller('edge/acme/ edge/certificates/ records/certificates/ fleet/certificate-delivery/'),
       agent('trust/certificates/ converge/certificates/'),
     ],
     [lab('edge/alone/edge-certificate. edge/edge-bad-input.'), integration('acme. node-certificates.')],

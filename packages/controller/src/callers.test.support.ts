@@ -1,7 +1,6 @@
 import { scryptSync } from 'node:crypto';
 import type { Rights } from '@shoal/common';
 import type { RunningController } from './controller.js';
-import type { Access } from './open-access.js';
 import type { PasswordHash } from './people/access/password.js';
 import { certificateOf } from './people/cli-login.test.support.js';
 import type { AdminCredentials } from './records/cluster/credentials-file.js';
@@ -21,7 +20,7 @@ export async function loggedIn(
   name: string,
   rights: Rights,
 ): Promise<{ readonly cookie: string; readonly certificate: AdminCredentials }> {
-  const { users, sessions } = controller.parts as unknown as Access;
+  const { users, sessions } = controller.parts;
   const user =
     (await users.get(name)) ??
     (await users.create({ name, ...rights, password: hashed, createdAt: Date.now() }));

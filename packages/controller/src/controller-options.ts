@@ -1,5 +1,5 @@
 import type { Logger, TrustedLicenseKeys } from '@shoal/common';
-import type { ControllerConfigSources } from './base/config/config.js';
+import type { ControllerConfigSources } from './config.js';
 import type { PackageDirectories } from './upkeep/packages/catalog.js';
 
 /** How to start a controller; by default from `/etc/shoal/controller.yaml` alone. */

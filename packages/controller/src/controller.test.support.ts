@@ -2,8 +2,8 @@ import { join } from 'node:path';
 import { createLogger, isRolloutEnded, type Logger } from '@shoal/common';
 import { until } from '@shoal/common/testing/until';
 import type { Test } from 'tap';
+import type { Actor } from './base/callers/actor.js';
 import { type ControllerOptions, type RunningController, startController } from './controller.js';
-import type { Actor } from './records/audit/actor.js';
 import { enroll, FakeAgent } from './serve/link/fake-agent.test.support.js';
 
 /** The actor of requests in tests. */

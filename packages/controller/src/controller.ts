@@ -1,14 +1,14 @@
 import { createLogger, Parts, version } from '@shoal/common';
-import { type ControllerConfig, readControllerConfig } from './base/config/config.js';
 import { soleLeadership } from './base/roster/leadership.js';
 import type { Roster } from './base/roster/roster.js';
+import { type ControllerConfig, readControllerConfig } from './config.js';
 import type { ControllerOptions } from './controller-options.js';
 import { openDataDirectory, openEmbeddedStore, openFoundation, type Setup } from './foundation.js';
 import { type Leading, lead } from './lead.js';
 
 export type { ControllerOptions };
 
-/** A running controller. `parts` and `access` throw unless it leads. */
+/** A running controller. `parts` throws unless it leads. */
 export interface RunningController extends Leading {
   readonly config: ControllerConfig;
   readonly cluster: { readonly id: string; readonly name: string };

@@ -1,7 +1,7 @@
 import { hostname } from 'node:os';
 import type { Logger } from '@shoal/common';
-import type { ControllerConfig } from './base/config/config.js';
 import type { Roster } from './base/roster/roster.js';
+import type { ControllerConfig } from './config.js';
 import { placeText, standbyError, standbyNotice } from './fleet/takeover/notices.js';
 import { addressesOf, holderOf } from './fleet/takeover/own-place.js';
 import { type RoleChange, Takeover } from './fleet/takeover/takeover.js';

@@ -1,8 +1,8 @@
 import { chmod, mkdir } from 'node:fs/promises';
 import { type Logger, lockDirectory, type Parts } from '@shoal/common';
-import type { ControllerConfig } from './base/config/config.js';
 import type { Roster } from './base/roster/roster.js';
 import type { Store } from './base/store/store.js';
+import type { ControllerConfig } from './config.js';
 import type { ControllerOptions } from './controller-options.js';
 import { type Exports, openExports } from './observe/export/exports.js';
 import { type History, openHistory } from './observe/history/history.js';

@@ -1,4 +1,4 @@
-import { BanGossip, BanStore, type Parts, version } from '@shoal/common';
+import { BanGossip, BanStore, type Parts, type ShoalError, version } from '@shoal/common';
 import type { Leadership } from './base/roster/leadership.js';
 import { KeyStore } from './fleet/gossip-keys/key-store.js';
 import type { Foundation } from './foundation.js';
@@ -10,7 +10,9 @@ import { openSealingKey } from './records/vault/sealing-key.js';
 export interface LeaderBase extends ChainedStore {
   readonly membership: GossipMembership;
   readonly keyStore: KeyStore;
-  readonly bans: BanStore;
+  readonly banStore: BanStore;
+  /** The vault's key, or why it is unavailable. */
+  readonly sealingKey: Buffer | ShoalError;
 }
 
 /** Continues the audit chain and joins the gossip. */
@@ -19,13 +21,14 @@ export async function openLeaderBase(
   { store: plain }: Leadership,
   stops: Parts,
 ): Promise<LeaderBase> {
-  const { store, chain } = await openChainedStore(plain, await openSealingKey(config.dataDir, plain));
+  const sealingKey = await openSealingKey(config.dataDir, plain);
+  const { store, chain } = await openChainedStore(plain, sealingKey);
   stops.add('audit chain', () => store.close());
   const keyStore = await KeyStore.open(store, now());
-  const bans = new BanStore(config.dataDir, logger, now);
-  await stops.start('bans', bans);
+  const banStore = new BanStore(config.dataDir, logger, now);
+  await stops.start('stored bans', banStore);
   const membership = await GossipMembership.start({
-    bans: new BanGossip(bans),
+    bans: new BanGossip(banStore),
     listen: config.gossip.listen,
     advertise: config.gossip.advertise,
     keys: config.gossip.encrypt ? keyStore.keys() : [],
@@ -35,5 +38,5 @@ export async function openLeaderBase(
     logger: logger.child({ part: 'gossip' }),
   });
   stops.add('gossip', () => membership.stop());
-  return { store, chain, membership, keyStore, bans };
+  return { store, chain, membership, keyStore, banStore, sealingKey };
 }

@@ -6,10 +6,11 @@ import {
   parseAddress,
   services as proto,
 } from '@shoal/common';
-import type { ControllerConfig } from './base/config/config.js';
 import { GrpcPeers } from './base/peers/grpc-peers.js';
 import type { Peers } from './base/peers/peers.js';
 import type { Roster } from './base/roster/roster.js';
+import type { ControllerConfig } from './config.js';
+import { operations } from './features.js';
 import type { ClusterIdentity } from './records/cluster/cluster-identity.js';
 import { ConsoleCertificate } from './records/cluster/console-certificate.js';
 import type { ServerCertificate } from './records/cluster/server-certificate.js';
@@ -66,7 +67,7 @@ export async function openServers(parts: ServersComponents, stops: Parts): Promi
   stops.add('peers', () => shared?.peers.connections.close());
   const follower: Follower = { isAdmin: (call) => hasAdminCredentials(call, config.dataDir, now()) };
   const front: FrontComponents = { router: new Router(roster, parts.leaderWaitMs), follower, shared };
-  const grpc = new GrpcFront(front);
+  const grpc = new GrpcFront(front, operations);
   const http: HttpFront = new HttpFront({
     ...front,
     headers: commonHeaders(config.http.publicUrl),

@@ -1,7 +1,8 @@
 import type { OperationInput, OperationName, OperationOutput } from '@shoal/common';
+import type { Actor } from './base/callers/actor.js';
 import type { RunningController } from './controller.js';
 import { logger } from './controller.test.support.js';
-import type { Actor } from './records/audit/actor.js';
+import { operations } from './features.js';
 import { createDispatcher } from './serve/operations/dispatcher.js';
 import type { ControllerState } from './state.js';
 
@@ -14,6 +15,6 @@ export type Call = <N extends OperationName>(
 
 export function callerOf({ parts }: RunningController): Call {
   const { store } = parts as unknown as ControllerState;
-  const dispatcher = createDispatcher({ parts, store, logger, now: Date.now });
+  const dispatcher = createDispatcher({ operations, parts, store, logger, now: Date.now });
   return (actor, name, input) => dispatcher.call(name, input, actor, new AbortController().signal) as never;
 }

@@ -1,6 +1,6 @@
 import type { Foundation } from './foundation.js';
+import { addExportMetrics } from './observe/export/feature.js';
 import { addControllersMetrics } from './serve/api/controllers-metrics.js';
-import { addExportMetrics } from './serve/api/export-metrics.js';
 import { registryWithProcessMetrics } from './serve/api/process-metrics.js';
 import { createFollowerLink } from './serve/link/follower-link.js';
 import { listControllers, type SharedControllers } from './serve/status/controllers.js';

@@ -1,6 +1,5 @@
 import { hostname } from 'node:os';
 import { builtinBlueprintsDir, type Parts, ShoalError, version } from '@shoal/common';
-import type { ControllerConfig } from './base/config/config.js';
 import type { EtcdSettings } from './base/config/store-settings.js';
 import { Board, type MemberRecord } from './base/election/board.js';
 import { ClusterClock } from './base/election/cluster-clock.js';
@@ -8,6 +7,8 @@ import { Election } from './base/election/election.js';
 import { Greetings } from './base/election/greetings.js';
 import { health } from './base/etcd/index.js';
 import type { Leadership } from './base/roster/leadership.js';
+import type { ControllerConfig } from './config.js';
+import { configFormat } from './config.js';
 import type { RunningController } from './controller.js';
 import { addressesOf } from './fleet/takeover/own-place.js';
 import { type Foundation, openFoundation, type Setup } from './foundation.js';
@@ -21,7 +22,6 @@ import { preloadBlueprints } from './records/blueprints/blueprint-library.js';
 import { prepareSharedStore } from './recovery/backup/shared-store.js';
 import { watchEtcd } from './serve/status/watch-etcd.js';
 import { serveAsFollower } from './serve-as-follower.js';
-import { settingDigests } from './setting-digests.js';
 import { usesTls } from './surroundings.js';
 
 /** Lifetime of a controller's lease in etcd. See docs/decisions/0038. */
@@ -50,7 +50,7 @@ function describeSelf({ config, now }: Setup, name: string, id: string): MemberR
     ...addresses,
     startedAt: now(),
     clockOffsetMs: 0,
-    settings: settingDigests(config),
+    settings: configFormat.digests(config),
   };
 }
 
@@ -140,9 +140,6 @@ export async function startSharedController(
     },
     get parts() {
       return led().parts;
-    },
-    get access() {
-      return led().access;
     },
     get firstRunUrl() {
       return leading?.firstRunUrl;

@@ -1,12 +1,14 @@
 import {
+  builtinBlueprintsDir,
   type ClockReading,
   ignoreDiskFull,
   type Logger,
   type Parts,
   SerialQueue,
+  type ShoalError,
   type TrustedLicenseKeys,
 } from '@shoal/common';
-import type { ControllerConfig } from './base/config/config.js';
+import type { BaseConfig } from './base/config/base-config.js';
 import type { Roster } from './base/roster/roster.js';
 import type { Store } from './base/store/store.js';
 import { usedBlueprints } from './changes/blueprint-changes.js';
@@ -45,7 +47,6 @@ import { Enrolment } from './people/enrol/enrolment.js';
 import { NodeMoves } from './people/enrol/node-moves.js';
 import { Tokens } from './people/enrol/tokens.js';
 import { createAuditLog } from './records/audit/audit.js';
-import type { LibraryComponents } from './records/blueprints/blueprint-library.js';
 import { BlueprintLibrary } from './records/blueprints/blueprint-library.js';
 import { CertificateStore } from './records/certificates/certificate-store.js';
 import type { ClusterIdentity } from './records/cluster/cluster-identity.js';
@@ -54,19 +55,13 @@ import { Manifests } from './records/manifests/manifests.js';
 import { Revisions } from './records/manifests/revisions.js';
 import { KeySetStore } from './records/signing-keys/key-set-store.js';
 import type { Disclose } from './records/vault/disclosure.js';
-import { openSealingKey } from './records/vault/sealing-key.js';
 import { SecretHistory } from './records/vault/secret-history.js';
-import { Secrets } from './records/vault/secrets.js';
 import { Vault } from './records/vault/vault.js';
-import { Adoptions } from './upkeep/adoption/adoptions.js';
 import { Maintenance } from './upkeep/maintenance/maintenance.js';
 import { checkNameFree } from './upkeep/names/check-name-free.js';
 
 export interface StateComponents {
-  readonly config: Pick<
-    ControllerConfig,
-    'leaseTtlMs' | 'license' | 'certificateTtlMs' | 'gossip' | 'dataDir' | 'apply' | 'images' | 'proxy'
-  >;
+  readonly config: BaseConfig;
   /** Undefined with the embedded store. */
   readonly roster?: Pick<Roster, 'members'> | undefined;
   /** Keys of trusted vendors. */
@@ -74,14 +69,14 @@ export interface StateComponents {
   /** Reads the host's clocks. */
   readonly readClock: () => ClockReading;
   /** See `GossipKeys`. */
-  readonly gossipKeySettleMs?: number;
-  readonly blueprintDirs: Pick<LibraryComponents, 'builtin' | 'directories'>;
+  readonly gossipKeySettleMs?: number | undefined;
   /** Where root adds packages and images. Default: the installation's. */
   readonly repository?: string | undefined;
   readonly store: Store;
   readonly cluster: ClusterIdentity;
   readonly membership: Membership;
   readonly keyStore: KeyStore;
+  readonly sealingKey: Buffer | ShoalError;
   readonly logger: Logger;
   readonly now: () => number;
 }
@@ -113,17 +108,16 @@ export interface ControllerState {
   readonly placer: Placer;
   readonly planner: SpecPlanner;
   readonly specChanges: SpecChanges;
-  readonly adoptions: Adoptions;
   readonly nodeChanges: NodeChanges;
   readonly library: BlueprintLibrary;
   readonly vault: Vault;
   readonly certificateStore: CertificateStore;
   readonly keySetStore: KeySetStore;
   readonly certificateDelivery: CertificateDelivery;
-  readonly secrets: Secrets;
   readonly secretHistory: SecretHistory;
   readonly scopes: Scopes;
   readonly disclose: Disclose;
+  readonly archives: ImageArchives;
 }
 
 function createEnrolment(
@@ -155,7 +149,7 @@ function createEnrolment(
 
 /** Reads the state from the store and continues from there. */
 export async function openState(parts: StateComponents, stops: Parts): Promise<ControllerState> {
-  const { config, store, cluster, membership, logger, now } = parts;
+  const { config, store, cluster, membership, sealingKey, logger, now } = parts;
   const events: EventBus = new EventBus(() => nodes.places().length);
   stops.add('events', () => events.close());
   const revisions = new Revisions(store);
@@ -171,7 +165,6 @@ export async function openState(parts: StateComponents, stops: Parts): Promise<C
   for (const revision of targets.revisions()) await manifests.prepare(revision);
   const vault = await Vault.open({ store, dataDir: config.dataDir, now });
   if (vault.problem !== undefined) logger.error({ err: vault.problem }, "secrets can't be decrypted or set");
-  const sealingKey = await openSealingKey(config.dataDir, store);
   const certificateStore = await CertificateStore.open({ store, sealingKey, now });
   const keySetStore = await KeySetStore.open({ store, sealingKey, now });
   const nodes = new Nodes({ store, targets, drains, manifests, vault, membership, events, logger, now });
@@ -258,7 +251,8 @@ export async function openState(parts: StateComponents, stops: Parts): Promise<C
   });
   const library = new BlueprintLibrary({
     store,
-    ...parts.blueprintDirs,
+    builtin: builtinBlueprintsDir(),
+    directories: config.blueprints,
     used: () => usedBlueprints(revisions, manifests),
     queue,
     now,
@@ -281,11 +275,8 @@ export async function openState(parts: StateComponents, stops: Parts): Promise<C
   const placer = new Placer({ nodes, drains, absences, rollouts, manifests });
   const scopes = new Scopes({ manifests, nodes, targets, rollouts, vault, certificateStore });
   const disclose = createDisclose({ vault, scopes, audit: createAuditLog(store), now });
-  const imagePins = new ImagePins({
-    archives: new ImageArchives(parts.repository),
-    ...config.images,
-    proxy: config.proxy,
-  });
+  const archives = new ImageArchives(parts.repository);
+  const imagePins = new ImagePins({ archives, ...config.images, proxy: config.proxy });
   const resolver = new SpecResolver({ placer, imagePins, nodes, rollouts, manifests, disclose });
   const planner = new SpecPlanner({
     watcher,
@@ -332,17 +323,6 @@ export async function openState(parts: StateComponents, stops: Parts): Promise<C
     queue,
     now,
   });
-  const secretHistory = new SecretHistory(revisions);
-  const secrets = new Secrets({
-    store,
-    vault,
-    revisions,
-    places: () => nodes.places(),
-    manifests,
-    history: secretHistory,
-    queue,
-    logger,
-  });
   stops.add('rollouts', () => driver.stop());
   await driver.start();
   stops.add('maintenance', () => maintenance.stop());
@@ -374,24 +354,15 @@ export async function openState(parts: StateComponents, stops: Parts): Promise<C
     placer,
     planner,
     specChanges,
-    adoptions: new Adoptions({
-      clusterName: cluster.name,
-      nodes,
-      revisions,
-      planner,
-      specChanges,
-      vault,
-      secrets,
-    }),
     nodeChanges,
     library,
     vault,
     certificateStore,
     keySetStore,
     certificateDelivery,
-    secrets,
-    secretHistory,
+    secretHistory: new SecretHistory(revisions),
     scopes,
     disclose,
+    archives,
   };
 }

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { installedFiles, isCheckout, parseAddress } from '@shoal/common';
-import type { ControllerConfig } from './base/config/config.js';
+import type { ControllerConfig } from './config.js';
 import { ConsoleAddress } from './people/access/console-address.js';
 
 /** Directory of the built console, in the checkout or the installed package; undefined if there is none. */

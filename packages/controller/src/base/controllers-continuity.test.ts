@@ -134,7 +134,7 @@ t.test(
     const [before, after] = [await leaseOf(agent), await leaseOf(await moved(t, agent, next))];
     t.same([before.tier, after.tier], ['premium', 'premium']);
     t.ok(after.serial > before.serial);
-    const found = await next.access.sessions.find('browser', cookie, { touch: true });
+    const found = await next.parts.sessions.find('browser', cookie, { touch: true });
     const { events } = await next.parts.timeline.list({}, 50);
     const times = [
       before.issuedAt,

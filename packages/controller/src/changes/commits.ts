@@ -11,6 +11,7 @@ import {
   ShoalError,
   type Spec,
 } from '@shoal/common';
+import type { Actor } from '../base/callers/actor.js';
 import { putJson } from '../base/store/json.js';
 import { keys } from '../base/store/keys.js';
 import { allStaged } from '../base/store/staged.js';
@@ -19,7 +20,6 @@ import { policyOf } from '../fleet/rollout/policy.js';
 import type { Rollouts } from '../fleet/rollout/rollouts.js';
 import { beginRollout } from '../fleet/rollout/state.js';
 import { wantedRevision } from '../fleet/rollout/wanted-revision.js';
-import type { Actor } from '../records/audit/actor.js';
 import { type AuditRecord, auditWrite } from '../records/audit/audit.js';
 import { type RevisionContent, snapshotBlueprints, withDecisions } from '../records/manifests/manifests.js';
 import type { RevisionRecord, Revisions } from '../records/manifests/revisions.js';

@@ -1,9 +1,10 @@
 import type { ClusterEvent, OperationInput, OperationName, OperationOutput, Scope } from '@shoal/common';
 import { until } from '@shoal/common/testing/until';
 import t from 'tap';
+import type { Actor } from '../base/callers/actor.js';
 import { MemoryStore } from '../base/store/memory-store.js';
 import { blueprint, ended, logger } from '../controller.test.support.js';
-import type { Actor } from '../records/audit/actor.js';
+import { operations } from '../features.js';
 import { createDispatcher } from '../serve/operations/dispatcher.js';
 import {
   admin,
@@ -18,7 +19,7 @@ import {
 
 const world = await twoSites(t);
 const { parts } = world.controller;
-const dispatcher = createDispatcher({ parts, store: new MemoryStore(), logger, now: Date.now });
+const dispatcher = createDispatcher({ operations, parts, store: new MemoryStore(), logger, now: Date.now });
 const operator = (name: string, scope: Scope): Actor => ({ name, role: 'operator', scope, door: 'grpc' });
 const berlin = operator('bea', { sites: ['berlin'] });
 const everySite = operator('eve', { sites: ['berlin', 'paris'] });

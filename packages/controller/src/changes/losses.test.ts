@@ -1,7 +1,7 @@
 import { appendFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import t, { type Test } from 'tap';
-import type { ControllerSettings } from '../base/config/config.js';
+import type { ControllerSettings } from '../config.js';
 import { admin, agents, ended, fixture, specOf, start } from '../controller.test.support.js';
 
 const withLb = (body: string, nodes = 'all'): string =>

@@ -1,8 +1,8 @@
 import type { NodeView, SerialQueue } from '@shoal/common';
+import type { Actor } from '../base/callers/actor.js';
 import type { GossipKeys } from '../fleet/gossip-keys/gossip-keys.js';
 import { checkDrainable, type DrainRequests } from '../fleet/nodes/drain-requests.js';
 import type { Nodes } from '../fleet/nodes/nodes.js';
-import type { Actor } from '../records/audit/actor.js';
 
 export interface NodeChangesComponents {
   readonly nodes: Pick<Nodes, 'view' | 'desiredServices' | 'drainChanged' | 'remove'>;

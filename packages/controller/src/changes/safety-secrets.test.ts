@@ -1,8 +1,8 @@
 import { type Scope, ShoalError } from '@shoal/common';
 import { seededRandom } from '@shoal/gossip/sim';
 import t, { type Test } from 'tap';
+import type { Actor } from '../base/callers/actor.js';
 import { admin, fixture, start } from '../controller.test.support.js';
-import type { Actor } from '../records/audit/actor.js';
 import { callerOf } from '../safety.test.support.js';
 import { countedCluster } from './counts.test.support.js';
 import { serve } from './images/image-pins.test.support.js';

@@ -10,17 +10,17 @@ import {
   ShoalError,
   type Spec,
 } from '@shoal/common';
+import { type Actor, byController } from '../base/callers/actor.js';
+import { outsideScope } from '../base/callers/outside-scope.js';
 import type { Transaction } from '../base/store/store.js';
 import type { Rollouts } from '../fleet/rollout/rollouts.js';
 import { wantedRevision } from '../fleet/rollout/wanted-revision.js';
-import { type Actor, byController } from '../records/audit/actor.js';
 import { asWritten, type Manifests } from '../records/manifests/manifests.js';
 import type { Revisions } from '../records/manifests/revisions.js';
 import { checkKept, newestSecrets } from '../records/vault/secrets.js';
 import type { Vault } from '../records/vault/vault.js';
 import type { Change, Commits } from './commits.js';
 import type { Creations } from './creations.js';
-import { outsideScope } from './scopes/outside-scope.js';
 import type { Scopes } from './scopes/scopes.js';
 import type { SpecChecker, SpecText } from './spec-checker.js';
 import { hasContainers, type Pins, type SpecResolver } from './spec-resolver.js';

@@ -1,9 +1,9 @@
 import { X509Certificate } from 'node:crypto';
 import { createKeyAndCsr, createLogger } from '@shoal/common';
 import t from 'tap';
+import type { Actor } from '../base/callers/actor.js';
 import { startController } from '../controller.js';
 import { admin, agents, blueprint, ended, options } from '../controller.test.support.js';
-import type { Actor } from '../records/audit/actor.js';
 import { createAuditLog } from '../records/audit/audit.js';
 import type { ControllerState } from '../state.js';
 

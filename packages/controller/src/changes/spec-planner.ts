@@ -10,6 +10,7 @@ import {
   type Spec,
   unknownServiceWarnings,
 } from '@shoal/common';
+import type { Actor } from '../base/callers/actor.js';
 import type { CertificateDelivery } from '../fleet/certificate-delivery/certificate-delivery.js';
 import { CutTags } from '../fleet/nodes/cut-tags.js';
 import type { DrainRequests } from '../fleet/nodes/drain-requests.js';
@@ -21,7 +22,6 @@ import { planRollout } from '../fleet/rollout/plan-rollout.js';
 import type { Rollouts } from '../fleet/rollout/rollouts.js';
 import { revisionSummary } from '../fleet/rollout/view.js';
 import type { Watcher } from '../observe/watch/watcher.js';
-import type { Actor } from '../records/audit/actor.js';
 import type { CompiledManifest, SpecCompiler } from '../records/manifests/compiler.js';
 import { diffImages } from '../records/manifests/diff-decisions.js';
 import { diffSpecs } from '../records/manifests/diff-specs.js';

@@ -16,10 +16,10 @@ import {
   type Spec,
   withPlacement,
 } from '@shoal/common';
+import type { Actor } from '../base/callers/actor.js';
 import type { Nodes } from '../fleet/nodes/nodes.js';
 import type { Rollouts } from '../fleet/rollout/rollouts.js';
 import { wantedRevision } from '../fleet/rollout/wanted-revision.js';
-import type { Actor } from '../records/audit/actor.js';
 import type { Manifests, RevisionContent } from '../records/manifests/manifests.js';
 import type { Disclose } from '../records/vault/disclosure.js';
 import type { ImagePins } from './images/image-pins.js';

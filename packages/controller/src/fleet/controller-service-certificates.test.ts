@@ -5,12 +5,13 @@ import type { OperationInput, OperationName, OperationOutput } from '@shoal/comm
 import { needs } from '@shoal/common/testing/needs';
 import { until } from '@shoal/common/testing/until';
 import t from 'tap';
+import type { Actor } from '../base/callers/actor.js';
 import { MemoryStore } from '../base/store/memory-store.js';
 import { admin, blueprint, ended, logger, start } from '../controller.test.support.js';
-import type { Actor } from '../records/audit/actor.js';
+import { scopedCertificates } from '../edge/certificates/scoped.js';
+import { operations } from '../features.js';
 import { TestAuthority } from '../records/certificates/openssl.test.support.js';
 import { createDispatcher } from '../serve/operations/dispatcher.js';
-import { scopedAcme } from '../serve/operations/scoped-certificates.js';
 
 const parameters = `  hosts: {type: array, items: {type: string}, description: its names, default: []}
   tls: {type: string, certificateFor: hosts, description: its certificate, default: ''}
@@ -20,7 +21,7 @@ const directory = t.testdir({
 });
 const controller = await start(t, directory);
 const { parts } = controller;
-const dispatcher = createDispatcher({ parts, store: new MemoryStore(), logger, now: Date.now });
+const dispatcher = createDispatcher({ operations, parts, store: new MemoryStore(), logger, now: Date.now });
 const wim: Actor = { name: 'wim', role: 'operator', scope: { services: ['web'] }, door: 'grpc' };
 
 function call<N extends OperationName>(
@@ -159,7 +160,7 @@ t.test("a caller with a scope can't reach another key through an earlier state",
 
 t.test("a caller with a scope can't follow the first order of a name", { skip }, async (t) => {
   const { signal } = new AbortController();
-  const steps = scopedAcme(parts, parts.scopes.reach(wim)).follow('ordered', signal);
+  const steps = scopedCertificates(parts, parts.scopes.reach(wim)).acme.follow('ordered', signal);
   await t.rejects(Readable.from(steps).toArray(), /There is no certificate "ordered"/);
 });
 

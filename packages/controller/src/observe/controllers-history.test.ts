@@ -5,6 +5,7 @@ import { MemoryStore } from '../base/store/memory-store.js';
 import type { RunningController } from '../controller.js';
 import { admin, agents, logger } from '../controller.test.support.js';
 import { startControllers } from '../controllers.test.support.js';
+import { operations } from '../features.js';
 import { FakeAgent } from '../serve/link/fake-agent.test.support.js';
 import { createDispatcher } from '../serve/operations/dispatcher.js';
 import { sampleOf, times } from './telemetry/traffic/traffic.test.support.js';
@@ -30,7 +31,13 @@ t.test(
     await send(first, [1, 2], 1);
     await send(await cluster.changeLeader('c2'), [2, 3, 4, 5], 4);
     const { parts } = await cluster.changeLeader('c3');
-    const dispatcher = createDispatcher({ parts, store: new MemoryStore(), logger, now: Date.now });
+    const dispatcher = createDispatcher({
+      operations,
+      parts,
+      store: new MemoryStore(),
+      logger,
+      now: Date.now,
+    });
     const ask = (site: string) => {
       const call = (name: string, input: object) =>
         dispatcher.call(

@@ -48,7 +48,7 @@ t.test('logging in', async (t) => {
     world.setGroups('guest', ['visitors']);
     t.equal((await world.logIn('guest', '/nodes')).location, `${publicUrl}/nodes?sso-error=sso-no-role`);
     t.match(await lastAudit(), { outcome: 'sso:guest has no role: the claim groups is ["visitors"]' });
-    const { users } = world.controller.access;
+    const { users } = world.controller.parts;
     t.equal(await users.get('sso:guest'), undefined);
     world.setGroups('guest', 'berlin');
     t.has(await (await world.logIn('guest')).user(), { role: 'operator' }, 'a string instead of a list');
@@ -131,7 +131,7 @@ t.test('logging in', async (t) => {
   });
 
   await t.test('accepts names in any script, and never takes over a user', async (t) => {
-    await world.controller.access.users.create({ name: 'root', role: 'admin', createdAt: 0 });
+    await world.controller.parts.users.create({ name: 'root', role: 'admin', createdAt: 0 });
     const names: [unknown, RegExp][] = [
       ['山田 太郎', /^sso:山田\.太郎$/],
       ['محمد', /^sso:محمد$/],

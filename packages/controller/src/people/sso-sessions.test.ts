@@ -10,8 +10,8 @@ const minuteMs = 60_000;
 t.test('sessions follow the provider', async (t) => {
   const world = await SsoWorld.start(t);
   const { provider } = world;
-  const sessions = () => world.controller.access.sessions;
-  const user = () => world.controller.access.users.require('sso:ann');
+  const sessions = () => world.controller.parts.sessions;
+  const user = () => world.controller.parts.users.require('sso:ann');
   /** Logs ann in with a browser and on the command line. */
   const logIn = async () => {
     const ann = await world.logIn();
@@ -45,7 +45,7 @@ t.test('sessions follow the provider', async (t) => {
   });
 
   await t.test("an admin's invitations end when the provider takes the role away", async (t) => {
-    const { people } = world.controller.access;
+    const { people } = world.controller.parts;
     await logIn();
     const credential = { kind: 'session', id: '' } as const;
     await people.add({ name: 'bo', role: 'admin' }, { ...(await user()), door: 'http', credential });
@@ -191,7 +191,7 @@ t.test('the controller starts and local users log in while the provider never an
   const provider = await FakeProvider.start(t);
   provider.state = 'silent';
   const world = await SsoWorld.start(t, provider);
-  t.same(world.controller.access.sso?.notices(), [], "the start didn't wait for the first check");
+  t.same(world.controller.parts.sso?.notices(), [], "the start didn't wait for the first check");
   const waiting = world.logIn();
   const local = new Visitor(world);
   const account = { name: 'root', password: 'violet tractor under snow' };
@@ -200,7 +200,7 @@ t.test('the controller starts and local users log in while the provider never an
   await local.open('login', account);
   t.has(await local.user(), { name: 'root' });
   t.equal((await waiting).error, 'sso-unavailable');
-  const notice = await until('the notice', () => world.controller.access.sso?.notices()[0]);
+  const notice = await until('the notice', () => world.controller.parts.sso?.notices()[0]);
   t.match(notice.text, /no answer within 10 s. Local users can still log in/);
   t.match(await (await local.open('/metrics')).text(), /^shoal_sso_failing 1$/m);
 });
@@ -222,7 +222,7 @@ t.test('checkEvery sets the pause between checks', async (t) => {
   const world = await SsoWorld.start(t);
   await world.restart({ checkEvery: '7m' });
   const timers = t.capture(globalThis, 'setTimeout', setTimeout);
-  SingleSignOn.prototype.start.call(world.controller.access.sso);
+  SingleSignOn.prototype.start.call(world.controller.parts.sso);
   await until('the timer', () => timers.args().some(([, ms]) => ms === 7 * minuteMs));
   t.pass();
 });

@@ -1,10 +1,10 @@
 import { join } from 'node:path';
 import type { Rights } from '@shoal/common';
 import type { Test } from 'tap';
-import type { SsoFile } from '../base/config/sso-settings.js';
 import { type RunningController, startController } from '../controller.js';
 import { options } from '../controller.test.support.js';
 import { FakeProvider } from './sso/fake-provider.test.support.js';
+import type { SsoFile } from './sso/settings.js';
 
 /** Where the browsers of these tests see the console. */
 export const publicUrl = 'https://shoal.example';
@@ -52,7 +52,7 @@ export class SsoWorld<P extends TestProvider = FakeProvider> {
     if (this.provider.state === 'silent') return;
     await this.check();
     // Tests decide when sessions are checked.
-    const part = this.controller.access.sso;
+    const part = this.controller.parts.sso;
     if (part !== undefined) part.start = () => undefined;
   }
 
@@ -62,7 +62,7 @@ export class SsoWorld<P extends TestProvider = FakeProvider> {
 
   /** Checks the sessions now. Returns the notice about single sign-on, or an empty text. */
   async check(): Promise<string> {
-    await this.controller.access.sso?.check();
+    await this.controller.parts.sso?.check();
     const { notices } = await this.controller.parts.status.view();
     return notices.find(({ code }) => code === 'sso-failing')?.text ?? '';
   }

@@ -1,9 +1,9 @@
 import { rename } from 'node:fs/promises';
 import { join } from 'node:path';
 import t from 'tap';
-import { readControllerConfig } from '../base/config/config.js';
+import { readControllerConfig } from '../config.js';
 import { admin, apply, fixture, options, specOf, start } from '../controller.test.support.js';
-import { restoreBackup } from '../recovery/backup/restore.js';
+import { restoreBackup } from '../on-host.js';
 
 t.test('a restore continues the chain, and only a later head is missed', async (t) => {
   const home = fixture(t);

@@ -5,6 +5,7 @@ import {
   type RecoveryView,
   ShoalError,
 } from '@shoal/common';
+import { type Actor, byController } from '../base/callers/actor.js';
 import { listJson, putJson } from '../base/store/json.js';
 import { keys } from '../base/store/keys.js';
 import type { Write } from '../base/store/store.js';
@@ -15,7 +16,6 @@ import { type MeasuredState, mergeReport } from '../fleet/nodes/report.js';
 import type { Target, Targets } from '../fleet/nodes/targets.js';
 import type { Rollouts } from '../fleet/rollout/rollouts.js';
 import type { Timeline } from '../observe/timeline/timeline.js';
-import { type Actor, byController } from '../records/audit/actor.js';
 import { auditWrite } from '../records/audit/audit.js';
 import type { CertificateStore } from '../records/certificates/certificate-store.js';
 import type { Manifests } from '../records/manifests/manifests.js';

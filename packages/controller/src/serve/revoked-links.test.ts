@@ -1,11 +1,11 @@
 import t from 'tap';
+import type { Actor } from '../base/callers/actor.js';
 import { putJson } from '../base/store/json.js';
 import { keys } from '../base/store/keys.js';
 import { address, password, refusal, root, Team } from '../people/access/access.test.support.js';
 import { completeFirstRun } from '../people/access/first-run.js';
 import { invitedUser } from '../people/access/invitations.js';
 import { ApiTokens } from '../people/api-tokens/api-tokens.js';
-import type { Actor } from '../records/audit/actor.js';
 import { createAuditLog } from '../records/audit/audit.js';
 
 /** Creates an invitation and a first-run link. Returns functions that open them. */

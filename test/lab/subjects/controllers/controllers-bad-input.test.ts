@@ -27,7 +27,7 @@ async function startCluster(t: Test, given: ControllersOptions) {
   const cluster = await startControllers(t, { count: 2, ...given });
   const leader = await cluster.leader();
   await agents(t, leader, ['a']);
-  const { token } = await leader.access.apiTokens.create({ name: 'test', role: 'admin' }, admin);
+  const { token } = await leader.parts.apiTokens.create({ name: 'test', role: 'admin' }, admin);
 
   /** Repeats a request until its status and body match. */
   async function answers(path: string, expected: RegExp, body?: object): Promise<void> {

@@ -1,5 +1,5 @@
 import t from 'tap';
-import { readControllerConfig } from '../config/config.js';
+import { readControllerConfig } from '../../config.js';
 import { chooseProxy } from './choose-proxy.js';
 
 const url = 'http://proxy.example:3128';

@@ -1,7 +1,7 @@
+import { outsideScope } from '../../base/callers/outside-scope.js';
 import type { AuditLog } from '../../records/audit/audit.js';
 import type { Disclose, OutsideUse } from '../../records/vault/disclosure.js';
 import type { Vault } from '../../records/vault/vault.js';
-import { outsideScope } from './outside-scope.js';
 import type { Scopes } from './scopes.js';
 
 export interface DiscloseComponents {

@@ -1,7 +1,7 @@
 import type { EventKind } from '@shoal/common';
 import t from 'tap';
+import { Reach } from '../../base/callers/reach.js';
 import { type EventFilter, fits } from '../../observe/timeline/event-index.js';
-import { Reach } from './reach.js';
 import { scopedTimeline } from './scoped-telemetry.js';
 
 const layout = { siteOf: (node: string) => (node.startsWith('b') ? 'berlin' : 'paris'), runs: () => true };

@@ -1,8 +1,8 @@
 import { type EventKind, inScope } from '@shoal/common';
+import type { Reach } from '../../base/callers/reach.js';
 import type { LogQuery, LogStorage, StatStorage, TrafficStorage } from '../../observe/telemetry/storage.js';
 import type { EventFilter, IndexedEvent } from '../../observe/timeline/event-index.js';
 import type { Timeline } from '../../observe/timeline/timeline.js';
-import type { Reach } from './reach.js';
 
 type Logs = Pick<LogStorage, 'search' | 'histogram' | 'follow'>;
 type Stats = Pick<StatStorage, 'query' | 'latest'>;

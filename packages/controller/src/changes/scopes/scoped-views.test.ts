@@ -1,6 +1,6 @@
 import type { MaintenanceRunView, NodeView, Plan, RolloutView } from '@shoal/common';
 import t from 'tap';
-import { Reach } from './reach.js';
+import { Reach } from '../../base/callers/reach.js';
 import { scopedNode, scopedPlan, scopedRollout, scopedRun } from './scoped-views.js';
 
 const layout = { siteOf: (node: string) => (node === 'b1' ? 'berlin' : 'paris'), runs: () => true };

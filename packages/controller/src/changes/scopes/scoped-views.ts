@@ -1,4 +1,3 @@
-import type { CertificateView } from '@shoal/common';
 import {
   type FailureView,
   type MaintenanceRunView,
@@ -8,7 +7,7 @@ import {
   type RolloutNodeView,
   type RolloutView,
 } from '@shoal/common';
-import type { Reach } from './reach.js';
+import type { Reach } from '../../base/callers/reach.js';
 
 const hidden = 'The details are outside your scope';
 
@@ -102,19 +101,4 @@ export function scopedPlan(plan: Plan, reach: Reach): Plan {
     nodes.every(({ node, services }) => !services.includes(service) || reach.has(node, service)),
   );
   return { ...plan, nodes, rollout: { ...plan.rollout, ...(rehearsed && { rehearsed }) } };
-}
-
-/** A certificate with only the services and nodes in the scope. */
-export function scopedCertificate(certificate: CertificateView, reach: Reach): CertificateView {
-  const usedBy = certificate.usedBy
-    .map(({ service, nodes }) => ({ service, nodes: nodes.filter((node) => reach.has(node, service)) }))
-    .filter(({ nodes }) => nodes.length > 0);
-  const nodes = certificate.nodes
-    .filter(({ node }) => usedBy.some((use) => use.nodes.includes(node)))
-    // The problem may quote a service outside the scope.
-    .map((state) => {
-      const users = certificate.usedBy.filter((use) => use.nodes.includes(state.node));
-      return users.every(({ service }) => reach.has(state.node, service)) ? state : { ...state, problem: '' };
-    });
-  return { ...certificate, usedBy, nodes };
 }

@@ -9,6 +9,8 @@ import {
   type Scope,
   type SecretView,
 } from '@shoal/common';
+import { type Caller, outsideScope } from '../../base/callers/outside-scope.js';
+import { Reach } from '../../base/callers/reach.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { Targets } from '../../fleet/nodes/targets.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
@@ -22,8 +24,6 @@ import {
 } from '../../records/manifests/manifests.js';
 import type { ReferenceKind } from '../../records/manifests/references.js';
 import type { Vault } from '../../records/vault/vault.js';
-import { type Caller, outsideScope } from './outside-scope.js';
-import { Reach } from './reach.js';
 import { addedReferences, type ReferenceUsers, referenceUsers } from './reference-users.js';
 import { changesOutside, changesOutsideAt, noContent } from './spec-effect.js';
 

@@ -6,12 +6,11 @@ import {
   ShoalError,
   utcTime,
 } from '@shoal/common';
-import type { DnsProvider } from '../../base/config/acme-settings.js';
+import type { Actor } from '../../base/callers/actor.js';
 import type { ProxySettings } from '../../base/config/proxy-settings.js';
 import { putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import type { Store } from '../../base/store/store.js';
-import type { Actor } from '../../records/audit/actor.js';
 import {
   type CertificateStore,
   validateCertificateName,
@@ -28,6 +27,7 @@ import { registrationOf } from './registration.js';
 import { Renewals } from './renewals.js';
 import { alreadyOrdering, Runs } from './runs.js';
 import { blockedUntil, newRenewal, type Renewal, replacing, viewOfRenewal } from './schedule.js';
+import type { DnsProvider } from './settings.js';
 
 /** What `Acme` needs. */
 export interface AcmeComponents {

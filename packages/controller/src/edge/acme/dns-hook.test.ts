@@ -6,10 +6,10 @@ import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { until } from '@shoal/common/testing/until';
 import t from 'tap';
-import type { DnsHook, DnsProvider } from '../../base/config/acme-settings.js';
-import { readControllerConfig } from '../../base/config/config.js';
+import { readControllerConfig } from '../../config.js';
 import { callHook } from './dns-hook.js';
 import { nameServersOf } from './dns-lookup.js';
+import type { DnsHook, DnsProvider } from './settings.js';
 
 const record = { fqdn: '_acme-challenge.shop.example.', value: 'proof' };
 const { signal } = new AbortController();

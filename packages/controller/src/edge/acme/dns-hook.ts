@@ -1,9 +1,9 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { lengthOfTime, messageOf, ShoalError } from '@shoal/common';
-import type { DnsProvider } from '../../base/config/acme-settings.js';
 import { postJson } from '../../base/outgoing/post-json.js';
 import { foreignText } from './ca-error.js';
+import type { DnsProvider } from './settings.js';
 
 /** A TXT record. The name ends with a dot. */
 export interface TxtRecord {

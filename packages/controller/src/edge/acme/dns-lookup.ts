@@ -2,8 +2,8 @@ import { lookup, Resolver } from 'node:dns/promises';
 import { isIPv6 } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { doubledWait, lengthOfTime, ShoalError } from '@shoal/common';
-import type { DnsProvider } from '../../base/config/acme-settings.js';
 import type { TxtRecord } from './dns-hook.js';
+import type { DnsProvider } from './settings.js';
 
 /** The queries that find where a record belongs. */
 export interface ZoneResolver {

@@ -1,8 +1,8 @@
 import { messageOf } from '@shoal/common';
-import type { DnsProvider } from '../../base/config/acme-settings.js';
 import { callHook, type TxtRecord } from './dns-hook.js';
 import { createResolver, recordNameOf, waitUntilVisible } from './dns-lookup.js';
 import type { Solver } from './run-order.js';
+import type { DnsProvider } from './settings.js';
 
 /** How long a controller that stops still removes records. */
 const lastCleanupMs = 3000;

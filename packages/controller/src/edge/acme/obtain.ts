@@ -1,5 +1,4 @@
 import { messageOf, ShoalError } from '@shoal/common';
-import type { DnsProvider } from '../../base/config/acme-settings.js';
 import type { ChallengeAnswers } from '../../fleet/certificate-delivery/certificate-delivery.js';
 import type { Accounts, Registration } from './accounts.js';
 import type { CaConnection } from './ca-connection.js';
@@ -10,6 +9,7 @@ import { httpSolver } from './http-solver.js';
 import { findProvider, type OrderSettings } from './order-settings.js';
 import { runOrder } from './run-order.js';
 import { clockWarning } from './schedule.js';
+import type { DnsProvider } from './settings.js';
 
 /** An order or a renewal. */
 export interface Job {

@@ -2,8 +2,8 @@ import type { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import { domainToASCII } from 'node:url';
 import { meantOrKnown, type OperationInput, ShoalError } from '@shoal/common';
-import type { DnsProvider } from '../../base/config/acme-settings.js';
 import { parseChain } from '../../records/certificates/certificate-details.js';
+import type { DnsProvider } from './settings.js';
 
 /** What is ordered, and where. Renewals repeat it. */
 export interface OrderSettings {

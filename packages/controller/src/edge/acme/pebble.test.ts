@@ -4,7 +4,6 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { needs } from '@shoal/common/testing/needs';
 import t, { type Test } from 'tap';
-import type { DnsProvider } from '../../base/config/acme-settings.js';
 import { startEtcd, takeFence } from '../../base/etcd/etcd.test.support.js';
 import { EtcdStore } from '../../base/etcd/etcd-store.js';
 import { keys } from '../../base/store/keys.js';
@@ -12,6 +11,7 @@ import type { Store } from '../../base/store/store.js';
 import { parseChain } from '../../records/certificates/certificate-details.js';
 import { disclosing, startAcme, startBalancer } from './acme.test.support.js';
 import { type Pebble, randomLoopback, startPebble } from './pebble.test.support.js';
+import type { DnsProvider } from './settings.js';
 
 const hour = 3_600_000;
 const day = 24 * hour;

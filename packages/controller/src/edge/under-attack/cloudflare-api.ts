@@ -1,7 +1,7 @@
 import { jsonObject, lengthOfTime, plainText } from '@shoal/common';
-import type { CloudflareSettings } from '../../base/config/under-attack-settings.js';
 import { Refusal } from './provider.js';
 import { type ProviderAnswer, type Route, request } from './request.js';
+import type { CloudflareSettings } from './settings.js';
 
 /** Cloudflare blocks all calls for five minutes once its limit is exceeded. */
 const blockedMs = 300_000;

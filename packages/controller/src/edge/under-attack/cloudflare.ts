@@ -1,6 +1,6 @@
-import type { CloudflareSettings } from '../../base/config/under-attack-settings.js';
 import { securityLevel } from './cloudflare-api.js';
 import { type Attempt, type Provider, Refusal } from './provider.js';
+import type { CloudflareSettings } from './settings.js';
 
 const underAttack = 'under_attack';
 

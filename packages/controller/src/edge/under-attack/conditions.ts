@@ -6,7 +6,7 @@ import {
   type UnderAttackView,
   utcTime,
 } from '@shoal/common';
-import type { Condition } from '../../observe/alerts/condition.js';
+import type { Condition } from '../../records/feature/condition.js';
 
 interface Trouble {
   /** Providers whose problem needs a person. */

@@ -1,5 +1,5 @@
 import type { AttackView } from '@shoal/common';
-import type { FloodThreshold } from '../../base/config/under-attack-settings.js';
+import type { FloodThreshold } from './settings.js';
 
 /** Whether the providers should protect the cluster. It is stored. Times are ms since the epoch. */
 export interface Mode {

@@ -1,6 +1,6 @@
-import type { FloodThreshold } from '../../base/config/under-attack-settings.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { StatStorage, TrafficStorage } from '../../observe/telemetry/storage.js';
+import type { FloodThreshold } from './settings.js';
 
 /** Nodes count in slots of ten seconds, so this covers the last 10 to 20 seconds. */
 const periodMs = 20_000;

@@ -2,11 +2,11 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createLogger, type NodeView } from '@shoal/common';
 import t, { type Test } from 'tap';
-import { readUnderAttackSettings, type UnderAttackFile } from '../../base/config/under-attack-settings.js';
 import { MemoryStore } from '../../base/store/memory-store.js';
 import { closedAddress, startWebServer } from '../../observe/alerts/delivery/servers.test.support.js';
 import { nodeNamed, traffic } from '../../observe/alerts/facts.test.support.js';
 import { CloudflareStandIn } from './cloudflare.test.support.js';
+import { readUnderAttackSettings, type UnderAttackFile } from './settings.js';
 import { UnderAttack } from './under-attack.js';
 
 const zone = 'a'.repeat(32);

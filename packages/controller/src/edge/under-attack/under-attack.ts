@@ -7,14 +7,14 @@ import {
   type UnderAttackView,
 } from '@shoal/common';
 import type { ProxySettings } from '../../base/config/proxy-settings.js';
-import type { UnderAttackSettings } from '../../base/config/under-attack-settings.js';
 import type { Store } from '../../base/store/store.js';
-import type { Condition } from '../../observe/alerts/condition.js';
 import type { Timeline } from '../../observe/timeline/timeline.js';
+import type { Condition } from '../../records/feature/condition.js';
 import { createCloudflare } from './cloudflare.js';
 import { underAttackConditions } from './conditions.js';
 import { decide, isFlood, type Mode, observe, startedByHand, stoppedByHand, type Watched } from './decide.js';
 import { type FloodSources, type Measurement, measure } from './measure.js';
+import type { UnderAttackSettings } from './settings.js';
 import { type State, StoredState } from './state.js';
 import { Switcher } from './switcher.js';
 import { createProviderHook } from './webhook.js';

@@ -1,8 +1,8 @@
 import { readSecretFile } from '../../base/config/secret-file.js';
-import type { ProviderHookSettings } from '../../base/config/under-attack-settings.js';
 import { addressOf } from '../../observe/alerts/delivery/webhook.js';
 import { type Provider, Refusal } from './provider.js';
 import { type ProviderAnswer, request } from './request.js';
+import type { ProviderHookSettings } from './settings.js';
 
 /** Posts `start` and `stop`, each at least once. */
 export function createProviderHook(settings: ProviderHookSettings, cluster: string): Provider {

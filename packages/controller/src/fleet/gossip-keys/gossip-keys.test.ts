@@ -1,8 +1,8 @@
 import { createLogger, gossipKeyFingerprint } from '@shoal/common';
 import t from 'tap';
+import type { Actor } from '../../base/callers/actor.js';
 import { MemoryStore } from '../../base/store/memory-store.js';
 import type { Transaction, TransactionResult } from '../../base/store/store.js';
-import type { Actor } from '../../records/audit/actor.js';
 import { FixedMembership } from '../../records/cluster/membership.js';
 import type { NodeRecord } from '../../records/cluster/node-record.js';
 import { EventBus } from '../nodes/event-bus.js';

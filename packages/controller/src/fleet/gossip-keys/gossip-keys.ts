@@ -1,6 +1,6 @@
 import { type GossipKeysView, type Logger, SerialQueue, ShoalError } from '@shoal/common';
+import type { Actor } from '../../base/callers/actor.js';
 import type { Write } from '../../base/store/store.js';
-import type { Actor } from '../../records/audit/actor.js';
 import { auditWrite } from '../../records/audit/audit.js';
 import type { Membership } from '../../records/cluster/membership.js';
 import { controllerName } from '../../records/cluster/node-record.js';

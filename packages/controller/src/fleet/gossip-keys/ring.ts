@@ -1,4 +1,4 @@
-import type { Actor } from '../../records/audit/actor.js';
+import type { Actor } from '../../base/callers/actor.js';
 import type { KeyHolder } from '../nodes/key-holder.js';
 
 /** A gossip key that members should have, by its fingerprint. */

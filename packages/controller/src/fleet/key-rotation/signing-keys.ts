@@ -10,7 +10,7 @@ import {
   type SerialQueue,
   ShoalError,
 } from '@shoal/common';
-import type { Actor } from '../../records/audit/actor.js';
+import type { Actor } from '../../base/callers/actor.js';
 import type { RevisionContent } from '../../records/manifests/manifests.js';
 import { type KeySet, keyIn } from '../../records/signing-keys/key-set.js';
 import type { KeySetStore } from '../../records/signing-keys/key-set-store.js';

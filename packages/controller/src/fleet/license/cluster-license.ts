@@ -1,5 +1,5 @@
 import type { ClockReading, Logger, TrustedLicenseKeys } from '@shoal/common';
-import type { ControllerConfig } from '../../base/config/config.js';
+import type { BaseConfig } from '../../base/config/base-config.js';
 import type { Store } from '../../base/store/store.js';
 import type { ClusterIdentity } from '../../records/cluster/cluster-identity.js';
 import type { EventBus } from '../nodes/event-bus.js';
@@ -18,7 +18,7 @@ const handoverMs = 60_000;
 
 /** Parts that license management needs. */
 export interface ClusterLicenseComponents {
-  readonly config: Pick<ControllerConfig, 'leaseTtlMs' | 'license'>;
+  readonly config: Pick<BaseConfig, 'leaseTtlMs' | 'license'>;
   readonly trustedLicenseKeys: TrustedLicenseKeys;
   readonly readClock: () => ClockReading;
   /** Whether several controllers share the store. */

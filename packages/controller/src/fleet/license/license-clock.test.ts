@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { type ClockReading, createLogger } from '@shoal/common';
 import { TestVendor } from '@shoal/common/testing';
 import t, { type Test } from 'tap';
+import type { Actor } from '../../base/callers/actor.js';
 import { MemoryStore } from '../../base/store/memory-store.js';
-import type { Actor } from '../../records/audit/actor.js';
 import { LicenseKeeper } from './license-keeper.js';
 import { StoredClock } from './stored-clock.js';
 

@@ -9,8 +9,8 @@ import {
   SerialQueue,
   type TrustedLicenseKeys,
 } from '@shoal/common';
+import type { Actor } from '../../base/callers/actor.js';
 import type { Store, Write } from '../../base/store/store.js';
-import type { Actor } from '../../records/audit/actor.js';
 import { auditWrite } from '../../records/audit/audit.js';
 import type { NodePlace } from '../../records/manifests/manifests.js';
 import {

@@ -1,6 +1,6 @@
 import type { LicenseWarningView, Logger } from '@shoal/common';
+import { byController } from '../../base/callers/actor.js';
 import type { Write } from '../../base/store/store.js';
-import { byController } from '../../records/audit/actor.js';
 import { auditWrite } from '../../records/audit/audit.js';
 import { type EffectiveLicense, nameOf } from './effective-license.js';
 import { reachedWarnDay } from './warnings.js';

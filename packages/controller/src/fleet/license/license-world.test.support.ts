@@ -1,8 +1,8 @@
 import { type ClockReading, createLogger, type LicenseChange } from '@shoal/common';
 import { type TestLicense, TestVendor } from '@shoal/common/testing';
 import type { Test } from 'tap';
+import type { Actor } from '../../base/callers/actor.js';
 import { MemoryStore } from '../../base/store/memory-store.js';
-import type { Actor } from '../../records/audit/actor.js';
 import type { NodePlace } from '../../records/manifests/manifests.js';
 import { LicenseKeeper } from './license-keeper.js';
 import { StoredClock } from './stored-clock.js';

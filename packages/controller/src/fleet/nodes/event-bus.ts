@@ -1,4 +1,5 @@
 import type { ClusterEvent } from '@shoal/common';
+import { beginIteration } from '../../base/store/begin-iteration.js';
 import { BoundedQueue } from '../../base/store/bounded-queue.js';
 
 /** A subscriber that is further behind than this number of events is disconnected. */
@@ -42,4 +43,14 @@ export class EventBus {
   close(): void {
     for (const queue of [...this.#queues]) queue.end();
   }
+}
+
+/** Subscribes immediately, so that no change is missed while the current state is read. */
+export function subscribeNow(
+  events: Pick<EventBus, 'subscribe'>,
+  signal: AbortSignal,
+): AsyncIterable<ClusterEvent> {
+  const { first, whole } = beginIteration(events.subscribe(signal));
+  first.catch(() => undefined);
+  return whole;
 }

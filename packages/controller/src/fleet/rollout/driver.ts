@@ -6,7 +6,7 @@ import {
   type SerialQueue,
   ShoalError,
 } from '@shoal/common';
-import type { Actor } from '../../records/audit/actor.js';
+import type { Actor } from '../../base/callers/actor.js';
 import { auditWrite } from '../../records/audit/audit.js';
 import type { Manifests } from '../../records/manifests/manifests.js';
 import type { Revisions } from '../../records/manifests/revisions.js';

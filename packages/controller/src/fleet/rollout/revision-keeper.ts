@@ -1,10 +1,10 @@
 import { setImmediate } from 'node:timers/promises';
 import type { Logger, SerialQueue } from '@shoal/common';
-import type { RevisionRetentionConfig } from '../../base/config/config.js';
+import { byController } from '../../base/callers/actor.js';
+import type { RevisionRetentionConfig } from '../../base/config/base-config.js';
 import { getJson, listJson, pagesUnder, putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import type { Store, Write } from '../../base/store/store.js';
-import { byController } from '../../records/audit/actor.js';
 import { auditWrite } from '../../records/audit/audit.js';
 import type { Manifests } from '../../records/manifests/manifests.js';
 import type { Removed, RevisionRecord } from '../../records/manifests/revisions.js';

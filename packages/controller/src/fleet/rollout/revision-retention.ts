@@ -1,4 +1,4 @@
-import { leastRevisions, type RevisionRetentionConfig } from '../../base/config/config.js';
+import { leastRevisions, type RevisionRetentionConfig } from '../../base/config/base-config.js';
 import type { Head } from '../../records/manifests/revisions.js';
 import type { Target } from '../nodes/targets.js';
 import type { RolloutState } from './state.js';

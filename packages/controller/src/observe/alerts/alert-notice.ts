@@ -6,7 +6,7 @@ import {
   seeAction,
   utcTime,
 } from '@shoal/common';
-import { alertSeverities } from './condition.js';
+import { alertSeverities } from '../../records/feature/condition.js';
 import type { Alert } from './track-alerts.js';
 
 /** The alert as people and programs see it. */

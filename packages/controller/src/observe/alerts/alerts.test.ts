@@ -1,14 +1,15 @@
 import { type CertificateView, createLogger, noticeText } from '@shoal/common';
 import { until } from '@shoal/common/testing/until';
 import t, { type Test } from 'tap';
-import { alertDefaults, readAlertSettings } from '../../base/config/alert-settings.js';
 import { MemoryStore } from '../../base/store/memory-store.js';
+import { certificateProblems } from '../../edge/certificates/problems.js';
 import { certificate } from '../../serve/operations/fake-certificates.test.support.js';
 import { rollout } from '../../serve/operations/fake-views.test.support.js';
 import type { RecentTraffic } from '../telemetry/storage.js';
 import { Alerts } from './alerts.js';
 import type { AlertMessage } from './delivery/receiver.js';
 import { figures, nodeNamed, traffic } from './facts.test.support.js';
+import { alertDefaults, readAlertSettings } from './settings.js';
 import type { AlertEvent } from './timeline.js';
 
 const begin = Date.UTC(2026, 0, 2, 3, 4);
@@ -57,7 +58,7 @@ function createWorld() {
         },
       },
       stats: { latest: () => [] },
-      certificates: { list: async () => world.certificates },
+      conditions: async () => certificateProblems(world.certificates, world.now),
       nodes: { views: () => world.nodes },
       rollouts: { list: async () => [{ ...rollout, nodes }] },
       store: world.store,

@@ -6,18 +6,15 @@ import {
   type ReceiverTestView,
   ShoalError,
 } from '@shoal/common';
-import type { AlertSettings } from '../../base/config/alert-settings.js';
 import type { Store } from '../../base/store/store.js';
-import type { SigningKeys } from '../../fleet/key-rotation/signing-keys.js';
 import type { DrainRequests } from '../../fleet/nodes/drain-requests.js';
 import { withoutFailureDrains } from '../../fleet/nodes/failure-drains.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
-import type { Certificates } from '../../records/certificates/certificates.js';
+import type { Condition } from '../../records/feature/condition.js';
 import type { RecentTraffic, StatStorage, TrafficStorage } from '../telemetry/storage.js';
 import { alertNotice } from './alert-notice.js';
 import { AlertStore } from './alert-store.js';
-import type { Condition, Facts } from './condition.js';
 import { allConditions } from './conditions/all-conditions.js';
 import { badChange } from './conditions/bad-change.js';
 import {
@@ -30,8 +27,10 @@ import {
 import { Courier } from './delivery/courier.js';
 import type { Message } from './delivery/next-message.js';
 import type { AlertMessage, Receiver } from './delivery/receiver.js';
+import type { Facts } from './facts.js';
 import { receiverNotice } from './receiver-notice.js';
 import { recentRevision } from './recent-revision.js';
+import type { AlertSettings } from './settings.js';
 import { type AlertTimeline, alertEvents } from './timeline.js';
 import { type Alert, idOf, isActive, isCurrent, trackAlerts } from './track-alerts.js';
 import { Trends } from './trends.js';
@@ -55,14 +54,8 @@ export interface AlertsComponents {
   readonly nodes: Pick<Nodes, 'views'>;
   /** Default: all drains were requested by operators. */
   readonly drains?: Pick<DrainRequests, 'all'>;
-  /** Default: none. */
-  readonly certificates?: Pick<Certificates, 'list'>;
-  /** Default: none. */
-  readonly signingKeys?: Pick<SigningKeys, 'list'>;
-  /** Default: none. */
-  readonly underAttack?: { conditions(): readonly Condition[] };
-  /** Default: none. */
-  readonly mover?: { conditions(): readonly Condition[] };
+  /** What the features find wrong. */
+  readonly conditions: () => Promise<readonly Condition[]>;
   /** What load balancers did with this traffic. Default: there are none. */
   readonly balancing?: (traffic: readonly RecentTraffic[]) => Promise<Balancing | undefined>;
   readonly rollouts: Pick<Rollouts, 'list'> & Partial<Pick<Rollouts, 'newest'>>;
@@ -177,11 +170,10 @@ export class Alerts {
   async #check(): Promise<void> {
     const { settings, logger } = this.#parts;
     try {
-      const certificates = (await this.#parts.certificates?.list()) ?? [];
-      const facts = { ...this.#measure(), certificates, keySets: this.#parts.signingKeys?.list() ?? [] };
+      const found = await this.#parts.conditions();
+      const facts = this.#measure();
       const conditions = [
-        ...(this.#parts.underAttack?.conditions() ?? []),
-        ...(this.#parts.mover?.conditions() ?? []),
+        ...found,
         ...badChange(this.#parts.rollouts.newest, facts.now),
         ...allConditions(facts, settings, this.#alerts.filter(isActive)),
         ...silentLogs(await this.#quietLogs(facts)),

@@ -1,6 +1,6 @@
 import type { EventView, Timestamp } from '@shoal/common';
+import type { AlertCode } from '../../records/feature/condition.js';
 import { alertNotice } from './alert-notice.js';
-import type { AlertCode } from './condition.js';
 import { type Alert, idOf, isActive } from './track-alerts.js';
 
 /** An alert that began or ended. */

@@ -1,5 +1,5 @@
 import t from 'tap';
-import type { Condition } from './condition.js';
+import type { Condition } from '../../records/feature/condition.js';
 import { type Alert, isActive, trackAlerts } from './track-alerts.js';
 
 const web: Condition = {

@@ -1,5 +1,5 @@
 import { doubledWait } from '@shoal/common';
-import { type AlertCode, type Condition, keyOf } from './condition.js';
+import { type AlertCode, type Condition, keyOf } from '../../records/feature/condition.js';
 import { consequencesIn } from './conditions/consequences.js';
 
 /** A revision that was rolled out shortly before an alert. */

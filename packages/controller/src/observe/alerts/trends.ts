@@ -1,6 +1,6 @@
 import type { Logger, TrafficGroup, TrafficView } from '@shoal/common';
 import type { TrafficStorage } from '../telemetry/storage.js';
-import type { Facts, ServiceLatency } from './condition.js';
+import type { Facts, ServiceLatency } from './facts.js';
 
 /** Recent requests are from this period, ms. */
 const recentMs = 30_000;

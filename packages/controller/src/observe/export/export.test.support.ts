@@ -6,12 +6,8 @@ import { buffer } from 'node:stream/consumers';
 import { gunzipSync } from 'node:zlib';
 import type { LogLine } from '@shoal/common';
 import type { Test } from 'tap';
-import {
-  type ExportFile,
-  type ExportSettings,
-  readExportSettings,
-} from '../../base/config/export-settings.js';
 import type { Origin } from './destinations/destination.js';
+import { type ExportFile, type ExportSettings, readExportSettings } from './settings.js';
 
 export const origin: Origin = { cluster: { id: 'c-1', name: 'shoal' }, controller: 'c1' };
 export const signal: AbortSignal = new AbortController().signal;

@@ -2,8 +2,7 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Logger, Notice, Parts } from '@shoal/common';
-import type { ControllerConfig } from '../../base/config/config.js';
-import type { ExportData, ExportSettings } from '../../base/config/export-settings.js';
+import type { BaseConfig } from '../../base/config/base-config.js';
 import { logDestination, metricDestination } from './destinations/create-destination.js';
 import type { Origin } from './destinations/destination.js';
 import { exportNotices } from './export-notices.js';
@@ -11,9 +10,10 @@ import { LogSource, type LogSourceComponents } from './log-source.js';
 import { MetricSpool } from './metric-spool.js';
 import { type MetricsReader, Sampler } from './sampler.js';
 import { type Gaps, Sender, type SenderState } from './sender.js';
+import type { ExportData, ExportSettings } from './settings.js';
 
 export interface ExportsComponents {
-  readonly config: Pick<ControllerConfig, 'export' | 'dataDir' | 'name'>;
+  readonly config: Pick<BaseConfig, 'dataDir' | 'name'> & { readonly export?: readonly ExportSettings[] };
   readonly cluster: Origin['cluster'];
   /** What this controller received. The others export their own parts. */
   readonly logs: LogSourceComponents['logs'];

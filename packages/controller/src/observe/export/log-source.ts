@@ -1,10 +1,10 @@
 import { mkdir } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import type { Logger, LogLine } from '@shoal/common';
-import type { ExportSettings } from '../../base/config/export-settings.js';
 import type { OpenLogStorage } from '../telemetry/log-storage.js';
 import type { ReadPosition } from '../telemetry/read-in-order.js';
 import { isBefore, type Position, type Progress, readProgress, writeProgress } from './log-positions.js';
+import type { ExportSettings } from './settings.js';
 import type { Batch, Source } from './source.js';
 
 export interface LogSourceComponents {

@@ -1,6 +1,6 @@
 import { Backoff, type Logger, messageOf } from '@shoal/common';
-import type { ExportData } from '../../base/config/export-settings.js';
 import type { Destination, Outcome } from './destinations/destination.js';
+import type { ExportData } from './settings.js';
 import type { Gap, Source } from './source.js';
 
 export interface SenderComponents<T> {

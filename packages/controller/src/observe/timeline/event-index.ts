@@ -1,5 +1,5 @@
 import type { EventKind } from '@shoal/common';
-import type { EventRetentionConfig } from '../../base/config/config.js';
+import type { EventRetentionConfig } from '../../base/config/base-config.js';
 import type { EventContent } from './event-draft.js';
 
 /** Which events to return. */

@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { EventView } from '@shoal/common';
-import type { EventRetentionConfig } from '../../base/config/config.js';
+import type { EventRetentionConfig } from '../../base/config/base-config.js';
 import { BoundedQueue } from '../../base/store/bounded-queue.js';
 import { decodeJson, getJson, putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';

@@ -1,5 +1,5 @@
 import { formatProblems, plainText, type ShoalError } from '@shoal/common';
-import type { Actor } from '../../records/audit/actor.js';
+import type { Actor } from '../../base/callers/actor.js';
 import type { EventDraft } from './event-draft.js';
 
 /** A request to change something. It is reported before it runs, and again if it fails. */

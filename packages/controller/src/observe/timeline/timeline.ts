@@ -1,5 +1,5 @@
 import { type EventView, type Logger, SerialQueue, version } from '@shoal/common';
-import type { EventRetentionConfig } from '../../base/config/config.js';
+import type { EventRetentionConfig } from '../../base/config/base-config.js';
 import type { Store } from '../../base/store/store.js';
 import { ClusterWatch, type WatchedCluster } from './cluster-watch.js';
 import { condense } from './condense.js';

@@ -1,7 +1,7 @@
 import { scryptSync } from 'node:crypto';
 import { createLogger, type Role } from '@shoal/common';
+import type { Actor } from '../../base/callers/actor.js';
 import { MemoryStore } from '../../base/store/memory-store.js';
-import type { Actor } from '../../records/audit/actor.js';
 import { Account } from './account.js';
 import { acceptInvitation } from './invitations.js';
 import { createLogin, type Login } from './login.js';

@@ -1,6 +1,6 @@
 import { type OperationInput, type OperationOutput, ShoalError } from '@shoal/common';
+import type { Actor } from '../../base/callers/actor.js';
 import { userEvent } from '../../observe/timeline/request-events.js';
-import type { Actor } from '../../records/audit/actor.js';
 import { confirmPassword } from './confirm-password.js';
 import { linkRemoval } from './links.js';
 import type { Login } from './login.js';

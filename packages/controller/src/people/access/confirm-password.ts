@@ -1,5 +1,5 @@
 import { ShoalError } from '@shoal/common';
-import type { Actor } from '../../records/audit/actor.js';
+import type { Actor } from '../../base/callers/actor.js';
 import type { Login } from './login.js';
 import type { User } from './users.js';
 

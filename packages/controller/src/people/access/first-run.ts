@@ -1,7 +1,7 @@
 import { ShoalError } from '@shoal/common';
+import type { Actor } from '../../base/callers/actor.js';
 import { commitWithRetry, getJson, putJson } from '../../base/store/json.js';
 import type { Store, Write } from '../../base/store/store.js';
-import type { Actor } from '../../records/audit/actor.js';
 import { auditWrite } from '../../records/audit/audit.js';
 import { creatorOf, isLinkValid, type Link } from './links.js';
 import { hashNewPassword } from './password-policy.js';

@@ -1,8 +1,8 @@
+import type { Actor } from '../../base/callers/actor.js';
 import { getJson, type Stored } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import { isRestored } from '../../base/store/restored.js';
 import type { Store, Transaction } from '../../base/store/store.js';
-import type { Actor } from '../../records/audit/actor.js';
 import { createUsers, type User, type UserReference } from './users.js';
 
 /** A one-time link as it is stored. */

@@ -7,10 +7,10 @@ import {
   ShoalError,
   type UserView,
 } from '@shoal/common';
+import type { Actor } from '../../base/callers/actor.js';
 import type { Store } from '../../base/store/store.js';
 import { userEvent } from '../../observe/timeline/request-events.js';
 import type { Timeline } from '../../observe/timeline/timeline.js';
-import type { Actor } from '../../records/audit/actor.js';
 import { firstRunLink, repeatFirstRun } from './first-run.js';
 import { newInvitation } from './invitations.js';
 import { creatorOf, linkRemoval, validUserLink } from './links.js';

@@ -1,9 +1,9 @@
 import { isDiskFull, ShoalError } from '@shoal/common';
+import type { Actor } from '../../base/callers/actor.js';
 import { ignoreUnwritable } from '../../base/store/ignore-unwritable.js';
 import { getJson, listJson, putJson, updateJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import type { Store, Write } from '../../base/store/store.js';
-import type { Actor } from '../../records/audit/actor.js';
 import { hasFactor } from './factor-record.js';
 import { rightsOf } from './rights.js';
 import { hashOf, newSecret } from './secrets.js';

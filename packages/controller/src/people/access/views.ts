@@ -1,5 +1,5 @@
 import type { SessionView, UserView } from '@shoal/common';
-import type { Actor } from '../../records/audit/actor.js';
+import type { Actor } from '../../base/callers/actor.js';
 import { hasFactor } from './factor-record.js';
 import { rightsOf } from './rights.js';
 import { endOf, type Session } from './sessions.js';

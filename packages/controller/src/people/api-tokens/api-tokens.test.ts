@@ -1,9 +1,9 @@
 import { encodeApiToken, parseApiToken, ShoalError } from '@shoal/common';
 import t from 'tap';
+import type { Actor } from '../../base/callers/actor.js';
 import { listJson, putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import { MemoryStore } from '../../base/store/memory-store.js';
-import type { Actor } from '../../records/audit/actor.js';
 import type { AuditRecord } from '../../records/audit/audit.js';
 import type { User } from '../access/users.js';
 import { ApiTokens } from './api-tokens.js';

@@ -11,11 +11,11 @@ import {
   ShoalError,
   utcTime,
 } from '@shoal/common';
+import type { Actor } from '../../base/callers/actor.js';
 import { ignoreUnwritable } from '../../base/store/ignore-unwritable.js';
 import { getJson, listJson, putJson, type Stored, updateJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import type { Store } from '../../base/store/store.js';
-import type { Actor } from '../../records/audit/actor.js';
 import { type AuditLog, outcomeOf } from '../../records/audit/audit.js';
 import { checkRights } from '../access/rights.js';
 import { hashOf, isSecretOf } from '../access/secrets.js';

@@ -8,10 +8,10 @@ import {
   SerialQueue,
   ShoalError,
 } from '@shoal/common';
+import type { Actor } from '../../base/callers/actor.js';
 import type { Stored } from '../../base/store/json.js';
 import { RateLimiter } from '../../base/store/rate-limiter.js';
 import type { Store } from '../../base/store/store.js';
-import type { Actor } from '../../records/audit/actor.js';
 import type { ClusterIdentity } from '../../records/cluster/cluster-identity.js';
 import { addressGroup } from '../access/address-group.js';
 import { hashOf, isSecretOf, newSecret } from '../access/secrets.js';

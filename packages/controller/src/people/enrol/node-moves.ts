@@ -1,4 +1,5 @@
 import { type Logger, listed, SerialQueue, ShoalError } from '@shoal/common';
+import { type Actor, byController } from '../../base/callers/actor.js';
 import { updateJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import type { Store, Write } from '../../base/store/store.js';
@@ -7,7 +8,6 @@ import type { LicenseKeeper } from '../../fleet/license/license-keeper.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { Targets } from '../../fleet/nodes/targets.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
-import { type Actor, byController } from '../../records/audit/actor.js';
 import { auditWrite, createAuditLog } from '../../records/audit/audit.js';
 import { isSiteName, type NodeRecord } from '../../records/cluster/node-record.js';
 import type { Manifests } from '../../records/manifests/manifests.js';

@@ -1,6 +1,6 @@
 import type { IdentityProof } from '@shoal/common';
 import t from 'tap';
-import type { Actor } from '../../records/audit/actor.js';
+import type { Actor } from '../../base/callers/actor.js';
 import { codeAt, createWorld, password, refused } from './factors.test.support.js';
 
 const host = { name: 'admin', role: 'admin', door: 'grpc' } as const;

@@ -8,9 +8,9 @@ import {
   type OperationOutput,
   ShoalError,
 } from '@shoal/common';
+import type { Actor } from '../../base/callers/actor.js';
 import { userEvent } from '../../observe/timeline/request-events.js';
 import type { Timeline } from '../../observe/timeline/timeline.js';
-import type { Actor } from '../../records/audit/actor.js';
 import { confirmPassword } from '../access/confirm-password.js';
 import { factorsIn, hasFactor, noFactors } from '../access/factor-record.js';
 import type { Login } from '../access/login.js';

@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import type { FactorProof } from '@shoal/common';
 import { TOTP } from 'otpauth';
+import type { Actor } from '../../base/callers/actor.js';
 import { MemoryStore } from '../../base/store/memory-store.js';
-import type { Actor } from '../../records/audit/actor.js';
 import { createSessions, loginWrong, sessionActor } from '../access/sessions.js';
 import { createUsers } from '../access/users.js';
 import { AccountFactors, type AccountFactorsComponents } from './account-factors.js';

@@ -1,5 +1,5 @@
 import type { Rights, Role, Scope } from '@shoal/common';
-import type { SsoSettings } from '../../base/config/sso-settings.js';
+import type { SsoSettings } from './settings.js';
 
 /**
  * The claim at a path such as `realm_access.roles`; undefined if there is none. Names may contain dots

@@ -1,10 +1,10 @@
 import type { Logger, ShoalError } from '@shoal/common';
 import type { ProxySettings } from '../../base/config/proxy-settings.js';
-import type { SsoSettings } from '../../base/config/sso-settings.js';
 import type { Store } from '../../base/store/store.js';
 import type { AuditLog } from '../../records/audit/audit.js';
 import type { Sessions } from '../access/sessions.js';
 import type { Users } from '../access/users.js';
+import type { SsoSettings } from './settings.js';
 
 /** Where the provider sends the browser after a login. Operators enter it there, so it must never change. */
 export const callbackPath = '/api/v1/sso/callback';

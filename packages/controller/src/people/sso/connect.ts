@@ -2,12 +2,12 @@ import { X509Certificate } from 'node:crypto';
 import { messageOf, readTextFile, ShoalError, splitPem } from '@shoal/common';
 import * as oidc from 'openid-client';
 import { readSecretFile } from '../../base/config/secret-file.js';
-import type { SsoSettings } from '../../base/config/sso-settings.js';
 import type { SsoComponents } from './components.js';
 import { Provider } from './provider.js';
 import { providerError } from './provider-error.js';
 import { createProviderFetch } from './provider-fetch.js';
 import { registeredClient } from './registration.js';
+import type { SsoSettings } from './settings.js';
 import { signedBy } from './signing-keys.js';
 
 const timeoutMs = 10_000;

@@ -1,6 +1,5 @@
 import { plainText, type Rights, ShoalError } from '@shoal/common';
-import type { SsoSettings } from '../../base/config/sso-settings.js';
-import { byController } from '../../records/audit/actor.js';
+import { byController } from '../../base/callers/actor.js';
 import { auditWrite } from '../../records/audit/audit.js';
 import { checkRights, rightsOf, sameRights, withRights } from '../access/rights.js';
 import { hashOf } from '../access/secrets.js';
@@ -9,6 +8,7 @@ import type { User } from '../access/users.js';
 import { LeftOut, rightsFromClaim } from './claims.js';
 import type { SsoComponents } from './components.js';
 import type { ProviderLogin } from './provider.js';
+import type { SsoSettings } from './settings.js';
 
 /** Local names have no colon, so nobody can pose as a local user by choosing a name at the provider. */
 function userNameOf(claim: unknown): string | undefined {

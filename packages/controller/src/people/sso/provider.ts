@@ -1,9 +1,9 @@
 import { ShoalError } from '@shoal/common';
 import * as oidc from 'openid-client';
-import type { SsoSettings } from '../../base/config/sso-settings.js';
 import { claimAt, LeftOut } from './claims.js';
 import { callbackPath } from './components.js';
 import { providerError, tokenError } from './provider-error.js';
+import type { SsoSettings } from './settings.js';
 import type { VerifySignature } from './signing-keys.js';
 
 /** The random values that tie the provider's answer to one login in one browser. */

@@ -1,9 +1,9 @@
 import { ShoalError } from '@shoal/common';
 import { type ClientMetadata, type DiscoveryRequestOptions, dynamicClientRegistration } from 'openid-client';
+import { byController } from '../../base/callers/actor.js';
 import { readSecretFile } from '../../base/config/secret-file.js';
 import { getJson, putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
-import { byController } from '../../records/audit/actor.js';
 import { hashOf } from '../access/secrets.js';
 import { callbackPath, type SsoComponents } from './components.js';
 import { providerError } from './provider-error.js';

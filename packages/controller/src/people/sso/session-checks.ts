@@ -1,6 +1,6 @@
 import { inParallel, type Rights, ShoalError } from '@shoal/common';
+import { byController } from '../../base/callers/actor.js';
 import { ignoreUnwritable } from '../../base/store/ignore-unwritable.js';
-import { byController } from '../../records/audit/actor.js';
 import type { Session } from '../access/sessions.js';
 import type { User } from '../access/users.js';
 import type { SsoComponents } from './components.js';

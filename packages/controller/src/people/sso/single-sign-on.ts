@@ -8,14 +8,14 @@ import {
   ShoalError,
   utcTime,
 } from '@shoal/common';
-import type { SsoSettings } from '../../base/config/sso-settings.js';
-import type { Actor } from '../../records/audit/actor.js';
+import type { Actor } from '../../base/callers/actor.js';
 import type { User } from '../access/users.js';
 import { type Attempt, Attempts } from './attempts.js';
 import type { SsoComponents } from './components.js';
 import type { Provider } from './provider.js';
 import { admit } from './provider-users.js';
 import { endProviderSessions, SessionChecks } from './session-checks.js';
+import type { SsoSettings } from './settings.js';
 
 /** The default pause between checks. It leaves time for slow answers and for open streams to end within a minute. */
 const checkMs = 20_000;

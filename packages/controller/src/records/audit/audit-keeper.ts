@@ -10,9 +10,9 @@ import {
   SerialQueue,
   ShoalError,
 } from '@shoal/common';
-import type { RetentionConfig } from '../../base/config/config.js';
+import type { Actor } from '../../base/callers/actor.js';
+import type { RetentionConfig } from '../../base/config/base-config.js';
 import type { SyslogSettings } from '../../base/config/syslog-settings.js';
-import type { Actor } from './actor.js';
 import { createAuditLog } from './audit.js';
 import { pruneAudit } from './audit-retention.js';
 import type { Chain } from './chain.js';

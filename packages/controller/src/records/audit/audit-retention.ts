@@ -1,4 +1,4 @@
-import type { RetentionConfig } from '../../base/config/config.js';
+import type { RetentionConfig } from '../../base/config/base-config.js';
 import type { Write } from '../../base/store/store.js';
 import type { Chain } from './chain.js';
 import { auditPages, keyOf, sequenceOf } from './entries.js';

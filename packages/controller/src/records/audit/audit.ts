@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import type { AuditEntry, OperationInput, OperationOutput } from '@shoal/common';
+import type { Actor } from '../../base/callers/actor.js';
 import { putJson } from '../../base/store/json.js';
 import type { Store, Write } from '../../base/store/store.js';
-import type { Actor } from './actor.js';
 import { auditPrefix, resultOf, type StoredEntry } from './entries.js';
 import { Floods } from './floods.js';
 import { redact } from './redact.js';

@@ -18,10 +18,10 @@ import {
   ShoalError,
   scanBlueprints,
 } from '@shoal/common';
+import type { Actor } from '../../base/callers/actor.js';
 import { getJson, listJson, putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import type { Store } from '../../base/store/store.js';
-import type { Actor } from '../audit/actor.js';
 
 /**
  * A stored upload, key `uploaded-blueprints/<name>@<version>`. The content is stored with that of revisions.

@@ -1,4 +1,4 @@
-import type { Actor } from '../audit/actor.js';
+import type { Actor } from '../../base/callers/actor.js';
 
 /** A use of a secret outside the cluster, as the audit log shows it. */
 export interface OutsideUse {

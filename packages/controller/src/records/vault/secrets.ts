@@ -1,9 +1,9 @@
 import type { Logger, SecretView, SerialQueue, Spec } from '@shoal/common';
 import { resolveParams, runsOn, ShoalError, secretReferences } from '@shoal/common';
+import type { Actor } from '../../base/callers/actor.js';
 import { listJson, putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import type { Store, Write } from '../../base/store/store.js';
-import type { Actor } from '../audit/actor.js';
 import type { Manifests, NodePlace } from '../manifests/manifests.js';
 import type { Revisions } from '../manifests/revisions.js';
 import type { SecretHistory, Span } from './secret-history.js';

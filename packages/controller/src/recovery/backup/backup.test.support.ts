@@ -3,13 +3,13 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { tinyDisk } from '@shoal/common/testing/tiny-disk';
 import type { Test } from 'tap';
-import type { BackupSettings } from '../../base/config/backup-settings.js';
 import { putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import { MemoryStore } from '../../base/store/memory-store.js';
 import type { Store } from '../../base/store/store.js';
 import { logger } from '../../controller.test.support.js';
 import { Backups } from './backups.js';
+import type { BackupSettings } from './settings.js';
 
 /** The interval of the schedule in `backupWorld`, ms. */
 export const day = 86_400_000;

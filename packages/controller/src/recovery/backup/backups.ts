@@ -10,13 +10,12 @@ import {
   ShoalError,
   utcTime,
 } from '@shoal/common';
-import type { ControllerConfig } from '../../base/config/config.js';
+import type { Actor } from '../../base/callers/actor.js';
 import { getJson, putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import type { RestoredMark } from '../../base/store/restored.js';
 import type { Store, Write } from '../../base/store/store.js';
 import type { Timeline } from '../../observe/timeline/timeline.js';
-import type { Actor } from '../../records/audit/actor.js';
 import { auditWrite } from '../../records/audit/audit.js';
 import { type BackupKey, ensureBackupKey } from './backup-key.js';
 import { createDestination } from './create-destination.js';
@@ -32,10 +31,11 @@ import {
   expiredBackups,
   nextBackupAt,
 } from './schedule.js';
+import type { BackupConfig } from './settings.js';
 
 /** What backups need. */
 export interface BackupComponents {
-  readonly config: Pick<ControllerConfig, 'dataDir' | 'backup' | 'license' | 'proxy'>;
+  readonly config: Pick<BackupConfig, 'dataDir' | 'backup' | 'license' | 'proxy'>;
   /** The path of `controller.yaml`, if one is used. */
   readonly configFile: string | undefined;
   readonly store: Store;

@@ -7,12 +7,11 @@ import t from 'tap';
 import { startEtcd, type TestEtcd } from '../../base/etcd/etcd.test.support.js';
 import { type Program, thisProgram } from '../../base/store/store-version.js';
 import { admin, fixture, logger } from '../../controller.test.support.js';
+import { addController, restoreBackup } from '../../on-host.js';
 import { requireSealingKey } from '../../records/vault/sealing-key.js';
-import { addController } from '../moving/add-controller.js';
 import { installed, type TestHost } from '../moving/moving.test.support.js';
 import { killedAt } from './backup.test.support.js';
 import { withEtcd } from './etcd-access.js';
-import { restoreBackup } from './restore.js';
 import { prepareSharedStore } from './shared-store.js';
 
 const skip = needs('etcd');

@@ -9,13 +9,14 @@ import { putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import { startController } from '../../controller.js';
 import { admin, apply, fixture, logger, options, specOf, start } from '../../controller.test.support.js';
+import { restoreBackup, verifyBackup } from '../../on-host.js';
 import { createAuditLog } from '../../records/audit/audit.js';
 import type { ControllerState } from '../../state.js';
 import { writeArchive } from './archive.js';
 import { fillDisk, killedAt, smallDisk } from './backup.test.support.js';
 import { ensureBackupKey } from './backup-key.js';
 import { recordsOf } from './records.js';
-import { type RestoreOptions, restoreBackup, verifyBackup } from './restore.js';
+import type { RestoreOptions } from './restore.js';
 import { openStore, storeFileIn, withStore } from './store-copies.js';
 
 t.setTimeout(300_000);
@@ -83,11 +84,11 @@ t.test('admin credentials that were revoked after the backup stay revoked', asyn
   const directory = fixture(t);
   await restore(directory);
   const before = await start(t, directory);
-  await before.access.adminCredentials.rotate();
-  const generation = await before.access.adminCredentials.generation();
+  await before.parts.adminCredentials.rotate();
+  const generation = await before.parts.adminCredentials.generation();
   await before.stop();
   await restore(directory);
-  t.equal(await (await start(t, directory)).access.adminCredentials.generation(), generation);
+  t.equal(await (await start(t, directory)).parts.adminCredentials.generation(), generation);
 });
 
 t.test('damaged and foreign files change nothing', async (t) => {

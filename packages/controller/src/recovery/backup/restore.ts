@@ -2,11 +2,7 @@ import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type BackupContentView, messageOf, ShoalError } from '@shoal/common';
-import {
-  type ControllerConfig,
-  type ControllerConfigSources,
-  readControllerConfig,
-} from '../../base/config/config.js';
+import type { ConfigReader, ConfigSources } from '../../base/config/config-reader.js';
 import { placeFile } from '../../base/roster/roster.js';
 import { credentialsFile, readCredentials } from '../../records/cluster/credentials-file.js';
 import { activate } from './activate.js';
@@ -18,11 +14,12 @@ import { readClusterFiles, writeClusterFiles } from './records.js';
 import { hasStagedData, stageData, stageEmptyHistory } from './replace-data.js';
 import { checkRestore, presentCluster } from './restore-checks.js';
 import { finishRestoreToEtcd, restoreToEtcd } from './restore-to-etcd.js';
+import type { BackupConfig } from './settings.js';
 import { type BackupChoice, openSource, type Source } from './source.js';
 import { restoredConfigFile, writeData } from './write-data.js';
 
 /** What to restore, and the configuration of the controller that gets it. */
-export interface RestoreOptions extends BackupChoice, ControllerConfigSources {
+export interface RestoreOptions extends BackupChoice, ConfigSources {
   /** Accept a backup from another cluster, or from a newer version with the same format. */
   readonly force?: boolean;
   /** For the audit log. */
@@ -43,9 +40,10 @@ export interface RestoreResult extends BackupContentView {
 
 /** Opens and checks a backup without changing anything. */
 export async function verifyBackup(
-  options: BackupChoice & ControllerConfigSources,
+  options: BackupChoice & ConfigSources,
+  reader: ConfigReader<BackupConfig>,
 ): Promise<BackupContentView> {
-  const source = await openSource(options, () => readControllerConfig(options));
+  const source = await openSource(options, () => reader.read(options));
   try {
     return (await inspect(source.records(), options.backup)).content;
   } finally {
@@ -57,8 +55,11 @@ export async function verifyBackup(
  * Replaces the data of this host's controller, whether it runs or not. A process of root becomes the owner of
  * the data directory for good. On etcd, it replaces the data of all controllers, which must be stopped.
  */
-export async function restoreBackup(options: RestoreOptions): Promise<RestoreResult> {
-  const config = await readControllerConfig(options);
+export async function restoreBackup(
+  options: RestoreOptions,
+  reader: ConfigReader<BackupConfig>,
+): Promise<RestoreResult> {
+  const config = await reader.read(options);
   const source = await openSource(options, async () => config);
   try {
     return await asDataOwner(config.dataDir, () => restoreFrom(source, config, options), { forGood: true });
@@ -75,7 +76,7 @@ export async function restoreBackup(options: RestoreOptions): Promise<RestoreRes
 
 async function restoreFrom(
   source: Source,
-  config: ControllerConfig,
+  config: BackupConfig,
   options: RestoreOptions,
 ): Promise<RestoreResult> {
   const { dataDir } = config;

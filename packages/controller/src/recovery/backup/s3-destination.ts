@@ -2,12 +2,12 @@ import { createHash } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
 import { messageOf, plainText, ShoalError } from '@shoal/common';
 import { S3mini } from 's3mini';
-import type { S3Settings } from '../../base/config/backup-settings.js';
 import type { ProxySettings } from '../../base/config/proxy-settings.js';
 import { readSecretFile } from '../../base/config/secret-file.js';
 import { asResponse, collect as collectAnswer, stream } from '../../base/outgoing/send.js';
 import type { Bytes } from './archive.js';
 import type { Destination } from './destination.js';
+import type { S3Settings } from './settings.js';
 
 const retryDelaysMs = [250, 1000, 4000];
 const largestMebibytes = 512;

@@ -9,8 +9,8 @@ import { installed } from '@shoal/common/testing/needs';
 import { ownNetwork } from '@shoal/common/testing/own-network';
 import { until } from '@shoal/common/testing/until';
 import type { Test } from 'tap';
-import type { S3Settings } from '../../base/config/backup-settings.js';
 import type { CertificateFiles } from '../../base/etcd/certificates.test.support.js';
+import type { S3Settings } from './settings.js';
 
 /** SeaweedFS as an S3 server. It checks signatures and checksums. */
 export interface Seaweed {

@@ -2,7 +2,6 @@ import { existsSync } from 'node:fs';
 import { type FileHandle, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ShoalError } from '@shoal/common';
-import type { ControllerConfig } from '../../base/config/config.js';
 import { crashesReader } from '../../base/store/lmdb-damage.js';
 import { LmdbStore } from '../../base/store/lmdb-store.js';
 import { type Bytes, damaged, notABackup, readArchive } from './archive.js';
@@ -11,6 +10,7 @@ import { createDestination } from './create-destination.js';
 import { openToRead } from './disk.js';
 import { parseBackupName } from './names.js';
 import { type BackupRecord, recordsOf } from './records.js';
+import type { BackupConfig } from './settings.js';
 import { storeFileIn } from './store-copies.js';
 
 /** The backup that a person asks for. */
@@ -29,7 +29,7 @@ export interface Source {
   close?(): Promise<void>;
 }
 
-type ConfigReader = () => Promise<Pick<ControllerConfig, 'dataDir' | 'backup' | 'proxy'>>;
+type ConfigReader = () => Promise<Pick<BackupConfig, 'dataDir' | 'backup' | 'proxy'>>;
 
 async function keyFor({ backup, keyFile }: BackupChoice, config: ConfigReader): Promise<BackupKey> {
   if (keyFile !== undefined) return readBackupKey(keyFile);

@@ -5,9 +5,10 @@ import { until } from '@shoal/common/testing/until';
 import t, { type Test } from 'tap';
 import { startEtcd, type TestEtcd } from '../../base/etcd/etcd.test.support.js';
 import { admin, agents, fixture } from '../../controller.test.support.js';
+import { addController } from '../../on-host.js';
 import { enroll } from '../../serve/link/fake-agent.test.support.js';
 import { readClusterFiles } from '../backup/records.js';
-import { type AddOptions, addController } from './add-controller.js';
+import type { AddOptions } from './add-controller.js';
 import { installed, type TestHost } from './moving.test.support.js';
 
 const skip = needs('etcd');

@@ -2,12 +2,8 @@ import { open, rm } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { type JoinToken, parseJoinToken, readIfExists, ShoalError, writeFileAtomic } from '@shoal/common';
-import {
-  type ControllerConfig,
-  type ControllerConfigSources,
-  readControllerConfig,
-  readControllerSettings,
-} from '../../base/config/config.js';
+import type { BaseConfig } from '../../base/config/base-config.js';
+import type { ConfigReader, ConfigSources } from '../../base/config/config-reader.js';
 import { placeFile } from '../../base/roster/roster.js';
 import { keys } from '../../base/store/keys.js';
 import { newSecret } from '../../people/access/secrets.js';
@@ -25,7 +21,7 @@ import { requestSetup } from './request-setup.js';
 import { mergeSettings, pathsIn, type Settings } from './shared-settings.js';
 
 /** The cluster that this host should join. `flags` are also written to the configuration file. */
-export interface AddOptions extends ControllerConfigSources {
+export interface AddOptions extends ConfigSources {
   /** Any controller of the cluster: host or host:port. */
   readonly server: string;
   /** From `shoal controller token`. */
@@ -92,7 +88,7 @@ async function checkFiles(settings: Settings, { absent }: ControllerSetup): Prom
 }
 
 async function checkEtcd(
-  { store, dataDir }: ControllerConfig,
+  { store, dataDir }: BaseConfig,
   name: string,
   { files }: ControllerSetup,
 ): Promise<void> {
@@ -137,11 +133,11 @@ async function replaceData(dataDir: string, { files }: ControllerSetup, keepHist
   return { replaced, running };
 }
 
-async function add(options: AddOptions): Promise<AddResult> {
+async function add(options: AddOptions, reader: ConfigReader): Promise<AddResult> {
   const token = parseJoinToken(options.token, 'shoal controller token');
   const editor = await openConfigEditor(options);
-  const { dataDir, name = hostname() } = await readControllerConfig(options);
-  const own = await readControllerSettings(options);
+  const { dataDir, name = hostname() } = await reader.read(options);
+  const own = await reader.written(options);
   const { isSameCluster, setup } = await asDataOwner(dataDir, async () => ({
     isSameCluster: await checkHost(dataDir, token, options.force === true),
     setup: await requestSetup(options.server, token, { name, hostSecret: await hostSecretIn(dataDir) }),
@@ -149,7 +145,7 @@ async function add(options: AddOptions): Promise<AddResult> {
   const { taken, kept } = mergeSettings(own, setup.settings);
   const given = Object.entries(own).filter(([path]) => path in (options.flags ?? {}));
   const changes = { ...Object.fromEntries(given), ...taken };
-  const config = await readControllerConfig({ ...options, flags: changes });
+  const config = await reader.read({ ...options, flags: changes });
   await asDataOwner(dataDir, async () => {
     await checkFiles({ ...own, ...changes }, setup);
     await checkEtcd(config, name, setup);
@@ -169,6 +165,6 @@ async function add(options: AddOptions): Promise<AddResult> {
  * Makes this host's controller, running or not, a member of a cluster on etcd. Its data and configuration are only
  * changed after it has read the cluster from etcd with the new settings.
  */
-export function addController(options: AddOptions): Promise<AddResult> {
-  return add(options).catch(explainAccess);
+export function addController(options: AddOptions, reader: ConfigReader): Promise<AddResult> {
+  return add(options, reader).catch(explainAccess);
 }

@@ -2,7 +2,7 @@ import { constants, existsSync } from 'node:fs';
 import { access, realpath, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { editYaml, messageOf, readTextFile, ShoalError, writeFileAtomic } from '@shoal/common';
-import { type ControllerConfigSources, configFileOf } from '../../base/config/config.js';
+import { type ConfigSources, configFileOf } from '../../base/config/config-reader.js';
 import { isNotPermitted } from '../backup/data-owner.js';
 
 /** `controller.yaml`, for commands that change it. */
@@ -13,7 +13,7 @@ export interface ConfigEditor {
 }
 
 /** Checks that the configuration file can be replaced, so that a command fails before it changes anything. */
-export async function openConfigEditor(sources: ControllerConfigSources): Promise<ConfigEditor> {
+export async function openConfigEditor(sources: ConfigSources): Promise<ConfigEditor> {
   const path = configFileOf(sources);
   if (path === undefined || !existsSync(path)) {
     throw new ShoalError('file-not-found', `${path ?? 'controller.yaml'} doesn't exist`, {

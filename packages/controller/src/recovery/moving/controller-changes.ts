@@ -5,7 +5,7 @@ import {
   type OperationOutput,
   ShoalError,
 } from '@shoal/common';
-import { type ControllerConfigSources, readControllerSettings } from '../../base/config/config.js';
+import type { Actor } from '../../base/callers/actor.js';
 import { memberNamed } from '../../base/election/successor.js';
 import type { Roster } from '../../base/roster/roster.js';
 import { commitWithRetry } from '../../base/store/json.js';
@@ -13,7 +13,6 @@ import type { Store } from '../../base/store/store.js';
 import type { Timeline } from '../../observe/timeline/timeline.js';
 import { creatorOf } from '../../people/access/links.js';
 import type { Tokens } from '../../people/enrol/tokens.js';
-import type { Actor } from '../../records/audit/actor.js';
 import { type AuditRecord, auditWrite, createAuditLog, outcomeOf } from '../../records/audit/audit.js';
 import type { Backups } from '../backup/backups.js';
 import { pathsIn, type Settings, sharedSettings } from './shared-settings.js';
@@ -28,7 +27,8 @@ export interface ControllerSetup {
 }
 
 export interface ControllerChangesComponents {
-  readonly options: ControllerConfigSources;
+  /** This controller's settings, as they are written now. */
+  readonly readSettings: () => Promise<Record<string, unknown>>;
   readonly cluster: { readonly name: string };
   readonly roster?: Roster | undefined;
   readonly tokens: Pick<Tokens, 'create' | 'useForController'>;
@@ -133,9 +133,9 @@ export class ControllerChanges {
   }
 
   async #setup(): Promise<ControllerSetup> {
-    const { options, cluster, backups } = this.#parts;
+    const { readSettings, cluster, backups } = this.#parts;
     const settings = {
-      ...sharedSettings(await readControllerSettings(options)),
+      ...sharedSettings(await readSettings()),
       'cluster.name': cluster.name,
     };
     const absent = pathsIn(settings).flatMap(({ path }) => (existsSync(path) ? [] : path));

@@ -1,5 +1,5 @@
 import { ShoalError } from '@shoal/common';
-import type { ControllerConfig } from '../../base/config/config.js';
+import type { BaseConfig } from '../../base/config/base-config.js';
 import type { EtcdHealth } from '../../base/etcd/index.js';
 import { keys } from '../../base/store/keys.js';
 import { requireSealingKey } from '../../records/vault/sealing-key.js';
@@ -19,7 +19,7 @@ export interface EtcdReport extends EtcdHealth {
  * @returns undefined for the embedded store
  * @throws ShoalError with the reason why the controller can't use the store
  */
-export async function examineStore({ store, dataDir }: ControllerConfig): Promise<EtcdReport | undefined> {
+export async function examineStore({ store, dataDir }: BaseConfig): Promise<EtcdReport | undefined> {
   if (store?.etcd === undefined) {
     refuseStorePointer(dataDir);
     return undefined;

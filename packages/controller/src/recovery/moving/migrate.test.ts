@@ -6,10 +6,10 @@ import { startEtcd, type TestEtcd } from '../../base/etcd/etcd.test.support.js';
 import { getJson, putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import { admin, agents, fixture } from '../../controller.test.support.js';
+import { restoreBackup } from '../../on-host.js';
 import type { ControllerState } from '../../state.js';
 import { killedAt } from '../backup/backup.test.support.js';
 import { readClusterFiles } from '../backup/records.js';
-import { restoreBackup } from '../backup/restore.js';
 import { withStore } from '../backup/store-copies.js';
 import { installed, type TestHost } from './moving.test.support.js';
 

@@ -3,11 +3,8 @@ import { rm } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { listed, lockDirectory, ShoalError } from '@shoal/common';
-import {
-  type ControllerConfig,
-  type ControllerConfigSources,
-  readControllerConfig,
-} from '../../base/config/config.js';
+import type { BaseConfig } from '../../base/config/base-config.js';
+import type { ConfigReader, ConfigSources } from '../../base/config/config-reader.js';
 import type { EtcdSettings } from '../../base/config/store-settings.js';
 import { placeFile } from '../../base/roster/roster.js';
 import type { CopyProgress, DataSize } from '../../base/store/copy.js';
@@ -35,7 +32,7 @@ import { writeStorePointer } from '../backup/store-pointer.js';
 import { explainAccess, openConfigEditor } from './config-file.js';
 
 /** Where to move the cluster of this host's controller. */
-export interface MigrateOptions extends ControllerConfigSources {
+export interface MigrateOptions extends ConfigSources {
   readonly to: 'etcd' | 'embedded';
   /** Leave etcd although other controllers haven't handed over their history. */
   readonly force?: boolean;
@@ -168,7 +165,7 @@ async function keyOf(dataDir: string): Promise<Buffer> {
 }
 
 async function moveData(
-  { dataDir, name = hostname() }: ControllerConfig,
+  { dataDir, name = hostname() }: BaseConfig,
   settings: EtcdSettings,
   options: MigrateOptions,
 ): Promise<MigrateResult> {
@@ -192,8 +189,8 @@ async function moveData(
  * Moves a stopped cluster between the embedded store and the configured etcd. Leaving etcd also removes `store`
  * from the configuration file. It can be interrupted at any point and repeated. See docs/decisions/0041.
  */
-export async function migrateCluster(options: MigrateOptions): Promise<MigrateResult> {
-  const config = await readControllerConfig(options);
+export async function migrateCluster(options: MigrateOptions, reader: ConfigReader): Promise<MigrateResult> {
+  const config = await reader.read(options);
   const settings = config.store?.etcd;
   if (settings === undefined) {
     throw new ShoalError('store-not-etcd', "store.etcd isn't set in controller.yaml", {

@@ -5,7 +5,8 @@ import type { Test } from 'tap';
 import type { EtcdSettings } from '../../base/config/store-settings.js';
 import { type RunningController, startController } from '../../controller.js';
 import { logger } from '../../controller.test.support.js';
-import { type MigrateOptions, type MigrateResult, migrateCluster } from './migrate.js';
+import { migrateCluster } from '../../on-host.js';
+import type { MigrateOptions, MigrateResult } from './migrate.js';
 
 /** A controller's configuration file and data directory. */
 export interface TestHost {

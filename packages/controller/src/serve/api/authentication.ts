@@ -1,5 +1,6 @@
 import { isApiToken, ShoalError } from '@shoal/common';
 import type { FastifyReply, FastifyRequest } from 'fastify';
+import type { Actor } from '../../base/callers/actor.js';
 import type { Proxies } from '../../people/access/proxies.js';
 import {
   absoluteMs,
@@ -10,7 +11,6 @@ import {
 } from '../../people/access/sessions.js';
 import type { User } from '../../people/access/users.js';
 import type { ApiTokens } from '../../people/api-tokens/api-tokens.js';
-import type { Actor } from '../../records/audit/actor.js';
 import { type RefusalComponents, recordRefusal } from './record-refusal.js';
 import { bearerOf, isSecure, proxiedArrival } from './request-origin.js';
 

@@ -2,6 +2,7 @@ import { type Address, createLogger, formatAddress, type Logger, type Role } fro
 import type { Test } from 'tap';
 import { MemoryStore } from '../../base/store/memory-store.js';
 import type { Store } from '../../base/store/store.js';
+import { operations } from '../../features.js';
 import type { EventDraft } from '../../observe/timeline/event-draft.js';
 import { ConsoleAddress } from '../../people/access/console-address.js';
 import { createLogin } from '../../people/access/login.js';
@@ -70,14 +71,12 @@ export function cookieIn(response: Response): string {
 }
 
 export async function createFakeApi(t: Test, options: FakeApiOptions): Promise<FakeApi> {
-  const parts = createFakeParts();
   const store = options.store ?? new MemoryStore();
+  const parts = createFakeParts(store);
   const logger: Logger = options.logger ?? createLogger({ name: 'test', level: 'silent' });
   const clock = options.clock ?? { now: Date.now() };
   const now = () => clock.now;
   const metrics = createMetrics({
-    leases: { granted: 2 },
-    growth: { refused: 1 },
     ...parts,
     store,
     rollouts: { statuses: (limit) => parts.rollouts.list(limit) },
@@ -88,12 +87,17 @@ export async function createFakeApi(t: Test, options: FakeApiOptions): Promise<F
     membership: new FixedMembership(),
     logs: { counts: { lines: 12, duplicates: 3 }, bytes: 100 },
     stats: { samples: 4, bytes: 50 },
-    backups: { notices: () => [], view: () => ({ lastGoodAt: null, destination: null, nextAt: null }) },
-    alerts: { notices: () => [] },
     traffic: { bytes: 20, totals: { read: () => [] } },
     allStats: parts.stats,
   });
-  const dispatcher = createDispatcher({ parts, store, logger, now, observe: metrics.observeOperation });
+  const dispatcher = createDispatcher({
+    operations,
+    parts,
+    store,
+    logger,
+    now,
+    observe: metrics.observeOperation,
+  });
   const dataDir = options.dataDir ?? t.testdir({});
   const events: EventDraft[] = [];
   const { listen = { host: '127.30.0.1', port: 0 }, tls } = options;

@@ -1,23 +1,11 @@
-import { Gauge, type Registry } from 'prom-client';
+import type { Registry } from 'prom-client';
+import { addSeries } from '../../base/metrics/metric-kinds.js';
 import type { HostCondition } from '../../fleet/nodes/host-reports.js';
 
 /** Adds clock, disk and UDP of the controller's host and of each connected node. */
 export function addHostMetrics(registry: Registry, hosts: () => readonly HostCondition[]): void {
-  const add = (name: string, help: string, read: (host: HostCondition) => number | undefined): void => {
-    new Gauge({
-      name,
-      help,
-      labelNames: ['host'],
-      registers: [registry],
-      collect() {
-        this.reset();
-        for (const host of hosts()) {
-          const value = read(host);
-          if (value !== undefined) this.set({ host: host.name }, value);
-        }
-      },
-    });
-  };
+  const add = (name: string, help: string, read: (host: HostCondition) => number | undefined): void =>
+    addSeries(registry, name, help, ['host'], () => hosts().map((host) => [{ host: host.name }, read(host)]));
   add('shoal_clock_offset_seconds', "How far a host's clock is ahead of the controller's.", ({ aheadMs }) =>
     aheadMs === undefined ? undefined : Math.round(aheadMs) / 1000,
   );

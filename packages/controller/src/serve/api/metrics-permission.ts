@@ -1,5 +1,5 @@
-import { outsideScope } from '../../changes/scopes/outside-scope.js';
-import type { Actor } from '../../records/audit/actor.js';
+import type { Actor } from '../../base/callers/actor.js';
+import { outsideScope } from '../../base/callers/outside-scope.js';
 import { type AuditLog, outcomeOf } from '../../records/audit/audit.js';
 
 /**

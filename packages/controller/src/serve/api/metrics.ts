@@ -1,51 +1,35 @@
 import { type NodeView, rolloutStatuses } from '@shoal/common';
-import { Counter, Gauge, Histogram, type Registry } from 'prom-client';
+import { Counter, Histogram, type Registry } from 'prom-client';
+import { addGauge, addSeries, addTotal } from '../../base/metrics/metric-kinds.js';
 import type { Store } from '../../base/store/store.js';
-import type { GossipKeys } from '../../fleet/gossip-keys/gossip-keys.js';
-import type { GrowthGate } from '../../fleet/license/growth-gate.js';
-import type { Leases } from '../../fleet/license/leases.js';
-import type { LicenseKeeper } from '../../fleet/license/license-keeper.js';
 import { firstEnds } from '../../fleet/nodes/certificate-ends.js';
 import type { Holds } from '../../fleet/nodes/holds.js';
 import { driftsOf } from '../../fleet/nodes/node-view.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
 import type { Takeover } from '../../fleet/takeover/takeover.js';
-import type { Alerts } from '../../observe/alerts/alerts.js';
 import type { OpenLogStorage } from '../../observe/telemetry/log-storage.js';
 import type { OpenStatStorage } from '../../observe/telemetry/stat-storage.js';
 import type { StatStorage } from '../../observe/telemetry/storage.js';
 import type { OpenTrafficStorage } from '../../observe/telemetry/traffic/traffic-storage.js';
 import type { Membership } from '../../records/cluster/membership.js';
 import type { OfferCount } from '../../records/manifests/offered-document.js';
-import type { Backups } from '../../recovery/backup/backups.js';
 import type { OperationObservation } from '../operations/dispatcher.js';
-import { addAlertMetrics } from './alert-metrics.js';
-import { addBackupMetrics } from './backup-metrics.js';
-import { addLicenseMetrics } from './license-metrics.js';
-import { addMaintenanceMetrics, type MaintenanceMetricsComponents } from './maintenance-metrics.js';
-import { addGauge, addTotal } from './metric-kinds.js';
 import { NodeMetrics } from './node-metrics.js';
 import { registryWithProcessMetrics } from './process-metrics.js';
 import { addTakeoverMetrics } from './takeover-metrics.js';
 import { addTrafficMetrics } from './traffic-metrics.js';
 
-export interface MetricsComponents extends MaintenanceMetricsComponents {
+export interface MetricsComponents {
   readonly store: Pick<Store, 'revision'>;
   readonly nodes: Pick<Nodes, 'view' | 'views'> & { readonly offers: Pick<Nodes['offers'], 'counts'> };
   /** Default: never on hold. */
   readonly holds?: Holds;
   readonly rollouts: Pick<Rollouts, 'statuses'>;
   readonly takeover?: Pick<Takeover, 'view'>;
-  readonly gossipKeys: Pick<GossipKeys, 'view'>;
-  readonly license: Pick<LicenseKeeper, 'view'>;
-  readonly backups: Pick<Backups, 'view' | 'notices'>;
-  readonly leases: Pick<Leases, 'granted'>;
-  readonly growth: Pick<GrowthGate, 'refused'>;
   readonly membership: Pick<Membership, 'stats'>;
   readonly logs: Pick<OpenLogStorage, 'counts' | 'bytes'>;
   readonly stats: Pick<OpenStatStorage, 'samples' | 'bytes'>;
-  readonly alerts: Pick<Alerts, 'notices'>;
   readonly traffic: Pick<OpenTrafficStorage, 'bytes' | 'totals'>;
   /** Unlike `stats`, it includes what other controllers received. */
   readonly allStats: Pick<StatStorage, 'latest'>;
@@ -82,32 +66,18 @@ function addCounts(
   statuses: readonly string[],
   read: () => Promise<readonly { readonly status: string }[]>,
 ): void {
-  new Gauge({
-    name,
-    help,
-    labelNames: ['status'],
-    registers: [registry],
-    async collect() {
-      const found = await read();
-      for (const status of statuses) {
-        this.set({ status }, found.filter((item) => item.status === status).length);
-      }
-    },
+  addSeries(registry, name, help, ['status'], async () => {
+    const found = await read();
+    return statuses.map((status) => [{ status }, found.filter((item) => item.status === status).length]);
   });
 }
 
 /** By service only, because the nodes of a service normally have the same certificates. */
 function addCertificateMetrics(registry: Registry, { nodes }: MetricsComponents): void {
-  new Gauge({
-    name: 'shoal_service_certificate_expires_seconds',
-    help: 'When the first certificate of a service expires, seconds since the epoch.',
-    labelNames: ['service'],
-    registers: [registry],
-    async collect() {
-      this.reset();
-      for (const [service, end] of firstEnds(nodes.views())) this.set({ service }, end / 1000);
-    },
-  });
+  const help = 'When the first certificate of a service expires, seconds since the epoch.';
+  addSeries(registry, 'shoal_service_certificate_expires_seconds', help, ['service'], () =>
+    [...firstEnds(nodes.views())].map(([service, end]) => [{ service }, end / 1000]),
+  );
 }
 
 /** Refused gossip indicates a wrong key, another cluster on the network, or an attack. */
@@ -132,39 +102,6 @@ function addGossipMetrics(registry: Registry, { membership }: MetricsComponents)
   );
 }
 
-/** Without the fingerprint as a label, because each new key would leave a series behind. */
-function addGossipKeyMetrics(registry: Registry, { gossipKeys }: MetricsComponents): void {
-  const rotation = () => gossipKeys.view().rotation;
-  const primary = () => gossipKeys.view().keys.find(({ state }) => state === 'primary');
-  addGauge(
-    registry,
-    'shoal_gossip_key_created_timestamp_seconds',
-    'When the primary gossip key was created; 0: gossip is not encrypted.',
-    () => (primary()?.createdAt ?? 0) / 1000,
-  );
-  addGauge(
-    registry,
-    'shoal_gossip_key_members',
-    'Members that encrypt with the primary gossip key.',
-    () => primary()?.usedBy ?? 0,
-  );
-  addGauge(
-    registry,
-    'shoal_gossip_key_rotations',
-    'Rotations of the gossip key so far.',
-    () => rotation()?.id ?? 0,
-  );
-  addGauge(
-    registry,
-    'shoal_gossip_key_waiting_for',
-    'Members that the rotation of the gossip key is waiting for; 0: none, or no rotation is in progress.',
-    () => {
-      const running = rotation();
-      return running === null || running.endedAt !== null ? 0 : running.members - running.ready;
-    },
-  );
-}
-
 function addClusterMetrics(
   registry: Registry,
   { nodes, rollouts, store, logs, stats, traffic }: MetricsComponents,
@@ -179,17 +116,9 @@ function addClusterMetrics(
     'Connected agents.',
     () => nodes.views().filter(({ connected }) => connected).length,
   );
-  new Gauge({
-    name: 'shoal_node_drifts',
-    help: 'Drifted steps on nodes, by state.',
-    labelNames: ['node', 'state'],
-    registers: [registry],
-    collect() {
-      // Removes the series of nodes that were removed or repaired.
-      this.reset();
-      for (const { node, state } of driftsOf(nodes.views())) this.inc({ node, state });
-    },
-  });
+  addSeries(registry, 'shoal_node_drifts', 'Drifted steps on nodes, by state.', ['node', 'state'], () =>
+    driftsOf(nodes.views()).map(({ node, state }) => [{ node, state }, 1]),
+  );
   addGauge(registry, 'shoal_store_revision', 'Revision of the newest transaction.', () => store.revision());
   addTotal(registry, 'shoal_log_lines_total', 'Log lines stored since the start.', () => logs.counts.lines);
   addTotal(
@@ -205,18 +134,10 @@ function addClusterMetrics(
 }
 
 function addOfferMetrics(registry: Registry, { nodes }: MetricsComponents): void {
-  const add = (name: string, help: string, what: keyof OfferCount): void => {
-    new Counter({
-      name,
-      help,
-      labelNames: ['kind'],
-      registers: [registry],
-      collect() {
-        this.reset();
-        for (const [kind, count] of Object.entries(nodes.offers.counts)) this.inc({ kind }, count[what]);
-      },
-    });
-  };
+  const add = (name: string, help: string, what: keyof OfferCount): void =>
+    addSeries(registry, name, help, ['kind'], () =>
+      Object.entries(nodes.offers.counts).map(([kind, count]) => [{ kind }, count[what]]),
+    );
   add('shoal_offers_total', 'Manifests offered to nodes, complete or as a delta.', 'offers');
   add('shoal_offer_bytes_total', 'Size of the offered manifests as sent, in bytes.', 'bytes');
 }
@@ -226,10 +147,7 @@ export function createMetrics(components: MetricsComponents): Metrics {
   addClusterMetrics(registry, components);
   addGossipMetrics(registry, components);
   addOfferMetrics(registry, components);
-  addGossipKeyMetrics(registry, components);
-  addBackupMetrics(registry, components.backups);
   if (components.takeover !== undefined) addTakeoverMetrics(registry, components.takeover);
-  addLicenseMetrics(registry, components);
   addCertificateMetrics(registry, components);
   addGauge(
     registry,
@@ -237,8 +155,6 @@ export function createMetrics(components: MetricsComponents): Metrics {
     '1 while the controller changes nothing on any node, else 0.',
     () => Number(components.holds?.isHeld ?? false),
   );
-  addMaintenanceMetrics(registry, components);
-  addAlertMetrics(registry, components);
   addTrafficMetrics(registry, components.traffic.totals);
   let streams = () => 0;
   addGauge(registry, 'shoal_event_streams', 'Open server-sent event streams.', () => streams());

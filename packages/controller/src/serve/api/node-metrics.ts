@@ -1,7 +1,7 @@
 import { type LatestSample, leaseStates, type NodeView } from '@shoal/common';
+import { type MetricFamily, type MetricSeries, metricsText } from '../../base/metrics/metric-kinds.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { StatStorage } from '../../observe/telemetry/storage.js';
-import { type MetricFamily, type MetricSeries, metricsText } from './metric-kinds.js';
 
 /** An entry of Prometheus' HTTP service discovery. */
 export interface TargetGroup {

@@ -1,11 +1,11 @@
 import { ShoalError } from '@shoal/common';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import { beginIteration } from '../../base/store/begin-iteration.js';
 import { sameRights } from '../../people/access/rights.js';
-import { beginIteration } from '../operations/begin-iteration.js';
-import type { AnyOperation } from '../operations/definition.js';
+import type { AnyOperation } from '../../records/feature/rows.js';
 import type { Dispatcher } from '../operations/dispatcher.js';
 import { openApiDocument } from '../operations/openapi.js';
-import { operations, restPrefix } from '../operations/table.js';
+import { restPrefix } from '../operations/table.js';
 import { type Authentication, requiredActor } from './authentication.js';
 import { sendEvents } from './event-stream.js';
 import { inputOf } from './request-input.js';
@@ -27,6 +27,7 @@ const refusalMs = 100;
 
 /** Adds a route for each operation, and one for the OpenAPI document. */
 export function addOperationRoutes(app: FastifyInstance, components: OperationRoutesComponents): void {
+  const { operations } = components.dispatcher;
   for (const row of operations) {
     app.route({
       method: row.http.method,
@@ -37,7 +38,7 @@ export function addOperationRoutes(app: FastifyInstance, components: OperationRo
         : (request, reply) => answerOnce(row, request, reply, components),
     });
   }
-  app.get(`${restPrefix}/openapi.json`, async () => openApiDocument());
+  app.get(`${restPrefix}/openapi.json`, async () => openApiDocument(operations));
 }
 
 async function answerOnce(

@@ -1,6 +1,6 @@
 import { type JsonSchema, ShoalError } from '@shoal/common';
 import type { FastifyRequest } from 'fastify';
-import type { AnyOperation } from '../operations/definition.js';
+import type { AnyOperation } from '../../records/feature/rows.js';
 import { operationSchemas } from '../operations/generated/schemas.js';
 
 type Properties = Readonly<Record<string, JsonSchema>>;

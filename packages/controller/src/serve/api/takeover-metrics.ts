@@ -1,6 +1,6 @@
 import type { Registry } from 'prom-client';
+import { addGauge } from '../../base/metrics/metric-kinds.js';
 import type { Takeover } from '../../fleet/takeover/takeover.js';
-import { addGauge } from './metric-kinds.js';
 
 /** Adds this controller's role, and what it knows about other controllers. */
 export function addTakeoverMetrics(registry: Registry, takeover: Pick<Takeover, 'view'>): void {

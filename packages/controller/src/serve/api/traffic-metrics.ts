@@ -1,4 +1,5 @@
 import type { Registry } from 'prom-client';
+import { addFamily, type MetricSeries } from '../../base/metrics/metric-kinds.js';
 import {
   latencyBounds,
   statusClasses,
@@ -6,7 +7,6 @@ import {
   type TotalsTable,
   type TrafficTotals,
 } from '../../observe/telemetry/traffic/traffic-totals.js';
-import { addFamily, type MetricSeries } from './metric-kinds.js';
 
 /** Adds the requests to all services and their backends. */
 export function addTrafficMetrics(registry: Registry, totals: Pick<TrafficTotals, 'read'>): void {

@@ -13,8 +13,8 @@ import {
   services,
 } from '@shoal/common';
 import type { Test } from 'tap';
-import { readControllerConfig } from '../../base/config/config.js';
 import type { Roster } from '../../base/roster/roster.js';
+import { readControllerConfig } from '../../config.js';
 import { logger, options } from '../../controller.test.support.js';
 import { openServers, type Servers } from '../../open-servers.js';
 import { ServerCertificate } from '../../records/cluster/server-certificate.js';

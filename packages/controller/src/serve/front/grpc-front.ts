@@ -1,8 +1,9 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { ServiceDefinition, UntypedServiceImplementation } from '@grpc/grpc-js';
-import { type OperationRequest__Output, onlyReads } from '@shoal/common';
+import type { OperationRequest__Output } from '@shoal/common';
+import { onlyReads } from '@shoal/common';
+import type { AnyOperation } from '../../records/feature/rows.js';
 import type { GrpcService } from '../link/grpc-server.js';
-import { findOperation } from '../operations/table.js';
 import { Attachment } from './attachment.js';
 import type { FrontComponents } from './follower.js';
 import { failCall, forwardGrpc, type ReceivedCall } from './forward-grpc.js';
@@ -18,18 +19,23 @@ type Handlers = ReadonlyMap<string, Handler>;
 const graceMs = 2000;
 
 const isLink = (path: string): boolean => path.startsWith('/shoal.v1.Link/');
-const isReading = (name: string): boolean => onlyReads(name) || findOperation(name)?.http.method === 'GET';
 const operationOf = (call: ReceivedCall['call']): string =>
   (call.request as Partial<OperationRequest__Output>).operation ?? '';
 
 /** Receives the calls of agents and people, and passes them to the leader's handlers, here or elsewhere. */
 export class GrpcFront {
   readonly #parts: FrontComponents;
+  readonly #operations: readonly AnyOperation[];
   readonly #local = new Attachment<Handlers>();
   readonly #watches = new Set<() => void>();
 
-  constructor(parts: FrontComponents) {
+  constructor(parts: FrontComponents, operations: readonly AnyOperation[]) {
     this.#parts = parts;
+    this.#operations = operations;
+  }
+
+  #isReading(name: string): boolean {
+    return onlyReads(name) || this.#operations.some((row) => row.name === name && row.http.method === 'GET');
   }
 
   get isAttached(): boolean {
@@ -41,7 +47,7 @@ export class GrpcFront {
     const entries = Object.entries(definition).map(([name, method]): [string, Handler] => [
       name,
       (call, callback) => {
-        const isRead = isLink(method.path) || method.responseStream || isReading(operationOf(call));
+        const isRead = isLink(method.path) || method.responseStream || this.#isReading(operationOf(call));
         const received = { method, call, callback, isRead };
         this.#receive(name, received).catch((thrown: unknown) => failCall(received, thrown));
       },

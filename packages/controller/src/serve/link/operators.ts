@@ -1,11 +1,11 @@
 import { type Principal, ShoalError } from '@shoal/common';
+import type { Actor } from '../../base/callers/actor.js';
 import { type Sessions, sessionActor } from '../../people/access/sessions.js';
 import type { ApiTokens } from '../../people/api-tokens/api-tokens.js';
 import type { AdminCredentialsKeeper } from '../../people/cli-login/admin-credentials.js';
-import type { Actor } from '../../records/audit/actor.js';
 import { type AuditLog, outcomeOf } from '../../records/audit/audit.js';
+import { operationSchemas } from '../operations/generated/schemas.js';
 import type { OperationsCall } from '../operations/grpc-handlers.js';
-import { findOperation } from '../operations/table.js';
 import type { Callers } from './callers.js';
 
 /** Where a call comes from. */
@@ -62,7 +62,8 @@ export class Operators {
         : this.#operator(principal, origin));
     } catch (thrown) {
       const actor = { name, ...origin };
-      const operation = findOperation(call.request.operation)?.name ?? 'authenticate';
+      const asked = call.request.operation;
+      const operation = Object.hasOwn(operationSchemas, asked) ? asked : 'authenticate';
       await audit.record({ at: now(), actor, operation, input: null, outcome: outcomeOf(thrown) });
       throw thrown;
     }

@@ -1,11 +1,11 @@
 import { createLogger, type JsonSchema, ShoalError } from '@shoal/common';
 import t from 'tap';
+import type { Actor } from '../../base/callers/actor.js';
 import { MemoryStore } from '../../base/store/memory-store.js';
-import type { Actor } from '../../records/audit/actor.js';
+import { operations } from '../../features.js';
 import { createDispatcher } from './dispatcher.js';
 import { createFakeParts } from './fake-parts.test.support.js';
 import { operationSchemas, viewSchemas } from './generated/schemas.js';
-import { operations } from './table.js';
 
 const marker = 'PLANTED1';
 const secretField =
@@ -43,7 +43,7 @@ const { signal } = new AbortController();
 
 function createFixture() {
   const store = new MemoryStore();
-  const dispatcher = createDispatcher({ parts: createFakeParts(), store, logger, now: () => 1 });
+  const dispatcher = createDispatcher({ operations, parts: createFakeParts(), store, logger, now: () => 1 });
   const stored = async () => Buffer.concat((await store.list('audit/')).map(({ value }) => value)).toString();
   return { dispatcher, stored };
 }

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { ChangeOperations } from '@shoal/common';
-import type { Rows } from './definition.js';
+import type { Rows } from '../../records/feature/rows.js';
+import type { OperationParts } from './parts.js';
 
 /**
  * A spec can be large and contain secrets. The audit log records its hash; the revision contains the text.
@@ -10,13 +11,11 @@ function specHash(text: string): string {
 }
 
 /** Specs and their revisions. */
-export const changeOperations: Rows<ChangeOperations> = {
+export const changeOperations: Rows<ChangeOperations, OperationParts> = {
   'spec.plan': {
-    name: 'spec.plan',
     summary: 'Show what a spec would change, without changing anything',
     role: 'operator',
     scope: 'checked',
-    stream: false,
     http: { method: 'POST', path: '/spec/plan' },
     run: ({ spec, file = 'cluster.yaml', onNodes = false, nodes }, { parts, actor }) =>
       parts.planner.plan(
@@ -30,11 +29,9 @@ export const changeOperations: Rows<ChangeOperations> = {
       ),
   },
   'spec.apply': {
-    name: 'spec.apply',
     summary: 'Commit a spec as the next revision and roll it out',
     role: 'operator',
     scope: 'checked',
-    stream: false,
     http: { method: 'POST', path: '/spec/apply' },
     audit: {
       input: ({ spec, ...others }) => ({ specHash: specHash(spec), ...others }),
@@ -44,49 +41,39 @@ export const changeOperations: Rows<ChangeOperations> = {
       parts.specChanges.apply({ ...input, file, reason }, actor),
   },
   'spec.restore': {
-    name: 'spec.restore',
     summary: 'Restore the spec of an earlier revision as the next revision and roll it out',
     role: 'operator',
     scope: 'checked',
-    stream: false,
     http: { method: 'POST', path: '/spec/restore' },
     audit: { input: (input) => input, writtenByPart: ({ changed }) => changed },
     run: (input, { parts, actor }) => parts.specChanges.restore(input, actor),
   },
   'service.scale': {
-    name: 'service.scale',
     summary: 'Change the count of a service and roll it out',
     role: 'operator',
     scope: 'checked',
-    stream: false,
     http: { method: 'POST', path: '/services/:name/scale' },
     audit: { input: (input) => input, writtenByPart: ({ changed }) => changed },
     run: (input, { parts, actor }) => parts.specChanges.scale(input, actor),
   },
   'revision.list': {
-    name: 'revision.list',
     summary: 'List revisions, newest first',
     role: 'viewer',
     scope: 'open',
-    stream: false,
     http: { method: 'GET', path: '/revisions' },
     run: async ({ limit = 100 }, { parts }) => ({ revisions: await parts.revisions.list(limit) }),
   },
   'revision.get': {
-    name: 'revision.get',
     summary: 'Show a revision with its spec',
     role: 'viewer',
     scope: 'open',
-    stream: false,
     http: { method: 'GET', path: '/revision' },
     run: ({ number }, { parts }) => parts.revisions.get(number),
   },
   'revision.diff': {
-    name: 'revision.diff',
     summary: 'Show what changed between two revisions',
     role: 'viewer',
     scope: 'open',
-    stream: false,
     http: { method: 'GET', path: '/revision/diff' },
     run: ({ from, to }, { parts }) => parts.revisions.diff(from, to),
   },

@@ -1,5 +1,5 @@
 import t from 'tap';
-import type { Actor } from '../../records/audit/actor.js';
+import type { Actor } from '../../base/callers/actor.js';
 import { checkPermission } from './check-permission.js';
 
 const ann: Actor = { name: 'ann', role: 'operator', door: 'grpc' };

@@ -1,7 +1,7 @@
 import { hasRole, type ScopeRule, ShoalError } from '@shoal/common';
-import { outsideScope } from '../../changes/scopes/outside-scope.js';
-import type { Actor } from '../../records/audit/actor.js';
-import type { AnyOperation } from './definition.js';
+import type { Actor } from '../../base/callers/actor.js';
+import { outsideScope } from '../../base/callers/outside-scope.js';
+import type { AnyOperation } from '../../records/feature/rows.js';
 
 type Row = Pick<AnyOperation, 'role' | 'scope'> & { readonly name: string };
 

@@ -1,6 +1,7 @@
 import { type ClusterOperations, parseDuration, ShoalError } from '@shoal/common';
 import { rightsOf } from '../../people/access/rights.js';
-import type { Rows } from './definition.js';
+import type { Rows } from '../../records/feature/rows.js';
+import type { OperationParts } from './parts.js';
 import { watchCluster } from './watches.js';
 
 const minuteMs = 60_000;
@@ -21,104 +22,82 @@ function drainOf({ name, service }: { name: string; service?: string }): Record<
 }
 
 /** Nodes, members, join tokens, and the cluster as a whole. */
-export const clusterOperations: Rows<ClusterOperations> = {
+export const clusterOperations: Rows<ClusterOperations, OperationParts> = {
   'status.get': {
-    name: 'status.get',
     summary: 'Show an overview of the cluster',
     role: 'viewer',
     scope: 'filtered',
-    stream: false,
     http: { method: 'GET', path: '/status' },
     run: (_input, { parts }) => parts.status.view(),
   },
   'operations.list': {
-    name: 'operations.list',
     summary: 'List all operations with their schemas and the roles they require',
     role: 'viewer',
     scope: 'open',
-    stream: false,
     http: { method: 'GET', path: '/operations' },
     run: async (_input, { describe }) => ({ operations: describe() }),
   },
   'whoami.get': {
-    name: 'whoami.get',
     summary: 'Show your own name and role',
     role: 'viewer',
     scope: 'open',
-    stream: false,
     http: { method: 'GET', path: '/whoami' },
     run: async (_input, { actor }) => ({ name: actor.name, ...rightsOf(actor) }),
   },
   'token.create': {
-    name: 'token.create',
     summary: 'Create a join token for new nodes',
     role: 'admin',
-    stream: false,
     http: { method: 'POST', path: '/tokens' },
     audit: { input: ({ ttl = '1h', uses = 1, site }) => ({ ttl, uses, ...(site && { site }) }) },
     run: ({ ttl = '1h', uses = 1, site }, { parts, actor }) =>
       parts.tokens.create({ ttlMs: ttlOf(ttl), uses, ...(site && { site }), createdBy: actor.name }),
   },
   'token.list': {
-    name: 'token.list',
     summary: 'List join tokens, without their secrets',
     role: 'admin',
-    stream: false,
     http: { method: 'GET', path: '/tokens' },
     run: async (_input, { parts }) => ({ tokens: await parts.tokens.list() }),
   },
   'token.revoke': {
-    name: 'token.revoke',
     summary: 'Revoke a join token; nodes that joined with it stay',
     role: 'admin',
-    stream: false,
     http: { method: 'POST', path: '/tokens/:id/revoke' },
     audit: { input: ({ id }) => ({ id }) },
     run: ({ id }, { parts }) => parts.tokens.revoke(id),
   },
   'node.list': {
-    name: 'node.list',
     summary: 'List all nodes',
     role: 'viewer',
     scope: 'filtered',
-    stream: false,
     http: { method: 'GET', path: '/nodes' },
     run: async (_input, { parts }) => ({ nodes: parts.nodes.views() }),
   },
   'node.get': {
-    name: 'node.get',
     summary: 'Show a node',
     role: 'viewer',
     scope: 'filtered',
-    stream: false,
     http: { method: 'GET', path: '/nodes/:name' },
     run: async ({ name }, { parts }) => parts.nodes.view(name),
   },
   'node.drain': {
-    name: 'node.drain',
     summary: 'Stop sending new requests to a node, or to one of its services; its services keep running',
     role: 'operator',
     scope: 'checked',
-    stream: false,
     http: { method: 'POST', path: '/nodes/:name/drain' },
     audit: { input: drainOf },
     run: ({ name, service }, { parts, actor }) => parts.nodeChanges.drain(name, service, actor),
   },
   'node.undrain': {
-    name: 'node.undrain',
     summary: 'Send requests to a drained node, or to one of its services, again',
     role: 'operator',
     scope: 'checked',
-    stream: false,
     http: { method: 'POST', path: '/nodes/:name/undrain' },
     audit: { input: drainOf },
     run: ({ name, service }, { parts }) => parts.nodeChanges.undrain(name, service),
   },
   'node.retry': {
-    name: 'node.retry',
     summary: 'Let a new node try again to set up its services',
     role: 'admin',
-    stream: false,
     http: { method: 'POST', path: '/nodes/:name/retry' },
     audit: { input: ({ name }) => ({ name }) },
     run: async ({ name }, { parts }) => ({
@@ -126,10 +105,8 @@ export const clusterOperations: Rows<ClusterOperations> = {
     }),
   },
   'node.approve-move': {
-    name: 'node.approve-move',
     summary: "Let a node move to the site that it reports, and get that site's secrets",
     role: 'admin',
-    stream: false,
     http: { method: 'POST', path: '/nodes/:name/approve-move' },
     audit: { input: ({ name, site }) => ({ name, site }) },
     run: async ({ name, site }, { parts, actor }) => {
@@ -138,10 +115,8 @@ export const clusterOperations: Rows<ClusterOperations> = {
     },
   },
   'node.remove': {
-    name: 'node.remove',
     summary: 'Remove a node from the cluster',
     role: 'admin',
-    stream: false,
     http: { method: 'POST', path: '/nodes/:name/remove' },
     audit: { input: ({ name, keepGossipKey = false }) => ({ name, keepGossipKey }) },
     run: async ({ name, keepGossipKey = false }, { parts, actor }) => {
@@ -155,39 +130,31 @@ export const clusterOperations: Rows<ClusterOperations> = {
     },
   },
   'node.check-removal': {
-    name: 'node.check-removal',
     summary: 'Show the warnings that removing a node would give',
     role: 'admin',
-    stream: false,
     http: { method: 'GET', path: '/nodes/:name/removal' },
     run: async ({ name }, { parts }) => ({ warnings: await parts.planner.removalWarnings(name) }),
   },
   'console.reset': {
-    name: 'console.reset',
     summary: 'Create a new first-run link, which adds or replaces an admin',
     role: 'admin',
-    stream: false,
     http: { method: 'POST', path: '/console/reset' },
     audit: { input: () => ({}) },
     run: async (_input, { parts, actor }) => ({ url: await parts.people.resetConsole(actor) }),
   },
   'member.list': {
-    name: 'member.list',
     summary: 'List the members of the gossip, as the controller or a node sees them',
     role: 'viewer',
     scope: 'open',
-    stream: false,
     http: { method: 'GET', path: '/members' },
     run: async ({ node }, { parts }) => ({
       members: node === undefined ? parts.membership.members() : await parts.nodes.ask(node).members(),
     }),
   },
   'event.watch': {
-    name: 'event.watch',
     summary: 'Watch changes of nodes, members, revisions, rollouts, gossip keys and the license',
     role: 'viewer',
     scope: 'filtered',
-    stream: true,
     http: { method: 'GET', path: '/events' },
     watch: (_input, { parts, signal }) => watchCluster(parts, signal),
   },

@@ -1,8 +1,9 @@
 import { createLogger, type Role, ShoalError } from '@shoal/common';
 import t from 'tap';
+import type { Actor } from '../../base/callers/actor.js';
 import { MemoryStore } from '../../base/store/memory-store.js';
+import { operations } from '../../features.js';
 import type { ChangeRequest } from '../../observe/timeline/request-events.js';
-import type { Actor } from '../../records/audit/actor.js';
 import { createDispatcher, type Dispatcher, type OperationObservation } from './dispatcher.js';
 import { createFakeParts, type FakeParts } from './fake-parts.test.support.js';
 import { node, rollout, step } from './fake-views.test.support.js';
@@ -32,7 +33,15 @@ function createFixture(): Fixture {
   const observe = (observation: OperationObservation) => void observed.push(observation);
   const requests: ChangeRequest[] = [];
   const requested = (request: ChangeRequest) => void requests.push(request);
-  const dispatcher = createDispatcher({ parts, store, logger, now: () => 1000, observe, requested });
+  const dispatcher = createDispatcher({
+    operations,
+    parts,
+    store,
+    logger,
+    now: () => 1000,
+    observe,
+    requested,
+  });
   return { parts, store, dispatcher, logged, observed, requests };
 }
 

@@ -1,19 +1,16 @@
 import { didYouMean, type Logger, ShoalError } from '@shoal/common';
+import type { Actor } from '../../base/callers/actor.js';
 import type { Store } from '../../base/store/store.js';
 import type { Holds } from '../../fleet/nodes/holds.js';
 import type { ChangeRequest } from '../../observe/timeline/request-events.js';
-import type { Actor } from '../../records/audit/actor.js';
 import { type AuditLog, createAuditLog, outcomeOf } from '../../records/audit/audit.js';
 import { resultOf } from '../../records/audit/entries.js';
 import { outcomeWithout, targetIn } from '../../records/audit/redact.js';
 import { RefusedChanges } from '../../records/audit/refused-changes.js';
+import type { AnyOperation, OperationContext } from '../../records/feature/rows.js';
 import { checkPermission } from './check-permission.js';
-import type { AnyOperation, OperationContext } from './definition.js';
 import { validateInput } from './input-validation.js';
-import type { OperationParts } from './parts.js';
-import { changes, describeOperations, findOperation, operations } from './table.js';
-
-const operationNames = operations.map((row) => row.name);
+import { changes, describeOperation } from './table.js';
 
 /** One finished call, for metrics. `code` is `ok` or the error's code. */
 export interface OperationObservation {
@@ -25,8 +22,9 @@ export interface OperationObservation {
 }
 
 /** What a dispatcher needs. */
-export interface DispatcherComponents {
-  readonly parts: OperationParts;
+export interface DispatcherComponents<Parts> {
+  readonly operations: readonly AnyOperation<Parts>[];
+  readonly parts: Parts;
   readonly store: Store;
   /** Default: never on hold. */
   readonly holds?: Holds;
@@ -43,6 +41,7 @@ export interface DispatcherComponents {
  * ShoalErrors.
  */
 export interface Dispatcher {
+  readonly operations: readonly AnyOperation[];
   readonly audit: AuditLog;
   /** For operations with one response. */
   call(name: string, input: unknown, actor: Actor, signal: AbortSignal): Promise<unknown>;
@@ -63,10 +62,13 @@ export function defect(cause: unknown): ShoalError {
   });
 }
 
-function rowOf(name: string, stream: boolean): AnyOperation {
-  const row = findOperation(name);
+function rowOf(operations: readonly AnyOperation[], name: string, stream: boolean): AnyOperation {
+  const row = operations.find((one) => one.name === name);
   if (row === undefined) {
-    const meant = didYouMean(name.slice(0, 100), operationNames);
+    const meant = didYouMean(
+      name.slice(0, 100),
+      operations.map((one) => one.name),
+    );
     throw new ShoalError(
       'operation-unknown',
       `There is no operation ${JSON.stringify(name.slice(0, 100))}${meant}`,
@@ -84,10 +86,10 @@ function rowOf(name: string, stream: boolean): AnyOperation {
   return row;
 }
 
-export function createDispatcher(components: DispatcherComponents): Dispatcher {
-  const { parts, store, logger, observe } = components;
+export function createDispatcher<Parts>(components: DispatcherComponents<Parts>): Dispatcher {
+  const { operations, parts, store, logger, observe } = components;
   const audit = createAuditLog(store);
-  const recording = { ...components, refusedChanges: new RefusedChanges(components.now) };
+  const recording = { ...components, audit, refusedChanges: new RefusedChanges(components.now) };
 
   /** Reads are only recorded if they are refused. */
   const recordRefusedRead = async (
@@ -120,18 +122,18 @@ export function createDispatcher(components: DispatcherComponents): Dispatcher {
     logger.error({ err: thrown, operation: row.name }, 'operation failed');
     return defect(thrown);
   };
-  const contextOf = (actor: Actor, signal: AbortSignal): OperationContext => ({
-    parts,
+  const contextOf = (actor: Actor, signal: AbortSignal): OperationContext<never> => ({
+    parts: parts as never,
     actor,
     signal,
-    audit,
-    describe: describeOperations,
+    describe: () => operations.map(describeOperation),
   });
 
   return {
+    operations,
     audit,
     async call(name, input, actor, signal) {
-      const row = rowOf(name, false);
+      const row = rowOf(operations, name, false);
       const done = observed(row, actor);
       try {
         const output = await callRow(row, input, contextOf(actor, signal), recording);
@@ -143,7 +145,7 @@ export function createDispatcher(components: DispatcherComponents): Dispatcher {
       }
     },
     async *watch(name, input, actor, signal) {
-      const row = rowOf(name, true);
+      const row = rowOf(operations, name, true);
       const done = observed(row, actor);
       try {
         checkPermission(row, actor);
@@ -158,14 +160,15 @@ export function createDispatcher(components: DispatcherComponents): Dispatcher {
   };
 }
 
-interface Recording extends DispatcherComponents {
+interface Recording extends Pick<DispatcherComponents<unknown>, 'now' | 'requested' | 'holds'> {
+  readonly audit: AuditLog;
   readonly refusedChanges: RefusedChanges;
 }
 
 async function callRow(
   row: AnyOperation,
   input: unknown,
-  context: OperationContext,
+  context: OperationContext<never>,
   components: Recording,
 ): Promise<unknown> {
   if (row.stream) throw new ShoalError('internal', `${row.name} returns a stream`);
@@ -187,10 +190,10 @@ type ChangingRow = Extract<AnyOperation, { readonly stream: false }>;
 async function callAudited(
   row: ChangingRow & { readonly audit: NonNullable<ChangingRow['audit']> },
   input: unknown,
-  context: OperationContext,
-  { now, requested, refusedChanges, holds }: Recording,
+  context: OperationContext<never>,
+  { audit, now, requested, refusedChanges, holds }: Recording,
 ): Promise<unknown> {
-  const { actor, audit } = context;
+  const { actor } = context;
   const request = { operation: row.name, actor };
   const report = (thrown: unknown, recorded: unknown) =>
     requested?.({ ...request, input: recorded, error: ShoalError.from(thrown) });

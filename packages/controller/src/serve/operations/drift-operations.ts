@@ -1,26 +1,23 @@
 import type { DriftOperations } from '@shoal/common';
 import { driftsOf } from '../../fleet/nodes/node-view.js';
-import type { Rows } from './definition.js';
+import type { Rows } from '../../records/feature/rows.js';
+import type { OperationParts } from './parts.js';
 
 /** Finding and repairing drift. */
-export const driftOperations: Rows<DriftOperations> = {
+export const driftOperations: Rows<DriftOperations, OperationParts> = {
   'drift.list': {
-    name: 'drift.list',
     summary: 'List configuration drift with its differences',
     role: 'viewer',
     scope: 'filtered',
-    stream: false,
     http: { method: 'GET', path: '/drifts' },
     run: async ({ node }, { parts }) => ({
       drifts: driftsOf(node === undefined ? parts.nodes.views() : [parts.nodes.view(node)]),
     }),
   },
   'drift.repair': {
-    name: 'drift.repair',
     summary: 'Repair the drift on a node once, whatever the spec says about repairs',
     role: 'operator',
     scope: 'checked',
-    stream: false,
     http: { method: 'POST', path: '/nodes/:node/repair' },
     audit: { input: ({ node, service }) => ({ node, service }) },
     run: async ({ node, service }, { parts }) => ({

@@ -1,6 +1,6 @@
 import type { EventOperations, EventView } from '@shoal/common';
-import { checkRange } from './check-range.js';
-import type { Rows } from './definition.js';
+import { checkRange } from '../../base/store/check-range.js';
+import type { Rows } from '../../records/feature/rows.js';
 import type { OperationParts } from './parts.js';
 
 /**
@@ -23,13 +23,11 @@ async function* follow(
 }
 
 /** The timeline: what happened in the cluster. */
-export const eventOperations: Rows<EventOperations> = {
+export const eventOperations: Rows<EventOperations, OperationParts> = {
   'event.list': {
-    name: 'event.list',
     summary: 'List what happened in the cluster, newest first',
     role: 'viewer',
     scope: 'filtered',
-    stream: false,
     http: { method: 'GET', path: '/timeline' },
     run: async ({ limit = 100, ...filter }, { parts }) => {
       checkRange(filter.since, filter.until);
@@ -38,11 +36,9 @@ export const eventOperations: Rows<EventOperations> = {
     },
   },
   'event.follow': {
-    name: 'event.follow',
     summary: 'Show the latest events, then new ones as they happen',
     role: 'viewer',
     scope: 'filtered',
-    stream: true,
     http: { method: 'GET', path: '/timeline/watch' },
     watch: (input, { parts, signal }) => follow({ backlog: 20, ...input }, parts, signal),
   },

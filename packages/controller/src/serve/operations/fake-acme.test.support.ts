@@ -1,7 +1,7 @@
-import type { OperationParts } from './parts.js';
+import type { TableParts } from '../../features.js';
 
 /** Orders that contact no CA. */
-export const fakeAcme: OperationParts['acme'] = {
+export const fakeAcme: TableParts['acme'] = {
   order: async () => undefined,
   async *follow() {
     yield { text: 'Contacting the CA at ca.example' };

@@ -1,5 +1,5 @@
 import type { AdditionView } from '@shoal/common';
-import type { OperationParts } from './parts.js';
+import type { TableParts } from '../../features.js';
 
 const summary = {
   id: 1,
@@ -13,7 +13,7 @@ const summary = {
 const view: AdditionView = { ...summary, hosts: [], allowCommand: null, denyCommand: 'sed', keyExpiresAt: 3 };
 
 /** Additions with fixed answers. */
-export const fakeAdditions: OperationParts['additions'] = {
+export const fakeAdditions: TableParts['additions'] = {
   list: () => [summary],
   get: () => view,
   output: async () => [{ at: 1, step: 'copy', kind: 'done', text: '' }],

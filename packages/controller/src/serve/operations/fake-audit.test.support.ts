@@ -1,9 +1,9 @@
-import type { OperationParts } from './parts.js';
+import type { TableParts } from '../../features.js';
 
 const check = { at: 1, entries: 1, imported: 0, head: `1:${'a'.repeat(32)}`, problems: [], accepted: 0 };
 
 /** An intact audit log with one entry. */
-export const fakeAuditKeeper: OperationParts['auditKeeper'] = {
+export const fakeAuditKeeper: TableParts['auditKeeper'] = {
   status: async () => ({ sequence: 1, check, syslog: null }),
   verify: async () => check,
   accept: async () => check,

@@ -1,4 +1,4 @@
-import type { OperationParts } from './parts.js';
+import type { TableParts } from '../../features.js';
 
 const request = {
   code: 'BCDF-GHJK',
@@ -9,12 +9,11 @@ const request = {
 };
 
 /** Fixed responses about the credentials of the `shoal` command. */
-export const fakeCliLogin: Pick<OperationParts, 'cliLogins' | 'adminCredentials'> = {
+export const fakeCliLogin: Pick<TableParts, 'cliLogins' | 'adminCredentials'> = {
   cliLogins: {
     fingerprint: '0'.repeat(64),
     get: async () => request,
     decide: async () => request,
-    issue: async ({ name }) => ({ user: name, certificatePem: '', expiresAt: 2, servers: [] }),
     logOut: async () => undefined,
   },
   adminCredentials: { rotate: async () => '/data/admin-credentials.json' },

@@ -1,7 +1,7 @@
-import type { OperationParts } from './parts.js';
+import type { TableParts } from '../../features.js';
 
 /** A cluster in which `c1` leads. */
-export const fakeControllerChanges: OperationParts['controllerChanges'] = {
+export const fakeControllerChanges: TableParts['controllerChanges'] = {
   createToken: async ({ name: createdBy }) => ({
     id: 't1',
     token: 'shoal1.a.b',
@@ -13,6 +13,5 @@ export const fakeControllerChanges: OperationParts['controllerChanges'] = {
     state: 'active',
     addresses: [],
   }),
-  admit: async () => ({ files: {}, settings: {}, absent: [] }),
   remove: async ({ name }) => ({ name, leader: 'c1', historyBytes: 0 }),
 };

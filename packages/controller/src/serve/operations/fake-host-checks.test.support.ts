@@ -1,7 +1,7 @@
-import type { OperationParts } from './parts.js';
+import type { TableParts } from '../../features.js';
 
 /** An empty cluster that probes nothing. */
-export const fakeHostChecks: OperationParts['hostChecks'] = {
+export const fakeHostChecks: TableParts['hostChecks'] = {
   requirements: async () => ({
     clusterId: 'c1',
     now: 1,

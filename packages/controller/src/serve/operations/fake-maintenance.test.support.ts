@@ -1,5 +1,5 @@
 import type { MaintenanceRunView } from '@shoal/common';
-import type { OperationParts } from './parts.js';
+import type { TableParts } from '../../features.js';
 
 const run: MaintenanceRunView = {
   id: 1,
@@ -16,7 +16,7 @@ const run: MaintenanceRunView = {
 };
 
 /** Parts that always answer with the same run. */
-export const fakeMaintenance: Pick<OperationParts, 'maintenance' | 'systemUpdates'> = {
+export const fakeMaintenance: Pick<TableParts, 'maintenance' | 'systemUpdates'> = {
   systemUpdates: { check: async () => [], plan: async () => run, start: async () => run },
   maintenance: { get: async () => run, abort: async () => run },
 };

@@ -1,8 +1,8 @@
 import { Readable } from 'node:stream';
-import type { OperationParts } from './parts.js';
+import type { TableParts } from '../../features.js';
 
 /** A controller that lists no packages, and has one byte to download. */
-export const fakePackages: OperationParts['packages'] = {
+export const fakePackages: TableParts['packages'] = {
   list: async () => ({ version: '1.1.0', hostname: 'controller', packages: [] }),
   forHost: async () => ({ version: '1.1.0', packages: [], dependencies: [] }),
   read: () => Readable.from([Buffer.from('!')]),

@@ -1,6 +1,10 @@
 import type { ClusterEvent, EventView, LogLine, MemberView } from '@shoal/common';
 import { ShoalError } from '@shoal/common';
 import { BoundedQueue } from '../../base/store/bounded-queue.js';
+import { MemoryStore } from '../../base/store/memory-store.js';
+import type { Store } from '../../base/store/store.js';
+import type { TableParts } from '../../features.js';
+import { createAuditLog } from '../../records/audit/audit.js';
 import { soleController } from '../status/controllers.js';
 import { fakeAcme } from './fake-acme.test.support.js';
 import { fakeAdditions } from './fake-additions.test.support.js';
@@ -36,10 +40,9 @@ import {
   step,
   token,
 } from './fake-views.test.support.js';
-import type { OperationParts } from './parts.js';
 
 /** Fake parts that record their calls and can be controlled. */
-export interface FakeParts extends OperationParts {
+export interface FakeParts extends TableParts {
   readonly asked: { readonly what: string; readonly input: unknown }[];
   /** Sends an event to all subscribers. */
   emit(event: ClusterEvent): void;
@@ -63,7 +66,7 @@ const member: MemberView = {
 function fakeCluster(
   note: Note,
 ): Pick<
-  OperationParts,
+  TableParts,
   'status' | 'license' | 'tokens' | 'nodes' | 'nodeChanges' | 'moves' | 'nodeNames' | 'membership'
 > {
   return {
@@ -150,7 +153,7 @@ function fakeCluster(
   };
 }
 
-function fakeGossipKeys(note: Note): Pick<OperationParts, 'gossipKeys'> {
+function fakeGossipKeys(note: Note): Pick<TableParts, 'gossipKeys'> {
   const changed = (what: string) => async (fingerprint: string, ignored: readonly string[]) => {
     note(`gossipKeys.${what}`, { fingerprint, ignored });
     return { ...gossipKeys, fingerprint };
@@ -176,7 +179,7 @@ function fakeGossipKeys(note: Note): Pick<OperationParts, 'gossipKeys'> {
 
 function fakeChanges(
   note: Note,
-): Pick<OperationParts, 'adoptions' | 'planner' | 'specChanges' | 'revisions' | 'rollouts' | 'driver'> {
+): Pick<TableParts, 'adoptions' | 'planner' | 'specChanges' | 'revisions' | 'rollouts' | 'driver'> {
   return {
     planner: {
       removalWarnings: async () => [],
@@ -268,7 +271,7 @@ function fakeChanges(
   };
 }
 
-function fakeSecrets(note: Note): Pick<OperationParts, 'secrets'> {
+function fakeSecrets(note: Note): Pick<TableParts, 'secrets'> {
   return {
     secrets: {
       set: async (name, value, actor) => {
@@ -284,7 +287,7 @@ function fakeSecrets(note: Note): Pick<OperationParts, 'secrets'> {
   };
 }
 
-function fakeBlueprints(note: Note): Pick<OperationParts, 'library'> {
+function fakeBlueprints(note: Note): Pick<TableParts, 'library'> {
   const { directory: _, ...definition } = blueprint;
   return {
     library: {
@@ -322,7 +325,7 @@ function queueIn<T>(set: Set<BoundedQueue<T>>, signal: AbortSignal): BoundedQueu
 function fakeTelemetry(
   note: Note,
   followers: Set<BoundedQueue<LogLine>>,
-): Pick<OperationParts, 'logs' | 'stats'> {
+): Pick<TableParts, 'logs' | 'stats'> {
   return {
     logs: {
       search: async (query) => {
@@ -361,7 +364,7 @@ const event: EventView = {
   link: '/nodes/web1',
 };
 
-function fakeTimeline(note: Note): Pick<OperationParts, 'timeline'> {
+function fakeTimeline(note: Note): Pick<TableParts, 'timeline'> {
   return {
     timeline: {
       list: async (filter, limit) => {
@@ -377,7 +380,7 @@ function fakeTimeline(note: Note): Pick<OperationParts, 'timeline'> {
 }
 
 /** Parts with fixed responses. */
-export function createFakeParts(): FakeParts {
+export function createFakeParts(store: Store = new MemoryStore()): FakeParts {
   const asked: { what: string; input: unknown }[] = [];
   const queues = new Set<BoundedQueue<ClusterEvent>>();
   const followers = new Set<BoundedQueue<LogLine>>();
@@ -410,7 +413,6 @@ export function createFakeParts(): FakeParts {
     signingKeys: fakeSigningKeys,
     certificateDelivery: {
       authorityPem: async () => 'PEM',
-      answerChallenges: async () => ({ answering: [], missing: [] }),
     },
     apiTokens: fakeApiTokens,
     ...fakeBlueprints(note),
@@ -434,6 +436,7 @@ export function createFakeParts(): FakeParts {
       view: async () => ({ ahead: [], restored: 1, newer: null, warnings: [] }),
       decide: async () => ({ revision: 4, rollout: 'none' }),
     },
+    audit: createAuditLog(store),
     auditKeeper: fakeAuditKeeper,
     acme: fakeAcme,
     additions: fakeAdditions,

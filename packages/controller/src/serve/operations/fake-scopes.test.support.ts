@@ -1,9 +1,9 @@
-import { Reach } from '../../changes/scopes/reach.js';
+import { Reach } from '../../base/callers/reach.js';
+import type { TableParts } from '../../features.js';
 import { node } from './fake-views.test.support.js';
-import type { OperationParts } from './parts.js';
 
 /** Scopes in a cluster with one site, which allow all changes. */
-export const fakeScopes: OperationParts['scopes'] = {
+export const fakeScopes: TableParts['scopes'] = {
   reach: (caller) => new Reach(caller, { siteOf: () => node.site, runs: () => true }),
   admit: async ({ secrets }) => secrets,
   hiddenNames: async () => undefined,

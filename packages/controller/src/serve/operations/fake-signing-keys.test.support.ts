@@ -1,5 +1,5 @@
 import type { KeySetView } from '@shoal/common';
-import type { OperationParts } from './parts.js';
+import type { TableParts } from '../../features.js';
 
 const set: KeySetView = {
   name: 'login',
@@ -17,7 +17,7 @@ const set: KeySetView = {
 };
 
 /** A cluster with one set of signing keys, which never changes. */
-export const fakeSigningKeys: OperationParts['signingKeys'] = {
+export const fakeSigningKeys: TableParts['signingKeys'] = {
   list: () => [set],
   get: () => set,
   rotate: async () => set,

@@ -1,5 +1,5 @@
 import type { ServiceView, TrafficFigures, TrafficView } from '@shoal/common';
-import type { OperationParts } from './parts.js';
+import type { TableParts } from '../../features.js';
 
 const figures: TrafficFigures = {
   requests: 120,
@@ -44,7 +44,7 @@ export const traffic: TrafficView = {
 /** Parts with fixed traffic. */
 export function fakeTraffic(
   note: (what: string, input: unknown) => void,
-): Pick<OperationParts, 'traffic' | 'liveTraffic' | 'services'> {
+): Pick<TableParts, 'traffic' | 'liveTraffic' | 'services'> {
   const { nodes: _nodes, backends: _backends, ...summary } = service;
   return {
     traffic: {

@@ -1,5 +1,5 @@
 import type { UnderAttackView } from '@shoal/common';
-import type { OperationParts } from './parts.js';
+import type { TableParts } from '../../features.js';
 
 const view: UnderAttackView = {
   attack: { since: 1000, by: 'ann', until: 2000 },
@@ -10,6 +10,6 @@ const view: UnderAttackView = {
 };
 
 /** A part that always answers with the same state. */
-export const fakeUnderAttack: Pick<OperationParts, 'underAttack'> = {
+export const fakeUnderAttack: Pick<TableParts, 'underAttack'> = {
   underAttack: { view: () => view, switchOn: async () => view, switchOff: async () => view },
 };

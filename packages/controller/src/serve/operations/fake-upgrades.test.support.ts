@@ -1,8 +1,8 @@
+import type { TableParts } from '../../features.js';
 import { upgradeView } from '../../upkeep/upgrade/upgrade.test.support.js';
-import type { OperationParts } from './parts.js';
 
 /** Always answers with the same upgrade. */
-export const fakeUpgrades: OperationParts['upgrades'] = {
+export const fakeUpgrades: TableParts['upgrades'] = {
   versions: async () => ({
     controller: '1.0.0',
     hostname: 'main',

@@ -8,8 +8,8 @@ import {
   toServiceError,
   whenWritable,
 } from '@shoal/common';
+import type { Actor } from '../../base/callers/actor.js';
 import { sameRights } from '../../people/access/rights.js';
-import type { Actor } from '../../records/audit/actor.js';
 import type { Dispatcher } from './dispatcher.js';
 
 /** Any call of the gRPC service. */

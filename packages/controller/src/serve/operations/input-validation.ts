@@ -6,7 +6,7 @@ import {
   type Validator,
   validationProblems,
 } from '@shoal/common';
-import type { AnyOperation } from './definition.js';
+import type { AnyOperation } from '../../records/feature/rows.js';
 import { operationSchemas } from './generated/schemas.js';
 
 const compiled = new Map<string, Validator<unknown>>();

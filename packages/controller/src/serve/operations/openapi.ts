@@ -1,8 +1,8 @@
 import { type JsonSchema, type ScopeRule, version } from '@shoal/common';
+import type { AnyOperation } from '../../records/feature/rows.js';
 import { scopeRuleOf } from './check-permission.js';
-import type { AnyOperation } from './definition.js';
 import { operationSchemas, viewSchemas } from './generated/schemas.js';
-import { changes, operations, restPrefix } from './table.js';
+import { changes, restPrefix } from './table.js';
 
 const scopeTexts: Readonly<Record<ScopeRule, string>> = {
   open: "A scope doesn't limit it.",
@@ -90,7 +90,7 @@ function operationObject(row: AnyOperation): JsonSchema {
 }
 
 /** The table as an OpenAPI 3.1 document. */
-export function openApiDocument(): JsonSchema {
+export function openApiDocument(operations: readonly AnyOperation[]): JsonSchema {
   const paths: Record<string, Record<string, JsonSchema>> = {};
   for (const row of operations) {
     const path = `${restPrefix}${row.http.path.replaceAll(/:(\w+)/g, '{$1}')}`;

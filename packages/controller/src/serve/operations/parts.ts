@@ -1,15 +1,10 @@
-import type { BanKeeper, ControllersView, OperationOutput } from '@shoal/common';
+import type { ControllersView } from '@shoal/common';
 import type { Roster } from '../../base/roster/roster.js';
 import type { NodeChanges } from '../../changes/node-changes.js';
 import type { Scopes } from '../../changes/scopes/scopes.js';
 import type { SpecChanges } from '../../changes/spec-changes.js';
 import type { SpecPlanner } from '../../changes/spec-planner.js';
-import type { Acme } from '../../edge/acme/acme.js';
-import type { UnderAttack } from '../../edge/under-attack/under-attack.js';
-import type { CertificateDelivery } from '../../fleet/certificate-delivery/certificate-delivery.js';
-import type { GossipKeys } from '../../fleet/gossip-keys/gossip-keys.js';
-import type { SigningKeys } from '../../fleet/key-rotation/signing-keys.js';
-import type { LicenseKeeper } from '../../fleet/license/license-keeper.js';
+import type { Certificates } from '../../edge/certificates/certificates.js';
 import type { EventBus } from '../../fleet/nodes/event-bus.js';
 import type { LiveTraffic } from '../../fleet/nodes/live-traffic.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
@@ -17,98 +12,48 @@ import type { Questions } from '../../fleet/nodes/questions.js';
 import type { RolloutDriver } from '../../fleet/rollout/driver.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
 import type { Takeover } from '../../fleet/takeover/takeover.js';
-import type { Alerts } from '../../observe/alerts/alerts.js';
 import type { LogStorage, StatStorage, TrafficStorage } from '../../observe/telemetry/storage.js';
 import type { Timeline } from '../../observe/timeline/timeline.js';
 import type { CanaryComparison } from '../../observe/watch/canary-traffic.js';
-import type { Account } from '../../people/access/account.js';
 import type { People } from '../../people/access/people.js';
-import type { ApiTokens } from '../../people/api-tokens/api-tokens.js';
-import type { AdminCredentialsKeeper } from '../../people/cli-login/admin-credentials.js';
-import type { CliLogins } from '../../people/cli-login/cli-logins.js';
 import type { NodeMoves } from '../../people/enrol/node-moves.js';
 import type { Tokens } from '../../people/enrol/tokens.js';
-import type { AccountFactors } from '../../people/second-factor/account-factors.js';
-import type { AuditKeeper } from '../../records/audit/audit-keeper.js';
-import type { BlueprintLibrary } from '../../records/blueprints/blueprint-library.js';
-import type { Certificates } from '../../records/certificates/certificates.js';
 import type { Membership } from '../../records/cluster/membership.js';
 import type { Revisions } from '../../records/manifests/revisions.js';
 import type { Secrets } from '../../records/vault/secrets.js';
-import type { Backups } from '../../recovery/backup/backups.js';
-import type { ControllerChanges } from '../../recovery/moving/controller-changes.js';
-import type { Recovery } from '../../recovery/recovery.js';
-import type { Additions } from '../../upkeep/additions/additions.js';
-import type { Adoptions } from '../../upkeep/adoption/adoptions.js';
-import type { HostChecks } from '../../upkeep/host-check/host-checks.js';
-import type { Maintenance } from '../../upkeep/maintenance/maintenance.js';
-import type { NodeNames } from '../../upkeep/names/node-names.js';
-import type { Packages } from '../../upkeep/packages/packages.js';
-import type { SystemUpdates } from '../../upkeep/system-update/system-updates.js';
-import type { Upgrades } from '../../upkeep/upgrade/upgrades.js';
 import type { ClusterStatus } from '../status/cluster-status.js';
 import type { Services } from '../status/services.js';
 
-/** The parts of the controller that do the work of operations. */
+/** What the rows in this folder work with. Those of features name their own parts. */
 export interface OperationParts {
   readonly status: Pick<ClusterStatus, 'view'>;
-  readonly license: Pick<LicenseKeeper, 'view' | 'install' | 'preview' | 'remove'>;
   readonly tokens: Pick<Tokens, 'create' | 'list' | 'revoke'>;
-  readonly hostChecks: Pick<HostChecks, 'requirements' | 'probe'>;
-  readonly apiTokens: Pick<ApiTokens, 'create' | 'list' | 'rotate' | 'revoke'>;
   readonly nodes: Pick<Nodes, 'view' | 'views'> & {
     ask(name: string): Pick<Questions, 'members' | 'repair'>;
   };
   readonly nodeChanges: Pick<NodeChanges, 'drain' | 'undrain' | 'remove'>;
   readonly moves: Pick<NodeMoves, 'approve'>;
-  readonly nodeNames: Pick<NodeNames, 'rename' | 'readdress'>;
   readonly membership: Pick<Membership, 'members'>;
-  readonly gossipKeys: Pick<
-    GossipKeys,
-    'view' | 'rotate' | 'ignore' | 'abort' | 'install' | 'use' | 'remove'
-  >;
   readonly planner: Pick<SpecPlanner, 'plan' | 'removalWarnings'>;
   readonly listControllers: () => ControllersView;
   readonly takeover: Pick<Takeover, 'view' | 'takeOver'>;
   /** Undefined with the embedded store. */
   readonly roster?: (Pick<Roster, 'stepDown'> & { readonly self: { readonly name: string } }) | undefined;
-  readonly cliLogins: Pick<CliLogins, 'fingerprint' | 'get' | 'decide' | 'issue' | 'logOut'>;
-  readonly adminCredentials: Pick<AdminCredentialsKeeper, 'rotate'>;
-  readonly adoptions: Pick<Adoptions, 'plan' | 'apply'>;
   readonly specChanges: Pick<SpecChanges, 'apply' | 'restore' | 'scale'>;
   readonly scopes: Pick<Scopes, keyof Scopes>;
-  readonly controllerChanges: Pick<ControllerChanges, 'createToken' | 'admit' | 'remove'>;
-  readonly bans: Pick<BanKeeper, 'list' | 'add' | 'remove'>;
-  readonly secrets: Pick<Secrets, 'set' | 'list' | 'remove'>;
-  readonly certificateDelivery: Pick<CertificateDelivery, 'authorityPem' | 'answerChallenges'>;
-  readonly signingKeys: Pick<SigningKeys, 'list' | 'get' | 'rotate' | 'remove'>;
-  readonly certificates: Pick<Certificates, keyof Certificates>;
-  readonly accountFactors: Pick<AccountFactors, keyof AccountFactors>;
-  readonly backups: Pick<Backups, 'create' | 'list' | 'download' | 'confirm' | 'exportKey'>;
-  readonly library: Pick<BlueprintLibrary, 'list' | 'get' | 'add' | 'remove'>;
+  readonly secrets: Pick<Secrets, 'list'>;
+  readonly certificates: Pick<Certificates, 'list'>;
   readonly revisions: Pick<Revisions, 'list' | 'get' | 'diff'>;
   readonly rollouts: Pick<Rollouts, 'get' | 'list'>;
-  readonly acme: Pick<Acme, 'order' | 'follow'>;
-  readonly additions: Omit<Additions, 'start' | 'stop'>;
-  readonly people: Pick<People, keyof People>;
-  readonly account: Pick<Account, keyof Account>;
-  readonly recovery: Pick<Recovery, 'view' | 'decide'>;
+  readonly people: Pick<People, 'resetConsole'>;
   readonly driver: Pick<RolloutDriver, 'request' | 'retryNode'>;
-  readonly systemUpdates: Pick<SystemUpdates, 'check' | 'plan' | 'start'>;
-  readonly maintenance: Pick<Maintenance, 'get' | 'abort'>;
   /** Absent: traffic isn't stored. */
   readonly canary?: Pick<CanaryComparison, 'of'>;
-  readonly packages: Pick<Packages, 'list' | 'forHost' | 'read'>;
-  readonly listImages: () => Promise<OperationOutput<'image.list'>>;
-  readonly upgrades: Pick<Upgrades, 'versions' | 'plan' | 'start'>;
   readonly logs: Pick<LogStorage, 'search' | 'histogram' | 'follow'>;
   readonly stats: Pick<StatStorage, 'query' | 'latest'>;
   readonly traffic: Pick<TrafficStorage, 'query'>;
   readonly liveTraffic: Pick<LiveTraffic, 'watch'>;
   readonly services: Pick<Services, 'list' | 'get' | 'report'>;
   readonly events: Pick<EventBus, 'subscribe'>;
-  readonly auditKeeper: Pick<AuditKeeper, 'follow' | 'status' | 'verify' | 'accept'>;
-  readonly alerts: Pick<Alerts, 'test'>;
-  readonly underAttack: Pick<UnderAttack, 'view' | 'switchOn' | 'switchOff'>;
   readonly timeline: Pick<Timeline, 'list' | 'follow'>;
 }

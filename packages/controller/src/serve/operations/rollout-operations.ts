@@ -1,37 +1,29 @@
-import type { RolloutOperations, RolloutRequestView } from '@shoal/common';
-import type { OperationDefinition, Rows } from './definition.js';
+import type { OperationInput, RolloutOperations, RolloutRequestView } from '@shoal/common';
+import type { OperationContext, Rows } from '../../records/feature/rows.js';
+import type { OperationParts } from './parts.js';
 import { watchRollout } from './watches.js';
 
-type RequestName = `rollout.${RolloutRequestView['what']}`;
+type Input = OperationInput<'rollout.abort'>;
 
 /** A request for the newest rollout. */
-function request<N extends Exclude<RequestName, 'rollout.abort'>>(
-  name: N,
-  what: RolloutRequestView['what'],
-  summary: string,
-): OperationDefinition<N> {
-  const row: OperationDefinition<'rollout.pause'> = {
-    name: 'rollout.pause',
+function request(what: RolloutRequestView['what'], summary: string) {
+  return {
     summary,
     role: 'operator',
     scope: 'checked',
-    stream: false,
     http: { method: 'POST', path: `/rollout/${what}` },
-    audit: { input: (input) => input, writtenByPart: () => true },
-    run: (input, { parts, actor }) => parts.driver.request({ ...input, what }, actor),
-  };
-  // All these rows have the same input and output.
-  return { ...row, name } as unknown as OperationDefinition<N>;
+    audit: { input: (input: Input) => input, writtenByPart: () => true },
+    run: (input: Input, { parts, actor }: OperationContext<OperationParts>) =>
+      parts.driver.request({ ...input, what }, actor),
+  } as const;
 }
 
 /** Rollouts, and requests for the newest one. */
-export const rolloutOperations: Rows<RolloutOperations> = {
+export const rolloutOperations: Rows<RolloutOperations, OperationParts> = {
   'rollout.get': {
-    name: 'rollout.get',
     summary: 'Show a rollout with its nodes and the events of their steps',
     role: 'viewer',
     scope: 'filtered',
-    stream: false,
     http: { method: 'GET', path: '/rollout' },
     run: async ({ revision }, { parts }) => {
       const rollout = await parts.rollouts.get(revision);
@@ -40,47 +32,25 @@ export const rolloutOperations: Rows<RolloutOperations> = {
     },
   },
   'rollout.list': {
-    name: 'rollout.list',
     summary: 'List rollouts, newest first',
     role: 'viewer',
     scope: 'filtered',
-    stream: false,
     http: { method: 'GET', path: '/rollouts' },
     run: async ({ limit = 100 }, { parts }) => ({ rollouts: await parts.rollouts.list(limit) }),
   },
   'rollout.watch': {
-    name: 'rollout.watch',
     summary: 'Watch a rollout until it ends',
     role: 'viewer',
     scope: 'filtered',
-    stream: true,
     http: { method: 'GET', path: '/rollout/watch' },
     watch: ({ revision }, { parts, signal }) => watchRollout(parts, revision, signal),
   },
-  'rollout.pause': request(
-    'rollout.pause',
-    'pause',
-    'Pause a rollout: finish the nodes in progress and start no others',
-  ),
-  'rollout.resume': request('rollout.resume', 'resume', 'Resume a paused rollout'),
-  'rollout.promote': request(
-    'rollout.promote',
-    'promote',
-    'Accept the canary and roll out the revision to the other batches',
-  ),
+  'rollout.pause': request('pause', 'Pause a rollout: finish the nodes in progress and start no others'),
+  'rollout.resume': request('resume', 'Resume a paused rollout'),
+  'rollout.promote': request('promote', 'Accept the canary and roll out the revision to the other batches'),
   'rollout.retry': request(
-    'rollout.retry',
     'retry',
     'Retry the revision on nodes where it failed, was rolled back or was never applied',
   ),
-  'rollout.abort': {
-    name: 'rollout.abort',
-    summary: 'Abort a rollout and roll back its changes',
-    role: 'operator',
-    scope: 'checked',
-    stream: false,
-    http: { method: 'POST', path: '/rollout/abort' },
-    audit: { input: (input) => input, writtenByPart: () => true },
-    run: (input, { parts, actor }) => parts.driver.request({ ...input, what: 'abort' }, actor),
-  },
+  'rollout.abort': request('abort', 'Abort a rollout and roll back its changes'),
 };

@@ -1,24 +1,28 @@
 import type { Scope } from '@shoal/common';
 import t from 'tap';
-import type { AnyOperation, OperationContext } from './definition.js';
+import type { TableParts } from '../../features.js';
+import type { AnyOperation, OperationContext } from '../../records/feature/rows.js';
 import { fakeScopes } from './fake-scopes.test.support.js';
 import { node } from './fake-views.test.support.js';
 import { withScopedParts } from './scoped-parts.js';
 
 /** Drains or undrains a node for a caller with this scope. Without `service`: the whole node. */
 async function change(action: 'drain' | 'undrain', scope: Scope, service?: string): Promise<unknown> {
-  const row = withScopedParts({
-    scope: 'checked',
-    stream: false,
-    run: (_input: unknown, { parts, actor }: OperationContext) =>
-      parts.nodeChanges[action](node.name, service, actor),
-  } as unknown as AnyOperation);
+  const row = withScopedParts(
+    {
+      scope: 'checked',
+      stream: false,
+      run: (_input: unknown, { parts, actor }: OperationContext<TableParts>) =>
+        parts.nodeChanges[action](node.name, service, actor),
+    } as unknown as AnyOperation<TableParts>,
+    () => ({}),
+  );
   const parts = {
     scopes: fakeScopes,
     nodes: { view: () => node },
     nodeChanges: { drain: async () => node, undrain: async () => node },
   };
-  const context = { parts, actor: { name: 'wim', scope } } as unknown as OperationContext;
+  const context = { parts, actor: { name: 'wim', scope } } as unknown as OperationContext<TableParts>;
   return row.stream ? undefined : row.run({} as never, context);
 }
 

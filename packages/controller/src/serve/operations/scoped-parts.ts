@@ -1,52 +1,61 @@
-import {
-  type ClusterEvent,
-  listed,
-  type MaintenanceRunView,
-  type PlanCreate,
-  type RolloutView,
-  ShoalError,
-} from '@shoal/common';
-import { outsideScope } from '../../changes/scopes/outside-scope.js';
-import type { Reach } from '../../changes/scopes/reach.js';
+import { type ClusterEvent, type PlanCreate, type RolloutView, ShoalError } from '@shoal/common';
+import { outsideScope } from '../../base/callers/outside-scope.js';
+import type { Reach } from '../../base/callers/reach.js';
 import {
   scopedLogs,
   scopedStats,
   scopedTimeline,
   scopedTraffic,
 } from '../../changes/scopes/scoped-telemetry.js';
-import {
-  scopedNode,
-  scopedNodes,
-  scopedPlan,
-  scopedRollout,
-  scopedRun,
-} from '../../changes/scopes/scoped-views.js';
+import { scopedNode, scopedNodes, scopedPlan, scopedRollout } from '../../changes/scopes/scoped-views.js';
+import type { AnyOperation, OperationContext } from '../../records/feature/rows.js';
 import type { RevisionContent } from '../../records/manifests/manifests.js';
-import type { AnyOperation, OperationContext } from './definition.js';
 import type { OperationParts } from './parts.js';
-import { scopedAcme, scopedCertificates } from './scoped-certificates.js';
 import { withScopedHint } from './scoped-hints.js';
-import { scopedSigningKeys } from './scoped-signing-keys.js';
+
+/** What replaces the parts of features for a caller with a scope. */
+export type ScopeFeatures<Parts> = (parts: Parts, reach: Reach) => object;
 
 /** Makes a row work with parts that are limited to the caller's scope, so that it needs no checks of its own. */
-export function withScopedParts(row: AnyOperation): AnyOperation {
+export function withScopedParts<Parts extends OperationParts>(
+  row: AnyOperation<Parts>,
+  scopeFeatures: ScopeFeatures<Parts>,
+): AnyOperation<Parts> {
   if (row.scope === undefined || row.scope === 'open') return row;
-  if (row.stream) return { ...row, watch: (input, context) => row.watch(input, scopedContext(context)) };
+  const limit = (input: unknown, context: OperationContext<Parts>) => {
+    const scoped = scopedContext(context, scopeFeatures);
+    const fail = async (thrown: unknown): Promise<never> => {
+      throw scoped === context ? thrown : await withScopedHint(thrown, input, scoped.parts);
+    };
+    return { scoped, fail };
+  };
+  if (row.stream) {
+    return {
+      ...row,
+      async *watch(input, context) {
+        const { scoped, fail } = limit(input, context);
+        try {
+          yield* row.watch(input, scoped);
+        } catch (thrown) {
+          await fail(thrown);
+        }
+      },
+    };
+  }
   return {
     ...row,
     async run(input, context) {
-      const scoped = scopedContext(context);
-      try {
-        return await row.run(input, scoped);
-      } catch (thrown) {
-        throw scoped === context ? thrown : await withScopedHint(thrown, input, scoped.parts);
-      }
+      const { scoped, fail } = limit(input, context);
+      return row.run(input, scoped).catch(fail);
     },
   };
 }
 
 /** `SpecChanges` isn't replaced: it checks the scope of the author in each commit. */
-function scopedContext(context: OperationContext): OperationContext {
+function scopedContext<Parts extends OperationParts>(
+  context: OperationContext<Parts>,
+  scopeFeatures: ScopeFeatures<Parts>,
+): OperationContext<Parts> {
   const { parts, actor } = context;
   if (actor.scope === undefined) return context;
   const reach = parts.scopes.reach(actor);
@@ -54,13 +63,10 @@ function scopedContext(context: OperationContext): OperationContext {
     ...context,
     parts: {
       ...parts,
+      ...scopeFeatures(parts, reach),
       ...nodeParts(parts, reach),
       ...specParts(parts, reach),
       ...rolloutParts(parts, reach),
-      ...maintenanceParts(parts, reach),
-      certificates: scopedCertificates(parts, reach),
-      signingKeys: scopedSigningKeys(parts, reach),
-      acme: scopedAcme(parts, reach),
       logs: scopedLogs(parts.logs, reach),
       stats: scopedStats(parts.stats, reach),
       traffic: scopedTraffic(parts.traffic, reach),
@@ -108,9 +114,9 @@ function nodeParts(
 }
 
 function specParts(
-  { planner, secrets, nodes, scopes }: OperationParts,
+  { planner, nodes, scopes }: OperationParts,
   reach: Reach,
-): Pick<OperationParts, 'planner' | 'secrets'> {
+): Pick<OperationParts, 'planner'> {
   const { caller } = reach;
   return {
     planner: {
@@ -128,12 +134,6 @@ function specParts(
         return scopedPlan(await planner.plan({ ...input, nodes: asked, admit, hidden }, actor), reach);
       },
       removalWarnings: (node) => planner.removalWarnings(node),
-    },
-    secrets: {
-      list: async () => scopes.usableSecrets(await secrets.list(), caller),
-      set: (name, value, actor) => secrets.set(name, value, actor, () => scopes.checkSecret(name, caller)),
-      remove: (name, force, actor) =>
-        secrets.remove(name, force, actor, () => scopes.checkSecret(name, caller)),
     },
   };
 }
@@ -222,40 +222,4 @@ function scopedEvent(
     case 'license':
       return [event];
   }
-}
-
-function maintenanceParts(
-  { systemUpdates, maintenance, nodes }: OperationParts,
-  reach: Reach,
-): Pick<OperationParts, 'systemUpdates' | 'maintenance'> {
-  const hosts = (names: readonly string[] | undefined): readonly string[] => {
-    for (const node of names ?? []) reach.checkChange(nodes.view(node).name, undefined);
-    const chosen =
-      names ??
-      nodes
-        .views()
-        .map(({ name }) => name)
-        .filter((node) => reach.has(node));
-    if (chosen.length === 0) throw outsideScope(reach.caller, 'all nodes of the cluster');
-    return chosen;
-  };
-  const check = (run: MaintenanceRunView): void => {
-    if (run.kind !== 'system-update') throw outsideScope(reach.caller, 'the upgrade of the cluster');
-    const outside = run.nodes.map(({ node }) => node).filter((node) => !reach.has(node));
-    if (outside.length > 0) throw outsideScope(reach.caller, `the update of ${listed(outside, 5)}`);
-  };
-  return {
-    systemUpdates: {
-      check: (names) => systemUpdates.check(hosts(names)),
-      plan: (input) => systemUpdates.plan({ ...input, nodes: hosts(input.nodes) }),
-      start: (input, actor) => systemUpdates.start({ ...input, nodes: hosts(input.nodes) }, actor),
-    },
-    maintenance: {
-      abort: (request) => maintenance.abort(request, check),
-      async get(id) {
-        const run = await maintenance.get(id);
-        return run && scopedRun(run, reach);
-      },
-    },
-  };
 }

@@ -8,12 +8,13 @@ import {
   ShoalError,
 } from '@shoal/common';
 import t, { type Test } from 'tap';
+import { operations } from '../../features.js';
+import type { AnyOperation } from '../../records/feature/rows.js';
 import { createFakeApi, type FakeApi } from '../api/fake-api.test.support.js';
-import type { AnyOperation } from './definition.js';
 import { operationSchemas, viewSchemas } from './generated/schemas.js';
 import { createOperationsHandlers } from './grpc-handlers.js';
 import { openApiDocument } from './openapi.js';
-import { changes, operations } from './table.js';
+import { changes } from './table.js';
 
 const roles: readonly Role[] = ['viewer', 'operator', 'admin'];
 
@@ -279,7 +280,7 @@ t.test('gRPC and HTTP return the same', async (t) => {
 });
 
 t.test('the OpenAPI document is complete', async (t) => {
-  const document = openApiDocument() as {
+  const document = openApiDocument(operations) as {
     paths: Record<
       string,
       Record<string, { operationId: string; parameters: { name: string; in: string }[] }>

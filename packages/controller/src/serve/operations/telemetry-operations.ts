@@ -1,6 +1,6 @@
 import type { LogLine, TelemetryOperations } from '@shoal/common';
-import { checkRange } from './check-range.js';
-import type { Rows } from './definition.js';
+import { checkRange } from '../../base/store/check-range.js';
+import type { Rows } from '../../records/feature/rows.js';
 import type { OperationParts } from './parts.js';
 
 /**
@@ -30,13 +30,11 @@ async function* follow(
 }
 
 /** Logs and metrics of the nodes. */
-export const telemetryOperations: Rows<TelemetryOperations> = {
+export const telemetryOperations: Rows<TelemetryOperations, OperationParts> = {
   'log.search': {
-    name: 'log.search',
     summary: 'Search the logs of all nodes; returns the newest matches, oldest first',
     role: 'viewer',
     scope: 'filtered',
-    stream: false,
     http: { method: 'GET', path: '/logs' },
     run: async (input, { parts }) => {
       checkRange(input.since, input.until);
@@ -45,11 +43,9 @@ export const telemetryOperations: Rows<TelemetryOperations> = {
     },
   },
   'log.histogram': {
-    name: 'log.histogram',
     summary: 'Count the matching log lines over time',
     role: 'viewer',
     scope: 'filtered',
-    stream: false,
     http: { method: 'GET', path: '/logs/histogram' },
     run: async (input, { parts }) => {
       checkRange(input.since, input.until);
@@ -58,20 +54,16 @@ export const telemetryOperations: Rows<TelemetryOperations> = {
     },
   },
   'log.watch': {
-    name: 'log.watch',
     summary: 'Show the latest log lines, then new ones as they arrive',
     role: 'viewer',
     scope: 'filtered',
-    stream: true,
     http: { method: 'GET', path: '/logs/watch' },
     watch: (input, { parts, signal }) => follow({ backlog: 20, ...input }, parts, signal),
   },
   'stat.query': {
-    name: 'stat.query',
     summary: 'Show metrics over time, averaged to a limited number of points',
     role: 'viewer',
     scope: 'filtered',
-    stream: false,
     http: { method: 'GET', path: '/stats' },
     run: async (input, { parts }) => {
       checkRange(input.since, input.until);
@@ -83,11 +75,9 @@ export const telemetryOperations: Rows<TelemetryOperations> = {
     },
   },
   'stat.latest': {
-    name: 'stat.latest',
     summary: 'Show the latest metrics of each node',
     role: 'viewer',
     scope: 'filtered',
-    stream: false,
     http: { method: 'GET', path: '/stats/latest' },
     run: async ({ node }, { parts }) => {
       const nodes = parts.stats.latest(node);

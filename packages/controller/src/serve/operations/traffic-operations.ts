@@ -1,6 +1,6 @@
 import type { OperationInput, TrafficOperations, TrafficView } from '@shoal/common';
-import { checkRange } from './check-range.js';
-import type { Rows } from './definition.js';
+import { checkRange } from '../../base/store/check-range.js';
+import type { Rows } from '../../records/feature/rows.js';
 import type { OperationParts } from './parts.js';
 
 /** @throws ShoalError `not_found` for an unknown node without stored traffic */
@@ -14,40 +14,32 @@ async function query(input: OperationInput<'traffic.query'>, parts: OperationPar
 }
 
 /** Services and their traffic. */
-export const trafficOperations: Rows<TrafficOperations> = {
+export const trafficOperations: Rows<TrafficOperations, OperationParts> = {
   'traffic.query': {
-    name: 'traffic.query',
     summary: 'Show requests, errors and latency over time',
     role: 'viewer',
     scope: 'filtered',
-    stream: false,
     http: { method: 'GET', path: '/traffic' },
     run: (input, { parts }) => query(input, parts),
   },
   'service.list': {
-    name: 'service.list',
     summary: 'List the services with their traffic in the last minute',
     role: 'viewer',
     scope: 'filtered',
-    stream: false,
     http: { method: 'GET', path: '/services' },
     run: async (_input, { parts }) => ({ services: await parts.services.list() }),
   },
   'service.get': {
-    name: 'service.get',
     summary: 'Show a service with its nodes, its backends and their traffic',
     role: 'viewer',
     scope: 'filtered',
-    stream: false,
     http: { method: 'GET', path: '/services/:name' },
     run: ({ name }, { parts }) => parts.services.get(name),
   },
   'service.report': {
-    name: 'service.report',
     summary: "Have a service's nodes make one of its reports, such as the lag of its replicas",
     role: 'viewer',
     scope: 'filtered',
-    stream: false,
     http: { method: 'GET', path: '/services/:name/report' },
     run: (input, { parts }) => parts.services.report(input),
   },

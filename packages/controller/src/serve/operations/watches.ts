@@ -1,20 +1,13 @@
-import { type ClusterEvent, type GossipKeysView, isRolloutEnded, type StepEventView } from '@shoal/common';
-import { beginIteration } from './begin-iteration.js';
+import { type ClusterEvent, isRolloutEnded, type StepEventView } from '@shoal/common';
+import { subscribeNow } from '../../fleet/nodes/event-bus.js';
 import type { OperationParts } from './parts.js';
-
-/** Subscribes immediately, so that no change is missed while the current state is read. */
-function listen(parts: OperationParts, signal: AbortSignal): AsyncIterable<ClusterEvent> {
-  const { first, whole } = beginIteration(parts.events.subscribe(signal));
-  first.catch(() => undefined);
-  return whole;
-}
 
 /** For `event.watch`: a `node` event for each node, then every change. */
 export async function* watchCluster(
   parts: OperationParts,
   signal: AbortSignal,
 ): AsyncGenerator<ClusterEvent> {
-  const events = listen(parts, signal);
+  const events = subscribeNow(parts.events, signal);
   for (const node of parts.nodes.views()) yield { type: 'node', node };
   yield* events;
 }
@@ -30,7 +23,7 @@ export async function* watchRollout(
   outer: AbortSignal,
 ): AsyncGenerator<ClusterEvent> {
   const ended = new AbortController();
-  const events = listen(parts, AbortSignal.any([outer, ended.signal]));
+  const events = subscribeNow(parts.events, AbortSignal.any([outer, ended.signal]));
   try {
     const { events: steps, ...rollout } = await parts.rollouts.get(revision);
     const sent = new Set(steps.map(stepKey));
@@ -48,14 +41,4 @@ export async function* watchRollout(
   } finally {
     ended.abort();
   }
-}
-
-/** For `gossip-key.watch`: the keys and their rotation, then each change of them. */
-export async function* watchGossipKeys(
-  parts: OperationParts,
-  signal: AbortSignal,
-): AsyncGenerator<GossipKeysView> {
-  const events = listen(parts, signal);
-  yield parts.gossipKeys.view();
-  for await (const event of events) if (event.type === 'gossip-keys') yield event.keys;
 }

@@ -1,15 +1,13 @@
 import {
   type ControllersView,
-  createNotice,
   type NodeView,
   type Notice,
   noticeText,
   type StatusView,
   version,
 } from '@shoal/common';
-import type { Reach } from '../../changes/scopes/reach.js';
+import type { Reach } from '../../base/callers/reach.js';
 import { scopedDrains } from '../../changes/scopes/scoped-views.js';
-import type { GossipKeys } from '../../fleet/gossip-keys/gossip-keys.js';
 import type { LicenseKeeper } from '../../fleet/license/license-keeper.js';
 import { certificateNotices } from '../../fleet/nodes/certificate-ends.js';
 import { type DrainRequests, drainNotices } from '../../fleet/nodes/drain-requests.js';
@@ -27,20 +25,12 @@ import {
   refusedNotices,
   refusedRequests,
 } from '../../observe/alerts/refused-requests.js';
-import type { Exports } from '../../observe/export/exports.js';
 import type { StatStorage } from '../../observe/telemetry/storage.js';
-import type { AuditKeeper } from '../../records/audit/audit-keeper.js';
-import { faultNotices } from '../../records/blueprints/known-faults.js';
 import type { Manifests } from '../../records/manifests/manifests.js';
-import type { Vault } from '../../records/vault/vault.js';
 import type { Backups } from '../../recovery/backup/backups.js';
-import type { Maintenance } from '../../upkeep/maintenance/maintenance.js';
-import { updateNotices } from '../../upkeep/system-update/notices.js';
-import type { Upgrades } from '../../upkeep/upgrade/upgrades.js';
 import { dataBackupNotices, dataBackups } from './data-backups.js';
 import { hostNotices } from './host-notices.js';
 import { nodeNotices } from './node-notices.js';
-import { rotationNotices } from './rotation-notice.js';
 import { scopedSources } from './scoped-sources.js';
 
 export interface StatusComponents {
@@ -52,17 +42,12 @@ export interface StatusComponents {
   readonly drains: Pick<DrainRequests, 'all'>;
   readonly rollouts: Pick<Rollouts, 'newest' | 'head'>;
   readonly manifests: Pick<Manifests, 'content'>;
-  readonly maintenance: Pick<Maintenance, 'notices'>;
   readonly listControllers: () => ControllersView;
   readonly takeover: Pick<Takeover, 'view'>;
-  readonly gossipKeys: Pick<GossipKeys, 'view'>;
-  readonly backups: Pick<Backups, 'view' | 'notices'>;
+  readonly backups: Pick<Backups, 'view'>;
   readonly hosts: () => readonly HostCondition[];
-  readonly upgrades: Pick<Upgrades, 'notices'>;
-  readonly accessNotices: () => Promise<readonly Notice[]>;
-  readonly auditKeeper: Pick<AuditKeeper, 'notices'>;
-  readonly exports: Pick<Exports, 'notices'>;
-  readonly vault: Pick<Vault, 'problem'>;
+  /** The notices of all features. */
+  readonly notices: (nodes: readonly NodeView[], isScoped: boolean) => Promise<readonly Notice[]>;
   readonly stats: Pick<StatStorage, 'query' | 'latest'>;
   readonly alerts: Pick<Alerts, 'notices'>;
   /** Wall clock, ms since the epoch. */
@@ -80,21 +65,18 @@ export class ClusterStatus {
   /** `reach`: only these nodes and services; `rollout` stays complete. */
   async view(reach?: Reach): Promise<StatusView> {
     if (reach !== undefined) return new ClusterStatus(within(this.#parts, reach)).view();
-    const { cluster, startedAt, license, nodes, drains, rollouts, manifests, stats, now } = this.#parts;
+    const { cluster, startedAt, license, holds, nodes, drains, rollouts, manifests, stats, now } =
+      this.#parts;
     const refusals = await refusedRequests(stats, now());
-    const access = await this.#parts.accessNotices();
     const running = rollouts.head.active === 0 ? undefined : await manifests.content(rollouts.head.active);
     const views = nodes.views();
     const data = running === undefined ? [] : dataBackups(running, views, stats.latest(), now());
-    const seen = new Set(views.flatMap(({ services }) => services.map(({ service }) => service)));
-    const faults =
-      running === undefined ? [] : faultNotices(running).filter(({ subject }) => seen.has(subject.name));
     const licensed = license.view();
     const { newest, head } = rollouts;
     const listed = this.#parts.listControllers();
-    const others = [...dataBackupNotices(data, now()), ...faults, ...access];
-    const notices = [...listed.notices, ...this.#notices(views, refusals, others)];
-    return {
+    const own = this.#notices(views, refusals, dataBackupNotices(data, now()));
+    // Read in one turn, so that its parts agree.
+    const view = {
       clusterId: cluster.id,
       clusterName: cluster.name,
       version,
@@ -109,20 +91,23 @@ export class ClusterStatus {
       dataBackups: data,
       ...(listed.store === 'etcd' ? { controllers: listed.controllers } : {}),
       rollout: newest === undefined ? null : rolloutView(newest),
-      notices,
-      warnings: [...licensed.warnings, ...notices].map(noticeText),
     };
+    // No node reports to a controller on standby, so all else that it knows is out of date.
+    const found =
+      own === undefined ? holds.notices() : [...own, ...(await this.#parts.notices(views, false))];
+    const notices = [...listed.notices, ...found];
+    return { ...view, notices, warnings: [...licensed.warnings, ...notices].map(noticeText) };
   }
 
+  /** Those that belong to no feature; undefined on standby. */
   #notices(
     views: readonly NodeView[],
     refusals: readonly RefusedRequests[],
     others: readonly Notice[],
-  ): Notice[] {
-    const { nodes, rollouts, gossipKeys, vault, alerts, now } = this.#parts;
+  ): Notice[] | undefined {
+    const { nodes, rollouts, alerts, now } = this.#parts;
     const controller = this.#parts.takeover.view();
-    // No node reports to a controller on standby, so all else that it knows is out of date.
-    if (controller.role === 'standby') return this.#parts.holds.notices();
+    if (controller.role === 'standby') return undefined;
     const at = now();
     const rollout = rollouts.newest === undefined ? undefined : attentionNotice(rollouts.newest, at);
     const active = alerts.notices();
@@ -135,17 +120,9 @@ export class ClusterStatus {
       ...views.flatMap((view) => nodeNotices(view, at)).filter((notice) => !isAmong(active, notice)),
       ...certificateNotices(views, at),
       ...(rollout === undefined ? [] : [rollout]),
-      ...this.#parts.maintenance.notices(),
-      ...updateNotices(views),
-      ...this.#parts.auditKeeper.notices(),
-      ...this.#parts.upgrades.notices(views),
       ...refusedNotices(refusals, views),
       ...drainNotices(views),
       ...others,
-      ...this.#parts.backups.notices(),
-      ...this.#parts.exports.notices(),
-      ...rotationNotices(gossipKeys.view(), at),
-      ...(vault.problem === undefined ? [] : [vaultNotice(vault.problem)]),
     ];
   }
 }
@@ -153,7 +130,7 @@ export class ClusterStatus {
 /** Names each part, so that a new one doesn't compile until somebody has decided what a scope may see of it. */
 function within(parts: StatusComponents, reach: Reach): StatusComponents {
   const { cluster, startedAt, license, holds, rollouts, listControllers, takeover } = parts;
-  const { gossipKeys, manifests, upgrades, vault, now } = parts;
+  const { manifests, backups, now } = parts;
   const sources = scopedSources(parts, reach);
   const copies = {
     notices: () => parts.nodes.copies.notices().filter(({ subject }) => reach.touches(subject.name)),
@@ -169,23 +146,14 @@ function within(parts: StatusComponents, reach: Reach): StatusComponents {
     rollouts,
     listControllers,
     takeover,
-    gossipKeys,
     manifests,
-    upgrades,
-    vault,
+    backups,
     now,
     ...sources,
     nodes: { ...sources.nodes, copies },
     drains: { all: () => drained.filter(({ services }) => services.length > 0) },
     hosts: () => parts.hosts().filter(({ name }) => reach.touches(name)),
-    // The others quote the host that failed.
-    maintenance: { notices: () => parts.maintenance.notices().filter(({ severity }) => severity === 'info') },
-    backups: { view: () => parts.backups.view(), notices: () => [] },
-    // A destination's error can quote log lines of any node.
-    exports: { notices: () => [] },
-    // These name users, API tokens and entries of the audit log.
-    accessNotices: async () => [],
-    auditKeeper: { notices: () => [] },
+    notices: (nodes) => parts.notices(nodes, true),
   };
 }
 
@@ -199,13 +167,4 @@ function countWords(words: readonly string[]): Record<string, number> {
   const counts: Record<string, number> = {};
   for (const word of words) counts[word] = (counts[word] ?? 0) + 1;
   return counts;
-}
-
-function vaultNotice({ message }: { readonly message: string }): Notice {
-  return createNotice({
-    code: 'secrets-locked',
-    severity: 'critical',
-    subject: { kind: 'controller', name: '' },
-    text: `Secrets can't be decrypted: ${message}`,
-  });
 }

@@ -4,16 +4,18 @@ import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { Membership } from '../../records/cluster/membership.js';
 import { controllerName } from '../../records/cluster/node-record.js';
 
+interface Sources {
+  readonly config: { readonly dataDir: string };
+  readonly membership: Membership;
+  readonly nodes: Nodes;
+  readonly now: () => number;
+}
+
 /** The present conditions of the controller's host and of all connected nodes. */
-export function hostConditions(
-  dataDir: string,
-  membership: Pick<Membership, 'stats'>,
-  nodes: Pick<Nodes, 'hosts'>,
-  now: number,
-): HostCondition[] {
+export function hostConditions({ config: { dataDir }, membership, nodes, now }: Sources): HostCondition[] {
   const tcpOnly = membership.stats()?.tcpOnly ?? [];
   return [
     { name: controllerName, aheadMs: 0, dataDir, disk: diskSpace(dataDir), tcpOnly },
-    ...nodes.hosts.conditions(now),
+    ...nodes.hosts.conditions(now()),
   ];
 }

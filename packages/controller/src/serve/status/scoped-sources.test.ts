@@ -1,6 +1,6 @@
 import type { Scope } from '@shoal/common';
 import t from 'tap';
-import { Reach } from '../../changes/scopes/reach.js';
+import { Reach } from '../../base/callers/reach.js';
 import { scopedSources } from './scoped-sources.js';
 
 type Sources = Parameters<typeof scopedSources>[0];

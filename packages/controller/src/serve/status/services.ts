@@ -9,8 +9,8 @@ import {
   type Spec,
   scopeListHas,
 } from '@shoal/common';
-import { outsideScope } from '../../changes/scopes/outside-scope.js';
-import type { Reach } from '../../changes/scopes/reach.js';
+import { outsideScope } from '../../base/callers/outside-scope.js';
+import type { Reach } from '../../base/callers/reach.js';
 import { CutTags } from '../../fleet/nodes/cut-tags.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { Questions } from '../../fleet/nodes/questions.js';

@@ -1,10 +1,10 @@
 import { SerialQueue, ShoalError } from '@shoal/common';
+import { byController } from '../../base/callers/actor.js';
 import { listJson, putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import { isRestored } from '../../base/store/restored.js';
 import type { Store, Write } from '../../base/store/store.js';
 import type { Timeline } from '../../observe/timeline/timeline.js';
-import { byController } from '../../records/audit/actor.js';
 import { auditWrite } from '../../records/audit/audit.js';
 import { type Addition, isOpen, startClosing } from './addition.js';
 import { eventOf, keyLeftOn } from './view.js';

@@ -7,7 +7,7 @@ import {
   ShoalError,
 } from '@shoal/common';
 import type { HostKey } from '@shoal/hosts/ssh';
-import type { Actor } from '../../records/audit/actor.js';
+import type { Actor } from '../../base/callers/actor.js';
 
 /** A stored host of an addition. */
 export interface AdditionHost extends Omit<AdditionHostView, 'hostKey' | 'progress'> {

@@ -2,8 +2,8 @@ import { randomBytes } from 'node:crypto';
 import { type AdditionState, type AdditionView, createLogger } from '@shoal/common';
 import { until } from '@shoal/common/testing/until';
 import type { Test } from 'tap';
+import type { Actor } from '../../base/callers/actor.js';
 import { MemoryStore } from '../../base/store/memory-store.js';
-import type { Actor } from '../../records/audit/actor.js';
 import { Additions, type AdditionsComponents } from './additions.js';
 
 export const ann: Actor = { name: 'ann', role: 'admin', door: 'http' };

@@ -9,7 +9,7 @@ import {
   ShoalError,
   sealText,
 } from '@shoal/common';
-import type { Actor } from '../../records/audit/actor.js';
+import type { Actor } from '../../base/callers/actor.js';
 import {
   type Addition,
   type Ending,

@@ -2,7 +2,7 @@ import { type ErrorReason, ShoalError } from '@shoal/common';
 import type { AddCluster } from '@shoal/hosts/add';
 import type { CheckCluster } from '@shoal/hosts/check';
 import type { Connect, Ssh } from '@shoal/hosts/ssh';
-import type { Actor } from '../../records/audit/actor.js';
+import type { Actor } from '../../base/callers/actor.js';
 import type { AdditionHost } from './addition.js';
 import { deleteScript } from './key-pair.js';
 import type { HostTools } from './work.js';

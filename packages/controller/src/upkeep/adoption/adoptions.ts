@@ -8,10 +8,10 @@ import {
   type OperationInput,
   ShoalError,
 } from '@shoal/common';
+import type { Actor } from '../../base/callers/actor.js';
 import type { SpecChanges } from '../../changes/spec-changes.js';
 import type { SpecPlanner } from '../../changes/spec-planner.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
-import type { Actor } from '../../records/audit/actor.js';
 import type { Revisions } from '../../records/manifests/revisions.js';
 import { unifiedDiff } from '../../records/manifests/unified-diff.js';
 import type { Secrets } from '../../records/vault/secrets.js';

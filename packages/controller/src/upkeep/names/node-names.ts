@@ -1,8 +1,8 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { isRolloutEnded, type OperationOutput, ShoalError, validateNodeName } from '@shoal/common';
+import type { Actor } from '../../base/callers/actor.js';
 import { getJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
-import type { Actor } from '../../records/audit/actor.js';
 import {
   controllerName,
   type NodeRecord,

@@ -1,8 +1,8 @@
 import { namedNodes, renameNodes, ShoalError, wordsInParams } from '@shoal/common';
+import type { Actor } from '../../base/callers/actor.js';
 import { getJson, putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import type { Transaction, Write } from '../../base/store/store.js';
-import type { Actor } from '../../records/audit/actor.js';
 import type { NodeRecord } from '../../records/cluster/node-record.js';
 import type { NamesComponents } from './components.js';
 

@@ -1,8 +1,8 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { type MaintenanceRunView, type OperationInput, serviceReferences } from '@shoal/common';
+import type { Actor } from '../../base/callers/actor.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
-import type { Actor } from '../../records/audit/actor.js';
 import type { Manifests } from '../../records/manifests/manifests.js';
 import { servedBy } from '../maintenance/conditions.js';
 import type { MaintenanceKind, MaintenanceRequest } from '../maintenance/kind.js';

@@ -8,7 +8,7 @@ import {
   type UpgradeView,
   upgradeSettleMs,
 } from '@shoal/common';
-import type { Actor } from '../../records/audit/actor.js';
+import type { Actor } from '../../base/callers/actor.js';
 
 /** An upgrade as it is stored. The old controller writes it, and the new one continues it. */
 export interface StoredUpgrade {

@@ -19,6 +19,7 @@ import {
   upgradeSummary,
   type VersionsView,
 } from '@shoal/common';
+import type { Actor } from '../../base/callers/actor.js';
 import type { Roster } from '../../base/roster/roster.js';
 import { getJson, updateJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
@@ -26,7 +27,6 @@ import { isRestored } from '../../base/store/restored.js';
 import type { Store } from '../../base/store/store.js';
 import { storeFormat } from '../../base/store/store-version.js';
 import { WakeUp } from '../../fleet/rollout/wake-up.js';
-import type { Actor } from '../../records/audit/actor.js';
 import type { Maintenance } from '../maintenance/maintenance.js';
 import type { RunEvent } from '../maintenance/messages.js';
 import { checkControllers } from './check-controllers.js';

@@ -1,12 +1,11 @@
-import type { AlertSettings } from '../../../base/config/alert-settings.js';
-import { type Condition, type Facts, keyOf } from '../condition.js';
-import { certificateProblems } from './certificate-problems.js';
+import { type Condition, keyOf } from '../../../records/feature/condition.js';
+import type { Facts } from '../facts.js';
+import type { AlertSettings } from '../settings.js';
 import { clientErrors } from './client-errors.js';
 import { failingRequests } from './failing-requests.js';
 import { hostsFull } from './hosts-full.js';
 import { backendsDown, nodesDown } from './servers-down.js';
 import { serviceWarnings } from './service-warnings.js';
-import { signingKeyProblems } from './signing-key-problems.js';
 import { slowRequests } from './slow-requests.js';
 
 /** Everything that is wrong. `active`: conditions of active alerts, which need more to end than to begin. */
@@ -28,7 +27,5 @@ export function allConditions(
     ...hostsFull(facts, settings, (code, name) =>
       known.has(keyOf({ code, subject: { kind: 'node', name } })),
     ),
-    ...certificateProblems(facts.certificates ?? [], facts.now),
-    ...signingKeyProblems(facts.keySets ?? [], facts.now),
   ];
 }

@@ -1,6 +1,6 @@
 import { plainText } from '@shoal/common';
 import type { NodeAt } from '../../../fleet/nodes/nodes-by-address.js';
-import type { Condition } from '../condition.js';
+import type { Condition } from '../../../records/feature/condition.js';
 
 /** A server as people can find it: `10.0.0.2:80 (web2)`. */
 export function backendName(address: string, nodeAt: NodeAt): string {

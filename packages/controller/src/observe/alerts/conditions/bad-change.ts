@@ -1,6 +1,6 @@
 import type { RolloutState } from '../../../fleet/rollout/state.js';
+import type { Condition } from '../../../records/feature/condition.js';
 import { alertMs } from '../../watch/after-end.js';
-import type { Condition } from '../condition.js';
 
 /** Services went bad after the newest rollout, and the watch has left the decision to a person. */
 export function badChange(rollout: RolloutState | undefined, now: number): Condition[] {

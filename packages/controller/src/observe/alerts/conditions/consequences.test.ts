@@ -1,5 +1,5 @@
 import t from 'tap';
-import type { AlertCode, Condition } from '../condition.js';
+import type { AlertCode, Condition } from '../../../records/feature/condition.js';
 import { consequencesIn } from './consequences.js';
 
 /** `errors-high web on web2` or `errors-high lb on lb1 behind web2,web3`. */

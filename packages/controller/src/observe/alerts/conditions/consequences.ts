@@ -1,4 +1,4 @@
-import type { AlertCode, Condition } from '../condition.js';
+import type { AlertCode, Condition } from '../../../records/feature/condition.js';
 
 /** Conditions of the same group explain each other. */
 const groups: readonly (readonly AlertCode[])[] = [

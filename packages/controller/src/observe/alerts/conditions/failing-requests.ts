@@ -1,8 +1,9 @@
 import { listed } from '@shoal/common';
-import type { AlertSettings } from '../../../base/config/alert-settings.js';
 import { type NodeAt, nodesByAddress } from '../../../fleet/nodes/nodes-by-address.js';
-import type { Condition, Facts } from '../condition.js';
+import type { Condition } from '../../../records/feature/condition.js';
+import type { Facts } from '../facts.js';
 import { percent } from '../percent.js';
+import type { AlertSettings } from '../settings.js';
 import { backendName, behind } from './backend-nodes.js';
 import {
   addCounts,

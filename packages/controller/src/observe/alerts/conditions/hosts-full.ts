@@ -1,8 +1,9 @@
 import { listed, plainText } from '@shoal/common';
-import type { AlertSettings } from '../../../base/config/alert-settings.js';
-import type { AlertCode, Condition, Facts } from '../condition.js';
+import type { AlertCode, Condition } from '../../../records/feature/condition.js';
+import type { Facts } from '../facts.js';
 import { percent } from '../percent.js';
 import { sampleFacts } from '../sample-facts.js';
+import type { AlertSettings } from '../settings.js';
 
 /** Samples that are older don't start an alert, ms. The clocks of nodes may differ by minutes. */
 const freshMs = 300_000;

@@ -1,6 +1,7 @@
 import { listed, type NodeView, plainText, type ServiceStatusView } from '@shoal/common';
 import { nodesByAddress } from '../../../fleet/nodes/nodes-by-address.js';
-import type { Condition, Facts } from '../condition.js';
+import type { Condition } from '../../../records/feature/condition.js';
+import type { Facts } from '../facts.js';
 import { sampleFacts } from '../sample-facts.js';
 import { backendName, behind } from './backend-nodes.js';
 

@@ -1,5 +1,5 @@
 import { listed, type NodeView, plainText } from '@shoal/common';
-import type { Condition } from '../condition.js';
+import type { Condition } from '../../../records/feature/condition.js';
 
 /** Services whose health checks carry a warning. It quotes the first node, and names the others. */
 export function serviceWarnings(nodes: readonly NodeView[]): readonly Condition[] {

@@ -1,6 +1,7 @@
 import { type BackendView, listed, serviceMetric } from '@shoal/common';
+import type { Condition } from '../../../records/feature/condition.js';
 import type { RecentTraffic } from '../../telemetry/storage.js';
-import type { Condition, Facts } from '../condition.js';
+import type { Facts } from '../facts.js';
 
 /** Time between two calls of `trackLogs`, and the period of their traffic, ms. */
 export const logRoundMs = 20_000;

@@ -1,6 +1,6 @@
 import t from 'tap';
 import type { RecentTraffic } from '../../telemetry/storage.js';
-import type { ServiceLatency } from '../condition.js';
+import type { ServiceLatency } from '../facts.js';
 import { nodeNamed, traffic } from '../facts.test.support.js';
 import { slowRequests } from './slow-requests.js';
 

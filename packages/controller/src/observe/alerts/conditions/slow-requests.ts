@@ -1,8 +1,9 @@
 import { latencyText, listed } from '@shoal/common';
-import type { AlertSettings } from '../../../base/config/alert-settings.js';
 import { type NodeAt, nodesByAddress } from '../../../fleet/nodes/nodes-by-address.js';
+import type { Condition } from '../../../records/feature/condition.js';
 import type { RecentTraffic } from '../../telemetry/storage.js';
-import type { Condition, Facts, ServiceLatency } from '../condition.js';
+import type { Facts, ServiceLatency } from '../facts.js';
+import type { AlertSettings } from '../settings.js';
 import { backendName, behind } from './backend-nodes.js';
 
 type Limits = Pick<AlertSettings, 'latencyFactor' | 'latencyFloorMs' | 'minRequests'>;

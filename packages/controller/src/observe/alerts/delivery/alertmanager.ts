@@ -1,7 +1,7 @@
 import { capitalized, plainText } from '@shoal/common';
-import type { ReceiverSettings } from '../../../base/config/alert-settings.js';
 import type { ProxySettings } from '../../../base/config/proxy-settings.js';
 import { postJson } from '../../../base/outgoing/post-json.js';
+import type { ReceiverSettings } from '../settings.js';
 import type { AlertMessage, Receiver, SentAlert } from './receiver.js';
 
 /** Alertmanager expects active alerts to be sent again within 30 s to 3 min. */

@@ -1,5 +1,5 @@
-import type { ReceiverSettings } from '../../../base/config/alert-settings.js';
 import type { ProxySettings } from '../../../base/config/proxy-settings.js';
+import type { ReceiverSettings } from '../settings.js';
 import { createAlertmanager } from './alertmanager.js';
 import { createEmail } from './email.js';
 import type { Receiver } from './receiver.js';

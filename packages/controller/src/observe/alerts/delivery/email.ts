@@ -1,7 +1,7 @@
 import { hostname } from 'node:os';
 import { createRedactor, messageOf, parseAddress, ShoalError } from '@shoal/common';
-import type { ReceiverSettings } from '../../../base/config/alert-settings.js';
 import { readSecretFile } from '../../../base/config/secret-file.js';
+import type { ReceiverSettings } from '../settings.js';
 import { messageText, messageTitle } from './message-text.js';
 import type { Receiver } from './receiver.js';
 

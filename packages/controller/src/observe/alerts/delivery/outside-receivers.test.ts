@@ -7,7 +7,7 @@ import { createNotice, type NoticeSubject } from '@shoal/common';
 import { needs } from '@shoal/common/testing/needs';
 import { until } from '@shoal/common/testing/until';
 import t, { type Test } from 'tap';
-import { type AlertsFile, alertDefaults, readAlertSettings } from '../../../base/config/alert-settings.js';
+import { type AlertsFile, alertDefaults, readAlertSettings } from '../settings.js';
 import { createReceivers } from './create-receiver.js';
 import { closedAddress } from './servers.test.support.js';
 

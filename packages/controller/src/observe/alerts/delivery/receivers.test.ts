@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { createNotice } from '@shoal/common';
 import t from 'tap';
-import type { ReceiverSettings } from '../../../base/config/alert-settings.js';
+import type { ReceiverSettings } from '../settings.js';
 import { alertmanagerBody } from './alertmanager.js';
 import { createReceivers } from './create-receiver.js';
 import { messageText, messageTitle } from './message-text.js';

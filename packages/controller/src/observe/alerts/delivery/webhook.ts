@@ -1,8 +1,8 @@
 import { ShoalError } from '@shoal/common';
-import type { ReceiverSettings } from '../../../base/config/alert-settings.js';
 import type { ProxySettings } from '../../../base/config/proxy-settings.js';
 import { readSecretFile } from '../../../base/config/secret-file.js';
 import { postJson } from '../../../base/outgoing/post-json.js';
+import type { ReceiverSettings } from '../settings.js';
 import { messageText } from './message-text.js';
 import type { AlertMessage, Receiver } from './receiver.js';
 

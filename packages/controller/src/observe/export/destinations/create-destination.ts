@@ -1,5 +1,5 @@
 import type { LogLine } from '@shoal/common';
-import type { ExportSettings } from '../../../base/config/export-settings.js';
+import type { ExportSettings } from '../settings.js';
 import type { Point } from '../snapshot.js';
 import type { Destination, Origin } from './destination.js';
 import { elasticsearchLogs } from './elasticsearch.js';

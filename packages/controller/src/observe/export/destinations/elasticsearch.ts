@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 import { jsonObject, type LogLine } from '@shoal/common';
-import type { ExportSettings } from '../../../base/config/export-settings.js';
+import type { ExportSettings } from '../settings.js';
 import type { Destination, Origin, Outcome } from './destination.js';
 import { lineId, wellFormed } from './line-facts.js';
 import { type Answer, post } from './post.js';

@@ -9,7 +9,7 @@ import {
   type MetricData,
 } from '@opentelemetry/sdk-metrics';
 import { type LogLine, version } from '@shoal/common';
-import type { ExportSettings } from '../../../base/config/export-settings.js';
+import type { ExportSettings } from '../settings.js';
 import type { Buckets, Metric, Point } from '../snapshot.js';
 import type { Destination, Origin, Outcome } from './destination.js';
 import { lineId, severityOf } from './line-facts.js';

@@ -1,11 +1,11 @@
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 import type { NamedValue } from '@shoal/common';
-import type { ExportSettings } from '../../../base/config/export-settings.js';
 import { readSecretFile } from '../../../base/config/secret-file.js';
 import { readTlsFiles } from '../../../base/config/tls-files.js';
 import { basicLogin } from '../../../base/outgoing/basic-login.js';
 import { send } from '../../../base/outgoing/send.js';
+import type { ExportSettings } from '../settings.js';
 
 /** A request to a destination. */
 export interface Post {

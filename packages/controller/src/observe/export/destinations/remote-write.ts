@@ -1,6 +1,6 @@
 import protobuf from 'protobufjs/minimal.js';
 import { compress } from 'snappyjs';
-import type { ExportSettings } from '../../../base/config/export-settings.js';
+import type { ExportSettings } from '../settings.js';
 import type { Point } from '../snapshot.js';
 import type { Destination, Origin } from './destination.js';
 import { wellFormed } from './line-facts.js';

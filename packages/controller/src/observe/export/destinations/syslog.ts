@@ -1,7 +1,7 @@
 import type { LogLine } from '@shoal/common';
-import type { ExportSettings } from '../../../base/config/export-settings.js';
 import { formatSyslog } from '../../../base/syslog/format.js';
 import { sendToSyslog } from '../../../base/syslog/transport.js';
+import type { ExportSettings } from '../settings.js';
 import type { Destination } from './destination.js';
 import { severityOf } from './line-facts.js';
 

@@ -1,0 +1,46 @@
+import type { CertificateView } from '@shoal/common';
+import { renewsInTime } from '@shoal/common/renews-in-time';
+import { addSeries } from '../../base/metrics/metric-kinds.js';
+import type { CertificateDelivery } from '../../fleet/certificate-delivery/certificate-delivery.js';
+import { feature } from '../../records/feature/feature.js';
+import type { Acme } from '../acme/acme.js';
+import { Certificates, type CertificatesComponents } from './certificates.js';
+import { operations } from './operations.js';
+import { certificateProblems } from './problems.js';
+import { type CertificateScopes, scopedCertificates } from './scoped.js';
+
+export interface Needs extends Omit<CertificatesComponents, 'delivery' | 'acme'> {
+  readonly certificateDelivery: CertificateDelivery;
+  readonly acme: Acme;
+  readonly scopes: CertificateScopes;
+}
+
+export const certificates = feature({
+  name: 'certificates',
+  operations,
+  open(needs: Needs) {
+    const { acme, certificateDelivery, now } = needs;
+    const certificates = new Certificates({ ...needs, delivery: certificateDelivery });
+    return {
+      parts: { certificates, acme, certificateDelivery },
+      conditions: async () => certificateProblems(await certificates.list(), now()),
+      metrics(registry) {
+        const add = (
+          name: string,
+          help: string,
+          read: (view: CertificateView) => number | boolean | undefined,
+        ) =>
+          addSeries(registry, name, help, ['certificate'], async () =>
+            (await certificates.list()).map((view) => [{ certificate: view.name }, read(view)]),
+          );
+        add('shoal_certificate_expires_seconds', 'When a certificate expires.', ({ notAfter }) =>
+          notAfter === null ? undefined : notAfter / 1000,
+        );
+        add('shoal_certificate_renews', '1 while its automatic renewal is on schedule.', (view) =>
+          renewsInTime(view, now()),
+        );
+      },
+    };
+  },
+  scoped: (parts, reach) => scopedCertificates(parts, reach),
+});

@@ -1,0 +1,84 @@
+import { counts } from './changes/counts/feature.js';
+import { images } from './changes/images/feature.js';
+import { acme } from './edge/acme/feature.js';
+import { bans } from './edge/bans/feature.js';
+import { certificates } from './edge/certificates/feature.js';
+import { underAttack } from './edge/under-attack/feature.js';
+import { gossipKeys } from './fleet/gossip-keys/feature.js';
+import { signingKeys } from './fleet/key-rotation/feature.js';
+import { license } from './fleet/license/feature.js';
+import type { Given } from './given.js';
+import { alerts } from './observe/alerts/feature.js';
+import { exporting } from './observe/export/feature.js';
+import { access } from './people/access/feature.js';
+import { apiTokens } from './people/api-tokens/feature.js';
+import { cliLogin } from './people/cli-login/feature.js';
+import { secondFactor } from './people/second-factor/feature.js';
+import { sso } from './people/sso/feature.js';
+import { audit } from './records/audit/feature.js';
+import { blueprints } from './records/blueprints/feature.js';
+import { FeatureList } from './records/feature/feature-list.js';
+import type { AnyOperation } from './records/feature/rows.js';
+import { secrets } from './records/vault/feature.js';
+import { backups } from './recovery/backup/feature.js';
+import { recovery } from './recovery/feature.js';
+import { controllerChanges } from './recovery/moving/feature.js';
+import type { OperationParts } from './serve/operations/parts.js';
+import { coreRows, createTable } from './serve/operations/table.js';
+import { additions } from './upkeep/additions/feature.js';
+import { adoptions } from './upkeep/adoption/feature.js';
+import { hostChecks } from './upkeep/host-check/feature.js';
+import { maintenance } from './upkeep/maintenance/feature.js';
+import { names } from './upkeep/names/feature.js';
+import { packages } from './upkeep/packages/feature.js';
+import { systemUpdates } from './upkeep/system-update/feature.js';
+import { upgrades } from './upkeep/upgrade/feature.js';
+
+/** All features. They open in this order for each term of a leader, and stop in reverse. */
+export const features = new FeatureList<Given>()
+  .add(audit)
+  .add(recovery)
+  .add(secrets)
+  .add(blueprints)
+  .add(license)
+  .add(gossipKeys)
+  .add(counts)
+  .add(maintenance)
+  .add(systemUpdates)
+  .add(backups)
+  .add(controllerChanges)
+  .add(packages)
+  .add(images)
+  .add(upgrades)
+  .add(access)
+  .add(sso)
+  .add(secondFactor)
+  .add(cliLogin)
+  .add(apiTokens)
+  .add(acme)
+  .add(certificates)
+  .add(signingKeys)
+  .add(underAttack)
+  .add(bans)
+  .add(additions)
+  .add(hostChecks)
+  .add(names)
+  .add(adoptions)
+  .add(exporting)
+  .add(alerts);
+
+type Types = NonNullable<typeof features.types>;
+
+/** Everything that a leader works with. */
+export type FeatureParts = Types['all'];
+/** The features' settings, as written and as read. */
+export type FeatureFile = Types['file'];
+export type FeatureConfig = Types['config'];
+/** What all operations work with. */
+export type TableParts = OperationParts & Types['used'];
+
+/** All operations of the controller. */
+export const operations: readonly AnyOperation<TableParts>[] = createTable<TableParts>(
+  { ...coreRows, ...features.operations },
+  (parts, reach) => features.scoped(parts, reach),
+);

@@ -1,0 +1,39 @@
+import { type KeyHolderView, type KeySetView, listed, plainText } from '@shoal/common';
+import type { Condition } from '../../records/feature/condition.js';
+
+/** How long a connected node may take for a new version, in ms. Restarts take turns. */
+const patienceMs = 120_000;
+
+/** Sets whose rotation waits for a node, or that a service refuses or doesn't serve. It quotes the first node. */
+export function signingKeyProblems(sets: readonly KeySetView[], now: number): Condition[] {
+  return sets.flatMap(({ name, holders, waitsFor, updatedAt }): Condition[] => {
+    const isLate = now - updatedAt >= patienceMs;
+    const troubled = holders.filter(({ node, state }) => {
+      if (state === 'offline') return waitsFor.includes(node);
+      if (state === 'pending') return isLate && waitsFor.includes(node);
+      return state === 'failed' || (state === 'differs' && isLate);
+    });
+    const [first] = troubled;
+    if (first === undefined) return [];
+    const nodes = [...new Set(troubled.map(({ node }) => node))];
+    const what = nodes.some((node) => waitsFor.includes(node))
+      ? `The rotation of signing key ${name} waits for`
+      : `Signing key ${name} isn't confirmed by`;
+    return [
+      {
+        code: 'signing-key-unconfirmed',
+        subject: { kind: 'signing-key', name },
+        text: `${what} ${listed(nodes, 3)}: ${reasonOf(first)}`,
+        nodes,
+        usedBy: troubled.map(({ node, service }) => ({ service, nodes: [node] })),
+      },
+    ];
+  });
+}
+
+function reasonOf({ node, service, state, problem }: KeyHolderView): string {
+  if (state === 'offline') return `${node} is offline (start its agent, or remove it: shoal node rm ${node})`;
+  const detail = plainText(problem, 300) || "it hasn't applied the new version";
+  const advice = state === 'failed' ? 'fix the cause; the agent retries' : 'check the service';
+  return `service ${service} on ${node} ${state === 'failed' ? 'refused' : "doesn't confirm"} the keys: ${detail} (${advice})`;
+}

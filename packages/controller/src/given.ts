@@ -1,0 +1,46 @@
+import type { BaseConfig } from './base/config/base-config.js';
+import type { Takeover } from './fleet/takeover/takeover.js';
+import type { Foundation } from './foundation.js';
+import type { LeaderBase } from './leader-base.js';
+import type { Balancing } from './observe/alerts/conditions/silent-logs.js';
+import type { RecentTraffic } from './observe/telemetry/storage.js';
+import type { Timeline } from './observe/timeline/timeline.js';
+import type { ConsoleAddress } from './people/access/console-address.js';
+import type { ConsoleCertificate } from './records/cluster/console-certificate.js';
+import type { Condition } from './records/feature/condition.js';
+import type { NodePlace, RevisionContent } from './records/manifests/manifests.js';
+import type { Dispatcher } from './serve/operations/dispatcher.js';
+import type { ControllerState } from './state.js';
+import type { PackageDirectories } from './upkeep/packages/catalog.js';
+
+/** What every feature can need, besides its settings and the parts of the features before it. */
+export interface Given
+  extends ControllerState,
+    Omit<LeaderBase, 'store'>,
+    Pick<Foundation, 'cluster' | 'roster' | 'history' | 'exports' | 'logger' | 'now'>,
+    ReturnType<Foundation['history']['lead']> {
+  readonly config: BaseConfig;
+  readonly proxy: BaseConfig['proxy'];
+  /** Undefined: the settings come from a caller in the same process. */
+  readonly configFile: string | undefined;
+  readonly readSettings: () => Promise<Record<string, unknown>>;
+  readonly packageDirectories: Partial<PackageDirectories> | undefined;
+  readonly consoleAddress: ConsoleAddress;
+  readonly consoleCertificate: ConsoleCertificate;
+  /** When this term began, ms since the epoch. */
+  readonly startedAt: number;
+  readonly timeline: Timeline;
+  readonly takeover: Takeover;
+  /** False while another controller manages the cluster, or may. */
+  readonly isLeading: () => boolean;
+  /** True while this controller must change nothing by itself: it doesn't lead, or is on hold. */
+  readonly isPaused: () => boolean;
+  /** What all features find wrong. Not while they open. */
+  readonly conditions: () => Promise<readonly Condition[]>;
+  /** Runs operations with their audit records. Not while features open. */
+  readonly operations: () => Dispatcher;
+  /** The active revision, and the newest unless it was rolled back. */
+  readonly revisionsInUse: () => Promise<readonly RevisionContent[]>;
+  readonly places: () => readonly NodePlace[];
+  readonly balancing: (traffic: readonly RecentTraffic[]) => Promise<Balancing | undefined>;
+}

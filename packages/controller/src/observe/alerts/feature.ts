@@ -1,0 +1,59 @@
+import type { AlertOperations } from '@shoal/common';
+import type { BaseConfig } from '../../base/config/base-config.js';
+import { addSeries } from '../../base/metrics/metric-kinds.js';
+import { feature } from '../../records/feature/feature.js';
+import type { Rows } from '../../records/feature/rows.js';
+import { Alerts, type AlertsComponents } from './alerts.js';
+import { createReceivers } from './delivery/create-receiver.js';
+import { type AlertSettings, alertsSection } from './settings.js';
+
+export interface Used {
+  readonly alerts: Pick<Alerts, 'test'>;
+}
+
+/** Alerts and their receivers. */
+const operations: Rows<AlertOperations, Used> = {
+  'alert.test': {
+    summary: 'Send a test message to all receivers of alerts',
+    role: 'admin',
+    http: { method: 'POST', path: '/alerts/test' },
+    audit: { input: () => ({}) },
+    run: async (_input, { parts }) => ({ receivers: await parts.alerts.test() }),
+  },
+};
+
+export interface Needs extends Omit<AlertsComponents, 'settings' | 'receivers' | 'console' | 'isMuted'> {
+  readonly config: BaseConfig & { readonly alerts: AlertSettings };
+  readonly consoleAddress: { readonly url: string };
+  readonly isLeading: () => boolean;
+}
+
+export const alerts = feature({
+  name: 'alerts',
+  settings: alertsSection,
+  operations,
+  open(needs: Needs) {
+    const { alerts: settings, proxy } = needs.config;
+    const alerts = new Alerts({
+      ...needs,
+      settings,
+      receivers: createReceivers(settings.receivers, needs.now, proxy),
+      console: () => settings.console?.replace(/\/+$/, '') ?? needs.consoleAddress.url,
+      // Alerts change nothing, so a controller on hold still sends them.
+      isMuted: () => !needs.isLeading(),
+      logger: needs.logger.child({ part: 'alerts' }),
+    });
+    return {
+      parts: { alerts },
+      running: alerts,
+      metrics(registry) {
+        const help = 'Active alerts by code, and by node, service or certificate.';
+        addSeries(registry, 'shoal_alerts', help, ['code', 'severity', 'kind', 'name'], () =>
+          alerts
+            .notices()
+            .map(({ code, severity, subject: { kind, name } }) => [{ code, severity, kind, name }, 1]),
+        );
+      },
+    };
+  },
+});

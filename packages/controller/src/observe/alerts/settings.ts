@@ -1,0 +1,215 @@
+import {
+  addressExpected,
+  addressPattern,
+  durationSchema,
+  type JsonSchema,
+  parseDuration,
+  ShoalError,
+} from '@shoal/common';
+import type { Section } from '../../base/config/base-config.js';
+
+interface Login {
+  readonly user: string;
+  readonly passwordFile: string;
+}
+
+/** Where alerts are sent. Secrets are in files, which are read for each message. */
+export type ReceiverSettings =
+  /** `urlFile`: contains the address, if that is secret. `tokenFile`: contains a bearer token. */
+  | { readonly kind: 'webhook'; readonly url: string; readonly tokenFile?: string }
+  | { readonly kind: 'webhook'; readonly urlFile: string; readonly tokenFile?: string }
+  | {
+      readonly kind: 'alertmanager';
+      readonly url: string;
+      readonly tokenFile?: string;
+      readonly login?: Login;
+    }
+  | {
+      readonly kind: 'email';
+      readonly to: string;
+      readonly from: string;
+      /** The mail server, host:port. */
+      readonly server: string;
+      /** The name with which Shoal greets it. */
+      readonly helo?: string;
+      readonly login?: Login;
+    };
+
+/** When something is an alert, and who is notified. */
+export interface AlertSettings {
+  /** An alert is sent once it has lasted this long. */
+  readonly afterMs: number;
+  /** An alert that is still active is sent again after this time. */
+  readonly repeatMs: number;
+  /** Largest acceptable share of failed requests, 0 to 1. */
+  readonly errorRate: number;
+  /** Fewer requests aren't judged. */
+  readonly minRequests: number;
+  /** Largest acceptable latency (p95), as a multiple of the usual one. */
+  readonly latencyFactor: number;
+  /** Lower latencies are always acceptable. */
+  readonly latencyFloorMs: number;
+  /** Largest acceptable share of a disk in use, 0 to 1. */
+  readonly diskUsed: number;
+  readonly memoryUsed: number;
+  /** Address of the console, for links in messages. Default: derived from `http`. */
+  readonly console?: string;
+  readonly receivers: readonly ReceiverSettings[];
+}
+
+interface ReceiverFile {
+  readonly webhook?: string;
+  readonly webhookFile?: string;
+  readonly alertmanager?: string;
+  readonly tokenFile?: string;
+  readonly email?: string;
+  readonly smtp?: string;
+  readonly from?: string;
+  readonly helo?: string;
+  readonly user?: string;
+  readonly passwordFile?: string;
+}
+
+/** `alerts` in `controller.yaml`. */
+export interface AlertsFile
+  extends Omit<AlertSettings, 'afterMs' | 'repeatMs' | 'latencyFloorMs' | 'receivers'> {
+  readonly after: string;
+  readonly repeat: string;
+  readonly latencyFloor: string;
+  readonly receivers: readonly ReceiverFile[];
+}
+
+const share = { type: 'number', exclusiveMinimum: 0, maximum: 1 };
+const path = { type: 'string', pattern: '^/', expected: 'an absolute path' };
+/** JSON Schema of an address for HTTP requests. */
+export const httpUrlSchema: JsonSchema = {
+  type: 'string',
+  pattern: '^https?://[^\\s/@?#]+([/?][^\\s#]*)?$',
+  expected: 'an address that starts with https:// or http:// and has no user or password',
+};
+const mailbox = {
+  type: 'string',
+  pattern: '^[^\\s@,;:<>()"\\\\]+@[^\\s@,;:<>()"\\\\]+$',
+  expected: 'one e-mail address',
+};
+
+const receiver = {
+  type: 'object',
+  additionalProperties: false,
+  properties: {
+    // Addresses of chats are secret, so errors don't show them.
+    webhook: { ...httpUrlSchema, writeOnly: true },
+    webhookFile: path,
+    alertmanager: httpUrlSchema,
+    tokenFile: path,
+    email: mailbox,
+    smtp: { type: 'string', pattern: addressPattern, expected: addressExpected },
+    from: mailbox,
+    helo: { type: 'string', pattern: '^[A-Za-z0-9.-]+$', expected: 'a host name' },
+    user: { type: 'string', minLength: 1 },
+    passwordFile: path,
+  },
+  expected: 'exactly one of webhook, webhookFile, alertmanager and email',
+  oneOf: ['webhook', 'webhookFile', 'alertmanager', 'email'].map((key) => ({ required: [key] })),
+  dependentRequired: {
+    email: ['smtp'],
+    smtp: ['email'],
+    from: ['email'],
+    helo: ['email'],
+    user: ['passwordFile'],
+    passwordFile: ['user'],
+  },
+};
+
+const alertsSchema: JsonSchema = {
+  type: 'object',
+  additionalProperties: false,
+  properties: {
+    after: durationSchema,
+    repeat: durationSchema,
+    errorRate: share,
+    minRequests: { type: 'integer', minimum: 1 },
+    latencyFactor: { type: 'number', exclusiveMinimum: 1 },
+    latencyFloor: durationSchema,
+    diskUsed: share,
+    memoryUsed: share,
+    console: httpUrlSchema,
+    receivers: { type: 'array', maxItems: 50, items: receiver },
+  },
+};
+
+/** Default values. */
+export const alertDefaults: AlertsFile = {
+  after: '30s',
+  repeat: '1h',
+  errorRate: 0.05,
+  minRequests: 20,
+  latencyFactor: 3,
+  latencyFloor: '250ms',
+  diskUsed: 0.9,
+  memoryUsed: 0.95,
+  receivers: [],
+};
+
+const shortestRepeatMs = 60_000;
+
+/**
+ * Converts the validated settings.
+ *
+ * @throws ShoalError `invalid_input`
+ */
+export function readAlertSettings(file: AlertsFile): AlertSettings {
+  const { after, repeat, latencyFloor, receivers, ...rest } = file;
+  const repeatMs = parseDuration(repeat);
+  if (repeatMs < shortestRepeatMs) {
+    const message = `alerts.repeat: expected at least 1m, found ${repeat}`;
+    throw new ShoalError('controller-setting-too-small', message);
+  }
+  if (file.console !== undefined) checkUrl('alerts.console', file.console);
+  return {
+    ...rest,
+    afterMs: parseDuration(after),
+    repeatMs,
+    latencyFloorMs: parseDuration(latencyFloor),
+    receivers: receivers.map((receiver, index) => receiverOf(receiver, `alerts.receivers[${index}]`)),
+  };
+}
+
+function receiverOf(file: ReceiverFile, where: string): ReceiverSettings {
+  const { webhook, webhookFile, alertmanager, tokenFile, email, smtp = '', from, user, passwordFile } = file;
+  const token = tokenFile === undefined ? {} : { tokenFile };
+  const login = user === undefined || passwordFile === undefined ? {} : { login: { user, passwordFile } };
+  if (user !== undefined && email === undefined && (alertmanager === undefined || tokenFile !== undefined))
+    throw new ShoalError(
+      'config-invalid',
+      `${where}.user: expected email, or alertmanager without tokenFile`,
+    );
+  if (webhookFile !== undefined) return { kind: 'webhook', urlFile: webhookFile, ...token };
+  if (webhook !== undefined) {
+    return { kind: 'webhook', url: checkUrl(`${where}.webhook`, webhook), ...token };
+  }
+  if (alertmanager !== undefined) {
+    return { kind: 'alertmanager', url: checkUrl(`${where}.alertmanager`, alertmanager), ...token, ...login };
+  }
+  return {
+    kind: 'email',
+    to: email ?? '',
+    from: from ?? email ?? '',
+    server: smtp,
+    ...login,
+    ...(file.helo && { helo: file.helo }),
+  };
+}
+
+/** The pattern accepts some addresses that can't exist, such as `https://a:99999`. */
+export function checkUrl(key: string, url: string): string {
+  if (URL.parse(url) !== null) return url;
+  throw new ShoalError('config-invalid', `${key}: the address is invalid`);
+}
+
+export const alertsSection: Section<{ readonly alerts: AlertsFile }, { readonly alerts: AlertSettings }> = {
+  schema: { alerts: alertsSchema },
+  defaults: { alerts: alertDefaults },
+  read: ({ alerts }) => ({ alerts: readAlertSettings(alerts) }),
+  shared: ({ alerts }) => ({ alerts }),
+};

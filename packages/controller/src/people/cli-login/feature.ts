@@ -1,0 +1,80 @@
+import type { CliLoginOperations, Logger } from '@shoal/common';
+import type { BaseConfig } from '../../base/config/base-config.js';
+import type { Roster } from '../../base/roster/roster.js';
+import { feature } from '../../records/feature/feature.js';
+import type { Rows } from '../../records/feature/rows.js';
+import { type AdminCredentialsComponents, AdminCredentialsKeeper } from './admin-credentials.js';
+import { CliLogins, type CliLoginsComponents } from './cli-logins.js';
+import { CommandAddresses } from './command-addresses.js';
+import { renewRegularly } from './renew-regularly.js';
+
+export interface Used {
+  readonly cliLogins: Pick<CliLogins, 'fingerprint' | 'get' | 'decide' | 'logOut'>;
+  readonly adminCredentials: Pick<AdminCredentialsKeeper, 'rotate'>;
+}
+
+/** Credentials of the `shoal` command. */
+const operations: Rows<CliLoginOperations, Used> = {
+  'account.cli-login.setup': {
+    summary: 'Show the fingerprint by which shoal login recognizes this cluster',
+    role: 'viewer',
+    http: { method: 'GET', path: '/account/cli-login' },
+    run: async (_input, { parts }) => ({ fingerprint: parts.cliLogins.fingerprint }),
+  },
+  'account.cli-login.get': {
+    summary: 'Show which computer asks to log in with this code',
+    role: 'viewer',
+    http: { method: 'POST', path: '/account/cli-login/find' },
+    run: ({ code }, { parts, actor }) => parts.cliLogins.get(code, actor),
+  },
+  'account.cli-login.approve': {
+    summary: 'Let the command that shows this code log in as you',
+    role: 'viewer',
+    http: { method: 'POST', path: '/account/cli-login/approve' },
+    audit: { input: () => ({}) },
+    run: ({ code }, { parts, actor }) => parts.cliLogins.decide(code, 'approved', actor),
+  },
+  'account.cli-login.deny': {
+    summary: 'Deny the login with this code',
+    role: 'viewer',
+    http: { method: 'POST', path: '/account/cli-login/deny' },
+    audit: { input: () => ({}) },
+    run: ({ code }, { parts, actor }) => parts.cliLogins.decide(code, 'denied', actor),
+  },
+  'account.logout': {
+    summary: 'End the session that sends this request',
+    role: 'viewer',
+    http: { method: 'POST', path: '/account/logout' },
+    audit: { input: () => ({}) },
+    run: async (_input, { parts, actor }) => {
+      await parts.cliLogins.logOut(actor);
+      return { name: actor.name };
+    },
+  },
+  'controller.rotate-credentials': {
+    summary: "Revoke all copies of admin-credentials.json, and write a new one on the controller's host",
+    role: 'admin',
+    http: { method: 'POST', path: '/controller/rotate-credentials' },
+    audit: { input: () => ({}) },
+    run: async (_input, { parts }) => ({ file: await parts.adminCredentials.rotate() }),
+  },
+};
+
+export type Needs = Omit<CliLoginsComponents & AdminCredentialsComponents, 'commandAddresses'> & {
+  readonly config: BaseConfig;
+  readonly roster?: Roster | undefined;
+  readonly logger: Logger;
+};
+
+export const cliLogin = feature({
+  name: 'credentials of the command',
+  operations,
+  open(needs: Needs) {
+    const commandAddresses = new CommandAddresses(needs.config.grpc, needs.roster);
+    const adminCredentials = new AdminCredentialsKeeper({ ...needs, commandAddresses });
+    return {
+      parts: { commandAddresses, adminCredentials, cliLogins: new CliLogins({ ...needs, commandAddresses }) },
+      serving: renewRegularly(adminCredentials, needs.roster, needs.logger),
+    };
+  },
+});

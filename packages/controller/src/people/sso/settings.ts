@@ -1,0 +1,152 @@
+import {
+  durationSchema,
+  type JsonSchema,
+  parseDuration,
+  type Role,
+  type Scope,
+  ShoalError,
+} from '@shoal/common';
+import type { Section } from '../../base/config/base-config.js';
+
+/** Gives a role to everyone whose role claim contains `value`. */
+export interface RoleRule extends Scope {
+  readonly value: string;
+  readonly role: Role;
+}
+
+/** How people log in with an OpenID Connect provider. See docs/single-sign-on.md. */
+export interface SsoSettings {
+  /** The provider's name on the login page. */
+  readonly name: string;
+  readonly issuer: string;
+  /** Undefined: the controller registers itself at the provider. */
+  readonly clientId?: string;
+  readonly clientSecretFile?: string;
+  readonly clientAuth: 'basic' | 'post';
+  readonly registrationTokenFile?: string;
+  readonly caFile?: string;
+  readonly scopes: readonly string[];
+  /** Added to the address of the login page. */
+  readonly loginParameters?: Readonly<Record<string, string | number | boolean>>;
+  readonly nameClaim: string;
+  readonly roleClaim: string;
+  readonly roles: readonly RoleRule[];
+  /** Undefined: people without a matching rule are kept out. */
+  readonly defaultRole?: Role;
+  /** How long a login lasts while the provider doesn't confirm it. */
+  readonly gracePeriodMs: number;
+  /** The pause between two checks of the sessions. Absent by default, so that its digest equals that of earlier versions. */
+  readonly checkEveryMs?: number;
+}
+
+/** `sso` in `controller.yaml`. */
+export interface SsoFile extends Partial<Omit<SsoSettings, 'gracePeriodMs' | 'checkEveryMs'>> {
+  readonly issuer: string;
+  readonly register?: boolean;
+  readonly gracePeriod?: string;
+  readonly checkEvery?: string;
+}
+
+const text = { type: 'string', minLength: 1 };
+const path = { type: 'string', pattern: '^/', expected: 'an absolute path' };
+const role = { enum: ['viewer', 'operator', 'admin'] };
+const names = { type: 'array', items: text, minItems: 1, maxItems: 100 };
+
+const ssoSchema: JsonSchema = {
+  type: 'object',
+  additionalProperties: false,
+  required: ['issuer'],
+  properties: {
+    name: { ...text, maxLength: 40 },
+    issuer: {
+      type: 'string',
+      pattern: '^(https://[^/@?# ]+|http://(localhost|127(\\.[0-9]+){3}|\\[::1\\])(:[0-9]+)?)(/[^?# ]*)?$',
+      expected: 'an https address, such as https://id.example.com/realms/staff',
+    },
+    clientId: text,
+    clientSecretFile: path,
+    clientAuth: { enum: ['basic', 'post'] },
+    register: { type: 'boolean' },
+    registrationTokenFile: path,
+    caFile: path,
+    scopes: { type: 'array', items: text },
+    loginParameters: { type: 'object', additionalProperties: { type: ['string', 'number', 'boolean'] } },
+    nameClaim: text,
+    roleClaim: text,
+    roles: {
+      type: 'array',
+      items: {
+        type: 'object',
+        additionalProperties: false,
+        required: ['value', 'role'],
+        properties: { value: text, role, sites: names, services: names },
+      },
+    },
+    defaultRole: role,
+    gracePeriod: durationSchema,
+    checkEvery: durationSchema,
+  },
+};
+
+/** The login's security, or the way back to Shoal, depends on these. */
+const ownParameters = /^(client_id|redirect_uri|scope|state|nonce|response_(type|mode)|code_challenge.*)$/;
+
+function mistakeIn(file: SsoFile): string | undefined {
+  const { issuer, register, clientId, clientSecretFile, roles = [] } = file;
+  if (URL.parse(issuer) === null || issuer.includes('/.well-known/')) {
+    return `sso.issuer: expected a valid address without /.well-known/, found ${issuer}`;
+  }
+  if (register && (clientId ?? clientSecretFile) !== undefined) {
+    return 'sso: expected either register, or clientId and clientSecretFile, found both';
+  }
+  if (!register && clientId === undefined) return 'sso: expected clientId, or register: true';
+  if (!register && file.registrationTokenFile !== undefined) {
+    return 'sso.registrationTokenFile: it is only used with register: true';
+  }
+  if (roles.length === 0 && file.defaultRole === undefined) {
+    return 'sso: expected roles or defaultRole; without them, nobody can log in';
+  }
+  const own = Object.keys(file.loginParameters ?? {}).find((name) => ownParameters.test(name));
+  if (own !== undefined) return `sso.loginParameters: Shoal sets ${own} itself; remove it`;
+  const scoped = roles.find((rule) => rule.role === 'admin' && (rule.sites ?? rule.services) !== undefined);
+  return scoped && `sso.roles: "${scoped.value}" gives the role admin, which can't have sites or services`;
+}
+
+/** @throws ShoalError `invalid_input` for settings that contradict each other, or let nobody in */
+export function readSsoSettings(file: SsoFile): SsoSettings {
+  const mistake = mistakeIn(file);
+  if (mistake !== undefined) throw new ShoalError('config-invalid', mistake);
+  const { gracePeriod = '1h', checkEvery, register: _, ...given } = file;
+  const gracePeriodMs = parseDuration(gracePeriod);
+  if (gracePeriodMs < 30_000) {
+    const message = `sso.gracePeriod: expected at least 30s, found ${gracePeriod}`;
+    throw new ShoalError('controller-setting-too-small', message);
+  }
+  return {
+    name: 'single sign-on',
+    clientAuth: 'basic',
+    scopes: ['profile', 'email'],
+    nameClaim: 'preferred_username',
+    roleClaim: 'groups',
+    roles: [],
+    ...given,
+    gracePeriodMs,
+    ...(checkEvery && { checkEveryMs: readCheckEvery(checkEvery, gracePeriod) }),
+  };
+}
+
+function readCheckEvery(checkEvery: string, gracePeriod: string): number {
+  const ms = parseDuration(checkEvery);
+  const expected =
+    (ms < 10_000 && 'at least 10s') ||
+    (ms > 86_400_000 && 'at most 1d') ||
+    (ms >= parseDuration(gracePeriod) && `less than gracePeriod (${gracePeriod})`);
+  if (!expected) return ms;
+  throw new ShoalError('config-invalid', `sso.checkEvery: expected ${expected}, found ${checkEvery}`);
+}
+
+export const ssoSection: Section<{ readonly sso?: SsoFile }, { readonly sso?: SsoSettings }> = {
+  schema: { sso: ssoSchema },
+  read: ({ sso }) => (sso ? { sso: readSsoSettings(sso) } : {}),
+  shared: ({ sso }) => ({ sso }),
+};

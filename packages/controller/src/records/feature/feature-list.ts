@@ -1,0 +1,94 @@
+import type { NodeView, Notice, Parts } from '@shoal/common';
+import type { Registry } from 'prom-client';
+import type { Reach } from '../../base/callers/reach.js';
+import type { Section } from '../../base/config/base-config.js';
+import type { Condition } from './condition.js';
+import type { Feature, Opened } from './feature.js';
+import type { Rows } from './rows.js';
+
+/** A feature whose types the list has checked. */
+type Listed = Feature<object, object, object, object, object, object>;
+
+/** The features of one term, taken together. */
+export interface OpenFeatures<All> {
+  /** What they were given, and what they built. */
+  readonly parts: All;
+  notices(nodes: readonly NodeView[], isScoped: boolean): Promise<Notice[]>;
+  conditions(): Promise<Condition[]>;
+  addMetrics(registry: Registry): void;
+  /** Call it once both ports serve. */
+  serve(): Promise<void>;
+}
+
+/** Features in their order. The types are those of `Feature`, added up; `All` also has what is `Given`. */
+export class FeatureList<
+  Given extends object,
+  All = Given,
+  Used = unknown,
+  Group = unknown,
+  File = unknown,
+  Config = unknown,
+> {
+  /** Only for `typeof`. */
+  declare readonly types?: { all: All; used: Used; file: File; config: Config };
+  readonly #features: readonly Listed[];
+
+  constructor(features: readonly Listed[] = []) {
+    this.#features = features;
+  }
+
+  /**
+   * The list with one more feature. It compiles only if all that the feature needs is given, or built before it.
+   * @throws Error if one of its rows claims to respect scopes, but it has no scoped view
+   */
+  add<P, U, G, F, C>(
+    feature: Feature<All & { readonly config: NoInfer<C> }, P, U, G, F, C>,
+  ): FeatureList<Given, All & P & { readonly config: C }, Used & U, Group & G, File & F, Config & C> {
+    const rows = Object.entries<{ readonly scope?: string }>(feature.operations ?? {});
+    const [name] = rows.find(([, { scope = 'open' }]) => scope !== 'open') ?? [];
+    if (name !== undefined && feature.scoped === undefined)
+      throw new Error(
+        `${name} accepts callers with a scope, but the feature ${feature.name} has no scoped view`,
+      );
+    return new FeatureList([...this.#features, feature as unknown as Listed]);
+  }
+
+  get settings(): readonly Section<File, Config>[] {
+    return this.#features.flatMap(({ settings }) => settings ?? []) as unknown as Section<File, Config>[];
+  }
+
+  get operations(): Rows<Group, Used> {
+    return Object.assign({}, ...this.#features.map(({ operations }) => operations));
+  }
+
+  /** What replaces their parts for a caller with a scope. */
+  scoped(parts: Used, reach: Reach): Partial<Used> {
+    return Object.assign({}, ...this.#features.map(({ scoped }) => scoped?.(parts as object, reach)));
+  }
+
+  /** Opens and starts them in order. They end with `stops`. */
+  async open(given: Given & { readonly config: Config }, stops: Parts): Promise<OpenFeatures<All>> {
+    let parts: object = given;
+    const all: (Opened<object> & { readonly name: string })[] = [];
+    for (const { name, open } of this.#features) {
+      const opened = await open(parts);
+      parts = { ...parts, ...opened.parts };
+      all.push({ ...opened, name });
+      if (opened.running !== undefined) await stops.start(name, opened.running);
+    }
+    const gather = async <T>(
+      read: (one: Opened<object>) => readonly T[] | Promise<readonly T[]> | undefined,
+    ) => (await Promise.all(all.map(read))).flatMap((found) => found ?? []);
+    return {
+      parts: parts as All,
+      notices: (nodes, isScoped) => gather((one) => (isScoped ? one.scopedNotices : one.notices)?.(nodes)),
+      conditions: () => gather(({ conditions }) => conditions?.()),
+      addMetrics(registry) {
+        for (const { metrics } of all) metrics?.(registry);
+      },
+      async serve() {
+        for (const { name, serving } of all) if (serving !== undefined) await stops.start(name, serving);
+      },
+    };
+  }
+}

@@ -1,0 +1,49 @@
+import type { NodeView, Notice, Part } from '@shoal/common';
+import type { Registry } from 'prom-client';
+import type { Reach } from '../../base/callers/reach.js';
+import type { Section } from '../../base/config/base-config.js';
+import type { Condition } from './condition.js';
+import type { Rows } from './rows.js';
+
+type Notices = readonly Notice[] | Promise<readonly Notice[]>;
+
+/** What a feature offers during one term of a leader. */
+export interface Opened<Parts> {
+  /** For its operations, and for the features after it. */
+  readonly parts: Parts;
+  /** Started before the next feature opens, and stopped in reverse order. */
+  readonly running?: Part;
+  /** Started once both ports serve, and stopped before they close. */
+  readonly serving?: Part | undefined;
+  /** What needs attention, for callers without a scope. `nodes`: those that the caller sees. */
+  readonly notices?: (nodes: readonly NodeView[]) => Notices;
+  /** The same for callers with a scope. Default: none. */
+  readonly scopedNotices?: (nodes: readonly NodeView[]) => Notices;
+  /** What is wrong now. Alerts are made from it every two seconds. */
+  readonly conditions?: () => readonly Condition[] | Promise<readonly Condition[]>;
+  readonly metrics?: (registry: Registry) => void;
+}
+
+/**
+ * Everything about one feature. `features.ts` lists them.
+ * - `Needs`: what it takes from the controller and from earlier features
+ * - `Parts`: what it builds, and `Used`: as much of that as its operations get
+ * - `Group`: its operations in `@shoal/common`
+ * - `File` and `Config`: its settings as written, and as read
+ */
+export interface Feature<Needs, Parts, Used, Group, File, Config> {
+  /** For logs. */
+  readonly name: string;
+  readonly settings?: Section<File, Config>;
+  readonly operations?: Rows<Group, Used>;
+  /** What its operations get instead for a caller with a scope. Required if a row limits itself to the scope. */
+  readonly scoped?: (parts: NoInfer<Needs & Parts>, reach: Reach) => NoInfer<Used>;
+  readonly open: (needs: Needs) => Opened<Parts> | Promise<Opened<Parts>>;
+}
+
+/** Declares a feature. It only serves to infer the types. */
+export function feature<Needs, Parts extends Used, Used, Group, File, Config>(
+  declared: Feature<Needs, Parts, Used, Group, File, Config>,
+): Feature<Needs, Parts, Used, Group, File, Config> {
+  return declared;
+}

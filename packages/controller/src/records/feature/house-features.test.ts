@@ -1,0 +1,114 @@
+import { type AlertOperations, createLogger, createNotice, Parts } from '@shoal/common';
+import { Registry } from 'prom-client';
+import t from 'tap';
+import { Reach } from '../../base/callers/reach.js';
+import { joinSections } from '../../base/config/config-reader.js';
+import { addGauge } from '../../base/metrics/metric-kinds.js';
+import { feature } from './feature.js';
+import { FeatureList } from './feature-list.js';
+import type { Rows } from './rows.js';
+
+const logger = createLogger({ name: 'test', level: 'silent' });
+const notice = (code: string) =>
+  createNotice({ code, subject: { kind: 'controller', name: '' }, text: code });
+
+interface Given {
+  readonly log: string[];
+}
+
+const logged = (log: string[], name: string) => ({
+  start: () => void log.push(`start ${name}`),
+  stop: () => void log.push(`stop ${name}`),
+});
+
+const kettle = feature({
+  name: 'kettle',
+  settings: {
+    schema: { kettle: { type: 'string' } },
+    defaults: { kettle: '80' },
+    read: (file: { kettle: string }) => ({ degrees: Number(file.kettle) }),
+    shared: ({ degrees }: { degrees: number }) => ({ kettle: degrees }),
+  },
+  open: ({ log, config }: Given & { config: { degrees: number } }) => ({
+    parts: { water: config.degrees },
+    running: logged(log, 'kettle'),
+    serving: logged(log, 'whistle'),
+    notices: () => [notice('hot')],
+    metrics: (registry) => addGauge(registry, 'degrees', 'Heat.', () => config.degrees),
+  }),
+});
+
+const tea = feature({
+  name: 'tea',
+  open: ({ log, water }: Given & { water: number }) => ({
+    parts: { tea: `at ${water}` },
+    running: logged(log, 'tea'),
+    notices: async () => [notice('ready'), notice('private')],
+    scopedNotices: () => [notice('ready')],
+  }),
+});
+
+const list = new FeatureList<Given>().add(kettle).add(tea);
+
+async function open(flags = {}) {
+  const [log, stops] = [[] as string[], new Parts(logger)];
+  const config = await joinSections(list.settings).read({ config: {}, flags });
+  return { log, stops, opened: await list.open({ log, config }, stops) };
+}
+
+t.test('features open in order with their settings and the earlier parts, and stop in reverse', async (t) => {
+  const { log, stops, opened } = await open({ kettle: '95' });
+  t.equal(opened.parts.tea, 'at 95');
+  t.strictSame(log, ['start kettle', 'start tea']);
+  await opened.serve();
+  await stops.stop();
+  t.strictSame(log.slice(2), ['start whistle', 'stop whistle', 'stop tea', 'stop kettle']);
+});
+
+t.test("a feature that needs a later one doesn't compile, and would lack its part", async (t) => {
+  // @ts-expect-error: nothing before it builds `water`
+  const wrong = new FeatureList<Given>().add(tea);
+  t.has((await wrong.open({ log: [], config: {} }, new Parts(logger))).parts, { tea: 'at undefined' });
+});
+
+t.test('a caller with a scope gets only the notices that are meant for it', async (t) => {
+  const { opened } = await open();
+  const codes = async (isScoped: boolean) => (await opened.notices([], isScoped)).map(({ code }) => code);
+  t.strictSame(await codes(false), ['hot', 'ready', 'private']);
+  t.strictSame(await codes(true), ['ready']);
+});
+
+t.test("a feature's defaults, metrics and shared settings join the controller's", async (t) => {
+  const registry = new Registry();
+  (await open()).opened.addMetrics(registry);
+  t.match(await registry.metrics(), /^degrees 80$/m);
+  const { read, digests } = joinSections(list.settings);
+  const [usual, hotter] = [
+    digests(await read({ config: {} })),
+    digests(await read({ config: { kettle: '95' } })),
+  ];
+  t.strictSame(
+    Object.keys(usual).filter((key) => usual[key] !== hotter[key]),
+    ['kettle'],
+  );
+  await t.rejects(read({ config: { ketle: '95' } }), { message: /ketle/ });
+});
+
+t.test('a row can only respect scopes if its feature has a scoped view', async (t) => {
+  const operations: Rows<AlertOperations, { who: string }> = {
+    'alert.test': {
+      summary: '',
+      role: 'viewer',
+      scope: 'filtered',
+      http: { method: 'GET', path: '/' },
+      run: async () => ({ receivers: [] }),
+    },
+  };
+  const open = feature({ name: 'leaky', operations, open: () => ({ parts: { who: 'everyone' } }) });
+  t.throws(() => new FeatureList().add(open), { message: /alert.test .* leaky has no scoped view/ });
+  const limited = new FeatureList().add(
+    feature({ ...open, scoped: (_, { caller }) => ({ who: caller.name }) }),
+  );
+  const reach = new Reach({ name: 'wim' }, { siteOf: () => undefined, runs: () => false });
+  t.strictSame(limited.scoped({ who: 'everyone' }, reach), { who: 'wim' });
+});

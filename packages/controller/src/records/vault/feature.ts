@@ -1,0 +1,88 @@
+import type { SecretOperations } from '@shoal/common';
+import { createNotice, type Notice, type SecretView } from '@shoal/common';
+import type { Caller } from '../../base/callers/outside-scope.js';
+import { feature } from '../feature/feature.js';
+import type { Rows } from '../feature/rows.js';
+import type { SecretHistory } from './secret-history.js';
+import { Secrets, type SecretsComponents } from './secrets.js';
+import type { Vault } from './vault.js';
+
+export interface Used {
+  readonly secrets: Pick<Secrets, 'set' | 'list' | 'remove'>;
+}
+
+/**
+ * Secrets, without their values. Operators may set them: they can apply a spec, and a spec can write any
+ * secret to a place where they can read it.
+ */
+const operations: Rows<SecretOperations, Used> = {
+  'secret.set': {
+    summary: 'Set or change the value of a secret',
+    role: 'operator',
+    scope: 'checked',
+    http: { method: 'POST', path: '/secrets/:name' },
+    audit: { input: ({ name }) => ({ name }) },
+    run: ({ name, value }, { parts, actor }) => parts.secrets.set(name, value, actor),
+  },
+  'secret.list': {
+    summary: 'List secrets and the services that use them, without values',
+    role: 'viewer',
+    scope: 'filtered',
+    http: { method: 'GET', path: '/secrets' },
+    run: async (_input, { parts }) => ({ secrets: await parts.secrets.list() }),
+  },
+  'secret.remove': {
+    summary: 'Remove a secret with all its values',
+    role: 'operator',
+    scope: 'checked',
+    http: { method: 'POST', path: '/secrets/:name/remove' },
+    audit: { input: ({ name, force = false }) => ({ name, force }) },
+    run: async ({ name, force = false }, { parts, actor }) => ({
+      name,
+      revisions: await parts.secrets.remove(name, force, actor),
+    }),
+  },
+};
+
+function lockedNotices({ problem }: Vault): Notice[] {
+  if (problem === undefined) return [];
+  const text = `Secrets can't be decrypted: ${problem.message}`;
+  return [
+    createNotice({
+      code: 'secrets-locked',
+      severity: 'critical',
+      subject: { kind: 'controller', name: '' },
+      text,
+    }),
+  ];
+}
+
+export interface Needs extends Omit<SecretsComponents, 'history'> {
+  readonly secretHistory: SecretHistory;
+  readonly vault: Vault;
+  readonly scopes: {
+    checkSecret(name: string, caller: Caller): Promise<void>;
+    usableSecrets(all: readonly SecretView[], caller: Caller): Promise<readonly SecretView[]>;
+  };
+}
+
+export const secrets = feature({
+  name: 'secrets',
+  operations,
+  open(needs: Needs) {
+    const notices = () => lockedNotices(needs.vault);
+    return {
+      parts: { secrets: new Secrets({ ...needs, history: needs.secretHistory }) },
+      notices,
+      scopedNotices: notices,
+    };
+  },
+  scoped: ({ secrets, scopes }, { caller }) => ({
+    secrets: {
+      list: async () => scopes.usableSecrets(await secrets.list(), caller),
+      set: (name, value, actor) => secrets.set(name, value, actor, () => scopes.checkSecret(name, caller)),
+      remove: (name, force, actor) =>
+        secrets.remove(name, force, actor, () => scopes.checkSecret(name, caller)),
+    },
+  }),
+});

@@ -1,0 +1,84 @@
+import { durationSchema, type JsonSchema, parseDuration, ShoalError } from '@shoal/common';
+import type { BaseConfig, Section } from '../../base/config/base-config.js';
+
+/** A bucket of S3-compatible storage. */
+export interface S3Settings {
+  /** The bucket's address, with its name in the host or as the path. */
+  readonly url: string;
+  /** Default: us-east-1. */
+  readonly region?: string;
+  /** A folder in the bucket. */
+  readonly prefix?: string;
+  readonly accessKeyId: string;
+  readonly secretKeyFile: string;
+}
+
+/** `backup` in `controller.yaml`. */
+export interface BackupFile {
+  readonly folder?: string;
+  readonly s3?: S3Settings;
+  readonly every: string;
+  readonly keep: number;
+}
+
+/** Backups are scheduled if `folder` or `s3` is set. */
+export interface BackupSettings extends Omit<BackupFile, 'every'> {
+  readonly everyMs: number;
+}
+
+const path = { type: 'string', pattern: '^/', expected: 'an absolute path' };
+const word = { type: 'string', pattern: '^[!-~]+$', expected: 'ASCII text without spaces' };
+
+const backupSchema: JsonSchema = {
+  type: 'object',
+  additionalProperties: false,
+  properties: {
+    folder: path,
+    s3: {
+      type: 'object',
+      additionalProperties: false,
+      required: ['url', 'accessKeyId', 'secretKeyFile'],
+      properties: {
+        url: {
+          type: 'string',
+          pattern: '^https?://[^/@?# ]+(/[^/?# ]+)?/?$',
+          expected: "a bucket's address, such as https://s3.example.com/BUCKET",
+        },
+        region: word,
+        prefix: { type: 'string' },
+        accessKeyId: word,
+        secretKeyFile: path,
+      },
+    },
+    every: durationSchema,
+    keep: { type: 'integer', minimum: 1, maximum: 10_000 },
+  },
+};
+
+/** Default values. */
+export const backupDefaults: BackupFile = { every: '24h', keep: 14 };
+
+/** @throws ShoalError `invalid_input` for two destinations, or an interval below a minute */
+export function readBackupSettings({ every, ...rest }: BackupFile): BackupSettings {
+  if (rest.folder !== undefined && rest.s3 !== undefined) {
+    throw new ShoalError('config-invalid', 'backup: expected either folder or s3, found both');
+  }
+  const everyMs = parseDuration(every);
+  if (everyMs < 60_000) {
+    throw new ShoalError(
+      'controller-setting-too-small',
+      `backup.every: expected at least 1m, found ${every}`,
+    );
+  }
+  return { ...rest, everyMs };
+}
+
+/** What backups take from the configuration. */
+export type BackupConfig = BaseConfig & { readonly backup: BackupSettings };
+
+export const backupSection: Section<{ readonly backup: BackupFile }, { readonly backup: BackupSettings }> = {
+  schema: { backup: backupSchema },
+  defaults: { backup: backupDefaults },
+  read: ({ backup }) => ({ backup: readBackupSettings(backup) }),
+  shared: ({ backup }) => ({ 'backup.every': backup.everyMs }),
+};

@@ -1,0 +1,41 @@
+import type { RecoveryOperations } from '@shoal/common';
+import { feature } from '../records/feature/feature.js';
+import type { Rows } from '../records/feature/rows.js';
+import { Recovery, type RecoveryComponents } from './recovery.js';
+
+export interface Used {
+  readonly recovery: Pick<Recovery, 'view' | 'decide'>;
+}
+
+/** The decision after a restore. */
+const operations: Rows<RecoveryOperations, Used> = {
+  'recovery.get': {
+    summary: 'Show which nodes are ahead of the controller, and what its data lacks',
+    role: 'operator',
+    http: { method: 'GET', path: '/recovery' },
+    run: (_input, { parts }) => parts.recovery.view(),
+  },
+  'recovery.adopt': {
+    summary: 'Adopt the newer state from the nodes',
+    role: 'admin',
+    http: { method: 'POST', path: '/recovery/adopt' },
+    audit: { input: () => ({}) },
+    run: (_input, { parts, actor }) => parts.recovery.decide('adopt', actor),
+  },
+  'recovery.apply': {
+    summary: 'Roll out the restored spec to the nodes that are ahead',
+    role: 'admin',
+    http: { method: 'POST', path: '/recovery/apply' },
+    audit: { input: (input) => input },
+    run: ({ paused }, { parts, actor }) => parts.recovery.decide(paused ? 'apply-paused' : 'apply', actor),
+  },
+};
+
+export const recovery = feature({
+  name: 'recovery',
+  operations,
+  async open(needs: RecoveryComponents) {
+    const recovery = await Recovery.open(needs);
+    return { parts: { recovery }, running: recovery };
+  },
+});

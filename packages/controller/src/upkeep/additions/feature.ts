@@ -1,0 +1,78 @@
+import type { AdditionOperations } from '@shoal/common';
+import { feature } from '../../records/feature/feature.js';
+import type { Rows } from '../../records/feature/rows.js';
+import { Additions, type AdditionsComponents } from './additions.js';
+import { type Operations, sshTools } from './ssh-tools.js';
+import { readHostList, withoutPassword } from './targets.js';
+
+export interface Used {
+  readonly additions: Omit<Additions, 'start' | 'stop'>;
+}
+
+/** Only for admins: they make the controller connect to any address, and admit new nodes. */
+const operations: Rows<AdditionOperations, Used> = {
+  'addition.read-list': {
+    summary: 'Read a list of hosts, without contacting them',
+    role: 'admin',
+    http: { method: 'POST', path: '/additions/read-list' },
+    run: ({ content, file }) => readHostList(Buffer.from(content, 'base64'), file),
+  },
+  'addition.create': {
+    summary: 'Start adding hosts over SSH, with a new key pair',
+    role: 'admin',
+    http: { method: 'POST', path: '/additions' },
+    audit: { input: ({ hosts }) => ({ hosts: hosts.map(withoutPassword) }) },
+    run: ({ hosts }, { parts, actor }) => parts.additions.create(hosts, actor),
+  },
+  'addition.list': {
+    summary: 'List additions of hosts, newest first',
+    role: 'admin',
+    http: { method: 'GET', path: '/additions' },
+    run: async (_input, { parts }) => ({ additions: parts.additions.list() }),
+  },
+  'addition.get': {
+    summary: 'Show an addition with the state of each host',
+    role: 'admin',
+    http: { method: 'GET', path: '/additions/:id' },
+    run: async ({ id }, { parts }) => parts.additions.get(id),
+  },
+  'addition.output': {
+    summary: "Show the steps and output of a host's installation",
+    role: 'admin',
+    http: { method: 'GET', path: '/additions/:id/output' },
+    run: async ({ id, name }, { parts }) => ({ lines: await parts.additions.output(id, name) }),
+  },
+  'addition.check': {
+    summary: 'Confirm host keys, and check the hosts of an addition',
+    role: 'admin',
+    http: { method: 'POST', path: '/additions/:id/check' },
+    audit: { input: ({ id, confirm = [] }) => ({ id, confirm }) },
+    run: (input, { parts, actor }) => parts.additions.check(input, actor),
+  },
+  'addition.install': {
+    summary: 'Install the agent on the hosts that passed the check',
+    role: 'admin',
+    http: { method: 'POST', path: '/additions/:id/install' },
+    audit: { input: ({ id }) => ({ id }) },
+    run: (input, { parts, actor }) => parts.additions.install(input, actor),
+  },
+  'addition.cancel': {
+    summary: 'Stop an addition, and delete its key',
+    role: 'admin',
+    http: { method: 'POST', path: '/additions/:id/cancel' },
+    audit: { input: ({ id }) => ({ id }) },
+    run: ({ id }, { parts }) => parts.additions.cancel(id),
+  },
+};
+
+export const additions = feature({
+  name: 'additions',
+  operations,
+  async open(needs: Omit<AdditionsComponents, 'createTools'> & { readonly operations: () => Operations }) {
+    const additions = await Additions.open({
+      ...needs,
+      createTools: (access) => sshTools(access, needs.operations()),
+    });
+    return { parts: { additions }, serving: additions };
+  },
+});

@@ -1,0 +1,52 @@
+import type { UpgradeOperations } from '@shoal/common';
+import { type NodeView, packageKeysFile, stagedDirectory, version } from '@shoal/common';
+import { feature } from '../../records/feature/feature.js';
+import type { Rows } from '../../records/feature/rows.js';
+import { controllerHost } from './controller-host.js';
+import { Upgrades, type UpgradesComponents } from './upgrades.js';
+
+export interface Used {
+  readonly upgrades: Pick<Upgrades, 'versions' | 'plan' | 'start'>;
+}
+
+/** Upgrades of Shoal itself. */
+const operations: Rows<UpgradeOperations, Used> = {
+  'upgrade.get': {
+    summary: 'Show the versions of Shoal in the cluster, and the newest upgrade',
+    role: 'viewer',
+    scope: 'open',
+    http: { method: 'GET', path: '/upgrade' },
+    run: (_input, { parts }) => parts.upgrades.versions(),
+  },
+  'upgrade.plan': {
+    summary: 'Show which hosts an upgrade would change',
+    role: 'viewer',
+    scope: 'open',
+    http: { method: 'GET', path: '/upgrade/plan' },
+    run: (_input, { parts }) => parts.upgrades.plan(),
+  },
+  'upgrade.start': {
+    summary: 'Upgrade the controller, then the agents, to the staged packages',
+    role: 'admin',
+    http: { method: 'POST', path: '/upgrade' },
+    audit: { input: (input) => input },
+    run: (input, { parts, actor }) => parts.upgrades.start(input, actor),
+  },
+};
+
+export const upgrades = feature({
+  name: 'upgrades',
+  operations,
+  async open(needs: Omit<UpgradesComponents, 'host' | 'directory' | 'keysFile' | 'version'>) {
+    const installed = {
+      host: controllerHost(),
+      directory: stagedDirectory,
+      keysFile: packageKeysFile,
+      version,
+    };
+    const upgrades = new Upgrades({ ...needs, ...installed });
+    await upgrades.open();
+    const notices = (nodes: readonly NodeView[]) => upgrades.notices(nodes);
+    return { parts: { upgrades }, running: { stop: () => upgrades.stop() }, notices, scopedNotices: notices };
+  },
+});
