@@ -1,5 +1,5 @@
-import { createHash } from 'node:crypto';
 import type { LicenseOperations, Logger } from '@shoal/common';
+import { sha256 } from '@shoal/common';
 import { feature } from '../../records/feature/feature.js';
 import type { Rows } from '../../records/feature/rows.js';
 import type { Nodes } from '../nodes/nodes.js';
@@ -30,7 +30,7 @@ const operations: Rows<LicenseOperations, Used> = {
     summary: 'Install a license',
     role: 'admin',
     http: { method: 'POST', path: '/license' },
-    audit: { input: ({ text }) => ({ sha256: sha256(text) }), writtenByPart: () => true },
+    audit: { input: ({ text }) => ({ sha256: sha256(text.trim()) }), writtenByPart: () => true },
     run: ({ text }, { parts, actor }) => parts.license.install(text, actor),
   },
   'license.remove': {
@@ -44,10 +44,6 @@ const operations: Rows<LicenseOperations, Used> = {
     run: ({ id }, { parts, actor }) => parts.license.remove(id, actor),
   },
 };
-
-function sha256(license: string): string {
-  return createHash('sha256').update(license.trim()).digest('hex');
-}
 
 /** How often due leases are renewed, ms. */
 const renewalMs = 5000;

@@ -1,14 +1,7 @@
-import { createHash } from 'node:crypto';
 import type { ChangeOperations } from '@shoal/common';
+import { sha256 } from '@shoal/common';
 import type { Rows } from '../../records/feature/rows.js';
 import type { OperationParts } from './parts.js';
-
-/**
- * A spec can be large and contain secrets. The audit log records its hash; the revision contains the text.
- */
-function specHash(text: string): string {
-  return createHash('sha256').update(text).digest('hex');
-}
 
 /** Specs and their revisions. */
 export const changeOperations: Rows<ChangeOperations, OperationParts> = {
@@ -34,7 +27,8 @@ export const changeOperations: Rows<ChangeOperations, OperationParts> = {
     scope: 'checked',
     http: { method: 'POST', path: '/spec/apply' },
     audit: {
-      input: ({ spec, ...others }) => ({ specHash: specHash(spec), ...others }),
+      // A spec can be large and contain secrets. The revision contains the text.
+      input: ({ spec, ...others }) => ({ specHash: sha256(spec), ...others }),
       writtenByPart: ({ changed }) => changed,
     },
     run: ({ file = 'cluster.yaml', reason = '', ...input }, { parts, actor }) =>

@@ -1,10 +1,9 @@
-import { join } from 'node:path';
-import { loadBlueprints, parseSpec } from '@shoal/common';
+import { builtinBlueprintsDir, loadBlueprints, parseSpec } from '@shoal/common';
 import t from 'tap';
 import { faultNotices } from '../../records/blueprints/known-faults.js';
 import { dataBackupNotices, dataBackups } from './data-backups.js';
 
-const blueprints = await loadBlueprints([join(import.meta.dirname, '../../../../../blueprints')]);
+const blueprints = await loadBlueprints([builtinBlueprintsDir()]);
 const contentOf = (services: object) => ({
   spec: parseSpec(JSON.stringify({ cluster: 'shoal', services }), 'cluster.yaml'),
   blueprints,
