@@ -1,4 +1,4 @@
-// The part of the gossip benchmarks that runs isolated; see gossip-isolation.ts.
+// The part of the gossip benchmarks that runs isolated; see isolation.ts.
 import { execFileSync } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { measureComparison } from './comparison.js';

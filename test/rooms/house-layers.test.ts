@@ -53,6 +53,9 @@ for (const house of houses) {
   t.test(`the rooms of ${house.folder} import only from those below them`, async (t) => {
     const sources = readSources(house);
     t.strictSame(violations(house, sources), []);
+    t.comment(
+      `${house.folder}: ${house.rooms.length} rooms, ${house.circles?.length ?? 0} circles, ${sources.size} files`,
+    );
     const [top, low] = [house.rooms[0], house.rooms.at(-1)];
     t.ok([...sources.keys()].some((path) => path.startsWith(`${low}/`)));
     const planted = new Map([...sources, [`${low}/planted.ts`, `import type { A } from '../${top}/a.js';`]]);

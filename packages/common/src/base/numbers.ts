@@ -1,6 +1,6 @@
 /*
  * The compiler treats these types as `number`. The schemas that are generated from them are more precise
- * (docs/decisions/0024-one-definition-per-operation.md).
+ * (docs/decisions/0004-one-table-of-operations.md).
  */
 
 /** Milliseconds since the epoch. @asType integer @minimum 0 */

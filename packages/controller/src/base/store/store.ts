@@ -55,7 +55,7 @@ export interface Change {
  * The controller's state: keys (paths like `nodes/web1`) with values, and a revision that increases by one
  * with each committed transaction. Its features are those that both LMDB and etcd v3 can provide: revisions,
  * compare-and-set transactions, listing by prefix, watching. All implementations pass the same tests
- * (`contract.ts`).
+ * (`contract.test.support.ts`).
  *
  * Keys: 1 to 1000 bytes of UTF-8 without NUL. Values: at most 1 MiB. Others throw `invalid_input`. A full
  * disk throws `resource_exhausted`; the store stays intact and readable. After `close`, all calls throw
