@@ -60,7 +60,7 @@ function withVersion(version) {
   const contents = `export const version = ${JSON.stringify(version.replace('~', '-'))};`;
   return {
     name: 'version',
-    setup: ({ onLoad }) => onLoad({ filter: /common\/dist\/version\.js$/ }, () => ({ contents })),
+    setup: ({ onLoad }) => onLoad({ filter: /common\/dist\/base\/version\.js$/ }, () => ({ contents })),
   };
 }
 

@@ -6,7 +6,14 @@ import t from 'tap';
 const scripts = join(import.meta.dirname, '../../../scripts/package');
 const { stripSymbols } = await import(join(scripts, 'node-runtime.mjs'));
 const { buildRpm } = await import(join(scripts, 'rpm.mjs'));
+const { bundle } = await import(join(scripts, 'bundle.mjs'));
 const skip = needs('rpm');
+
+t.test("a bundle reports its package's version", async (t) => {
+  const outfile = join(t.testdir(), 'common.cjs');
+  await bundle({ entry: 'packages/common/dist/index.js', outfile, version: '9.8.7~rc1' });
+  t.equal((await import(outfile)).default.version, '9.8.7-rc1');
+});
 
 t.test("if strip is missing or can't read the program, there is only a warning", async (t) => {
   const directory = t.testdir({ node: 'for another processor' });
