@@ -8,11 +8,14 @@ const root = join(import.meta.dirname, '../../../..');
 /** What a script of this repository installs. */
 export type ScriptedName =
   | 'etcd-3.6'
+  | 'go-clients'
+  | 'grpc-tools'
   | 'krakend'
   | 'memberlist-peer'
   | 'oldest-python'
   | 'packaged-node'
   | 'pebble'
+  | 'python-clients'
   | 'python-tools'
   | 'seaweedfs';
 
@@ -117,11 +120,14 @@ const pythonModule = (name: string) => `/usr/lib/python3/dist-packages/${name}`;
 
 const scripted = {
   'etcd-3.6': installedBy('scripts/programs/etcd.mjs'),
+  'go-clients': installedBy('scripts/programs/go-clients.mjs'),
+  'grpc-tools': installedBy('scripts/programs/grpc-tools.mjs'),
   krakend: installedBy('scripts/programs/krakend.mjs'),
   'memberlist-peer': installedBy('scripts/programs/memberlist-peer.mjs'),
   'oldest-python': installedBy('scripts/programs/oldest-python.mjs'),
   'packaged-node': installedBy('scripts/package/packaged-node.mjs'),
   pebble: installedBy('scripts/programs/pebble.mjs'),
+  'python-clients': installedBy('scripts/programs/python-clients.mjs'),
   'python-tools': installedBy('scripts/programs/python-tools.mjs'),
   seaweedfs: installedBy('scripts/programs/seaweedfs.mjs'),
 };
