@@ -146,6 +146,15 @@ export const subjects: readonly Subject[] = [
     [['test/browser/'], lab('hosts/hosts-console. people/people-sso. people/people-proxy.')],
   ),
 
+  subject(
+    [
+      controller('serve/operations/'),
+      common('api/'),
+      ['scripts/programs/python-clients.mjs', 'test/interop/python-clients/'],
+    ],
+    [integration('api-openapi.')],
+  ),
+
   // Operating
   subject([docs('operating.md')], [lab('operate/')]),
   subject(

@@ -2,6 +2,7 @@ import { type JsonSchema, type ScopeRule, version } from '@shoal/common';
 import type { AnyOperation } from '../../records/feature/rows.js';
 import { scopeRuleOf } from './check-permission.js';
 import { operationSchemas, viewSchemas } from './generated/schemas.js';
+import { InlineNames } from './inline-names.js';
 import { changes, restPrefix } from './table.js';
 
 const scopeTexts: Readonly<Record<ScopeRule, string>> = {
@@ -25,7 +26,7 @@ function requiredOf(schema: JsonSchema): readonly string[] {
   return (schema['required'] ?? []) as readonly string[];
 }
 
-function parameters(row: AnyOperation): readonly JsonSchema[] {
+function parameters(row: AnyOperation, names: InlineNames): readonly JsonSchema[] {
   const inPath = pathParameters(row);
   const { input } = operationSchemas[row.name];
   return Object.entries(propertiesOf(input))
@@ -34,12 +35,12 @@ function parameters(row: AnyOperation): readonly JsonSchema[] {
       name,
       in: inPath.includes(name) ? 'path' : 'query',
       required: requiredOf(input).includes(name),
-      schema,
+      schema: names.distinct(schema, row.name, name),
       ...(typeof schema['description'] === 'string' ? { description: schema['description'] } : {}),
     }));
 }
 
-function requestBody(row: AnyOperation): JsonSchema | undefined {
+function requestBody(row: AnyOperation, names: InlineNames): JsonSchema | undefined {
   if (row.http.method === 'GET') return undefined;
   const inPath = pathParameters(row);
   const { input } = operationSchemas[row.name];
@@ -50,7 +51,10 @@ function requestBody(row: AnyOperation): JsonSchema | undefined {
     properties: Object.fromEntries(properties),
     ...(required.length === 0 ? { required: undefined } : { required }),
   };
-  return { required: required.length > 0, content: { 'application/json': { schema } } };
+  return {
+    required: required.length > 0,
+    content: { 'application/json': { schema: names.distinct(schema, row.name, 'Body') } },
+  };
 }
 
 function descriptionOf(row: AnyOperation): string {
@@ -64,20 +68,22 @@ function descriptionOf(row: AnyOperation): string {
   ].join(' ');
 }
 
-function operationObject(row: AnyOperation): JsonSchema {
-  const body = requestBody(row);
+function operationObject(row: AnyOperation, names: InlineNames): JsonSchema {
+  const body = requestBody(row, names);
   const type = row.stream ? 'text/event-stream' : 'application/json';
   return {
     operationId: row.name,
     summary: row.summary,
     description: descriptionOf(row),
     tags: [row.name.split('.')[0] ?? ''],
-    parameters: parameters(row),
+    parameters: parameters(row, names),
     ...(body === undefined ? {} : { requestBody: body }),
     responses: {
       '200': {
         description: 'The output',
-        content: { [type]: { schema: operationSchemas[row.name].output } },
+        content: {
+          [type]: { schema: names.distinct(operationSchemas[row.name].output, row.name, 'Response200') },
+        },
       },
       default: {
         description: 'The error',
@@ -91,10 +97,12 @@ function operationObject(row: AnyOperation): JsonSchema {
 
 /** The table as an OpenAPI 3.1 document. */
 export function openApiDocument(operations: readonly AnyOperation[]): JsonSchema {
+  const names = new InlineNames(Object.keys(viewSchemas));
+  const schemas = names.members(viewSchemas, '');
   const paths: Record<string, Record<string, JsonSchema>> = {};
   for (const row of operations) {
     const path = `${restPrefix}${row.http.path.replaceAll(/:(\w+)/g, '{$1}')}`;
-    paths[path] = { ...paths[path], [row.http.method.toLowerCase()]: operationObject(row) };
+    paths[path] = { ...paths[path], [row.http.method.toLowerCase()]: operationObject(row, names) };
   }
   return {
     openapi: '3.1.0',
@@ -102,7 +110,7 @@ export function openApiDocument(operations: readonly AnyOperation[]): JsonSchema
     security: [{ token: [] }, { session: [] }],
     paths,
     components: {
-      schemas: viewSchemas,
+      schemas,
       securitySchemes: {
         token: { type: 'http', scheme: 'bearer', description: 'From `shoal api-token create`.' },
         session: {
