@@ -84,6 +84,22 @@ t.test("an API token is only sent to its own cluster's controller", async (t) =>
   t.match(await whoami(first.origin), { code: 2, text: 'found a URL' });
 });
 
+t.test("the controller's CA is printed with a login, an API token or the host's credentials", async (t) => {
+  const { caPem } = JSON.parse(await readFile(first.credentialsFile, 'utf8'));
+  const { token } = await first.post('api-tokens', { name: 'reader', role: 'viewer' });
+  const byToken = { SHOAL_TOKEN: token, SHOAL_SERVER: first.addresses.grpc };
+  for (const env of [{}, byToken, { SHOAL_CREDENTIALS: first.credentialsFile }])
+    t.same(await shoal('controller ca', env), { code: 0, text: `${caPem.trim()}\n` });
+  t.same(JSON.parse((await shoal('controller ca --json', byToken)).text), {
+    pem: `${caPem.trim()}\n`,
+    fingerprint: JSON.parse((await shoal('whoami --json')).text).fingerprint,
+    serverName: 'controller.shoal',
+  });
+  const ofOther = await shoal('controller ca', { ...byToken, SHOAL_SERVER: second.addresses.grpc });
+  t.equal(ofOther.code, 3, "another cluster's CA is refused");
+  t.notMatch(ofOther.text, 'BEGIN CERTIFICATE');
+});
+
 t.test('copies of admin-credentials.json find the controller, until they are revoked', async (t) => {
   for (const round of ['original', 'rotated']) {
     const file = JSON.parse(await readFile(first.credentialsFile, 'utf8'));

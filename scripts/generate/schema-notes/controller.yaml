@@ -18,7 +18,7 @@ http.certificateFile:
   description: Your own certificate for the console, followed by its chain (PEM).
   examples: [/etc/shoal/console.crt]
 http.keyFile: { description: Its key without a passphrase (PEM)., examples: [/etc/shoal/console.key] }
-grpc: Agents and the shoal command; always mutual TLS.
+grpc: Agents, the shoal command and programs; always TLS, with a client certificate or a token.
 grpc.listen: Address and port.
 grpc.advertise:
   {

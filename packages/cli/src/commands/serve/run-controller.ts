@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
 import { addListControllersCommand } from '../base/list-controllers.js';
+import { addPrintCaCommand } from '../base/print-ca.js';
 import { addRotateCredentialsCommand } from '../base/rotate-credentials.js';
 import { addRunFlags, type RunFlags, runOptions } from '../base/run-flags.js';
 import { addStepDownCommand } from '../base/step-down.js';
@@ -18,6 +19,7 @@ export function addControllerCommand(program: Command): void {
       await runController(runOptions(flags));
     });
   addListControllersCommand(controller);
+  addPrintCaCommand(controller);
   addTakeoverCommands(controller);
   addStepDownCommand(controller);
   addRotateCredentialsCommand(controller);
