@@ -130,7 +130,7 @@ export const subjects: readonly Subject[] = [
   subject(
     [
       controller('people/access/ changes/scopes/ people/sso/ people/second-factor/ people/cli-login/'),
-      controller('people/api-tokens/ records/audit/ base/callers/'),
+      controller('people/api-tokens/ records/audit/ records/idempotency/ base/callers/'),
       cli('tasks/login/'),
       docs('people.md single-sign-on.md reverse-proxy.md api.md'),
       ['examples/api-client/'],

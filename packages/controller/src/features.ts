@@ -19,6 +19,7 @@ import { audit } from './records/audit/feature.js';
 import { blueprints } from './records/blueprints/feature.js';
 import { FeatureList } from './records/feature/feature-list.js';
 import type { AnyOperation } from './records/feature/rows.js';
+import { idempotency } from './records/idempotency/feature.js';
 import { secrets } from './records/vault/feature.js';
 import { backups } from './recovery/backup/feature.js';
 import { recovery } from './recovery/feature.js';
@@ -37,6 +38,7 @@ import { upgrades } from './upkeep/upgrade/feature.js';
 /** All features. They open in this order for each term of a leader, and stop in reverse. */
 export const features = new FeatureList<Given>()
   .add(audit)
+  .add(idempotency)
   .add(recovery)
   .add(secrets)
   .add(blueprints)

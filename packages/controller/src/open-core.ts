@@ -48,6 +48,7 @@ export async function openCore(foundation: Foundation, leadership: Leadership, s
     ...given,
     operations,
     parts,
+    idempotency: parts.idempotency,
     observe: metrics.observeOperation,
     requested: (request) => given.timeline.requested(request),
   });

@@ -84,4 +84,6 @@ export const keys = {
   timelineNodes: 'timeline-nodes/',
   timelineNode: (name: string): string => `timeline-nodes/${name}`,
   timelineCluster: 'timeline-cluster',
+  idempotency: 'idempotency/',
+  idempotencyKeys: (callerHash: string): string => `idempotency/${callerHash}/`,
 } as const;

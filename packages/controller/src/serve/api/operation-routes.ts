@@ -3,6 +3,7 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { beginIteration } from '../../base/store/begin-iteration.js';
 import { sameRights } from '../../people/access/rights.js';
 import type { AnyOperation } from '../../records/feature/rows.js';
+import { idempotencyHeader } from '../../records/idempotency/parse-key.js';
 import type { Dispatcher } from '../operations/dispatcher.js';
 import { openApiDocument } from '../operations/openapi.js';
 import { restPrefix } from '../operations/table.js';
@@ -49,7 +50,8 @@ async function answerOnce(
 ): Promise<unknown> {
   const abort = new AbortController();
   reply.raw.once('close', () => abort.abort());
-  return dispatcher.call(row.name, inputOf(row, request), requiredActor(request), abort.signal);
+  const key = request.headers[idempotencyHeader]?.toString();
+  return dispatcher.call(row.name, inputOf(row, request), requiredActor(request), abort.signal, key);
 }
 
 async function answerStream(

@@ -8,6 +8,7 @@ import {
 import { isConnectionFailure, toServiceError, whenWritable } from '@shoal/common';
 import type { GrpcPeers } from '../../base/peers/grpc-peers.js';
 import { peerError } from '../../base/peers/peer-connections.js';
+import { idempotencyHeader } from '../../records/idempotency/parse-key.js';
 import { withClient } from './forwarded-client.js';
 import type { Attempt } from './router.js';
 
@@ -78,7 +79,8 @@ async function relay(
 
 function metadataOf(call: ReceivedCall['call']): Metadata {
   const metadata = new Metadata();
-  for (const value of call.metadata.get('authorization')) metadata.add('authorization', value);
+  for (const name of ['authorization', idempotencyHeader])
+    for (const value of call.metadata.get(name)) metadata.add(name, value);
   const certificate = call.getAuthContext()?.sslPeerCertificate?.raw.toString('base64');
   return withClient(metadata, { peer: call.getPeer(), host: call.getHost(), certificate });
 }

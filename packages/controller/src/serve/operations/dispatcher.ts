@@ -1,5 +1,6 @@
 import { didYouMean, type Logger, ShoalError } from '@shoal/common';
 import type { Actor } from '../../base/callers/actor.js';
+import { ignoreUnwritable } from '../../base/store/ignore-unwritable.js';
 import type { Store } from '../../base/store/store.js';
 import type { Holds } from '../../fleet/nodes/holds.js';
 import type { ChangeRequest } from '../../observe/timeline/request-events.js';
@@ -8,6 +9,7 @@ import { resultOf } from '../../records/audit/entries.js';
 import { outcomeWithout, targetIn } from '../../records/audit/redact.js';
 import { RefusedChanges } from '../../records/audit/refused-changes.js';
 import type { AnyOperation, OperationContext } from '../../records/feature/rows.js';
+import type { Claim, Idempotency, Replay } from '../../records/idempotency/idempotency.js';
 import { checkPermission } from './check-permission.js';
 import { validateInput } from './input-validation.js';
 import { changes, describeOperation } from './table.js';
@@ -28,6 +30,8 @@ export interface DispatcherComponents<Parts> {
   readonly store: Store;
   /** Default: never on hold. */
   readonly holds?: Holds;
+  /** Default: idempotency keys are ignored. */
+  readonly idempotency?: Idempotency;
   readonly logger: Logger;
   /** Wall clock, ms since the epoch. */
   readonly now: () => number;
@@ -43,8 +47,17 @@ export interface DispatcherComponents<Parts> {
 export interface Dispatcher {
   readonly operations: readonly AnyOperation[];
   readonly audit: AuditLog;
-  /** For operations with one response. */
-  call(name: string, input: unknown, actor: Actor, signal: AbortSignal): Promise<unknown>;
+  /**
+   * For operations with one response. A write with an `idempotencyKey` runs at most once, and `signal` doesn't
+   * abort it. Reads ignore the key.
+   */
+  call(
+    name: string,
+    input: unknown,
+    actor: Actor,
+    signal: AbortSignal,
+    idempotencyKey?: string,
+  ): Promise<unknown>;
   /**
    * For streams. They end when `signal` aborts or the subject ends. A refused request fails with the first
    * `next`.
@@ -132,11 +145,11 @@ export function createDispatcher<Parts>(components: DispatcherComponents<Parts>)
   return {
     operations,
     audit,
-    async call(name, input, actor, signal) {
+    async call(name, input, actor, signal, idempotencyKey) {
       const row = rowOf(operations, name, false);
       const done = observed(row, actor);
       try {
-        const output = await callRow(row, input, contextOf(actor, signal), recording);
+        const output = await callRow(row, input, contextOf(actor, signal), recording, idempotencyKey);
         done('ok');
         return output;
       } catch (thrown) {
@@ -160,7 +173,8 @@ export function createDispatcher<Parts>(components: DispatcherComponents<Parts>)
   };
 }
 
-interface Recording extends Pick<DispatcherComponents<unknown>, 'now' | 'requested' | 'holds'> {
+interface Recording
+  extends Pick<DispatcherComponents<unknown>, 'now' | 'requested' | 'holds' | 'idempotency'> {
   readonly audit: AuditLog;
   readonly refusedChanges: RefusedChanges;
 }
@@ -170,6 +184,7 @@ async function callRow(
   input: unknown,
   context: OperationContext<never>,
   components: Recording,
+  key: string | undefined,
 ): Promise<unknown> {
   if (row.stream) throw new ShoalError('internal', `${row.name} returns a stream`);
   if (!changes(row) || row.audit === undefined) {
@@ -177,10 +192,49 @@ async function callRow(
     validateInput(row, input);
     return row.run(input as never, context);
   }
-  return callAudited({ ...row, audit: row.audit }, input, context, components);
+  const { actor } = context;
+  const changing = { ...row, audit: row.audit };
+  const claim = await admit(changing, input, actor, components, key);
+  if (claim === undefined) return callAudited(changing, input, context, components);
+  if ('output' in claim) {
+    // Under its own name, so that the log shows each change once. A full store must not withhold the answer.
+    const replayed = { operation: row.name, firstAt: claim.firstAt };
+    await components.audit
+      .record({ at: components.now(), actor, operation: 'request.replay', input: replayed, outcome: 'ok' })
+      .catch(ignoreUnwritable);
+    return claim.output;
+  }
+  const run = () => claim.run(async (signal) => row.run(input as never, { ...context, signal }));
+  return callAudited({ ...changing, run }, input, context, components).finally(claim.release);
 }
 
-type ChangingRow = Extract<AnyOperation, { readonly stream: false }>;
+type UnaryRow = Extract<AnyOperation, { readonly stream: false }>;
+type ChangingRow = UnaryRow & { readonly audit: NonNullable<UnaryRow['audit']> };
+
+/** Checks a request to change something, then its idempotency key if it has one. Records a refusal. */
+async function admit(
+  row: ChangingRow,
+  input: unknown,
+  actor: Actor,
+  { audit, now, requested, refusedChanges, idempotency }: Recording,
+  key: string | undefined,
+): Promise<Replay | Claim | undefined> {
+  const request = { operation: row.name, actor };
+  try {
+    refusedChanges.check(request);
+    checkPermission(row, actor);
+    validateInput(row, input);
+    return key === undefined ? undefined : await idempotency?.claim({ ...request, key, input });
+  } catch (thrown) {
+    const error = ShoalError.from(thrown);
+    // Otherwise a used key would allow unlimited guesses at a password in its input.
+    if (error.reason === 'idempotency-key-reused') refusedChanges.count(request);
+    // Input that isn't valid is left out: it could contain secrets in unexpected places.
+    requested?.({ ...request, input: null, error });
+    await audit.record({ ...request, at: now(), input: null, outcome: outcomeOf(thrown), refused: true });
+    throw thrown;
+  }
+}
 
 /**
  * Runs an operation that changes something. It is recorded as `started` before the change, and the outcome is
@@ -188,25 +242,13 @@ type ChangingRow = Extract<AnyOperation, { readonly stream: false }>;
  * record itself, in the transaction of the change, only requests that changed nothing are recorded here.
  */
 async function callAudited(
-  row: ChangingRow & { readonly audit: NonNullable<ChangingRow['audit']> },
+  row: ChangingRow,
   input: unknown,
   context: OperationContext<never>,
   { audit, now, requested, refusedChanges, holds }: Recording,
 ): Promise<unknown> {
   const { actor } = context;
   const request = { operation: row.name, actor };
-  const report = (thrown: unknown, recorded: unknown) =>
-    requested?.({ ...request, input: recorded, error: ShoalError.from(thrown) });
-  try {
-    refusedChanges.check(request);
-    checkPermission(row, actor);
-    validateInput(row, input);
-  } catch (thrown) {
-    // Input that isn't valid is left out: it could contain secrets in unexpected places.
-    report(thrown, null);
-    await audit.record({ ...request, at: now(), input: null, outcome: outcomeOf(thrown), refused: true });
-    throw thrown;
-  }
   const recorded = row.audit.input(input as never);
   const record = (outcome: string, id?: string, refused = false) =>
     audit.record({ ...request, at: now(), input: recorded, outcome, refused }, id);
@@ -223,7 +265,7 @@ async function callAudited(
     const refused =
       resultOf(outcome) === 'refused' || ShoalError.from(thrown).reason.endsWith('-rate-limited');
     if (id !== undefined && refused) refusedChanges.count(request);
-    report(thrown, recorded);
+    requested?.({ ...request, input: recorded, error: ShoalError.from(thrown) });
     await record(outcome, id, refused);
     throw thrown;
   }

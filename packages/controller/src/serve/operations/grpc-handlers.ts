@@ -10,6 +10,7 @@ import {
 } from '@shoal/common';
 import type { Actor } from '../../base/callers/actor.js';
 import { sameRights } from '../../people/access/rights.js';
+import { idempotencyHeader } from '../../records/idempotency/parse-key.js';
 import type { Dispatcher } from './dispatcher.js';
 
 /** Any call of the gRPC service. */
@@ -68,7 +69,8 @@ export function createOperationsHandlers(components: OperationsHandlersComponent
   ): Promise<OperationResponse> => {
     const { signal } = abortWith(call);
     const actor = await identify(call);
-    return respond(await dispatcher.call(call.request.operation, inputOf(call.request), actor, signal));
+    const key = call.metadata.get(idempotencyHeader)[0]?.toString();
+    return respond(await dispatcher.call(call.request.operation, inputOf(call.request), actor, signal, key));
   };
 
   const stream = async (

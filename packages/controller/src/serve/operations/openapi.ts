@@ -14,6 +14,15 @@ const scopeTexts: Readonly<Record<ScopeRule, string>> = {
   refused: 'Refused to callers with a scope.',
 };
 
+const idempotencyKey: JsonSchema = {
+  name: 'Idempotency-Key',
+  in: 'header',
+  required: false,
+  schema: { type: 'string' },
+  description:
+    'A unique text, such as a UUID. For 24 hours, a retry with it gets the first answer and changes nothing.',
+};
+
 function pathParameters(row: AnyOperation): readonly string[] {
   return [...row.http.path.matchAll(/:(\w+)/g)].map((match) => match[1] ?? '');
 }
@@ -76,7 +85,7 @@ function operationObject(row: AnyOperation, names: InlineNames): JsonSchema {
     summary: row.summary,
     description: descriptionOf(row),
     tags: [row.name.split('.')[0] ?? ''],
-    parameters: parameters(row, names),
+    parameters: [...parameters(row, names), ...(changes(row) ? [idempotencyKey] : [])],
     ...(body === undefined ? {} : { requestBody: body }),
     responses: {
       '200': {

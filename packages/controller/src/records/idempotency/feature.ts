@@ -1,0 +1,35 @@
+import type { Store } from '../../base/store/store.js';
+import { feature } from '../feature/feature.js';
+import { Idempotency, type IdempotencyComponents } from './idempotency.js';
+import { KeptRequests } from './kept-requests.js';
+
+const pruneMs = 600_000;
+
+export type Needs = Omit<IdempotencyComponents, 'kept' | 'signal'> & {
+  readonly store: Store;
+  readonly isPaused: () => boolean;
+};
+
+/** Safe retries. It has no operations: the dispatcher uses it for every write that carries a key. */
+export const idempotency = feature({
+  name: 'idempotency keys',
+  async open({ store, sealingKey, isPaused, logger, now }: Needs) {
+    const kept = new KeptRequests(store, now);
+    await kept.load();
+    const stopped = new AbortController();
+    const timer = setInterval(() => {
+      if (!isPaused())
+        kept.prune().catch((err: unknown) => logger.warn({ err }, 'old idempotency keys not removed'));
+    }, pruneMs);
+    return {
+      parts: { idempotency: new Idempotency({ kept, sealingKey, signal: stopped.signal, logger, now }) },
+      running: {
+        async stop() {
+          clearInterval(timer);
+          stopped.abort();
+          await kept.idle();
+        },
+      },
+    };
+  },
+});

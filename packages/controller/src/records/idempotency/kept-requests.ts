@@ -1,0 +1,106 @@
+import { SerialQueue } from '@shoal/common';
+import { decodeJson, pagesUnder, putJson } from '../../base/store/json.js';
+import { keys } from '../../base/store/keys.js';
+import type { Store } from '../../base/store/store.js';
+
+/** How long a key is kept after its first request, ms. */
+const keptMs = 24 * 3_600_000;
+/** Deletions in one transaction. */
+const batchSize = 100;
+
+/** A request with an idempotency key. Without `answer` and `failure`, it hasn't ended, or its leader stopped. */
+export interface KeptRequest {
+  /** When it began, ms since the epoch. */
+  readonly at: number;
+  readonly operation: string;
+  /** HMAC of the operation, its input and the caller's rights. */
+  readonly fingerprint: string;
+  /** The output, encrypted, as base64. Null: it succeeded, but the output was too large. */
+  readonly answer?: string | null;
+  /** The reason of an error that may have followed a change. */
+  readonly failure?: string;
+}
+
+interface Sized {
+  readonly request: KeptRequest;
+  readonly bytes: number;
+}
+
+/**
+ * The requests with idempotency keys, by their keys in the store. Only the leader writes them, so its memory
+ * decides. That way it still knows an outcome that the store didn't accept.
+ */
+export class KeptRequests {
+  readonly #store: Store;
+  readonly #now: () => number;
+  readonly #all = new Map<string, Sized>();
+  /** Keeps the deletion of an expired key from overtaking its next use. */
+  readonly #writes = new SerialQueue();
+
+  constructor(store: Store, now: () => number) {
+    this.#store = store;
+    this.#now = now;
+  }
+
+  async load(): Promise<void> {
+    for await (const page of pagesUnder(this.#store, keys.idempotency)) {
+      for (const entry of page) this.#remember(entry.key, decodeJson(entry));
+    }
+  }
+
+  /** Undefined: unused or expired. */
+  get(id: string): KeptRequest | undefined {
+    const kept = this.#all.get(id);
+    return kept && !this.#isExpired(kept) ? kept.request : undefined;
+  }
+
+  /** The stored bytes of the unexpired requests whose ids have this prefix. */
+  bytesUnder(prefix: string): number {
+    let sum = 0;
+    for (const [id, kept] of this.#all)
+      if (id.startsWith(prefix) && !this.#isExpired(kept)) sum += kept.bytes;
+    return sum;
+  }
+
+  /** In effect at once, and durable when it resolves. */
+  async put(id: string, request: KeptRequest): Promise<void> {
+    this.#remember(id, request);
+    await this.#writes.run(() => this.#store.transact({ writes: [putJson(id, request)] }));
+  }
+
+  /** Frees a key at once. If this rejects, `prune` deletes it later. */
+  async free(id: string): Promise<void> {
+    const kept = this.#all.get(id);
+    if (kept !== undefined) this.#remember(id, { ...kept.request, at: Number.NEGATIVE_INFINITY });
+    await this.#deleteExpired([id]);
+  }
+
+  /** Deletes what has expired. */
+  async prune(): Promise<void> {
+    const expired = [...this.#all.keys()].filter((id) => this.get(id) === undefined);
+    while (expired.length > 0) await this.#deleteExpired(expired.splice(0, batchSize));
+  }
+
+  /** Resolves when the writes so far have ended. */
+  idle(): Promise<void> {
+    return this.#writes.idle();
+  }
+
+  #deleteExpired(ids: readonly string[]): Promise<void> {
+    const unused = (id: string) => this.get(id) === undefined;
+    return this.#writes.run(async () => {
+      const gone = ids.filter(unused);
+      if (gone.length > 0)
+        await this.#store.transact({ writes: gone.map((key) => ({ type: 'delete', key })) });
+      for (const id of gone.filter(unused)) this.#all.delete(id);
+    });
+  }
+
+  #remember(id: string, request: KeptRequest): void {
+    this.#all.set(id, { request, bytes: id.length + JSON.stringify(request).length });
+  }
+
+  #isExpired({ request }: Sized): boolean {
+    return this.#now() >= request.at + keptMs;
+  }
+}
