@@ -1,4 +1,4 @@
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { build } from 'esbuild';
 import { root } from './repository.mjs';
@@ -29,7 +29,11 @@ export async function bundle({ entry, outfile, version, external = [], separate 
     keepNames: false,
     legalComments: 'none',
     external,
-    plugins: [separateBundles(separate), ...(version === undefined ? [] : [withVersion(version)])],
+    plugins: [
+      separateBundles(separate),
+      withProtoFiles(dirname(outfile)),
+      ...(version === undefined ? [] : [withVersion(version)]),
+    ],
     metafile: true,
     write: false,
     logLevel: 'warning',
@@ -62,6 +66,17 @@ function withVersion(version) {
     name: 'version',
     setup: ({ onLoad }) => onLoad({ filter: /common\/dist\/base\/version\.js$/ }, () => ({ contents })),
   };
+}
+
+/** gRPC's reflection and health read their `.proto` files from two folders up. Those are put beside the bundle. */
+function withProtoFiles(directory) {
+  const filter = /@grpc\/reflection\/.*\/reflection-v1\w*\.js$|grpc-health-check\/.*\/health\.js$/;
+  const load = ({ path }) => {
+    const folder = path.endsWith('health.js') ? 'proto/health' : 'proto/grpc';
+    cpSync(join(path, '../../..', folder), join(directory, folder), { recursive: true });
+    return { contents: readFileSync(path, 'utf8').replaceAll('__dirname', '(__dirname + "/two/up")') };
+  };
+  return { name: 'proto-files', setup: ({ onLoad }) => onLoad({ filter }, load) };
 }
 
 function separateBundles(separate) {

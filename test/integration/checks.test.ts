@@ -11,6 +11,7 @@ const checks = {
   "the console's types": 'node_modules/.bin/tsc -p packages/console',
   'generated gRPC types': 'node scripts/generate/proto.mjs --check',
   'generated API schemas': 'node scripts/generate/api-schemas.mjs --check',
+  'generated typed API': 'node scripts/generate/typed-api.mjs --check',
   'generated schemas for editors': 'node scripts/generate/schemas.mjs --check',
 };
 

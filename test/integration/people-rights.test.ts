@@ -5,7 +5,7 @@ import { admin, type Cell, cells, markOf, twoSites } from '@shoal/controller/tes
 import t from 'tap';
 import { temporaryDirectory } from '../demo.js';
 import { type Case, cases } from './rights-cases.js';
-import { type Answer, type Door, grpcDoor, restDoor } from './rights-doors.js';
+import { type Answer, type Door, grpcDoor, restDoor, typedDoor } from './rights-doors.js';
 import { type DocumentedRow, documentedRows, includes, isAllowed } from './rights-table.js';
 
 const scopes = {
@@ -21,8 +21,10 @@ const allWays = [
   ['grpc', 'certificate'],
   ['grpc', 'token'],
 ] as const;
-/** All four take too long for `npm test`. people-doors.test.ts asks for them. */
-const ways = import.meta.url.endsWith('?all-doors') ? allWays : allWays.slice(0, 1);
+/** All of them take too long for `npm test`. people-doors.test.ts and api-rights.test.ts ask for the others. */
+const { search } = new URL(import.meta.url);
+const isTyped = search === '?typed-methods';
+const ways = search === '?all-doors' ? allWays : isTyped ? allWays.slice(2) : allWays.slice(0, 1);
 const everyone: readonly (readonly [string, Rights])[] = [
   ...(['viewer', 'operator'] as const).flatMap((role) => [
     [role, { role }] as const,
@@ -51,8 +53,9 @@ const rows = new Map(documentedRows().map((row) => [row.name, row]));
 const callers: Caller[] = [];
 for (const [name, rights] of everyone)
   for (const [via, by] of ways) callers.push(await callerOf(`${name}-${via}`, rights, via, by));
+const reader = await callerOf('reader', { role: 'admin' }, 'http', 'token');
 t.teardown(() => {
-  for (const { door } of callers) door.close();
+  for (const { door } of [...callers, reader]) door.close();
 });
 const { operations } = await asAdmin('operations.list', {});
 const counts = { succeeded: 0, passed: 0, filtered: 0 };
@@ -72,7 +75,9 @@ async function callerOf(name: string, rights: Rights, via: Caller['via'], by: Ca
         ? { cookie: `shoal_session=${cookie}`, 'x-shoal-csrf': '1' }
         : { authorization: `Bearer ${token}` },
     );
-    return via === 'http' ? restDoor(http, headers) : grpcDoor(grpc, certificate, token);
+    return via === 'http'
+      ? restDoor(http, headers)
+      : (isTyped ? typedDoor : grpcDoor)(grpc, certificate, token);
   };
   return {
     name: token === undefined ? name : `token:${name}`,
@@ -92,9 +97,9 @@ async function asAdmin<N extends 'operations.list' | 'audit.list'>(
   name: N,
   input: Record<string, unknown>,
 ): Promise<OperationOutput<N>> {
-  const answer = await callers.at(-1)?.door.ask({ row: rows.get(name) as DocumentedRow, input });
-  if (answer?.error !== undefined) throw new Error(answer.error.message);
-  return answer?.outputs[0] as OperationOutput<N>;
+  const answer = await reader.door.ask({ row: rows.get(name) as DocumentedRow, input });
+  if (answer.error !== undefined) throw new Error(answer.error.message);
+  return answer.outputs[0] as OperationOutput<N>;
 }
 
 /** The marks of the services inside or outside the caller's scope, and whether the outputs contain each. */

@@ -72,17 +72,17 @@ async function readEvents(
   return { outputs };
 }
 
-/** gRPC, with the certificate, or with a token instead. */
-export function grpcDoor(
-  address: string,
-  { caPem, keyPem, certificatePem }: AdminCredentials,
-  token?: string,
-): Door {
+function connect(address: string, { caPem, keyPem, certificatePem }: AdminCredentials, token?: string) {
   const [ca, key, certificate] = [caPem, keyPem, certificatePem].map((pem) => Buffer.from(pem));
   const tls = token === undefined ? credentials.createSsl(ca, key, certificate) : credentials.createSsl(ca);
-  const client = new (services().Operations)(address, tls, controllerChannelOptions);
   const metadata = new Metadata();
   if (token !== undefined) metadata.set('authorization', `Bearer ${token}`);
+  return { client: new (services().Operations)(address, tls, controllerChannelOptions), metadata };
+}
+
+/** `Call` and `Watch`, with the certificate, or with a token instead. */
+export function grpcDoor(address: string, certificate: AdminCredentials, token?: string): Door {
+  const { client, metadata } = connect(address, certificate, token);
   return {
     close: () => client.close(),
     ask: ({ row, input, isEnough }) =>
@@ -108,5 +108,17 @@ export function grpcDoor(
           call.cancel();
         });
       }),
+  };
+}
+
+/** The typed methods, with the certificate, or with a token instead. Outputs have protobuf's names. */
+export function typedDoor(address: string, certificate: AdminCredentials, token?: string): Door {
+  const { client, metadata } = connect(address, certificate, token);
+  return {
+    close: () => client.close(),
+    async ask({ row, input, isEnough }) {
+      const { readTyped, startTyped } = await import('@shoal/controller/testing/typed-client');
+      return readTyped(startTyped(client, row.name, input, metadata, patienceMs), isEnough);
+    },
   };
 }

@@ -95,11 +95,12 @@ export async function openGrpcServer(
     siteSeen: (node, site) => void parts.moves.seen(node, site),
   });
   const operators = new Operators({ ...parts, callers });
-  const operations = createOperationsHandlers({ dispatcher, identify: (call) => operators.identify(call) });
+  const doors = { dispatcher, identify: operators.identify.bind(operators) };
   const detach = servers.grpc.attach([
     enrollment(parts, callers),
     { definition: proto().Link.service, handlers: link },
-    { definition: proto().Operations.service, handlers: operations },
+    { definition: proto().Operations.service, handlers: createOperationsHandlers(doors) },
+    servers.typed.service(doors),
   ]);
   return {
     address: servers.addresses.grpc,

@@ -28,6 +28,10 @@ import { createReadiness } from './serve/front/readiness.js';
 import { Router } from './serve/front/router.js';
 import { type GrpcService, startGrpcServer } from './serve/link/grpc-server.js';
 import { MutualTlsCredentials } from './serve/link/mutual-tls.js';
+import { healthService } from './serve/typed/health.js';
+import { apiPackage, methodName } from './serve/typed/names.js';
+import { reflectionService } from './serve/typed/reflection.js';
+import { TypedDoor } from './serve/typed/typed-door.js';
 import { consoleDirectory, usesTls } from './surroundings.js';
 
 export interface ServersComponents {
@@ -47,6 +51,7 @@ export interface Servers {
   /** With the actual ports, host:port. */
   readonly addresses: { readonly http: string; readonly grpc: string };
   readonly grpc: Pick<GrpcFront, 'attach'>;
+  readonly typed: TypedDoor;
   readonly http: Pick<HttpFront, 'attach'>;
   /** Undefined with the embedded store. */
   readonly peers: Peers | undefined;
@@ -68,15 +73,27 @@ export async function openServers(parts: ServersComponents, stops: Parts): Promi
   const follower: Follower = { isAdmin: (call) => hasAdminCredentials(call, config.dataDir, now()) };
   const front: FrontComponents = { router: new Router(roster, parts.leaderWaitMs), follower, shared };
   const grpc = new GrpcFront(front, operations);
+  // A leader that is cut off from etcd may have a successor that it doesn't know.
+  const readiness = createReadiness(front, () => http.isAttached && roster?.storeProblem() === undefined);
   const http: HttpFront = new HttpFront({
     ...front,
     headers: commonHeaders(config.http.publicUrl),
-    // A leader that is cut off from etcd may have a successor that it doesn't know.
-    readiness: createReadiness(front, () => http.isAttached && roster?.storeProblem() === undefined),
+    readiness,
     own: shared && (await followerRoutes(parts)),
   });
   const { Enrollment, Link, Operations } = proto();
-  const services = [Enrollment, Link, Operations].map(({ service }) => grpc.service(service));
+  const typed = new TypedDoor(operations);
+  const names = new Set(operations.map(({ name }) => `${apiPackage}.${methodName(name).service}`));
+  const services = [
+    ...[Enrollment.service, Link.service, Operations.service, typed.definition].map((one) =>
+      grpc.service(one),
+    ),
+    healthService([...names], readiness),
+    reflectionService(
+      () => typed.api,
+      (call) => grpc.authenticate(call),
+    ),
+  ];
   if (shared !== undefined) {
     const handlers: PeersHandlers = {
       Ask: (call) => void shared.peers.answer(call),
@@ -89,10 +106,10 @@ export async function openServers(parts: ServersComponents, stops: Parts): Promi
   }
   const consoleCertificate = new ConsoleCertificate(config.http, logger, now);
   const addresses = {
-    grpc: await openGrpcPort(parts, services, stops),
+    grpc: await openGrpcPort(parts, services, typed, stops),
     http: await openHttpPort(parts, http, consoleCertificate, stops),
   };
-  return { addresses, grpc, http, peers: shared?.peers, follower, consoleCertificate };
+  return { addresses, grpc, typed, http, peers: shared?.peers, follower, consoleCertificate };
 }
 
 async function followerRoutes({ config, logger }: ServersComponents): Promise<HttpFrontComponents['own']> {
@@ -106,11 +123,13 @@ async function followerRoutes({ config, logger }: ServersComponents): Promise<Ht
 async function openGrpcPort(
   { config, cluster, certificate }: ServersComponents,
   services: readonly GrpcService[],
+  typed: TypedDoor,
   stops: Parts,
 ): Promise<string> {
   const credentials = new MutualTlsCredentials(certificate.current, cluster.authority.certificatePem);
   certificate.onRenewed((identity) => credentials.replace(identity));
-  const server = await startGrpcServer({ listen: config.grpc.listen, credentials, services });
+  const interceptors = [typed.interceptor()];
+  const server = await startGrpcServer({ listen: config.grpc.listen, credentials, services, interceptors });
   stops.add('gRPC port', () => server.stop());
   return server.address;
 }

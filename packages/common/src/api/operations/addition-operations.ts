@@ -1,3 +1,4 @@
+import type { Base64 } from '../../base/numbers.js';
 import type { AdditionLine, AdditionSummary, AdditionView, NewHost } from '../views/addition-views.js';
 import type { Name, NoInput } from './inputs.js';
 
@@ -12,7 +13,7 @@ export interface AdditionOperations {
   'addition.read-list': {
     input: {
       /** A CSV file, an Ansible inventory or one host per line: at most 256 KiB, as base64. @writeOnly */
-      content: string;
+      content: Base64;
       /** The file's name, for errors. */
       file?: Name;
     };

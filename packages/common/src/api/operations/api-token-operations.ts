@@ -1,3 +1,4 @@
+import type { DurationText } from '../../base/numbers.js';
 import type { ApiTokenView, NewApiTokenView } from '../views/api-token-views.js';
 import type { Role, Scope } from '../views/operation-views.js';
 import type { NoInput } from './inputs.js';
@@ -16,7 +17,7 @@ export interface ApiTokenOperations {
       role: Role;
       scope?: Scope;
       /** How long the token is valid: 1m to 730d. @maxLength 20 @default 90d */
-      ttl?: string;
+      ttl?: DurationText;
     };
     output: NewApiTokenView;
   };
@@ -26,9 +27,9 @@ export interface ApiTokenOperations {
     input: {
       name: ApiTokenName;
       /** How long the new value is valid: 1m to 730d. Default: as long as the old one was. @maxLength 20 */
-      ttl?: string;
+      ttl?: DurationText;
       /** How long the old value keeps working: 0s to 30d. @maxLength 20 @default 1h */
-      grace?: string;
+      grace?: DurationText;
     };
     output: NewApiTokenView;
   };

@@ -1,3 +1,4 @@
+import type { Base64 } from '../../base/numbers.js';
 import type { BackupFileView, BackupView } from '../views/backup-views.js';
 import type { NoInput } from './inputs.js';
 
@@ -13,7 +14,7 @@ export interface BackupOperations {
     input: NoInput;
     output: {
       /** The next part of the encrypted file, as base64. */
-      data: string;
+      data: Base64;
       /** Only in the last message. Without it, the file is incomplete. */
       backup?: BackupView;
     };

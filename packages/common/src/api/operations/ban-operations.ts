@@ -1,4 +1,4 @@
-import type { Integer } from '../../base/numbers.js';
+import type { DurationText, Integer } from '../../base/numbers.js';
 import type { Ban } from '../views/ban-views.js';
 
 /** An IP address, or a network such as `192.0.2.0/24`. @minLength 1 @maxLength 100 */
@@ -28,7 +28,7 @@ export interface BanOperations {
       /** @minItems 1 @maxItems 1000 */
       networks: readonly NetworkText[];
       /** At most 90d. @maxLength 30 @default "4h" */
-      duration?: string;
+      duration?: DurationText;
       /** @maxLength 200 @default "" */
       reason?: string;
       /** Ban it even if the request comes from it. @default false */

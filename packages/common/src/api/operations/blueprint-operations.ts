@@ -1,3 +1,4 @@
+import type { Base64 } from '../../base/numbers.js';
 import type {
   AddedBlueprint,
   BlueprintDetail,
@@ -29,7 +30,7 @@ export interface BlueprintOperations {
        * @maxLength 1400000
        * @pattern ^[A-Za-z0-9+/]*={0,2}$
        */
-      archive?: string;
+      archive?: Base64;
       /** The text of each file, by path: `blueprint.yaml`, `templates/NAME`. @maxProperties 500 */
       files?: Readonly<Record<string, FileText>>;
       /** Name of the folder or archive, for error messages. @maxLength 500 @default blueprint */

@@ -1,4 +1,4 @@
-import type { Integer } from '../../base/numbers.js';
+import type { DurationText, Integer } from '../../base/numbers.js';
 import type { MemberView } from '../../model/template/member-view.js';
 import type { ClusterEvent, NewTokenView, StatusView, TokenView } from '../views/cluster-views.js';
 import type { NodeView } from '../views/node-views.js';
@@ -21,7 +21,7 @@ export interface ClusterOperations {
   'token.create': {
     input: {
       /** How long the token is valid: 1m to 30d. @maxLength 20 @default 1h */
-      ttl?: string;
+      ttl?: DurationText;
       /** How many nodes can join with it. @minimum 1 @maximum 1000 @default 1 */
       uses?: Integer;
       /** The only site at which nodes can join with it. Default: any. */

@@ -1,4 +1,5 @@
 import type { HostPackages, PackageView } from '../../artifacts/packages/package-views.js';
+import type { Base64 } from '../../base/numbers.js';
 import type { NoInput } from './inputs.js';
 
 /** Packages for hosts. No operation accepts packages: root adds them on the controller's host. */
@@ -26,7 +27,7 @@ export interface PackageOperations {
     };
     output: {
       /** The next part of the file, as base64. */
-      data: string;
+      data: Base64;
     };
     stream: true;
   };

@@ -79,10 +79,11 @@ export interface TelemetryOperations {
       /** How many existing lines to return first. @minimum 0 @maximum 10000 @default 20 */
       backlog?: Integer;
       /**
-       * To continue after an interruption: return the lines that the controller received in the last so many
-       * milliseconds first, in that order, instead of `backlog`.
+       * To continue after an interruption: return the lines that the controller received within this time, in ms.
+       * They come first, in that order, instead of `backlog`.
        * @minimum 0
        * @maximum 3600000
+       * @format duration-ms
        */
       arrivedWithin?: Integer;
     };

@@ -1,4 +1,4 @@
-import type { Integer } from '../../base/numbers.js';
+import type { DurationText, Integer } from '../../base/numbers.js';
 import type { Role, Scope } from '../views/operation-views.js';
 import type { InvitationView, SessionView, UserView } from '../views/user-views.js';
 import type { Name, NoInput } from './inputs.js';
@@ -16,7 +16,7 @@ type UserRights = {
 
 type LinkLifetime = {
   /** How long the link is valid: 1m to 7d. @maxLength 20 @default 24h */
-  ttl?: string;
+  ttl?: DurationText;
 };
 
 /** Users and their sessions. The last admin with a password can't be demoted, disabled or removed. */

@@ -1,3 +1,5 @@
+import type { Timestamp } from '../../base/numbers.js';
+
 /** A `shoal login` that waits for approval. */
 export interface CliLoginView {
   /** As the terminal shows it: `BCDF-GHJK`. */
@@ -8,8 +10,7 @@ export interface CliLoginView {
   readonly address: string;
   /** Whether the browser has the same address. */
   readonly sameAddress: boolean;
-  /** ms since the epoch. */
-  readonly createdAt: number;
+  readonly createdAt: Timestamp;
 }
 
 /** The response to `POST /cli-login/start`. */
@@ -30,8 +31,7 @@ export interface CliLoginStarted {
 export interface CliLoginGrant {
   readonly user: string;
   readonly certificatePem: string;
-  /** ms since the epoch. */
-  readonly expiresAt: number;
+  readonly expiresAt: Timestamp;
   /** The controller's gRPC addresses, host:port, the preferred one first. */
   readonly servers: readonly string[];
   /** The addresses of each other controller of the cluster. Absent if there is only one. */

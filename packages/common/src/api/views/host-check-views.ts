@@ -1,4 +1,4 @@
-import type { Integer, Timestamp } from '../../base/numbers.js';
+import type { Base64, Integer, Timestamp } from '../../base/numbers.js';
 
 /** What a finding is about. Stable, for programs. */
 export type HostCheckTopic =
@@ -70,7 +70,7 @@ export interface CheckPartnerView {
   /** Gossip address, host:port. */
   readonly address: string;
   /** A UDP packet that this member answers, in base64. It contains no key. */
-  readonly ping: string;
+  readonly ping: Base64;
 }
 
 /** What the cluster plans for a host with this name and site. */

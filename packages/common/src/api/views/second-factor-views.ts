@@ -1,4 +1,4 @@
-import type { Integer } from '../../base/numbers.js';
+import type { Integer, Timestamp } from '../../base/numbers.js';
 
 /** `app`: an authenticator app with time-based codes (TOTP). */
 export type FactorKind = 'app' | 'passkey';
@@ -6,13 +6,13 @@ export type FactorKind = 'app' | 'passkey';
 /** Options or a response of the browser's WebAuthn API, as JSON. */
 export type WebAuthnData = Readonly<Record<string, unknown>>;
 
-/** An authenticator app or a passkey. Times are ms since the epoch. */
+/** An authenticator app or a passkey. */
 export interface FactorView {
   readonly id: string;
   readonly kind: FactorKind;
   readonly label: string;
-  readonly createdAt: Integer;
-  readonly usedAt: Integer | null;
+  readonly createdAt: Timestamp;
+  readonly usedAt: Timestamp | null;
 }
 
 /** The second factors of a user. */

@@ -1,6 +1,7 @@
+import type { Timestamp } from '../../base/numbers.js';
 import type { Rights } from './operation-views.js';
 
-/** A person. Times are ms since the epoch. */
+/** A person. */
 export interface UserView extends Rights {
   readonly name: string;
   /** `invited`: must set a password with a link. `link-expired`: needs a new link for that. */
@@ -8,8 +9,8 @@ export interface UserView extends Rights {
   /** The issuer of the single sign-on provider. Null: the user logs in with a password. */
   readonly provider: string | null;
   readonly hasSecondFactor: boolean;
-  readonly createdAt: number;
-  readonly lastLoginAt: number | null;
+  readonly createdAt: Timestamp;
+  readonly lastLoginAt: Timestamp | null;
 }
 
 /** A one-time link with which a user sets a password. */
@@ -17,11 +18,10 @@ export interface InvitationView {
   readonly user: UserView;
   /** A secret. It is returned only once. */
   readonly url: string;
-  /** ms since the epoch */
-  readonly expiresAt: number;
+  readonly expiresAt: Timestamp;
 }
 
-/** A login by browser or `shoal login`. Times are ms since the epoch. */
+/** A login by browser or `shoal login`. */
 export interface SessionView {
   readonly id: string;
   readonly user: string;
@@ -30,11 +30,11 @@ export interface SessionView {
   readonly address: string;
   /** The program, according to the client: `Firefox on Linux`. Empty if unknown. */
   readonly client: string;
-  readonly createdAt: number;
+  readonly createdAt: Timestamp;
   /** Accurate to five minutes. */
-  readonly usedAt: number;
+  readonly usedAt: Timestamp;
   /** When it ends if it isn't used again. */
-  readonly expiresAt: number;
+  readonly expiresAt: Timestamp;
   /** Whether this request came from it. */
   readonly isCurrent: boolean;
 }

@@ -1,3 +1,5 @@
+import type { Timestamp } from '../../base/numbers.js';
+
 /** An image for one architecture in the controller's repository. */
 export interface StoredImage {
   /** The full name: `docker.io/library/nginx:1.27`. */
@@ -13,7 +15,7 @@ export interface StoredImage {
   /** The size of its layers without compression. */
   readonly unpackedBytes: number;
   /** Milliseconds since the epoch. */
-  readonly addedAt: number;
+  readonly addedAt: Timestamp;
 }
 
 /** An archive that the controller serves, and who needs it. */

@@ -63,6 +63,8 @@ function engine(): NonNullable<typeof ajv> {
     // Optimizing takes half of the compile time and doesn't make validation faster.
     code: { optimize: false },
     logger: false,
+    // They tell the API's gRPC types what a value means.
+    formats: { 'epoch-ms': true, 'duration-ms': true, 'duration-text': true },
   });
   for (const [keyword, definition] of Object.entries(ownKeywords)) ajv.addKeyword({ keyword, ...definition });
   return ajv;

@@ -1,15 +1,15 @@
-import type { Integer } from '../../base/numbers.js';
+import type { Integer, Timestamp } from '../../base/numbers.js';
 
 /** Why the last attempt to get a certificate failed. */
 export interface AcmeFailure {
-  readonly at: Integer;
+  readonly at: Timestamp;
   /** As in docs/errors.md. */
   readonly reason: string;
   readonly message: string;
   readonly hint: string;
 }
 
-/** How a certificate is ordered from a CA, and what happens next. Times are in ms since the epoch. */
+/** How a certificate is ordered from a CA, and what happens next. */
 export interface AcmeView {
   /** The URL of the CA's directory. */
   readonly directory: string;
@@ -19,7 +19,7 @@ export interface AcmeView {
   readonly dnsProvider: string;
   readonly state: 'scheduled' | 'ordering' | 'failing';
   /** When the next renewal or retry starts. */
-  readonly nextAttemptAt: Integer;
+  readonly nextAttemptAt: Timestamp;
   /** Whether the CA advised the time of renewal. */
   readonly advised: boolean;
   /** Failed attempts since the last success. */

@@ -1,4 +1,4 @@
-import type { Integer } from '../../base/numbers.js';
+import type { Base64, Integer, Timestamp } from '../../base/numbers.js';
 import type { AcmeView } from './acme-views.js';
 
 /** A file with certificates or a key: PEM, DER, PKCS#12 or PKCS#7. */
@@ -6,10 +6,10 @@ export type CertificateFile = {
   /** For error messages. @minLength 1 @maxLength 1000 */
   readonly name: string;
   /** As base64. @writeOnly */
-  readonly content: string;
+  readonly content: Base64;
 };
 
-/** One certificate of a chain. Times are in ms since the epoch. */
+/** One certificate of a chain. */
 export interface CertificateDetails {
   readonly subject: string;
   readonly issuer: string;
@@ -19,8 +19,8 @@ export interface CertificateDetails {
   readonly fingerprint: string;
   /** Such as `ECDSA P-256` or `RSA 2048`. */
   readonly keyType: string;
-  readonly notBefore: Integer;
-  readonly notAfter: Integer;
+  readonly notBefore: Timestamp;
+  readonly notAfter: Timestamp;
 }
 
 /** A service that uses a certificate. */
@@ -35,7 +35,7 @@ export interface CertificateNodeView {
   /** `current`: its services use the newest version. `pending`: not yet. `failed`: they refused it. */
   readonly state: 'current' | 'pending' | 'failed' | 'offline';
   /** When the version in use expires, in ms since the epoch; null: unknown. */
-  readonly notAfter: Integer | null;
+  readonly notAfter: Timestamp | null;
   /** Why it failed; otherwise empty. */
   readonly problem: string;
 }
@@ -51,14 +51,14 @@ export interface CertificateView {
   readonly version: string;
   readonly issuer: string;
   /** When it expires, in ms since the epoch. For `cluster`, the earliest of all nodes; null: no node has one. */
-  readonly notAfter: Integer | null;
+  readonly notAfter: Timestamp | null;
   /** Only for `cluster`: the lifetime of each node's certificate. */
   readonly days?: Integer;
   /** The certificate itself, then its issuers. Empty for `cluster`. */
   readonly chain: readonly CertificateDetails[];
   /** Set if browsers refuse one of the chain's keys. */
   readonly warning?: string;
-  readonly updatedAt: Integer;
+  readonly updatedAt: Timestamp;
   readonly updatedBy: string;
   readonly usedBy: readonly CertificateUse[];
   readonly nodes: readonly CertificateNodeView[];

@@ -6,11 +6,11 @@ import type { AnyOperation } from '../../records/feature/rows.js';
 import { idempotencyHeader } from '../../records/idempotency/parse-key.js';
 import type { Dispatcher } from '../operations/dispatcher.js';
 import { openApiDocument } from '../operations/openapi.js';
-import { restPrefix } from '../operations/table.js';
+import type { StreamLimiter } from '../operations/stream-limiter.js';
+import { largestRequest, restPrefix } from '../operations/table.js';
 import { type Authentication, requiredActor } from './authentication.js';
 import { sendEvents } from './event-stream.js';
 import { inputOf } from './request-input.js';
-import type { StreamLimiter } from './stream-limiter.js';
 
 /** What the routes need. */
 export interface OperationRoutesComponents {
@@ -21,8 +21,6 @@ export interface OperationRoutesComponents {
   readonly headers: Readonly<Record<string, string>>;
 }
 
-/** Enough for the longest spec and blueprint that the schemas allow. */
-const bodyLimit = 4 * 1024 * 1024;
 /** How long a stream may take to fail with an HTTP status. After that, it starts. */
 const refusalMs = 100;
 
@@ -33,7 +31,7 @@ export function addOperationRoutes(app: FastifyInstance, components: OperationRo
     app.route({
       method: row.http.method,
       url: `${restPrefix}${row.http.path}`,
-      bodyLimit,
+      bodyLimit: largestRequest,
       handler: row.stream
         ? (request, reply) => answerStream(row, request, reply, components)
         : (request, reply) => answerOnce(row, request, reply, components),

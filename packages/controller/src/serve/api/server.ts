@@ -14,6 +14,7 @@ import type { CliLogins } from '../../people/cli-login/cli-logins.js';
 import type { LoginFactors } from '../../people/second-factor/login-factors.js';
 import type { SingleSignOn } from '../../people/sso/single-sign-on.js';
 import type { Dispatcher } from '../operations/dispatcher.js';
+import { defaultStreamLimits, StreamLimiter, type StreamLimits } from '../operations/stream-limiter.js';
 import { restPrefix } from '../operations/table.js';
 import { createAuthentication } from './authentication.js';
 import { addCliLoginRoutes } from './cli-login-routes.js';
@@ -26,7 +27,6 @@ import { addOperationRoutes } from './operation-routes.js';
 import { addOriginChecks, type OriginOptions, transportHeaders } from './request-origin.js';
 import { addSessionRoutes } from './session-routes.js';
 import { addSsoRoutes } from './sso-routes.js';
-import { defaultStreamLimits, StreamLimiter, type StreamLimits } from './stream-limiter.js';
 
 export interface ApiServerOptions extends OriginOptions {
   readonly consoleAddress: ConsoleAddress;

@@ -1,7 +1,8 @@
+import { EventEmitter } from 'node:events';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { ServiceDefinition, UntypedServiceImplementation } from '@grpc/grpc-js';
 import type { OperationRequest__Output } from '@shoal/common';
-import { onlyReads } from '@shoal/common';
+import { fromServiceError, onlyReads, services as proto } from '@shoal/common';
 import type { AnyOperation } from '../../records/feature/rows.js';
 import type { GrpcService } from '../link/grpc-server.js';
 import { Attachment } from './attachment.js';
@@ -53,6 +54,26 @@ export class GrpcFront {
       },
     ]);
     return { definition, handlers: Object.fromEntries(entries) as UntypedServiceImplementation };
+  }
+
+  /**
+   * Has the leader check the credentials of a call that this controller serves by itself.
+   * @throws ShoalError like an operation
+   */
+  authenticate(
+    call: Pick<ReceivedCall['call'], 'metadata' | 'getPeer' | 'getHost' | 'getAuthContext'>,
+  ): Promise<void> {
+    const asking = Object.assign(new EventEmitter(), {
+      request: { operation: 'whoami.get', inputJson: Buffer.alloc(0) },
+      metadata: call.metadata,
+      getPeer: () => call.getPeer(),
+      getHost: () => call.getHost(),
+      getAuthContext: () => call.getAuthContext(),
+    });
+    const ask = this.service(proto().Operations.service).handlers['Call'] as Handler;
+    return new Promise<void>((resolve, reject) => {
+      ask(asking as never, (error) => (error === null ? resolve() : reject(fromServiceError(error))));
+    }).finally(() => asking.emit('cancelled'));
   }
 
   /** Serves calls with these handlers. Returns the function that detaches them and ends their calls. */

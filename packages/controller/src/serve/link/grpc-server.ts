@@ -2,6 +2,7 @@ import {
   type handleUnaryCall,
   logVerbosity,
   Server,
+  type ServerInterceptor,
   type ServiceDefinition,
   setLogVerbosity,
   type UntypedServiceImplementation,
@@ -70,12 +71,13 @@ export async function startGrpcServer(options: {
   listen: string;
   credentials: MutualTlsCredentials;
   services: readonly GrpcService[];
+  interceptors: ServerInterceptor[];
 }): Promise<RunningGrpcServer> {
-  const { listen, credentials, services } = options;
+  const { listen, credentials, services, interceptors } = options;
   // grpc-js writes errors to stderr that are also thrown here. Setting its environment variable still enables
   // that.
   if (process.env['GRPC_VERBOSITY'] === undefined) setLogVerbosity(logVerbosity.NONE);
-  const server = new Server(channelOptions);
+  const server = new Server({ ...channelOptions, interceptors });
   for (const { definition, handlers } of services) server.addService(withOwnDecoders(definition), handlers);
   const { host } = parseAddress(listen);
   const port = await bind(server, listen, credentials);

@@ -12,6 +12,7 @@ import type { Actor } from '../../base/callers/actor.js';
 import { sameRights } from '../../people/access/rights.js';
 import { idempotencyHeader } from '../../records/idempotency/parse-key.js';
 import type { Dispatcher } from './dispatcher.js';
+import type { StreamLimiter } from './stream-limiter.js';
 
 /** Any call of the gRPC service. */
 export type OperationsCall =
@@ -28,18 +29,25 @@ export interface OperationsHandlersComponents {
 /** How often the caller of an open stream is identified again, ms. */
 const recheckMs = 5000;
 
-function inputOf(request: OperationRequest__Output): unknown {
-  if (request.inputJson.length === 0) return {};
-  try {
-    return JSON.parse(request.inputJson.toString('utf8'));
-  } catch (cause) {
-    throw new ShoalError('request-not-json', 'The input is not valid JSON', { cause });
-  }
+/** How a door's messages contain inputs and outputs. */
+export interface Format<Request> {
+  read(request: Request): unknown;
+  write(operation: string, output: unknown): object;
+  /** Default: unlimited. */
+  readonly streams?: StreamLimiter;
 }
 
-function respond(output: unknown): OperationResponse {
-  return { outputJson: Buffer.from(JSON.stringify(output)) };
-}
+const json: Format<OperationRequest__Output> = {
+  read({ inputJson }) {
+    if (inputJson.length === 0) return {};
+    try {
+      return JSON.parse(inputJson.toString('utf8'));
+    } catch (cause) {
+      throw new ShoalError('request-not-json', 'The input is not valid JSON', { cause });
+    }
+  },
+  write: (_operation, output) => ({ outputJson: Buffer.from(JSON.stringify(output)) }),
+};
 
 function abortWith(call: OperationsCall): AbortController {
   const abort = new AbortController();
@@ -60,8 +68,11 @@ async function keepChecking(
   });
 }
 
-/** The implementation of the service `shoal.v1.Operations`. */
-export function createOperationsHandlers(components: OperationsHandlersComponents): OperationsHandlers {
+/** The implementation of the service `shoal.v1.Operations`, or with another format of the typed methods. */
+export function createOperationsHandlers(
+  components: OperationsHandlersComponents,
+  format: Format<{ readonly operation: string }> = json,
+): OperationsHandlers {
   const { dispatcher, identify } = components;
 
   const answer = async (
@@ -69,8 +80,12 @@ export function createOperationsHandlers(components: OperationsHandlersComponent
   ): Promise<OperationResponse> => {
     const { signal } = abortWith(call);
     const actor = await identify(call);
+    const { operation } = call.request;
     const key = call.metadata.get(idempotencyHeader)[0]?.toString();
-    return respond(await dispatcher.call(call.request.operation, inputOf(call.request), actor, signal, key));
+    return format.write(
+      operation,
+      await dispatcher.call(operation, format.read(call.request), actor, signal, key),
+    );
   };
 
   const stream = async (
@@ -83,11 +98,19 @@ export function createOperationsHandlers(components: OperationsHandlersComponent
     };
     try {
       const actor = await identify(call);
+      abort.signal.throwIfAborted();
+      const leave = format.streams?.enter(actor.name, abort);
+      abort.signal.addEventListener('abort', () => leave?.());
       keepChecking(() => identify(call), actor, abort.signal).catch(fail);
-      const outputs = dispatcher.watch(call.request.operation, inputOf(call.request), actor, abort.signal);
+      const outputs = dispatcher.watch(
+        call.request.operation,
+        format.read(call.request),
+        actor,
+        abort.signal,
+      );
       for await (const output of outputs) {
         if (abort.signal.aborted) return;
-        if (!call.write(respond(output))) await whenWritable(call, abort.signal);
+        if (!call.write(format.write(call.request.operation, output))) await whenWritable(call, abort.signal);
       }
       if (!abort.signal.aborted) call.end();
     } catch (thrown) {

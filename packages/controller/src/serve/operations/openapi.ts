@@ -66,14 +66,14 @@ function requestBody(row: AnyOperation, names: InlineNames): JsonSchema | undefi
   };
 }
 
-function descriptionOf(row: AnyOperation): string {
+/** What callers must know about an operation besides its summary. */
+export function describeRules(row: AnyOperation): string {
   const { description } = operationSchemas[row.name];
   return [
     ...(description === undefined ? [] : [description]),
     `Requires the role ${row.role}.`,
     ...(row.role === 'admin' ? [] : [scopeTexts[scopeRuleOf(row)]]),
     ...(changes(row) ? ['Recorded in the audit log.'] : []),
-    ...(row.stream ? ['Returns server-sent events; the data of each event is one output.'] : []),
   ].join(' ');
 }
 
@@ -83,7 +83,7 @@ function operationObject(row: AnyOperation, names: InlineNames): JsonSchema {
   return {
     operationId: row.name,
     summary: row.summary,
-    description: descriptionOf(row),
+    description: `${describeRules(row)}${row.stream ? ' Returns server-sent events; the data of each event is one output.' : ''}`,
     tags: [row.name.split('.')[0] ?? ''],
     parameters: [...parameters(row, names), ...(changes(row) ? [idempotencyKey] : [])],
     ...(body === undefined ? {} : { requestBody: body }),

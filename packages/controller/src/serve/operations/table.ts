@@ -27,6 +27,9 @@ import { trafficOperations } from './traffic-operations.js';
 /** Prefix of all REST routes. */
 export const restPrefix = '/api/v1';
 
+/** In bytes: enough for the longest spec and blueprint that the schemas allow. */
+export const largestRequest: number = 4 * 1024 * 1024;
+
 /** The rows that belong to no feature, or join several. */
 export const coreRows: Rows<
   ClusterOperations &

@@ -16,7 +16,12 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       clusterId: { type: 'string' },
       clusterName: { type: 'string' },
       version: { type: 'string' },
-      startedAt: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+      startedAt: {
+        type: 'integer',
+        description: 'Milliseconds since the epoch.',
+        format: 'epoch-ms',
+        minimum: 0,
+      },
       tier: { type: 'string' },
       license: { $ref: '#/components/schemas/License' },
       revision: {
@@ -109,13 +114,13 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       },
       expiresAt: {
         anyOf: [
-          { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+          { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
           { type: 'null' },
         ],
       },
       graceEndsAt: {
         anyOf: [
-          { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+          { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
           { type: 'null' },
         ],
       },
@@ -146,8 +151,18 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
           {
             type: 'object',
             properties: {
-              from: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
-              until: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+              from: {
+                type: 'integer',
+                description: 'Milliseconds since the epoch.',
+                format: 'epoch-ms',
+                minimum: 0,
+              },
+              until: {
+                type: 'integer',
+                description: 'Milliseconds since the epoch.',
+                format: 'epoch-ms',
+                minimum: 0,
+              },
             },
             required: ['from', 'until'],
             additionalProperties: false,
@@ -159,7 +174,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       },
       coveredUntil: {
         anyOf: [
-          { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+          { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
           { type: 'null' },
         ],
         description: 'Until when licenses are in force without a gap; null if none is in force now.',
@@ -207,11 +222,22 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       customer: { type: 'string' },
       vendor: { type: 'string' },
       tier: { type: 'string' },
-      notBefore: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
-      expiresAt: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+      notBefore: {
+        type: 'integer',
+        description: 'Milliseconds since the epoch.',
+        format: 'epoch-ms',
+        minimum: 0,
+      },
+      expiresAt: {
+        type: 'integer',
+        description: 'Milliseconds since the epoch.',
+        format: 'epoch-ms',
+        minimum: 0,
+      },
       graceEndsAt: {
         type: 'integer',
         description: 'End of the grace period; the same as `expiresAt` if there is none.',
+        format: 'epoch-ms',
         minimum: 0,
       },
       source: { type: 'string', description: '`installed`, or the path of the file.' },
@@ -226,7 +252,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         required: ['sites', 'nodes', 'features', 'service'],
         additionalProperties: false,
       },
-      countsFrom: { type: 'integer', description: 'When it takes effect.', minimum: 0 },
+      countsFrom: { type: 'integer', description: 'When it takes effect.', format: 'epoch-ms', minimum: 0 },
       message: {
         type: 'string',
         description: 'Says when and why, to be shown after the name of the license.',
@@ -300,11 +326,22 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       customer: { type: 'string' },
       vendor: { type: 'string' },
       tier: { type: 'string' },
-      notBefore: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
-      expiresAt: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+      notBefore: {
+        type: 'integer',
+        description: 'Milliseconds since the epoch.',
+        format: 'epoch-ms',
+        minimum: 0,
+      },
+      expiresAt: {
+        type: 'integer',
+        description: 'Milliseconds since the epoch.',
+        format: 'epoch-ms',
+        minimum: 0,
+      },
       graceEndsAt: {
         type: 'integer',
         description: 'End of the grace period; the same as `expiresAt` if there is none.',
+        format: 'epoch-ms',
         minimum: 0,
       },
     },
@@ -345,7 +382,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       },
       at: {
         anyOf: [
-          { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+          { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
           { type: 'null' },
         ],
         description: 'The time that it is about, such as the expiry of a license; null if there is none.',
@@ -406,7 +443,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       },
       at: {
         anyOf: [
-          { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+          { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
           { type: 'null' },
         ],
       },
@@ -420,7 +457,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     properties: {
       lastGoodAt: {
         anyOf: [
-          { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+          { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
           { type: 'null' },
         ],
         description: 'When the last backup that passed its check was made; null: never.',
@@ -431,7 +468,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       },
       nextAt: {
         anyOf: [
-          { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+          { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
           { type: 'null' },
         ],
         description: 'When the next scheduled backup is due.',
@@ -453,7 +490,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       },
       lastAt: {
         anyOf: [
-          { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+          { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
           { type: 'null' },
         ],
       },
@@ -479,7 +516,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
           "`offline`: it is stopped, or can't reach etcd. `unknown`: the controller that answers can't use etcd.",
       },
       version: { type: 'string' },
-      startedAt: { type: 'integer', description: 'Its last start.', minimum: 0 },
+      startedAt: { type: 'integer', description: 'Its last start.', format: 'epoch-ms', minimum: 0 },
     },
     required: ['host', 'addresses', 'name', 'role', 'version', 'startedAt'],
     additionalProperties: false,
@@ -508,23 +545,28 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       },
       strategy: { type: 'string', enum: ['one-by-one', 'batches', 'canary', 'all-at-once'] },
       batches: { type: 'integer', description: 'Number of batches.' },
-      startedAt: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+      startedAt: {
+        type: 'integer',
+        description: 'Milliseconds since the epoch.',
+        format: 'epoch-ms',
+        minimum: 0,
+      },
       endedAt: {
         anyOf: [
-          { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+          { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
           { type: 'null' },
         ],
       },
       promoteAt: {
         anyOf: [
-          { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+          { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
           { type: 'null' },
         ],
         description: "When it continues after the canary by itself; null if it doesn't.",
       },
       deadlineAt: {
         anyOf: [
-          { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+          { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
           { type: 'null' },
         ],
         description:
@@ -587,7 +629,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     properties: {
       what: { type: 'string', enum: ['pause', 'resume', 'promote', 'retry', 'abort'] },
       by: { type: 'string' },
-      at: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+      at: { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
     },
     required: ['what', 'by', 'at'],
     additionalProperties: false,
@@ -612,7 +654,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       },
       at: {
         anyOf: [
-          { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+          { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
           { type: 'null' },
         ],
         description: 'The time that it is about, such as the expiry of a license; null if there is none.',
@@ -643,13 +685,13 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       },
       startedAt: {
         anyOf: [
-          { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+          { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
           { type: 'null' },
         ],
       },
       endedAt: {
         anyOf: [
-          { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+          { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
           { type: 'null' },
         ],
       },
@@ -697,7 +739,12 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       step: { type: 'string', description: 'Id of the failed step.' },
       message: { type: 'string', description: 'What it waits for.' },
       attempt: { type: 'integer', description: 'Number of the next attempt: 2 after the first one failed.' },
-      nextAt: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+      nextAt: {
+        type: 'integer',
+        description: 'Milliseconds since the epoch.',
+        format: 'epoch-ms',
+        minimum: 0,
+      },
     },
     required: ['service', 'step', 'message', 'attempt', 'nextAt'],
     additionalProperties: false,
@@ -732,7 +779,12 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         description:
           "`passed`: nothing went bad. `restored`: they went bad, and the revision before was restored. `alerted`: they are bad, but restoring wasn't safe. `recovered`: they were. `interrupted`: by a newer revision, or an outage of the controller.",
       },
-      until: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+      until: {
+        type: 'integer',
+        description: 'Milliseconds since the epoch.',
+        format: 'epoch-ms',
+        minimum: 0,
+      },
       service: { type: 'string', description: 'The service that went bad; empty: none.' },
       text: {
         type: 'string',
@@ -746,7 +798,12 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     description: "The canary's traffic beside that of the other nodes.",
     type: 'object',
     properties: {
-      since: { type: 'integer', description: 'Start of the period, which ends now.', minimum: 0 },
+      since: {
+        type: 'integer',
+        description: 'Start of the period, which ends now.',
+        format: 'epoch-ms',
+        minimum: 0,
+      },
       services: {
         type: 'array',
         items: { $ref: '#/components/schemas/CanaryTraffic' },
@@ -864,9 +921,19 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     type: 'object',
     properties: {
       id: { type: 'string' },
-      createdAt: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+      createdAt: {
+        type: 'integer',
+        description: 'Milliseconds since the epoch.',
+        format: 'epoch-ms',
+        minimum: 0,
+      },
       createdBy: { type: 'string' },
-      expiresAt: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+      expiresAt: {
+        type: 'integer',
+        description: 'Milliseconds since the epoch.',
+        format: 'epoch-ms',
+        minimum: 0,
+      },
       usesLeft: { type: 'integer' },
       uses: { type: 'integer' },
       state: { type: 'string', enum: ['active', 'expired', 'used', 'revoked'] },
@@ -882,9 +949,19 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     type: 'object',
     properties: {
       id: { type: 'string' },
-      createdAt: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+      createdAt: {
+        type: 'integer',
+        description: 'Milliseconds since the epoch.',
+        format: 'epoch-ms',
+        minimum: 0,
+      },
       createdBy: { type: 'string' },
-      expiresAt: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+      expiresAt: {
+        type: 'integer',
+        description: 'Milliseconds since the epoch.',
+        format: 'epoch-ms',
+        minimum: 0,
+      },
       usesLeft: { type: 'integer' },
       uses: { type: 'integer' },
       state: { type: 'string', enum: ['active', 'expired', 'used', 'revoked'] },
@@ -916,12 +993,22 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       },
       agentVersion: { type: 'string' },
       facts: { type: 'object', additionalProperties: { type: 'string' } },
-      enrolledAt: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
-      certificateExpiresAt: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+      enrolledAt: {
+        type: 'integer',
+        description: 'Milliseconds since the epoch.',
+        format: 'epoch-ms',
+        minimum: 0,
+      },
+      certificateExpiresAt: {
+        type: 'integer',
+        description: 'Milliseconds since the epoch.',
+        format: 'epoch-ms',
+        minimum: 0,
+      },
       connected: { type: 'boolean', description: 'The controller has a connection to the agent.' },
       lastSeenAt: {
         anyOf: [
-          { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+          { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
           { type: 'null' },
         ],
       },
@@ -1035,7 +1122,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       detail: { type: 'string' },
       startedAt: {
         anyOf: [
-          { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+          { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
           { type: 'null' },
         ],
       },
@@ -1082,6 +1169,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       since: {
         type: 'integer',
         description: 'When the agent first detected it since its last start.',
+        format: 'epoch-ms',
         minimum: 0,
       },
       difference: {
@@ -1103,7 +1191,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       detail: { type: 'string' },
       retryAt: {
         anyOf: [
-          { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+          { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
           { type: 'null' },
         ],
       },
@@ -1119,7 +1207,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       state: { type: 'string', enum: ['active', 'warning', 'expired', 'degraded', 'restored'] },
       expiresAt: {
         anyOf: [
-          { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+          { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
           { type: 'null' },
         ],
         description: 'Null if it has none.',
@@ -1133,7 +1221,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       'The system updates that a host needs, without those of Shoal and of versions that the spec pins.',
     type: 'object',
     properties: {
-      checkedAt: { type: 'integer', description: "By the host's clock.", minimum: 0 },
+      checkedAt: { type: 'integer', description: "By the host's clock.", format: 'epoch-ms', minimum: 0 },
       security: { type: 'integer', description: 'Number of packages with a security update.' },
       other: { type: 'integer', description: 'Number of packages with another update.' },
       packages: {
@@ -1161,7 +1249,12 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     properties: {
       service: { type: 'string' },
       path: { type: 'string', description: 'The file on the node.' },
-      expiresAt: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+      expiresAt: {
+        type: 'integer',
+        description: 'Milliseconds since the epoch.',
+        format: 'epoch-ms',
+        minimum: 0,
+      },
     },
     required: ['service', 'path', 'expiresAt'],
     additionalProperties: false,
@@ -1178,6 +1271,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       since: {
         type: 'integer',
         description: 'When the observer saw the member enter this state.',
+        format: 'epoch-ms',
         minimum: 0,
       },
     },
@@ -1189,7 +1283,12 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     type: 'object',
     properties: {
       number: { type: 'integer' },
-      createdAt: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+      createdAt: {
+        type: 'integer',
+        description: 'Milliseconds since the epoch.',
+        format: 'epoch-ms',
+        minimum: 0,
+      },
       author: { type: 'string' },
       reason: { type: 'string' },
       status: {
@@ -1212,7 +1311,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       step: { type: 'string' },
       kind: { type: 'string' },
       text: { type: 'string' },
-      at: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+      at: { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
     },
     required: ['node', 'revision', 'service', 'step', 'kind', 'text', 'at'],
     additionalProperties: false,
@@ -1245,14 +1344,14 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       },
       createdAt: {
         anyOf: [
-          { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+          { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
           { type: 'null' },
         ],
         description: 'When it was created; null if unknown.',
       },
       primarySince: {
         anyOf: [
-          { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+          { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
           { type: 'null' },
         ],
         description: "When it became the primary key; null if it isn't.",
@@ -1273,11 +1372,21 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       to: { type: 'string', description: 'Fingerprint of the new key.' },
       reason: { type: 'string', description: 'Why it was started; empty if a user requested it.' },
       startedBy: { type: 'string' },
-      startedAt: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
-      stageAt: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+      startedAt: {
+        type: 'integer',
+        description: 'Milliseconds since the epoch.',
+        format: 'epoch-ms',
+        minimum: 0,
+      },
+      stageAt: {
+        type: 'integer',
+        description: 'Milliseconds since the epoch.',
+        format: 'epoch-ms',
+        minimum: 0,
+      },
       endedAt: {
         anyOf: [
-          { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+          { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
           { type: 'null' },
         ],
       },
@@ -1413,13 +1522,13 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       },
       expiresAt: {
         anyOf: [
-          { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+          { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
           { type: 'null' },
         ],
       },
       graceEndsAt: {
         anyOf: [
-          { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+          { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
           { type: 'null' },
         ],
       },
@@ -1450,8 +1559,18 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
           {
             type: 'object',
             properties: {
-              from: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
-              until: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+              from: {
+                type: 'integer',
+                description: 'Milliseconds since the epoch.',
+                format: 'epoch-ms',
+                minimum: 0,
+              },
+              until: {
+                type: 'integer',
+                description: 'Milliseconds since the epoch.',
+                format: 'epoch-ms',
+                minimum: 0,
+              },
             },
             required: ['from', 'until'],
             additionalProperties: false,
@@ -1463,7 +1582,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       },
       coveredUntil: {
         anyOf: [
-          { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+          { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
           { type: 'null' },
         ],
         description: 'Until when licenses are in force without a gap; null if none is in force now.',
@@ -1507,7 +1626,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       },
       from: {
         anyOf: [
-          { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+          { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
           { type: 'null' },
         ],
         description: 'Null: never.',
@@ -1526,6 +1645,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       since: {
         type: 'integer',
         description: 'When the agent first detected it since its last start.',
+        format: 'epoch-ms',
         minimum: 0,
       },
       difference: {
@@ -1547,7 +1667,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       detail: { type: 'string' },
       retryAt: {
         anyOf: [
-          { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+          { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
           { type: 'null' },
         ],
       },
@@ -1561,7 +1681,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     type: 'object',
     properties: {
       clusterId: { type: 'string' },
-      now: { type: 'integer', description: "The controller's clock.", minimum: 0 },
+      now: { type: 'integer', description: "The controller's clock.", format: 'epoch-ms', minimum: 0 },
       controllers: {
         type: 'array',
         items: { type: 'array', items: { type: 'string' } },
@@ -1620,6 +1740,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       address: { type: 'string', description: 'Gossip address, host:port.' },
       ping: {
         type: 'string',
+        contentEncoding: 'base64',
         description: 'A UDP packet that this member answers, in base64. It contains no key.',
       },
     },
@@ -1921,9 +2042,19 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     type: 'object',
     properties: {
       id: { type: 'string' },
-      createdAt: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+      createdAt: {
+        type: 'integer',
+        description: 'Milliseconds since the epoch.',
+        format: 'epoch-ms',
+        minimum: 0,
+      },
       createdBy: { type: 'string' },
-      expiresAt: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+      expiresAt: {
+        type: 'integer',
+        description: 'Milliseconds since the epoch.',
+        format: 'epoch-ms',
+        minimum: 0,
+      },
       usesLeft: { type: 'integer' },
       uses: { type: 'integer' },
       state: { type: 'string', enum: ['active', 'expired', 'used', 'revoked'] },
@@ -1957,7 +2088,12 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       client: { type: 'string', description: '`user@host`, as the command reports it. Not verified.' },
       address: { type: 'string', description: 'The IP address that the request came from.' },
       sameAddress: { type: 'boolean', description: 'Whether the browser has the same address.' },
-      createdAt: { type: 'number', description: 'ms since the epoch.' },
+      createdAt: {
+        type: 'integer',
+        description: 'Milliseconds since the epoch.',
+        format: 'epoch-ms',
+        minimum: 0,
+      },
     },
     required: ['code', 'client', 'address', 'sameAddress', 'createdAt'],
     additionalProperties: false,
@@ -2256,7 +2392,12 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     type: 'object',
     properties: {
       number: { type: 'integer' },
-      createdAt: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+      createdAt: {
+        type: 'integer',
+        description: 'Milliseconds since the epoch.',
+        format: 'epoch-ms',
+        minimum: 0,
+      },
       author: { type: 'string' },
       reason: { type: 'string' },
       status: {
@@ -2309,8 +2450,18 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     type: 'object',
     properties: {
       network: { type: 'string', description: 'Such as `192.0.2.7/32`.' },
-      decidedAt: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
-      until: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+      decidedAt: {
+        type: 'integer',
+        description: 'Milliseconds since the epoch.',
+        format: 'epoch-ms',
+        minimum: 0,
+      },
+      until: {
+        type: 'integer',
+        description: 'Milliseconds since the epoch.',
+        format: 'epoch-ms',
+        minimum: 0,
+      },
       by: { type: 'string', description: 'A user, a token, or a program with its node.' },
       reason: { type: 'string' },
       isAutomatic: { type: 'boolean', description: 'A program decided it, not a person.' },
@@ -2324,7 +2475,12 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     properties: {
       name: { type: 'string' },
       version: { type: 'string', description: 'A random identifier of the newest value.' },
-      createdAt: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+      createdAt: {
+        type: 'integer',
+        description: 'Milliseconds since the epoch.',
+        format: 'epoch-ms',
+        minimum: 0,
+      },
       createdBy: { type: 'string' },
       usedBy: {
         type: 'array',
@@ -2372,7 +2528,10 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       version: { type: 'string', description: 'Changes with each renewal.' },
       issuer: { type: 'string' },
       notAfter: {
-        anyOf: [{ type: 'integer' }, { type: 'null' }],
+        anyOf: [
+          { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
+          { type: 'null' },
+        ],
         description:
           'When it expires, in ms since the epoch. For `cluster`, the earliest of all nodes; null: no node has one.',
       },
@@ -2383,7 +2542,12 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         description: 'The certificate itself, then its issuers. Empty for `cluster`.',
       },
       warning: { type: 'string', description: "Set if browsers refuse one of the chain's keys." },
-      updatedAt: { type: 'integer' },
+      updatedAt: {
+        type: 'integer',
+        description: 'Milliseconds since the epoch.',
+        format: 'epoch-ms',
+        minimum: 0,
+      },
       updatedBy: { type: 'string' },
       usedBy: { type: 'array', items: { $ref: '#/components/schemas/CertificateUse' } },
       nodes: { type: 'array', items: { $ref: '#/components/schemas/CertificateNode' } },
@@ -2409,7 +2573,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     additionalProperties: false,
   },
   CertificateDetails: {
-    description: 'One certificate of a chain. Times are in ms since the epoch.',
+    description: 'One certificate of a chain.',
     type: 'object',
     properties: {
       subject: { type: 'string' },
@@ -2417,8 +2581,18 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       serial: { type: 'string', description: 'In hex.' },
       fingerprint: { type: 'string', description: 'SHA-256, in hex.' },
       keyType: { type: 'string', description: 'Such as `ECDSA P-256` or `RSA 2048`.' },
-      notBefore: { type: 'integer' },
-      notAfter: { type: 'integer' },
+      notBefore: {
+        type: 'integer',
+        description: 'Milliseconds since the epoch.',
+        format: 'epoch-ms',
+        minimum: 0,
+      },
+      notAfter: {
+        type: 'integer',
+        description: 'Milliseconds since the epoch.',
+        format: 'epoch-ms',
+        minimum: 0,
+      },
     },
     required: ['subject', 'issuer', 'serial', 'fingerprint', 'keyType', 'notBefore', 'notAfter'],
     additionalProperties: false,
@@ -2442,7 +2616,10 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
           '`current`: its services use the newest version. `pending`: not yet. `failed`: they refused it.',
       },
       notAfter: {
-        anyOf: [{ type: 'integer' }, { type: 'null' }],
+        anyOf: [
+          { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
+          { type: 'null' },
+        ],
         description: 'When the version in use expires, in ms since the epoch; null: unknown.',
       },
       problem: { type: 'string', description: 'Why it failed; otherwise empty.' },
@@ -2451,8 +2628,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     additionalProperties: false,
   },
   Acme: {
-    description:
-      'How a certificate is ordered from a CA, and what happens next. Times are in ms since the epoch.',
+    description: 'How a certificate is ordered from a CA, and what happens next.',
     type: 'object',
     properties: {
       directory: { type: 'string', description: "The URL of the CA's directory." },
@@ -2460,7 +2636,12 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       challenge: { type: 'string', enum: ['http-01', 'dns-01'] },
       dnsProvider: { type: 'string', description: 'Empty for HTTP-01.' },
       state: { type: 'string', enum: ['scheduled', 'ordering', 'failing'] },
-      nextAttemptAt: { type: 'integer', description: 'When the next renewal or retry starts.' },
+      nextAttemptAt: {
+        type: 'integer',
+        description: 'When the next renewal or retry starts.',
+        format: 'epoch-ms',
+        minimum: 0,
+      },
       advised: { type: 'boolean', description: 'Whether the CA advised the time of renewal.' },
       failures: { type: 'integer', description: 'Failed attempts since the last success.' },
       lastFailure: { anyOf: [{ $ref: '#/components/schemas/AcmeFailure' }, { type: 'null' }] },
@@ -2486,7 +2667,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     description: 'Why the last attempt to get a certificate failed.',
     type: 'object',
     properties: {
-      at: { type: 'integer' },
+      at: { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
       reason: { type: 'string', description: 'As in docs/errors.md.' },
       message: { type: 'string' },
       hint: { type: 'string' },
@@ -2506,10 +2687,15 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       },
       cacheTimeMs: { type: 'integer' },
       tokenLifetimeMs: { type: 'integer' },
-      updatedAt: { type: 'integer', description: 'When the nodes last got a new version.', minimum: 0 },
+      updatedAt: {
+        type: 'integer',
+        description: 'When the nodes last got a new version.',
+        format: 'epoch-ms',
+        minimum: 0,
+      },
       rotatesAt: {
         anyOf: [
-          { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+          { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
           { type: 'null' },
         ],
         description:
@@ -2561,31 +2747,36 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         description:
           '`next`: only published. `current`: signs. `previous`: kept for its tokens. `revoked`: removed without waiting.',
       },
-      createdAt: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+      createdAt: {
+        type: 'integer',
+        description: 'Milliseconds since the epoch.',
+        format: 'epoch-ms',
+        minimum: 0,
+      },
       createdBy: { type: 'string' },
       activatedAt: {
         anyOf: [
-          { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+          { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
           { type: 'null' },
         ],
         description: 'When it became the current key; null if it never did.',
       },
       retiredAt: {
         anyOf: [
-          { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+          { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
           { type: 'null' },
         ],
         description: 'When another key replaced it; null if none did.',
       },
       removedAt: {
         anyOf: [
-          { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+          { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
           { type: 'null' },
         ],
       },
       dueAt: {
         anyOf: [
-          { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+          { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
           { type: 'null' },
         ],
         description:
@@ -2659,16 +2850,31 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         enum: ['active', 'expiring', 'expired'],
         description: '`expiring`: it should be rotated soon.',
       },
-      issuedAt: { type: 'integer', description: 'When it was created or last rotated.', minimum: 0 },
+      issuedAt: {
+        type: 'integer',
+        description: 'When it was created or last rotated.',
+        format: 'epoch-ms',
+        minimum: 0,
+      },
       issuedBy: { type: 'string', description: 'Who has seen its value.' },
-      expiresAt: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+      expiresAt: {
+        type: 'integer',
+        description: 'Milliseconds since the epoch.',
+        format: 'epoch-ms',
+        minimum: 0,
+      },
       lastUse: { anyOf: [{ $ref: '#/components/schemas/ApiTokenUse' }, { type: 'null' }] },
       previous: {
         anyOf: [
           {
             type: 'object',
             properties: {
-              expiresAt: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+              expiresAt: {
+                type: 'integer',
+                description: 'Milliseconds since the epoch.',
+                format: 'epoch-ms',
+                minimum: 0,
+              },
               lastUse: { anyOf: [{ $ref: '#/components/schemas/ApiTokenUse' }, { type: 'null' }] },
             },
             required: ['expiresAt', 'lastUse'],
@@ -2687,7 +2893,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     description: 'When and from where a token was used. It can be a minute behind.',
     type: 'object',
     properties: {
-      at: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+      at: { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
       address: { type: 'string', description: "The client's IP address." },
     },
     required: ['at', 'address'],
@@ -2717,16 +2923,31 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         enum: ['active', 'expiring', 'expired'],
         description: '`expiring`: it should be rotated soon.',
       },
-      issuedAt: { type: 'integer', description: 'When it was created or last rotated.', minimum: 0 },
+      issuedAt: {
+        type: 'integer',
+        description: 'When it was created or last rotated.',
+        format: 'epoch-ms',
+        minimum: 0,
+      },
       issuedBy: { type: 'string', description: 'Who has seen its value.' },
-      expiresAt: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+      expiresAt: {
+        type: 'integer',
+        description: 'Milliseconds since the epoch.',
+        format: 'epoch-ms',
+        minimum: 0,
+      },
       lastUse: { anyOf: [{ $ref: '#/components/schemas/ApiTokenUse' }, { type: 'null' }] },
       previous: {
         anyOf: [
           {
             type: 'object',
             properties: {
-              expiresAt: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+              expiresAt: {
+                type: 'integer',
+                description: 'Milliseconds since the epoch.',
+                format: 'epoch-ms',
+                minimum: 0,
+              },
               lastUse: { anyOf: [{ $ref: '#/components/schemas/ApiTokenUse' }, { type: 'null' }] },
             },
             required: ['expiresAt', 'lastUse'],
@@ -2756,7 +2977,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     additionalProperties: false,
   },
   Factor: {
-    description: 'An authenticator app or a passkey. Times are ms since the epoch.',
+    description: 'An authenticator app or a passkey.',
     type: 'object',
     properties: {
       id: { type: 'string' },
@@ -2766,8 +2987,18 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         description: '`app`: an authenticator app with time-based codes (TOTP).',
       },
       label: { type: 'string' },
-      createdAt: { type: 'integer' },
-      usedAt: { anyOf: [{ type: 'integer' }, { type: 'null' }] },
+      createdAt: {
+        type: 'integer',
+        description: 'Milliseconds since the epoch.',
+        format: 'epoch-ms',
+        minimum: 0,
+      },
+      usedAt: {
+        anyOf: [
+          { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
+          { type: 'null' },
+        ],
+      },
     },
     required: ['id', 'kind', 'label', 'createdAt', 'usedAt'],
     additionalProperties: false,
@@ -2831,7 +3062,12 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     properties: {
       clusterId: { type: 'string' },
       clusterName: { type: 'string' },
-      createdAt: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+      createdAt: {
+        type: 'integer',
+        description: 'Milliseconds since the epoch.',
+        format: 'epoch-ms',
+        minimum: 0,
+      },
       version: { type: 'string', description: 'The version of Shoal that wrote the data.' },
       revision: { type: 'integer', description: 'The latest revision of the spec; 0: none.' },
       nodes: { type: 'integer' },
@@ -2862,7 +3098,12 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     properties: {
       name: { type: 'string' },
       clusterId: { type: 'string' },
-      createdAt: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+      createdAt: {
+        type: 'integer',
+        description: 'Milliseconds since the epoch.',
+        format: 'epoch-ms',
+        minimum: 0,
+      },
       bytes: { type: 'integer' },
     },
     required: ['name', 'clusterId', 'createdAt', 'bytes'],
@@ -2891,23 +3132,28 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       },
       strategy: { type: 'string', enum: ['one-by-one', 'batches', 'canary', 'all-at-once'] },
       batches: { type: 'integer', description: 'Number of batches.' },
-      startedAt: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+      startedAt: {
+        type: 'integer',
+        description: 'Milliseconds since the epoch.',
+        format: 'epoch-ms',
+        minimum: 0,
+      },
       endedAt: {
         anyOf: [
-          { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+          { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
           { type: 'null' },
         ],
       },
       promoteAt: {
         anyOf: [
-          { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+          { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
           { type: 'null' },
         ],
         description: "When it continues after the canary by itself; null if it doesn't.",
       },
       deadlineAt: {
         anyOf: [
-          { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+          { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
           { type: 'null' },
         ],
         description:
@@ -3004,7 +3250,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     description: 'The newer state, from a verified copy on a node.',
     type: 'object',
     properties: {
-      at: { type: 'integer', description: 'When the copy was made.', minimum: 0 },
+      at: { type: 'integer', description: 'When the copy was made.', format: 'epoch-ms', minimum: 0 },
       changes: {
         type: 'array',
         items: { type: 'string' },
@@ -3054,10 +3300,15 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       cause: { type: 'string', description: 'Why it failed or was aborted; empty otherwise.' },
       by: { type: 'string' },
       batch: { type: 'integer', description: 'How many nodes are changed at once, after the first one.' },
-      startedAt: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+      startedAt: {
+        type: 'integer',
+        description: 'Milliseconds since the epoch.',
+        format: 'epoch-ms',
+        minimum: 0,
+      },
       endedAt: {
         anyOf: [
-          { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+          { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
           { type: 'null' },
         ],
       },
@@ -3114,13 +3365,13 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       },
       startedAt: {
         anyOf: [
-          { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+          { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
           { type: 'null' },
         ],
       },
       endedAt: {
         anyOf: [
-          { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+          { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
           { type: 'null' },
         ],
       },
@@ -3149,7 +3400,12 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     description: 'A period in which the providers should protect the cluster.',
     type: 'object',
     properties: {
-      since: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+      since: {
+        type: 'integer',
+        description: 'Milliseconds since the epoch.',
+        format: 'epoch-ms',
+        minimum: 0,
+      },
       by: {
         anyOf: [{ type: 'string' }, { type: 'null' }],
         description: 'Who started it; null: the threshold.',
@@ -3157,6 +3413,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       until: {
         type: 'integer',
         description: 'Started by hand, it ends then. Started by the threshold, it lasts at least until then.',
+        format: 'epoch-ms',
         minimum: 0,
       },
     },
@@ -3175,7 +3432,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       },
       pausedUntil: {
         anyOf: [
-          { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+          { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
           { type: 'null' },
         ],
         description: 'After a stop by hand, the threshold is ignored until then; null: it applies.',
@@ -3201,7 +3458,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       },
       answeredAt: {
         anyOf: [
-          { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+          { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
           { type: 'null' },
         ],
         description: 'The last successful request to it; null: none since the controller started.',
@@ -3269,7 +3526,12 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
           {
             type: 'object',
             properties: {
-              at: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+              at: {
+                type: 'integer',
+                description: 'Milliseconds since the epoch.',
+                format: 'epoch-ms',
+                minimum: 0,
+              },
               by: { type: 'string' },
             },
             required: ['at', 'by'],
@@ -3346,7 +3608,12 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
           {
             type: 'object',
             properties: {
-              at: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+              at: {
+                type: 'integer',
+                description: 'Milliseconds since the epoch.',
+                format: 'epoch-ms',
+                minimum: 0,
+              },
               by: { type: 'string' },
             },
             required: ['at', 'by'],
@@ -3396,7 +3663,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       node: { type: 'string' },
       service: { type: 'string' },
       source: { type: 'string' },
-      at: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+      at: { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
       line: { type: 'string' },
       fields: { type: 'object', additionalProperties: { type: 'string' } },
       cursor: {
@@ -3432,7 +3699,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     type: 'object',
     properties: {
       node: { type: 'string' },
-      at: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+      at: { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
       values: { type: 'object', additionalProperties: { type: 'number' } },
     },
     required: ['node', 'at', 'values'],
@@ -3442,10 +3709,16 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     description: 'Traffic over time.',
     type: 'object',
     properties: {
-      since: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+      since: {
+        type: 'integer',
+        description: 'Milliseconds since the epoch.',
+        format: 'epoch-ms',
+        minimum: 0,
+      },
       until: {
         type: 'integer',
         description: 'End of the last step, or the time up to which its requests are known.',
+        format: 'epoch-ms',
         minimum: 0,
       },
       stepMs: { type: 'integer' },
@@ -3534,7 +3807,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       },
       p95: { anyOf: [{ type: 'number' }, { type: 'null' }] },
       p99: { anyOf: [{ type: 'number' }, { type: 'null' }] },
-      at: { type: 'integer', description: 'Start of the step.', minimum: 0 },
+      at: { type: 'integer', description: 'Start of the step.', format: 'epoch-ms', minimum: 0 },
     },
     required: ['requests', 'perSecond', 'errors', 'errorRate', 'refused', 'p50', 'p95', 'p99', 'at'],
     additionalProperties: false,
@@ -3563,6 +3836,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         type: 'integer',
         description:
           'Only in the first minute of a new leader: traffic figures may cover no more than the time since then.',
+        format: 'epoch-ms',
         minimum: 0,
       },
       notices: {
@@ -3598,6 +3872,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         type: 'integer',
         description:
           'Only in the first minute of a new leader: traffic figures may cover no more than the time since then.',
+        format: 'epoch-ms',
         minimum: 0,
       },
       notices: {
@@ -3635,7 +3910,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       reason: { type: 'string', description: "Why it isn't serving; empty if it is." },
       since: {
         anyOf: [
-          { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+          { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
           { type: 'null' },
         ],
       },
@@ -3800,7 +4075,12 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       sha256: { type: 'string', description: 'Of the stored archive, in hex.' },
       bytes: { type: 'number', description: 'The size of the stored archive.' },
       unpackedBytes: { type: 'number', description: 'The size of its layers without compression.' },
-      addedAt: { type: 'number', description: 'Milliseconds since the epoch.' },
+      addedAt: {
+        type: 'integer',
+        description: 'Milliseconds since the epoch.',
+        format: 'epoch-ms',
+        minimum: 0,
+      },
       current: {
         type: 'boolean',
         description:
@@ -3874,10 +4154,15 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         description: 'The maintenance run that upgrades the agents; null until it starts.',
       },
       by: { type: 'string' },
-      startedAt: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+      startedAt: {
+        type: 'integer',
+        description: 'Milliseconds since the epoch.',
+        format: 'epoch-ms',
+        minimum: 0,
+      },
       endedAt: {
         anyOf: [
-          { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+          { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
           { type: 'null' },
         ],
       },
@@ -3905,7 +4190,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     additionalProperties: false,
   },
   User: {
-    description: 'A person. Times are ms since the epoch.',
+    description: 'A person.',
     type: 'object',
     properties: {
       role: {
@@ -3933,8 +4218,18 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         description: 'The issuer of the single sign-on provider. Null: the user logs in with a password.',
       },
       hasSecondFactor: { type: 'boolean' },
-      createdAt: { type: 'number' },
-      lastLoginAt: { anyOf: [{ type: 'number' }, { type: 'null' }] },
+      createdAt: {
+        type: 'integer',
+        description: 'Milliseconds since the epoch.',
+        format: 'epoch-ms',
+        minimum: 0,
+      },
+      lastLoginAt: {
+        anyOf: [
+          { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
+          { type: 'null' },
+        ],
+      },
     },
     required: ['role', 'name', 'state', 'provider', 'hasSecondFactor', 'createdAt', 'lastLoginAt'],
     additionalProperties: false,
@@ -3945,13 +4240,18 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     properties: {
       user: { $ref: '#/components/schemas/User' },
       url: { type: 'string', description: 'A secret. It is returned only once.' },
-      expiresAt: { type: 'number', description: 'ms since the epoch' },
+      expiresAt: {
+        type: 'integer',
+        description: 'Milliseconds since the epoch.',
+        format: 'epoch-ms',
+        minimum: 0,
+      },
     },
     required: ['user', 'url', 'expiresAt'],
     additionalProperties: false,
   },
   Session: {
-    description: 'A login by browser or `shoal login`. Times are ms since the epoch.',
+    description: 'A login by browser or `shoal login`.',
     type: 'object',
     properties: {
       id: { type: 'string' },
@@ -3962,9 +4262,19 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         type: 'string',
         description: 'The program, according to the client: `Firefox on Linux`. Empty if unknown.',
       },
-      createdAt: { type: 'number' },
-      usedAt: { type: 'number', description: 'Accurate to five minutes.' },
-      expiresAt: { type: 'number', description: "When it ends if it isn't used again." },
+      createdAt: {
+        type: 'integer',
+        description: 'Milliseconds since the epoch.',
+        format: 'epoch-ms',
+        minimum: 0,
+      },
+      usedAt: { type: 'integer', description: 'Accurate to five minutes.', format: 'epoch-ms', minimum: 0 },
+      expiresAt: {
+        type: 'integer',
+        description: "When it ends if it isn't used again.",
+        format: 'epoch-ms',
+        minimum: 0,
+      },
       isCurrent: { type: 'boolean', description: 'Whether this request came from it.' },
     },
     required: ['id', 'user', 'kind', 'address', 'client', 'createdAt', 'usedAt', 'expiresAt', 'isCurrent'],
@@ -3981,9 +4291,19 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         description:
           '`waiting`: for an admin; `closing`: the key is being deleted from the hosts. The last three are final.',
       },
-      createdAt: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+      createdAt: {
+        type: 'integer',
+        description: 'Milliseconds since the epoch.',
+        format: 'epoch-ms',
+        minimum: 0,
+      },
       createdBy: { type: 'string' },
-      expiresAt: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+      expiresAt: {
+        type: 'integer',
+        description: 'Milliseconds since the epoch.',
+        format: 'epoch-ms',
+        minimum: 0,
+      },
       names: { type: 'array', items: { type: 'string' }, description: 'The names of its hosts.' },
       added: { type: 'integer', description: 'How many of them have joined.' },
       hosts: { type: 'array', items: { $ref: '#/components/schemas/AdditionHost' } },
@@ -3996,6 +4316,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       keyExpiresAt: {
         type: 'integer',
         description: 'When the hosts refuse the key, even where it is left.',
+        format: 'epoch-ms',
         minimum: 0,
       },
     },
@@ -4187,7 +4508,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     description: "A change of a step's state, or one line of its output.",
     type: 'object',
     properties: {
-      at: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+      at: { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
       step: {
         type: 'string',
         enum: ['connect', 'check', 'copy', 'install', 'configure', 'start', 'join', 'serve'],
@@ -4210,9 +4531,19 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         description:
           '`waiting`: for an admin; `closing`: the key is being deleted from the hosts. The last three are final.',
       },
-      createdAt: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+      createdAt: {
+        type: 'integer',
+        description: 'Milliseconds since the epoch.',
+        format: 'epoch-ms',
+        minimum: 0,
+      },
       createdBy: { type: 'string' },
-      expiresAt: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+      expiresAt: {
+        type: 'integer',
+        description: 'Milliseconds since the epoch.',
+        format: 'epoch-ms',
+        minimum: 0,
+      },
       names: { type: 'array', items: { type: 'string' }, description: 'The names of its hosts.' },
       added: { type: 'integer', description: 'How many of them have joined.' },
     },
@@ -4232,7 +4563,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     type: 'object',
     properties: {
       id: { type: 'string', description: 'Orders events, also those with the same `at`.' },
-      at: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+      at: { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
       kind: {
         type: 'string',
         enum: [
@@ -4295,7 +4626,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     type: 'object',
     properties: {
       id: { type: 'string', description: 'The start of a change and its outcome have the same id.' },
-      at: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+      at: { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
       actor: { type: 'string', description: 'Empty if the caller is unknown.' },
       door: {
         type: 'string',
@@ -4371,7 +4702,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     description: "The result of checking the audit log's chain.",
     type: 'object',
     properties: {
-      at: { type: 'integer', description: 'Milliseconds since the epoch.', minimum: 0 },
+      at: { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
       entries: { type: 'integer', description: 'How many entries were checked.' },
       imported: { type: 'integer', description: 'How many of them were imported.' },
       head: {
@@ -4496,6 +4827,7 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
         ttl: {
           type: 'string',
           description: 'How long the token is valid: 1m to 30d.',
+          format: 'duration-text',
           maxLength: 20,
           default: '1h',
         },
@@ -5482,7 +5814,13 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
           minItems: 1,
           maxItems: 1000,
         },
-        duration: { type: 'string', description: 'At most 90d.', maxLength: 30, default: '4h' },
+        duration: {
+          type: 'string',
+          description: 'At most 90d.',
+          format: 'duration-text',
+          maxLength: 30,
+          default: '4h',
+        },
         reason: { type: 'string', maxLength: 200, default: '' },
         force: { type: 'boolean', description: 'Ban it even if the request comes from it.', default: false },
       },
@@ -5648,7 +5986,12 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
             type: 'object',
             properties: {
               name: { type: 'string', description: 'For error messages.', minLength: 1, maxLength: 1000 },
-              content: { type: 'string', description: 'As base64.', writeOnly: true },
+              content: {
+                type: 'string',
+                contentEncoding: 'base64',
+                description: 'As base64.',
+                writeOnly: true,
+              },
             },
             required: ['name', 'content'],
             additionalProperties: false,
@@ -5855,6 +6198,7 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
         ttl: {
           type: 'string',
           description: 'How long the token is valid: 1m to 730d.',
+          format: 'duration-text',
           maxLength: 20,
           default: '90d',
         },
@@ -5891,11 +6235,13 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
         ttl: {
           type: 'string',
           description: 'How long the new value is valid: 1m to 730d. Default: as long as the old one was.',
+          format: 'duration-text',
           maxLength: 20,
         },
         grace: {
           type: 'string',
           description: 'How long the old value keeps working: 0s to 30d.',
+          format: 'duration-text',
           maxLength: 20,
           default: '1h',
         },
@@ -6088,7 +6434,11 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
     output: {
       type: 'object',
       properties: {
-        data: { type: 'string', description: 'The next part of the encrypted file, as base64.' },
+        data: {
+          type: 'string',
+          contentEncoding: 'base64',
+          description: 'The next part of the encrypted file, as base64.',
+        },
         backup: {
           $ref: '#/components/schemas/Backup',
           description: 'Only in the last message. Without it, the file is incomplete.',
@@ -6485,6 +6835,7 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
       properties: {
         archive: {
           type: 'string',
+          contentEncoding: 'base64',
           description: 'A .tar.gz with blueprint.yaml and templates/, in base64.',
           maxLength: 1400000,
           pattern: '^[A-Za-z0-9+/]*={0,2}$',
@@ -6546,11 +6897,13 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
         since: {
           type: 'integer',
           description: 'Only lines from this time on, in milliseconds since the epoch.',
+          format: 'epoch-ms',
           minimum: 0,
         },
         until: {
           type: 'integer',
           description: 'Only lines up to this time, in milliseconds since the epoch.',
+          format: 'epoch-ms',
           minimum: 0,
         },
         limit: {
@@ -6630,11 +6983,13 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
         since: {
           type: 'integer',
           description: 'Only lines from this time on, in milliseconds since the epoch.',
+          format: 'epoch-ms',
           minimum: 0,
         },
         until: {
           type: 'integer',
           description: 'Only lines up to this time. Default: now. The default of `since` is an hour earlier.',
+          format: 'epoch-ms',
           minimum: 0,
         },
         points: {
@@ -6653,6 +7008,7 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
         since: {
           type: 'integer',
           description: 'Start of the first step. The first and the last step can reach beyond the range.',
+          format: 'epoch-ms',
           minimum: 0,
         },
         stepMs: { type: 'integer' },
@@ -6706,6 +7062,7 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
         since: {
           type: 'integer',
           description: 'Only lines from this time on, in milliseconds since the epoch.',
+          format: 'epoch-ms',
           minimum: 0,
         },
         backlog: {
@@ -6718,9 +7075,10 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
         arrivedWithin: {
           type: 'integer',
           description:
-            'To continue after an interruption: return the lines that the controller received in the last so many milliseconds first, in that order, instead of `backlog`.',
+            'To continue after an interruption: return the lines that the controller received within this time, in ms. They come first, in that order, instead of `backlog`.',
           minimum: 0,
           maximum: 3600000,
+          format: 'duration-ms',
         },
       },
       additionalProperties: false,
@@ -6738,8 +7096,13 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
           description: 'Only these metrics. Default: all.',
           maxItems: 100,
         },
-        since: { type: 'integer', description: 'Default: an hour before `until`.', minimum: 0 },
-        until: { type: 'integer', description: 'Default: now.', minimum: 0 },
+        since: {
+          type: 'integer',
+          description: 'Default: an hour before `until`.',
+          format: 'epoch-ms',
+          minimum: 0,
+        },
+        until: { type: 'integer', description: 'Default: now.', format: 'epoch-ms', minimum: 0 },
         points: {
           type: 'integer',
           description: 'Maximum number of points in each series.',
@@ -6791,8 +7154,13 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
         service: { type: 'string', minLength: 1, maxLength: 200, description: 'Only this service.' },
         node: { type: 'string', minLength: 1, maxLength: 200, description: 'Only this node.' },
         site: { type: 'string', minLength: 1, maxLength: 200, description: 'Only nodes of this site.' },
-        since: { type: 'integer', description: 'Default: 15 minutes before `until`.', minimum: 0 },
-        until: { type: 'integer', description: 'Default: now.', minimum: 0 },
+        since: {
+          type: 'integer',
+          description: 'Default: 15 minutes before `until`.',
+          format: 'epoch-ms',
+          minimum: 0,
+        },
+        until: { type: 'integer', description: 'Default: now.', format: 'epoch-ms', minimum: 0 },
         points: {
           type: 'integer',
           description: 'Maximum number of steps.',
@@ -6911,7 +7279,13 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
     },
     output: {
       type: 'object',
-      properties: { data: { type: 'string', description: 'The next part of the file, as base64.' } },
+      properties: {
+        data: {
+          type: 'string',
+          contentEncoding: 'base64',
+          description: 'The next part of the file, as base64.',
+        },
+      },
       required: ['data'],
       additionalProperties: false,
     },
@@ -7017,6 +7391,7 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
         ttl: {
           type: 'string',
           description: 'How long the link is valid: 1m to 7d.',
+          format: 'duration-text',
           maxLength: 20,
           default: '24h',
         },
@@ -7062,6 +7437,7 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
         ttl: {
           type: 'string',
           description: 'How long the link is valid: 1m to 7d.',
+          format: 'duration-text',
           maxLength: 20,
           default: '24h',
         },
@@ -7195,6 +7571,7 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
       properties: {
         content: {
           type: 'string',
+          contentEncoding: 'base64',
           description: 'A CSV file, an Ansible inventory or one host per line: at most 256 KiB, as base64.',
           writeOnly: true,
         },
@@ -7543,8 +7920,18 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
           description: 'Only these kinds.',
           maxItems: 50,
         },
-        since: { type: 'integer', description: 'Only events from this time on.', minimum: 0 },
-        until: { type: 'integer', description: 'Only events up to this time.', minimum: 0 },
+        since: {
+          type: 'integer',
+          description: 'Only events from this time on.',
+          format: 'epoch-ms',
+          minimum: 0,
+        },
+        until: {
+          type: 'integer',
+          description: 'Only events up to this time.',
+          format: 'epoch-ms',
+          minimum: 0,
+        },
         limit: {
           type: 'integer',
           description: 'Maximum number of events.',
@@ -7618,7 +8005,12 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
           description: 'Only these kinds.',
           maxItems: 50,
         },
-        since: { type: 'integer', description: 'Only events from this time on.', minimum: 0 },
+        since: {
+          type: 'integer',
+          description: 'Only events from this time on.',
+          format: 'epoch-ms',
+          minimum: 0,
+        },
         backlog: {
           type: 'integer',
           description: 'How many existing events to return first.',
@@ -7659,8 +8051,18 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
           enum: ['ok', 'failed', 'refused', 'started'],
           description: 'Only entries with this result.',
         },
-        since: { type: 'integer', description: 'Only entries from this time on.', minimum: 0 },
-        until: { type: 'integer', description: 'Only entries up to this time.', minimum: 0 },
+        since: {
+          type: 'integer',
+          description: 'Only entries from this time on.',
+          format: 'epoch-ms',
+          minimum: 0,
+        },
+        until: {
+          type: 'integer',
+          description: 'Only entries up to this time.',
+          format: 'epoch-ms',
+          minimum: 0,
+        },
         before: {
           type: 'string',
           description: 'The `next` of the previous page.',
@@ -7701,7 +8103,12 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
           enum: ['ok', 'failed', 'refused', 'started'],
           description: 'Only entries with this result.',
         },
-        since: { type: 'integer', description: 'Only entries from this time on.', minimum: 0 },
+        since: {
+          type: 'integer',
+          description: 'Only entries from this time on.',
+          format: 'epoch-ms',
+          minimum: 0,
+        },
         after: {
           type: 'integer',
           description: 'Start after the entry with this number. Default: the newest.',

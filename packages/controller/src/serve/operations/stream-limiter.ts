@@ -30,7 +30,9 @@ export class StreamLimiter {
     if (this.#closed) throw new ShoalError('controller-stopping', 'The controller is stopping');
     const own = [...this.#streams.values()].filter((name) => name === user).length;
     if (own >= this.#limits.perUser || this.#streams.size >= this.#limits.total) {
-      throw new ShoalError('streams-too-many', 'Too many open streams', { hint: 'Close other windows.' });
+      throw new ShoalError('streams-too-many', 'Too many open streams', {
+        hint: 'Close other windows, or end other streams.',
+      });
     }
     this.#streams.set(abort, user);
     return () => {
