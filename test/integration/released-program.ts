@@ -63,7 +63,10 @@ function ownSources(sources: string): Plugin {
       });
       onResolve({ filter: /^[^./]/ }, ({ path, kind, resolveDir }) =>
         resolveDir.startsWith(sources)
-          ? resolve(path, { kind, resolveDir: resolveDir.replace(sources, root) })
+          ? resolve(path, {
+              kind,
+              resolveDir: resolveDir.replace(sources, root).replace(/\/src\b(?!.*\/packages\/).*/, ''),
+            })
           : undefined,
       );
     },

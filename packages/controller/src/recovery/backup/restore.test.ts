@@ -209,7 +209,9 @@ t.test('after SIGKILL at any step, all data is old or all is restored', async (t
     await writeFile(join(dataDir, 'secrets.key'), 'old');
     await writeFile(join(dataDir, 'admin-credentials.json'), JSON.stringify({ clusterId: made.clusterId }));
     const given = JSON.stringify({ config: { dataDir }, backup, keyFile, by: 'ann' });
-    if (!killedAt(step, `await (await import('./restore.js')).restoreBackup({ ...${given}, confirm() {} })`))
+    if (
+      !killedAt(step, `await (await import('../../on-host.js')).restoreBackup({ ...${given}, confirm() {} })`)
+    )
       break;
     await (await openStore(dataDir, logger, 0)).close();
     const [replaced] = await listIfExists(join(dataDir, 'replaced'));

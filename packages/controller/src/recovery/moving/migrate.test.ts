@@ -95,7 +95,7 @@ t.test('a killed move can be repeated, and nothing starts before that', { skip }
       t.ok(
         killedAt(
           step,
-          `const { migrateCluster } = await import('./migrate.js');
+          `const { migrateCluster } = await import('../../on-host.js');
         await migrateCluster({ ...${options}, progress: (what) => what === 'copy' && step() });`,
         ),
       );
