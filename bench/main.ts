@@ -1,4 +1,5 @@
 import { readFile } from 'node:fs/promises';
+import { typedApi } from './api/api.js';
 import { compareBalancers } from './balancers/balancers.js';
 import { compareChange } from './change/change.js';
 import { demoChange } from './change/demo-change.js';
@@ -50,6 +51,13 @@ const balancerNeeds = [program('haproxy'), program('nginx'), program('socat')];
 const otherFiles = 500;
 
 const benchmarks: Readonly<Record<string, Benchmark>> = {
+  api: {
+    summary:
+      "typed gRPC calls beside Call, and what they add to the controller's start (2 minutes; --trials N)",
+    options: ['trials'],
+    needs: () => [],
+    run: typedApi,
+  },
   balancers: {
     summary:
       'requests that fail while members drain and configurations change, HAProxy beside nginx (4 minutes; --trials N)',

@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
 import { setTimeout as delay } from 'node:timers/promises';
 import { sampleProcess } from '../shared/processes.js';
+import { median } from '../shared/report.js';
 import type { Cluster } from './cluster.js';
 import { both, chances, type GossipInput, type Pair, withClusters } from './setup.js';
 import { countTraffic, sampleTraffic, type TrafficSample } from './traffic.js';
@@ -145,11 +146,4 @@ async function detectOne(cluster: Cluster, victim: number, signal: NodeJS.Signal
 
 function sum(values: readonly number[]): number {
   return values.reduce((total, value) => total + value, 0);
-}
-
-/** The middle one; of an even number the mean of the two in the middle. */
-export function median(values: readonly number[]): number {
-  const sorted = values.toSorted((a, b) => a - b);
-  const half = sorted.length / 2;
-  return ((sorted[Math.ceil(half) - 1] ?? Number.NaN) + (sorted[Math.floor(half)] ?? Number.NaN)) / 2;
 }

@@ -1,7 +1,7 @@
 import type { BenchOptions } from '../shared/arguments.js';
 import type { Figure, Report } from '../shared/report.js';
-import { machine } from '../shared/report.js';
-import { type Failure, median, type PeerComparison } from './comparison.js';
+import { machine, median } from '../shared/report.js';
+import type { Failure, PeerComparison } from './comparison.js';
 import { runIsolated } from './isolation.js';
 import { compared, gossipInput, installedSerf } from './options.js';
 import type { Pair } from './setup.js';

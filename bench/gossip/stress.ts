@@ -1,7 +1,6 @@
 import type { BenchOptions } from '../shared/arguments.js';
 import type { Figure, Report } from '../shared/report.js';
-import { machine } from '../shared/report.js';
-import { median } from './comparison.js';
+import { machine, median } from '../shared/report.js';
 import type { FreezeOutcome } from './freezes.js';
 import { runIsolated } from './isolation.js';
 import { compared, gossipInput, installedSerf } from './options.js';

@@ -42,18 +42,19 @@ async function quiet(): Promise<void> {
 export async function measureOperations(size: Size, trials: number): Promise<Map<string, Cost[]>> {
   const directory = mkdtempSync(join(tmpdir(), 'shoal-bench-'));
   const stops: (() => unknown)[] = [];
-  const testdir = (files: object): string => writeTree(directory, files);
   try {
-    const world = await largeCluster(
-      { testdir, teardown: stops.push.bind(stops) } as unknown as Test,
-      size,
-      join(directory, 'backups'),
-    );
+    const world = await largeCluster(standInTest(directory, stops), size, join(directory, 'backups'));
     return await askAll(world, size, trials, directory);
   } finally {
     for (const stop of stops.reverse()) await stop();
     rmSync(directory, { recursive: true });
   }
+}
+
+/** What the tests' helpers need of a test: a directory, and a place for what must be stopped. */
+export function standInTest(directory: string, stops: (() => unknown)[]): Test {
+  const testdir = (files: object): string => writeTree(directory, files);
+  return { testdir, teardown: stops.push.bind(stops) } as unknown as Test;
 }
 
 function writeTree(path: string, content: object | string): string {

@@ -107,9 +107,9 @@ t.test('damaged requests are decoded or refused, and nothing else', async (t) =>
 
 t.test('a text that was cut inside a character arrives as valid UTF-8', async (t) => {
   t.intercept(api.parts.logs, 'search', {
-    value: async () => ({ lines: [{ ...logLine, text: 'a🐟'.slice(0, 2) }], truncated: false }),
+    value: async () => ({ lines: [{ ...logLine, line: 'a🐟'.slice(0, 2) }], truncated: false }),
   });
-  t.match((await ask('log.search', {})).outputs, [{ lines: [{ text: /^a\ufffd$/ }] }]);
+  t.match((await ask('log.search', {})).outputs, [{ lines: [{ line: /^a\ufffd$/ }] }]);
 });
 
 t.test(
@@ -119,7 +119,7 @@ t.test(
     const follow = async function* () {
       source.open += 1;
       try {
-        for (; source.made < 100_000; source.made += 1) yield { ...logLine, text: 'x'.repeat(10_000) };
+        for (; source.made < 100_000; source.made += 1) yield { ...logLine, line: 'x'.repeat(10_000) };
       } finally {
         source.open -= 1;
       }

@@ -111,14 +111,15 @@ t.test('a follower serves the typed API like the leader', { skip }, async (t) =>
   );
 
   await t.test(
-    'without etcd, health says so, and administrators can still list the controllers',
+    'without a leader, health says so, and administrators can still list the controllers',
     async (t) => {
       const client = await connect(t, controllers.followers()[0] as RunningController, true);
       const statuses: unknown[] = [];
       const watch = askHealth(client, 'Watch', '').on('data', ({ status }) => statuses.push(status));
       await once(watch, 'data');
       await controllers.etcd.members[0]?.kill();
-      await until('the new status', () => statuses.length > 1, 120_000);
+      await leader.stop();
+      await until('the new status', () => statuses.length > 1, 60_000);
       watch.cancel();
       t.strictSame(statuses, ['SERVING', 'NOT_SERVING']);
       const { outputs } = await readTyped(startTyped(client, 'controller.list', {}, new Metadata()));

@@ -36,12 +36,22 @@ export function decode(message: Message, bytes: Buffer, path = ''): unknown {
 function readField({ label, type, isRequired }: Field, items: readonly Item[], path: string): unknown {
   if (items.length === 0) return label === 'repeated' && isRequired ? [] : undefined;
   if (label === 'map') return readMap(type, items, path, 0);
-  if (label === 'repeated')
-    return items.map((item, index) => read(type, item, `${path}/${index}`, 0) ?? null);
+  if (label === 'repeated') {
+    const all = items.flatMap((item) => unpack(type, item, path));
+    return all.map((item, index) => read(type, item, `${path}/${index}`, 0) ?? null);
+  }
   // The parts of a message are merged. Of other values, the last one counts.
   const item = type.kind === 'message' ? Buffer.concat(items.map((one) => asBytes(one, path))) : items.at(-1);
   const value = read(type, item, path, 0);
   return label === 'plain' && value === '' ? undefined : value;
+}
+
+/** Clients send a list of numbers as one item. */
+function unpack({ kind }: FieldType, item: Item, path: string): Item[] {
+  if (!Buffer.isBuffer(item) || !['enum', 'int64', 'bool', 'double'].includes(kind)) return [item];
+  const items: Item[] = [];
+  scan(item, path, (reader) => items.push(readItem(reader, kind === 'double' ? 1 : 0)));
+  return items;
 }
 
 /** `item` is undefined where a value was left out because it is the default. */
@@ -110,22 +120,30 @@ function readValue(fields: ReadonlyMap<number, readonly Item[]>, path: string, d
 
 /** The items of a message, by the numbers of their fields. */
 function split(bytes: Buffer, path: string): Map<number, Item[]> {
-  const reader = protobuf.Reader.create(bytes);
   const fields = new Map<number, Item[]>();
+  scan(bytes, path, (reader) => {
+    const tag = reader.uint32();
+    const items = fields.get(tag >>> 3) ?? [];
+    fields.set(tag >>> 3, items);
+    items.push(readItem(reader, tag & 7));
+  });
+  return fields;
+}
+
+function scan(bytes: Buffer, path: string, readNext: (reader: protobuf.Reader) => void): void {
+  const reader = protobuf.Reader.create(bytes);
   try {
-    while (reader.pos < reader.len) {
-      const tag = reader.uint32();
-      const items = fields.get(tag >>> 3) ?? [];
-      fields.set(tag >>> 3, items);
-      if ((tag & 7) === 0) items.push({ varint: Number(reader.int64()) });
-      else if ((tag & 7) === 1) items.push({ double: reader.double() });
-      else if ((tag & 7) === 2) items.push(reader.bytes() as Buffer);
-      else throw new Error('no field has this wire type');
-    }
+    while (reader.pos < reader.len) readNext(reader);
   } catch {
     throw invalid(path, "expected a protobuf message, found bytes that aren't one");
   }
-  return fields;
+}
+
+function readItem(reader: protobuf.Reader, wireType: number): Item {
+  if (wireType === 0) return { varint: Number(reader.int64()) };
+  if (wireType === 1) return { double: reader.double() };
+  if (wireType === 2) return reader.bytes() as Buffer;
+  throw new Error('no field has this wire type');
 }
 
 function asBytes(item: Item | undefined, path: string): Buffer {
