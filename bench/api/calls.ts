@@ -17,6 +17,8 @@ const requests: Readonly<Record<string, object>> = {
   'log.search': { limit: 200 },
   'revision.list': { limit: 100 },
   'rollout.list': { limit: 100 },
+  'revision.get': {},
+  'secret.list': {},
 };
 const batchMs = 150;
 

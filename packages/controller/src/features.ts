@@ -7,9 +7,11 @@ import { underAttack } from './edge/under-attack/feature.js';
 import { gossipKeys } from './fleet/gossip-keys/feature.js';
 import { signingKeys } from './fleet/key-rotation/feature.js';
 import { license } from './fleet/license/feature.js';
+import { oldRevisions } from './fleet/rollout/feature.js';
 import type { Given } from './given.js';
 import { alerts } from './observe/alerts/feature.js';
 import { exporting } from './observe/export/feature.js';
+import { watch } from './observe/watch/feature.js';
 import { access } from './people/access/feature.js';
 import { apiTokens } from './people/api-tokens/feature.js';
 import { cliLogin } from './people/cli-login/feature.js';
@@ -45,6 +47,8 @@ export const features = new FeatureList<Given>()
   .add(license)
   .add(gossipKeys)
   .add(counts)
+  .add(watch)
+  .add(oldRevisions)
   .add(maintenance)
   .add(systemUpdates)
   .add(backups)
@@ -64,10 +68,11 @@ export const features = new FeatureList<Given>()
   .add(bans)
   .add(additions)
   .add(hostChecks)
-  .add(names)
   .add(adoptions)
   .add(exporting)
-  .add(alerts);
+  .add(alerts)
+  // Stops first: a rename that waits for its node holds the queue, which others wait for when they stop.
+  .add(names);
 
 type Types = NonNullable<typeof features.types>;
 

@@ -2,7 +2,6 @@ import type { Parts } from '@shoal/common';
 import type { Leadership } from './base/roster/leadership.js';
 import { type FeatureParts, features, operations, type TableParts } from './features.js';
 import { LiveTraffic } from './fleet/nodes/live-traffic.js';
-import { RevisionKeeper } from './fleet/rollout/revision-keeper.js';
 import type { Foundation } from './foundation.js';
 import { CanaryComparison } from './observe/watch/canary-traffic.js';
 import { openGiven } from './open-given.js';
@@ -38,10 +37,6 @@ export async function openCore(foundation: Foundation, leadership: Leadership, s
     { ...given, conditions: () => opened.conditions(), operations: () => dispatcher },
     stops,
   );
-  given.watcher.start(given.isPaused);
-  stops.add('watch of changes', () => given.watcher.stop());
-  const retention = given.config.retention.revisions;
-  await stops.start('old revisions', new RevisionKeeper({ ...given, retention }));
   const parts = { ...opened.parts, ...createViews(foundation, opened) };
   const metrics = openMetrics(foundation, opened, stops);
   const dispatcher: Dispatcher = createDispatcher<TableParts>({

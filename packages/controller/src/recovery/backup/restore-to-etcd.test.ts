@@ -70,7 +70,9 @@ t.test('a restore applies to all controllers, and can be undone or repeated', { 
   t.same(await secretsOf(first), ['before']);
   const options = JSON.stringify({ configFile: second.configFile, backup: replaced, by: 'ann' });
   // In the exchange of files, after the data was written to etcd.
-  t.ok(killedAt(14, `await (await import('./restore.js')).restoreBackup({ ...${options}, confirm() {} })`));
+  t.ok(
+    killedAt(14, `await (await import('../../on-host.js')).restoreBackup({ ...${options}, confirm() {} })`),
+  );
   await t.rejects(first.start(), { message: /isn't completely copied/, hint: /shoal restore/ });
   await restore(second, replaced);
   t.same(await secretsOf(second), ['before', 'later']);
