@@ -13,7 +13,7 @@ type Result = Pair<PeerComparison> & { readonly bareNodeBytes: number };
 export async function gossip(options: BenchOptions): Promise<Report> {
   const input = gossipInput(options, 60);
   const serf = installedSerf();
-  const result = await runIsolated<Result>('./gossip-worker.js', { kind: 'comparison', ...input });
+  const result = await runIsolated<Result>('./worker.js', { kind: 'comparison', ...input });
   return {
     benchmark: 'gossip',
     date: new Date().toISOString(),

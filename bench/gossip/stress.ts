@@ -11,7 +11,7 @@ import type { PeerStress } from './stress-run.js';
 export async function gossipStress(options: BenchOptions): Promise<Report> {
   const input = gossipInput(options, 600);
   const serf = installedSerf();
-  const result = await runIsolated<Pair<PeerStress>>('./gossip-worker.js', { kind: 'stress', ...input });
+  const result = await runIsolated<Pair<PeerStress>>('./worker.js', { kind: 'stress', ...input });
   return {
     benchmark: 'gossip-stress',
     date: new Date().toISOString(),
