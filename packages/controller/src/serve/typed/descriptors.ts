@@ -176,3 +176,36 @@ export function googleFiles(): object[] {
     file('google/rpc/error_details.proto', 'google.rpc', errors),
   ];
 }
+
+/** The descriptor of `grpc-health-check` can't be used: it names a map's entry wrongly, so grpcurl refuses it. */
+export function healthFile(): object {
+  const type = (name: string): string => `.grpc.health.v1.Health${name}`;
+  const statuses = ['UNKNOWN', 'SERVING', 'NOT_SERVING', 'SERVICE_UNKNOWN'];
+  const messages = [
+    { name: 'HealthCheckRequest', field: [field('service', 1, 'string')] },
+    {
+      name: 'HealthCheckResponse',
+      field: [field('status', 1, type('CheckResponse.ServingStatus'), { type: 'TYPE_ENUM' })],
+      enumType: [{ name: 'ServingStatus', value: statuses.map((name, number) => ({ name, number })) }],
+    },
+    { name: 'HealthListRequest' },
+    {
+      name: 'HealthListResponse',
+      field: [field('statuses', 1, type('ListResponse.StatusesEntry'), repeated)],
+      nestedType: [mapEntry('StatusesEntry', type('CheckResponse'))],
+    },
+  ];
+  const types = (name: string) => ({
+    inputType: type(`${name}Request`),
+    outputType: type(`${name}Response`),
+  });
+  const method = [
+    { name: 'Check', ...types('Check') },
+    { name: 'List', ...types('List') },
+    { name: 'Watch', ...types('Check'), serverStreaming: true },
+  ];
+  return {
+    ...file('grpc/health/v1/health.proto', 'grpc.health.v1', messages),
+    service: [{ name: 'Health', method }],
+  };
+}

@@ -2,8 +2,8 @@ import { EventEmitter } from 'node:events';
 import type { ServerDuplexStream } from '@grpc/grpc-js';
 import { toServiceError, whenWritable } from '@shoal/common';
 import type { GrpcService } from '../link/grpc-server.js';
-import { describeFile, googleFiles } from './descriptors.js';
-import { lateMethod, loadHealth, servicesIn } from './library-service.js';
+import { describeFile, googleFiles, healthFile } from './descriptors.js';
+import { lateMethod, servicesIn } from './library-service.js';
 import type { Api } from './model.js';
 
 type Call = ServerDuplexStream<unknown, unknown>;
@@ -54,9 +54,8 @@ export function reflectionService(api: () => Api, authenticate: (call: Call) => 
 async function load({ files }: Api): Promise<GrpcService[]> {
   const { ReflectionService } = await import('@grpc/reflection');
   const { FileDescriptorProto } = (await import('protobufjs/ext/descriptor/index.js')).default;
-  const fileDescriptorProtos = [...googleFiles(), ...files.map(describeFile)].map((file) =>
+  const fileDescriptorProtos = [...googleFiles(), healthFile(), ...files.map(describeFile)].map((file) =>
     FileDescriptorProto.encode(FileDescriptorProto.fromObject(file)).finish(),
   );
-  const { requestType: health } = loadHealth().service['Check'] as unknown as { requestType: object };
-  return servicesIn(new ReflectionService({ api: { fileDescriptorProtos }, health } as never));
+  return servicesIn(new ReflectionService({ api: { fileDescriptorProtos } } as never));
 }
