@@ -18,11 +18,13 @@ async function makeProgram(directory) {
     stdio: ['ignore', 'inherit', 'inherit'],
   });
   if (status !== 0) process.exit(status ?? 1);
-  const [{ bundleProgram, sharedDirectories }, { readLicenseKeys }, { notices }] = await Promise.all([
-    import('./package/program.mjs'),
-    import('./package/license-keys.mjs'),
-    import('./package/notices.mjs'),
-  ]);
+  const [{ bundleProgram, sharedDirectories }, { readLicenseKeys }, { notices }, { copyPublicProto }] =
+    await Promise.all([
+      import('./package/program.mjs'),
+      import('./package/license-keys.mjs'),
+      import('./package/notices.mjs'),
+      import('./package/proto.mjs'),
+    ]);
   rmSync(directory, { recursive: true, force: true });
   mkdirSync(directory);
   const inside = await bundleProgram(directory);
@@ -31,4 +33,5 @@ async function makeProgram(directory) {
   for (const [name, path] of Object.entries(sharedDirectories)) {
     cpSync(join(root, path), join(directory, 'share', name), { recursive: true, dereference: true });
   }
+  copyPublicProto(join(directory, 'share/proto'));
 }

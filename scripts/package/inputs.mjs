@@ -10,6 +10,7 @@ const inputs = [
   'blueprints',
   'blueprint-kit',
   'deploy',
+  'proto',
   'scripts/package',
 ];
 

@@ -7,6 +7,7 @@ import { copyModule } from './native.mjs';
 import { packagedNode, stripSymbols } from './node-runtime.mjs';
 import { nodeNotice, notices } from './notices.mjs';
 import { controllerHelpers } from './program.mjs';
+import { copyPublicProto } from './proto.mjs';
 import { root } from './repository.mjs';
 
 const library = 'usr/lib/shoal';
@@ -35,6 +36,7 @@ export async function stageCommand({ directory, version, licenseKeys }) {
   put(`${library}/keep-package.sh`, keepPackageScript);
   compileOnce(node, join(tree, library));
   cpSync(join(root, '.blueprints'), join(tree, 'usr/share/shoal/blueprints'), { recursive: true });
+  copyPublicProto(join(tree, 'usr/share/shoal/proto'));
   const completion = bashCompletion(node, join(tree, library, 'shoal.cjs'));
   if (completion !== undefined) put('usr/share/bash-completion/completions/shoal', completion);
   put('usr/share/doc/shoal/copyright', `${notices(inside)}\n${'-'.repeat(78)}\n\n${nodeNotice(runtime)}`);

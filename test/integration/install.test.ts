@@ -33,6 +33,10 @@ test('npm installs the command from a git address or a tarball, and its demo wor
       // Otherwise npm installs into a directory above that has packages.
       await writeFile(join(installed, 'package.json'), '{}');
       await npm(installed, 'install', '--no-audit', '--no-fund', await source());
+      const proto = await readdir(join(installed, 'node_modules/shoal/dist/share/proto'), {
+        recursive: true,
+      });
+      t.ok(proto.includes('shoal/api/v1/specs.proto'), 'it has the .proto files');
       await startDemo(t, empty, network, join(installed, 'node_modules/.bin/shoal'));
       const page = await fetch(`http://${network}.1:8080/`);
       t.equal(await page.text(), 'Hello from Shoal.\n');

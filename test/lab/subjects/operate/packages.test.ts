@@ -76,6 +76,7 @@ t.test('the command works alone, and names the package that a server process nee
     t.match(stderr, `apt install shoal-${name}`);
   }
   t.ok(await exists(node, '/usr/share/shoal/blueprints/nginx/blueprint.yaml'));
+  t.ok(await exists(node, '/usr/share/shoal/proto/shoal/api/v1/specs.proto'));
   await node.exec('bash -c ". /usr/share/bash-completion/completions/shoal && complete -p shoal"');
 });
 
