@@ -154,6 +154,17 @@ export const subjects: readonly Subject[] = [
     ],
     [integration('api-openapi.')],
   ),
+  subject(
+    [
+      controller('serve/typed/'),
+      cli('commands/base/print-ca.'),
+      docs('api.md'),
+      ['proto/shoal/api/', 'proto/buf.yaml', 'scripts/package/proto.mjs'],
+      below('scripts/programs/')('grpc-tools.mjs go-clients.mjs python-clients.mjs'),
+      below('test/interop/')('go-clients/ python-clients/'),
+    ],
+    [integration('api-clients. api-proto. api-rights.')],
+  ),
 
   // Operating
   subject([docs('operating.md')], [lab('operate/')]),
