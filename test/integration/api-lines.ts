@@ -62,6 +62,8 @@ export function apiLines({ paths, components }: ApiDocument): ApiLines {
       return;
     }
     for (const one of [type ?? []].flat()) fields.add(`${at}: ${one}`);
+    // A program that reads numbers can read integers.
+    if (fields === answered && type === 'integer') fields.add(`${at}: number`);
     for (const one of schema.enum ?? (schema.const === undefined ? [] : [schema.const]))
       fields.add(`${at} = ${JSON.stringify(one)}`);
     for (const one of [...(schema.anyOf ?? []), ...(schema.oneOf ?? []), ...(schema.allOf ?? [])])
