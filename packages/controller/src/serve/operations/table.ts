@@ -4,6 +4,7 @@ import type {
   DriftOperations,
   EventOperations,
   OperationDescription,
+  OperationName,
   OperationTypes,
   RolloutOperations,
   TakeoverOperations,
@@ -57,9 +58,11 @@ export function createTable<Parts extends OperationParts>(
   rows: Rows<OperationTypes, Parts>,
   scopeFeatures: ScopeFeatures<Parts>,
 ): readonly AnyOperation<Parts>[] {
-  return Object.entries(rows).map(([name, row]) =>
-    withScopedParts({ ...row, name, stream: 'watch' in row } as AnyOperation<Parts>, scopeFeatures),
-  );
+  // In the order of `OperationTypes`, so that it doesn't depend on that of the features.
+  return (Object.keys(operationSchemas) as OperationName[]).map((name) => {
+    const row = rows[name];
+    return withScopedParts({ ...row, name, stream: 'watch' in row } as AnyOperation<Parts>, scopeFeatures);
+  });
 }
 
 /** True if the operation changes something: these are always audited. */
