@@ -85,6 +85,7 @@ t.test('restored files of a pattern keep their own positions, and old content st
   await writeFile(join(host, 'c.log'), `${banner}\nc1\n`);
   const before = await collect(t, host, { file });
   await before.upTo('c1');
+  await until('the position of old.log, which comes last', () => before.spool.positions.size === 4);
   await before.stop();
   await restore(host);
   for (const name of ['a', 'b', 'c', 'old']) await appendFile(join(host, `${name}.log`), `${name}2\n`);
