@@ -21,6 +21,8 @@ const requests: Readonly<Record<string, object>> = {
   'secret.list': {},
 };
 const batchMs = 150;
+/** Until the compiler's threads are done with a new kind of message, they count as processor time. */
+const warmUps = 12;
 
 /** For each operation, ms of processor time for a typed call and for `Call`. Client and controller are in this process. */
 export async function measureCalls(trials: number): Promise<Map<string, [number, number]>> {
@@ -57,10 +59,9 @@ export async function measureCalls(trials: number): Promise<Map<string, [number,
           done(error, answer && JSON.parse(answer.outputJson.toString())),
         );
       const rounds: [number, number][] = [];
-      // The first rounds only warm up.
-      for (let round = -3; round < trials; round += 1)
+      for (let round = -warmUps; round < trials; round += 1)
         rounds.push([await costOf(typed), await costOf(byName)]);
-      const kept = rounds.slice(3);
+      const kept = rounds.slice(warmUps);
       costs.set(operation, [median(kept.map(([ms]) => ms)), median(kept.map(([, ms]) => ms))]);
     }
     return costs;
