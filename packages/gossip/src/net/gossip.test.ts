@@ -19,6 +19,15 @@ import {
 /* Real sockets on 127.11.6.0/24. */
 const member = membersOn(6);
 
+test("a member's `since` is the same at each read, until the wall clock is set", async (t) => {
+  const alone = await member(t, 'alone');
+  const first = alone.self.since;
+  t.strictSame([...new Set(Array.from({ length: 20_000 }, () => alone.self.since))], [first]);
+  const now = Date.now;
+  t.capture(Date, 'now', () => now() + 3_600_000);
+  t.equal(Math.round((alone.self.since - first) / 60_000), 60);
+});
+
 test('members join, tell their tags, change them, leave and crash', async (t) => {
   const security = { keys: [KEY], label: 'cluster-1' };
   const [a, b, c, d] = await Promise.all(['a', 'b', 'c', 'd'].map((name) => member(t, name, security)));

@@ -52,6 +52,8 @@ export class Gossip {
   readonly #joiner: Joiner;
   readonly #messenger: Messenger;
   readonly #listeners: Listeners;
+  /** Turns the core's ms since the process started into ms since 1970. It changes when the wall clock is set. */
+  #epochOffset = performance.timeOrigin;
   #leaveTold = new Signal();
   #tagsTold: Signal | undefined;
   #left = false;
@@ -347,9 +349,11 @@ export class Gossip {
   }
 
   #memberOf(node: Gossiper['self']): Member {
-    // The core counts ms since the process started; this much more makes it ms since 1970.
-    const epochOffset = Date.now() - performance.now();
-    return memberOf(node, epochOffset, this.#core.self.name);
+    // The clocks can't be read at one instant, so a new offset at each call would make `since` wobble.
+    const [before, wall, after] = [performance.now(), Date.now(), performance.now()];
+    if (this.#epochOffset < wall - after - 2 || this.#epochOffset > wall - before + 2)
+      this.#epochOffset = wall - after;
+    return memberOf(node, this.#epochOffset, this.#core.self.name);
   }
 
   #checkRunning(): void {

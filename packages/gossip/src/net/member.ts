@@ -55,7 +55,7 @@ export function claimedMemberOf(claim: Claim): ClaimedMember {
 export function memberOf(node: NodeRecord, epochOffset: number, selfName: string): Member {
   return {
     ...claimedMemberOf(node),
-    since: Math.round(node.changedAt + epochOffset),
+    since: Math.floor(node.changedAt + epochOffset),
     self: node.name === selfName,
   };
 }

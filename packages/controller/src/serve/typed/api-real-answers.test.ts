@@ -40,17 +40,9 @@ t.test('every read that needs no input gives the same answer at both doors', asy
       const json = (await answer.json()) as { error: { reason: string } };
       return answer.ok ? decodeMessage(response, encodeJson(response, json)) : json.error.reason;
     };
-    const read = async () => {
-      const before = await rest();
-      const { outputs, error } = await readTyped(startTyped(client, name, {}, metadata));
-      const typed = error?.reason ?? outputs[0];
-      return { before, typed, isSteady: isDeepStrictEqual(before, await rest()) };
-    };
-    // A member's `since` can move by a millisecond and back. A fault of one door shows in every round.
-    let round = await read();
-    for (let left = 4; left > 0 && !isDeepStrictEqual(round.typed, round.before); left--)
-      round = await read();
-    if (round.isSteady) t.strictSame(round.typed, round.before, name);
+    const before = await rest();
+    const { outputs, error } = await readTyped(startTyped(client, name, {}, metadata));
+    if (isDeepStrictEqual(before, await rest())) t.strictSame(error?.reason ?? outputs[0], before, name);
     else changing.push(name);
   }
   t.comment(`${reads.length} reads of a real cluster; changed between two REST calls: ${changing.join(' ')}`);
