@@ -56,6 +56,7 @@ const sortFields = (_name: string, value: unknown): unknown =>
 export class Idempotency {
   readonly #parts: IdempotencyComponents;
   readonly #claimed = new Map<string, Promise<void>>();
+  readonly #keys: { requests?: Buffer; answers?: Buffer } = {};
 
   constructor(parts: IdempotencyComponents) {
     this.#parts = parts;
@@ -162,6 +163,9 @@ export class Idempotency {
   #key(purpose: 'requests' | 'answers'): Buffer {
     const { sealingKey } = this.#parts;
     if (ShoalError.is(sealingKey)) throw sealingKey;
-    return Buffer.from(hkdfSync('sha256', sealingKey, '', `shoal idempotency ${purpose}`, sealKeyBytes));
+    this.#keys[purpose] ??= Buffer.from(
+      hkdfSync('sha256', sealingKey, '', `shoal idempotency ${purpose}`, sealKeyBytes),
+    );
+    return this.#keys[purpose];
   }
 }

@@ -26,6 +26,8 @@ interface Sized {
   readonly bytes: number;
 }
 
+const callerPrefix = (id: string): string => id.slice(0, id.lastIndexOf('/') + 1);
+
 /**
  * The requests with idempotency keys, by their keys in the store. Only the leader writes them, so its memory
  * decides. That way it still knows an outcome that the store didn't accept.
@@ -33,7 +35,8 @@ interface Sized {
 export class KeptRequests {
   readonly #store: Store;
   readonly #now: () => number;
-  readonly #all = new Map<string, Sized>();
+  /** By their caller's prefix, so that a write doesn't walk the keys of other callers. */
+  readonly #callers = new Map<string, Map<string, Sized>>();
   /** Keeps the deletion of an expired key from overtaking its next use. */
   readonly #writes = new SerialQueue();
 
@@ -50,15 +53,15 @@ export class KeptRequests {
 
   /** Undefined: unused or expired. */
   get(id: string): KeptRequest | undefined {
-    const kept = this.#all.get(id);
+    const kept = this.#find(id);
     return kept && !this.#isExpired(kept) ? kept.request : undefined;
   }
 
-  /** The stored bytes of the unexpired requests whose ids have this prefix. */
+  /** The stored bytes of the unexpired requests of the caller with this prefix. */
   bytesUnder(prefix: string): number {
     let sum = 0;
-    for (const [id, kept] of this.#all)
-      if (id.startsWith(prefix) && !this.#isExpired(kept)) sum += kept.bytes;
+    for (const kept of this.#callers.get(prefix)?.values() ?? [])
+      if (!this.#isExpired(kept)) sum += kept.bytes;
     return sum;
   }
 
@@ -70,14 +73,15 @@ export class KeptRequests {
 
   /** Frees a key at once. If this rejects, `prune` deletes it later. */
   async free(id: string): Promise<void> {
-    const kept = this.#all.get(id);
+    const kept = this.#find(id);
     if (kept !== undefined) this.#remember(id, { ...kept.request, at: Number.NEGATIVE_INFINITY });
     await this.#deleteExpired([id]);
   }
 
   /** Deletes what has expired. */
   async prune(): Promise<void> {
-    const expired = [...this.#all.keys()].filter((id) => this.get(id) === undefined);
+    const ids = [...this.#callers.values()].flatMap((own) => [...own.keys()]);
+    const expired = ids.filter((id) => this.get(id) === undefined);
     while (expired.length > 0) await this.#deleteExpired(expired.splice(0, batchSize));
   }
 
@@ -92,12 +96,23 @@ export class KeptRequests {
       const gone = ids.filter(unused);
       if (gone.length > 0)
         await this.#store.transact({ writes: gone.map((key) => ({ type: 'delete', key })) });
-      for (const id of gone.filter(unused)) this.#all.delete(id);
+      for (const id of gone.filter(unused)) this.#forget(id);
     });
   }
 
+  #find(id: string): Sized | undefined {
+    return this.#callers.get(callerPrefix(id))?.get(id);
+  }
+
   #remember(id: string, request: KeptRequest): void {
-    this.#all.set(id, { request, bytes: id.length + JSON.stringify(request).length });
+    const own = this.#callers.get(callerPrefix(id)) ?? new Map<string, Sized>();
+    own.set(id, { request, bytes: id.length + JSON.stringify(request).length });
+    this.#callers.set(callerPrefix(id), own);
+  }
+
+  #forget(id: string): void {
+    const own = this.#callers.get(callerPrefix(id));
+    if (own?.delete(id) && own.size === 0) this.#callers.delete(callerPrefix(id));
   }
 
   #isExpired({ request }: Sized): boolean {

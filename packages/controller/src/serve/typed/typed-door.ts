@@ -53,7 +53,7 @@ export class TypedDoor {
         if (bytes.length <= largestRequest) return decode(this.#method(operation).request, bytes);
         throw new ShoalError(
           'body-too-large',
-          `The request has ${bytes.length} bytes; expected at most 4 MiB`,
+          `The request has ${bytes.length} bytes; expected at most ${largestRequest / 2 ** 20} MiB`,
         );
       },
     });
