@@ -53,7 +53,7 @@ const otherFiles = 500;
 const benchmarks: Readonly<Record<string, Benchmark>> = {
   api: {
     summary:
-      "typed gRPC calls beside Call, and what they add to the controller's start (2 minutes; --trials N)",
+      "typed gRPC calls beside Call, and what they add to the controller's start (5 minutes; --trials N)",
     options: ['trials'],
     needs: () => [],
     run: typedApi,

@@ -4,7 +4,7 @@ import { measureCalls } from './calls.js';
 import { measureStarts } from './starts.js';
 
 /** What the typed gRPC API costs: for a call, and at the controller's start. */
-export async function typedApi({ trials = 15, version, progress }: BenchOptions): Promise<Report> {
+export async function typedApi({ trials = 45, version, progress }: BenchOptions): Promise<Report> {
   const figure = (name: string, [value, peer]: [number, number], to: string, most: number): Figure => ({
     name,
     value,
