@@ -1,7 +1,7 @@
 # test/integration/api-proto.test.ts runs both checks.
 version: v2
 lint:
-  use: [STANDARD]
+  use: [STANDARD, COMMENT_SERVICE, COMMENT_RPC]
   except:
     # Services are named after their subject, as in etcd's API: `Nodes`, not `NodesService`.
     - SERVICE_SUFFIX

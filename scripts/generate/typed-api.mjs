@@ -66,7 +66,9 @@ function protoText({ imports, service, messages }) {
     ],
     [`package ${apiPackage};`],
     imports.map((path) => `import "${path}";`),
-    service === undefined ? [] : block(`service ${service.name}`, spaced(methods)),
+    service === undefined
+      ? []
+      : [...comment(service.comment), ...block(`service ${service.name}`, spaced(methods))],
     ...messages.map((message) => declaration(message)),
   ]);
   return `${lines.join('\n')}\n`;

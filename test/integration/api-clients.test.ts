@@ -82,7 +82,10 @@ t.test('programs use gRPC as docs/api.md describes', { skip, timeout: 900_000 },
   );
 
   await t.test('grpcurl shows comments, and the details of errors', async (t) => {
-    t.match(await call('describe shoal.api.v1.Specs'), /Commit a spec.*rpc Apply/s);
+    t.match(
+      await call('describe shoal.api.v1.Specs'),
+      /restores the spec.*service Specs.*Commit a spec.*rpc Apply/s,
+    );
     const error = await call('shoal.api.v1.Logs/Search', { limit: 0 }, { check: false });
     t.match(
       error,

@@ -12,6 +12,7 @@ import {
   wellKnown,
 } from './model.js';
 import { apiPackage, methodName, snakeCase } from './names.js';
+import { serviceComments } from './service-comments.js';
 
 const folder = apiPackage.replaceAll('.', '/');
 const typesPath = `${folder}/types.proto`;
@@ -43,7 +44,7 @@ export function buildApi(operations: readonly AnyOperation[], numbers: FieldNumb
     return {
       path: `${folder}/${snakeCase(name)}.proto`,
       imports: [...imports].sort(),
-      service: { name, methods: own },
+      service: { name, comment: serviceComments[name] ?? '', methods: own },
       messages,
     };
   });

@@ -15,7 +15,8 @@ type Comment = readonly [path: readonly number[], text: string];
 
 /** A file as a `google.protobuf.FileDescriptorProto`. */
 export function describeFile({ path, imports, service, messages }: ProtoFile): object {
-  const comments = [
+  const comments: Comment[] = [
+    [[6, 0], service?.comment ?? ''],
     ...messages.flatMap((message, index) => messageComments(message, [4, index])),
     ...(service?.methods ?? []).map(({ comment }, index): Comment => [[6, 0, 2, index], comment]),
   ];

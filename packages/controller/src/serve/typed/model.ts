@@ -54,7 +54,7 @@ export interface Method {
 export interface ProtoFile {
   readonly path: string;
   readonly imports: readonly string[];
-  readonly service?: { readonly name: string; readonly methods: readonly Method[] };
+  readonly service?: { readonly name: string; readonly comment: string; readonly methods: readonly Method[] };
   readonly messages: readonly Message[];
 }
 
