@@ -431,6 +431,7 @@ drain:
 
 health:
   url: "{{ monitor }}/health"
+  primary: "{{ monitor }}/primary"
   probes: ["{{ monitor }}/provided/{{ files.databases.digest }}"]
   interval: 2s
   healthyFor: 2s

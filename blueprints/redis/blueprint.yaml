@@ -373,6 +373,7 @@ drain:
 
 health:
   url: "{{ monitor }}/health"
+  primary: "{{ monitor }}/primary"
   probes: ["{{ monitor }}/provided/{{ files.passwords.digest }}"]
   deadline: 5m
 

@@ -103,7 +103,7 @@ function document(title, description, schema) {
   return { $schema: 'https://json-schema.org/draft/2020-12/schema', $id: id, title, description, ...schema };
 }
 
-/** References to secrets, certificates and signing keys are allowed wherever text is. */
+/** References and joined texts are allowed wherever text is. */
 function orReference(schema) {
   const own = { ...schema };
   if (own.items !== undefined) own.items = orReference(own.items);
@@ -217,9 +217,32 @@ async function clusterSchema(converter) {
     required: ['signingKey'],
     additionalProperties: false,
   };
-  defs.reference = {
-    anyOf: ['secret', 'certificate', 'signingKey'].map((name) => ({ $ref: `#/$defs/${name}` })),
-  };
+  const refs = (...names) => names.map((name) => ({ $ref: `#/$defs/${name}` }));
+  const oneKey = (description, value, keys) => ({
+    description,
+    type: 'object',
+    properties: Object.fromEntries(
+      Object.entries(keys).map(([key, about]) => [key, { ...value, description: about }]),
+    ),
+    minProperties: 1,
+    maxProperties: 1,
+    additionalProperties: false,
+  });
+  defs.address = oneKey(
+    'Where another service is: its primary, or one of its nodes.',
+    { type: 'string' },
+    {
+      address: 'The service whose host and port are wanted.',
+      host: 'The service whose host is wanted.',
+    },
+  );
+  const parts = { type: 'array', items: { anyOf: [{ type: 'string' }, ...refs('secret', 'address')] } };
+  defs.joined = oneKey('A text that is joined from texts, secrets and addresses.', parts, {
+    url: 'The parts of a URL. Secrets are percent-encoded.',
+    json: 'The parts of JSON. Secrets are escaped for a string.',
+    text: 'The parts of any text. Secrets stay as they are.',
+  });
+  defs.reference = { anyOf: refs('secret', 'certificate', 'signingKey', 'address', 'joined') };
   return { ...schema, $defs: defs };
 }
 

@@ -41,6 +41,9 @@ export function gossipFacts({ node, identity, lease, converger }: AgentParts): N
     pooled: (converger.inForce().manifest?.services ?? [])
       .filter(({ pooled, proxies = [], peers }) => pooled || proxies.length > 0 || peers !== undefined)
       .map(({ name }) => name),
+    primaries: (services ?? []).flatMap(({ service = '', primarySinceMs }) =>
+      primarySinceMs === undefined ? [] : { name: service, since: Number(primarySinceMs) },
+    ),
     draining: converger.draining(),
   };
 }

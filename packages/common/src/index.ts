@@ -143,6 +143,8 @@ export * from './model/ports/listening-port.js';
 export * from './model/ports/parse-sockets.js';
 export * from './model/ports/probe-host.js';
 export { type NodeWithAddress, SpecPorts } from './model/ports/spec-ports.js';
+export { withImpliedNeeds } from './model/references/address-references.js';
+export { enclosingJoin, encodeSecret, withJoined } from './model/references/joined-texts.js';
 export * from './model/secrets/context.js';
 export * from './model/secrets/redactor.js';
 export * from './model/secrets/references.js';

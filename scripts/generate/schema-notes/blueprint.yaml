@@ -198,6 +198,7 @@ publishes:
 health: When the service counts as healthy. Without it any change counts as a good one.
 health.url: "GET answers 2xx or 3xx; a template."
 health.probes: Further URLs that must answer during a gate.
+health.primary: "A URL that only answers 2xx or 3xx on the primary. { address: SERVICE } leads to that node."
 health.interval: { description: Time between two checks., default: 2s }
 health.timeout: { description: Longest wait for an answer., default: 2s }
 health.healthyFor: { description: It must have been healthy for that long to pass a gate., default: 2s }

@@ -7,6 +7,7 @@ import {
   type TaggedService,
   withServices,
 } from '@shoal/common';
+import { type PrimaryClaim, primaryTag } from './primary-tag.js';
 
 /** Tags of a leaving node. `next`: it rejoins immediately with this name. `removed`: it won't return. */
 export type Farewell = { readonly next: string } | { readonly removed: '1' };
@@ -26,6 +27,8 @@ export interface NodeFacts {
   readonly pooled?: readonly string[];
   /** Services that load balancers should send no new requests to; `*`: all. Default: none. */
   readonly draining?: readonly string[];
+  /** Default: none. */
+  readonly primaries?: readonly PrimaryClaim[];
   readonly farewell?: Farewell | undefined;
 }
 
@@ -35,8 +38,8 @@ export const maxTagBytes = 511;
 type Tags = Readonly<Record<string, string>>;
 
 /**
- * The node's tags: `role`, `id` (cluster), `site`, `ver`, `tier`, `lease` (see `leaseTag`), `rev`, `drain` as
- * `web,api` or `*` if anything drains, and `svc` as `web:h,api:u` (h healthy, u unhealthy, ? unknown). If the services
+ * The node's tags: `role`, `id` (cluster), `site`, `ver`, `tier`, `lease` (see `leaseTag`), `rev`, `pri` (see `primaryTag`),
+ * `drain` as `web,api` or `*` if anything drains, and `svc` as `web:h,api:u` (h healthy, u unhealthy, ? unknown). If the services
  * don't fit, `allServicesTag` has all of them, and `svc` ends with the number of those that it leaves out, such as
  * `+3`. If that isn't enough, the site's name is cut.
  */
@@ -50,6 +53,7 @@ export function nodeTags(facts: NodeFacts, limit: number = maxTagBytes): Tags {
     tier: facts.tier,
     lease: leaseTag(facts.lease.state, facts.lease.leftMs),
     rev: String(facts.revision),
+    ...primaryTag(facts.primaries ?? []),
     ...facts.farewell,
   };
   const services = facts.services.map(({ name, health }) => ({

@@ -257,6 +257,7 @@ export class ControllerLink {
         takesSigningKeys: true,
         runsContainers: true,
         takesLongSecrets: true,
+        runsApplications: true,
         claim: controller.claim ?? '',
       },
       report: () => this.#report(),

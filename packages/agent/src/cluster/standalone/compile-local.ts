@@ -13,6 +13,7 @@ import {
   readTextFile,
   runBlueprintChecks,
   ShoalError,
+  withImpliedNeeds,
 } from '@shoal/common';
 import type { SecretValue } from '../../trust/secrets/secret-store.js';
 
@@ -67,7 +68,7 @@ export async function compileLocal(sources: LocalSources): Promise<Manifest> {
   checkFeatures({ spec, blueprints }, standaloneLimits, used, document);
   const versions = Object.fromEntries(secrets.values.map(({ name, version }) => [name, version]));
   return compileManifest({
-    spec,
+    spec: withImpliedNeeds(spec, blueprints),
     blueprints,
     secrets: versions,
     clusterId: standaloneClusterId,

@@ -46,6 +46,7 @@ export function serviceInForce(service: RenderedService): ServiceInForce {
     ...(replaces === undefined ? {} : { replaces: replaces.map(({ path }) => path) }),
     ...(follows === undefined ? {} : { follows }),
     ...(service.supplied === undefined ? {} : { supplied: service.supplied }),
+    ...(service.primaries === undefined ? {} : { primaries: service.primaries }),
     ...(service.publishes === undefined ? {} : { publishes: service.publishes }),
     ...(service.reports === undefined ? {} : { reports: service.reports }),
   };

@@ -3,6 +3,7 @@ import { isPreparation } from '../container/preparation.js';
 import { guardsOf } from '../drain/guards.js';
 import type { Purpose } from '../model/outcome.js';
 import type { RenderedDrain, RenderedService, RenderedStep } from '../model/rendered.js';
+import { hasNewPrimary } from '../model/state.js';
 import type { RehearsalResult } from '../rehearsal/compare.js';
 import { notifyingFiles } from '../steps/service-action.js';
 import type { AttemptContext } from './attempt-context.js';
@@ -83,6 +84,8 @@ export class ServiceChange implements BetweenChecks {
   /** A service that load balancers are using leaves their pools for any change, so that it can be rehearsed there. */
   #drain(): RenderedDrain | undefined {
     const { drain } = this.service;
+    const isUrgent = this.purpose === 'facts' && hasNewPrimary(this.service, this.attempt.host.state.current);
+    if (isUrgent && drain?.handOver === undefined) return undefined;
     const isPooled = this.purpose === 'manifest' && rehearsalOf(this.service, this.attempt)?.drains === true;
     return isPooled ? { ...(drain ?? rehearsalDrain), on: 'change' } : drain;
   }

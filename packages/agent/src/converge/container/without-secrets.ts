@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
-import type { ManifestService } from '@shoal/common';
-import { withValues } from '../../trust/secrets/with-values.js';
+import { enclosingJoin, type ManifestService } from '@shoal/common';
+import { withTexts } from '../../trust/secrets/with-values.js';
 import type { TemplateContext } from '../template/context.js';
 
 /** The members of `certificates` and `signingKeys` that hold private keys. */
@@ -13,8 +13,13 @@ export function withoutSecrets(
   supplied: Readonly<Record<string, unknown>> = {},
 ): Readonly<Record<string, unknown>> {
   const hide = (name: string, value: unknown) => (privateMembers.includes(name) ? randomUUID() : value);
+  const random = (service.secrets ?? []).map(({ path, name }) => ({
+    path: enclosingJoin(service.joins ?? [], path)?.path ?? path,
+    text: randomUUID(),
+    what: `secret "${name}"`,
+  }));
   return {
     ...JSON.parse(JSON.stringify(supplied, hide)),
-    params: withValues({ ...service, params }, () => randomUUID()).params,
+    params: withTexts({ ...service, params }, random).params,
   };
 }

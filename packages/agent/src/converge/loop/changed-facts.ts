@@ -5,6 +5,7 @@ import type { ConvergeListener } from '../context/listener.js';
 import { inPlace } from '../drain/guards.js';
 import type { TemplateFacts } from '../model/facts.js';
 import type { RenderedService } from '../model/rendered.js';
+import { hasNewPrimary } from '../model/state.js';
 import type { HostRendering } from '../render/host-rendering.js';
 import { notifyingFiles } from '../steps/service-action.js';
 import { RestartTurns } from './restart-turns.js';
@@ -64,7 +65,7 @@ export class ChangedFacts {
     for (const service of changed) {
       const { name, process, drain = inPlace } = service;
       const future = { name, process, drain, files: notifyingFiles(service) };
-      if (!(await disturbs(future, undefined, host))) continue;
+      if (hasNewPrimary(service, host.state.current) || !(await disturbs(future, undefined, host))) continue;
       if (!this.#turns.mayRestartNow({ ...asked, service: name })) later.push(name);
     }
     this.#turns.keep(later);

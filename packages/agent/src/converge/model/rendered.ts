@@ -234,6 +234,8 @@ export interface RenderedHealth {
   readonly command?: readonly string[];
   /** Only used by gates. */
   readonly probes?: readonly string[];
+  /** A URL that only answers on the primary. */
+  readonly primary?: string;
   /** All four in milliseconds. */
   readonly intervalMs: number;
   readonly timeoutMs: number;
@@ -318,6 +320,8 @@ export interface RenderedService {
   readonly follows?: Follows;
   /** State of what it follows at rendering, with keys for people. */
   readonly followed?: NotifyingFiles;
+  /** The hosts of the primaries whose addresses it uses; absent: none. */
+  readonly primaries?: string;
   /** The certificates and challenges that it was rendered with; absent: none. */
   readonly supplied?: SuppliedVersions;
   /** Absent: nothing. */

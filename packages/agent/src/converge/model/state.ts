@@ -53,6 +53,8 @@ export interface ServiceInForce {
   readonly replaces?: readonly string[];
   readonly follows?: Follows;
   readonly supplied?: SuppliedVersions;
+  /** `RenderedService.primaries` */
+  readonly primaries?: string;
   readonly publishes?: readonly Published[];
   /** Where it serves HTTP; absent: nowhere, or unknown. */
   readonly origins?: readonly Origin[];
@@ -147,4 +149,10 @@ export interface ConvergeState {
 /** Whether the service is in force exactly as it is rendered now, so it already passed its gate. */
 export function isInForce(service: RenderedService, state: ConvergeState): boolean {
   return state.services.some(({ name, digest }) => name === service.name && digest === service.digest);
+}
+
+/** Whether a primary that the service uses is on another node now. Until it restarts, it can't serve anyway. */
+export function hasNewPrimary({ name, primaries }: RenderedService, state: ConvergeState): boolean {
+  const before = state.services.find((service) => service.name === name)?.primaries;
+  return before !== undefined && primaries !== undefined && before !== primaries;
 }

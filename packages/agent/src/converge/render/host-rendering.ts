@@ -15,6 +15,7 @@ import { ProxyNodes, proxyAddresses } from './proxy-nodes.js';
 import { renderManifest } from './render-manifest.js';
 import { RenderedPools } from './rendered-pools.js';
 import { ServiceSizes } from './service-sizes.js';
+import { chosenPrimaries, withAddresses } from './with-addresses.js';
 
 /** What a manifest requires on this host now. */
 export interface Rendering {
@@ -95,7 +96,7 @@ export class HostRendering {
       changesInMs = Math.min(changesInMs, supplied?.againInMs ?? changesInMs);
       return supplied;
     };
-    const rendered = await renderManifest(this.#filled(manifest, values), facts, {
+    const rendered = await renderManifest(this.#filled(manifest, values, facts, pools), facts, {
       keyedDigest: (text) => secrets.digest(text),
       supervisor: host.supervisor.kind,
       directoryOf: paths.service,
@@ -104,7 +105,11 @@ export class HostRendering {
       proxiesOn,
       suppliedOf,
     });
-    const services = await withFollowed(rendered, state.current, addresses);
+    const followed = await withFollowed(rendered, state.current, addresses);
+    const services = followed.map((service, at) => {
+      const primaries = chosenPrimaries(manifest.services[at] ?? {}, pools.received);
+      return primaries === undefined ? service : { ...service, primaries };
+    });
     return {
       services,
       pools: pools.received,
@@ -126,13 +131,21 @@ export class HostRendering {
     return found.map((conflict) => ({ ...conflict, isKnown: isRollback || known.has(conflict.key) }));
   }
 
-  /** The manifest with secret values, for memory only. Throws StepFailed. */
-  #filled(manifest: Manifest, values: readonly SecretValue[]): Manifest {
+  /** The manifest with addresses and secret values, for memory only. Throws StepFailed. */
+  #filled(
+    manifest: Manifest,
+    values: readonly SecretValue[],
+    facts: TemplateFacts,
+    pools: RenderedPools,
+  ): Manifest {
     const services = manifest.services.map((service) => {
+      let step = 'addresses';
       try {
-        return this.#options.secrets.fill(service, values);
+        const addressed = withAddresses(service, facts, pools);
+        step = 'secrets';
+        return this.#options.secrets.fill(addressed, values);
       } catch (thrown) {
-        throw StepFailed.of(service.name, 'secrets', thrown);
+        throw StepFailed.of(service.name, step, thrown);
       }
     });
     return { ...manifest, services };

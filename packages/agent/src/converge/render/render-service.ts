@@ -217,7 +217,7 @@ async function renderFollows(
 
 async function renderHealth(health: HealthCheck | null, renderer: Renderer): Promise<RenderedHealth | null> {
   if (health === null) return null;
-  const { probes } = health;
+  const { probes, primary } = health;
   const url = await renderer.text(health.url, 'health.url');
   if (url === '') return null;
   return {
@@ -225,6 +225,7 @@ async function renderHealth(health: HealthCheck | null, renderer: Renderer): Pro
     ...(probes === undefined
       ? {}
       : { probes: (await renderer.words(probes, 'health.probes')).flatMap(linesOf) }),
+    ...(primary === undefined ? {} : { primary: await renderer.text(primary, 'health.primary') }),
     intervalMs: parseDuration(health.interval ?? '2s'),
     timeoutMs: parseDuration(health.timeout ?? '2s'),
     healthyForMs: parseDuration(health.healthyFor ?? '2s'),

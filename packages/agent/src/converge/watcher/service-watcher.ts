@@ -11,6 +11,9 @@ import type { ServiceInForce } from '../model/state.js';
 /** How often to check a service's process if no event arrives, in milliseconds. */
 const processIntervalMs = 15_000;
 
+/** How often to ask a service whether it is the primary, in milliseconds. Its users wait that long after a failover. */
+const primaryIntervalMs = 1000;
+
 /** How often to check whether all services are healthy while somebody waits for it, in milliseconds. */
 const lookForHealthMs = 50;
 
@@ -19,6 +22,8 @@ interface Watched {
   readonly stop: AbortController;
   status: ProcessStatus;
   health: HealthResult | undefined;
+  /** Since when it is the primary, in ms since the epoch. */
+  primarySince?: number | undefined;
   /** The service is changing, so its old health check doesn't apply. */
   changing: boolean;
 }
@@ -70,12 +75,17 @@ export class ServiceWatcher {
       services.map((service) => {
         const known = before.get(service.name);
         const { status = unknownStatus, health } = known ?? {};
-        return [service.name, { service, stop: new AbortController(), status, health, changing: false }];
+        const primarySince = service.health?.primary === undefined ? undefined : known?.primarySince;
+        return [
+          service.name,
+          { service, stop: new AbortController(), status, health, primarySince, changing: false },
+        ];
       }),
     );
     await Promise.all([...this.#watched.values()].map((watched) => this.#lookAtProcess(watched)));
     for (const watched of this.#watched.values()) {
       void this.#watchHealth(watched);
+      void this.#watchPrimary(watched);
       void this.#watchProcess(watched);
     }
   }
@@ -133,7 +143,7 @@ export class ServiceWatcher {
       const ms = outerDrainMs(service, services);
       return ms === undefined ? {} : { outerDrainMs: ms };
     };
-    return [...this.#watched.values()].map(({ service, status, health }) => ({
+    return [...this.#watched.values()].map(({ service, status, health, primarySince }) => ({
       service: service.name,
       process: status.state,
       health: health === undefined ? 'unknown' : health.healthy ? 'healthy' : 'unhealthy',
@@ -142,6 +152,7 @@ export class ServiceWatcher {
       startedAtMs: status.startedAt ?? 0,
       restarts: status.restarts,
       ...(status.exit === undefined ? {} : { exit: status.exit }),
+      ...(primarySince === undefined ? {} : { primarySinceMs: primarySince }),
       ...outer(service),
     }));
   }
@@ -155,6 +166,20 @@ export class ServiceWatcher {
         if (!watched.changing && !stop.signal.aborted) this.#setHealth(watched, health);
       }
       await this.#clock.sleep(untilNextRound(service.health.intervalMs, this.#clock.elapsed()), stop.signal);
+    }
+  }
+
+  /** Also during a change, because a primary hands over before its restart. */
+  async #watchPrimary(watched: Watched): Promise<void> {
+    const { service, stop } = watched;
+    const { primary: url, timeoutMs = 0 } = service.health ?? {};
+    while (url !== undefined && !stop.signal.aborted) {
+      const { healthy } = await this.#probe({ url, timeoutMs });
+      if (!stop.signal.aborted && healthy !== (watched.primarySince !== undefined)) {
+        watched.primarySince = healthy ? this.#clock.now() : undefined;
+        this.#listener.reportChanged();
+      }
+      await this.#clock.sleep(untilNextRound(primaryIntervalMs, this.#clock.elapsed()), stop.signal);
     }
   }
 

@@ -1,4 +1,11 @@
-import { type ManifestService, type ParamValue, ShoalError } from '@shoal/common';
+import {
+  enclosingJoin,
+  encodeSecret,
+  type ManifestService,
+  type ParamValue,
+  ShoalError,
+  withJoined,
+} from '@shoal/common';
 
 /** A text for a place in the parameters. `what`: its source, for errors. */
 export interface Inserted {
@@ -7,16 +14,18 @@ export interface Inserted {
   readonly what: string;
 }
 
-/** A copy of the service with the values of its secrets. */
+/** A copy of the service with the values of its secrets, and its texts joined. Addresses must be in it already. */
 export function withValues(
   service: ManifestService,
   look: (name: string, version: string) => string,
 ): ManifestService {
-  const { secrets = [] } = service;
-  return withTexts(
-    service,
-    secrets.map(({ path, name, version }) => ({ path, text: look(name, version), what: `secret "${name}"` })),
-  );
+  const { secrets = [], joins = [] } = service;
+  const values = secrets.map(({ path, name, version }) => ({
+    path,
+    text: encodeSecret(look(name, version), enclosingJoin(joins, path)),
+    what: `secret "${name}"`,
+  }));
+  return { ...service, params: withJoined(withTexts(service, values).params, joins) };
 }
 
 /** A copy of the service with texts instead of references. */

@@ -77,6 +77,7 @@ const health: JsonSchema = {
   properties: {
     url: text,
     probes: { type: 'array', items: text, maxItems: 20 },
+    primary: text,
     interval: durationSchema,
     timeout: durationSchema,
     healthyFor: durationSchema,

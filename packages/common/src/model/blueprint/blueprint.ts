@@ -86,6 +86,8 @@ export interface HealthCheck {
    * times.
    */
   readonly probes?: readonly string[];
+  /** Template. A URL that only returns 2xx or 3xx on the primary. `{ address: SERVICE }` leads to that node. */
+  readonly primary?: string;
   /** Default `2s`. */
   readonly interval?: Duration;
   /** Default `2s`. */

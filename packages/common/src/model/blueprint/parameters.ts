@@ -4,16 +4,26 @@ import { findMistakes, type Mistake } from '../../base/config/schema-mistakes.js
 import { pointer } from '../../base/config/validate.js';
 import { compileSchema, ownKeywords, schemaRules, type Validator } from '../../base/config/validator.js';
 import type { DocumentPath } from '../../base/config/yaml-document.js';
+import { referencesAmong, replaceCertificates } from '../certificates/certificate-references.js';
+import { addressesAmong, addressReference } from '../references/address-references.js';
 import {
-  certificateReferences,
-  referencesAmong,
-  replaceCertificates,
-} from '../certificates/certificate-references.js';
-import { type PlacedReference, replaceReferences, secretReferences } from '../secrets/references.js';
-import { keyReferencesAmong, signingKeyReferences } from '../signing-keys/key-references.js';
+  enclosingJoin,
+  encodeSecret,
+  type JoinedText,
+  joinedTextsAmong,
+  valueAt,
+  withJoined,
+} from '../references/joined-texts.js';
+import {
+  isSecretReference,
+  type PlacedReference,
+  replaceReferences,
+  secretReferences,
+} from '../secrets/references.js';
+import { keyReferencesAmong } from '../signing-keys/key-references.js';
 import type { Params } from '../spec/spec.js';
 import type { Blueprint, ParameterSchema } from './blueprint.js';
-import { schemaPlaces } from './schema-places.js';
+import { parameterPlaces, schemaPlaces } from './schema-places.js';
 
 const validators = new WeakMap<ParameterSchema, Validator<unknown>>();
 
@@ -28,43 +38,73 @@ const keywords = [
 
 /**
  * Checks a parameter's value against its schema, which `schemaMistakes` has accepted. `base`: the path of the
- * value. References to secrets, certificates and signing keys are accepted wherever text is allowed, because
- * their text isn't known here.
+ * value. References and joined texts are accepted wherever text is allowed, because their text isn't known here.
  */
 export function parameterMistakes(schema: ParameterSchema, value: unknown, base: DocumentPath): Mistake[] {
   const secrets = [...secretReferences(value)];
   const places = schemaPlaces(schema, value, []);
-  const [certificates, keys] = [referencesAmong(places), keyReferencesAmong(places)];
-  if (secrets.length + certificates.length + keys.length === 0) return mistakesOf(schema, value, base);
-  const among = (references: readonly PlacedReference[]) =>
-    new Set(references.map(({ path }) => pointer([...base, ...path])));
-  const [atSecrets, atCertificates, atKeys] = [among(secrets), among(certificates), among(keys)];
-  const nameOf = ({ name }: PlacedReference) => name;
-  const texts = replaceReferences(replaceCertificates(value, [...certificates, ...keys], nameOf), nameOf);
-  return mistakesOf(schema, texts, base, (mistake) => {
+  const joins = joinedTextsAmong(places);
+  const kinds: Readonly<Record<string, readonly { readonly path: DocumentPath }[]>> = {
+    'a certificate': referencesAmong(places),
+    'a signing key': keyReferencesAmong(places),
+    'an address': addressesAmong(places),
+    // Last, because they replace the addresses among their parts.
+    'a joined text': joins,
+  };
+  const others = Object.entries(kinds).flatMap(([name, found]) => found.map(({ path }) => ({ path, name })));
+  if (secrets.length + others.length === 0) return mistakesOf(schema, value, base);
+  const at = ({ path }: PlacedReference) => pointer([...base, ...path]);
+  const [atSecrets, kindAt] = [new Set(secrets.map(at)), new Map(others.map((one) => [at(one), one.name]))];
+  // The texts differ if the references do, for `uniqueItems`.
+  const textOf = ({ path }: PlacedReference) => JSON.stringify(valueAt(value, path));
+  const texts = replaceReferences(replaceCertificates(value, others, textOf), ({ name }) => name);
+  const mistakes = mistakesOf(schema, texts, base, (mistake) => {
     const found = (what: string) => [
       { ...mistake, message: mistake.message.replace(/found (a string|string ").*$/, `found ${what}`) },
     ];
     if (mistake.part === 'key') return [mistake];
     const place = pointer(mistake.path);
     if (atSecrets.has(place)) return mistake.keyword === 'type' ? found('a secret, which is text') : [];
-    if (atCertificates.has(place)) return mistake.keyword === 'enum' ? found('a certificate') : [];
-    if (atKeys.has(place)) return mistake.keyword === 'enum' ? found('a signing key') : [];
-    return [mistake];
+    const kind = kindAt.get(place);
+    return kind === undefined ? [mistake] : mistake.keyword === 'enum' ? found(kind) : [];
+  });
+  return [...mistakes, ...joins.flatMap((join) => partMistakes(join, base))];
+}
+
+function partMistakes({ path, encoding, parts }: JoinedText, base: DocumentPath): Mistake[] {
+  return parts.flatMap((part, index): Mistake[] => {
+    if (typeof part === 'string' || isSecretReference(part) || addressReference(part, [])) return [];
+    const place = [...base, ...path, encoding, index];
+    const expected = 'a text in quotes, { secret: NAME }, { address: SERVICE } or { host: SERVICE }';
+    return [{ path: place, part: 'value', message: `${formatPath(place)}: expected ${expected}` }];
   });
 }
 
-/** Resolved parameters in which each reference to a secret, certificate or signing key is a text that names it. */
-export function withReferencesAsText(blueprint: Pick<Blueprint, 'parameters'>, params: Params): Params {
-  const certificates = certificateReferences(blueprint, params);
-  const texts = replaceCertificates(params, certificates, ({ name }) => `{ certificate: ${name} }`);
-  const keys = signingKeyReferences(blueprint, params);
-  const withKeys = replaceCertificates(
-    texts,
-    keys,
-    ({ name, isPublic }) => `{ signingKey: ${name}${isPublic ? ', public: true' : ''} }`,
+/**
+ * Resolved parameters in which each reference is a text that names it, and texts in parts are joined.
+ * `secret`: gives the values of secrets instead.
+ */
+export function withReferencesAsText(
+  blueprint: Pick<Blueprint, 'parameters'>,
+  params: Params,
+  secret?: (name: string) => string,
+): Params {
+  const places = parameterPlaces(blueprint, params);
+  const joins = joinedTextsAmong(places);
+  const named = [
+    ...referencesAmong(places).map(({ path, name }) => ({ path, name: `{ certificate: ${name} }` })),
+    ...keyReferencesAmong(places).map(({ path, name, isPublic }) => ({
+      path,
+      name: `{ signingKey: ${name}${isPublic ? ', public: true' : ''} }`,
+    })),
+    ...addressesAmong(places).map(({ path, name, key }) => ({ path, name: `{ ${key}: ${name} }` })),
+  ];
+  const texts = replaceReferences(
+    replaceCertificates(params, named, ({ name }) => name),
+    ({ path, name }) =>
+      secret ? encodeSecret(secret(name), enclosingJoin(joins, path)) : `{ secret: ${name} }`,
   );
-  return replaceReferences(withKeys, ({ name }) => `{ secret: ${name} }`);
+  return withJoined(texts, joins);
 }
 
 function mistakesOf(

@@ -78,7 +78,7 @@ export function certificateUses(
 }
 
 /** Returns a copy of the value in which each of these references is replaced by text. */
-export function replaceCertificates<T, Reference extends PlacedReference>(
+export function replaceCertificates<T, Reference extends Pick<PlacedReference, 'path'>>(
   value: T,
   references: readonly Reference[],
   textOf: (reference: Reference) => string,

@@ -9,6 +9,8 @@ import type { Blueprint } from '../blueprint/blueprint.js';
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
 import { parameterMistakes } from '../blueprint/parameters.js';
 import { type CertificateSurroundings, certificateFindings } from '../certificates/check-certificates.js';
+import { withImpliedNeeds } from '../references/address-references.js';
+import { addressMistakes, literalReferences } from '../references/check-references.js';
 import { secretReferences } from '../secrets/references.js';
 import { signingKeyFindings } from '../signing-keys/check-signing-keys.js';
 import { needsCycle } from '../spec/service-order.js';
@@ -49,8 +51,8 @@ type Report = (path: DocumentPath, message: string, part?: 'key' | 'value') => v
 /**
  * Checks everything in a spec that depends on blueprints and nodes. Throws `invalid_input` with the first
  * problems and their positions in `source`, the parsed document: unknown names and versions, dependency cycles, invalid
- * values, missing parameters, and unusable certificates. Returns warnings about certificates that the running
- * revision uses in the same way.
+ * values, missing parameters, and unusable certificates. Returns warnings: about certificates that the running
+ * revision uses in the same way, and about references inside of texts.
  */
 export function checkSpec(
   spec: Spec,
@@ -71,6 +73,11 @@ export function checkSpec(
   const hasController = surroundings.certificates !== undefined;
   for (const { path, message, part, isWarning } of createFindings(spec, present))
     reportTo(isWarning ? warnings : problems)(path, message, part);
+  const { names = [], hidden } = surroundings.secrets ?? {};
+  const referable = {
+    secret: names.filter((name) => !hidden?.has(name)),
+    address: Object.keys(spec.services),
+  };
   for (const [name, service] of Object.entries(spec.services)) {
     checkNeeds(service, ['services', name, 'needs'], spec, report);
     checkNodes(service, ['services', name], surroundings, report);
@@ -83,13 +90,17 @@ export function checkSpec(
     if (service.count === undefined) checkPeers(service, blueprint, ['services', name, 'nodes'], report);
     checkParams(service, blueprint, ['services', name], report);
     checkSecrets(service, ['services', name], surroundings, report);
+    for (const { path, message } of addressMistakes(service, spec, blueprints))
+      report(['services', name, ...path], message);
+    for (const { path, message } of literalReferences(service, referable))
+      reportTo(warnings)(['services', name, ...path], message);
     checkMissing(service, blueprint, ['services', name], surroundings.nodes, report);
     const placed = { name, service, blueprint, nodes: surroundings.nodes };
     for (const { path, message, isWarning } of certificateFindings(placed, surroundings.certificates))
       reportTo(isWarning ? warnings : problems)(['services', name, ...path], message);
   }
   for (const { path, message } of signingKeyFindings(spec, blueprints, hasController)) report(path, message);
-  checkCycle(spec, report);
+  checkCycle(withImpliedNeeds(spec, blueprints), report);
   checkServicesOnNodes(spec, surroundings.nodes, report);
   checkRollout(spec, surroundings, report);
   if (problems.length > 0) throw problemsError(problems, 'spec-invalid');

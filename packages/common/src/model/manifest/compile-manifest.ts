@@ -3,14 +3,17 @@ import { problemsError } from '../../base/errors/problems.js';
 import type { Problem } from '../../base/errors/shoal-error.js';
 import type { BlueprintSet, LoadedBlueprint } from '../blueprint/blueprint-set.js';
 import { parameterMistakes } from '../blueprint/parameters.js';
+import { parameterPlaces, type SchemaPlace } from '../blueprint/schema-places.js';
 import { certificateReferences } from '../certificates/certificate-references.js';
+import { addressesAmong } from '../references/address-references.js';
+import { joinedTextsAmong } from '../references/joined-texts.js';
 import { secretReferences } from '../secrets/references.js';
 import { signingKeyReferences } from '../signing-keys/key-references.js';
 import { orderServices } from '../spec/service-order.js';
 import type { NodeSelector, Params, ServiceSpec, Spec } from '../spec/spec.js';
 import { mayOverflowTags } from '../template/service-tags.js';
-import { withBackendPort } from './backend-ports.js';
-import type { Manifest, ManifestSecret, ManifestService } from './manifest.js';
+import { mainPort, withBackendPort } from './backend-ports.js';
+import type { Manifest, ManifestAddress, ManifestSecret, ManifestService } from './manifest.js';
 import { proxiesOf, usersByService, usesProxies } from './proxies.js';
 import { type NodePlace, resolveParams, runsOn, servicesOn } from './resolve-params.js';
 
@@ -53,6 +56,7 @@ export function compileManifest(sources: ManifestSources): Manifest {
     const images = Object.hasOwn(sources.images ?? {}, name) ? sources.images?.[name] : undefined;
     services.push({
       ...compileService(name, service, blueprint, { params, secrets: placed, proxies }),
+      ...placeTexts(parameterPlaces(blueprint, params), sources),
       ...(images === undefined ? {} : { images }),
       ...(proxies === undefined && users?.has(name) ? { pooled: true as const } : {}),
     });
@@ -83,6 +87,21 @@ function placeSecrets(
     problems.push({ message: `${where}: unknown secret "${name}"` });
     return [];
   });
+}
+
+/** Omitted if empty, so that other manifests keep their content hash. */
+function placeTexts(
+  places: readonly SchemaPlace[],
+  { spec, blueprints }: ManifestSources,
+): Pick<ManifestService, 'joins' | 'addresses'> {
+  const joins = joinedTextsAmong(places).map(({ path, encoding }) => ({ path, encoding }));
+  const addresses = addressesAmong(places).map(({ path, name, key }): ManifestAddress => {
+    const { nodes = [], blueprint = '' } = spec.services[name] ?? {};
+    const port = key === 'address' ? mainPort(spec, name, blueprints) : undefined;
+    const hasPrimary = blueprints.get(blueprint)?.health?.primary !== undefined;
+    return { path, service: name, nodes, ...(port && { port }), ...(hasPrimary && { primary: true }) };
+  });
+  return { ...(joins.length > 0 && { joins }), ...(addresses.length > 0 && { addresses }) };
 }
 
 function compileService(

@@ -33,6 +33,27 @@ export interface ManifestSigningKey extends ManifestCertificate {
   readonly isPublic: boolean;
 }
 
+/** A text in a service's parameters that is joined from a list of parts. */
+export interface ManifestJoin {
+  /** Its path in `params`. The list is below it, at the key `encoding`. */
+  readonly path: readonly (string | number)[];
+  /** How the secrets among the parts are encoded. */
+  readonly encoding: 'text' | 'url' | 'json';
+}
+
+/** The address of another service in a service's parameters. The agent chooses the node. */
+export interface ManifestAddress {
+  /** Its path in `params`. */
+  readonly path: readonly (string | number)[];
+  readonly service: string;
+  /** Where that service should run. */
+  readonly nodes: NodeSelector;
+  /** Absent: only the host is wanted. */
+  readonly port?: number;
+  /** Only the service's primary will do. */
+  readonly primary?: true;
+}
+
 /** A service on one node: the blueprint's parts and the node's parameters, with unrendered templates. */
 export interface ManifestService {
   readonly name: string;
@@ -49,6 +70,10 @@ export interface ManifestService {
   readonly certificates?: readonly ManifestCertificate[];
   /** The signing keys in `params` (`{ signingKey: NAME }`); absent if there are none. */
   readonly signingKeys?: readonly ManifestSigningKey[];
+  /** Absent if there are none. */
+  readonly joins?: readonly ManifestJoin[];
+  /** Absent if there are none. */
+  readonly addresses?: readonly ManifestAddress[];
   /** The images of its container on any node. Absent without a container, and on a standalone host. */
   readonly images?: PinnedImages;
   /** See `Blueprint.publishes`. */

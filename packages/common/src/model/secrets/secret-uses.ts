@@ -4,6 +4,8 @@ import { type SchemaPlace, schemaPlaces } from '../blueprint/schema-places.js';
 import type { DropinStep, FileStep, Step } from '../blueprint/step.js';
 import { referencesAmong, replaceCertificates } from '../certificates/certificate-references.js';
 import { keyIn, type ParamLayer, paramLayers, resolveLayers } from '../manifest/resolve-params.js';
+import { addressesAmong } from '../references/address-references.js';
+import { joinedTextsAmong } from '../references/joined-texts.js';
 import { keyReferencesAmong } from '../signing-keys/key-references.js';
 import type { Params, Spec } from '../spec/spec.js';
 import { isSecretReference, secretReferences } from './references.js';
@@ -79,7 +81,13 @@ function isPlain({ schema, value }: SchemaPlace): boolean {
   if (String(schema['pattern']).includes(pem) && typeof value === 'string' && value.startsWith('/'))
     return false;
   const places = schemaPlaces(schema, value, []);
-  const references = [...referencesAmong(places), ...keyReferencesAmong(places)];
+  const withSecrets = joinedTextsAmong(places).filter(({ parts }) => parts.some(isSecretReference));
+  const references = [
+    ...referencesAmong(places),
+    ...keyReferencesAmong(places),
+    ...addressesAmong(places),
+    ...withSecrets,
+  ];
   return holdsPlainText(replaceCertificates(value, references, () => ''));
 }
 

@@ -15,7 +15,6 @@ import {
   type RegistryAccess,
   type ResolvedParams,
   renderTemplate,
-  replaceReferences,
   resolveLayers,
   runsOn,
   type ServiceSpec,
@@ -175,8 +174,7 @@ async function render(
   template: string,
   secret: (name: string) => string,
 ): Promise<string> {
-  const revealed = replaceReferences(params, ({ name }) => secret(name));
-  const context = { params: withReferencesAsText(blueprint, revealed) };
+  const context = { params: withReferencesAsText(blueprint, params, secret) };
   return (await renderTemplate(template, 'process.container', context)).trim();
 }
 

@@ -5,11 +5,17 @@ import type { Session } from './session.js';
 
 /** Older agents cut an encrypted secret at 128 KiB, of which the encryption for the node needs a little. */
 const longestForOlder = 128 * 1024 - 65;
-const needed = ['takesCertificates', 'takesSigningKeys', 'runsContainers', 'takesLongSecrets'] as const;
+const needed = [
+  'takesCertificates',
+  'takesSigningKeys',
+  'runsContainers',
+  'takesLongSecrets',
+  'runsApplications',
+] as const;
 
 /**
- * Why the connected agent must not get this manifest: it would render a reference to a certificate or a signing
- * key as text, ignore a container, or cut a secret. Undefined if it can, or if no agent is connected.
+ * Why the connected agent must not get this manifest: it would render a reference as text,
+ * ignore a container, or cut a secret. Undefined if it can, or if no agent is connected.
  */
 export function agentTooOld(
   session: Session | null,
@@ -21,13 +27,16 @@ export function agentTooOld(
   if (compiled === undefined || ShoalError.is(compiled)) return undefined;
   const text = (what: string, service: string): string =>
     `The agent on ${session.node} is too old for the ${what} of service "${service}". Upgrade it first: shoal upgrade`;
-  for (const { name, certificates, signingKeys, process, secrets } of compiled.manifest.services) {
+  for (const { name, certificates, signingKeys, process, secrets, joins, addresses } of compiled.manifest
+    .services) {
     if (certificates !== undefined && !session.can('takesCertificates'))
       return new ShoalError('certificate-agent-too-old', text('certificates', name));
     if (signingKeys !== undefined && !session.can('takesSigningKeys'))
       return new ShoalError('signing-key-agent-too-old', text('signing keys', name));
     if (process.container !== undefined && !session.can('runsContainers'))
       return new ShoalError('container-agent-too-old', text('container', name));
+    if ((joins ?? addresses) !== undefined && !session.can('runsApplications'))
+      return new ShoalError('application-agent-too-old', text('joined texts and addresses', name));
     const long = secrets?.find((one) => vault.sealedBytes(one.name, one.version) > longestForOlder);
     if (long !== undefined && !session.can('takesLongSecrets'))
       return new ShoalError('secret-agent-too-old', text(`large secret "${long.name}"`, name));

@@ -16,6 +16,7 @@ import {
   ShoalError,
   signDocument,
   signPayload,
+  withImpliedNeeds,
   withPlacement,
 } from '@shoal/common';
 import { getJson, putJson } from '../../base/store/json.js';
@@ -34,9 +35,9 @@ export type SecretVersions = Readonly<Record<string, string>>;
 
 /** A revision's spec and blueprints as committed. */
 export interface RevisionContent {
-  /** With `placement`, its services list the chosen nodes. */
+  /** With the chosen nodes of `placement`, and the `needs` that addresses imply. */
   readonly spec: Spec;
-  /** With `placement`: the spec as it was written. */
+  /** The spec as it was written, if that differs. */
   readonly written?: Spec;
   readonly placement?: Placement;
   readonly images?: RevisionImages;
@@ -50,10 +51,12 @@ export function withDecisions(
   content: RevisionContent,
   { placement, images, dormant }: Pick<RevisionContent, 'placement' | 'images' | 'dormant'>,
 ): RevisionContent {
-  const { spec } = content;
+  const written = content.spec;
+  const spec = withImpliedNeeds(withPlacement(written, placement), content.blueprints);
   return {
     ...content,
-    ...(placement && { spec: withPlacement(spec, placement), written: spec, placement }),
+    ...(spec !== written && { spec, written }),
+    ...(placement && { placement }),
     ...(images && { images }),
     ...(dormant && { dormant }),
   };

@@ -65,6 +65,7 @@ export const agentReasons = {
   'rendered-unit-invalid': 'invalid_input',
   'rendered-url-invalid': 'invalid_input',
   'rendered-variable-reserved': 'invalid_input',
+  'rendered-address-unknown': 'failed_precondition',
   'rendered-wait-target-missing': 'invalid_input',
   'repair-superseded': 'unavailable',
   'certificate-supply-invalid': 'invalid_input',

@@ -217,6 +217,7 @@ export const controllerReasons = {
   'certificate-not-for-servers': 'invalid_input',
   'certificate-too-large': 'invalid_input',
   'certificate-too-weak': 'invalid_input',
+  'application-agent-too-old': 'failed_precondition',
   'container-agent-too-old': 'failed_precondition',
   'secret-agent-too-old': 'failed_precondition',
   'signing-key-agent-too-old': 'failed_precondition',

@@ -70,6 +70,10 @@ export interface Hello {
    * The agent reads secrets of more than 127 KiB. Others cut them, and then can't decrypt them.
    */
   'takesLongSecrets'?: (boolean);
+  /**
+   * The agent understands `joins` and `addresses` in manifests.
+   */
+  'runsApplications'?: (boolean);
   '_probes'?: "probes";
   '_adopts'?: "adopts";
   '_makesReports'?: "makesReports";
@@ -78,6 +82,7 @@ export interface Hello {
   '_takesSigningKeys'?: "takesSigningKeys";
   '_runsContainers'?: "runsContainers";
   '_takesLongSecrets'?: "takesLongSecrets";
+  '_runsApplications'?: "runsApplications";
   '_compressedManifests'?: "compressedManifests";
   '_claim'?: "claim";
 }
@@ -149,6 +154,10 @@ export interface Hello__Output {
    * The agent reads secrets of more than 127 KiB. Others cut them, and then can't decrypt them.
    */
   'takesLongSecrets'?: (boolean);
+  /**
+   * The agent understands `joins` and `addresses` in manifests.
+   */
+  'runsApplications'?: (boolean);
   '_probes'?: "probes";
   '_adopts'?: "adopts";
   '_makesReports'?: "makesReports";
@@ -157,6 +166,7 @@ export interface Hello__Output {
   '_takesSigningKeys'?: "takesSigningKeys";
   '_runsContainers'?: "runsContainers";
   '_takesLongSecrets'?: "takesLongSecrets";
+  '_runsApplications'?: "runsApplications";
   '_compressedManifests'?: "compressedManifests";
   '_claim'?: "claim";
 }

@@ -36,9 +36,14 @@ export interface ServiceStatus {
    * What needs attention according to its health check, although it works; absent: nothing.
    */
   'warning'?: (string);
+  /**
+   * Milliseconds since the epoch at which the agent first saw it as the primary; absent: it isn't one.
+   */
+  'primarySinceMs'?: (number | string | Long);
   '_exit'?: "exit";
   '_outerDrainMs'?: "outerDrainMs";
   '_warning'?: "warning";
+  '_primarySinceMs'?: "primarySinceMs";
 }
 
 export interface ServiceStatus__Output {
@@ -75,7 +80,12 @@ export interface ServiceStatus__Output {
    * What needs attention according to its health check, although it works; absent: nothing.
    */
   'warning'?: (string);
+  /**
+   * Milliseconds since the epoch at which the agent first saw it as the primary; absent: it isn't one.
+   */
+  'primarySinceMs'?: (number);
   '_exit'?: "exit";
   '_outerDrainMs'?: "outerDrainMs";
   '_warning'?: "warning";
+  '_primarySinceMs'?: "primarySinceMs";
 }

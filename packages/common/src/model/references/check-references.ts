@@ -1,0 +1,53 @@
+import { meantOrKnown } from '../../base/config/nearest.js';
+import type { DocumentPath } from '../../base/config/yaml-document.js';
+import type { BlueprintSet } from '../blueprint/blueprint-set.js';
+import { mainPort } from '../manifest/backend-ports.js';
+import { paramLayers } from '../manifest/resolve-params.js';
+import type { ServiceSpec, Spec } from '../spec/spec.js';
+import { serviceAddresses } from './address-references.js';
+
+/** A problem at a path within a service. */
+export interface ReferenceFinding {
+  readonly path: DocumentPath;
+  readonly message: string;
+}
+
+/** References to addresses that can't be resolved. */
+export function addressMistakes(
+  service: ServiceSpec,
+  spec: Spec,
+  blueprints: BlueprintSet,
+): ReferenceFinding[] {
+  return serviceAddresses(service, blueprints).flatMap(({ path, name, key }) => {
+    const found = (message: string) => [{ path: [...path, key], message }];
+    if (!Object.hasOwn(spec.services, name))
+      return found(`unknown service "${name}"${meantOrKnown(name, Object.keys(spec.services))}`);
+    if (key === 'host' || mainPort(spec, name, blueprints) !== undefined) return [];
+    return found(
+      `service "${name}" has no parameter listenPort or port that is the same on all its nodes; use { host: ${name} }, and add the port`,
+    );
+  });
+}
+
+const referenceInText = /\{ ?(secret|address): ([a-z0-9._-]{1,63}) ?\}/g;
+
+/** Texts that look as if they referred to one of these secrets or services. They are passed on as they are. */
+export function literalReferences(
+  service: ServiceSpec,
+  known: Readonly<Record<'secret' | 'address', readonly string[]>>,
+): ReferenceFinding[] {
+  const search = (value: unknown, path: DocumentPath): ReferenceFinding[] => {
+    if (typeof value === 'object' && value !== null)
+      return Object.entries(value).flatMap(([key, part]) =>
+        search(part, [...path, Array.isArray(value) ? Number(key) : key]),
+      );
+    const [text] =
+      [...String(value).matchAll(referenceInText)].find(([, kind, name = '']) =>
+        known[kind as keyof typeof known].includes(name),
+      ) ?? [];
+    if (text === undefined) return [];
+    const advice = `write the text in parts: { url: ["before", ${text}, "after"] }, or with "text" for no encoding`;
+    return [{ path, message: `"${text}" is inside a text, so it isn't replaced; ${advice}` }];
+  };
+  return paramLayers(service).flatMap(({ params, path }) => search(params, path));
+}

@@ -1,0 +1,119 @@
+import t from 'tap';
+import { parseYaml } from '../../base/config/yaml-document.js';
+import type { Blueprint } from '../blueprint/blueprint.js';
+import { createBlueprintSet } from '../blueprint/blueprint-set.js';
+import { withReferencesAsText } from '../blueprint/parameters.js';
+import { checkSpec } from '../manifest/check-spec.js';
+import { compileManifest } from '../manifest/compile-manifest.js';
+import { secretWarnings } from '../secrets/secret-uses.js';
+import { parseSpec } from '../spec/parse-spec.js';
+import { withImpliedNeeds } from './address-references.js';
+
+const blueprint = (name: string, parts: Partial<Blueprint>) => ({
+  ...{
+    name,
+    version: '1.0.0',
+    description: name,
+    parameters: {},
+    steps: [],
+    process: {},
+    hash: name,
+    directory: '',
+  },
+  ...parts,
+});
+const app = blueprint('app', {
+  parameters: {
+    url: { type: 'string', pattern: '^[a-z]*$', secret: true, default: '', description: 'A URL' },
+    level: { type: 'string', enum: ['info'], default: 'info', description: 'A level' },
+    free: { type: 'object', default: {}, description: 'Anything' },
+  },
+});
+const database = blueprint('database', {
+  parameters: { listenPort: { type: 'integer', default: 5432, description: 'Port' } },
+  health: { url: 'http://localhost/health', primary: 'http://localhost/primary' },
+});
+const blueprints = createBlueprintSet([app, database, blueprint('worker', {})]);
+const node = { name: 'n1', site: 's' };
+
+function checked(params: string, ofDatabase = '') {
+  const text = `cluster: c
+services:
+  app: { blueprint: app, nodes: all, params: { ${params} } }
+  db: { blueprint: database, nodes: [n1], ${ofDatabase} }
+  worker: { blueprint: worker, nodes: all }`;
+  const spec = parseSpec(text, 's.yaml');
+  const secrets = { names: ['pw'], howToSet: () => 'set it' };
+  const warnings = checkSpec(spec, blueprints, { nodes: [node], secrets }, parseYaml(text, 's.yaml'));
+  const sources = { blueprints, clusterId: 'c', node, revision: 1, secrets: { pw: 'v1' } };
+  const { services } = compileManifest({ ...sources, spec: withImpliedNeeds(spec, blueprints) });
+  return {
+    warnings: [...warnings.map(({ message }) => message), ...secretWarnings(spec, blueprints)],
+    order: services.map(({ name }) => name),
+    app: services.find(({ name }) => name === 'app'),
+  };
+}
+
+t.test(
+  'a text in parts gets its secrets and addresses, and the service needs those that it names',
+  async (t) => {
+    const { app, order, warnings } = checked(
+      'url: { url: ["pg://a:", { secret: pw }, "@", { address: db }] }',
+    );
+    t.strictSame(warnings, []);
+    t.strictSame(order, ['db', 'app', 'worker']);
+    t.strictSame(app?.joins, [{ path: ['url'], encoding: 'url' }]);
+    t.strictSame(app?.secrets, [{ path: ['url', 'url', 1], name: 'pw', version: 'v1' }]);
+    t.strictSame(app?.addresses, [
+      { path: ['url', 'url', 3], service: 'db', nodes: ['n1'], port: 5432, primary: true },
+    ]);
+    t.strictSame(checked('url: { host: worker }').app?.addresses, [
+      { path: ['url'], service: 'worker', nodes: 'all' },
+    ]);
+  },
+);
+
+t.test('where a mapping was allowed before, it keeps its meaning', async (t) => {
+  const { app, order } = checked('free: { a: { address: db }, b: { url: [x, y] }, c: { host: nobody } }');
+  t.strictSame([app?.joins, app?.addresses, order[0]], [undefined, undefined, 'app']);
+});
+
+t.test('a reference inside a text stays text, with a warning', async (t) => {
+  const { app, warnings } = checked(
+    'free: { a: ["pg://a:{ secret: pw }@db"], code: "f({ secret: other })" }',
+  );
+  t.equal(app?.secrets, undefined);
+  t.equal(warnings.length, 1);
+  t.match(
+    warnings[0],
+    /^"{ secret: pw }" is inside a text, so it isn't replaced; .*{ url: \["before", { secret: pw }/,
+  );
+});
+
+t.test('mistakes are reported where they are', async (t) => {
+  const refused = (params: string, message: RegExp, ofDatabase?: string) =>
+    t.throws(() => checked(params, ofDatabase), { message }, params);
+  refused('url: { address: bd }', /^s.yaml:3:64: unknown service "bd"/);
+  refused('url: { address: worker }', /"worker" has no parameter listenPort or port.*{ host: worker }/);
+  refused('url: { url: [a, { secret: wp }] }', /^s.yaml:3:74: unknown secret "wp"/);
+  refused(
+    'url: { url: [a, 007] }',
+    /^s.yaml:3:64: services.app.params.url.url\[1\]: expected a text in quotes/,
+  );
+  refused('url: { url: [{ url: [a] }] }', /expected a text in quotes/);
+  refused('url: { url: [a], json: [b] }', /expected a string/);
+  refused('level: { text: [in, fo] }', /found a joined text/);
+  refused('url: { address: db }', /cycle: app -> db -> app/, 'needs: [app]');
+});
+
+t.test("each encoding gives the secret back to that format's own parser", async (t) => {
+  const value = `p@s:s/w?o#r%d+ &'"\\ö🐟\n`;
+  const joined = (url: object) => String(withReferencesAsText(app, { url } as never, () => value)['url']);
+  const url = new URL(joined({ url: ['pg://a:', { secret: 'pw' }, '@db/x?key=', { secret: 'pw' }] }));
+  t.strictSame(
+    [decodeURIComponent(url.password), url.searchParams.get('key'), url.host],
+    [value, value, 'db'],
+  );
+  t.strictSame(JSON.parse(joined({ json: ['{ "a": "', { secret: 'pw' }, '" }'] })), { a: value });
+  t.equal(joined({ text: ['Bearer ', { secret: 'pw' }] }), `Bearer ${value}`);
+});
