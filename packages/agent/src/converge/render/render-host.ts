@@ -1,5 +1,5 @@
 import type { GroupStep, HostsStep, SelinuxStep, UserStep, WaitStep } from '@shoal/common';
-import { parseDuration, portLines, ShoalError } from '@shoal/common';
+import { ownerPattern, parseDuration, portLines, ShoalError } from '@shoal/common';
 import type {
   RenderedGroup,
   RenderedHosts,
@@ -16,6 +16,7 @@ import {
   hostName,
   httpUrl,
   ipAddress,
+  nameMatching,
   timeLimit,
 } from '../template/values.js';
 
@@ -27,7 +28,9 @@ export function renderGroup(step: GroupStep): RenderedGroup {
 
 /** Renders a user step. */
 export async function renderUser(step: UserStep, renderer: Renderer): Promise<RenderedUser> {
-  const { id, name, uid, group, groups = [], home, shell, system = false } = step;
+  const { id, uid, group, groups = [], home, shell, system = false } = step;
+  const expected = "a user's name of up to 32 characters";
+  const name = nameMatching(ownerPattern, expected, await renderer.text(step.name, `${id}.name`));
   return {
     type: 'user',
     ...common(step),

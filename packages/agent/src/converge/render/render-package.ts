@@ -1,14 +1,15 @@
-import { type PackageStep, ShoalError } from '@shoal/common';
+import { type PackageStep, packagePattern, ShoalError } from '@shoal/common';
 import type { RenderedPackage } from '../model/rendered.js';
 import type { Renderer } from '../template/renderer.js';
-import { common } from '../template/values.js';
+import { common, nameMatching } from '../template/values.js';
 
 /**
  * Renders a package step. An empty version means none. The version is checked again, because it becomes an
  * argument of apt or dnf.
  */
 export async function renderPackage(step: PackageStep, renderer: Renderer): Promise<RenderedPackage> {
-  const { id, name } = step;
+  const { id } = step;
+  const name = nameMatching(packagePattern, "a package's name", await renderer.text(step.name, `${id}.name`));
   const manager = step.manager ?? ((await renderer.holds("facts.osFamily == 'redhat'")) ? 'dnf' : 'apt');
   if (!['apt', 'dnf', 'yum'].includes(manager)) {
     const message = `unknown package manager "${manager}". Upgrade the agent`;

@@ -236,14 +236,11 @@ async function renderHealth(health: HealthCheck | null, renderer: Renderer): Pro
 
 async function renderLogs(logs: readonly LogSource[], renderer: Renderer): Promise<readonly LogSource[]> {
   const rendered: LogSource[] = [];
-  for (const { when, ...source } of logs) {
+  for (const { when, ...given } of logs) {
     if (!(await renderer.holds(when))) continue;
-    const name = `logs.${source.source}`;
-    if (source.container !== undefined && source.traffic !== undefined) {
-      const traffic = await renderer.record({ ...source.traffic }, `${name}.traffic`);
-      rendered.push({ ...source, traffic: { status: '', ...traffic } });
-      continue;
-    }
+    const name = `logs.${given.source}`;
+    const traffic = given.traffic && (await renderer.record({ ...given.traffic }, `${name}.traffic`));
+    const source = traffic === undefined ? given : { ...given, traffic: { status: '', ...traffic } };
     const unit = source.unit === undefined ? {} : { unit: await renderer.text(source.unit, name) };
     if (source.file === undefined) {
       rendered.push({ ...source, ...unit });

@@ -99,3 +99,9 @@ function expected(reason: ErrorReason, what: string, found: string): ShoalError 
   const shown = found.length <= 200 ? JSON.stringify(found) : `${found.length} characters`;
   return new ShoalError(reason, `expected ${what}, found ${shown}`);
 }
+
+/** The name of a user or a package, by its pattern. */
+export function nameMatching(pattern: string, what: string, text: string): string {
+  if (new RegExp(pattern).test(text)) return text;
+  throw expected('rendered-name-invalid', what, text);
+}

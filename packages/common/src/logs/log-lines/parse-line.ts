@@ -2,6 +2,7 @@ import type { LogSource } from '../../model/blueprint/blueprint.js';
 import { parseCombined } from './combined.js';
 import { parseJsonLine } from './json-line.js';
 import { parseKrakend } from './krakend.js';
+import { parseLogfmt } from './logfmt.js';
 import { parseNginxError } from './nginx-error.js';
 import type { ParsedLine } from './parsed-line.js';
 
@@ -34,6 +35,7 @@ function parseEntry(parser: ParserName, entry: string): ParsedLine {
 const parsers: Record<ParserName, (line: string) => ParsedLine> = {
   plain: () => ({ fields: {} }),
   json: parseJsonLine,
+  logfmt: parseLogfmt,
   combined: parseCombined,
   'nginx-error': parseNginxError,
   krakend: parseKrakend,

@@ -141,7 +141,7 @@ const log: JsonSchema = {
     unit: text,
     stdout: { type: 'boolean' },
     container: { type: 'string', enum: ['stdout', 'stderr'] },
-    parser: { type: 'string', enum: ['plain', 'json', 'combined', 'nginx-error', 'krakend'] },
+    parser: { type: 'string', enum: ['plain', 'json', 'logfmt', 'combined', 'nginx-error', 'krakend'] },
     traffic,
     when: text,
   },

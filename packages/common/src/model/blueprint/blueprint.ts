@@ -220,7 +220,7 @@ export interface LogSource {
   /** An output of `process.container`. The values of `traffic` are then templates. */
   readonly container?: 'stdout' | 'stderr';
   /** How lines are parsed. Default: `plain`. */
-  readonly parser?: 'plain' | 'json' | 'combined' | 'nginx-error' | 'krakend';
+  readonly parser?: 'plain' | 'json' | 'logfmt' | 'combined' | 'nginx-error' | 'krakend';
   /** Each line is a request that the service answered. */
   readonly traffic?: TrafficFields;
   readonly when?: string;

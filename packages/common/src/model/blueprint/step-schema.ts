@@ -1,7 +1,7 @@
 import { durationSchema } from '../../base/config/duration.js';
 import type { JsonSchema } from '../../base/config/validator.js';
 import { adoptablePrograms } from '../adoption/found-program.js';
-import { ownerPattern } from './step.js';
+import { ownerPattern, packagePattern } from './step.js';
 
 const text: JsonSchema = { type: 'string', minLength: 1 };
 /** A command and its arguments. */
@@ -92,7 +92,7 @@ const dropin: JsonSchema = {
 const numericId: JsonSchema = { type: 'integer', minimum: 1, maximum: 4_294_967_293 };
 
 const user: JsonSchema = {
-  name: owner,
+  name: ownerOrTemplate,
   uid: numericId,
   group: owner,
   groups: { type: 'array', items: owner, uniqueItems: true },
@@ -150,7 +150,11 @@ const wait: JsonSchema = {
 };
 
 const systemPackage: JsonSchema = {
-  name: { type: 'string', pattern: '^[A-Za-z0-9][A-Za-z0-9+._-]+$', expected: "a package's name" },
+  name: {
+    type: 'string',
+    pattern: `${packagePattern}|^\\{\\{`,
+    expected: "a package's name (or a template)",
+  },
   version: {
     type: 'string',
     pattern: '^([0-9A-Za-z][0-9A-Za-z.+:~_^-]*$|\\{\\{)',

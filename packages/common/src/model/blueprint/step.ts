@@ -305,3 +305,6 @@ export const defaultStepTimeout: Readonly<Record<StepType, Duration | null>> = {
 
 /** The name of a user or group. */
 export const ownerPattern = '^[a-z_][a-z0-9_-]{0,31}\\$?$';
+
+/** The name of a package. It can't be taken for an option. */
+export const packagePattern = '^[A-Za-z0-9][A-Za-z0-9+._-]+$';

@@ -1,4 +1,4 @@
-import { ShoalError } from '@shoal/common';
+import { type ManifestService, ShoalError } from '@shoal/common';
 import type { CompiledManifest } from '../../records/manifests/compiler.js';
 import type { Vault } from '../../records/vault/vault.js';
 import type { Session } from './session.js';
@@ -27,19 +27,26 @@ export function agentTooOld(
   if (compiled === undefined || ShoalError.is(compiled)) return undefined;
   const text = (what: string, service: string): string =>
     `The agent on ${session.node} is too old for the ${what} of service "${service}". Upgrade it first: shoal upgrade`;
-  for (const { name, certificates, signingKeys, process, secrets, joins, addresses } of compiled.manifest
-    .services) {
+  for (const service of compiled.manifest.services) {
+    const { name, certificates, signingKeys, process, secrets } = service;
     if (certificates !== undefined && !session.can('takesCertificates'))
       return new ShoalError('certificate-agent-too-old', text('certificates', name));
     if (signingKeys !== undefined && !session.can('takesSigningKeys'))
       return new ShoalError('signing-key-agent-too-old', text('signing keys', name));
     if (process.container !== undefined && !session.can('runsContainers'))
       return new ShoalError('container-agent-too-old', text('container', name));
-    if ((joins ?? addresses) !== undefined && !session.can('runsApplications'))
-      return new ShoalError('application-agent-too-old', text('joined texts and addresses', name));
+    if (!session.can('runsApplications') && needsApplications(service))
+      return new ShoalError('application-agent-too-old', text('blueprint or parameters', name));
     const long = secrets?.find((one) => vault.sealedBytes(one.name, one.version) > longestForOlder);
     if (long !== undefined && !session.can('takesLongSecrets'))
       return new ShoalError('secret-agent-too-old', text(`large secret "${long.name}"`, name));
   }
   return undefined;
+}
+
+function needsApplications({ joins, addresses, steps }: ManifestService): boolean {
+  const hasNameTemplate = steps.some(
+    (step) => (step.type === 'user' || step.type === 'package') && step.name.startsWith('{'),
+  );
+  return hasNameTemplate || (joins ?? addresses) !== undefined;
 }

@@ -66,6 +66,7 @@ export const agentReasons = {
   'rendered-url-invalid': 'invalid_input',
   'rendered-variable-reserved': 'invalid_input',
   'rendered-address-unknown': 'failed_precondition',
+  'rendered-name-invalid': 'invalid_input',
   'rendered-wait-target-missing': 'invalid_input',
   'repair-superseded': 'unavailable',
   'certificate-supply-invalid': 'invalid_input',
