@@ -103,6 +103,8 @@ export class Links {
         check: async () => [],
         findPrograms: async () => [],
         serviceReport: async () => [],
+        serviceFiles: async () => [],
+        runAction: async ({ id }) => ({ id }),
         repair: async () => ({ repaired: [], failure: null }),
         drain: async () => undefined,
       },

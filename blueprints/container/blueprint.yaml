@@ -37,6 +37,13 @@ parameters:
     default: {}
     examples: [{ LOG_LEVEL: info }]
     description: Environment variables; they can't be secrets
+  secretEnvironment:
+    type: object
+    secret: true
+    propertyNames: { pattern: "^[A-Za-z_][A-Za-z0-9_.-]*$", expected: the name of an environment variable }
+    additionalProperties: { type: string }
+    default: {}
+    description: Variables with secrets, for images that can't read files. podman inspect shows them to root
   secrets:
     type: object
     secret: true
@@ -54,6 +61,25 @@ parameters:
     additionalProperties: { type: string }
     default: {}
     description: Read-only files, by their path in the container
+  permissions:
+    type: object
+    propertyNames: { pattern: *path, expected: *pathExpected }
+    additionalProperties:
+      type: object
+      properties:
+        mode:
+          type: string
+          pattern: "^0?[0-7]{3}$"
+          expected: octal permissions in quotes, such as "0600"
+          description: "Default: 0444"
+        owner:
+          type: string
+          pattern: "^[0-9]{1,9}(:[0-9]{1,9})?$"
+          expected: UID or UID:GID as numbers in quotes, such as "999:999"
+          description: "Default: root"
+      additionalProperties: false
+    default: {}
+    description: Mode and owner of files and secrets, by their path in the container
   volumes:
     type: array
     items:
@@ -102,6 +128,12 @@ parameters:
     maximum: 65535
     default: 0
     description: TCP port on the host for requests and the health check; 0, none
+  address:
+    type: string
+    pattern: &address "^(node|[0-9A-Fa-f:.]*)$"
+    expected: &addressExpected an IP address, or node for the node's own
+    default: ""
+    description: With the network `bridge`, where ports are published, or `node`; empty, on all IPv4 addresses
   containerPort:
     type: integer
     minimum: 0
@@ -121,6 +153,11 @@ parameters:
             maximum: 65535,
             description: "Port in the container; default, the same",
           }
+        address:
+          type: string
+          pattern: *address
+          expected: *addressExpected
+          description: "Default: the parameter address"
         protocol: { type: string, enum: [tcp, udp], description: "Default: tcp" }
       required: [port]
       additionalProperties: false
@@ -215,6 +252,10 @@ parameters:
     default: duration
     description: With `json`, the field with the response time in seconds
 
+variables:
+  published: "{% if params.address == 'node' %}{{ node.address }}{% else %}{{ params.address }}{% endif %}"
+  checked: "{% if published == '' or published == '0.0.0.0' %}127.0.0.1{% elsif published contains ':' %}[{{ published }}]{% else %}{{ published }}{% endif %}"
+
 checks: checks.liquid
 
 steps:
@@ -238,6 +279,9 @@ process:
     entrypoint: "{{ params.entrypoint | json }}"
     command: "{{ params.command | json }}"
     environment: "{{ params.environment | json }}"
+    # Agents of version 0.1 refuse these two unless they render to nothing.
+    secretEnvironment: "{% if params.secretEnvironment != empty %}{{ params.secretEnvironment | json }}{% endif %}"
+    permissions: "{% if params.permissions != empty %}{{ params.permissions | json }}{% endif %}"
     secrets: "{{ params.secrets | json }}"
     files: "{{ params.files | json }}"
     volumes: "{{ params.volumes | json }}"
@@ -246,10 +290,13 @@ process:
     ports: |
       {% if params.network == 'bridge' %}[
         {% if params.port > 0 %}
-          { "port": {{ params.port }}{% if params.containerPort > 0 %}, "containerPort": {{ params.containerPort }}{% endif %} }
+          { "port": {{ params.port }}{% if params.containerPort > 0 %}, "containerPort": {{ params.containerPort }}{% endif %}{% if published != '' %}, "address": "{{ published }}"{% endif %} }
         {% endif %}
         {% for entry in params.ports %}
-          {% if params.port > 0 or forloop.index0 > 0 %},{% endif %} {{ entry | json }}
+          {% if params.port > 0 or forloop.index0 > 0 %},{% endif %}
+          {% assign address = entry.address | default: published | replace: "node", node.address %}
+          { "port": {{ entry.port }}, "containerPort": {{ entry.containerPort | default: entry.port }},
+            "protocol": "{{ entry.protocol | default: 'tcp' }}"{% if address != '' %}, "address": "{{ address }}"{% endif %} }
         {% endfor %}
       ]{% endif %}
     user: "{{ params.user }}"
@@ -278,7 +325,7 @@ ports:
       {% endfor %}
 
 health:
-  url: "{% if params.port > 0 %}{% if params.healthPath == '' %}tcp{% else %}http{% endif %}://127.0.0.1:{{ params.port }}{{ params.healthPath }}{% endif %}"
+  url: "{% if params.port > 0 %}{% if params.healthPath == '' %}tcp{% else %}http{% endif %}://{{ checked }}:{{ params.port }}{{ params.healthPath }}{% endif %}"
 
 # Without a log of requests, nothing shows whether the load balancers have stopped sending them.
 drain: { settle: 5s }

@@ -388,3 +388,23 @@ logs:
     parser: json
     traffic: { status: status, seconds: duration }
   - { source: monitor, unit: "{{ unit }}-monitor.service" }
+
+actions:
+  - name: status
+    description: Show the nodes, and how the realms differ from the spec
+    command: ["{{ command }}", status]
+  - name: first-password
+    description: Show the password of the first administrator
+    command: ["{{ command }}", first-password]
+    role: admin
+    revealsSecrets: true
+  - name: reset
+    description: Set the realms back to the values in the spec
+    command: ["{{ command }}", reset]
+    role: admin
+    confirm: Changes by hand will be overwritten
+  - name: import
+    description: Create a realm from a file
+    command: ["{{ command }}", import]
+    parameters: [{ name: file, type: file, description: The realm as JSON, required: true }]
+    role: admin

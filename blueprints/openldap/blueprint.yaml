@@ -382,3 +382,41 @@ reports:
   - name: backups
     description: Backups that each node can read
     command: ["{{ command }}", backups, --json]
+
+actions:
+  - name: compare
+    description: Find entries that differ between the servers, by name
+    command: ["{{ command }}", compare]
+    timeout: 1h
+  - name: repair
+    description: Give the other servers this one's version of entries that differ
+    command: ["{{ command }}", repair]
+    parameters: [{ name: dn, description: "Only this entry (default: all)" }]
+    role: admin
+    node: named
+    confirm: The other servers' versions of these entries will be lost
+    previews: true
+    timeout: 1h
+  - name: import
+    description: Check an LDIF file, then add its entries
+    command: ["{{ command }}", import]
+    parameters:
+      - { name: file, type: file, description: "LDIF, plain or gzip", required: true }
+      - { name: dry-run, type: flag, description: "Only check, and count the changes" }
+      - { name: replace, type: flag, description: Overwrite entries that exist with other values }
+      - { name: encoding, option: --encoding, description: "utf-8 (default), latin-1 or windows-1252" }
+    role: admin
+    timeout: 1h
+  - name: backup
+    description: Make a backup now
+    command: ["{{ command }}", backup]
+    timeout: 1h
+  - name: restore
+    description: Return the directory on all servers to a backup
+    command: ["{{ command }}", restore]
+    parameters: [{ name: path, description: A backup on the node; the report backups lists them, required: true }]
+    role: admin
+    node: named
+    confirm: Changes since that backup will be lost
+    previews: true
+    timeout: 1h

@@ -445,3 +445,34 @@ logs:
   - { source: patroni, unit: "{{ unit }}.service" }
   - { source: etcd, unit: "{{ unit }}-etcd.service" }
   - { source: monitor, unit: "{{ unit }}-monitor.service" }
+
+actions:
+  - name: status
+    description: Compare each node's data with the primary's
+    command: ["{{ command }}", status]
+  - name: switchover
+    description: Make a replica the primary, without losing writes
+    command: ["{{ command }}", switchover]
+    parameters: [{ name: to, description: "The new primary (default: a replica that is up to date)" }]
+  - name: failover
+    description: Promote a node after the primary is lost
+    command: ["{{ command }}", failover]
+    parameters: [{ name: to, description: The new primary, required: true }]
+    role: admin
+    confirm: Writes that only the former primary has will be lost
+    previews: true
+  - name: backup
+    description: Make a backup now
+    command: ["{{ command }}", backup]
+    parameters: [{ name: full, type: flag, description: "Copy everything, not only the changes" }]
+    node: primary
+    timeout: 1h
+  - name: backups
+    description: List the backups
+    command: ["{{ command }}", backups]
+  - name: rebuild
+    description: Replace a replica's data with a new copy
+    command: ["{{ command }}", rebuild]
+    role: admin
+    node: named
+    confirm: This node's data will be deleted

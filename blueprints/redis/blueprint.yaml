@@ -398,3 +398,30 @@ reports:
       description: The backups that each node can read,
       command: ["{{ command }}", backups, --json],
     }
+
+actions:
+  - name: switchover
+    description: Make a replica the primary, without losing writes
+    command: ["{{ command }}", switchover]
+    parameters: [{ name: to, description: "The new primary (default: a replica that is up to date)" }]
+  - name: failover
+    description: Promote a node after the primary is lost
+    command: ["{{ command }}", failover]
+    parameters: [{ name: to, description: The new primary, required: true }]
+    role: admin
+    confirm: Writes that only the former primary has will be lost
+    previews: true
+  - name: backup
+    description: Make a backup now
+    command: ["{{ command }}", backup]
+    node: primary
+    timeout: 1h
+  - name: restore
+    description: Replace the data on all nodes with a backup
+    command: ["{{ command }}", restore]
+    parameters: [{ name: path, description: An RDB file on the node; the report backups lists them, required: true }]
+    role: admin
+    node: named
+    confirm: The data on all nodes will be replaced
+    previews: true
+    timeout: 1h

@@ -122,6 +122,23 @@ export const cases: Readonly<Record<string, Case>> = {
     names: 'whole service',
     fails: /^service-not-scalable$/,
   },
+  'service.control': {
+    aim: async (target, world) => ({
+      ...(await update(target, world)),
+      allowDowntime: undefined,
+      name: target.service,
+      command: 'restart',
+    }),
+  },
+  'service.run': {
+    aim: ({ service }) => ({ name: service, action: 'none' }),
+    names: 'whole service',
+    fails: /^action-unknown$/,
+  },
+  'service.files': {
+    aim: ({ node, service }) => ({ name: service, node }),
+    fails: /^application-agent-too-old$/,
+  },
   'rollout.pause': { aim: (...at) => inProgress(...at, 'running') },
   'rollout.resume': { aim: (...at) => inProgress(...at, 'paused') },
   'rollout.abort': { aim: (...at) => rollout(...at, 'hold') },

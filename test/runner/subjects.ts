@@ -292,6 +292,10 @@ export const subjects: readonly Subject[] = [
     ],
   ),
   subject(
+    [blueprints('app/'), agent('converge/commands/'), controller('upkeep/service-control/')],
+    [lab('apps/'), integration('apps-control. apps-addresses.')],
+  ),
+  subject(
     [
       blueprints('container/'),
       controller('changes/images/ changes/placement/'),

@@ -52,6 +52,10 @@ export class FakeConverger implements Converger {
     return [];
   }
 
+  readonly runAction: Converger['runAction'] = async ({ id }) => ({ id });
+  readonly serviceFiles: Converger['serviceFiles'] = async () => [];
+  readonly commands: Converger['commands'] = { needless: async () => undefined, run: async () => {} };
+
   report(): NodeReport {
     return this.current;
   }

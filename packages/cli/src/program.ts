@@ -42,6 +42,8 @@ import { addVersionCommand } from './commands/serve/version.js';
 import { addHostCommands } from './commands/upkeep/host.js';
 import { addMaintenanceCommands } from './commands/upkeep/maintenance.js';
 import { addPackageCommands } from './commands/upkeep/package.js';
+import { addServiceControlCommands } from './commands/upkeep/service-control.js';
+import { addServiceRunCommand } from './commands/upkeep/service-run.js';
 import { addSystemUpdateCommand } from './commands/upkeep/system-update.js';
 import { addUpgradeCommands } from './commands/upkeep/upgrade.js';
 
@@ -80,7 +82,9 @@ export function createProgram(): Command {
     .enablePositionalOptions(false)
     .exitOverride();
   addStatusCommand(program);
-  addServiceCommands(program);
+  const service = addServiceCommands(program);
+  addServiceControlCommands(service);
+  addServiceRunCommand(service);
   addTrafficCommand(program);
   addNodeCommands(program);
   addHostCommands(program);

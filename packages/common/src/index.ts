@@ -99,6 +99,7 @@ export * from './logs/traffic/judge.js';
 export * from './logs/traffic/rehearsal.js';
 export * from './logs/traffic/window.js';
 export * from './model/adoption/found-program.js';
+export * from './model/blueprint/action.js';
 export type * from './model/blueprint/blueprint.js';
 export * from './model/blueprint/blueprint-archive.js';
 export * from './model/blueprint/blueprint-directory.js';

@@ -34,6 +34,7 @@ import { hostChecks } from './upkeep/host-check/feature.js';
 import { maintenance } from './upkeep/maintenance/feature.js';
 import { names } from './upkeep/names/feature.js';
 import { packages } from './upkeep/packages/feature.js';
+import { serviceControl } from './upkeep/service-control/feature.js';
 import { systemUpdates } from './upkeep/system-update/feature.js';
 import { upgrades } from './upkeep/upgrade/feature.js';
 
@@ -51,6 +52,7 @@ export const features = new FeatureList<Given>()
   .add(oldRevisions)
   .add(maintenance)
   .add(systemUpdates)
+  .add(serviceControl)
   .add(backups)
   .add(controllerChanges)
   .add(packages)

@@ -132,6 +132,10 @@ process.container.registry: "Template for username, password, ca and insecure, a
 process.container.entrypoint: "Program and its first arguments. Default: the image's."
 process.container.command: "Arguments of the entrypoint. Default: the image's."
 process.container.environment: Environment variables. They can't contain secrets.
+process.container.secretEnvironment: Variables with secrets. podman inspect shows them to root.
+process.container.permissions: Mode and owner of files and secrets, by path in the container.
+process.container.permissions.*.mode: { description: Octal permissions., default: "0444" }
+process.container.permissions.*.owner: "UID or UID:GID. Default: root."
 process.container.secrets: Contents of the files in /run/secrets, by name.
 process.container.files: Contents of read-only files, by their path in the container.
 process.container.volumes: Storage, each with one of name, hostPath and tmpfs.
@@ -238,6 +242,23 @@ logs[].traffic.backendStatus:
 logs[].traffic.client:
   { description: Name of the parsed field with the client's IP address., default: client }
 logs[].when: Liquid condition; the source is left out where it doesn't hold.
+actions: What operators can have the service do with shoal service run.
+actions[].name: { description: Name of the action., examples: [switchover] }
+actions[].description: What the action does.
+actions[].command: Runs on one node, with the parameters at its end; each word is a template.
+actions[].parameters: Values that the operator gives, in the order of the command's arguments.
+actions[].parameters[].name: Name of the parameter.
+actions[].parameters[].description: What the value is for.
+actions[].parameters[].type:
+  { description: "flag: true or false; file: the path of an uploaded file.", default: text }
+actions[].parameters[].option: The command's option for it. Without it, a text is an argument of its own.
+actions[].parameters[].required: { description: The operator must give it., default: false }
+actions[].role: { description: The least role that may run it., default: operator }
+actions[].node: { description: "Where it runs; named: the operator must choose.", default: any }
+actions[].confirm: What the operator must accept. The command then gets --yes.
+actions[].previews: { description: "Without --yes, the command only shows what it would do.", default: false }
+actions[].revealsSecrets: { description: Secrets in its output aren't hidden., default: false }
+actions[].timeout: { description: Time limit of the command; at most 1h., default: 10m }
 reports: Tables that nodes make on request, for shoal service report and the console.
 reports[].name: { description: Name of the report., examples: [replication] }
 reports[].description: What the report shows.

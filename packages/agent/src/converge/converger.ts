@@ -1,14 +1,18 @@
 import type {
+  ActionRequest__Output,
+  ActionResult,
   FoundProgram,
   GatePolicy,
   Manifest,
   NodeReport,
   ReportValues,
+  ServiceFileView,
   StepDifference,
 } from '@shoal/common';
 import type { ObservedService } from '../observe/model/observed-service.js';
 import type { Supply } from '../trust/certificates/supply.js';
 import type { SecretValue } from '../trust/secrets/secret-store.js';
+import type { ServiceCommands } from './commands/service-commands.js';
 import type { RepairOutcome } from './model/outcome.js';
 import type { ConvergeState } from './model/state.js';
 
@@ -64,10 +68,15 @@ export interface Converger {
   findPrograms(): Promise<readonly FoundProgram[]>;
   /** The rows of a service's report. Rejects with `step_failed`. */
   serviceReport(service: string, report: string): Promise<readonly ReportValues[]>;
+  /** Runs an action of a service. Never rejects. */
+  runAction(request: ActionRequest__Output): Promise<ActionResult>;
+  /** The files of a service, without secrets. */
+  serviceFiles(service: string): Promise<readonly ServiceFileView[]>;
+  readonly commands: Pick<ServiceCommands, 'needless' | 'run'>;
   /** The full report of the present state, `full: true`. */
   report(): NodeReport;
   /** What runs on this host. */
-  inForce(): Pick<ConvergeState, 'manifest' | 'services'>;
+  inForce(): Pick<ConvergeState, 'manifest' | 'services' | 'stopped'>;
   /** The packages whose versions the manifest in force sets. Rejects if it can't be rendered. */
   pinnedPackages(): Promise<readonly string[]>;
   observed(): readonly ObservedService[];

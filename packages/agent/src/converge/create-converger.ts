@@ -8,6 +8,8 @@ import type { Supervisor } from '../supervise/supervisor.js';
 import { SecretStore } from '../trust/secrets/secret-store.js';
 import { Attempts } from './attempt/attempts.js';
 import { NodeSupply } from './certificates/node-supply.js';
+import { ServiceActions } from './commands/service-actions.js';
+import { ServiceCommands } from './commands/service-commands.js';
 import { probeCommand } from './container/container-health.js';
 import { AgentStop } from './context/agent-stop.js';
 import { type Probe, probeHealth } from './context/health.js';
@@ -29,6 +31,7 @@ import { afterAttempt } from './loop/after-attempt.js';
 import { ChangedFacts } from './loop/changed-facts.js';
 import { ConvergeLoop } from './loop/converge-loop.js';
 import type { ServiceInForce } from './model/state.js';
+import { isStopped } from './model/state.js';
 import { StateFile } from './model/state-file.js';
 import type { ConvergerOptions } from './options.js';
 import { HostRendering } from './render/host-rendering.js';
@@ -90,6 +93,12 @@ export function createConverger(options: ConvergerOptions): Converger {
     intervalMs: options.followIntervalMs ?? 10_000,
   });
 
+  const forCommands = {
+    services: () => host.state.current.services,
+    redactor: () => secrets.redactor,
+    stopping: stop.stopping,
+  };
+
   return new HostConverger({
     ...parts,
     loop,
@@ -97,12 +106,9 @@ export function createConverger(options: ConvergerOptions): Converger {
     driftWatch,
     follow,
     check: new ManifestCheck(parts),
-    reports: new ServiceReports({
-      run: host.run,
-      services: () => host.state.current.services,
-      redactor: () => secrets.redactor,
-      stopping: base.stop.stopping,
-    }),
+    reports: new ServiceReports({ ...forCommands, run: host.run }),
+    actions: new ServiceActions({ ...forCommands, host }),
+    commands: new ServiceCommands({ ...parts, loop, attempts }),
     stopGraceMs: options.stopGraceMs ?? 10_000,
   });
 }
@@ -126,11 +132,17 @@ function watchedHost(
     processChanged: (service) => watcher.processChanged(service),
     processOutput: (service, line) => listener.processOutput(service, secrets.redactor.text(line)),
   });
+  const stopped = (service: string): boolean => isStopped(service, state.current);
   const revive = async (service: ServiceInForce, isRunning: boolean): Promise<void> => {
-    if (supervisor.kind === 'systemd')
+    // A reboot starts its unit.
+    if (stopped(service.name)) {
+      const failed = (err: unknown) =>
+        options.logger.warn({ err, service: service.name }, 'not stopped again');
+      if (isRunning && isIdle()) await supervisor.stop(service.process).catch(failed);
+    } else if (supervisor.kind === 'systemd')
       await reviveService(service, isRunning, { run, isIdle, logger: options.logger });
   };
-  const watcher = new ServiceWatcher({ supervisor, probe, clock, listener, revive });
+  const watcher = new ServiceWatcher({ supervisor, probe, clock, listener, revive, isStopped: stopped });
   const state = new StateFile(paths.state, secrets);
   return { host: { run, probe, clock, supervisor, state, paths, packages: options.packages }, watcher };
 }

@@ -1,11 +1,24 @@
 import { mkdir, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import type { FoundProgram, Logger, Manifest, NodeReport, ReportValues, StepDifference } from '@shoal/common';
+import type {
+  ActionRequest__Output,
+  ActionResult,
+  FoundProgram,
+  Logger,
+  Manifest,
+  NodeReport,
+  ReportValues,
+  ServiceFileView,
+  StepDifference,
+} from '@shoal/common';
 import { redactTexts } from '@shoal/common';
 import type { ObservedService } from '../observe/model/observed-service.js';
 import type { Supply } from '../trust/certificates/supply.js';
 import type { SecretStore, SecretValue } from '../trust/secrets/secret-store.js';
 import { observedServices } from './attempt/observed-changes.js';
+import type { ServiceActions } from './commands/service-actions.js';
+import type { ServiceCommands } from './commands/service-commands.js';
+import { serviceFiles } from './commands/service-files.js';
 import type { AgentStop } from './context/agent-stop.js';
 import type { ConvergeListener } from './context/listener.js';
 import type { Converger, OfferOptions } from './converger.js';
@@ -13,6 +26,7 @@ import type { DriftRepair } from './drift/drift-repair.js';
 import type { DriftWatch } from './drift/drift-watch.js';
 import type { ManifestCheck } from './dry-run/manifest-check.js';
 import type { RepairOutcome } from './model/outcome.js';
+import { isStopped } from './model/state.js';
 import type { HostRendering } from './render/host-rendering.js';
 import { buildReport, type ReportParts } from './reports/report.js';
 import type { ServiceReports } from './reports/service-reports.js';
@@ -27,6 +41,8 @@ export interface ConvergerParts extends ReportParts {
   readonly driftWatch: DriftWatch;
   readonly check: ManifestCheck;
   readonly reports: ServiceReports;
+  readonly actions: ServiceActions;
+  readonly commands: ServiceCommands;
   readonly stop: AgentStop;
   readonly stopGraceMs: number;
   readonly listener: ConvergeListener;
@@ -54,10 +70,12 @@ export class HostConverger implements Converger {
     await drift.open();
     const left = await loop.open();
     drains.ask(state.current.drained);
+    drains.stop(state.current.stopped ?? []);
     for (const service of left?.draining() ?? []) drains.begin(service);
     const leaving = new Set(left?.removing().map((service) => service.name));
     for (const service of state.current.services) {
-      if (service.supervised && !leaving.has(service.name)) await supervisor.resume(service.process);
+      const shouldRun = !leaving.has(service.name) && !isStopped(service.name, state.current);
+      if (service.supervised && shouldRun) await supervisor.resume(service.process);
     }
     await watcher.watch(state.current.services);
     listener.observedChanged(this.observed());
@@ -122,6 +140,19 @@ export class HostConverger implements Converger {
 
   serviceReport(service: string, report: string): Promise<readonly ReportValues[]> {
     return this.#parts.reports.make(service, report);
+  }
+
+  runAction(request: ActionRequest__Output): Promise<ActionResult> {
+    return this.#parts.actions.run(request);
+  }
+
+  serviceFiles(service: string): Promise<readonly ServiceFileView[]> {
+    const { host, rendering, secrets } = this.#parts;
+    return serviceFiles(service, host.state.current.manifest, rendering, secrets.redactor);
+  }
+
+  get commands(): Converger['commands'] {
+    return this.#parts.commands;
   }
 
   report(): NodeReport {

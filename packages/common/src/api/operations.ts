@@ -30,6 +30,7 @@ import type {
   SecondFactorOperations,
 } from './operations/second-factor-operations.js';
 import type { SecretOperations } from './operations/secret-operations.js';
+import type { ServiceControlOperations } from './operations/service-control-operations.js';
 import type { SigningKeyOperations } from './operations/signing-key-operations.js';
 import type { SystemUpdateOperations } from './operations/system-update-operations.js';
 import type { TakeoverOperations } from './operations/takeover-operations.js';
@@ -70,6 +71,7 @@ export type {
   RolloutOperations,
   SecondFactorOperations,
   SecretOperations,
+  ServiceControlOperations,
   SigningKeyOperations,
   SystemUpdateOperations,
   TakeoverOperations,
@@ -91,6 +93,7 @@ export interface OperationTypes
   extends ClusterOperations,
     LicenseOperations,
     DriftOperations,
+    ServiceControlOperations,
     HostCheckOperations,
     AdoptionOperations,
     NameOperations,

@@ -1,11 +1,14 @@
 import {
   type CheckRequest__Output,
   type CheckResult,
+  messageOf,
   type ProbeView,
   type ProgramsResult,
   probeHost,
   type RepairRequest__Output,
   type RepairResult,
+  type ServiceFilesRequest__Output,
+  type ServiceFilesResult,
   type ServiceReportRequest__Output,
   type ServiceReportResult,
   ShoalError,
@@ -74,5 +77,17 @@ export async function answerServiceReport(
     return { id, rowsJson: JSON.stringify(await converger.serviceReport(service, report)) };
   } catch (thrown) {
     return { id, error: ShoalError.from(thrown).message };
+  }
+}
+
+/** The files of a service. An error is part of the answer. */
+export async function answerServiceFiles(
+  { id, service }: ServiceFilesRequest__Output,
+  converger: Pick<Converger, 'serviceFiles'>,
+): Promise<ServiceFilesResult> {
+  try {
+    return { id, filesJson: JSON.stringify(await converger.serviceFiles(service)) };
+  } catch (thrown) {
+    return { id, error: messageOf(thrown) };
   }
 }

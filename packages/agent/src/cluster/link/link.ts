@@ -25,7 +25,14 @@ import { openSupply } from '../../trust/certificates/supply.js';
 import { explainConnection, linkClient } from '../../trust/enrol/channel.js';
 import type { CheckpointFiles } from '../../trust/enrol/checkpoint-files.js';
 import type { NodeIdentity } from '../../trust/enrol/stored-identity.js';
-import { answerCheck, answerProbe, answerPrograms, answerRepair, answerServiceReport } from './answers.js';
+import {
+  answerCheck,
+  answerProbe,
+  answerPrograms,
+  answerRepair,
+  answerServiceFiles,
+  answerServiceReport,
+} from './answers.js';
 import { ControlStream, type StreamEnd } from './control-stream.js';
 import type { ControllerAddresses } from './controller-addresses.js';
 import { Offers } from './offers.js';
@@ -49,7 +56,16 @@ export interface LinkOptions {
   /** Applies, checks and repairs what the controller asks for. */
   readonly converger: Pick<
     Converger,
-    'offer' | 'supply' | 'held' | 'check' | 'repair' | 'drain' | 'findPrograms' | 'serviceReport'
+    | 'offer'
+    | 'supply'
+    | 'held'
+    | 'check'
+    | 'repair'
+    | 'drain'
+    | 'findPrograms'
+    | 'serviceReport'
+    | 'runAction'
+    | 'serviceFiles'
   >;
   /** Default: checkpoints are ignored. */
   readonly checkpoint?: Pick<CheckpointFiles, 'keep' | 'copy'>;
@@ -316,7 +332,7 @@ export class ControllerLink {
 
   #serveRequests(message: ControllerMessage__Output, identity: NodeIdentity): void {
     const { converger } = this.#options;
-    const { findPrograms, serviceReport, check, probe, repair, answers } = message;
+    const { findPrograms, serviceReport, check, probe, repair, answers, action, serviceFiles } = message;
     if (answers)
       void this.#answer(
         'answersResult',
@@ -325,6 +341,8 @@ export class ControllerLink {
     if (findPrograms) void this.#answer('programsResult', answerPrograms(findPrograms, converger));
     if (serviceReport)
       void this.#answer('serviceReportResult', answerServiceReport(serviceReport, converger));
+    if (action) void this.#answer('actionResult', converger.runAction(action));
+    if (serviceFiles) void this.#answer('serviceFilesResult', answerServiceFiles(serviceFiles, converger));
     if (check) void this.#answer('checkResult', answerCheck(check, identity, converger));
     if (probe) void this.#answer('probeResult', answerProbe(probe));
     if (repair) void this.#answer('repairResult', answerRepair(repair, converger));

@@ -6,7 +6,7 @@ import { Interrupted, Superseded, throwIfStopped } from '../context/signals.js';
 import { keepCopies, replacedFiles, replacedWords, replacesStep } from '../existing/replaced-files.js';
 import type { Purpose } from '../model/outcome.js';
 import type { RenderedService, RenderedStep } from '../model/rendered.js';
-import { type ConvergeState, isInForce } from '../model/state.js';
+import { type ConvergeState, isInForce, isStopped } from '../model/state.js';
 import { StepFailed } from '../model/step-failed.js';
 import { portsStep, refuseTakenPorts } from '../ports/taken-ports.js';
 import { conflictReport, conflictsStep } from '../render/conflicts.js';
@@ -130,7 +130,14 @@ async function runService(change: ServiceChange, before: ConvergeState, judgment
   const isChanged = journal.hasBegun(service.name) || !isInForce(service, before);
   // Such files can't harm the process. If it is unhealthy, its gate would hold up all changes of members on this node.
   const isUnnoticed = change.purpose === 'facts' && changed.length > 0 && changed.every(isQuietFile);
-  if (isChanged && !isUnnoticed) await gate(change);
+  if (isChanged && isStopped(service.name, before))
+    attempt.progress.event(
+      service.name,
+      'health',
+      'output',
+      'not checked, because an operator has stopped it',
+    );
+  else if (isChanged && !isUnnoticed) await gate(change);
   await change.over();
 }
 

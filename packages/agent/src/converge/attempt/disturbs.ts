@@ -1,7 +1,7 @@
 import type { ProcessSpec } from '../../supervise/supervisor.js';
 import type { HostAccess } from '../context/host-access.js';
 import type { NotifyingFiles, RenderedDrain, RenderedStep } from '../model/rendered.js';
-import { decideAction, wantedOf } from '../steps/service-action.js';
+import { type Asked, decideAction, wantedOf } from '../steps/service-action.js';
 
 /** What predicting the effect of a change on a service's process needs. */
 export interface FutureService {
@@ -10,6 +10,7 @@ export interface FutureService {
   /** The files that the process should run with. */
   readonly files: NotifyingFiles;
   readonly drain: RenderedDrain;
+  readonly asked?: Asked;
 }
 
 /**
@@ -27,9 +28,9 @@ export async function disturbs(
   if (status.state !== 'running') return false;
   if (service.drain.on === 'change' || (step !== undefined && mayRestart(step, service.process))) return true;
   const wanted = wantedOf(service.process, service.files, supervisor.kind);
-  const { action } = decideAction(true, state.current.applied[service.name], wanted);
+  const { action } = decideAction(true, state.current.applied[service.name], wanted, service.asked);
   const canReload = status.canReload ?? service.process.reloadSignal !== undefined;
-  return action === 'restart' || (action === 'reload' && !canReload);
+  return action === 'restart' || action === 'stop' || (action === 'reload' && !canReload);
 }
 
 function mayRestart(step: RenderedStep, process: ProcessSpec): boolean {

@@ -27,6 +27,8 @@ export interface AttemptBegin {
   readonly purpose: Purpose;
   /** The steps to repair, by service; only for repairs. */
   readonly drifted?: Readonly<Record<string, readonly string[]>>;
+  /** For a repair: what an operator wants of a service's process. */
+  readonly asked?: { readonly service: string; readonly command: 'restart' | 'reload' };
   /**
    * Services that keep their rendering because it isn't their turn to restart for changed members; absent:
    * none.

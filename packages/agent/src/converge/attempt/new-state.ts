@@ -20,6 +20,9 @@ export function newState(
     services: services.flatMap((service) =>
       isLater(service, begin) ? (known(service) ?? []) : serviceInForce(service),
     ),
+    ...(before.stopped && {
+      stopped: before.stopped.filter((name) => services.some((one) => one.name === name)),
+    }),
     pools,
     ports,
     sizes,
@@ -48,6 +51,7 @@ export function serviceInForce(service: RenderedService): ServiceInForce {
     ...(service.supplied === undefined ? {} : { supplied: service.supplied }),
     ...(service.primaries === undefined ? {} : { primaries: service.primaries }),
     ...(service.publishes === undefined ? {} : { publishes: service.publishes }),
+    ...(service.actions === undefined ? {} : { actions: service.actions }),
     ...(service.reports === undefined ? {} : { reports: service.reports }),
   };
   return { name, digest, supervised, process, files, units, health, ...own, logs, metrics };

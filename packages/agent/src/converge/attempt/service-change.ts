@@ -6,6 +6,7 @@ import type { RenderedDrain, RenderedService, RenderedStep } from '../model/rend
 import { hasNewPrimary } from '../model/state.js';
 import type { RehearsalResult } from '../rehearsal/compare.js';
 import { notifyingFiles } from '../steps/service-action.js';
+import { stillAsked } from './asked.js';
 import type { AttemptContext } from './attempt-context.js';
 import { disturbs } from './disturbs.js';
 import { drainService, type Meanwhile, meanwhileEveryMs, undrainService, waitForReturn } from './drain.js';
@@ -67,7 +68,8 @@ export class ServiceChange implements BetweenChecks {
     const drain = this.#drain();
     // Hashing the files is only worth it if something may have to hand over.
     if (drain === undefined && guardsOf(name, this.attempt.host.state.current.services).length === 0) return;
-    const future = { name, process, files: notifyingFiles(this.service) };
+    const asked = stillAsked(name, this.attempt.host.state.current, this.attempt.journal.begin);
+    const future = { name, process, files: notifyingFiles(this.service), asked };
     // A guard takes its clients back if the restart doesn't follow soon, so it hands over again just before.
     const isLast = step.type === 'service';
     if ((isLast || !this.#isGuarded) && (await handOverGuards(future, step, 'restart', this.attempt)))

@@ -3,6 +3,7 @@ import { identifyProcess } from '../../host/proc-stat.js';
 import type { StepContext, UndoContext } from '../context/step-handler.js';
 import { withFetched } from '../images/kept-images.js';
 import type { RenderedService } from '../model/rendered.js';
+import { stillAsked } from './asked.js';
 import type { AttemptContext } from './attempt-context.js';
 
 /** The parts of an attempt that steps need. */
@@ -25,8 +26,13 @@ export function stepContext(service: RenderedService, step: string, attempt: Ste
     guard: paths.guard(service.name),
     directory: attempt.journal.directory,
     applied: state.current.applied[service.name],
-    saveApplied: (applied) =>
-      state.update({ applied: { ...state.current.applied, [service.name]: applied } }),
+    asked: stillAsked(service.name, state.current, attempt.journal.begin),
+    saveApplied: (applied) => {
+      const { id, asked } = attempt.journal.begin;
+      return state.update({
+        applied: { ...state.current.applied, [service.name]: { ...applied, ...(asked && { askedIn: id }) } },
+      });
+    },
   };
 }
 

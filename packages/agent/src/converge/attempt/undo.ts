@@ -3,6 +3,7 @@ import type { Supervisor } from '../../supervise/supervisor.js';
 import type { HostAccess } from '../context/host-access.js';
 import { Interrupted } from '../context/signals.js';
 import type { Applied, Failure, ServiceInForce } from '../model/state.js';
+import { isStopped } from '../model/state.js';
 import { undoStep } from '../steps/run-step.js';
 import type { ServiceUndo } from '../steps/service.js';
 import { decideAction, wantedOf } from '../steps/service-action.js';
@@ -155,6 +156,7 @@ async function restoreProcess(
   journal: Journal,
   { state, supervisor }: HostAccess,
 ): Promise<string> {
+  if (isStopped(service.name, state.current)) return 'an operator has stopped the process';
   const removed = journal.removing().some(({ name }) => name === service.name);
   const asked = serviceSteps(journal).some((begun) => begun.service === service.name);
   const running = (await supervisor.status(service.process)).state === 'running';

@@ -13,7 +13,7 @@ import {
 import type { Renderer } from '../template/renderer.js';
 
 /** All other fields end up in the unit, in `ps` or in `podman inspect`. */
-const confidential = ['registry', 'secrets', 'files'];
+const confidential = ['registry', 'secrets', 'secretEnvironment', 'files'];
 
 /** A restart must end within the agent's time limit for systemctl. */
 const longestStop = '90s';
@@ -107,6 +107,14 @@ function* conflicts(settings: ContainerSettings): Generator<string> {
   for (const [name, value] of Object.entries(settings.environment ?? {})) {
     if (String(value).includes('\r\n'))
       yield `container.environment.${name}: podman would change its line breaks from CR LF to LF; use LF, or "files"`;
+  }
+  for (const [name, value] of Object.entries(settings.secretEnvironment ?? {})) {
+    if (/[\r\n]/.test(value))
+      yield `container.secretEnvironment.${name}: podman takes only one line; use "secrets"`;
+  }
+  for (const path of Object.keys(settings.permissions ?? {})) {
+    if (!paths.slice(volumes.length).includes(path))
+      yield `container.permissions: ${path} is no file or secret`;
   }
   if (ports.length > 0 && network !== 'bridge') yield 'container.ports: needs "network: bridge"';
   for (const [index, { address }] of ports.entries()) {

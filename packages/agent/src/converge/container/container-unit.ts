@@ -21,10 +21,12 @@ export interface MountedFile {
 /** What a container's unit is made from. None of it is secret. */
 export interface ContainerPlan {
   readonly service: string;
-  readonly settings: Omit<ContainerSettings, 'registry' | 'secrets' | 'files'>;
+  readonly settings: Omit<ContainerSettings, 'registry' | 'secrets' | 'secretEnvironment' | 'files'>;
   /** podman's name for the image. */
   readonly image: string;
   readonly files: readonly MountedFile[];
+  /** The file with secret variables. Default: none. */
+  readonly variablesFile?: string | undefined;
   readonly stopTimeoutMs: number;
   /** See `hostFacts`. */
   readonly facts: Readonly<Record<string, string>>;
@@ -102,6 +104,7 @@ export function containerUnit(plan: ContainerPlan, part: 'whole' | 'essential'):
     'LogRateLimitBurst=300000',
     `ExecStartPre=-${execLine(['sh', '-c', backoff, 'sh', `${copies}/delay`, `${identifier}.service`])}`,
     ...copy('install', '-m', '0444').map((line) => `ExecStartPre=${line}`),
+    ...permit(plan, copies).map((command) => `ExecStartPre=${execLine(command)}`),
     `ExecStart=${execLine(runCommand(plan, copies, stopSeconds, part === 'whole'), ' \\\n  ')}`,
     ...reload.map((line) => `ExecReload=${line}`),
     `ExecStop=-${execLine([...podman, 'stop', '--ignore', name])}`,
@@ -114,11 +117,22 @@ export function containerUnit(plan: ContainerPlan, part: 'whole' | 'essential'):
   ].join('\n');
 }
 
+/** The commands that give the copies their own modes and owners. A reload keeps them. */
+function permit({ files, settings: { permissions = {} } }: ContainerPlan, copies: string): string[][] {
+  return files.flatMap(({ source, path }) => {
+    const { mode, owner } = permissions[path] ?? {};
+    const copy = `${copies}/${basename(source)}`;
+    return [...(owner ? [['chown', owner, copy]] : []), ...(mode ? [['chmod', mode, copy]] : [])];
+  });
+}
+
 function runCommand(plan: ContainerPlan, copies: string, stopSeconds: number, isWhole: boolean): string[] {
   const { service, settings, image, files, facts } = plan;
   const { entrypoint = [], command = [], environment = {}, volumes = [], ports = [], memory } = settings;
   const option = (name: string, value: string | number | boolean | undefined) =>
     value ? [`--${name}=${value}`] : [];
+  // A mount inherits `noexec` from /run.
+  const exec = (path: string) => (/[1357]/.test(settings.permissions?.[path]?.mode ?? '') ? ',exec' : '');
   // crun refuses hosts with both versions of cgroups.
   const program = [...podman, ...(facts['cgroups'] === 'v1' ? ['--runtime=runc'] : [])];
   // Not the service's own name: in the container, that would hide a host with this name.
@@ -152,7 +166,8 @@ function runCommand(plan: ContainerPlan, copies: string, stopSeconds: number, is
     ...option('hostname', settings.hostname ?? hostname),
     ...ports.map(publishOption),
     ...volumes.map((volume) => volumeOption(service, volume)),
-    ...files.map(({ source, path }) => `--volume=${copies}/${basename(source)}:${path}:ro,Z`),
+    ...files.map(({ source, path }) => `--volume=${copies}/${basename(source)}:${path}:ro,Z${exec(path)}`),
+    ...option('env-file', plan.variablesFile),
     ...Object.entries(environment)
       .map(([name, value]) => `--env=${name}=${value}`)
       .sort(),

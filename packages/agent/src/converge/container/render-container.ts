@@ -43,11 +43,13 @@ export function renderContainer(
   const unit = `${containerIdentifier(service.name)}.service`;
   const files = filesOf(settings, service.directory, supplied);
   const stopTimeoutMs = parseDuration(settings.stopTimeout ?? '30s');
+  const variables = variablesFile(settings, service.directory);
   const plan = {
     service: service.name,
     settings,
     image: image.localName,
     files: files.map(({ mount }) => mount),
+    variablesFile: variables?.path,
     stopTimeoutMs,
     facts,
   };
@@ -64,6 +66,7 @@ export function renderContainer(
       // A rollback restores the unit last, so systemd can't restart the old one with the new files.
       { type: 'file', id: 'container.unit', path, ...texts, mode: 0o644, mounts, notify: 'restart' },
       ...files.map(({ step }) => step),
+      ...(variables === undefined ? [] : [variables]),
       { type: 'unit', id: 'container.enable', unit, enabled: true },
       ...own.slice(-1),
     ],
@@ -84,6 +87,21 @@ export function renderContainer(
       address: plainAddress(address),
     })),
   };
+}
+
+/** For podman's `--env-file`, which takes each value as it is. Undefined without such variables. */
+function variablesFile(
+  { secretEnvironment = {} }: ContainerSettings,
+  directory: string,
+): RenderedFile | undefined {
+  const content = Object.entries(secretEnvironment)
+    .map(([name, value]) => `${name}=${value}\n`)
+    .sort()
+    .join('');
+  const path = join(directory, 'environment');
+  return content === ''
+    ? undefined
+    : { type: 'file', id: 'container.environment', path, content, mode: 0o600, notify: 'restart' };
 }
 
 /** Diffs never show mode 0600, and show 0640 only if the service has no secrets. */

@@ -57,6 +57,8 @@ export interface StepContext {
    */
   readonly isJudged?: boolean;
   readonly saveApplied: (applied: Applied) => Promise<void>;
+  /** What an operator wants of the process. Default: nothing. */
+  readonly asked?: 'restart' | 'reload' | 'stop' | undefined;
 }
 
 /** One type of step. Every function can be repeated safely, also after an interruption. */

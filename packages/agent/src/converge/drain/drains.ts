@@ -9,6 +9,7 @@ export class Drains {
   readonly #changing = new Set<string>();
   readonly #changed: () => void;
   #asked: readonly string[] = [];
+  #stopped: readonly string[] = [];
 
   /** `changed` is called when the tag changes. */
   constructor(changed: () => void) {
@@ -17,7 +18,7 @@ export class Drains {
 
   /** Names for the tag, sorted; `*` alone means all. */
   get names(): readonly string[] {
-    const all = new Set([...this.#changing, ...this.#asked]);
+    const all = new Set([...this.#changing, ...this.#asked, ...this.#stopped]);
     return all.has(everyService) ? [everyService] : [...all].sort();
   }
 
@@ -25,14 +26,23 @@ export class Drains {
     return this.#changing.has(service) || this.isAsked(service);
   }
 
-  /** Whether an operator drained the service. */
+  /** Whether an operator drained or stopped the service. */
   isAsked(service: string): boolean {
-    return this.#asked.includes(service) || this.#asked.includes(everyService);
+    return (
+      this.#stopped.includes(service) || this.#asked.includes(service) || this.#asked.includes(everyService)
+    );
   }
 
   /** Replaces the list of services that operators drained. */
   ask(services: readonly string[]): void {
     this.#asked = [...services];
+    this.#changed();
+  }
+
+  /** Replaces the list of services that operators stopped. */
+  stop(services: readonly string[]): void {
+    if (services.join() === this.#stopped.join()) return;
+    this.#stopped = services;
     this.#changed();
   }
 

@@ -2,7 +2,7 @@ import { type Logger, ShoalError } from '@shoal/common';
 import type { Attempts } from '../attempt/attempts.js';
 import type { AttemptBegin } from '../attempt/journal.js';
 import type { HostAccess } from '../context/host-access.js';
-import type { ConvergeLoop, Job } from '../loop/converge-loop.js';
+import type { ConvergeLoop } from '../loop/converge-loop.js';
 import type { Outcome, RepairOutcome } from '../model/outcome.js';
 import type { RenderedService } from '../model/rendered.js';
 import type { ConvergeState } from '../model/state.js';
@@ -31,7 +31,7 @@ export class DriftRepair {
   async forOperator(service: string): Promise<RepairOutcome> {
     const { inForce } = this.#options;
     let drifted: readonly FoundDrift[] = [];
-    await this.#run(async () => {
+    await this.#options.loop.runJob(async () => {
       const services = await inForce.services();
       if (service !== '' && !services.some(({ name }) => name === service)) {
         throw new ShoalError('drift-service-unknown', `this node has no service "${service}"`);
@@ -43,7 +43,9 @@ export class DriftRepair {
     const repaired: StepName[] = [];
     let failure: RepairOutcome['failure'] = null;
     for (const steps of byService(drifted)) {
-      const outcome = await this.#run((superseded) => this.#repair(steps, 'operator', superseded));
+      const outcome = await this.#options.loop.runJob((superseded) =>
+        this.#repair(steps, 'operator', superseded),
+      );
       if (outcome?.kind === 'interrupted') throw new ShoalError('agent-stopping', 'the agent is stopping');
       if (outcome?.kind === 'superseded') {
         throw new ShoalError(
@@ -65,22 +67,6 @@ export class DriftRepair {
       const found = await this.#find(await this.#options.inForce.services(), wanted);
       const steps = found.filter((step) => wanted.has(keyOf(step)));
       return this.#repair(steps, 'policy', superseded);
-    });
-  }
-
-  /** Resolves with the result of the job. */
-  #run(job: Job): Promise<Outcome | undefined> {
-    return new Promise((resolve, reject) => {
-      this.#options.loop.enqueue(async (superseded) => {
-        try {
-          const outcome = await job(superseded);
-          resolve(outcome);
-          return outcome;
-        } catch (thrown) {
-          reject(thrown);
-          return undefined;
-        }
-      });
     });
   }
 

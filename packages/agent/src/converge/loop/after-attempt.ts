@@ -38,6 +38,7 @@ export async function afterAttempt(
   progress.end();
   if (outcome?.kind === 'interrupted') return;
   drains.endAll();
+  drains.stop(host.state.current.stopped ?? []);
   await deleteSecrets(parts, offered);
   if (outcome?.kind === 'failed') {
     logger.warn(redactTexts(outcome.failure, secrets.redactor), 'applying the configuration failed');

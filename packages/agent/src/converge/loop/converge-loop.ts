@@ -130,6 +130,22 @@ export class ConvergeLoop {
     this.run();
   }
 
+  /** Like `enqueue`, and resolves with the job's result. */
+  runJob(job: Job): Promise<Outcome | undefined> {
+    return new Promise((resolve, reject) => {
+      this.enqueue(async (superseded) => {
+        try {
+          const outcome = await job(superseded);
+          resolve(outcome);
+          return outcome;
+        } catch (thrown) {
+          reject(thrown);
+          return undefined;
+        }
+      });
+    });
+  }
+
   /** Whether the last manifest still has to be updated to the current members. */
   get completes(): boolean {
     return this.#completes;

@@ -1,4 +1,5 @@
 import type {
+  ActionDefinition,
   AdoptableProgram,
   Challenges,
   ImageReference,
@@ -333,6 +334,8 @@ export interface RenderedService {
   readonly metrics: readonly MetricSource[];
   /** Absent: none. */
   readonly reports?: readonly RenderedReport[];
+  /** With rendered commands; absent: none. Not in the digest. */
+  readonly actions?: readonly ActionDefinition[];
   /** The service has secrets, so the fields above may contain them. */
   readonly confidential: boolean;
   /** SHA-256 of everything else: renderings with the same digest require the same on the host. */

@@ -1,4 +1,5 @@
 import type {
+  ActionDefinition,
   LogSource,
   Manifest,
   MetricSource,
@@ -23,6 +24,8 @@ export interface Applied {
   /** Digest of how the process is run: unit, or command and environment. */
   readonly definition: string;
   readonly files: NotifyingFiles;
+  /** The id of the attempt, if it did so because an operator asked. */
+  readonly askedIn?: string;
 }
 
 /** A place where a service answers HTTP. An empty host means the node's own address. */
@@ -63,6 +66,7 @@ export interface ServiceInForce {
   readonly logs: readonly LogSource[];
   readonly metrics: readonly MetricSource[];
   readonly reports?: readonly RenderedReport[];
+  readonly actions?: readonly ActionDefinition[];
 }
 
 export interface Failure {
@@ -136,6 +140,8 @@ export interface ConvergeState {
   readonly proxies: readonly ProxyNode[];
   /** Services that operators drained (`*`: all), as the controller last reported. */
   readonly drained: readonly string[];
+  /** Services that operators stopped. Absent: none. */
+  readonly stopped?: readonly string[];
   /** The images that Shoal fetched, and hasn't removed yet. Absent: none. */
   readonly images?: readonly KeptImage[];
   /** Absent in files of earlier versions. */
@@ -155,4 +161,9 @@ export function isInForce(service: RenderedService, state: ConvergeState): boole
 export function hasNewPrimary({ name, primaries }: RenderedService, state: ConvergeState): boolean {
   const before = state.services.find((service) => service.name === name)?.primaries;
   return before !== undefined && primaries !== undefined && before !== primaries;
+}
+
+/** Whether an operator has stopped the service. */
+export function isStopped(service: string, { stopped = [] }: ConvergeState): boolean {
+  return stopped.includes(service);
 }

@@ -1,5 +1,6 @@
 import { isIP } from 'node:net';
 import type {
+  ActionDefinition,
   ContainerSettings,
   HealthCheck,
   ListeningPort,
@@ -100,8 +101,10 @@ export async function renderService(
   const digest = renderer.digestOf(canonicalJson(JSON.parse(JSON.stringify(parts))));
   const ports = await attributed('ports', () => renderPorts(service.ports, renderer, container?.published));
   const replaces = await attributed('replaces', () => renderReplaced(service.replaces, renderer));
+  const actions = await attributed('actions', () => renderActions(service.actions ?? [], renderer));
   return {
     ...parts,
+    ...(actions.length === 0 ? {} : { actions }),
     ...(ports === undefined ? {} : { ports }),
     ...(replaces === undefined ? {} : { replaces }),
     ...(follows === undefined ? {} : { follows }),
@@ -278,6 +281,16 @@ async function renderReports(
     const command = await renderer.words(report.command, 'reports.command');
     rendered.push({ name: report.name, command, timeoutMs: reportTimeoutMs(report) });
   }
+  return rendered;
+}
+
+async function renderActions(
+  actions: readonly ActionDefinition[],
+  renderer: Renderer,
+): Promise<ActionDefinition[]> {
+  const rendered: ActionDefinition[] = [];
+  for (const action of actions)
+    rendered.push({ ...action, command: await renderer.words(action.command, 'actions.command') });
   return rendered;
 }
 

@@ -2,6 +2,7 @@ import { wrapping } from '../../host/command.js';
 import type { HostAccess } from '../context/host-access.js';
 import type { StepContext } from '../context/step-handler.js';
 import type { RenderedService } from '../model/rendered.js';
+import { isStopped } from '../model/state.js';
 
 /**
  * For checks outside of attempts: nothing is reported or saved. Commands without a signal of their own are
@@ -24,6 +25,7 @@ export function checkContext(service: RenderedService, host: HostAccess, signal:
     output: () => {},
     directory: paths.dryRun,
     applied: state.current.applied[service.name],
+    asked: isStopped(service.name, state.current) ? 'stop' : undefined,
     saveApplied: async () => {},
   };
 }

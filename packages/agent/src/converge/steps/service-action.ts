@@ -6,15 +6,31 @@ import type { Applied } from '../model/state.js';
 
 /** What a service's process needs, and why (for people; empty if nothing). */
 export interface ServiceAction {
-  readonly action: 'none' | 'start' | 'reload' | 'restart';
+  readonly action: 'none' | 'start' | 'reload' | 'restart' | 'stop';
   readonly reason: string;
 }
+
+/** What an operator wants of a process, besides its files. */
+export type Asked = 'restart' | 'reload' | 'stop' | undefined;
 
 /**
  * Decides by the present state and not by the last action: the process is started, reloaded or restarted if
  * it doesn't run with the desired files and definition. So interruptions never cause needless restarts.
  */
-export function decideAction(running: boolean, applied: Applied | undefined, wanted: Applied): ServiceAction {
+export function decideAction(
+  running: boolean,
+  applied: Applied | undefined,
+  wanted: Applied,
+  asked?: Asked,
+): ServiceAction {
+  if (asked === 'stop')
+    return running ? { action: asked, reason: 'an operator has stopped it' } : { action: 'none', reason: '' };
+  const needed = neededAction(running, applied, wanted);
+  const isLess = needed.action === 'none' || (needed.action === 'reload' && asked === 'restart');
+  return asked !== undefined && isLess ? { action: asked, reason: 'an operator asked for it' } : needed;
+}
+
+function neededAction(running: boolean, applied: Applied | undefined, wanted: Applied): ServiceAction {
   if (!running) return { action: 'start', reason: 'it is not running' };
   if (applied !== undefined && applied.definition !== wanted.definition) {
     return { action: 'restart', reason: 'its command or environment changed' };

@@ -35,7 +35,7 @@ export const serviceHandler: StepHandler<RenderedServiceStep, ServiceUndo> = {
   },
 
   async apply(step, context) {
-    if (step.validate !== undefined) {
+    if (step.validate !== undefined && context.asked !== 'stop') {
       await mustRun(context.run, step.validate, { timeoutMs: validateTimeoutMs });
     }
     if (isTakeover(context)) {
@@ -52,7 +52,13 @@ export const serviceHandler: StepHandler<RenderedServiceStep, ServiceUndo> = {
       await unlessSuperseded(context.supervisor[action](context.service.process), action, context);
     await context.saveApplied(wanted(context));
     await confirm?.();
-    return { none: 'nothing to do', start: 'started', reload: 'reloaded', restart: 'restarted' }[action];
+    return {
+      none: 'nothing to do',
+      start: 'started',
+      reload: 'reloaded',
+      restart: 'restarted',
+      stop: 'stopped',
+    }[action];
   },
 
   async undo() {
@@ -108,7 +114,7 @@ function isTakeover({ applied, service }: StepContext): boolean {
 
 async function actionOf(context: StepContext): Promise<ServiceAction> {
   const status = await context.supervisor.status(context.service.process);
-  return decideAction(status.state === 'running', context.applied, wanted(context));
+  return decideAction(status.state === 'running', context.applied, wanted(context), context.asked);
 }
 
 function wanted(context: StepContext): Applied {

@@ -41,6 +41,8 @@ export interface ServiceWatcherOptions {
   readonly probe: Probe;
   readonly clock: Clock;
   readonly listener: ConvergeListener;
+  /** Whether an operator has stopped a service. Then its health isn't checked. Default: never. */
+  readonly isStopped?: (service: string) => boolean;
   /** Called regularly for each service, to start what is down. Never rejects. */
   readonly revive: (service: ServiceInForce, isRunning: boolean) => Promise<void>;
 }
@@ -52,6 +54,7 @@ export class ServiceWatcher {
   readonly #clock: Clock;
   readonly #listener: ConvergeListener;
   readonly #revive: ServiceWatcherOptions['revive'];
+  readonly #isStopped: (service: string) => boolean;
   #watched = new Map<string, Watched>();
   /**
    * Restarts of a new service before it was in force; null until they are known. They aren't crashes: a package may start
@@ -61,6 +64,7 @@ export class ServiceWatcher {
 
   constructor(options: ServiceWatcherOptions) {
     this.#revive = options.revive;
+    this.#isStopped = options.isStopped ?? (() => false);
     this.#supervisor = options.supervisor;
     this.#probe = options.probe;
     this.#clock = options.clock;
@@ -131,7 +135,7 @@ export class ServiceWatcher {
   async allUp(withinMs: number, signal: AbortSignal): Promise<void> {
     const end = this.#clock.elapsed() + withinMs;
     const isUp = ({ service, health }: Watched): boolean =>
-      service.health === null || health?.healthy === true;
+      service.health === null || health?.healthy === true || this.#isStopped(service.name);
     while (this.#clock.elapsed() < end && !signal.aborted && ![...this.#watched.values()].every(isUp)) {
       await this.#clock.sleep(lookForHealthMs, signal);
     }
@@ -154,6 +158,7 @@ export class ServiceWatcher {
       ...(status.exit === undefined ? {} : { exit: status.exit }),
       ...(primarySince === undefined ? {} : { primarySinceMs: primarySince }),
       ...outer(service),
+      ...(this.#isStopped(service.name) && stoppedStatus(status)),
     }));
   }
 
@@ -161,7 +166,8 @@ export class ServiceWatcher {
     const { service, stop } = watched;
     if (service.health === null) return;
     while (!stop.signal.aborted) {
-      if (!watched.changing) {
+      if (this.#isStopped(service.name)) watched.health = undefined;
+      else if (!watched.changing) {
         const health = await this.#probe(service.health);
         if (!watched.changing && !stop.signal.aborted) this.#setHealth(watched, health);
       }
@@ -227,6 +233,12 @@ export class ServiceWatcher {
     watched.status = status;
     if (!watched.stop.signal.aborted && !sameStatus(before, status)) this.#listener.reportChanged();
   }
+}
+
+/** A process that exits with an error when it is stopped hasn't failed. */
+function stoppedStatus({ state }: ProcessStatus): ServiceStatus {
+  const process = state === 'failed' ? 'stopped' : state;
+  return { stopped: true, process, health: 'unknown', detail: 'stopped by an operator' };
 }
 
 /** systemd computes start times from two clocks, so they can differ by a millisecond. */

@@ -2,6 +2,7 @@ import { type GatePolicy, gateRules, judge, type TrafficWindow } from '@shoal/co
 import type { Converger } from '../../converge/converger.js';
 import { drainProgress } from '../../converge/drain/progress.js';
 import type { RenderedDrain } from '../../converge/model/rendered.js';
+import type { ServiceInForce } from '../../converge/model/state.js';
 import type { Clock } from '../../host/clock.js';
 import { StepError } from '../../host/step-error.js';
 import type { TrafficReader } from '../../observe/traffic/window.js';
@@ -16,7 +17,8 @@ const usualDrain: RenderedDrain = { on: 'restart', quietMs: 2000, settleMs: 3000
 /** Traffic by service. */
 export type Baseline = Readonly<Record<string, TrafficWindow | undefined>>;
 
-type Waiting = Pick<TaskContext, 'signal' | 'progress'>;
+/** With the setting `service`, a task is only about that one. */
+type Waiting = Pick<TaskContext, 'signal' | 'progress'> & Partial<Pick<TaskContext, 'params'>>;
 
 export interface ServiceCheckParts {
   readonly converger: Pick<Converger, 'inForce' | 'report'>;
@@ -58,7 +60,7 @@ export class ServiceChecks {
   /** Waits until all services are healthy. The controller limits the time. */
   async health(task: Waiting): Promise<void> {
     await this.#until(task, () => {
-      const missing = this.#missing();
+      const missing = this.#missing(task);
       if (missing === undefined) return true;
       task.progress(`waiting for ${missing}`);
       return undefined;
@@ -70,16 +72,20 @@ export class ServiceChecks {
    * @throws StepError if it is worse than before
    */
   compare(before: Baseline, gate: GatePolicy, wasDrained: boolean, task: Waiting): Promise<string> {
-    const { converger, traffic, clock } = this.#parts;
-    const outerWaits = converger.inForce().services.map(({ drain }) => drain?.outerMs ?? 0);
+    const { traffic, clock } = this.#parts;
+    const concerned = this.#concerned(task);
+    const outerWaits = concerned.map(({ drain }) => drain?.outerMs ?? 0);
     const rules = gateRules(gate, true);
     const leastMs = rules.observeMs + (wasDrained ? Math.max(usualDrain.settleMs, ...outerWaits) : 0);
+    const isLeftOut = (name: string) =>
+      task.params?.['service'] !== undefined && !concerned.some((one) => one.name === name);
+    if (task.params?.['service'] !== undefined && concerned.length === 0) return Promise.resolve('');
     task.progress('watching health and traffic');
     return this.#until(task, (ms) => {
       const now = clock.now();
       const results = Object.entries(before).flatMap(([name, usual]) => {
         const after = traffic.window(name, now - ms, now);
-        if (after === undefined || rules.observeMs === 0) return [];
+        if (after === undefined || rules.observeMs === 0 || isLeftOut(name)) return [];
         const judgment = judge(usual, { ...after, ms }, rules);
         if (judgment.verdict === 'fail') throw new StepError(`${name}: ${judgment.reason}`);
         const figures =
@@ -90,10 +96,16 @@ export class ServiceChecks {
     });
   }
 
-  #missing(): string | undefined {
+  /** The services that should work, and that the task is about. */
+  #concerned({ params }: Waiting): readonly ServiceInForce[] {
+    const { services, stopped = [] } = this.#parts.converger.inForce();
+    return services.filter(({ name }) => name === (params?.['service'] ?? name) && !stopped.includes(name));
+  }
+
+  #missing(task: Waiting): string | undefined {
     const { converger } = this.#parts;
     const { services: statuses = [] } = converger.report();
-    for (const { name, health, supervised } of converger.inForce().services) {
+    for (const { name, health, supervised } of this.#concerned(task)) {
       const status = statuses.find(({ service }) => service === name);
       if (supervised && status?.process !== 'running') return `${name} to start`;
       if (health !== null && status?.health !== 'healthy') return `${name} to become healthy`;

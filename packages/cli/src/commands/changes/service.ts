@@ -12,14 +12,15 @@ Examples:
   shoal service ls             Find the service with errors or missing nodes
   shoal service show gateway   See which of its nodes and backends cause them
   shoal service scale api 5    Run it on five nodes
+  shoal service restart api    Restart it on one node after another
   shoal service report ldap    See how far each directory server is behind
 `;
 
-/** `shoal service ls|show|scale|report`. */
-export function addServiceCommands(program: Command): void {
+/** `shoal service ls|show|scale|report`. Returns their parent. */
+export function addServiceCommands(program: Command): Command {
   const service = program
     .command('service')
-    .description('Show services with their nodes and traffic, and scale them')
+    .description('Show, restart and scale services, and run their actions')
     .addHelpText('after', examples);
   service
     .command('ls')
@@ -57,6 +58,7 @@ export function addServiceCommands(program: Command): void {
     .option('--node <name>', 'Ask only this node')
     .option('--check', 'Exit with 7 if a row has a problem, or if a node made no report')
     .action(action(showReport));
+  return service;
 }
 
 async function scale(

@@ -43,23 +43,26 @@ export async function watchMaintenance(
 }
 
 /**
- * Follows a run until it ends, and prints the result.
+ * Follows a run until it ends, prints the result, and returns it.
  * @throws ShoalError `step_failed` if it fails, `failed_precondition` if it is aborted
  */
 export async function followMaintenance(
   context: CommandContext,
   client: ControllerClient,
   { id }: Pick<MaintenanceRunView, 'id'>,
-): Promise<void> {
+): Promise<MaintenanceRunView> {
   const run = await watchMaintenance(context, client, id);
   context.progress(() => '\n');
   context.show(run, () => maintenanceText(run, context.paint));
-  if (run.status === 'succeeded') return;
+  if (run.status === 'succeeded') return run;
   const { drained } = await client.call('status.get', {});
   const left = drained.find(({ by }) => by === run.kind)?.node;
   const undrain =
     left === undefined ? '' : `${left} stays drained. When it works again: shoal node undrain ${left}. `;
-  const hint = `${undrain}Hosts that are up to date are left alone when you start it again.`;
+  const hint =
+    run.kind === 'service'
+      ? `See why: shoal logs --service ${run.params['service']}`
+      : `${undrain}Hosts that are up to date are left alone when you start it again.`;
   if (run.status === 'aborted') throw new ShoalError('maintenance-aborted', `${run.title} aborted`, { hint });
   throw new ShoalError('maintenance-failed', `${run.title} failed on ${run.cause}`, { hint });
 }

@@ -59,7 +59,7 @@ export function trafficTable(groups: readonly TrafficGroup[], heading: string, p
 
 function paintState(state: string, paint: Palette): string {
   if (state === 'serving' || state === 'up') return paint.good(state);
-  return state === 'draining' || state === 'missing' || state === 'unknown'
+  return state === 'draining' || state === 'stopped' || state === 'missing' || state === 'unknown'
     ? paint.warn(state)
     : paint.bad(state);
 }

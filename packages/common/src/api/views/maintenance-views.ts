@@ -1,7 +1,7 @@
 import type { Integer, Timestamp } from '../../base/numbers.js';
 
-/** `system-update`: the hosts' packages; `upgrade`: Shoal's agents. */
-export type MaintenanceKindName = 'system-update' | 'upgrade';
+/** `system-update`: the hosts' packages; `upgrade`: Shoal's agents; `service`: a command such as a restart. */
+export type MaintenanceKindName = 'system-update' | 'upgrade' | 'service';
 
 /**
  * `preparing`: nothing is interrupted yet; `working`: the host is being changed; `checking`: it gets requests

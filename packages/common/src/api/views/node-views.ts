@@ -55,6 +55,10 @@ export interface ServiceStatusView {
   readonly outerDrainMs?: Integer;
   /** What needs attention according to its health check, although it works. Absent: nothing. */
   readonly warning?: string;
+  /** An operator has stopped it. Absent: no. */
+  readonly stopped?: boolean;
+  /** It is the service's primary. Absent: it isn't, or the service has none. */
+  readonly primary?: boolean;
 }
 
 /** The hash of a manifest's content, and its revision. */

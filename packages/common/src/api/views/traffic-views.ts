@@ -1,5 +1,6 @@
 import type { Notice } from '../../base/errors/notice.js';
 import type { Integer, Timestamp } from '../../base/numbers.js';
+import type { ActionSummary } from '../../model/blueprint/action.js';
 import type { ReportSummary } from '../../model/blueprint/report-views.js';
 
 /** Requests by the class of their status. 5xx are `errors`. */
@@ -73,9 +74,9 @@ export interface ServiceMember {
   /**
    * `serving`: load balancers use it; `draining`: they don't, because of a change or an operator; `unhealthy`:
    * its health check fails; `offline`: the host is gone; `missing`: it should run there, but doesn't yet, or load
-   * balancers don't know about it.
+   * balancers don't know about it; `stopped`: by an operator.
    */
-  readonly state: 'draining' | 'missing' | 'offline' | 'serving' | 'unhealthy';
+  readonly state: 'draining' | 'missing' | 'offline' | 'serving' | 'stopped' | 'unhealthy';
   /** Why it isn't serving; empty if it is. */
   readonly reason: string;
   readonly since: Timestamp | null;
@@ -128,4 +129,6 @@ export interface ServiceView extends ServiceSummary {
   readonly backends: readonly BackendView[];
   /** For `service.report`. Absent: its blueprint has none. */
   readonly reports?: readonly ReportSummary[];
+  /** For `service.run`. Absent: its blueprint has none. */
+  readonly actions?: readonly ActionSummary[];
 }

@@ -162,6 +162,41 @@ const report: JsonSchema = {
   additionalProperties: false,
 };
 
+const actionParameter: JsonSchema = {
+  type: 'object',
+  properties: {
+    name: identifier,
+    description: text,
+    type: { type: 'string', enum: ['text', 'flag', 'file'] },
+    option: {
+      type: 'string',
+      pattern: '^--?[A-Za-z0-9][A-Za-z0-9-]*$',
+      expected: 'an option such as --full',
+    },
+    required: { type: 'boolean' },
+  },
+  required: ['name', 'description'],
+  additionalProperties: false,
+};
+
+const action: JsonSchema = {
+  type: 'object',
+  properties: {
+    name: identifier,
+    description: text,
+    command,
+    parameters: { type: 'array', items: actionParameter, maxItems: 20 },
+    role: { type: 'string', enum: ['operator', 'admin'] },
+    node: { type: 'string', enum: ['any', 'primary', 'named'] },
+    confirm: text,
+    previews: { type: 'boolean' },
+    revealsSecrets: { type: 'boolean' },
+    timeout: durationSchema,
+  },
+  required: ['name', 'description', 'command'],
+  additionalProperties: false,
+};
+
 /** JSON Schema of `blueprint.yaml`. */
 export const blueprintSchema: JsonSchema = {
   type: 'object',
@@ -197,6 +232,7 @@ export const blueprintSchema: JsonSchema = {
     metrics: { type: 'array', items: metric },
     logs: { type: 'array', items: log },
     reports: { type: 'array', items: report, maxItems: 20 },
+    actions: { type: 'array', items: action, maxItems: 30 },
   },
   required: ['name', 'version', 'description', 'parameters', 'steps', 'process'],
   additionalProperties: false,

@@ -1,4 +1,5 @@
 import type { Duration } from '../spec/spec.js';
+import type { ActionDefinition } from './action.js';
 import type { Step, TemplateSource } from './step.js';
 
 /**
@@ -277,4 +278,6 @@ export interface Blueprint {
   readonly metrics?: readonly MetricSource[];
   readonly logs?: readonly LogSource[];
   readonly reports?: readonly ReportDefinition[];
+  /** Default: none. */
+  readonly actions?: readonly ActionDefinition[];
 }

@@ -25,6 +25,7 @@ export const templated = [
   'logs',
   'drain',
   'reports',
+  'actions',
 ] as const;
 
 /**
@@ -46,10 +47,12 @@ export async function checkBlueprint(document: YamlDocument, blueprint: Blueprin
   for (const { path, message } of await checkContainer(blueprint)) report(path, message);
   await checkVariables(blueprint, report);
   for (const [index, source] of (blueprint.logs ?? []).entries()) checkLog(source, ['logs', index], report);
-  for (const [index, { name }] of (blueprint.reports ?? []).entries()) {
-    if (blueprint.reports?.findIndex((other) => other.name === name) !== index)
-      report(['reports', index, 'name'], `duplicate report "${name}"`);
+  for (const kind of ['report', 'action'] as const) {
+    const names = (blueprint[`${kind}s`] ?? []).map(({ name }) => name);
+    for (const [index, name] of names.entries())
+      if (names.indexOf(name) !== index) report([`${kind}s`, index, 'name'], `duplicate ${kind} "${name}"`);
   }
+  checkActions(blueprint, report);
   for (const member of templated) {
     for (const { path, text } of textsOf(blueprint[member], [member])) {
       for (const message of await checkText(path, text, blueprint)) report(path, message);
@@ -69,6 +72,16 @@ async function checkVariables(blueprint: Blueprint, report: Report): Promise<voi
 }
 
 type Report = (path: DocumentPath, message: string, part?: 'key' | 'value') => void;
+
+function checkActions({ actions = [], health }: Blueprint, report: Report): void {
+  for (const [index, { node, previews, confirm, revealsSecrets, role }] of actions.entries()) {
+    const needs = (key: string, what: string) => report(['actions', index, key], `"${key}" needs ${what}`);
+    if (node === 'primary' && health?.primary === undefined)
+      needs('node', '"health.primary" to find the primary');
+    if (previews && confirm === undefined) needs('previews', '"confirm"');
+    if (revealsSecrets && role !== 'admin') needs('revealsSecrets', '"role: admin"');
+  }
+}
 
 function checkSteps(steps: readonly Step[], report: Report): void {
   const first = new Map<string, number>();

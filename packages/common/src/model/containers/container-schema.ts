@@ -18,6 +18,8 @@ const path = matching(
   'an absolute path without "..", colons and commas',
 );
 
+const variable = matching('^[A-Za-z_][A-Za-z0-9_.-]*$', 'the name of an environment variable');
+
 function mapping(properties: Record<string, JsonSchema>, required: readonly string[] = []): JsonSchema {
   return { type: 'object', properties, required, additionalProperties: false };
 }
@@ -29,11 +31,20 @@ const settings = {
   command: words,
   environment: {
     type: 'object',
-    propertyNames: matching('^[A-Za-z_][A-Za-z0-9_.-]*$', 'the name of an environment variable'),
+    propertyNames: variable,
     additionalProperties: { ...word, type: ['string', 'number', 'boolean'] },
   },
+  secretEnvironment: { type: 'object', propertyNames: variable, additionalProperties: text },
   secrets: { type: 'object', propertyNames: name, additionalProperties: text },
   files: { type: 'object', propertyNames: path, additionalProperties: text },
+  permissions: {
+    type: 'object',
+    propertyNames: path,
+    additionalProperties: mapping({
+      mode: matching('^0?[0-7]{3}$', 'octal permissions in quotes, such as "0600"'),
+      owner: matching('^[0-9]{1,9}(:[0-9]{1,9})?$', 'UID or UID:GID, as numbers'),
+    }),
+  },
   volumes: {
     type: 'array',
     items: mapping({ path, name, hostPath: path, tmpfs: size, readOnly: flag }, ['path']),

@@ -24,6 +24,14 @@ export interface PublishedPort {
   readonly protocol?: 'tcp' | 'udp';
 }
 
+/** Who can use a file or secret in the container. */
+export interface FilePermissions {
+  /** Octal. Default `0444`. */
+  readonly mode?: string;
+  /** `UID` or `UID:GID`. Default: root. */
+  readonly owner?: string;
+}
+
 /** A container after rendering. docs/blueprints.md describes each field. */
 export interface ContainerSettings {
   readonly image: string;
@@ -31,10 +39,14 @@ export interface ContainerSettings {
   readonly entrypoint?: readonly string[];
   readonly command?: readonly string[];
   readonly environment?: Readonly<Record<string, string | number | boolean>>;
+  /** Variables that `ps` and the unit don't show, but `podman inspect` does. */
+  readonly secretEnvironment?: Readonly<Record<string, string>>;
   /** Contents by file name in /run/secrets. */
   readonly secrets?: Readonly<Record<string, string>>;
   /** Contents by path in the container. */
   readonly files?: Readonly<Record<string, string>>;
+  /** For files and secrets, by path in the container. */
+  readonly permissions?: Readonly<Record<string, FilePermissions>>;
   readonly volumes?: readonly ContainerVolume[];
   /** Default `host`. */
   readonly network?: 'host' | 'bridge';

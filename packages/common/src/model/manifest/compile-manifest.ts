@@ -142,6 +142,7 @@ function compileService(
     metrics: blueprint.metrics ?? [],
     logs: blueprint.logs ?? [],
     ...(blueprint.reports === undefined ? {} : { reports: blueprint.reports }),
+    ...(blueprint.actions === undefined ? {} : { actions: blueprint.actions }),
     ...(service.drift === 'repair' ? { drift: 'repair' } : {}),
   };
 }

@@ -1,4 +1,5 @@
 import type { PinnedImages } from '../../artifacts/images/image.js';
+import type { ActionDefinition } from '../blueprint/action.js';
 import type {
   DrainDefinition,
   FollowDefinition,
@@ -101,6 +102,8 @@ export interface ManifestService {
   readonly logs: readonly LogSource[];
   /** Absent: none. */
   readonly reports?: readonly ReportDefinition[];
+  /** Absent: none. */
+  readonly actions?: readonly ActionDefinition[];
   /** Absent: drift is only reported. Manifests from before this key keep their content hash. */
   readonly drift?: 'repair';
 }

@@ -116,12 +116,16 @@ export function services(): Pick<Services, 'Enrollment' | 'Link' | 'Operations' 
 
 /** Any client constructor of `services()`. */
 export type ServiceClient = ServiceClientConstructor;
+export type { ActionRequest, ActionRequest__Output } from './generated/shoal/v1/ActionRequest.js';
+export type { ActionResult, ActionResult__Output } from './generated/shoal/v1/ActionResult.js';
 export type { AddressRequest, AddressRequest__Output } from './generated/shoal/v1/AddressRequest.js';
 export type { AddressResult, AddressResult__Output } from './generated/shoal/v1/AddressResult.js';
 export type { CertificateSupply, CertificateSupply__Output } from './generated/shoal/v1/CertificateSupply.js';
 export type { Checkpoint, Checkpoint__Output } from './generated/shoal/v1/Checkpoint.js';
 export type { HostNames, HostNames__Output } from './generated/shoal/v1/HostNames.js';
 export type { KeptCheckpoint, KeptCheckpoint__Output } from './generated/shoal/v1/KeptCheckpoint.js';
+export type { ServiceFilesRequest__Output } from './generated/shoal/v1/ServiceFilesRequest.js';
+export type { ServiceFilesResult } from './generated/shoal/v1/ServiceFilesResult.js';
 export type { SignedCertificate, SignedCertificate__Output } from './generated/shoal/v1/SignedCertificate.js';
 export type { SigningRequest, SigningRequest__Output } from './generated/shoal/v1/SigningRequest.js';
 export type {

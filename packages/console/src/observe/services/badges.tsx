@@ -8,6 +8,7 @@ const serviceLooks: Readonly<Record<ServiceState, Look>> = {
   problem: look('bad', 'alert', 'problem', 'Requests are affected'),
   warning: look('warn', 'alert', 'warning', 'A node or something else needs attention'),
   changing: look('busy', 'sync', 'changing', 'Some nodes are drained or don’t run it yet'),
+  stopped: look('warn', 'minus', 'stopped', 'An operator has stopped it on some or all nodes'),
   ok: look('good', 'check', 'ok', 'All its nodes serve it'),
   empty: look('quiet', 'minus', 'no nodes', 'The spec places it on no node'),
 };
@@ -17,6 +18,7 @@ const memberLooks: Readonly<Record<ServiceMember['state'], Look>> = {
   draining: look('busy', 'down', 'draining', 'Load balancers send no new requests there'),
   unhealthy: look('bad', 'alert', 'unhealthy', 'Its health check fails'),
   offline: look('bad', 'unlink', 'offline', 'The host is gone'),
+  stopped: look('quiet', 'minus', 'stopped', 'An operator has stopped it'),
   missing: look('warn', 'behind', 'missing', 'It should run there, but doesn’t yet'),
 };
 

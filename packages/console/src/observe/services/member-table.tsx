@@ -10,7 +10,14 @@ import { isFailing } from '../traffic/failing.js';
 import { trafficColumns } from '../traffic/traffic-table.js';
 import { MemberBadge } from './badges.js';
 
-const urgency: readonly ServiceMember['state'][] = ['offline', 'unhealthy', 'missing', 'draining', 'serving'];
+const urgency: readonly ServiceMember['state'][] = [
+  'offline',
+  'unhealthy',
+  'missing',
+  'stopped',
+  'draining',
+  'serving',
+];
 
 /** Members that don't serve first, then those with errors, then by name. */
 function sorted(members: readonly ServiceMember[]): readonly ServiceMember[] {

@@ -3,7 +3,7 @@ import { compareNames } from '../../data/lib/names.js';
 import { isFailing } from '../traffic/failing.js';
 
 /** How much attention a service needs, most first. */
-const serviceStates = ['down', 'problem', 'warning', 'changing', 'ok', 'empty'] as const;
+const serviceStates = ['down', 'problem', 'warning', 'changing', 'stopped', 'ok', 'empty'] as const;
 
 export type ServiceState = (typeof serviceStates)[number];
 
@@ -22,7 +22,8 @@ export function serviceState({ members, notices, traffic }: Judged): ServiceStat
   // The cause may be another service: a load balancer passes errors on.
   if (lost > 0 || isFailing(traffic) || notices.some(({ severity }) => severity === 'warning'))
     return 'warning';
-  return draining + missing > 0 ? 'changing' : 'ok';
+  if (draining + missing > 0) return 'changing';
+  return (members['stopped'] ?? 0) > 0 ? 'stopped' : 'ok';
 }
 
 /** Services with problems first, then by name. */
@@ -33,7 +34,7 @@ export function sortServices<Service extends Judged & Pick<ServiceSummary, 'name
   return services.toSorted((a, b) => rank(a) - rank(b) || compareNames(a.name, b.name));
 }
 
-const memberStates = ['serving', 'draining', 'unhealthy', 'offline', 'missing'] as const;
+const memberStates = ['serving', 'draining', 'unhealthy', 'offline', 'missing', 'stopped'] as const;
 
 /** `3 of 4 serving, 1 offline` */
 export function memberWords(members: ServiceSummary['members']): string {

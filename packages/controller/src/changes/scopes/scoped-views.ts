@@ -75,11 +75,12 @@ export function scopedRollout(rollout: RolloutView, reach: Reach, mayAct: boolea
 
 /** A maintenance run with the progress of all hosts, but only the messages in the scope. */
 export function scopedRun(run: MaintenanceRunView, reach: Reach): MaintenanceRunView {
-  const failedOutside = run.nodes.some(({ node }) => !reach.has(node) && run.cause.startsWith(`${node}:`));
+  const has = (node: string) => reach.has(node, run.params['service']);
+  const failedOutside = run.nodes.some(({ node }) => !has(node) && run.cause.startsWith(`${node}:`));
   return {
     ...run,
     cause: failedOutside ? hidden : run.cause,
-    nodes: run.nodes.map((node) => (reach.has(node.node) ? node : { ...node, message: '', output: '' })),
+    nodes: run.nodes.map((node) => (has(node.node) ? node : { ...node, message: '', output: '' })),
   };
 }
 

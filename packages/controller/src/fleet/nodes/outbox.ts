@@ -22,6 +22,8 @@ export type Request = Pick<
   | 'repair'
   | 'findPrograms'
   | 'serviceReport'
+  | 'serviceFiles'
+  | 'action'
   | 'answers'
   | 'address'
   | 'hostNames'

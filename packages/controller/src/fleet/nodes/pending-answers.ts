@@ -12,6 +12,8 @@ const kinds = [
   'stateCopy',
   'programsResult',
   'serviceReportResult',
+  'serviceFilesResult',
+  'actionResult',
   'repairResult',
 ] as const;
 

@@ -1,4 +1,6 @@
 import {
+  type ActionRequest,
+  type ActionResult__Output,
   type AddressRequest,
   type AddressResult__Output,
   type AnswersRequest,
@@ -13,6 +15,7 @@ import {
   probeOutcome,
   probeTimeoutMs,
   type ReportValues,
+  type ServiceFileView,
   ShoalError,
   type StepDifference__Output,
   type StepFailure__Output,
@@ -31,6 +34,8 @@ const membersTimeoutMs = 10_000;
 const stateCopyTimeoutMs = 10_000;
 /** Time limit for reading the programs of a node, ms. */
 const programsTimeoutMs = 90_000;
+/** Time limit for rendering the files of a service, ms. */
+const filesTimeoutMs = 25_000;
 /** Time limit for a step in changing an address, ms. */
 const addressTimeoutMs = 10_000;
 /** Time limit for a repair, ms; packages may have to be installed. */
@@ -135,6 +140,32 @@ export class Questions {
     const parsed = parseRows(rows.rowsJson);
     if ('fault' in parsed) throw new ShoalError('report-failed', `the agent sent no report: ${parsed.fault}`);
     return parsed;
+  }
+
+  /** Runs an action of a service, and returns how it ended. */
+  action(request: ActionRequest, timeoutMs: number): Promise<ActionResult__Output> {
+    this.#checkRunsApplications();
+    return this.#pending.request('actionResult', timeoutMs, (id) => ({ action: { ...request, id } }));
+  }
+
+  /**
+   * Returns the files of a service.
+   * @throws ShoalError `failed_precondition`
+   */
+  async serviceFiles(service: string): Promise<readonly ServiceFileView[]> {
+    this.#checkRunsApplications();
+    const { filesJson, error } = await this.#pending.request('serviceFilesResult', filesTimeoutMs, (id) => ({
+      serviceFiles: { id, service },
+    }));
+    if (error === '') return JSON.parse(filesJson) as ServiceFileView[];
+    throw new ShoalError('service-request-failed', `Can't show the files on ${this.#node}: ${error}`);
+  }
+
+  #checkRunsApplications(): void {
+    if (this.#abilities.has('runsApplications')) return;
+    throw new ShoalError('application-agent-too-old', `The agent on ${this.#node} is too old for this`, {
+      hint: 'Upgrade it first: shoal upgrade',
+    });
   }
 
   /** Runs a step in changing a node's address. */

@@ -157,7 +157,19 @@ const longestWarning = 500;
 
 function servicesOf(report: NodeReport__Output): ServiceStatusView[] {
   return report.services.map(
-    ({ service, process, health, detail, startedAtMs, restarts, exit, outerDrainMs, warning }) => ({
+    ({
+      service,
+      process,
+      health,
+      detail,
+      startedAtMs,
+      restarts,
+      exit,
+      outerDrainMs,
+      warning,
+      stopped,
+      primarySinceMs,
+    }) => ({
       service,
       process,
       health,
@@ -165,6 +177,8 @@ function servicesOf(report: NodeReport__Output): ServiceStatusView[] {
       startedAt: startedAtMs === 0 ? null : startedAtMs,
       restarts,
       ...(exit === undefined || exit === '' ? {} : { exit: exit.slice(0, longestExit) }),
+      ...(stopped && { stopped }),
+      ...(primarySinceMs === undefined ? {} : { primary: true }),
       ...(outerDrainMs === undefined ? {} : { outerDrainMs }),
       ...(warning === undefined || warning === '' ? {} : { warning: warning.slice(0, longestWarning) }),
     }),

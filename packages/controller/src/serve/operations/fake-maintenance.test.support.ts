@@ -16,7 +16,12 @@ const run: MaintenanceRunView = {
 };
 
 /** Parts that always answer with the same run. */
-export const fakeMaintenance: Pick<TableParts, 'maintenance' | 'systemUpdates'> = {
+export const fakeMaintenance: Pick<TableParts, 'maintenance' | 'systemUpdates' | 'serviceControl'> = {
+  serviceControl: {
+    control: async () => run,
+    run: async () => ({ node: 'web1', output: 'done', durationMs: 1000, isPreview: false }),
+    files: async () => ({ node: 'web1', files: [] }),
+  },
   systemUpdates: { check: async () => [], plan: async () => run, start: async () => run },
   maintenance: { get: async () => run, abort: async () => run },
 };

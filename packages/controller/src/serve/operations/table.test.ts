@@ -105,6 +105,9 @@ const inputs: Readonly<Record<string, Record<string, unknown>>> = {
   'traffic.query': { by: 'route', service: 'web', since: 1, until: 2, points: 10, limit: 5 },
   'service.get': { name: 'web' },
   'service.report': { name: 'web', report: 'lag' },
+  'service.control': { name: 'web', command: 'restart' },
+  'service.run': { name: 'web', action: 'backup' },
+  'service.files': { name: 'web' },
   'stat.query': { metrics: ['cpu.used', 'load.1m'], since: 1, until: 2, points: 10 },
 };
 

@@ -14,6 +14,7 @@ export function memberState(node: NodeView, service: string, unlisted?: string):
   if (connected && member === 'dead') {
     return { state: 'offline', reason: `Other nodes can't reach ${name} at ${address}`, since: null };
   }
+  if (status.stopped) return { state: 'stopped', reason: 'Stopped by an operator', since: null };
   if (isIn(node.draining, service)) {
     const isAsked = isIn(node.drainAsked, service);
     return { state: 'draining', reason: isAsked ? 'Drained by an operator' : 'Being changed', since: null };

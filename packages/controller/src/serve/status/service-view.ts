@@ -41,6 +41,9 @@ export function serviceView(name: string, service: ServiceSpec, known: KnownServ
     ({ balancer, services }) => balancer === name || services.includes(name),
   );
   const reports = (blueprint?.reports ?? []).map(({ name, description }) => ({ name, description }));
+  const actions = (blueprint?.actions ?? []).map(
+    ({ command: _command, timeout: _timeout, revealsSecrets: _reveals, ...summary }) => summary,
+  );
   const members: Record<string, number> = {};
   for (const { state } of nodes) members[state] = (members[state] ?? 0) + 1;
   return {
@@ -55,6 +58,7 @@ export function serviceView(name: string, service: ServiceSpec, known: KnownServ
     nodes,
     backends,
     ...(reports.length === 0 ? {} : { reports }),
+    ...(actions.length === 0 ? {} : { actions }),
   };
 }
 

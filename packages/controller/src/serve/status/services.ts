@@ -58,7 +58,9 @@ export class Services {
     return services
       .map(([name, service]) => serviceView(name, service, known))
       .filter((view) => isShown(view, reach))
-      .map(({ nodes: _nodes, backends: _backends, reports: _reports, ...summary }) => summary);
+      .map(
+        ({ nodes: _nodes, backends: _backends, reports: _reports, actions: _actions, ...summary }) => summary,
+      );
   }
 
   /** @throws ShoalError `not_found`, `permission_denied` outside `reach` */

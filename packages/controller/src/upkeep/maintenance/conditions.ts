@@ -3,22 +3,23 @@ import { isHealthy } from '../../fleet/nodes/report.js';
 import { controllerOn } from './controller-hosts.js';
 import { isChanging, type Run, type RunNode, type SeenNode, type Sight } from './run.js';
 
-function unhealthyService({ services }: NodeView): string | undefined {
+/** A sentence about the first of these services that is unhealthy; undefined if none is. */
+export function unhealthyService({ services }: Pick<NodeView, 'services'>): string | undefined {
   const found = services.find((status) => !isHealthy({ services: [status] }));
   return found === undefined ? undefined : `its service ${found.service} is unhealthy`;
 }
 
 /** Why the node isn't in order; undefined if it is. Drains only reach load balancers through the gossip. */
-function troubleOf({ drains }: Run, { view, presence }: SeenNode): string | undefined {
+function troubleOf({ drains }: Run, { view, presence }: SeenNode, { kind }: Sight): string | undefined {
   if (presence !== 'connected') return 'it is offline';
   if (drains && (view.member === 'dead' || view.member === 'left')) return "it isn't in the gossip";
-  return unhealthyService(view);
+  return kind.ignoresHealth ? undefined : unhealthyService(view);
 }
 
 /** Why a changed node doesn't pass the gate now; undefined if it does. */
 export function gateProblem(run: Run, node: RunNode, seen: SeenNode, sight: Sight): string | undefined {
   const offline = controllerOn(run, seen, sight)?.alive === false ? 'its controller is offline' : undefined;
-  return troubleOf(run, seen) ?? offline ?? sight.kind.verify?.(seen.view, node.undo ?? run.params);
+  return troubleOf(run, seen, sight) ?? offline ?? sight.kind.verify?.(seen.view, node.undo ?? run.params);
 }
 
 /** The node's services that nobody has drained. */
@@ -46,7 +47,7 @@ export function dependentService(run: Run, seen: SeenNode, sight: Sight): string
   const changing = new Set(run.nodes.filter(isChanging).map(({ node }) => node));
   const serves = (other: SeenNode, service: string): boolean =>
     !changing.has(other.view.name) &&
-    troubleOf(run, other) === undefined &&
+    troubleOf(run, other, sight) === undefined &&
     servedBy(other.view).includes(service) &&
     !other.view.draining.includes(service);
   return serviceWithout(run, seen, sight, serves);
@@ -60,7 +61,7 @@ export function exclusion(
 ): Pick<RunNode, 'status' | 'message'> | undefined {
   if (sight.kind.isCurrent?.(seen.view, run.params)) return { status: 'unchanged', message: 'up to date' };
   if (seen.presence === 'away') return undefined;
-  const message = troubleOf(run, seen) ?? unsuitable(run, seen, sight);
+  const message = troubleOf(run, seen, sight) ?? unsuitable(run, seen, sight);
   return message === undefined ? undefined : { status: 'skipped', message };
 }
 
@@ -68,7 +69,10 @@ function unsuitable(run: Run, seen: SeenNode, sight: Sight): string | undefined 
   if (seen.tasks === undefined) return 'its agent is too old for this; upgrade it on the host';
   const skipped = sight.kind.skip?.(seen.view, run.params);
   if (skipped !== undefined) return skipped;
-  if (!seen.tasks.kinds.includes(run.kind)) return "its agent wasn't installed from Shoal's packages";
+  if (!seen.tasks.kinds.includes(run.kind))
+    return run.kind === 'service'
+      ? 'its agent is too old for this'
+      : "its agent wasn't installed from Shoal's packages";
   const runs = ({ view }: SeenNode, name: string) => view.services.some(({ service }) => service === name);
   const only = serviceWithout(run, seen, sight, runs);
   return only && `it is the only node of ${only}; allow downtime to include it`;

@@ -32,8 +32,8 @@ const operations: Rows<MaintenanceOperations, Used> = {
 };
 
 function checkRun(run: MaintenanceRunView, reach: Reach): void {
-  if (run.kind !== 'system-update') throw outsideScope(reach.caller, 'the upgrade of the cluster');
-  const outside = run.nodes.map(({ node }) => node).filter((node) => !reach.has(node));
+  if (run.kind === 'upgrade') throw outsideScope(reach.caller, 'the upgrade of the cluster');
+  const outside = run.nodes.map(({ node }) => node).filter((node) => !reach.has(node, run.params['service']));
   if (outside.length > 0) throw outsideScope(reach.caller, `the update of ${listed(outside, 5)}`);
 }
 

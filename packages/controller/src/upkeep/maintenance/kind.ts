@@ -9,8 +9,10 @@ export interface MaintenanceKind {
   readonly name: MaintenanceKindName;
   /** Whether it interrupts services. Then each node is drained, and services keep another healthy node. */
   readonly drains: boolean;
-  /** The command that starts it, for hints. */
-  readonly command: string;
+  /** The command that starts it, for hints. Absent: there is no single one. */
+  readonly command?: string;
+  /** Unhealthy services don't keep a node out, and only `verify` judges them. Default: false. */
+  readonly ignoresHealth?: boolean;
   /** Whether the node needs no change. Default: its agent finds out. */
   isCurrent?(node: NodeView, params: Params): boolean;
   /** Why the node must be left out; undefined (default): it takes part. */

@@ -1,6 +1,8 @@
 import type * as grpc from '@grpc/grpc-js';
 import type { EnumTypeDefinition, MessageTypeDefinition } from '@grpc/proto-loader';
 
+import type { ActionRequest as _shoal_v1_ActionRequest, ActionRequest__Output as _shoal_v1_ActionRequest__Output } from './shoal/v1/ActionRequest.js';
+import type { ActionResult as _shoal_v1_ActionResult, ActionResult__Output as _shoal_v1_ActionResult__Output } from './shoal/v1/ActionResult.js';
 import type { AddControllerRequest as _shoal_v1_AddControllerRequest, AddControllerRequest__Output as _shoal_v1_AddControllerRequest__Output } from './shoal/v1/AddControllerRequest.js';
 import type { AddControllerResponse as _shoal_v1_AddControllerResponse, AddControllerResponse__Output as _shoal_v1_AddControllerResponse__Output } from './shoal/v1/AddControllerResponse.js';
 import type { AddressRequest as _shoal_v1_AddressRequest, AddressRequest__Output as _shoal_v1_AddressRequest__Output } from './shoal/v1/AddressRequest.js';
@@ -67,6 +69,8 @@ import type { Retry as _shoal_v1_Retry, Retry__Output as _shoal_v1_Retry__Output
 import type { SealedSecret as _shoal_v1_SealedSecret, SealedSecret__Output as _shoal_v1_SealedSecret__Output } from './shoal/v1/SealedSecret.js';
 import type { ServiceCertificate as _shoal_v1_ServiceCertificate, ServiceCertificate__Output as _shoal_v1_ServiceCertificate__Output } from './shoal/v1/ServiceCertificate.js';
 import type { ServiceEvidence as _shoal_v1_ServiceEvidence, ServiceEvidence__Output as _shoal_v1_ServiceEvidence__Output } from './shoal/v1/ServiceEvidence.js';
+import type { ServiceFilesRequest as _shoal_v1_ServiceFilesRequest, ServiceFilesRequest__Output as _shoal_v1_ServiceFilesRequest__Output } from './shoal/v1/ServiceFilesRequest.js';
+import type { ServiceFilesResult as _shoal_v1_ServiceFilesResult, ServiceFilesResult__Output as _shoal_v1_ServiceFilesResult__Output } from './shoal/v1/ServiceFilesResult.js';
 import type { ServiceReportRequest as _shoal_v1_ServiceReportRequest, ServiceReportRequest__Output as _shoal_v1_ServiceReportRequest__Output } from './shoal/v1/ServiceReportRequest.js';
 import type { ServiceReportResult as _shoal_v1_ServiceReportResult, ServiceReportResult__Output as _shoal_v1_ServiceReportResult__Output } from './shoal/v1/ServiceReportResult.js';
 import type { ServiceStatus as _shoal_v1_ServiceStatus, ServiceStatus__Output as _shoal_v1_ServiceStatus__Output } from './shoal/v1/ServiceStatus.js';
@@ -97,6 +101,8 @@ type SubtypeConstructor<Constructor extends new (...args: any) => any, Subtype> 
 export interface ProtoGrpcType {
   shoal: {
     v1: {
+      ActionRequest: MessageTypeDefinition<_shoal_v1_ActionRequest, _shoal_v1_ActionRequest__Output>
+      ActionResult: MessageTypeDefinition<_shoal_v1_ActionResult, _shoal_v1_ActionResult__Output>
       AddControllerRequest: MessageTypeDefinition<_shoal_v1_AddControllerRequest, _shoal_v1_AddControllerRequest__Output>
       AddControllerResponse: MessageTypeDefinition<_shoal_v1_AddControllerResponse, _shoal_v1_AddControllerResponse__Output>
       AddressRequest: MessageTypeDefinition<_shoal_v1_AddressRequest, _shoal_v1_AddressRequest__Output>
@@ -175,6 +181,8 @@ export interface ProtoGrpcType {
       SealedSecret: MessageTypeDefinition<_shoal_v1_SealedSecret, _shoal_v1_SealedSecret__Output>
       ServiceCertificate: MessageTypeDefinition<_shoal_v1_ServiceCertificate, _shoal_v1_ServiceCertificate__Output>
       ServiceEvidence: MessageTypeDefinition<_shoal_v1_ServiceEvidence, _shoal_v1_ServiceEvidence__Output>
+      ServiceFilesRequest: MessageTypeDefinition<_shoal_v1_ServiceFilesRequest, _shoal_v1_ServiceFilesRequest__Output>
+      ServiceFilesResult: MessageTypeDefinition<_shoal_v1_ServiceFilesResult, _shoal_v1_ServiceFilesResult__Output>
       ServiceReportRequest: MessageTypeDefinition<_shoal_v1_ServiceReportRequest, _shoal_v1_ServiceReportRequest__Output>
       ServiceReportResult: MessageTypeDefinition<_shoal_v1_ServiceReportResult, _shoal_v1_ServiceReportResult__Output>
       ServiceStatus: MessageTypeDefinition<_shoal_v1_ServiceStatus, _shoal_v1_ServiceStatus__Output>

@@ -1142,6 +1142,11 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         description:
           'What needs attention according to its health check, although it works. Absent: nothing.',
       },
+      stopped: { type: 'boolean', description: 'An operator has stopped it. Absent: no.' },
+      primary: {
+        type: 'boolean',
+        description: "It is the service's primary. Absent: it isn't, or the service has none.",
+      },
     },
     required: ['service', 'process', 'health', 'detail', 'startedAt', 'restarts'],
     additionalProperties: false,
@@ -1674,6 +1679,138 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       node: { type: 'string' },
     },
     required: ['service', 'step', 'since', 'difference', 'policy', 'state', 'detail', 'retryAt', 'node'],
+    additionalProperties: false,
+  },
+  MaintenanceRun: {
+    description: 'Work that is done on one host after another.',
+    type: 'object',
+    properties: {
+      id: { type: 'integer' },
+      kind: {
+        type: 'string',
+        enum: ['system-update', 'upgrade', 'service'],
+        description:
+          "`system-update`: the hosts' packages; `upgrade`: Shoal's agents; `service`: a command such as a restart.",
+      },
+      title: { type: 'string', description: 'For people: `Security updates`.' },
+      params: {
+        type: 'object',
+        additionalProperties: { type: 'string' },
+        description: 'Settings that depend on `kind`.',
+      },
+      status: {
+        type: 'string',
+        enum: ['running', 'stopping', 'undoing', 'succeeded', 'failed', 'aborted'],
+        description:
+          '`stopping`: after a failure or an abort, the nodes in progress finish; `undoing`: changed nodes are rolled back; `succeeded`: no node failed, but some may have been skipped.',
+      },
+      cause: { type: 'string', description: 'Why it failed or was aborted; empty otherwise.' },
+      by: { type: 'string' },
+      batch: { type: 'integer', description: 'How many nodes are changed at once, after the first one.' },
+      startedAt: {
+        type: 'integer',
+        description: 'Milliseconds since the epoch.',
+        format: 'epoch-ms',
+        minimum: 0,
+      },
+      endedAt: {
+        anyOf: [
+          { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
+          { type: 'null' },
+        ],
+      },
+      nodes: {
+        type: 'array',
+        items: { $ref: '#/components/schemas/MaintenanceNode' },
+        description: 'In the order in which they are changed.',
+      },
+    },
+    required: [
+      'id',
+      'kind',
+      'title',
+      'params',
+      'status',
+      'cause',
+      'by',
+      'batch',
+      'startedAt',
+      'endedAt',
+      'nodes',
+    ],
+    additionalProperties: false,
+  },
+  MaintenanceNode: {
+    description: 'A node in a maintenance run.',
+    type: 'object',
+    properties: {
+      node: { type: 'string' },
+      status: {
+        type: 'string',
+        enum: [
+          'pending',
+          'preparing',
+          'working',
+          'checking',
+          'done',
+          'unchanged',
+          'skipped',
+          'failed',
+          'undone',
+        ],
+        description:
+          '`preparing`: nothing is interrupted yet; `working`: the host is being changed; `checking`: it gets requests again, and its traffic is watched; `unchanged`: there was nothing to do; `skipped`: it was left out; `undone`: it was rolled back.',
+      },
+      agentVersion: { type: 'string', description: 'The version of its agent when the run started.' },
+      message: {
+        type: 'string',
+        description: 'What it is doing or waiting for, its result, or why it failed or was skipped.',
+      },
+      output: {
+        type: 'string',
+        description: 'The last lines of its commands, while it is in progress and after a failure.',
+      },
+      startedAt: {
+        anyOf: [
+          { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
+          { type: 'null' },
+        ],
+      },
+      endedAt: {
+        anyOf: [
+          { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
+          { type: 'null' },
+        ],
+      },
+    },
+    required: ['node', 'status', 'agentVersion', 'message', 'output', 'startedAt', 'endedAt'],
+    additionalProperties: false,
+  },
+  ActionRun: {
+    description: 'An action that has run.',
+    type: 'object',
+    properties: {
+      node: { type: 'string' },
+      output: { type: 'string', description: 'Its last 200 lines.' },
+      durationMs: { type: 'integer' },
+      isPreview: { type: 'boolean', description: "It wasn't confirmed, so it only showed what it would do." },
+    },
+    required: ['node', 'output', 'durationMs', 'isPreview'],
+    additionalProperties: false,
+  },
+  ServiceFile: {
+    description: 'A file as it is rendered for a service.',
+    type: 'object',
+    properties: {
+      path: { type: 'string' },
+      mode: { type: 'string', description: 'Octal: `0644`.' },
+      content: {
+        type: 'string',
+        description:
+          'With `[secret NAME]` in place of secrets. Absent: it may hold a private key, or the files are too large together.',
+      },
+    },
+    required: ['path', 'mode'],
     additionalProperties: false,
   },
   HostRequirements: {
@@ -3275,110 +3412,6 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     required: ['revision', 'rollout'],
     additionalProperties: false,
   },
-  MaintenanceRun: {
-    description: 'Work that is done on one host after another.',
-    type: 'object',
-    properties: {
-      id: { type: 'integer' },
-      kind: {
-        type: 'string',
-        enum: ['system-update', 'upgrade'],
-        description: "`system-update`: the hosts' packages; `upgrade`: Shoal's agents.",
-      },
-      title: { type: 'string', description: 'For people: `Security updates`.' },
-      params: {
-        type: 'object',
-        additionalProperties: { type: 'string' },
-        description: 'Settings that depend on `kind`.',
-      },
-      status: {
-        type: 'string',
-        enum: ['running', 'stopping', 'undoing', 'succeeded', 'failed', 'aborted'],
-        description:
-          '`stopping`: after a failure or an abort, the nodes in progress finish; `undoing`: changed nodes are rolled back; `succeeded`: no node failed, but some may have been skipped.',
-      },
-      cause: { type: 'string', description: 'Why it failed or was aborted; empty otherwise.' },
-      by: { type: 'string' },
-      batch: { type: 'integer', description: 'How many nodes are changed at once, after the first one.' },
-      startedAt: {
-        type: 'integer',
-        description: 'Milliseconds since the epoch.',
-        format: 'epoch-ms',
-        minimum: 0,
-      },
-      endedAt: {
-        anyOf: [
-          { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
-          { type: 'null' },
-        ],
-      },
-      nodes: {
-        type: 'array',
-        items: { $ref: '#/components/schemas/MaintenanceNode' },
-        description: 'In the order in which they are changed.',
-      },
-    },
-    required: [
-      'id',
-      'kind',
-      'title',
-      'params',
-      'status',
-      'cause',
-      'by',
-      'batch',
-      'startedAt',
-      'endedAt',
-      'nodes',
-    ],
-    additionalProperties: false,
-  },
-  MaintenanceNode: {
-    description: 'A node in a maintenance run.',
-    type: 'object',
-    properties: {
-      node: { type: 'string' },
-      status: {
-        type: 'string',
-        enum: [
-          'pending',
-          'preparing',
-          'working',
-          'checking',
-          'done',
-          'unchanged',
-          'skipped',
-          'failed',
-          'undone',
-        ],
-        description:
-          '`preparing`: nothing is interrupted yet; `working`: the host is being changed; `checking`: it gets requests again, and its traffic is watched; `unchanged`: there was nothing to do; `skipped`: it was left out; `undone`: it was rolled back.',
-      },
-      agentVersion: { type: 'string', description: 'The version of its agent when the run started.' },
-      message: {
-        type: 'string',
-        description: 'What it is doing or waiting for, its result, or why it failed or was skipped.',
-      },
-      output: {
-        type: 'string',
-        description: 'The last lines of its commands, while it is in progress and after a failure.',
-      },
-      startedAt: {
-        anyOf: [
-          { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
-          { type: 'null' },
-        ],
-      },
-      endedAt: {
-        anyOf: [
-          { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
-          { type: 'null' },
-        ],
-      },
-    },
-    required: ['node', 'status', 'agentVersion', 'message', 'output', 'startedAt', 'endedAt'],
-    additionalProperties: false,
-  },
   UnderAttack: {
     description: 'The state of under-attack mode.',
     type: 'object',
@@ -3891,6 +3924,11 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         items: { $ref: '#/components/schemas/ReportSummary' },
         description: 'For `service.report`. Absent: its blueprint has none.',
       },
+      actions: {
+        type: 'array',
+        items: { $ref: '#/components/schemas/ActionSummary' },
+        description: 'For `service.run`. Absent: its blueprint has none.',
+      },
     },
     required: ['name', 'blueprint', 'members', 'hasTraffic', 'traffic', 'notices', 'nodes', 'backends'],
     additionalProperties: false,
@@ -3903,9 +3941,9 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       site: { type: 'string' },
       state: {
         type: 'string',
-        enum: ['draining', 'missing', 'offline', 'serving', 'unhealthy'],
+        enum: ['draining', 'missing', 'offline', 'serving', 'stopped', 'unhealthy'],
         description:
-          "`serving`: load balancers use it; `draining`: they don't, because of a change or an operator; `unhealthy`: its health check fails; `offline`: the host is gone; `missing`: it should run there, but doesn't yet, or load balancers don't know about it.",
+          "`serving`: load balancers use it; `draining`: they don't, because of a change or an operator; `unhealthy`: its health check fails; `offline`: the host is gone; `missing`: it should run there, but doesn't yet, or load balancers don't know about it; `stopped`: by an operator.",
       },
       reason: { type: 'string', description: "Why it isn't serving; empty if it is." },
       since: {
@@ -3950,6 +3988,32 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     description: "A report that a service's blueprint offers.",
     type: 'object',
     properties: { name: { type: 'string' }, description: { type: 'string' } },
+    required: ['name', 'description'],
+    additionalProperties: false,
+  },
+  ActionSummary: {
+    type: 'object',
+    properties: {
+      name: { type: 'string' },
+      description: { type: 'string' },
+      parameters: { type: 'array', items: { $ref: '#/components/schemas/ActionParameter' } },
+      role: { type: 'string', enum: ['operator', 'admin'] },
+      node: { type: 'string', enum: ['any', 'primary', 'named'] },
+      confirm: { type: 'string' },
+      previews: { type: 'boolean' },
+    },
+    required: ['name', 'description'],
+    additionalProperties: false,
+  },
+  ActionParameter: {
+    type: 'object',
+    properties: {
+      name: { type: 'string' },
+      description: { type: 'string' },
+      type: { type: 'string', enum: ['text', 'flag', 'file'] },
+      option: { type: 'string' },
+      required: { type: 'boolean' },
+    },
     required: ['name', 'description'],
     additionalProperties: false,
   },
@@ -5151,6 +5215,82 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
         },
       },
       required: ['node', 'repaired'],
+      additionalProperties: false,
+    },
+  },
+  'service.control': {
+    description:
+      'Follow it with `maintenance.get`. Fails with `conflict` during a rollout or other maintenance.',
+    input: {
+      type: 'object',
+      properties: {
+        name: { type: 'string', minLength: 1, maxLength: 200 },
+        command: {
+          type: 'string',
+          enum: ['restart', 'reload', 'stop', 'start'],
+          description: "What an operator can have a service's process do.",
+        },
+        nodes: {
+          type: 'array',
+          items: { type: 'string', minLength: 1, maxLength: 200 },
+          maxItems: 10000,
+          description: 'Default: all that run it.',
+          minItems: 1,
+        },
+      },
+      required: ['name', 'command'],
+      additionalProperties: false,
+    },
+    output: { $ref: '#/components/schemas/MaintenanceRun' },
+  },
+  'service.run': {
+    description: 'Responds when the action has ended. If it fails, the error has its output.',
+    input: {
+      type: 'object',
+      properties: {
+        name: { type: 'string', minLength: 1, maxLength: 200 },
+        action: { type: 'string', minLength: 1, maxLength: 200 },
+        node: {
+          type: 'string',
+          minLength: 1,
+          maxLength: 200,
+          description: 'Default: one that suits the action.',
+        },
+        parameters: {
+          type: 'object',
+          additionalProperties: { type: 'string' },
+          description: 'By name. Flags are `true` or `false`.',
+          maxProperties: 20,
+        },
+        file: { type: 'string', description: "The content of the action's file.", contentEncoding: 'base64' },
+        confirmed: {
+          type: 'boolean',
+          description: "Accept what the action's `confirm` says.",
+          default: false,
+        },
+      },
+      required: ['name', 'action'],
+      additionalProperties: false,
+    },
+    output: { $ref: '#/components/schemas/ActionRun' },
+  },
+  'service.files': {
+    input: {
+      type: 'object',
+      properties: {
+        name: { type: 'string', minLength: 1, maxLength: 200 },
+        node: { type: 'string', minLength: 1, maxLength: 200, description: 'Default: one that runs it.' },
+      },
+      required: ['name'],
+      additionalProperties: false,
+    },
+    output: {
+      type: 'object',
+      properties: {
+        node: { type: 'string' },
+        files: { type: 'array', items: { $ref: '#/components/schemas/ServiceFile' } },
+      },
+      required: ['node', 'files'],
       additionalProperties: false,
     },
   },

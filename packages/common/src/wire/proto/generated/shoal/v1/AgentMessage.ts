@@ -13,6 +13,8 @@ import type { ProgramsResult as _shoal_v1_ProgramsResult, ProgramsResult__Output
 import type { AddressResult as _shoal_v1_AddressResult, AddressResult__Output as _shoal_v1_AddressResult__Output } from '../../shoal/v1/AddressResult.js';
 import type { ServiceReportResult as _shoal_v1_ServiceReportResult, ServiceReportResult__Output as _shoal_v1_ServiceReportResult__Output } from '../../shoal/v1/ServiceReportResult.js';
 import type { AnswersResult as _shoal_v1_AnswersResult, AnswersResult__Output as _shoal_v1_AnswersResult__Output } from '../../shoal/v1/AnswersResult.js';
+import type { ActionResult as _shoal_v1_ActionResult, ActionResult__Output as _shoal_v1_ActionResult__Output } from '../../shoal/v1/ActionResult.js';
+import type { ServiceFilesResult as _shoal_v1_ServiceFilesResult, ServiceFilesResult__Output as _shoal_v1_ServiceFilesResult__Output } from '../../shoal/v1/ServiceFilesResult.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface AgentMessage {
@@ -67,9 +69,19 @@ export interface AgentMessage {
    * The answer to `ControllerMessage.answers`.
    */
   'answersResult'?: (_shoal_v1_AnswersResult | null);
+  /**
+   * The answer to `ControllerMessage.action`.
+   */
+  'actionResult'?: (_shoal_v1_ActionResult | null);
+  /**
+   * The answer to `ControllerMessage.service_files`.
+   */
+  'serviceFilesResult'?: (_shoal_v1_ServiceFilesResult | null);
   '_probeResult'?: "probeResult";
   '_programsResult'?: "programsResult";
   '_serviceReportResult'?: "serviceReportResult";
+  '_actionResult'?: "actionResult";
+  '_serviceFilesResult'?: "serviceFilesResult";
   '_answersResult'?: "answersResult";
   '_addressResult'?: "addressResult";
 }
@@ -126,9 +138,19 @@ export interface AgentMessage__Output {
    * The answer to `ControllerMessage.answers`.
    */
   'answersResult'?: (_shoal_v1_AnswersResult__Output | null);
+  /**
+   * The answer to `ControllerMessage.action`.
+   */
+  'actionResult'?: (_shoal_v1_ActionResult__Output | null);
+  /**
+   * The answer to `ControllerMessage.service_files`.
+   */
+  'serviceFilesResult'?: (_shoal_v1_ServiceFilesResult__Output | null);
   '_probeResult'?: "probeResult";
   '_programsResult'?: "programsResult";
   '_serviceReportResult'?: "serviceReportResult";
+  '_actionResult'?: "actionResult";
+  '_serviceFilesResult'?: "serviceFilesResult";
   '_answersResult'?: "answersResult";
   '_addressResult'?: "addressResult";
 }

@@ -18,6 +18,8 @@ import type { CertificateSupply as _shoal_v1_CertificateSupply, CertificateSuppl
 import type { ServiceReportRequest as _shoal_v1_ServiceReportRequest, ServiceReportRequest__Output as _shoal_v1_ServiceReportRequest__Output } from '../../shoal/v1/ServiceReportRequest.js';
 import type { AnswersRequest as _shoal_v1_AnswersRequest, AnswersRequest__Output as _shoal_v1_AnswersRequest__Output } from '../../shoal/v1/AnswersRequest.js';
 import type { NodeList as _shoal_v1_NodeList, NodeList__Output as _shoal_v1_NodeList__Output } from '../../shoal/v1/NodeList.js';
+import type { ActionRequest as _shoal_v1_ActionRequest, ActionRequest__Output as _shoal_v1_ActionRequest__Output } from '../../shoal/v1/ActionRequest.js';
+import type { ServiceFilesRequest as _shoal_v1_ServiceFilesRequest, ServiceFilesRequest__Output as _shoal_v1_ServiceFilesRequest__Output } from '../../shoal/v1/ServiceFilesRequest.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface ControllerMessage {
@@ -108,9 +110,16 @@ export interface ControllerMessage {
    * Sent if `HostState.node_list` is outdated, and when the list changes. The node keeps it on disk.
    */
   'nodeList'?: (_shoal_v1_NodeList | null);
+  /**
+   * Only for agents with `Hello.runs_applications`, like the next.
+   */
+  'action'?: (_shoal_v1_ActionRequest | null);
+  'serviceFiles'?: (_shoal_v1_ServiceFilesRequest | null);
   '_probe'?: "probe";
   '_findPrograms'?: "findPrograms";
   '_serviceReport'?: "serviceReport";
+  '_action'?: "action";
+  '_serviceFiles'?: "serviceFiles";
   '_answers'?: "answers";
   '_claim'?: "claim";
   '_address'?: "address";
@@ -207,9 +216,16 @@ export interface ControllerMessage__Output {
    * Sent if `HostState.node_list` is outdated, and when the list changes. The node keeps it on disk.
    */
   'nodeList'?: (_shoal_v1_NodeList__Output | null);
+  /**
+   * Only for agents with `Hello.runs_applications`, like the next.
+   */
+  'action'?: (_shoal_v1_ActionRequest__Output | null);
+  'serviceFiles'?: (_shoal_v1_ServiceFilesRequest__Output | null);
   '_probe'?: "probe";
   '_findPrograms'?: "findPrograms";
   '_serviceReport'?: "serviceReport";
+  '_action'?: "action";
+  '_serviceFiles'?: "serviceFiles";
   '_answers'?: "answers";
   '_claim'?: "claim";
   '_address'?: "address";

@@ -71,7 +71,7 @@ export interface Hello {
    */
   'takesLongSecrets'?: (boolean);
   /**
-   * The agent understands `joins` and `addresses` in manifests.
+   * The agent understands `joins`, `addresses`, and templates as names of users and packages, in manifests.
    */
   'runsApplications'?: (boolean);
   '_probes'?: "probes";
@@ -155,7 +155,7 @@ export interface Hello__Output {
    */
   'takesLongSecrets'?: (boolean);
   /**
-   * The agent understands `joins` and `addresses` in manifests.
+   * The agent understands `joins`, `addresses`, and templates as names of users and packages, in manifests.
    */
   'runsApplications'?: (boolean);
   '_probes'?: "probes";

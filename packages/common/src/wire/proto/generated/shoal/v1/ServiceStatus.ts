@@ -40,10 +40,15 @@ export interface ServiceStatus {
    * Milliseconds since the epoch at which the agent first saw it as the primary; absent: it isn't one.
    */
   'primarySinceMs'?: (number | string | Long);
+  /**
+   * An operator has stopped it.
+   */
+  'stopped'?: (boolean);
   '_exit'?: "exit";
   '_outerDrainMs'?: "outerDrainMs";
   '_warning'?: "warning";
   '_primarySinceMs'?: "primarySinceMs";
+  '_stopped'?: "stopped";
 }
 
 export interface ServiceStatus__Output {
@@ -84,8 +89,13 @@ export interface ServiceStatus__Output {
    * Milliseconds since the epoch at which the agent first saw it as the primary; absent: it isn't one.
    */
   'primarySinceMs'?: (number);
+  /**
+   * An operator has stopped it.
+   */
+  'stopped'?: (boolean);
   '_exit'?: "exit";
   '_outerDrainMs'?: "outerDrainMs";
   '_warning'?: "warning";
   '_primarySinceMs'?: "primarySinceMs";
+  '_stopped'?: "stopped";
 }

@@ -1,0 +1,76 @@
+import { type ServiceCommand, ShoalError } from '@shoal/common';
+import { StepError } from '../../host/step-error.js';
+import type { Attempts } from '../attempt/attempts.js';
+import type { HostAccess } from '../context/host-access.js';
+import type { Drains } from '../drain/drains.js';
+import type { ConvergeLoop } from '../loop/converge-loop.js';
+import type { Outcome } from '../model/outcome.js';
+import { isStopped } from '../model/state.js';
+import type { ServiceWatcher } from '../watcher/service-watcher.js';
+
+export interface ServiceCommandsOptions {
+  readonly host: HostAccess;
+  readonly loop: ConvergeLoop;
+  readonly attempts: Attempts;
+  readonly drains: Drains;
+  readonly watcher: ServiceWatcher;
+}
+
+/** Restarts, reloads, stops and starts services for operators. Each is an attempt, so it is drained and gated. */
+export class ServiceCommands {
+  readonly #options: ServiceCommandsOptions;
+
+  constructor(options: ServiceCommandsOptions) {
+    this.#options = options;
+  }
+
+  /** Why the command would change nothing; undefined if it would. */
+  async needless(name: string, command: ServiceCommand): Promise<string | undefined> {
+    const { state, supervisor } = this.#options.host;
+    const service = state.current.services.find((one) => one.name === name);
+    if (service === undefined) return `it doesn't run ${name}`;
+    if (!service.supervised) return `${name} has no process`;
+    if (isStopped(name, state.current)) return command === 'start' ? undefined : `${name} stays stopped`;
+    const isUp = command === 'start' && (await supervisor.status(service.process)).state === 'running';
+    return isUp ? `${name} is running` : undefined;
+  }
+
+  /** Runs after everything that is already waiting. Throws StepError, or ShoalError if it is interrupted. */
+  async run(service: string, command: ServiceCommand): Promise<void> {
+    const outcome = await this.#options.loop.runJob((superseded) =>
+      this.#attempt(service, command, superseded),
+    );
+    if (outcome?.kind === 'done') return;
+    if (outcome?.kind !== 'failed')
+      throw new ShoalError('service-request-failed', `the ${command} was interrupted`);
+    const { step, message, output } = outcome.failure;
+    throw new StepError(`${step}: ${message}`, output === '' ? [] : output.split('\n'));
+  }
+
+  async #attempt(service: string, command: ServiceCommand, superseded: AbortSignal): Promise<Outcome> {
+    const { host, attempts, drains, watcher } = this.#options;
+    const { manifest, running } = host.state.current;
+    if (manifest === null || running === null) throw new ShoalError('internal', 'nothing is in force');
+    if (command === 'start') {
+      // Load balancers must wait until it has passed its gate.
+      drains.begin(service);
+      watcher.changing(service);
+    }
+    if (command === 'start' || command === 'stop') await this.#mark(service, command === 'stop');
+    const asked = command === 'restart' || command === 'reload' ? { asked: { service, command } } : {};
+    const begin = { purpose: 'repair', ...running, manifest, drifted: { [service]: [] }, ...asked } as const;
+    const outcome = await attempts.begin(begin, superseded);
+    // The next agent finishes an interrupted stop.
+    if (command === 'stop' && outcome.kind !== 'done' && outcome.kind !== 'interrupted')
+      await this.#mark(service, false);
+    return outcome;
+  }
+
+  async #mark(service: string, isToStop: boolean): Promise<void> {
+    const { host, drains } = this.#options;
+    const others = (host.state.current.stopped ?? []).filter((name) => name !== service);
+    const stopped = isToStop ? [...others, service] : others;
+    await host.state.update({ stopped });
+    drains.stop(stopped);
+  }
+}

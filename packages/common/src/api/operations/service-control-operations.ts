@@ -1,0 +1,41 @@
+import type { MaintenanceRunView } from '../views/maintenance-views.js';
+import type { ActionRunView, ServiceCommand, ServiceFileView } from '../views/service-control-views.js';
+import type { Name, NodeNames } from './inputs.js';
+
+/** Everyday work with a service that needs no new revision. */
+export interface ServiceControlOperations {
+  /** Follow it with `maintenance.get`. Fails with `conflict` during a rollout or other maintenance. */
+  'service.control': {
+    input: {
+      name: Name;
+      command: ServiceCommand;
+      /** Default: all that run it. @minItems 1 */
+      nodes?: NodeNames;
+    };
+    output: MaintenanceRunView;
+  };
+  /** Responds when the action has ended. If it fails, the error has its output. */
+  'service.run': {
+    input: {
+      name: Name;
+      action: Name;
+      /** Default: one that suits the action. */
+      node?: Name;
+      /** By name. Flags are `true` or `false`. @maxProperties 20 */
+      parameters?: Readonly<Record<string, string>>;
+      /** The content of the action's file. @contentEncoding base64 */
+      file?: string;
+      /** Accept what the action's `confirm` says. @default false */
+      confirmed?: boolean;
+    };
+    output: ActionRunView;
+  };
+  'service.files': {
+    input: {
+      name: Name;
+      /** Default: one that runs it. */
+      node?: Name;
+    };
+    output: { node: string; files: readonly ServiceFileView[] };
+  };
+}

@@ -1,0 +1,57 @@
+import type { ServiceControlOperations } from '@shoal/common';
+import { feature } from '../../records/feature/feature.js';
+import type { Rows } from '../../records/feature/rows.js';
+import { stoppedNotices } from './notices.js';
+import { ServiceControl, type ServiceControlComponents } from './service-control.js';
+
+export interface Used {
+  readonly serviceControl: Pick<ServiceControl, 'control' | 'run' | 'files'>;
+}
+
+const operations: Rows<ServiceControlOperations, Used> = {
+  'service.control': {
+    summary: 'Restart, reload, stop or start a service, one node after another',
+    role: 'operator',
+    scope: 'checked',
+    http: { method: 'POST', path: '/services/:name/control' },
+    audit: { input: (input) => input },
+    run: (input, { parts, actor }) => parts.serviceControl.control(input, actor),
+  },
+  'service.run': {
+    summary: "Run one of a service's actions, such as a switchover",
+    role: 'operator',
+    scope: 'checked',
+    http: { method: 'POST', path: '/services/:name/run' },
+    audit: {
+      input: ({ file, ...input }) => ({
+        ...input,
+        ...(file && { fileBytes: Buffer.byteLength(file, 'base64') }),
+      }),
+    },
+    run: (input, { parts, actor }) => parts.serviceControl.run(input, actor),
+  },
+  'service.files': {
+    summary: 'Show the files that are rendered for a service on a node, without secrets',
+    role: 'operator',
+    scope: 'filtered',
+    http: { method: 'POST', path: '/services/:name/files' },
+    run: (input, { parts }) => parts.serviceControl.files(input),
+  },
+};
+
+export const serviceControl = feature({
+  name: 'service control',
+  operations,
+  open: (needs: ServiceControlComponents) => ({
+    parts: { serviceControl: new ServiceControl(needs) },
+    notices: stoppedNotices,
+    scopedNotices: stoppedNotices,
+  }),
+  scoped: ({ serviceControl }, reach) => ({
+    serviceControl: {
+      control: (input, actor) => serviceControl.control(input, actor, reach),
+      run: (input, actor) => serviceControl.run(input, actor, reach),
+      files: (input) => serviceControl.files(input, reach),
+    },
+  }),
+});

@@ -1,0 +1,166 @@
+import {
+  type ActionDefinition,
+  type ActionRunView,
+  actionArguments,
+  actionTimeoutMs,
+  hasRole,
+  type MaintenanceRunView,
+  meantOrKnown,
+  type NodeView,
+  type OperationInput,
+  type OperationOutput,
+  runsOn,
+  ShoalError,
+} from '@shoal/common';
+import type { Actor } from '../../base/callers/actor.js';
+import type { Reach } from '../../base/callers/reach.js';
+import type { Nodes } from '../../fleet/nodes/nodes.js';
+import type { Rollouts } from '../../fleet/rollout/rollouts.js';
+import type { Manifests } from '../../records/manifests/manifests.js';
+import { unhealthyService } from '../maintenance/conditions.js';
+import type { MaintenanceKind } from '../maintenance/kind.js';
+import type { Maintenance } from '../maintenance/maintenance.js';
+import { chooseNode } from './choose-node.js';
+
+/** The agent drains the one service itself. An unhealthy one is what people restart, so it takes part. */
+const kind: MaintenanceKind = {
+  name: 'service',
+  drains: false,
+  ignoresHealth: true,
+  verify: ({ services }, { service }) =>
+    unhealthyService({ services: services.filter((one) => one.service === service) }),
+};
+
+const titles = { restart: 'Restart', reload: 'Reload', stop: 'Stop', start: 'Start' } as const;
+/** Longer than the drains and health deadlines of the built-in blueprints, ms. */
+const stageMs = 20 * 60_000;
+/** Time for the way to the node and back, and for ending an action's command, ms. */
+const marginMs = 10_000;
+
+export interface ServiceControlComponents {
+  readonly maintenance: Pick<Maintenance, 'register' | 'start'>;
+  readonly nodes: Nodes;
+  readonly rollouts: Pick<Rollouts, 'head'>;
+  readonly manifests: Pick<Manifests, 'content'>;
+}
+
+/** Restarts services, runs their actions, and shows their files. `reach`: the caller's scope. */
+export class ServiceControl {
+  readonly #parts: ServiceControlComponents;
+
+  constructor(parts: ServiceControlComponents) {
+    this.#parts = parts;
+    parts.maintenance.register(kind);
+  }
+
+  /** @throws ShoalError `not_found`, `permission_denied`, and like `Maintenance.start` */
+  async control(
+    input: OperationInput<'service.control'>,
+    actor: Actor,
+    reach?: Reach,
+  ): Promise<MaintenanceRunView> {
+    const { name, command } = input;
+    const { nodes } = await this.#find(name, input.nodes ?? [], reach);
+    const chosen = input.nodes ?? nodes.map((node) => node.name);
+    for (const node of chosen) reach?.checkChange(node, name);
+    const request = {
+      title: `${titles[command]} of ${name}`,
+      params: { service: name, command },
+      nodes: chosen,
+    };
+    return this.#parts.maintenance.start({ ...request, kind: kind.name, timeoutMs: stageMs }, actor);
+  }
+
+  /** @throws ShoalError `action-...`, `not_found`, `permission_denied` */
+  async run(input: OperationInput<'service.run'>, actor: Actor, reach?: Reach): Promise<ActionRunView> {
+    const { name: service, parameters: values = {}, confirmed = false } = input;
+    const { nodes, actions } = await this.#find(service, [input.node ?? []].flat(), reach);
+    // A switchover on one node changes them all.
+    for (const node of nodes) reach?.checkChange(node.name, service);
+    const action = permitted(actions, input, actor);
+    actionArguments(action, {
+      values,
+      file: input.file === undefined ? undefined : 'file',
+      isConfirmed: confirmed,
+    });
+    const node = input.node ?? chooseNode(nodes, service, action.node);
+    const file = input.file === undefined ? {} : { file: Buffer.from(input.file, 'base64') };
+    const what = `Action ${action.name} of ${service} on ${node}`;
+    const { output, durationMs, error, isBusy } = await this.#parts.nodes
+      .ask(node)
+      .action(
+        { service, action: action.name, values, confirmed, ...file },
+        actionTimeoutMs(action) + marginMs,
+      )
+      .catch((cause: unknown) => {
+        const message = `${what} may or may not have run: ${ShoalError.from(cause).message}`;
+        throw new ShoalError('action-outcome-unknown', message, {
+          cause,
+          hint: 'Check the service before you repeat it.',
+        });
+      });
+    if (isBusy)
+      throw new ShoalError('action-in-progress', `${what} didn't start: another action is running there`);
+    if (error !== '') throw new ShoalError('action-failed', `${what} failed: ${error}\n${output}`.trimEnd());
+    return { node, output, durationMs, isPreview: action.confirm !== undefined && !confirmed };
+  }
+
+  /** @throws ShoalError `not_found`, `permission_denied`, `failed_precondition` */
+  async files(
+    { name, node: given }: OperationInput<'service.files'>,
+    reach?: Reach,
+  ): Promise<OperationOutput<'service.files'>> {
+    const { nodes } = await this.#find(name, [given ?? []].flat(), reach);
+    const node =
+      given ??
+      chooseNode(
+        nodes.filter((one) => reach?.has(one.name, name) ?? true),
+        name,
+      );
+    return { node, files: await this.#parts.nodes.ask(node).serviceFiles(name) };
+  }
+
+  /** A service of the newest revision. It must run on the `named` nodes. */
+  async #find(
+    name: string,
+    named: readonly string[],
+    reach: Reach | undefined,
+  ): Promise<{ readonly nodes: readonly NodeView[]; readonly actions: readonly ActionDefinition[] }> {
+    const { manifests, rollouts } = this.#parts;
+    reach?.check({ service: name });
+    for (const node of named) reach?.checkChange(node, name);
+    const content = rollouts.head.latest === 0 ? undefined : await manifests.content(rollouts.head.latest);
+    const services = content?.spec.services ?? {};
+    const service = Object.hasOwn(services, name) ? services[name] : undefined;
+    if (service === undefined)
+      throw new ShoalError('service-unknown', `There is no service "${name}"`, {
+        hint: 'List them: shoal service ls',
+      });
+    const stranger = named.find((node) => !runsOn(service, this.#parts.nodes.view(node)));
+    if (stranger !== undefined)
+      throw new ShoalError('node-service-unknown', `Node "${stranger}" doesn't run the service "${name}"`);
+    const nodes = this.#parts.nodes.views().filter((node) => runsOn(service, node));
+    return { nodes, actions: content?.blueprints.get(service.blueprint)?.actions ?? [] };
+  }
+}
+
+function permitted(
+  actions: readonly ActionDefinition[],
+  input: OperationInput<'service.run'>,
+  actor: Actor,
+): ActionDefinition {
+  const action = actions.find(({ name }) => name === input.action);
+  if (action === undefined) {
+    const known = meantOrKnown(
+      input.action,
+      actions.map(({ name }) => name),
+    );
+    throw new ShoalError('action-unknown', `Service "${input.name}" has no action "${input.action}"${known}`);
+  }
+  const { role = 'operator' } = action;
+  if (hasRole(actor.role, role)) return action;
+  throw new ShoalError(
+    'role-insufficient',
+    `Action ${action.name} requires the role ${role}; ${actor.name} has the role ${actor.role}`,
+  );
+}
