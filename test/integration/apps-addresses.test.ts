@@ -45,7 +45,8 @@ test("an application gets its database's URL, and follows a failover without the
     await writeFile(join(blueprints, name, 'blueprint.yaml'), source);
   }
   const database = `  db: { blueprint: database, nodes: all, params: { text: ${cwd} } }\n`;
-  await prepareDemo(cwd, { network, blueprints, spec: `cluster: demo\nservices:\n${database}` });
+  const first = '  app: { blueprint: echo, nodes: all, params: { text: none } }\n';
+  await prepareDemo(cwd, { network, blueprints, spec: `cluster: demo\nservices:\n${first}${database}` });
   await startDemo(t, cwd, network);
   const hosts = [1, 2, 3].map((number) => `${network}.${number}`);
   const [, former = '', next = ''] = hosts;

@@ -1,4 +1,4 @@
-import type { LogPage, ServiceView } from '@shoal/common';
+import type { LogLine, ServiceView } from '@shoal/common';
 import t from 'tap';
 import { createCluster } from '../../cluster/cluster.js';
 import { describeLoad, startLabLoad } from '../../cluster/load.js';
@@ -139,7 +139,7 @@ t.test("a package's program runs too, and its output in logfmt gets fields", asy
     const lines = stdout
       .split('\n')
       .filter(Boolean)
-      .map((line): LogPage['lines'][number] => JSON.parse(line));
+      .map((line): LogLine => JSON.parse(line));
     return lines.find(({ fields }) => fields['level'] === 'info');
   };
   t.match(await lab.waitFor(found, { what: 'its line' }), { fields: { msg: 'two words' } });

@@ -3,6 +3,7 @@ import { basename, join } from 'node:path';
 import { problemsError } from '../../base/errors/problems.js';
 import { type Problem, ShoalError } from '../../base/errors/shoal-error.js';
 import { readBlueprintArchive } from './blueprint-archive.js';
+import { builtinBlueprintsDir } from './blueprint-directory.js';
 import { type BlueprintFiles, readBlueprintFolder } from './blueprint-files.js';
 import { type BlueprintSet, createBlueprintSet, type LoadedBlueprint } from './blueprint-set.js';
 import { parseFolder } from './checked-blueprints.js';
@@ -29,21 +30,30 @@ export async function scanBlueprints(
   parse: Parse = parseFolder,
 ): Promise<{ readonly blueprints: readonly LoadedBlueprint[]; readonly problems: readonly Problem[] }> {
   const problems: Problem[] = [];
-  const found = new Map<string, LoadedBlueprint>();
+  const loaded: LoadedBlueprint[] = [];
   for (const path of await placesOf(directories)) {
     try {
-      const blueprint = await loadBlueprint(path, parse);
-      const key = `${blueprint.name}@${blueprint.version}`;
-      const twin = found.get(key);
-      if (twin === undefined) found.set(key, blueprint);
-      // Identical copies are harmless. A version with two meanings isn't.
-      else if (blueprintHash(twin) !== blueprintHash(blueprint)) problems.push(twinProblem(blueprint, twin));
+      loaded.push(await loadBlueprint(path, parse));
     } catch (thrown) {
       if (!ShoalError.is(thrown)) throw thrown;
       problems.push(...(thrown.problems.length === 0 ? [{ message: thrown.message }] : thrown.problems));
     }
   }
+  const own = new Set(loaded.filter((one) => !givesWay(one)).map(({ name }) => name));
+  const found = new Map<string, LoadedBlueprint>();
+  for (const blueprint of loaded.filter((one) => !(givesWay(one) && own.has(one.name)))) {
+    const key = `${blueprint.name}@${blueprint.version}`;
+    const twin = found.get(key);
+    if (twin === undefined) found.set(key, blueprint);
+    // Identical copies are harmless. A version with two meanings isn't.
+    else if (blueprintHash(twin) !== blueprintHash(blueprint)) problems.push(twinProblem(blueprint, twin));
+  }
   return { blueprints: [...found.values()], problems };
+}
+
+/** Whether a built-in blueprint is hidden by any other with its name. Users had that name before it existed. */
+export function givesWay({ name, directory }: LoadedBlueprint): boolean {
+  return name === 'app' && directory.startsWith(`${builtinBlueprintsDir()}/`);
 }
 
 /** Folders and archives of these directories. */

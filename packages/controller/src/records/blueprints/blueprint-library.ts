@@ -8,6 +8,7 @@ import {
   type BlueprintView,
   blueprintHash,
   createBlueprintSet,
+  givesWay,
   type LoadedBlueprint,
   meantOrKnown,
   type Problem,
@@ -119,7 +120,8 @@ export class BlueprintLibrary {
       const hash = blueprintHash(loaded);
       const key = keyOf(loaded);
       const before = await this.#shelf();
-      const present = before.entries.get(key);
+      const same = before.entries.get(key);
+      const present = same && givesWay(same.loaded) && same.hash !== hash ? undefined : same;
       if (present !== undefined && present.hash !== hash) throw versionTaken(key, present);
       const isNew = present === undefined;
       const upload = { hash, at: now(), by: actor.name };
@@ -168,11 +170,13 @@ export class BlueprintLibrary {
     const { builtin, directories } = this.#parts;
     const { blueprints, problems } = await scanBlueprints([builtin, ...directories], parse);
     const entries = new Map<string, Shelved>();
+    const uploads = await this.#uploads();
     for (const loaded of blueprints) {
+      if (givesWay(loaded) && uploads.some((upload) => upload.loaded.name === loaded.name)) continue;
       const source = loaded.directory.startsWith(`${builtin}/`) ? 'built-in' : 'directory';
       entries.set(keyOf(loaded), { loaded, hash: blueprintHash(loaded), source, note: '' });
     }
-    for (const shelved of await this.#uploads()) {
+    for (const shelved of uploads) {
       const key = keyOf(shelved.loaded);
       const hidden = entries.get(key);
       const note =
