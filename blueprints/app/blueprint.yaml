@@ -145,8 +145,9 @@ variables:
     {%- else -%}{{ first }}{%- endif -%}
   host: "{% if node.address contains ':' %}[{{ node.address }}]{% else %}{{ node.address }}{% endif %}"
   backslash: \
-  # Releases other than the wanted one and the one in the unit, newest first.
-  otherReleases: 'ls -dt "$0"/*/ 2> /dev/null | while read -r one; do [ "$one" = "$1/" ] || grep -qsF "$one" "$2" || echo "$one"; done'
+  # All releases except the wanted one and two others: the one in the unit, then the newest.
+  oldReleases: |-
+    { grep -os "$0/[0-9a-f]*/" "$2"; ls -dt "$0"/*/ 2> /dev/null; } | awk -v wanted="$1/" '$0 != wanted && !seen[$0]++' | tail -n +3
 
 steps:
   - id: supported
@@ -171,8 +172,8 @@ steps:
 
   - id: old-releases
     type: exec
-    check: [sh, -c, 'test -z "$({{ otherReleases }} | tail -n +3)"', "{{ releases }}", "{{ release }}", "{{ unitFile }}"]
-    command: [sh, -c, "{{ otherReleases }} | tail -n +3 | xargs -r rm -rf", "{{ releases }}", "{{ release }}", "{{ unitFile }}"]
+    check: [sh, -c, 'test -z "$({{ oldReleases }})"', "{{ releases }}", "{{ release }}", "{{ unitFile }}"]
+    command: [sh, -c, "{{ oldReleases }} | xargs -r rm -rf", "{{ releases }}", "{{ release }}", "{{ unitFile }}"]
   - { id: release, type: directory, path: "{{ release }}", when: format != '' }
   - { id: directory, type: directory, path: "{{ release }}/files", when: format == 'binary' }
   - id: binary

@@ -106,6 +106,7 @@ t.test('under load', async (t) => {
     const words = (await web1.exec(`cat /proc/${await pid()}/cmdline`)).stdout.split('\0');
     t.strictSame(words.slice(1, -1), command.slice(1));
     t.equal((await web1.exec('ls /opt/shoal-app/web | wc -l')).stdout, '3\n');
+    t.notMatch((await cluster.shoal(['drift', 'repair', 'web1'])).stdout, 'old-releases');
   });
 
   await t.test('a restart, a stop and a start go through drains', async (t) => {
@@ -140,7 +141,7 @@ t.test("a package's program runs too, and its output in logfmt gets fields", asy
       .split('\n')
       .filter(Boolean)
       .map((line): LogLine => JSON.parse(line));
-    return lines.find(({ fields }) => fields['level'] === 'info');
+    return lines.find(({ fields }) => fields['msg'] !== undefined);
   };
   t.match(await lab.waitFor(found, { what: 'its line' }), { fields: { msg: 'two words' } });
 });
