@@ -91,6 +91,52 @@ test("a service's reports are shown, with problems and missing nodes", options, 
   t.same(problems, []);
 });
 
+test('an action is previewed before it runs, and a stop of all nodes warns', options, async (t) => {
+  const cluster = madeUpCluster('backend');
+  const parameters = [{ name: 'to', description: 'The new primary', required: true }];
+  const failover = {
+    name: 'failover',
+    description: 'Promote a node',
+    parameters,
+    confirm: 'Writes will be lost',
+    previews: true,
+  };
+  const outputs = ['3 <b>writes</b> are only on auth-1', 'auth-2 is the primary'];
+  const answers: Answers = {
+    ...cluster,
+    'service.get': (input) => ({ ...(cluster['service.get']?.(input) as ServiceView), actions: [failover] }),
+    'service.run': () => ({
+      node: 'auth-2',
+      output: outputs.shift() ?? '',
+      durationMs: 2100,
+      isPreview: outputs.length > 0,
+    }),
+  };
+  const { page, problems } = await visit(t, answers, '/services/auth');
+  const dialog = page.getByRole('dialog');
+  await checkLooks(t, page, 'service-actions');
+  await page.getByRole('button', { name: 'failover…' }).click();
+  await dialog.getByLabel('The new primary').fill('auth-2');
+  const send = async (button: string) => {
+    const [request] = await Promise.all([
+      page.waitForRequest(/service\.run/),
+      dialog.getByRole('button', { name: button }).click(),
+    ]);
+    return Object.fromEntries(new URL(request.url()).searchParams);
+  };
+  t.match(await send('Preview'), { action: 'failover', confirmed: 'false' });
+  await dialog.getByText('3 <b>writes</b> are only on auth-1').waitFor();
+  await checkLooks(t, page, 'service-action-preview');
+  t.match(await send('Run'), { node: 'auth-2', confirmed: 'true' });
+  await dialog.getByText('Done on auth-2 in 2.1 s.').waitFor();
+  await page.keyboard.press('Escape');
+  await page.getByRole('button', { name: 'Restart or stop…' }).click();
+  await dialog.getByLabel('Command').selectOption('stop');
+  await dialog.getByText('No node will serve it.').waitFor();
+  await checkLooks(t, page, 'service-stop');
+  t.same(problems, []);
+});
+
 test('the age of the last good backup is shown', options, async (t) => {
   const { page, problems } = await visit(t, madeUpCluster('backend'), '/nodes');
   t.match(await page.getByText('Last good backup').textContent(), /3 ?h.* ago.*\/var\/backups\/shoal/);

@@ -24,7 +24,7 @@ export function MaintenancePage({ user }: PageProps): JSX.Element {
   const isOnEtcd = useStore(cluster, (state) => state.status?.controllers !== undefined);
   const isRunInScope =
     user.scope === undefined ||
-    (run?.kind === 'system-update' && run.nodes.every(({ node }) => nodes.has(node)));
+    (run !== null && run.kind !== 'upgrade' && run.nodes.every(({ node }) => nodes.has(node)));
   const controls = {
     mayChange: may(user.role, 'operator') && user.scope?.services === undefined,
     onChange: () => setRequests((count) => count + 1),

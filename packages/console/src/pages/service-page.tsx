@@ -7,8 +7,10 @@ import { usePoll } from '../data/lib/use-poll.js';
 import { blueprintPath, logsPath } from '../data/state/router.js';
 import type { PageProps } from '../data/state/session.js';
 import { RecentEvents } from '../observe/events/recent-events.js';
+import { ActionsPanel } from '../observe/services/actions-panel.js';
 import { BackendTable } from '../observe/services/backend-table.js';
 import { ServiceBadge } from '../observe/services/badges.js';
+import { ControlButton } from '../observe/services/control-button.js';
 import { groupBackends } from '../observe/services/group-backends.js';
 import { MemberTable } from '../observe/services/member-table.js';
 import { MetricsPanel } from '../observe/services/metrics-panel.js';
@@ -66,6 +68,7 @@ function ServiceContent({ service }: { service: ServiceView }): JSX.Element {
       }
       actions={
         <>
+          <ControlButton service={service} />
           {service.count !== undefined && <ScaleButton service={name} count={service.count} />}
           <Link to={logsPath(name)} class="button">
             Logs
@@ -102,6 +105,7 @@ function ServiceContent({ service }: { service: ServiceView }): JSX.Element {
           <MemberTable service={service} />
         )}
       </section>
+      <ActionsPanel service={service} />
       <ReportsPanel service={name} reports={service.reports ?? []} />
       <MetricsPanel service={service} />
       {behind.length > 0 && (
