@@ -48,6 +48,8 @@ t.test('the report names the evidence, and the steps that can not be undone', as
   const bad = toy(s, 18_612, 500);
   const { failure } = await change(s, 3, [{ ...bad, steps: [migration, ...bad.steps] }], gate(false));
   t.match(failure, { undone: true, lastingSteps: ['toy/migrate'] });
+  // The fake has an answer for short periods, and a pause after the rollback splits the minute into two.
+  s.traffic.window = () => undefined;
   const blind = await change(s, 4, [toy(s, 18_612, 202)], { observeMs: 200 });
   t.same(blind.evidence?.[0]?.found, []);
   t.same(blind.evidence?.[0]?.gaps, ['no rehearsal', 'it has no access log']);
