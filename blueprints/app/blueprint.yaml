@@ -173,7 +173,8 @@ steps:
   - id: old-releases
     type: exec
     check: [sh, -c, 'test -z "$({{ oldReleases }})"', "{{ releases }}", "{{ release }}", "{{ unitFile }}"]
-    command: [sh, -c, "{{ oldReleases }} | xargs -r rm -rf", "{{ releases }}", "{{ release }}", "{{ unitFile }}"]
+    command:
+      [sh, -c, "{{ oldReleases }} | xargs -r rm -rf", "{{ releases }}", "{{ release }}", "{{ unitFile }}"]
   - { id: release, type: directory, path: "{{ release }}", when: format != '' }
   - { id: directory, type: directory, path: "{{ release }}/files", when: format == 'binary' }
   - id: binary
@@ -262,8 +263,18 @@ logs:
     parser: combined
     traffic: { status: status }
     when: params.logFormat == 'combined'
-  - { source: output, unit: "{{ unit }}", parser: logfmt, when: params.logFormat == 'logfmt' and params.statusField == '' }
-  - { source: output, unit: "{{ unit }}", parser: json, when: params.logFormat == 'json' and params.statusField == '' }
+  - {
+      source: output,
+      unit: "{{ unit }}",
+      parser: logfmt,
+      when: params.logFormat == 'logfmt' and params.statusField == '',
+    }
+  - {
+      source: output,
+      unit: "{{ unit }}",
+      parser: json,
+      when: params.logFormat == 'json' and params.statusField == '',
+    }
   - source: output
     unit: "{{ unit }}"
     parser: logfmt

@@ -414,7 +414,8 @@ actions:
   - name: restore
     description: Return the directory on all servers to a backup
     command: ["{{ command }}", restore]
-    parameters: [{ name: path, description: A backup on the node; the report backups lists them, required: true }]
+    parameters:
+      [{ name: path, description: A backup on the node; the report backups lists them, required: true }]
     role: admin
     node: named
     confirm: Changes since that backup will be lost

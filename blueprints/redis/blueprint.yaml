@@ -419,7 +419,8 @@ actions:
   - name: restore
     description: Replace the data on all nodes with a backup
     command: ["{{ command }}", restore]
-    parameters: [{ name: path, description: An RDB file on the node; the report backups lists them, required: true }]
+    parameters:
+      [{ name: path, description: An RDB file on the node; the report backups lists them, required: true }]
     role: admin
     node: named
     confirm: The data on all nodes will be replaced

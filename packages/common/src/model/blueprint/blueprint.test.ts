@@ -234,7 +234,7 @@ t.test('every type of step is known, and its faults are told', async (t) => {
     ['type: wait, port: 70000', /port: expected a number <= 65535, found number 70000$/],
     ['type: dropin, unit: a.service, name: limits.conf, content: x', /a drop-in's name without \.conf/],
     ['type: dropin, unit: a.service, name: limits', /exactly one of "content" and "template", found none$/],
-    ['type: user, name: Web', /name: expected a user's or group's name, found string "Web"$/],
+    ['type: user, name: Web', /name: expected a user's or group's name, or a template, found string "Web"$/],
     ['type: user, name: web, uid: 0', /uid: expected a number >= 1, found number 0$/],
     [`type: download, url: "ftp://x/y", sha256: ${digest}, path: /y`, /url: expected an http or https URL/],
     ['type: download, url: "http://x/y", path: /y', /missing key "sha256" in steps\[0\]$/],

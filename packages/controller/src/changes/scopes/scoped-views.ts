@@ -75,7 +75,7 @@ export function scopedRollout(rollout: RolloutView, reach: Reach, mayAct: boolea
 
 /** A maintenance run with the progress of all hosts, but only the messages in the scope. */
 export function scopedRun(run: MaintenanceRunView, reach: Reach): MaintenanceRunView {
-  const has = (node: string) => reach.has(node, run.params['service']);
+  const has = (node: string) => reach.has(node, run.kind === 'service' ? run.params['service'] : undefined);
   const failedOutside = run.nodes.some(({ node }) => !has(node) && run.cause.startsWith(`${node}:`));
   return {
     ...run,
