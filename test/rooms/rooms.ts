@@ -20,7 +20,9 @@ export const houses: readonly House[] = [
   house('packages/controller/src', 'serve upkeep recovery changes edge people observe fleet records base'),
   house('packages/agent/src', 'local-api cluster upkeep converge supervise observe membership trust host'),
   house('packages/common/src', 'testing bans words logs api license model artifacts wire base', {
-    circles: ['model: blueprint certificates containers manifest references secrets signing-keys spec template'],
+    circles: [
+      'model: blueprint certificates containers manifest references secrets signing-keys spec template',
+    ],
   }),
   house('packages/cli/src', 'commands tasks terminal client'),
   house('packages/console/src', 'app pages people edge observe nodes changes license ui data'),
