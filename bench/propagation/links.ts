@@ -103,6 +103,7 @@ export class Links {
         check: async () => [],
         findPrograms: async () => [],
         serviceReport: async () => [],
+        leftovers: { list: async () => [], purge: async () => {} },
         serviceFiles: async () => [],
         runAction: async ({ id }) => ({ id }),
         repair: async () => ({ repaired: [], failure: null }),

@@ -175,6 +175,7 @@ steps:
     check: [sh, -c, 'test -z "$({{ oldReleases }})"', "{{ releases }}", "{{ release }}", "{{ unitFile }}"]
     command:
       [sh, -c, "{{ oldReleases }} | xargs -r rm -rf", "{{ releases }}", "{{ release }}", "{{ unitFile }}"]
+  - { id: releases, type: directory, path: "{{ releases }}", when: format != '' }
   - { id: release, type: directory, path: "{{ release }}", when: format != '' }
   - { id: directory, type: directory, path: "{{ release }}/files", when: format == 'binary' }
   - id: binary

@@ -207,6 +207,8 @@ export const cases: Readonly<Record<string, Case>> = {
   'host.requirements': { input: { hosts: [nobody] } },
   'host.probe': { input: { probes: [] } },
   'node.check-removal': { input: { name: 'b1' } },
+  'service.leftovers': failing(/node-unknown/, { ...nobody, nodes: ['nowhere'] }),
+  'service.purge': failing(/node-unknown/, { ...nobody, node: 'nowhere', leftovers: ['/srv/nobody'] }),
   'node.retry': failing(/node-unknown/, nobody),
   'node.approve-move': failing(/node-unknown/, { ...nobody, site: 'paris' }),
   'node.remove': failing(/node-unknown/, nobody),

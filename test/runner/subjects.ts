@@ -304,7 +304,7 @@ export const subjects: readonly Subject[] = [
       docs('images.md'),
       lab('containers/containers-service/'),
     ],
-    [lab('containers/ safety/safety-containers.')],
+    [lab('containers/ safety/safety-containers. apps/apps-containers.')],
   ),
 
   subject(

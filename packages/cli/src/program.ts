@@ -43,6 +43,7 @@ import { addHostCommands } from './commands/upkeep/host.js';
 import { addMaintenanceCommands } from './commands/upkeep/maintenance.js';
 import { addPackageCommands } from './commands/upkeep/package.js';
 import { addServiceControlCommands } from './commands/upkeep/service-control.js';
+import { addServicePurgeCommand } from './commands/upkeep/service-purge.js';
 import { addServiceRunCommand } from './commands/upkeep/service-run.js';
 import { addSystemUpdateCommand } from './commands/upkeep/system-update.js';
 import { addUpgradeCommands } from './commands/upkeep/upgrade.js';
@@ -85,6 +86,7 @@ export function createProgram(): Command {
   const service = addServiceCommands(program);
   addServiceControlCommands(service);
   addServiceRunCommand(service);
+  addServicePurgeCommand(service);
   addTrafficCommand(program);
   addNodeCommands(program);
   addHostCommands(program);

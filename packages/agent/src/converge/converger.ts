@@ -13,6 +13,7 @@ import type { ObservedService } from '../observe/model/observed-service.js';
 import type { Supply } from '../trust/certificates/supply.js';
 import type { SecretValue } from '../trust/secrets/secret-store.js';
 import type { ServiceCommands } from './commands/service-commands.js';
+import type { ServiceLeftovers } from './commands/service-leftovers.js';
 import type { RepairOutcome } from './model/outcome.js';
 import type { ConvergeState } from './model/state.js';
 
@@ -73,6 +74,7 @@ export interface Converger {
   /** The files of a service, without secrets. */
   serviceFiles(service: string): Promise<readonly ServiceFileView[]>;
   readonly commands: Pick<ServiceCommands, 'needless' | 'run'>;
+  readonly leftovers: Pick<ServiceLeftovers, 'list' | 'purge'>;
   /** The full report of the present state, `full: true`. */
   report(): NodeReport;
   /** What runs on this host. */

@@ -10,6 +10,7 @@ import { Attempts } from './attempt/attempts.js';
 import { NodeSupply } from './certificates/node-supply.js';
 import { ServiceActions } from './commands/service-actions.js';
 import { ServiceCommands } from './commands/service-commands.js';
+import { ServiceLeftovers } from './commands/service-leftovers.js';
 import { probeCommand } from './container/container-health.js';
 import { AgentStop } from './context/agent-stop.js';
 import { type Probe, probeHealth } from './context/health.js';
@@ -109,6 +110,7 @@ export function createConverger(options: ConvergerOptions): Converger {
     reports: new ServiceReports({ ...forCommands, run: host.run }),
     actions: new ServiceActions({ ...forCommands, host }),
     commands: new ServiceCommands({ ...parts, loop, attempts }),
+    leftovers: new ServiceLeftovers({ host, loop, rendering }),
     stopGraceMs: options.stopGraceMs ?? 10_000,
   });
 }

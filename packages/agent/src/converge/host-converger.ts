@@ -19,6 +19,7 @@ import { observedServices } from './attempt/observed-changes.js';
 import type { ServiceActions } from './commands/service-actions.js';
 import type { ServiceCommands } from './commands/service-commands.js';
 import { serviceFiles } from './commands/service-files.js';
+import type { ServiceLeftovers } from './commands/service-leftovers.js';
 import type { AgentStop } from './context/agent-stop.js';
 import type { ConvergeListener } from './context/listener.js';
 import type { Converger, OfferOptions } from './converger.js';
@@ -43,6 +44,7 @@ export interface ConvergerParts extends ReportParts {
   readonly reports: ServiceReports;
   readonly actions: ServiceActions;
   readonly commands: ServiceCommands;
+  readonly leftovers: ServiceLeftovers;
   readonly stop: AgentStop;
   readonly stopGraceMs: number;
   readonly listener: ConvergeListener;
@@ -153,6 +155,10 @@ export class HostConverger implements Converger {
 
   get commands(): Converger['commands'] {
     return this.#parts.commands;
+  }
+
+  get leftovers(): Converger['leftovers'] {
+    return this.#parts.leftovers;
   }
 
   report(): NodeReport {

@@ -63,3 +63,12 @@ t.test("a deadline names the health check, although the agent doesn't report its
   const { nodes } = await controller.parts.rollouts.get(revision);
   t.match(nodes[0]?.failure, { service: 'web', message: /It was waiting for web\/health$/ });
 });
+
+t.test("an agent that can't list leftovers is named", async (t) => {
+  const controller = await startController(options(fixture(t)));
+  t.teardown(() => controller.stop());
+  await agents(t, controller, ['a'], true);
+  t.match(await controller.parts.servicePurge.list({ name: 'web' }), {
+    nodes: [{ node: 'a', problem: 'The agent on a is too old for this' }],
+  });
+});

@@ -9,8 +9,11 @@ import { startRegistry } from './containers-registry.js';
 export interface OneNode {
   readonly cluster: Cluster;
   readonly node: Host;
-  /** Applies these parameters of the blueprint `container`, besides the image; null removes the service. */
-  apply(params: object | null): Promise<{ readonly code: number | null; readonly text: string }>;
+  /** Applies these parameters of the blueprint `container`, besides the image; null removes the service. `others`: more services. */
+  apply(
+    params: object | null,
+    others?: object,
+  ): Promise<{ readonly code: number | null; readonly text: string }>;
   /** Like `apply`, and asserts that it succeeds. Returns its output. */
   applied(t: Test, params: object | null): Promise<string>;
   /** Waits for an answer from this port of the node. */
@@ -42,12 +45,12 @@ export async function startOneNode(t: Test, options: Partial<ImageOptions> = {})
   const one: OneNode = {
     cluster,
     node,
-    async apply(params) {
+    async apply(params, others = {}) {
       const web = { blueprint: 'container', nodes: ['node'], params: { image, registry, ...params } };
       const spec = {
         cluster: 'shoal',
         rollout: { gate: { observe: '0s' } },
-        services: params === null ? {} : { web },
+        services: params === null ? others : { ...others, web },
       };
       const { code, stdout, stderr } = await cluster.apply(JSON.stringify(spec), 'test', {
         check: false,

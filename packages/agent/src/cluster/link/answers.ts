@@ -1,6 +1,8 @@
 import {
   type CheckRequest__Output,
   type CheckResult,
+  type LeftoversRequest__Output,
+  type LeftoversResult,
   messageOf,
   type ProbeView,
   type ProgramsResult,
@@ -87,6 +89,20 @@ export async function answerServiceFiles(
 ): Promise<ServiceFilesResult> {
   try {
     return { id, filesJson: JSON.stringify(await converger.serviceFiles(service)) };
+  } catch (thrown) {
+    return { id, error: messageOf(thrown) };
+  }
+}
+
+/** Lists or deletes what a removed service left. An error is part of the answer. */
+export async function answerLeftovers(
+  { id, service, purge }: LeftoversRequest__Output,
+  { leftovers }: Pick<Converger, 'leftovers'>,
+): Promise<LeftoversResult> {
+  try {
+    if (purge.length === 0) return { id, leftoversJson: JSON.stringify(await leftovers.list(service)) };
+    await leftovers.purge(service, purge);
+    return { id };
   } catch (thrown) {
     return { id, error: messageOf(thrown) };
   }

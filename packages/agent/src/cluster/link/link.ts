@@ -27,6 +27,7 @@ import type { CheckpointFiles } from '../../trust/enrol/checkpoint-files.js';
 import type { NodeIdentity } from '../../trust/enrol/stored-identity.js';
 import {
   answerCheck,
+  answerLeftovers,
   answerProbe,
   answerPrograms,
   answerRepair,
@@ -66,6 +67,7 @@ export interface LinkOptions {
     | 'serviceReport'
     | 'runAction'
     | 'serviceFiles'
+    | 'leftovers'
   >;
   /** Default: checkpoints are ignored. */
   readonly checkpoint?: Pick<CheckpointFiles, 'keep' | 'copy'>;
@@ -343,6 +345,8 @@ export class ControllerLink {
       void this.#answer('serviceReportResult', answerServiceReport(serviceReport, converger));
     if (action) void this.#answer('actionResult', converger.runAction(action));
     if (serviceFiles) void this.#answer('serviceFilesResult', answerServiceFiles(serviceFiles, converger));
+    if (message.leftovers)
+      void this.#answer('leftoversResult', answerLeftovers(message.leftovers, converger));
     if (check) void this.#answer('checkResult', answerCheck(check, identity, converger));
     if (probe) void this.#answer('probeResult', answerProbe(probe));
     if (repair) void this.#answer('repairResult', answerRepair(repair, converger));

@@ -33,8 +33,13 @@ export async function deleteCopies(path: string, serviceDirectory: string): Prom
   for (const number of await numbersOf(first)) await rm(numbered(first, number));
 }
 
+/** Where the copies of a service are. */
+export function copiesDirectory(serviceDirectory: string): string {
+  return join(serviceDirectory, 'before-shoal');
+}
+
 function firstCopy(path: string, serviceDirectory: string): string {
-  return join(serviceDirectory, 'before-shoal', path);
+  return join(copiesDirectory(serviceDirectory), path);
 }
 
 function numbered(first: string, number: number): string {

@@ -12,6 +12,7 @@ import { portsStep, refuseTakenPorts } from '../ports/taken-ports.js';
 import { conflictReport, conflictsStep } from '../render/conflicts.js';
 import { applyStep, checkStep, prepareStep } from '../steps/run-step.js';
 import { notifyingFiles } from '../steps/service-action.js';
+import { recordClaims } from '../written/claims.js';
 import { keepEdits } from '../written/edits.js';
 import type { AttemptContext } from './attempt-context.js';
 import { disturbs } from './disturbs.js';
@@ -192,6 +193,7 @@ async function runStep(step: RenderedStep, change: ServiceChange, judgments: Jud
   const { journal, host, signals, progress, watcher } = attempt;
   const context = stepContext(service, step.id, attempt);
   try {
+    await recordClaims(service.name, [step], host);
     const before = await checkStep(step, context);
     if (before.holds || isSkipped(step, purpose)) {
       if (purpose === 'manifest') progress.event(service.name, step.id, 'unchanged', '');

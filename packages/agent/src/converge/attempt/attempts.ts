@@ -18,6 +18,7 @@ import type { HostRendering } from '../render/host-rendering.js';
 import type { RenderedInForce } from '../render/rendered-in-force.js';
 import { handlerOf } from '../steps/index.js';
 import type { ServiceWatcher } from '../watcher/service-watcher.js';
+import { recordClaims } from '../written/claims.js';
 import { withoutDigests, withWritten } from '../written/written-files.js';
 import { runAttempt } from './attempt.js';
 import type { AttemptContext } from './attempt-context.js';
@@ -153,6 +154,7 @@ export class Attempts {
     const before = host.state.current;
     if (before.written !== undefined || before.manifest === null) return;
     const services = (await rendering.render(before.manifest).catch(() => undefined))?.services ?? [];
+    for (const { name, steps } of services) await recordClaims(name, steps, host);
     const paths = withoutDigests(withWritten({}, services, secrets.redactor));
     const same = services.filter((service) => isInForce(service, before));
     await host.state.update({ written: withWritten(paths, same, secrets.redactor) });

@@ -9,6 +9,7 @@ import type { Drains } from '../drain/drains.js';
 import type { ImageCleanup } from '../images/image-cleanup.js';
 import type { Outcome } from '../model/outcome.js';
 import type { ServiceWatcher } from '../watcher/service-watcher.js';
+import { forgetMissingClaims } from '../written/claims.js';
 import { deleteSecretFiles } from '../written/delete-secrets.js';
 import type { Postponed } from './postponement.js';
 
@@ -40,6 +41,7 @@ export async function afterAttempt(
   drains.endAll();
   drains.stop(host.state.current.stopped ?? []);
   await deleteSecrets(parts, offered);
+  if (outcome !== undefined) await forgetMissingClaims(host, outcome.kind === 'done');
   if (outcome?.kind === 'failed') {
     logger.warn(redactTexts(outcome.failure, secrets.redactor), 'applying the configuration failed');
   }

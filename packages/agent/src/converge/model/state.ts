@@ -114,6 +114,14 @@ export interface WrittenFile {
 /** By service and path. Includes files and services that are no longer in the manifest. */
 export type WrittenFiles = Readonly<Record<string, Readonly<Record<string, WrittenFile>>>>;
 
+/** A path or user that a service's steps need. */
+export interface Claim {
+  readonly kind: 'path' | 'user';
+  readonly name: string;
+  /** `made`: by the service, for itself. `found`: it existed when it was recorded. `shared`: it may be for others too. */
+  readonly origin: 'made' | 'found' | 'shared';
+}
+
 /** What the converger knows about this host. The file is replaced as a whole, so it is always consistent. */
 export interface ConvergeState {
   readonly format: 1;
@@ -146,6 +154,8 @@ export interface ConvergeState {
   readonly images?: readonly KeptImage[];
   /** Absent in files of earlier versions. */
   readonly written?: WrittenFiles;
+  /** By service, including removed ones. Absent: none. */
+  readonly claims?: Readonly<Record<string, readonly Claim[]>>;
   /** Of the services that changed when the manifest in force was applied. Absent in files of earlier versions. */
   readonly evidence?: readonly ServiceEvidence__Output[];
   /** Id of the last finished attempt. If its files still exist, they only have to be deleted. */

@@ -63,6 +63,7 @@ const argumentKinds: Readonly<Record<string, readonly (NameKind | 'contexts' | '
   'service stop': ['services', 'nodes'],
   'service start': ['services', 'nodes'],
   'service files': ['services', 'nothing'],
+  'service purge': ['nothing', 'nodes'],
   'service run': ['services', 'nothing'],
   drift: ['nodes'],
   'drift repair': ['nodes', 'services'],

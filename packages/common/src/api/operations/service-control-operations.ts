@@ -1,5 +1,10 @@
 import type { MaintenanceRunView } from '../views/maintenance-views.js';
-import type { ActionRunView, ServiceCommand, ServiceFileView } from '../views/service-control-views.js';
+import type {
+  ActionRunView,
+  NodeLeftoversView,
+  ServiceCommand,
+  ServiceFileView,
+} from '../views/service-control-views.js';
 import type { Name, NodeNames } from './inputs.js';
 
 /** Everyday work with a service that needs no new revision. */
@@ -37,5 +42,24 @@ export interface ServiceControlOperations {
       node?: Name;
     };
     output: { node: string; files: readonly ServiceFileView[] };
+  };
+  /** Leaves out nodes that have nothing. Refused during a rollout, and if the spec has the service on one of the nodes. */
+  'service.leftovers': {
+    input: {
+      name: Name;
+      /** Default: all. @minItems 1 */
+      nodes?: NodeNames;
+    };
+    output: { nodes: readonly NodeLeftoversView[] };
+  };
+  /** Deletes nothing unless the node would still list all of them as not kept. */
+  'service.purge': {
+    input: {
+      name: Name;
+      node: Name;
+      /** Names from `service.leftovers`. @minItems 1 @maxItems 1000 */
+      leftovers: readonly string[];
+    };
+    output: { deleted: readonly string[] };
   };
 }

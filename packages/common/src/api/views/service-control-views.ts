@@ -21,3 +21,22 @@ export interface ServiceFileView {
   /** With `[secret NAME]` in place of secrets. Absent: it may hold a private key, or the files are too large together. */
   readonly content?: string;
 }
+
+/** Something that a removed service left on a node. */
+export interface LeftoverView {
+  readonly kind: 'directory' | 'file' | 'link' | 'user' | 'volume';
+  /** A path, or the name of the user or of podman's volume. */
+  readonly name: string;
+  /** On disk. Absent: it is kept, has no size, or took too long to measure. */
+  readonly bytes?: Integer;
+  /** Why it can't be purged. Absent: it can. */
+  readonly kept?: string;
+}
+
+/** What a removed service left on one node. */
+export interface NodeLeftoversView {
+  readonly node: string;
+  readonly leftovers: readonly LeftoverView[];
+  /** Why that is unknown, for example because the node is offline. */
+  readonly problem?: string;
+}

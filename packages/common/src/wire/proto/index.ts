@@ -124,6 +124,8 @@ export type { CertificateSupply, CertificateSupply__Output } from './generated/s
 export type { Checkpoint, Checkpoint__Output } from './generated/shoal/v1/Checkpoint.js';
 export type { HostNames, HostNames__Output } from './generated/shoal/v1/HostNames.js';
 export type { KeptCheckpoint, KeptCheckpoint__Output } from './generated/shoal/v1/KeptCheckpoint.js';
+export type { LeftoversRequest__Output } from './generated/shoal/v1/LeftoversRequest.js';
+export type { LeftoversResult } from './generated/shoal/v1/LeftoversResult.js';
 export type { ServiceFilesRequest__Output } from './generated/shoal/v1/ServiceFilesRequest.js';
 export type { ServiceFilesResult } from './generated/shoal/v1/ServiceFilesResult.js';
 export type { SignedCertificate, SignedCertificate__Output } from './generated/shoal/v1/SignedCertificate.js';

@@ -23,6 +23,7 @@ export type Request = Pick<
   | 'findPrograms'
   | 'serviceReport'
   | 'serviceFiles'
+  | 'leftovers'
   | 'action'
   | 'answers'
   | 'address'

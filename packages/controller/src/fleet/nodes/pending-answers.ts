@@ -13,6 +13,7 @@ const kinds = [
   'programsResult',
   'serviceReportResult',
   'serviceFilesResult',
+  'leftoversResult',
   'actionResult',
   'repairResult',
 ] as const;

@@ -8,6 +8,7 @@ import {
   type CheckRequest,
   type FoundProgram,
   type Hello__Output,
+  type LeftoverView,
   type MemberView,
   notProbed,
   type ProbeView,
@@ -36,6 +37,8 @@ const stateCopyTimeoutMs = 10_000;
 const programsTimeoutMs = 90_000;
 /** Time limit for rendering the files of a service, ms. */
 const filesTimeoutMs = 25_000;
+/** Time limits for listing and for deleting what a service left, ms. */
+const [leftoversTimeoutMs, purgeTimeoutMs] = [60_000, 600_000];
 /** Time limit for a step in changing an address, ms. */
 const addressTimeoutMs = 10_000;
 /** Time limit for a repair, ms; packages may have to be installed. */
@@ -159,6 +162,28 @@ export class Questions {
     }));
     if (error === '') return JSON.parse(filesJson) as ServiceFileView[];
     throw new ShoalError('service-request-failed', `Can't show the files on ${this.#node}: ${error}`);
+  }
+
+  /**
+   * Returns what a removed service left.
+   * @throws ShoalError `failed_precondition`
+   */
+  async leftovers(service: string): Promise<readonly LeftoverView[]> {
+    return JSON.parse(await this.#leftovers(service, [], leftoversTimeoutMs)) as LeftoverView[];
+  }
+
+  /** Deletes these of the `leftovers`, and throws like that. */
+  async purge(service: string, names: readonly string[]): Promise<void> {
+    await this.#leftovers(service, [...names], purgeTimeoutMs);
+  }
+
+  async #leftovers(service: string, purge: string[], timeoutMs: number): Promise<string> {
+    this.#checkRunsApplications();
+    const { leftoversJson, error } = await this.#pending.request('leftoversResult', timeoutMs, (id) => ({
+      leftovers: { id, service, purge },
+    }));
+    if (error === '') return leftoversJson;
+    throw new ShoalError('service-request-failed', `Can't purge ${service} on ${this.#node}: ${error}`);
   }
 
   #checkRunsApplications(): void {

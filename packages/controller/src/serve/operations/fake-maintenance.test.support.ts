@@ -16,12 +16,16 @@ const run: MaintenanceRunView = {
 };
 
 /** Parts that always answer with the same run. */
-export const fakeMaintenance: Pick<TableParts, 'maintenance' | 'systemUpdates' | 'serviceControl'> = {
+export const fakeMaintenance: Pick<
+  TableParts,
+  'maintenance' | 'systemUpdates' | 'serviceControl' | 'servicePurge'
+> = {
   serviceControl: {
     control: async () => run,
     run: async () => ({ node: 'web1', output: 'done', durationMs: 1000, isPreview: false }),
     files: async () => ({ node: 'web1', files: [] }),
   },
+  servicePurge: { list: async () => ({ nodes: [] }), purge: async () => ({ deleted: [] }) },
   systemUpdates: { check: async () => [], plan: async () => run, start: async () => run },
   maintenance: { get: async () => run, abort: async () => run },
 };

@@ -108,6 +108,8 @@ const inputs: Readonly<Record<string, Record<string, unknown>>> = {
   'service.control': { name: 'web', command: 'restart' },
   'service.run': { name: 'web', action: 'backup' },
   'service.files': { name: 'web' },
+  'service.leftovers': { name: 'web' },
+  'service.purge': { name: 'web', node: 'web1', leftovers: ['/srv/web'] },
   'stat.query': { metrics: ['cpu.used', 'load.1m'], since: 1, until: 2, points: 10 },
 };
 

@@ -3,9 +3,11 @@ import { feature } from '../../records/feature/feature.js';
 import type { Rows } from '../../records/feature/rows.js';
 import { stoppedNotices } from './notices.js';
 import { ServiceControl, type ServiceControlComponents } from './service-control.js';
+import { ServicePurge, type ServicePurgeComponents } from './service-purge.js';
 
 export interface Used {
   readonly serviceControl: Pick<ServiceControl, 'control' | 'run' | 'files'>;
+  readonly servicePurge: Pick<ServicePurge, 'list' | 'purge'>;
 }
 
 const operations: Rows<ServiceControlOperations, Used> = {
@@ -37,17 +39,32 @@ const operations: Rows<ServiceControlOperations, Used> = {
     http: { method: 'POST', path: '/services/:name/files' },
     run: (input, { parts }) => parts.serviceControl.files(input),
   },
+  'service.leftovers': {
+    summary: 'List what a removed service left on nodes',
+    role: 'admin',
+    http: { method: 'POST', path: '/services/:name/leftovers' },
+    run: (input, { parts }) => parts.servicePurge.list(input),
+  },
+  'service.purge': {
+    summary: 'Delete what a removed service left on a node, including its data',
+    role: 'admin',
+    http: { method: 'POST', path: '/services/:name/purge' },
+    audit: { input: (input) => input },
+    run: (input, { parts }) => parts.servicePurge.purge(input),
+  },
 };
 
 export const serviceControl = feature({
   name: 'service control',
   operations,
-  open: (needs: ServiceControlComponents) => ({
-    parts: { serviceControl: new ServiceControl(needs) },
+  open: (needs: ServiceControlComponents & ServicePurgeComponents) => ({
+    parts: { serviceControl: new ServiceControl(needs), servicePurge: new ServicePurge(needs) },
     notices: stoppedNotices,
     scopedNotices: stoppedNotices,
   }),
-  scoped: ({ serviceControl }, reach) => ({
+  scoped: ({ serviceControl, servicePurge }, reach) => ({
+    // Its rows refuse callers with a scope.
+    servicePurge,
     serviceControl: {
       control: (input, actor) => serviceControl.control(input, actor, reach),
       run: (input, actor) => serviceControl.run(input, actor, reach),

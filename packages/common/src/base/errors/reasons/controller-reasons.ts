@@ -224,6 +224,7 @@ export const controllerReasons = {
   'action-unconfirmed': 'conflict',
   'action-unknown': 'not_found',
   'service-node-needed': 'failed_precondition',
+  'service-purge-blocked': 'failed_precondition',
   'service-request-failed': 'failed_precondition',
   'application-agent-too-old': 'failed_precondition',
   'container-agent-too-old': 'failed_precondition',

@@ -38,6 +38,8 @@ import type { Identity as _shoal_v1_Identity, Identity__Output as _shoal_v1_Iden
 import type { KeptCheckpoint as _shoal_v1_KeptCheckpoint, KeptCheckpoint__Output as _shoal_v1_KeptCheckpoint__Output } from './shoal/v1/KeptCheckpoint.js';
 import type { KeySetInUse as _shoal_v1_KeySetInUse, KeySetInUse__Output as _shoal_v1_KeySetInUse__Output } from './shoal/v1/KeySetInUse.js';
 import type { LeaseStatus as _shoal_v1_LeaseStatus, LeaseStatus__Output as _shoal_v1_LeaseStatus__Output } from './shoal/v1/LeaseStatus.js';
+import type { LeftoversRequest as _shoal_v1_LeftoversRequest, LeftoversRequest__Output as _shoal_v1_LeftoversRequest__Output } from './shoal/v1/LeftoversRequest.js';
+import type { LeftoversResult as _shoal_v1_LeftoversResult, LeftoversResult__Output as _shoal_v1_LeftoversResult__Output } from './shoal/v1/LeftoversResult.js';
 import type { LinkClient as _shoal_v1_LinkClient, LinkDefinition as _shoal_v1_LinkDefinition } from './shoal/v1/Link.js';
 import type { LiveTraffic as _shoal_v1_LiveTraffic, LiveTraffic__Output as _shoal_v1_LiveTraffic__Output } from './shoal/v1/LiveTraffic.js';
 import type { LogBatch as _shoal_v1_LogBatch, LogBatch__Output as _shoal_v1_LogBatch__Output } from './shoal/v1/LogBatch.js';
@@ -146,6 +148,8 @@ export interface ProtoGrpcType {
       KeptCheckpoint: MessageTypeDefinition<_shoal_v1_KeptCheckpoint, _shoal_v1_KeptCheckpoint__Output>
       KeySetInUse: MessageTypeDefinition<_shoal_v1_KeySetInUse, _shoal_v1_KeySetInUse__Output>
       LeaseStatus: MessageTypeDefinition<_shoal_v1_LeaseStatus, _shoal_v1_LeaseStatus__Output>
+      LeftoversRequest: MessageTypeDefinition<_shoal_v1_LeftoversRequest, _shoal_v1_LeftoversRequest__Output>
+      LeftoversResult: MessageTypeDefinition<_shoal_v1_LeftoversResult, _shoal_v1_LeftoversResult__Output>
       /**
        * The link between one agent and the controller. The agent dials; mutual TLS names it. Control has a stream
        * of its own, so that bulk (logs, stats) never delays it.

@@ -1813,6 +1813,35 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     required: ['path', 'mode'],
     additionalProperties: false,
   },
+  NodeLeftovers: {
+    description: 'What a removed service left on one node.',
+    type: 'object',
+    properties: {
+      node: { type: 'string' },
+      leftovers: { type: 'array', items: { $ref: '#/components/schemas/Leftover' } },
+      problem: {
+        type: 'string',
+        description: 'Why that is unknown, for example because the node is offline.',
+      },
+    },
+    required: ['node', 'leftovers'],
+    additionalProperties: false,
+  },
+  Leftover: {
+    description: 'Something that a removed service left on a node.',
+    type: 'object',
+    properties: {
+      kind: { type: 'string', enum: ['directory', 'file', 'link', 'user', 'volume'] },
+      name: { type: 'string', description: "A path, or the name of the user or of podman's volume." },
+      bytes: {
+        type: 'integer',
+        description: 'On disk. Absent: it is kept, has no size, or took too long to measure.',
+      },
+      kept: { type: 'string', description: "Why it can't be purged. Absent: it can." },
+    },
+    required: ['kind', 'name'],
+    additionalProperties: false,
+  },
   HostRequirements: {
     description: 'What the check of new hosts needs to know about the cluster.',
     type: 'object',
@@ -5291,6 +5320,56 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
         files: { type: 'array', items: { $ref: '#/components/schemas/ServiceFile' } },
       },
       required: ['node', 'files'],
+      additionalProperties: false,
+    },
+  },
+  'service.leftovers': {
+    description:
+      'Leaves out nodes that have nothing. Refused during a rollout, and if the spec has the service on one of the nodes.',
+    input: {
+      type: 'object',
+      properties: {
+        name: { type: 'string', minLength: 1, maxLength: 200 },
+        nodes: {
+          type: 'array',
+          items: { type: 'string', minLength: 1, maxLength: 200 },
+          maxItems: 10000,
+          description: 'Default: all.',
+          minItems: 1,
+        },
+      },
+      required: ['name'],
+      additionalProperties: false,
+    },
+    output: {
+      type: 'object',
+      properties: { nodes: { type: 'array', items: { $ref: '#/components/schemas/NodeLeftovers' } } },
+      required: ['nodes'],
+      additionalProperties: false,
+    },
+  },
+  'service.purge': {
+    description: 'Deletes nothing unless the node would still list all of them as not kept.',
+    input: {
+      type: 'object',
+      properties: {
+        name: { type: 'string', minLength: 1, maxLength: 200 },
+        node: { type: 'string', minLength: 1, maxLength: 200 },
+        leftovers: {
+          type: 'array',
+          items: { type: 'string' },
+          description: 'Names from `service.leftovers`.',
+          minItems: 1,
+          maxItems: 1000,
+        },
+      },
+      required: ['name', 'node', 'leftovers'],
+      additionalProperties: false,
+    },
+    output: {
+      type: 'object',
+      properties: { deleted: { type: 'array', items: { type: 'string' } } },
+      required: ['deleted'],
       additionalProperties: false,
     },
   },

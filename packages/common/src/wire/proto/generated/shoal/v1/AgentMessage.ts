@@ -15,6 +15,7 @@ import type { ServiceReportResult as _shoal_v1_ServiceReportResult, ServiceRepor
 import type { AnswersResult as _shoal_v1_AnswersResult, AnswersResult__Output as _shoal_v1_AnswersResult__Output } from '../../shoal/v1/AnswersResult.js';
 import type { ActionResult as _shoal_v1_ActionResult, ActionResult__Output as _shoal_v1_ActionResult__Output } from '../../shoal/v1/ActionResult.js';
 import type { ServiceFilesResult as _shoal_v1_ServiceFilesResult, ServiceFilesResult__Output as _shoal_v1_ServiceFilesResult__Output } from '../../shoal/v1/ServiceFilesResult.js';
+import type { LeftoversResult as _shoal_v1_LeftoversResult, LeftoversResult__Output as _shoal_v1_LeftoversResult__Output } from '../../shoal/v1/LeftoversResult.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface AgentMessage {
@@ -77,11 +78,16 @@ export interface AgentMessage {
    * The answer to `ControllerMessage.service_files`.
    */
   'serviceFilesResult'?: (_shoal_v1_ServiceFilesResult | null);
+  /**
+   * The answer to `ControllerMessage.leftovers`.
+   */
+  'leftoversResult'?: (_shoal_v1_LeftoversResult | null);
   '_probeResult'?: "probeResult";
   '_programsResult'?: "programsResult";
   '_serviceReportResult'?: "serviceReportResult";
   '_actionResult'?: "actionResult";
   '_serviceFilesResult'?: "serviceFilesResult";
+  '_leftoversResult'?: "leftoversResult";
   '_answersResult'?: "answersResult";
   '_addressResult'?: "addressResult";
 }
@@ -146,11 +152,16 @@ export interface AgentMessage__Output {
    * The answer to `ControllerMessage.service_files`.
    */
   'serviceFilesResult'?: (_shoal_v1_ServiceFilesResult__Output | null);
+  /**
+   * The answer to `ControllerMessage.leftovers`.
+   */
+  'leftoversResult'?: (_shoal_v1_LeftoversResult__Output | null);
   '_probeResult'?: "probeResult";
   '_programsResult'?: "programsResult";
   '_serviceReportResult'?: "serviceReportResult";
   '_actionResult'?: "actionResult";
   '_serviceFilesResult'?: "serviceFilesResult";
+  '_leftoversResult'?: "leftoversResult";
   '_answersResult'?: "answersResult";
   '_addressResult'?: "addressResult";
 }

@@ -20,6 +20,7 @@ import type { AnswersRequest as _shoal_v1_AnswersRequest, AnswersRequest__Output
 import type { NodeList as _shoal_v1_NodeList, NodeList__Output as _shoal_v1_NodeList__Output } from '../../shoal/v1/NodeList.js';
 import type { ActionRequest as _shoal_v1_ActionRequest, ActionRequest__Output as _shoal_v1_ActionRequest__Output } from '../../shoal/v1/ActionRequest.js';
 import type { ServiceFilesRequest as _shoal_v1_ServiceFilesRequest, ServiceFilesRequest__Output as _shoal_v1_ServiceFilesRequest__Output } from '../../shoal/v1/ServiceFilesRequest.js';
+import type { LeftoversRequest as _shoal_v1_LeftoversRequest, LeftoversRequest__Output as _shoal_v1_LeftoversRequest__Output } from '../../shoal/v1/LeftoversRequest.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface ControllerMessage {
@@ -111,15 +112,17 @@ export interface ControllerMessage {
    */
   'nodeList'?: (_shoal_v1_NodeList | null);
   /**
-   * Only for agents with `Hello.runs_applications`, like the next.
+   * Only for agents with `Hello.runs_applications`, like the next ones.
    */
   'action'?: (_shoal_v1_ActionRequest | null);
   'serviceFiles'?: (_shoal_v1_ServiceFilesRequest | null);
+  'leftovers'?: (_shoal_v1_LeftoversRequest | null);
   '_probe'?: "probe";
   '_findPrograms'?: "findPrograms";
   '_serviceReport'?: "serviceReport";
   '_action'?: "action";
   '_serviceFiles'?: "serviceFiles";
+  '_leftovers'?: "leftovers";
   '_answers'?: "answers";
   '_claim'?: "claim";
   '_address'?: "address";
@@ -217,15 +220,17 @@ export interface ControllerMessage__Output {
    */
   'nodeList'?: (_shoal_v1_NodeList__Output | null);
   /**
-   * Only for agents with `Hello.runs_applications`, like the next.
+   * Only for agents with `Hello.runs_applications`, like the next ones.
    */
   'action'?: (_shoal_v1_ActionRequest__Output | null);
   'serviceFiles'?: (_shoal_v1_ServiceFilesRequest__Output | null);
+  'leftovers'?: (_shoal_v1_LeftoversRequest__Output | null);
   '_probe'?: "probe";
   '_findPrograms'?: "findPrograms";
   '_serviceReport'?: "serviceReport";
   '_action'?: "action";
   '_serviceFiles'?: "serviceFiles";
+  '_leftovers'?: "leftovers";
   '_answers'?: "answers";
   '_claim'?: "claim";
   '_address'?: "address";

@@ -1,0 +1,74 @@
+import {
+  isRolloutEnded,
+  listed,
+  messageOf,
+  type OperationInput,
+  type OperationOutput,
+  runsOn,
+  ShoalError,
+} from '@shoal/common';
+import type { Nodes } from '../../fleet/nodes/nodes.js';
+import type { Rollouts } from '../../fleet/rollout/rollouts.js';
+import type { Manifests } from '../../records/manifests/manifests.js';
+
+export interface ServicePurgeComponents {
+  readonly nodes: Nodes;
+  readonly rollouts: Pick<Rollouts, 'head' | 'newest'>;
+  readonly manifests: Pick<Manifests, 'content'>;
+}
+
+/** Asks nodes what a removed service left, and has them delete it. Both throw ShoalError `service-purge-blocked`. */
+export class ServicePurge {
+  readonly #parts: ServicePurgeComponents;
+
+  constructor(parts: ServicePurgeComponents) {
+    this.#parts = parts;
+  }
+
+  async list({
+    name,
+    nodes: given,
+  }: OperationInput<'service.leftovers'>): Promise<OperationOutput<'service.leftovers'>> {
+    const { nodes } = this.#parts;
+    const chosen = [...new Set(given ?? nodes.views().map((node) => node.name))];
+    await this.#checkRemoved(name, chosen);
+    const ask = async (node: string) => {
+      try {
+        return { node, leftovers: await nodes.ask(node).leftovers(name) };
+      } catch (thrown) {
+        return { node, leftovers: [], problem: messageOf(thrown) };
+      }
+    };
+    const answers = await Promise.all(chosen.map(ask));
+    return { nodes: answers.filter(({ leftovers, problem }) => leftovers.length > 0 || problem) };
+  }
+
+  async purge({
+    name,
+    node,
+    leftovers,
+  }: OperationInput<'service.purge'>): Promise<OperationOutput<'service.purge'>> {
+    await this.#checkRemoved(name, [node]);
+    await this.#parts.nodes.ask(node).purge(name, leftovers);
+    return { deleted: leftovers };
+  }
+
+  async #checkRemoved(name: string, chosen: readonly string[]): Promise<void> {
+    const { nodes, rollouts, manifests } = this.#parts;
+    const views = chosen.map((node) => nodes.view(node));
+    const { latest } = rollouts.head;
+    const services = latest === 0 ? {} : ((await manifests.content(latest))?.spec.services ?? {});
+    const service = Object.hasOwn(services, name) ? services[name] : undefined;
+    const users = views.flatMap((node) => (service && runsOn(service, node) ? node.name : []));
+    if (users.length > 0)
+      throw new ShoalError('service-purge-blocked', `The spec still has ${name} on ${listed(users, 5)}`, {
+        hint: 'Remove it from the spec first, or name the nodes that no longer run it.',
+      });
+    // A rollback would start the service again, without its data.
+    const { newest } = rollouts;
+    if (newest !== undefined && !isRolloutEnded(newest.status))
+      throw new ShoalError('service-purge-blocked', `Revision ${newest.revision} is being rolled out`, {
+        hint: 'Wait for it: shoal rollout watch',
+      });
+  }
+}
