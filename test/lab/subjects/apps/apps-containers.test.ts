@@ -88,7 +88,7 @@ t.test('a purge deletes what the container left, and nothing of the application'
   t.match(await said('service', 'purge', 'web'), /^2:.*volume +shoal-web_data +3(\.0)? ?MiB +delete.*--yes/s);
   t.match(await said('service', 'purge', 'web', '--yes'), /^0:.*Deleted on node/s);
   t.equal(await shell('podman volume ls --quiet'), 'shoal-web2_data');
-  t.equal(await shell('ls /var/lib/shoal*/services'), 'api');
+  t.equal(await shell('ls /var/lib/shoal/agent/services'), 'api');
   t.equal(await shell(`systemctl show -P LoadState ${webUnit}`), 'not-found');
   t.equal(await said('service', 'purge', 'web'), '0: Found nothing of web.\n');
   t.match(await said('audit', '--json'), /service\.purge.*shoal-web_data/s);
@@ -103,7 +103,6 @@ t.test(
     await node.exec(`mkdir /srv/photos "${home}/my photos" && touch /srv/photos/one &&
     mount --bind /srv/photos "${home}/my photos"`);
     const listed = await cluster.ask<{ nodes: NodeLeftoversView[] }>('service', 'purge', 'api', '--dry-run');
-    t.comment(await said('service', 'purge', 'api', '--dry-run'));
     t.strictSame(
       listed.nodes[0]?.leftovers.flatMap(({ name, kept }) => (kept ? `${name}: ${kept}` : [])),
       [`${home}: a file system is mounted at ${home}/my photos`, `app-api: it owns ${home}`],
