@@ -170,7 +170,8 @@ export class Gossip {
 
   /** All nodes known, this one included; failed and departed ones stay listed for a day. */
   members(): Member[] {
-    return this.#core.members().map((node) => this.#memberOf(node));
+    const offset = this.#readEpochOffset();
+    return this.#core.members().map((node) => this.#memberOf(node, offset));
   }
 
   /** One of `members()` by its name; undefined: there is none. */
@@ -348,12 +349,16 @@ export class Gossip {
     }
   }
 
-  #memberOf(node: Gossiper['self']): Member {
+  #memberOf(node: Gossiper['self'], offset = this.#readEpochOffset()): Member {
+    return memberOf(node, offset, this.#core.self.name);
+  }
+
+  #readEpochOffset(): number {
     // The clocks can't be read at one instant, so a new offset at each call would make `since` wobble.
     const [before, wall, after] = [performance.now(), Date.now(), performance.now()];
     if (this.#epochOffset < wall - after - 2 || this.#epochOffset > wall - before + 2)
       this.#epochOffset = wall - after;
-    return memberOf(node, this.#epochOffset, this.#core.self.name);
+    return this.#epochOffset;
   }
 
   #checkRunning(): void {
