@@ -42,12 +42,6 @@ export interface IdempotencyComponents {
   readonly now: () => number;
 }
 
-/** Where a request is stored, and the prefix of all of its caller's. */
-interface Place {
-  readonly id: string;
-  readonly prefix: string;
-}
-
 /** A retry may order its fields differently. `canonicalJson` would refuse some valid inputs. */
 const sortFields = (_name: string, value: unknown): unknown =>
   isMapping(value) ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1))) : value;
@@ -69,10 +63,8 @@ export class Idempotency {
   async claim({ key, actor, operation, input }: KeyedRequest): Promise<Replay | Claim> {
     const { kept, now } = this.#parts;
     // By name, so that a retry is recognized after a new login, or with a rotated token.
-    const prefix = keys.idempotencyKeys(
-      sha256(JSON.stringify([actor.credential?.kind, actor.name])).slice(0, 32),
-    );
-    const id = prefix + sha256(parseKey(key));
+    const caller = sha256(JSON.stringify([actor.credential?.kind, actor.name])).slice(0, 32);
+    const id = keys.idempotencyKeys(caller) + sha256(parseKey(key));
     const fingerprint = createHmac('sha256', this.#key('requests'))
       .update(JSON.stringify([operation, input, actor.role, actor.scope], sortFields))
       .digest('base64');
@@ -87,7 +79,7 @@ export class Idempotency {
       }),
     );
     return {
-      run: (change) => this.#run({ id, prefix }, { at: now(), operation, fingerprint }, change),
+      run: (change) => this.#run(id, { at: now(), operation, fingerprint }, change),
       release: () => {
         this.#claimed.delete(id);
         wake();
@@ -126,13 +118,9 @@ export class Idempotency {
     return { output: JSON.parse(text), firstAt: at };
   }
 
-  async #run(
-    { id, prefix }: Place,
-    request: KeptRequest,
-    change: Parameters<Claim['run']>[0],
-  ): Promise<unknown> {
+  async #run(id: string, request: KeptRequest, change: Parameters<Claim['run']>[0]): Promise<unknown> {
     const { kept, signal, logger } = this.#parts;
-    const room = () => callerBytes - kept.bytesUnder(prefix);
+    const room = () => callerBytes - kept.callerBytes(id);
     // The caller must get the outcome anyway. A later leader will report it as unknown.
     const warn = (err: unknown) =>
       logger.warn({ err, operation: request.operation }, 'outcome for an idempotency key not stored');

@@ -57,10 +57,10 @@ export class KeptRequests {
     return kept && !this.#isExpired(kept) ? kept.request : undefined;
   }
 
-  /** The stored bytes of the unexpired requests of the caller with this prefix. */
-  bytesUnder(prefix: string): number {
+  /** The stored bytes of the unexpired requests of this key's caller. */
+  callerBytes(id: string): number {
     let sum = 0;
-    for (const kept of this.#callers.get(prefix)?.values() ?? [])
+    for (const kept of this.#callers.get(callerPrefix(id))?.values() ?? [])
       if (!this.#isExpired(kept)) sum += kept.bytes;
     return sum;
   }
