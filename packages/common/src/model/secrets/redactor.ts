@@ -113,6 +113,8 @@ export function redactTexts<T>(value: T, redactor: Redactor): T {
   return Object.fromEntries(members) as T;
 }
 
+const inJson = (text: string): string => JSON.stringify(text).slice(1, -1);
+
 function formsOf(value: string, isDocument: boolean): Set<string> {
   const trimmed = value.trim();
   const lines = trimmed.split(/\r?\n/).map((line) => line.trim());
@@ -120,7 +122,8 @@ function formsOf(value: string, isDocument: boolean): Set<string> {
   const plain = [value, trimmed, ...lines.filter((line) => line.length >= shortest)];
   const forms = new Set<string>(plain);
   for (const text of plain) {
-    forms.add(JSON.stringify(text).slice(1, -1));
+    // Twice: a text that was joined as JSON can be a field of a log line.
+    forms.add(inJson(text)).add(inJson(inJson(text)));
     forms.add(encodeURIComponent(text));
   }
   for (const text of [value, trimmed]) {
