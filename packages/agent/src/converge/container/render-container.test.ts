@@ -192,6 +192,8 @@ t.test("the blueprint's checks find mistakes before any node does", async (t) =>
     [{ volumes: [{ path: '/a' }] }, /^volumes.0 expected exactly one/],
     [{ volumes: [{ path: '/a', name: 'a' }], files: { '/a': 'a' } }, /is mounted twice/],
     [{ port: 8080, containerPort: 80 }, /^containerPort needs "network: bridge"/],
+    [{ ports: [{ port: 53 }] }, /^$/],
+    [{ ports: [{ port: 53, address: 'node' }] }, /an "address" needs "network: bridge"/],
     [{ healthPath: '/' }, /^healthPath needs "port"/],
     [{ registry: { username: 'a' } }, /"username" needs "password"/],
   ];
