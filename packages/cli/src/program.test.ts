@@ -140,6 +140,27 @@ test('wrong usage exits with 2 and suggests a correction', async (t) => {
   });
 });
 
+test('usual guesses work, or name the right command', async (t) => {
+  const none = ['--credentials', '/nonexistent/credentials.json'];
+  const [works, undo] = [/^4: .*No credentials/, /^2: .*shoal revision restore NUMBER.*shoal rollout abort/s];
+  const table: Readonly<Record<string, RegExp>> = {
+    'restart app web1': /^2: .*Use: shoal service restart app web1\n$/s,
+    'restore 1': /^2: .*Use: shoal revision restore 1\n$/s,
+    'cert ls': /^2: .*Use: shoal certificate ls\n$/s,
+    rollback: undo,
+    undo,
+    'rollout undo': undo,
+    'rollout show 2': works,
+    'rollout show two': /^2: .*"two" is not a whole number/,
+    'node remove x': works,
+    'secret list': works,
+  };
+  for (const [line, expected] of Object.entries(table)) {
+    const { code, stderr } = await shoal(...none, ...line.split(' '));
+    t.match(`${code}: ${stderr}`, expected, line);
+  }
+});
+
 test('an invalid fingerprint is refused without repeating it, because it could be a key', async (t) => {
   const key = Buffer.alloc(32, 3).toString('base64');
   const { code, stdout, stderr } = await shoal('gossip-key', 'remove', key);

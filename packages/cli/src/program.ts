@@ -64,6 +64,14 @@ Exit codes: 0 success, 1 unexpected error, 2 invalid input, 3 not allowed, 4 not
 7 a step failed or would be refused on a node, or a check failed (doctor, drift --check).
 `;
 
+const aliases: Readonly<Record<string, string>> = { ls: 'list', rm: 'remove', remove: 'rm' };
+
+function addAliases(command: Command): void {
+  const alias = aliases[command.name()];
+  if (alias !== undefined) command.alias(alias);
+  for (const one of command.commands) addAliases(one);
+}
+
 /** The whole command, ready to parse arguments. */
 export function createProgram(): Command {
   const program = new Command('shoal')
@@ -129,5 +137,6 @@ export function createProgram(): Command {
   addVersionCommand(program);
   addCompletionCommand(program);
   addCompleteCommand(program);
+  addAliases(program);
   return program;
 }

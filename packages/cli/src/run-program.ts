@@ -1,5 +1,6 @@
 import { errorStatus, formatProblems, ShoalError } from '@shoal/common';
 import { type Command, CommanderError } from 'commander';
+import { refuseGuess } from './guesses.js';
 import { jsonLine, type Palette, palette, writeTo } from './terminal/output/text.js';
 
 /** An error as text: each problem with its position on its own line, then the hint. */
@@ -37,7 +38,7 @@ function idsAsValues(program: Command, argv: readonly string[]): string[] {
     else if (idWithHyphen.test(word) && only?.variadic === false && others.length === 0) ids.push(word);
     else {
       words.push(word);
-      command = command.commands.find((one) => one.name() === word) ?? command;
+      command = command.commands.find((one) => [one.name(), ...one.aliases()].includes(word)) ?? command;
     }
   }
   return ids.length === 0 ? [...words, ...rest] : [...words, '--', ...ids, ...rest.slice(1)];
@@ -65,6 +66,7 @@ export async function runProgram(program: Command, argv: readonly string[]): Pro
     throw error;
   });
   try {
+    refuseGuess(argv.slice(2));
     await program.parseAsync(idsAsValues(program, helpAsFlag(argv)));
     return Number(process.exitCode ?? 0);
   } catch (thrown) {

@@ -43,7 +43,6 @@ function controllersText({ controllers, etcd, notices }: ControllersView, paint:
 export function addListControllersCommand(controller: Command): void {
   controller
     .command('ls')
-    .alias('list')
     .description("List the controllers with their roles and versions, and etcd's members")
     .action(
       action(async (context) => {

@@ -152,12 +152,10 @@ export function addImageCommands(program: Command): void {
     .action(interruptible(add));
   command
     .command('ls')
-    .alias('list')
     .description('List the images that the controller serves, and the services that use them')
     .action(action(list));
   command
     .command('rm')
-    .alias('remove')
     .description('Stop serving images; nodes that have them keep running')
     .argument('[image...]', 'A name, for all of its archives, or an id')
     .option('--unused', 'Remove all images that neither the newest revision nor a running one uses')

@@ -18,6 +18,12 @@ function inputOf({ revision }: Flags): { revision?: number } {
   return revision === undefined ? {} : { revision };
 }
 
+/** Takes the revision as an argument too, like `shoal revision show`. */
+const withRevision = (run: (context: CommandContext, flags: Flags) => Promise<void>) =>
+  action((context, revision: string | undefined, flags: Flags) =>
+    run(context, revision === undefined ? flags : { ...flags, revision: positiveInteger(revision) }),
+  );
+
 async function show(context: CommandContext, flags: Flags): Promise<void> {
   await context.withClient(async (client) => {
     const rollout =
@@ -123,17 +129,17 @@ export function addRolloutCommands(program: Command): void {
       }),
     );
   rollout
-    .command('show')
+    .command('show [revision]')
     .alias('status')
     .description('Show the newest rollout or that of a revision: what it waits for, its nodes, and failures')
     .option('--revision <number>', 'The rollout of this revision (default: the newest)', positiveInteger)
     .option('-f, --follow', 'Follow the rollout until it ends; exits with 7 if it fails')
-    .action(action(show));
+    .action(withRevision(show));
   rollout
-    .command('watch')
+    .command('watch [revision]')
     .description('Follow a rollout until it ends; exits with 7 if it fails, 5 if it is aborted or superseded')
     .option('--revision <number>', 'The rollout of this revision (default: the newest)', positiveInteger)
     .option('--wait', 'Also wait for the watch after the rollout; exits with 7 if services go bad')
-    .action(action(watch));
+    .action(withRevision(watch));
   addRequests(rollout);
 }

@@ -111,7 +111,6 @@ export function addBackupCommands(program: Command): void {
     );
   command
     .command('ls')
-    .alias('list')
     .description('List the backups in the configured folder or bucket')
     .action(
       action(async (context) => {

@@ -133,7 +133,6 @@ export function addMoveCommands(controller: Command): void {
     .action(action(add));
   controller
     .command('rm <controller>')
-    .alias('remove')
     .description("Copy a controller's logs and metrics to the leader, and remove it")
     .option('--force', "Remove it even if its logs and metrics can't be copied")
     .option('-y, --yes', "Don't ask for confirmation")

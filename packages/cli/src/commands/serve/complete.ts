@@ -96,6 +96,8 @@ const argumentKinds: Readonly<Record<string, readonly (NameKind | 'contexts' | '
   'blueprint show': ['blueprints'],
   'blueprint rm': ['blueprints'],
   'image rm': ['images'],
+  'rollout show': ['revisions'],
+  'rollout watch': ['revisions'],
   'revision show': ['revisions'],
   'revision diff': ['revisions', 'revisions'],
   'revision restore': ['revisions'],

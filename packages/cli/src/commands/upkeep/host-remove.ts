@@ -22,7 +22,7 @@ const patienceMs = 30_000;
 
 /** `shoal host remove`. */
 export function addHostRemoveCommand(host: Command): void {
-  withHostOptions(host.command('remove').alias('rm'))
+  withHostOptions(host.command('remove'))
     .description(
       'Remove nodes from the cluster and uninstall Shoal from their hosts. Their services keep running',
     )

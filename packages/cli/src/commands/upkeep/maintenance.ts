@@ -7,7 +7,7 @@ import { maintenanceText } from '../../terminal/output/maintenance.js';
 async function show(context: CommandContext, flags: { run?: number; follow?: boolean }): Promise<void> {
   await context.withClient(async (client) => {
     const { run } = await client.call('maintenance.get', flags.run === undefined ? {} : { id: flags.run });
-    if (run === null) context.show(run, () => 'There has been no system update or upgrade yet.\n');
+    if (run === null) context.show(run, () => 'There has been no system update, upgrade or restart yet.\n');
     else if (flags.follow === true) await followMaintenance(context, client, run);
     else context.show(run, () => maintenanceText(run, context.paint));
   });
@@ -22,7 +22,7 @@ async function abort(context: CommandContext, { now = false }: { now?: boolean }
 export function addMaintenanceCommands(program: Command): void {
   const group = program
     .command('maintenance')
-    .description('Follow or stop a system update, or an upgrade of the agents');
+    .description('Follow or stop a system update, an upgrade of the agents, or a restart of a service');
   group
     .command('show')
     .description('Show the progress or result on each node')

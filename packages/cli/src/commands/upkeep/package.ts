@@ -193,11 +193,9 @@ export function addPackageCommands(program: Command): void {
     .argument('<file...>', ".deb files, Shoal's .rpm files, or fetched folders")
     .action(interruptible(add));
   withPlace(command.command('ls'))
-    .alias('list')
     .description('List the packages that the controller serves')
     .action(action(list));
   withPlace(command.command('rm'))
-    .alias('remove')
     .description('Stop serving packages; they stay installed on the nodes')
     .argument('[package...]', 'NAME or NAME=VERSION')
     .option('--all', 'Remove all added packages, or all of one system or processor')

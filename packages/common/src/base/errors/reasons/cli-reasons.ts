@@ -2,6 +2,7 @@
 export const cliReasons = {
   'argument-invalid': 'invalid_input',
   'argument-missing': 'invalid_input',
+  'command-unknown': 'invalid_input',
   'time-invalid': 'invalid_input',
   'file-exists': 'already_exists',
   'file-unwritable': 'failed_precondition',
