@@ -95,6 +95,10 @@ test('the console describes drained nodes, and whether other nodes serve', async
   const node = { name: 'a', member: 'alive', connected: true, services, draining: [], drainAsked: [] };
   t.equal(logic.drainState(node), undefined);
   t.match(logic.drainState({ ...node, draining: ['web'] }), { isRequested: false, title: /for a change/ });
+  t.equal(
+    logic.drainState({ ...node, services: [{ service: 'web', stopped: true }], draining: ['web'] }),
+    undefined,
+  );
   const asked = { ...node, drainAsked: ['*'] };
   t.match(logic.drainState(asked), { isRequested: true, detail: /hasn’t confirmed this yet for web/ });
   t.match(logic.drainState({ ...asked, draining: ['web'] }), { isRequested: true, detail: '' });

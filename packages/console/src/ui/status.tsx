@@ -8,6 +8,7 @@ import type {
 } from '@shoal/common';
 import { hasUndone, partly } from '@shoal/common/words';
 import type { JSX } from 'preact';
+import { drainingUnlessStopped } from '../data/lib/draining.js';
 import { Icon, type IconName } from './icon.js';
 
 /** The color of a state: how much attention it needs. */
@@ -140,10 +141,11 @@ export function DriftMark({ node }: { node: NodeView }): JSX.Element | null {
 }
 
 /** Shows that a node is drained, by an operator or for a change. */
-export function DrainMark({ node: { draining, drainAsked } }: { node: NodeView }): JSX.Element | null {
-  if (drainAsked.length > 0) {
+export function DrainMark({ node }: { node: NodeView }): JSX.Element | null {
+  if (node.drainAsked.length > 0) {
     return <Badge shown={look('warn', 'down', 'drained', 'Drained by an operator, or for maintenance')} />;
   }
+  const draining = drainingUnlessStopped(node);
   if (draining.length === 0) return null;
   return <Badge shown={look('busy', 'down', 'draining', `Draining for a change: ${draining.join(', ')}`)} />;
 }

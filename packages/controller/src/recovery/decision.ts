@@ -120,8 +120,12 @@ function continuesExactly(situation: Situation, { numbers, snapshot }: Merged): 
 function withReportedDrains({ local, reports }: Situation): Merged {
   const snapshot = new Snapshot(local);
   for (const [node, report] of reports) {
-    const services = report.draining ?? [];
     const asked = local.value<DrainRequest>(keys.drain(node))?.services ?? [];
+    // A stopped service drains itself, until it is started.
+    const stopped = report.services.flatMap(({ service, stopped }) => (stopped ? service : []));
+    const services = (report.draining ?? []).filter(
+      (name) => asked.includes(name) || !stopped.includes(name),
+    );
     const agrees = asked.includes('*') ? services.length > 0 : asked.join() === services.join();
     if (isSettled(report) && !agrees) snapshot.set(keys.drain(node), { node, services });
   }

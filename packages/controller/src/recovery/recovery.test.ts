@@ -163,7 +163,7 @@ t.test(
   async (t) => {
     const scene = await Scene.create(t, true);
     await scene.apply(...later);
-    scene.agent('a').sendReport({ draining: ['web'] });
+    scene.agent('a').sendReport({ draining: ['db', 'web'], services: [{ service: 'db', stopped: true }] });
     await scene.restore();
     await scene.connect('a');
     await t.rejects(scene.parts.recovery.decide('adopt', admin), {
@@ -174,7 +174,7 @@ t.test(
     await scene.connect('b');
     await scene.apply(specOf('four'));
     t.same([...scene.agent('a').offers, ...scene.agent('b').offers], []);
-    t.same(scene.parts.drains.get('a'), ['web']);
+    t.same(scene.parts.drains.get('a'), ['web'], 'a stopped service is only drained until it is started');
   },
 );
 

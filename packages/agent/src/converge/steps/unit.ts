@@ -1,7 +1,7 @@
 import { StepError } from '../../host/step-error.js';
 import { changeUnit, showUnit, type UnitState } from '../../supervise/systemctl.js';
 import { reloadUnits } from '../../supervise/systemd-supervisor.js';
-import { holds, type StepHandler, type UndoContext } from '../context/step-handler.js';
+import { holds, type StepContext, type StepHandler, type UndoContext } from '../context/step-handler.js';
 import type { RenderedUnit } from '../model/rendered.js';
 
 export interface UnitUndo {
@@ -15,7 +15,7 @@ export interface UnitUndo {
 export const unitHandler: StepHandler<RenderedUnit, UnitUndo> = {
   async check(step, context) {
     const state = await showUnit(context.ask, step.unit);
-    const changes = changesTo(step, state);
+    const changes = changesTo(wantedState(step, context), state);
     if (changes.length === 0) return holds;
     const now = state.found ? `${state.file || 'no unit file'}, ${state.active}` : 'unknown to systemd';
     return { holds: false, difference: `${step.unit} (${now}): ${changes.join(', ')}` };
@@ -35,7 +35,7 @@ export const unitHandler: StepHandler<RenderedUnit, UnitUndo> = {
     if (state.needsDaemonReload || !state.found) await reloadUnits(context.ask);
     if (state.file === 'masked')
       throw new StepError(`${step.unit} is masked. To unmask it: systemctl unmask ${step.unit}`);
-    const changes = changesTo(step, state);
+    const changes = changesTo(wantedState(step, context), state);
     for (const verb of changes) await changeUnit(context.run, verb, step.unit);
     return `${step.unit}: ${changes.join(', ')}`;
   },
@@ -54,6 +54,12 @@ async function undoUnit(undo: UnitUndo, context: UndoContext): Promise<string> {
   const changes = changesTo(wanted, state);
   for (const verb of changes) await changeUnit(context.run, verb, unit);
   return changes.length === 0 ? `${unit} is unchanged` : `${unit}: ${changes.join(', ')}`;
+}
+
+/** The step `service` stops a process for an operator, so its own unit must not be started here. */
+function wantedState(step: RenderedUnit, { asked, service }: StepContext): RenderedUnit {
+  const { state: _, ...stateless } = step;
+  return asked === 'stop' && step.unit === service.process.unit ? stateless : step;
 }
 
 /** The systemctl commands that the unit needs. */

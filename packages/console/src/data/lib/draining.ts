@@ -12,14 +12,23 @@ export interface DrainState {
   readonly detail: string;
 }
 
+/** The services that a node drains, except those that an operator has stopped. */
+export function drainingUnlessStopped({
+  draining,
+  services,
+}: Pick<NodeView, 'draining' | 'services'>): string[] {
+  return draining.filter((name) => !services.some(({ service, stopped }) => stopped && service === name));
+}
+
 /** Why a node is drained. undefined: it isn't. */
 export function drainState(
   node: Pick<NodeView, 'draining' | 'drainAsked' | 'connected' | 'services'>,
 ): DrainState | undefined {
   const { draining, drainAsked, connected } = node;
   if (drainAsked.length === 0) {
-    if (draining.length === 0) return undefined;
-    const title = `Draining ${draining.join(', ')} for a change.`;
+    const changing = drainingUnlessStopped(node);
+    if (changing.length === 0) return undefined;
+    const title = `Draining ${changing.join(', ')} for a change.`;
     return {
       isRequested: false,
       title,

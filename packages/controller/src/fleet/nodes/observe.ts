@@ -90,6 +90,7 @@ function onlyLoses({ next, back }: KnownForRollout): boolean {
 export function observeNode(known: KnownForRollout): ObservedNode {
   const { measured, next, back, target, touched, drainAsked } = known;
   const affected = touched === undefined ? [] : runsTouched(known, touched);
+  const isStopped = (name: string) => measured?.services.some((one) => one.service === name && one.stopped);
   const observed: Writable<ObservedNode> = {
     presence: known.presence,
     site: known.site,
@@ -101,7 +102,9 @@ export function observeNode(known: KnownForRollout): ObservedNode {
     settled: (measured === null || isSettled(measured)) && !known.isOutstanding,
     healthy: isHealthy(measured),
     affected: affected.length > 0,
-    drained: affected.some((name) => drainAsked.includes(name) || drainAsked.includes('*')),
+    drained: affected.some(
+      (name) => drainAsked.includes(name) || drainAsked.includes('*') || isStopped(name),
+    ),
     good: target?.good ?? 0,
     attempt: target?.attempt ?? 0,
   };

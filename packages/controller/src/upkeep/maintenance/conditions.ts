@@ -22,10 +22,10 @@ export function gateProblem(run: Run, node: RunNode, seen: SeenNode, sight: Sigh
   return troubleOf(run, seen, sight) ?? offline ?? sight.kind.verify?.(seen.view, node.undo ?? run.params);
 }
 
-/** The node's services that nobody has drained. */
+/** The node's services that nobody has drained or stopped. */
 export function servedBy({ services, drainAsked }: NodeView): string[] {
   if (drainAsked.includes('*')) return [];
-  return services.map(({ service }) => service).filter((name) => !drainAsked.includes(name));
+  return services.flatMap(({ service, stopped }) => (stopped || drainAsked.includes(service) ? [] : service));
 }
 
 /** A service of the node for which none of the other nodes `counts`. */
@@ -71,7 +71,7 @@ function unsuitable(run: Run, seen: SeenNode, sight: Sight): string | undefined 
   if (skipped !== undefined) return skipped;
   if (!seen.tasks.kinds.includes(run.kind))
     return run.kind === 'service'
-      ? 'its agent is too old for this'
+      ? 'its agent is too old for this; upgrade it first: shoal upgrade'
       : "its agent wasn't installed from Shoal's packages";
   const runs = ({ view }: SeenNode, name: string) => view.services.some(({ service }) => service === name);
   const only = serviceWithout(run, seen, sight, runs);

@@ -98,6 +98,12 @@ t.test('a service keeps a healthy node, whatever the batch', async (t) => {
   t.equal(new Scene('a', update, { allowDowntime: true }).pass('a').states, 'succeeded: done');
 });
 
+t.test("a stopped service doesn't keep its node from an update", async (t) => {
+  const stopped = { services: [{ ...web, process: 'stopped', stopped: true }], draining: ['web'] };
+  const scene = new Scene('ab').set('b', stopped).set('a', stopped);
+  t.equal(scene.pass('a').pass('b').states, 'succeeded: done done');
+});
+
 t.test('hosts of controllers go one at a time, and not while a controller is offline', async (t) => {
   const scene = new Scene('abcd', update, { batch: 3 }).controllers('bc').pass('a');
   t.equal(scene.answer('b').answer('c').answer('d').states, 'running: done working preparing working');
