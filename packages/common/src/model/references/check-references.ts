@@ -22,6 +22,12 @@ export function addressMistakes(
     const found = (message: string) => [{ path: [...path, key], message }];
     if (!Object.hasOwn(spec.services, name))
       return found(`unknown service "${name}"${meantOrKnown(name, Object.keys(spec.services))}`);
+    const pinned = spec.services[name]?.blueprint ?? '';
+    const newest = blueprints.get(pinned.replace(/@.*/, ''));
+    if (newest?.health?.primary !== undefined && blueprints.get(pinned)?.health?.primary === undefined)
+      return found(
+        `${pinned} doesn't report its primary; give service "${name}" the blueprint ${newest.name}@${newest.version}`,
+      );
     if (key === 'host' || mainPort(spec, name, blueprints) !== undefined) return [];
     return found(
       `service "${name}" has no parameter listenPort or port that is the same on all its nodes; use { host: ${name} }, and add the port`,

@@ -33,7 +33,12 @@ const database = blueprint('database', {
   parameters: { listenPort: { type: 'integer', default: 5432, description: 'Port' } },
   health: { url: 'http://localhost/health', primary: 'http://localhost/primary' },
 });
-const blueprints = createBlueprintSet([app, database, blueprint('worker', {})]);
+const blueprints = createBlueprintSet([
+  app,
+  database,
+  blueprint('database', { version: '0.9.0' }),
+  blueprint('worker', {}),
+]);
 const node = { name: 'n1', site: 's' };
 
 function checked(params: string, ofDatabase = '') {
@@ -41,7 +46,8 @@ function checked(params: string, ofDatabase = '') {
 services:
   app: { blueprint: app, nodes: all, params: { ${params} } }
   db: { blueprint: database, nodes: [n1], ${ofDatabase} }
-  worker: { blueprint: worker, nodes: all }`;
+  worker: { blueprint: worker, nodes: all }
+  old: { blueprint: database@0.9.0, nodes: [] }`;
   const spec = parseSpec(text, 's.yaml');
   const secrets = { names: ['pw'], howToSet: () => 'set it' };
   const warnings = checkSpec(spec, blueprints, { nodes: [node], secrets }, parseYaml(text, 's.yaml'));
@@ -95,6 +101,7 @@ t.test('mistakes are reported where they are', async (t) => {
     t.throws(() => checked(params, ofDatabase), { message }, params);
   refused('url: { address: bd }', /^s.yaml:3:64: unknown service "bd"/);
   refused('url: { address: worker }', /"worker" has no parameter listenPort or port.*{ host: worker }/);
+  refused('url: { host: old }', /database@0.9.0 doesn't report its primary.*database@1.0.0/);
   refused('url: { url: [a, { secret: wp }] }', /^s.yaml:3:74: unknown secret "wp"/);
   refused(
     'url: { url: [a, 007] }',

@@ -6,7 +6,10 @@ import { Scopes, type ScopesComponents } from './scopes.js';
 const blueprints = createBlueprintSet([
   {
     ...{ name: 'plain', version: '1.0.0', description: '', steps: [], process: {}, directory: '' },
-    parameters: { key: { type: 'string', description: '' } },
+    parameters: {
+      key: { type: 'string', description: '' },
+      port: { type: 'integer', default: 0, description: '' },
+    },
   },
 ]);
 const wim = { name: 'wim', scope: { services: ['web'] } };
@@ -51,4 +54,15 @@ t.test("a caller with a scope can't add, change or remove the cluster's signing 
   await t.rejects(running(without).admit(usual, wim), refusal, 'added');
   await t.rejects(running(usual).admit(other, wim), refusal, 'changed');
   await t.rejects(running(usual).admit(without, wim), refusal, 'removed');
+});
+
+t.test("a caller with a scope can't change the port in an address that others use", async (t) => {
+  const listening = (port: number, key: object): RevisionContent => {
+    const web = { blueprint: 'plain', nodes: ['b1'], params: { port } };
+    const db = { blueprint: 'plain', nodes: ['b1'], params: { key } };
+    return content([], { services: { web, db } as Spec['services'] });
+  };
+  const move = (key: object) => running(listening(80, key)).admit(listening(81, key), wim);
+  await t.rejects(move({ address: 'web' }), { message: /affects an address in service db$/ });
+  await t.resolves(move({ host: 'web' }));
 });

@@ -2,6 +2,7 @@ import {
   blueprintHash,
   canonicalJson,
   inScope,
+  mainPort,
   orderServices,
   proxiesOf,
   resolveParams,
@@ -10,6 +11,7 @@ import {
   type ServiceSpec,
   scopeListHas,
   secretReferences,
+  serviceAddresses,
   sha256,
   usesProxies,
 } from '@shoal/common';
@@ -104,6 +106,7 @@ const aspectTexts = {
   params: '',
   secrets: 'the value of a secret of ',
   proxies: 'the load balancers in front of ',
+  addresses: 'an address in ',
 } as const;
 const aspects = Object.keys(aspectTexts) as (keyof typeof aspectTexts)[];
 
@@ -115,7 +118,11 @@ function effectsOf(content: RevisionContent, name: string): (place: NodePlace) =
   const blueprint = service && content.blueprints.get(service.blueprint);
   if (service === undefined || blueprint === undefined) return () => ({});
   const { nodes: _nodes, params: _params, perSite: _perSite, perNode: _perNode, ...settings } = service;
+  const ports = serviceAddresses(service, content.blueprints).map(({ key, name: other }) =>
+    key === 'address' ? mainPort(content.spec, other, content.blueprints) : undefined,
+  );
   const everywhere = {
+    addresses: ports.join(),
     settings: hashOf(settings),
     blueprint: blueprintHash(blueprint),
     proxies: usesProxies(blueprint) ? hashOf(proxiesOf(name, content.spec, content.blueprints)) : '',
