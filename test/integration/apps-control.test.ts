@@ -14,11 +14,12 @@ parameters:
   password: { type: string, default: none, description: A password }
   work: { type: string, description: The test's directory }
   text: { type: string, default: one, description: A text }
+  link: { type: string, default: none, description: A URL }
 steps:
   - id: config
     type: file
     path: "{{ service.directory }}/app.conf"
-    content: "text={{ params.text }}\\npassword={{ params.password }}\\nloud={{ params.password | upcase }}\\n"
+    content: "text={{ params.text }}\\npassword={{ params.password }}\\nloud={{ params.password | upcase }}\\nlink={{ params.link }}\\n"
     mode: "0600"
     notify: restart
   - { id: run, type: service }
@@ -73,7 +74,10 @@ test('operators control a service, and run its actions', async (t) => {
   const apply = async (text: string, ...flags: string[]) => {
     await writeFile(
       join(cwd, 'cluster.yaml'),
-      spec(`password: { secret: pw }, text: ${text}`, flags.length > 0 ? 'strategy: canary' : ''),
+      spec(
+        `password: { secret: pw }, link: { url: ["db://a:", { secret: pw }] }, text: ${text}`,
+        flags.length > 0 ? 'strategy: canary' : '',
+      ),
     );
     return said('apply', 'cluster.yaml', ...flags);
   };
@@ -140,10 +144,10 @@ test('operators control a service, and run its actions', async (t) => {
   );
 
   await t.test('files are shown without secrets, however a template changed them', async (t) => {
-    t.match(await said('service', 'files', 'app'), /app\.conf +0600 +3\n/);
+    t.match(await said('service', 'files', 'app'), /app\.conf +0600 +4\n/);
     t.equal(
       await said('service', 'files', 'app', 'app.conf'),
-      '0: text=two\npassword=[secret pw]\nloud=[SECRET PW]\n',
+      '0: text=two\npassword=[secret pw]\nloud=[SECRET PW]\nlink=db://a:[secret pw]\n',
     );
   });
 
@@ -160,7 +164,7 @@ test('operators control a service, and run its actions', async (t) => {
     t.match(await run('sh'), /has no action "sh"/);
     await writeFile(join(cwd, 'upload'), 'Zoë\n');
     t.match(await run('load', '--file', 'upload'), /^0: Zoë\n/);
-    t.match(await run('leak'), /^7:.*exit.* 3.*password=\[secret pw\]/s);
+    t.match(await run('leak'), /^7:.*exit.* 3.*password=\[secret pw\].*link=db:..a:\[secret pw\]/s);
     t.match(await run('password'), `password=${password}`);
     const audit = await said('audit', '--json');
     t.match(audit, /service\.run.*"password"/s);

@@ -1,4 +1,4 @@
-import { largestCertificateFiles } from '@shoal/common';
+import { largestCertificateFiles, type OperationInput } from '@shoal/common';
 import { password } from '@shoal/controller/testing/callers';
 import {
   admin,
@@ -62,6 +62,11 @@ async function update({ node }: Cell, world: TwoSites): Promise<Input> {
   return { nodes: [node], allowDowntime: true };
 }
 
+async function restart(target: Cell, world: TwoSites): Promise<OperationInput<'service.control'>> {
+  await update(target, world);
+  return { name: target.service, command: 'restart', nodes: [target.node] };
+}
+
 /** A certificate that only the target uses. */
 async function certificate(target: Cell, world: TwoSites): Promise<Input> {
   const name = `${target.service}-${target.node}`;
@@ -122,14 +127,7 @@ export const cases: Readonly<Record<string, Case>> = {
     names: 'whole service',
     fails: /^service-not-scalable$/,
   },
-  'service.control': {
-    aim: async (target, world) => ({
-      ...(await update(target, world)),
-      allowDowntime: undefined,
-      name: target.service,
-      command: 'restart',
-    }),
-  },
+  'service.control': { aim: restart },
   'service.run': {
     aim: ({ service }) => ({ name: service, action: 'none' }),
     names: 'whole service',
@@ -163,7 +161,7 @@ export const cases: Readonly<Record<string, Case>> = {
   'maintenance.abort': {
     async aim(target, world) {
       await world.acceptUpdates();
-      await world.controller.parts.systemUpdates.start(await update(target, world), admin);
+      await world.controller.parts.serviceControl.control(await restart(target, world), admin);
       return { now: true };
     },
   },

@@ -86,7 +86,7 @@ export interface TwoSites {
   restart(meanwhile?: (dataDir: string) => void): Promise<void>;
   /** Applies a spec as administrator, and waits for its rollout unless the agents hold it. Returns the revision. */
   rollOut(spec: string, behavior?: Behavior): Promise<number>;
-  /** From now on, the agents accept system updates, but never finish them. */
+  /** From now on, the agents accept system updates and restarts, but never finish them. */
   acceptUpdates(): Promise<void>;
   /** Sends new log lines, metrics and step output of every service. */
   report(): Promise<void>;
@@ -139,7 +139,8 @@ export async function twoSites(t: Test, config: ControllerOptions['config'] = {}
         await connect(identity, controller.parts.nodes.view(identity.node).site, { report, checkpoint });
     },
     async acceptUpdates() {
-      for (const agent of agents.values()) agent.sendReport({ tasks: { kinds: ['system-update'] } });
+      for (const agent of agents.values())
+        agent.sendReport({ tasks: { kinds: ['system-update', 'service'] } });
       await until(
         'the nodes can be updated',
         async () =>

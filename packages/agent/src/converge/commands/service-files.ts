@@ -1,4 +1,10 @@
-import { type Manifest, type Redactor, type ServiceFileView, ShoalError } from '@shoal/common';
+import {
+  createRedactor,
+  type Manifest,
+  type Redactor,
+  type ServiceFileView,
+  ShoalError,
+} from '@shoal/common';
 import { withoutSupplied } from '../certificates/supplied.js';
 import type { HostRendering } from '../render/host-rendering.js';
 
@@ -22,6 +28,8 @@ export async function serviceFiles(
   const names = (service.secrets ?? []).map((secret) => ({ ...secret, value: `[secret ${secret.name}]` }));
   const { services } = await rendering.render({ ...manifest, services: [service] }, names);
   const hasKeys = service.certificates !== undefined || service.signingKeys !== undefined;
+  // In a URL, the names are encoded like values.
+  const readable = createRedactor(names);
   let room = mostContent;
   return services
     .flatMap((rendered) => withoutSupplied(rendered).steps)
@@ -32,7 +40,7 @@ export async function serviceFiles(
       return {
         path,
         mode: mode.toString(8).padStart(4, '0'),
-        ...(isShown && { content: redactor.text(content) }),
+        ...(isShown && { content: readable.text(redactor.text(content)) }),
       };
     });
 }

@@ -19,7 +19,7 @@ export interface ServiceControlOperations {
     };
     output: MaintenanceRunView;
   };
-  /** Responds when the action has ended. If it fails, the error has its output. */
+  /** Responds when the action has ended. If it fails, the error's hint has the end of its output. */
   'service.run': {
     input: {
       name: Name;

@@ -44,9 +44,14 @@ export function agentTooOld(
   return undefined;
 }
 
-function needsApplications({ joins, addresses, steps }: ManifestService): boolean {
+function needsApplications({ joins, addresses, steps, logs }: ManifestService): boolean {
   const hasNameTemplate = steps.some(
     (step) => (step.type === 'user' || step.type === 'package') && step.name.startsWith('{'),
   );
-  return hasNameTemplate || (joins ?? addresses) !== undefined;
+  const hasNewLog = logs.some(
+    ({ parser, container, traffic = {} }) =>
+      parser === 'logfmt' ||
+      (container === undefined && Object.values(traffic).some((field) => /{[{%]/.test(String(field)))),
+  );
+  return hasNameTemplate || hasNewLog || (joins ?? addresses) !== undefined;
 }

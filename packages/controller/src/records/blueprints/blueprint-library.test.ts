@@ -2,6 +2,7 @@ import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
   blueprintFilesOf,
+  builtinBlueprintsDir,
   createBlueprintSet,
   type LoadedBlueprint,
   parseSpec,
@@ -181,4 +182,32 @@ t.test('a plan names services whose blueprint has changed', async (t) => {
   ]);
   t.strictSame(blueprintChanges(before, before), []);
   t.strictSame(blueprintChanges(undefined, before), []);
+});
+
+t.test("a user's own blueprint app hides the built-in one, whatever its version", async (t) => {
+  const own = (version: string) =>
+    blueprintFilesOf({ 'blueprint.yaml': definition(version, 'Mine').replace('web', 'app') }, 'upload');
+  const libraryOn = (store: MemoryStore, builtin: string) =>
+    new BlueprintLibrary({
+      store,
+      builtin,
+      directories: [],
+      used: async () => ({}),
+      queue: new SerialQueue(),
+      now: () => 7,
+    });
+  const withoutApp = t.testdir({});
+  for (const version of ['0.1.0', '1.0.0']) {
+    for (const builtin of [withoutApp, builtinBlueprintsDir()]) {
+      const store = new MemoryStore();
+      await libraryOn(store, builtin).add(own(version), actor);
+      const library = libraryOn(store, builtinBlueprintsDir());
+      const { blueprints, problems } = await library.list();
+      const apps = blueprints.flatMap((one) => (one.name === 'app' ? `${one.version} ${one.source}` : []));
+      t.strictSame([apps, problems], [[`${version} uploaded`], []]);
+      t.equal((await library.current()).get('app')?.description, 'Mine');
+      await library.remove(`app@${version}`);
+      t.equal((await library.get('app')).source, 'built-in');
+    }
+  }
 });

@@ -106,6 +106,7 @@ export class FakeAgent {
   facts: Readonly<Record<string, string>> = { kernel: 'test' };
   runsContainers = true;
   takesLongSecrets = true;
+  runsApplications = false;
   /** Identifies the process. */
   instanceId = 'x';
   readonly offers: Manifest[] = [];
@@ -145,6 +146,7 @@ export class FakeAgent {
       takesSigningKeys: this.takesSigningKeys,
       runsContainers: this.runsContainers,
       takesLongSecrets: this.takesLongSecrets,
+      runsApplications: this.runsApplications,
       manifestDeltas: this.deltas !== 'none',
       checkpoint:
         this.checkpoint === undefined

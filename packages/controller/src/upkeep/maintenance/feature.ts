@@ -15,16 +15,16 @@ export interface Used {
 /** Work that is done on one host after another. */
 const operations: Rows<MaintenanceOperations, Used> = {
   'maintenance.get': {
-    summary: 'Show the progress of a system update, or of an upgrade of the agents',
+    summary: 'Show the progress of a system update, an upgrade of the agents, or a restart of a service',
     role: 'viewer',
     scope: 'filtered',
     http: { method: 'GET', path: '/maintenance' },
     run: async ({ id }, { parts }) => ({ run: await parts.maintenance.get(id) }),
   },
   'maintenance.abort': {
-    summary: 'Stop the current system update, or upgrade of the agents',
+    summary: 'Stop the current system update, upgrade of the agents, or restart of a service',
     role: 'operator',
-    scope: 'sites',
+    scope: 'checked',
     http: { method: 'POST', path: '/maintenance/abort' },
     audit: { input: ({ now = false }) => ({ now }) },
     run: ({ now = false }, { parts, actor }) => parts.maintenance.abort({ now, by: actor.name }),
@@ -34,7 +34,7 @@ const operations: Rows<MaintenanceOperations, Used> = {
 function checkRun(run: MaintenanceRunView, reach: Reach): void {
   if (run.kind === 'upgrade') throw outsideScope(reach.caller, 'the upgrade of the cluster');
   const outside = run.nodes.map(({ node }) => node).filter((node) => !reach.has(node, run.params['service']));
-  if (outside.length > 0) throw outsideScope(reach.caller, `the update of ${listed(outside, 5)}`);
+  if (outside.length > 0) throw outsideScope(reach.caller, `the maintenance of ${listed(outside, 5)}`);
 }
 
 export const maintenance = feature({

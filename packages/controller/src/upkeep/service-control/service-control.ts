@@ -37,6 +37,9 @@ const stageMs = 20 * 60_000;
 /** Time for the way to the node and back, and for ending an action's command, ms. */
 const marginMs = 10_000;
 
+/** An error must fit into the trailers of gRPC, with this many bytes of output as JSON. */
+const failureBytes = 4096;
+
 export interface ServiceControlComponents {
   readonly maintenance: Pick<Maintenance, 'register' | 'start'>;
   readonly nodes: Nodes;
@@ -101,7 +104,13 @@ export class ServiceControl {
       });
     if (isBusy)
       throw new ShoalError('action-in-progress', `${what} didn't start: another action is running there`);
-    if (error !== '') throw new ShoalError('action-failed', `${what} failed: ${error}\n${output}`.trimEnd());
+    // The audit log keeps an error's message. The output may have secrets or personal data.
+    if (error !== '')
+      throw new ShoalError(
+        'action-failed',
+        `${what} failed: ${error}`,
+        output === '' ? {} : { hint: lastLines(output) },
+      );
     return { node, output, durationMs, isPreview: action.confirm !== undefined && !confirmed };
   }
 
@@ -136,12 +145,21 @@ export class ServiceControl {
       throw new ShoalError('service-unknown', `There is no service "${name}"`, {
         hint: 'List them: shoal service ls',
       });
-    const stranger = named.find((node) => !runsOn(service, this.#parts.nodes.view(node)));
+    // After a rollback, it still runs where the newest revision doesn't have it.
+    const runs = (node: NodeView) =>
+      runsOn(service, node) || (node.connected && node.services.some((one) => one.service === name));
+    const stranger = named.find((node) => !runs(this.#parts.nodes.view(node)));
     if (stranger !== undefined)
       throw new ShoalError('node-service-unknown', `Node "${stranger}" doesn't run the service "${name}"`);
-    const nodes = this.#parts.nodes.views().filter((node) => runsOn(service, node));
+    const nodes = this.#parts.nodes.views().filter(runs);
     return { nodes, actions: content?.blueprints.get(service.blueprint)?.actions ?? [] };
   }
+}
+
+function lastLines(output: string): string {
+  const lines = output.split('\n');
+  while (Buffer.byteLength(JSON.stringify(lines)) > failureBytes) lines.shift();
+  return lines.join('\n');
 }
 
 function permitted(

@@ -5273,7 +5273,8 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
     output: { $ref: '#/components/schemas/MaintenanceRun' },
   },
   'service.run': {
-    description: 'Responds when the action has ended. If it fails, the error has its output.',
+    description:
+      "Responds when the action has ended. If it fails, the error's hint has the end of its output.",
     input: {
       type: 'object',
       properties: {
