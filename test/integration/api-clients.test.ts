@@ -35,7 +35,8 @@ t.test('programs use gRPC as docs/api.md describes', { skip, timeout: 900_000 },
   const shell = async (script: string, { check = true } = {}) => {
     const start = `cd '${cwd}'; shoal() { '${process.execPath}' '${programFile()}' "$@"; }`;
     const env = { ...process.env, PATH: path.join(':'), SHOAL_TOKEN: token, SHOAL_SERVER: server };
-    const { stdout, stderr } = await run(['bash', '-c', `${start}\n${script}`], {
+    // With a socket as its input, bash may read ~/.bashrc, which can put another Python first.
+    const { stdout, stderr } = await run(['bash', '--norc', '-c', `${start}\n${script}`], {
       env,
       check,
       timeoutMs: 600_000,

@@ -80,6 +80,14 @@ services:
   guard: { blueprint: blocklist, nodes: [edge], params: { floodRate: 10${round} } }
   lb: { blueprint: nginx-lb, nodes: [gateway], needs: [web], params: { service: web, listenPort: 8${round} } }
   keys: { blueprint: jwks, nodes: [gateway], params: { signingKey: { signingKey: login }, path: /etc/keys${round}.json } }
+  own:
+    blueprint: app
+    nodes: [gateway]
+    params:
+      package: python3
+      command: [python3, -m, http.server, "8090", --directory, /run/shoal-app/own]
+      port: 8090
+      files: { page: round ${round} }
   ldap:
     blueprint: openldap
     nodes: [store]
@@ -129,6 +137,7 @@ const clients = (round: number): Clients => ({
   'haproxy, keepalived': ['box', `curl -sm 2 ${floating(round)}`, `round ${round}`],
   'dns-failover': ['edge', `dig +short @${at('gateway')} www${round}.shop.test`, at('edge')],
   'nginx-lb': ['box', `curl -s ${at('gateway')}:8${round}`, `round ${round}`],
+  app: ['box', `curl -s ${at('gateway')}:8090/page`, `round ${round}`],
   jwks: ['gateway', `cat /etc/keys${round}.json`, '"kid"'],
   'openldap, openldap-client': [
     'store',
