@@ -56,7 +56,7 @@ async function purge(
 
 function leftoversText(name: string, nodes: readonly NodeLeftoversView[]): string {
   const rows = nodes.flatMap(({ node, leftovers }) => leftovers.map((one) => ({ node, ...one })));
-  if (rows.length === 0) return `Found nothing of ${name}.\n`;
+  if (rows.length === 0) return nodes.length === 0 ? `Found nothing of ${name}.\n` : '';
   return formatTable(rows, [
     { heading: 'NODE', cell: ({ node }) => node },
     { heading: 'KIND', cell: ({ kind }) => kind },
