@@ -35,7 +35,7 @@ export function addressMistakes(
   });
 }
 
-const referenceInText = /\{ ?(secret|address): ([a-z0-9._-]{1,63}) ?\}/g;
+const referenceInText = /\{ ?(secret|address|host): ?([a-z0-9._-]{1,63}) ?\}/g;
 
 /** Texts that look as if they referred to one of these secrets or services. They are passed on as they are. */
 export function literalReferences(
@@ -47,12 +47,12 @@ export function literalReferences(
       return Object.entries(value).flatMap(([key, part]) =>
         search(part, [...path, Array.isArray(value) ? Number(key) : key]),
       );
-    const [text] =
+    const [text, key, found] =
       [...String(value).matchAll(referenceInText)].find(([, kind, name = '']) =>
-        known[kind as keyof typeof known].includes(name),
+        known[kind === 'secret' ? kind : 'address'].includes(name),
       ) ?? [];
     if (text === undefined) return [];
-    const advice = `write the text in parts: { url: ["before", ${text}, "after"] }, or with "text" for no encoding`;
+    const advice = `write the text in parts: { url: ["before", { ${key}: ${found} }, "after"] }, or with "text" for no encoding`;
     return [{ path, message: `"${text}" is inside a text, so it isn't replaced; ${advice}` }];
   };
   return paramLayers(service).flatMap(({ params, path }) => search(params, path));

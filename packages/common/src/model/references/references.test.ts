@@ -94,6 +94,10 @@ t.test('a reference inside a text stays text, with a warning', async (t) => {
     warnings[0],
     /^"{ secret: pw }" is inside a text, so it isn't replaced; .*{ url: \["before", { secret: pw }/,
   );
+  t.match(checked('free: { a: "a:{secret:pw}@x", b: "pg://{ host: db }/x" }').warnings, [
+    /"before", { secret: pw },/,
+    /"before", { host: db },/,
+  ]);
 });
 
 t.test('mistakes are reported where they are', async (t) => {
