@@ -18,7 +18,7 @@ import type { HostRendering } from '../render/host-rendering.js';
 import type { RenderedInForce } from '../render/rendered-in-force.js';
 import { handlerOf } from '../steps/index.js';
 import type { ServiceWatcher } from '../watcher/service-watcher.js';
-import { recordClaims } from '../written/claims.js';
+import { forgetMissingClaims, recordClaims } from '../written/claims.js';
 import { withoutDigests, withWritten } from '../written/written-files.js';
 import { runAttempt } from './attempt.js';
 import type { AttemptContext } from './attempt-context.js';
@@ -169,6 +169,7 @@ export class Attempts {
     const reported = untouched ? { ...undone, untouched } : undone;
     if (signals.ending.aborted) return interrupted(journal);
     tried.failed(host.clock.now());
+    await forgetMissingClaims(host, false);
     const outcome = await this.#endFailed(journal.begin, reported);
     await journal.end(reported.undone ? undefined : host.paths.unfinished);
     return outcome;

@@ -41,7 +41,7 @@ export async function afterAttempt(
   drains.endAll();
   drains.stop(host.state.current.stopped ?? []);
   await deleteSecrets(parts, offered);
-  if (outcome !== undefined) await forgetMissingClaims(host, outcome.kind === 'done');
+  if (outcome?.kind === 'done') await forgetMissingClaims(host, true);
   if (outcome?.kind === 'failed') {
     logger.warn(redactTexts(outcome.failure, secrets.redactor), 'applying the configuration failed');
   }
