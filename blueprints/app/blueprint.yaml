@@ -46,6 +46,10 @@ parameters:
     default: []
     examples: [[./bin/shop, serve]]
     description: Program and arguments. ./ is the directory of the download; empty, the downloaded binary
+  tasksOnly:
+    type: boolean
+    default: false
+    description: Run no process of its own, only the service's tasks
   environment:
     type: object
     propertyNames: { pattern: "^[A-Za-z_][A-Za-z0-9_]*$", expected: the name of an environment variable }
@@ -140,7 +144,8 @@ variables:
   program: |-
     {%- assign first = params.command | first | default: "" -%}
     {%- assign start = first | slice: 0, 2 -%}
-    {%- if first == "" -%}{{ release }}/files/{{ service.name }}
+    {%- if params.tasksOnly and format != "binary" -%}/bin/true
+    {%- elsif first == "" -%}{{ release }}/files/{{ service.name }}
     {%- elsif start == "./" -%}{{ release }}/files/{{ first | slice: 2, 4096 }}
     {%- else -%}{{ first }}{%- endif -%}
   host: "{% if node.address contains ':' %}[{{ node.address }}]{% else %}{{ node.address }}{% endif %}"
@@ -245,6 +250,16 @@ steps:
 
 process:
   unit: "{{ unit }}"
+
+tasks:
+  version: [sha256, package, packageVersion]
+  before: unit
+  # A run has its own copy of the files, at the same path. Those of the process go when it restarts.
+  settings: |
+    RuntimeDirectory=%N
+    TemporaryFileSystem=/run/shoal-app
+    BindPaths=/run/%N:/run/shoal-app/{{ service.name }}
+    #include fragments/sandbox.liquid
 
 ports:
   - { name: http, port: "{{ params.port }}" }

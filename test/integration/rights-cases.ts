@@ -137,6 +137,22 @@ export const cases: Readonly<Record<string, Case>> = {
     aim: ({ node, service }) => ({ name: service, node }),
     fails: /^application-agent-too-old$/,
   },
+  ...each('task.list task.runs', { aim: ({ service }) => ({ service }), names: 'service' }),
+  'task.get': {
+    aim: ({ service }) => ({ service, id: 'none' }),
+    names: 'service',
+    fails: /^task-run-unknown$/,
+  },
+  'task.run': {
+    aim: ({ service }) => ({ service, task: 'none' }),
+    names: 'whole service',
+    fails: /^task-unknown$/,
+  },
+  'task.resolve': {
+    aim: ({ service }) => ({ service, id: 'none', result: 'failed' }),
+    names: 'whole service',
+    fails: /^task-run-unknown$/,
+  },
   'rollout.pause': { aim: (...at) => inProgress(...at, 'running') },
   'rollout.resume': { aim: (...at) => inProgress(...at, 'paused') },
   'rollout.abort': { aim: (...at) => rollout(...at, 'hold') },

@@ -46,6 +46,7 @@ import { addServiceControlCommands } from './commands/upkeep/service-control.js'
 import { addServicePurgeCommand } from './commands/upkeep/service-purge.js';
 import { addServiceRunCommand } from './commands/upkeep/service-run.js';
 import { addSystemUpdateCommand } from './commands/upkeep/system-update.js';
+import { addTaskCommands } from './commands/upkeep/task.js';
 import { addUpgradeCommands } from './commands/upkeep/upgrade.js';
 
 const examples = `
@@ -95,6 +96,7 @@ export function createProgram(): Command {
   addServiceControlCommands(service);
   addServiceRunCommand(service);
   addServicePurgeCommand(service);
+  addTaskCommands(program);
   addTrafficCommand(program);
   addNodeCommands(program);
   addHostCommands(program);

@@ -36,6 +36,7 @@ import { names } from './upkeep/names/feature.js';
 import { packages } from './upkeep/packages/feature.js';
 import { serviceControl } from './upkeep/service-control/feature.js';
 import { systemUpdates } from './upkeep/system-update/feature.js';
+import { tasks } from './upkeep/tasks/feature.js';
 import { upgrades } from './upkeep/upgrade/feature.js';
 
 /** All features. They open in this order for each term of a leader, and stop in reverse. */
@@ -53,6 +54,7 @@ export const features = new FeatureList<Given>()
   .add(maintenance)
   .add(systemUpdates)
   .add(serviceControl)
+  .add(tasks)
   .add(backups)
   .add(controllerChanges)
   .add(packages)

@@ -42,6 +42,9 @@ import { readClocks } from './fleet/rollout/clock.js';
 import { RolloutDriver } from './fleet/rollout/driver.js';
 import { Rollouts } from './fleet/rollout/rollouts.js';
 import { StepEvents } from './fleet/rollout/step-events.js';
+import { migrations } from './fleet/tasks/rollout-tasks.js';
+import { TaskReports } from './fleet/tasks/task-reports.js';
+import { TaskRuns } from './fleet/tasks/task-runs.js';
 import { Watcher } from './observe/watch/watcher.js';
 import { Enrolment } from './people/enrol/enrolment.js';
 import { NodeMoves } from './people/enrol/node-moves.js';
@@ -102,6 +105,8 @@ export interface ControllerState {
   readonly moves: NodeMoves;
   readonly stepEvents: StepEvents;
   readonly rollouts: Rollouts;
+  readonly taskRuns: TaskRuns;
+  readonly taskReports: TaskReports;
   readonly driver: RolloutDriver;
   readonly watcher: Watcher;
   readonly maintenance: Maintenance;
@@ -237,7 +242,13 @@ export async function openState(parts: StateComponents, stops: Parts): Promise<C
     now,
   });
   nodes.offers.gateWith((target, manifest) => watcher.gate(target, manifest));
+  const taskRuns = new TaskRuns(store);
+  await taskRuns.load();
+  const turnSince = (name: string): number =>
+    rollouts.newest?.nodes.find(({ node }) => node === name)?.startedAt ?? rollouts.newest?.startedAt ?? 0;
+  const taskReports = new TaskReports({ taskRuns, nodes, targets, manifests, turnSince, now });
   const driver = new RolloutDriver({
+    migrated: migrations(manifests, taskRuns),
     watcher,
     holds,
     rollouts,
@@ -279,6 +290,7 @@ export async function openState(parts: StateComponents, stops: Parts): Promise<C
   const imagePins = new ImagePins({ archives, ...config.images, proxy: config.proxy });
   const resolver = new SpecResolver({ placer, imagePins, nodes, rollouts, manifests, disclose });
   const planner = new SpecPlanner({
+    taskRuns,
     watcher,
     resolver,
     certificateDelivery,
@@ -348,6 +360,8 @@ export async function openState(parts: StateComponents, stops: Parts): Promise<C
     moves,
     stepEvents,
     rollouts,
+    taskRuns,
+    taskReports,
     driver,
     watcher,
     maintenance,

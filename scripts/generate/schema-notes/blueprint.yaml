@@ -259,6 +259,10 @@ actions[].confirm: What the operator must accept. The command then gets --yes.
 actions[].previews: { description: "Without --yes, the command only shows what it would do.", default: false }
 actions[].revealsSecrets: { description: Secrets in its output aren't hidden., default: false }
 actions[].timeout: { description: Time limit of the command; at most 1h., default: 10m }
+tasks: How the tasks of a service run. A blueprint with a container doesn't need it.
+tasks.version: The parameters that make up the service's version.
+tasks.before: Id of the step that switches the service to a new version. Tasks are ready before it.
+tasks.settings: Template for lines in the section [Service] of each task's unit.
 reports: Tables that nodes make on request, for shoal service report and the console.
 reports[].name: { description: Name of the report., examples: [replication] }
 reports[].description: What the report shows.

@@ -30,6 +30,18 @@ services.*.needs:
 services.*.drift:
   description: "What follows when a node no longer is what it shall be: it is reported, or put back."
   default: report
+services.*.tasks: Commands that run with the service's program, user, environment and files, by name.
+services.*.tasks.*.command: { description: Program and arguments., examples: [[./shop, migrate]] }
+services.*.tasks.*.beforeRollout:
+  description: Run it once in the cluster for each version of the service, before a node restarts with it.
+  default: false
+services.*.tasks.*.oldVersionWorks:
+  description: The version before still works after it, so a failed rollout can be undone.
+  default: false
+services.*.tasks.*.schedule: { description: A cron expression., examples: ["30 3 * * *"] }
+services.*.tasks.*.timeZone: { description: The time zone of the schedule., default: UTC }
+services.*.tasks.*.nodes: { description: On how many of the service's nodes it runs., default: one }
+services.*.tasks.*.timeout: "Time limit of a run. Default: 4m with beforeRollout, otherwise 1h."
 services.*.params: "Values for the blueprint's parameters, on every node. { secret: NAME } stands for a secret's value."
 services.*.perSite: Values that replace those of params on the nodes of one site; by site.
 services.*.perNode: Values that replace those of params and perSite on one node; by node.

@@ -38,6 +38,7 @@ import type { ConvergerOptions } from './options.js';
 import { HostRendering } from './render/host-rendering.js';
 import { RenderedInForce } from './render/rendered-in-force.js';
 import { ServiceReports } from './reports/service-reports.js';
+import { NodeTasks } from './tasks/node-tasks.js';
 import { reviveService } from './watcher/revive-service.js';
 import { ServiceWatcher } from './watcher/service-watcher.js';
 
@@ -69,7 +70,8 @@ export function createConverger(options: ConvergerOptions): Converger {
   const drift = new DriftRecord({ ...base, intervalMs: options.driftIntervalMs ?? 10_000 });
   const drains = new Drains(() => listener.reportChanged());
   const progress = new Progress({ ...base, clock: host.clock });
-  const parts = { ...base, rendering, inForce, drift, drains, watcher, traffic, progress };
+  const tasks = new NodeTasks({ ...base, controller: options.tasks, stopping: stop.stopping });
+  const parts = { ...base, rendering, inForce, drift, drains, tasks, watcher, traffic, progress };
   const attempts = new Attempts({
     ...parts,
     ended: (purpose, outcome) => drift.attemptEnded(purpose, outcome),
@@ -108,7 +110,7 @@ export function createConverger(options: ConvergerOptions): Converger {
     follow,
     check: new ManifestCheck(parts),
     reports: new ServiceReports({ ...forCommands, run: host.run }),
-    actions: new ServiceActions({ ...forCommands, host }),
+    actions: new ServiceActions({ ...forCommands, host, tasks }),
     commands: new ServiceCommands({ ...parts, loop, attempts }),
     leftovers: new ServiceLeftovers({ host, loop, rendering }),
     stopGraceMs: options.stopGraceMs ?? 10_000,
@@ -144,7 +146,16 @@ function watchedHost(
     } else if (supervisor.kind === 'systemd')
       await reviveService(service, isRunning, { run, isIdle, logger: options.logger });
   };
-  const watcher = new ServiceWatcher({ supervisor, probe, clock, listener, revive, isStopped: stopped });
+  const isKeptOut = (service: string): boolean => state.current.keptOut?.includes(service) ?? false;
+  const watcher = new ServiceWatcher({
+    supervisor,
+    probe,
+    clock,
+    listener,
+    revive,
+    isStopped: stopped,
+    isKeptOut,
+  });
   const state = new StateFile(paths.state, secrets);
   return { host: { run, probe, clock, supervisor, state, paths, packages: options.packages }, watcher };
 }

@@ -31,6 +31,7 @@ import { isStopped } from './model/state.js';
 import type { HostRendering } from './render/host-rendering.js';
 import { buildReport, type ReportParts } from './reports/report.js';
 import type { ServiceReports } from './reports/service-reports.js';
+import type { NodeTasks } from './tasks/node-tasks.js';
 
 /** How long to wait for the services' health at the start, in milliseconds, before members are followed. */
 const healthyWithinMs = 5000;
@@ -45,6 +46,7 @@ export interface ConvergerParts extends ReportParts {
   readonly actions: ServiceActions;
   readonly commands: ServiceCommands;
   readonly leftovers: ServiceLeftovers;
+  readonly tasks: NodeTasks;
   readonly stop: AgentStop;
   readonly stopGraceMs: number;
   readonly listener: ConvergeListener;
@@ -86,6 +88,7 @@ export class HostConverger implements Converger {
     loop.run();
     driftWatch.start();
     follow.start();
+    this.#parts.tasks.watch();
     // A process that has just started may not handle a reload yet.
     void watcher.allUp(healthyWithinMs, stop.stopping).then(() => loop.followFacts());
   }
@@ -93,7 +96,7 @@ export class HostConverger implements Converger {
   async stop(): Promise<void> {
     const { host, loop, watcher, drift, driftWatch, follow, stop, stopGraceMs } = this.#parts;
     stop.begin(stopGraceMs);
-    const watches = Promise.all([driftWatch.ended(), follow.stop()]);
+    const watches = Promise.all([driftWatch.ended(), follow.stop(), this.#parts.tasks.ended()]);
     await loop.stop();
     stop.done();
     await watches;

@@ -9,6 +9,7 @@ import type { SecretStore } from '../trust/secrets/secret-store.js';
 import type { ControllerPackages } from './context/controller-packages.js';
 import type { Probe } from './context/health.js';
 import type { ConvergeListener } from './context/listener.js';
+import type { TaskController } from './context/task-controller.js';
 import type { Lookup } from './follow/host-addresses.js';
 import type { TemplateFacts } from './model/facts.js';
 
@@ -24,6 +25,8 @@ export interface ConvergerOptions {
   readonly packages?: ControllerPackages | undefined;
   /** Has the cluster's CA sign this node's certificates. Absent without a cluster. */
   readonly sign?: SignCertificate | undefined;
+  /** Absent without a cluster. */
+  readonly tasks?: TaskController | undefined;
   readonly logger: Logger;
   /** Default: the host's clock. */
   readonly clock?: Clock;

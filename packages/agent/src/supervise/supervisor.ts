@@ -37,6 +37,8 @@ export interface ProcessStatus {
   readonly restarts: number;
   /** How it last ended unexpectedly: `exit code 1`, `signal SIGKILL`. Absent: it didn't, or it isn't known. */
   readonly exit?: string;
+  /** What needs attention, although it runs. Absent: nothing. */
+  readonly warning?: string;
 }
 
 /**

@@ -63,7 +63,15 @@ export class SystemdSupervisor implements Supervisor {
       canReload: state.canReload,
       restarts: Math.max(0, state.restarts - before),
       ...(exit === undefined ? {} : { exit }),
+      ...(unit.endsWith('.timer') && (await this.#failedJob(unit))),
     };
+  }
+
+  /** A timer stays active whatever becomes of its job. */
+  async #failedJob(timer: string): Promise<Pick<ProcessStatus, 'warning'>> {
+    const job = timer.replace(/timer$/, 'service');
+    const { active } = await showActivity(this.#run, job);
+    return active === 'failed' ? { warning: `the last run of ${job} failed` } : {};
   }
 
   /** Asks the journal once for each restart. */

@@ -34,6 +34,7 @@ import type { ServiceControlOperations } from './operations/service-control-oper
 import type { SigningKeyOperations } from './operations/signing-key-operations.js';
 import type { SystemUpdateOperations } from './operations/system-update-operations.js';
 import type { TakeoverOperations } from './operations/takeover-operations.js';
+import type { TaskOperations } from './operations/task-operations.js';
 import type { TelemetryOperations } from './operations/telemetry-operations.js';
 import type { TrafficOperations } from './operations/traffic-operations.js';
 import type { UnderAttackOperations } from './operations/under-attack-operations.js';
@@ -75,6 +76,7 @@ export type {
   SigningKeyOperations,
   SystemUpdateOperations,
   TakeoverOperations,
+  TaskOperations,
   TelemetryOperations,
   TrafficOperations,
   UnderAttackOperations,
@@ -94,6 +96,7 @@ export interface OperationTypes
     LicenseOperations,
     DriftOperations,
     ServiceControlOperations,
+    TaskOperations,
     HostCheckOperations,
     AdoptionOperations,
     NameOperations,

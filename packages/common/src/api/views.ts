@@ -39,6 +39,7 @@ export type * from './views/rollout-views.js';
 export type * from './views/second-factor-views.js';
 export type * from './views/service-control-views.js';
 export type * from './views/signing-key-views.js';
+export type * from './views/task-views.js';
 export type * from './views/traffic-views.js';
 export type * from './views/under-attack-views.js';
 export type * from './views/upgrade-views.js';

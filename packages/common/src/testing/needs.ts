@@ -61,6 +61,7 @@ export type NeedName =
   | 'sshd'
   | 'syncthing'
   | 'tcsh'
+  | 'systemd-analyze'
   | 'tinyproxy'
   | 'zip'
   | 'zsh'
@@ -173,6 +174,7 @@ export const knownNeeds: Readonly<Record<NeedName, Need>> = {
   sshd: debian('openssh-server openssh-client', '/usr/sbin/sshd', 'ssh'),
   syncthing: debian('syncthing', '/usr/bin/syncthing'),
   tcsh: debian('tcsh', '/bin/tcsh'),
+  'systemd-analyze': debian('systemd tzdata', 'systemd-analyze'),
   tinyproxy: debian('tinyproxy-bin', 'tinyproxy'),
   zip: debian('zip unzip', 'zip', 'unzip'),
   zsh: debian('zsh', '/bin/zsh'),

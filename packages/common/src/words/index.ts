@@ -22,4 +22,5 @@ export * from './rights-text.js';
 export * from './rollout-words.js';
 export * from './service-metrics.js';
 export * from './status-classes.js';
+export * from './task-words.js';
 export * from './upgrade-words.js';

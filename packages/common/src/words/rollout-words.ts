@@ -55,10 +55,18 @@ export function strategyWords(strategy: RolloutStrategy, batches?: number): stri
 }
 
 /** What happens if a node fails, to follow "if a node fails, ". */
-export const nodeFailureWords: Readonly<Record<PlanRollout['onFailure'], string>> = {
-  undo: 'all changed nodes are rolled back',
-  stop: 'it is rolled back and the rollout stops; nodes changed before it keep the new revision',
-};
+export function nodeFailureWords({
+  onFailure,
+  tasks = [],
+}: Pick<PlanRollout, 'onFailure' | 'tasks'>): string {
+  const usual = {
+    undo: 'all changed nodes are rolled back',
+    stop: 'it is rolled back and the rollout stops; nodes changed before it keep the new revision',
+  }[onFailure];
+  const lasting = tasks.find(({ preventsUndo }) => preventsUndo);
+  if (lasting === undefined) return usual;
+  return `${usual}. Once ${lasting.task} has run, it stays out of the pool instead, and the rollout stops`;
+}
 
 /**
  * What happens after the canary, to follow "after the canary it "; undefined if there is no canary or nothing
@@ -125,11 +133,14 @@ export function unwatchedWords(
 
 /** What else a plan does to judge the change, as sentences without a full stop. `list` formats paths. */
 export function checkWords(
-  { rehearsed = [], watchMs = 0 }: Pick<PlanRollout, 'rehearsed' | 'watchMs'>,
+  { rehearsed = [], watchMs = 0, tasks = [] }: Pick<PlanRollout, 'rehearsed' | 'watchMs' | 'tasks'>,
   list: (paths: readonly string[]) => string,
   duration: DurationWords,
 ): string[] {
   return [
+    ...tasks.map(
+      ({ service, task }) => `the task ${task} runs once, before ${service} starts with this version`,
+    ),
     ...rehearsed.map(({ service, paths }) => `rehearsal of ${service}: GET ${list(paths)}`),
     ...(watchMs === 0 ? [] : [`changed services are watched for ${duration(watchMs)} after the end`]),
   ];

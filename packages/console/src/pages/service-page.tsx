@@ -18,6 +18,7 @@ import { NoAccessLog } from '../observe/services/no-access-log.js';
 import { ReportsPanel } from '../observe/services/reports-panel.js';
 import { ScaleButton } from '../observe/services/scale-button.js';
 import { ServiceFlow } from '../observe/services/service-flow.js';
+import { TasksPanel } from '../observe/services/tasks-panel.js';
 import { servicesEveryMs } from '../observe/services/use-services.js';
 import { TopGroups } from '../observe/traffic/top-groups.js';
 import { TrafficPanel } from '../observe/traffic/traffic-panel.js';
@@ -105,6 +106,7 @@ function ServiceContent({ service }: { service: ServiceView }): JSX.Element {
           <MemberTable service={service} />
         )}
       </section>
+      <TasksPanel service={name} />
       <ActionsPanel service={service} />
       <ReportsPanel service={name} reports={service.reports ?? []} />
       <MetricsPanel service={service} />

@@ -21,6 +21,8 @@ import { touchedServices } from '../fleet/rollout/change-summary.js';
 import { planRollout } from '../fleet/rollout/plan-rollout.js';
 import type { Rollouts } from '../fleet/rollout/rollouts.js';
 import { revisionSummary } from '../fleet/rollout/view.js';
+import { plannedTasks } from '../fleet/tasks/rollout-tasks.js';
+import type { TaskRuns } from '../fleet/tasks/task-runs.js';
 import type { Watcher } from '../observe/watch/watcher.js';
 import type { CompiledManifest, SpecCompiler } from '../records/manifests/compiler.js';
 import { diffImages } from '../records/manifests/diff-decisions.js';
@@ -60,6 +62,7 @@ export interface SpecPlannerComponents {
   readonly creations: Creations;
   readonly certificateDelivery: Pick<CertificateDelivery, 'dryRun'>;
   readonly drains: Pick<DrainRequests, 'all'>;
+  readonly taskRuns: Pick<TaskRuns, 'of'>;
   readonly watcher: Pick<Watcher, 'rehearsals'>;
 }
 
@@ -158,6 +161,11 @@ export class SpecPlanner {
           dormant: manifests.dormant(active),
           blueprints,
           rehearsals,
+          tasks: plannedTasks(
+            active === 0 ? undefined : await manifests.content(active),
+            content,
+            this.#parts.taskRuns,
+          ),
           changed: () =>
             touchedServices(next.map(([place, manifest]) => [manifests.at(place, active), manifest])),
         },

@@ -5,6 +5,7 @@ import type { AttemptSignals } from '../context/signals.js';
 import type { Drains } from '../drain/drains.js';
 import type { TriedTimes } from '../gate/tried-times.js';
 import type { TemplateFacts } from '../model/facts.js';
+import type { NodeTasks } from '../tasks/node-tasks.js';
 import type { ServiceWatcher } from '../watcher/service-watcher.js';
 import type { AttemptProgress } from './attempt-progress.js';
 import type { Journal } from './journal.js';
@@ -20,6 +21,7 @@ export interface AttemptContext {
   /** Ignores a service while it changes; the gate reports its health instead. */
   readonly watcher: Pick<ServiceWatcher, 'changing' | 'gateSaw' | 'introduce'>;
   readonly drains: Drains;
+  readonly tasks: NodeTasks;
   readonly traffic: TrafficReader;
   readonly tried: TriedTimes;
   readonly observed: Pick<ObservedChanges, 'follow'>;

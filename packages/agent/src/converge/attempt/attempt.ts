@@ -8,6 +8,7 @@ import type { Purpose } from '../model/outcome.js';
 import type { RenderedService, RenderedStep } from '../model/rendered.js';
 import { type ConvergeState, isInForce, isStopped } from '../model/state.js';
 import { StepFailed } from '../model/step-failed.js';
+import { taskStep } from '../model/task-names.js';
 import { portsStep, refuseTakenPorts } from '../ports/taken-ports.js';
 import { conflictReport, conflictsStep } from '../render/conflicts.js';
 import { applyStep, checkStep, prepareStep } from '../steps/run-step.js';
@@ -26,6 +27,8 @@ import { gateStep } from './observe.js';
 import { preflight } from './preflight.js';
 import { noteOldAnswers } from './rehearse.js';
 import { removeService } from './remove-service.js';
+import { retireTasks } from './retire-tasks.js';
+import { runBeforeRollout } from './run-task.js';
 import { servicesToApply, servicesToRemove, stepsToApply } from './selection.js';
 import { ServiceChange } from './service-change.js';
 import { type StepParts, stepContext } from './step-context.js';
@@ -123,21 +126,21 @@ async function runService(change: ServiceChange, before: ConvergeState, judgment
   const { service, attempt } = change;
   const { journal, signals } = attempt;
   const { steps } = stepsToApply(service, journal.begin, before);
+  const failAt = (step: string) => (thrown: unknown) =>
+    Promise.reject(failed(service, step, thrown, attempt));
   for (const step of steps) {
     throwIfStopped(signals);
     await runStep(step, change, judgments);
+    const task = service.tasks?.find(({ name }) => taskStep(name) === step.id);
+    if (task && change.purpose === 'manifest') await runBeforeRollout(task, change).catch(failAt(step.id));
   }
+  if (change.purpose === 'manifest') await retireTasks(service, attempt).catch(failAt('task'));
   const changed = steps.filter(({ id }) => journal.hasBegun(service.name, id));
   const isChanged = journal.hasBegun(service.name) || !isInForce(service, before);
   // Such files can't harm the process. If it is unhealthy, its gate would hold up all changes of members on this node.
   const isUnnoticed = change.purpose === 'facts' && changed.length > 0 && changed.every(isQuietFile);
   if (isChanged && isStopped(service.name, before))
-    attempt.progress.event(
-      service.name,
-      'health',
-      'output',
-      'not checked, because an operator has stopped it',
-    );
+    attempt.progress.event(service.name, 'health', 'output', 'not checked, because it is stopped');
   else if (isChanged && !isUnnoticed) await gate(change);
   await change.over();
 }

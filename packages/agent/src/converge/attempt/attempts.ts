@@ -17,6 +17,7 @@ import { StepFailed } from '../model/step-failed.js';
 import type { HostRendering } from '../render/host-rendering.js';
 import type { RenderedInForce } from '../render/rendered-in-force.js';
 import { handlerOf } from '../steps/index.js';
+import type { NodeTasks } from '../tasks/node-tasks.js';
 import type { ServiceWatcher } from '../watcher/service-watcher.js';
 import { forgetMissingClaims, recordClaims } from '../written/claims.js';
 import { withoutDigests, withWritten } from '../written/written-files.js';
@@ -25,6 +26,7 @@ import type { AttemptContext } from './attempt-context.js';
 import { AttemptProgress } from './attempt-progress.js';
 import { HeldRendering } from './held-rendering.js';
 import { type AttemptBegin, confidentialServices, Journal } from './journal.js';
+import { decideKeptOut, keepOutAfterFailure, withKeptOut } from './keep-out.js';
 import { newState } from './new-state.js';
 import { ObservedChanges } from './observed-changes.js';
 import { waitForOrphan } from './orphan.js';
@@ -42,6 +44,7 @@ export interface AttemptsOptions {
   /** Receives each outcome first. */
   readonly ended: (purpose: Purpose, outcome: Outcome) => void;
   readonly drains: Drains;
+  readonly tasks: NodeTasks;
   readonly watcher: ServiceWatcher;
   readonly traffic: TrafficReader;
   readonly facts: () => TemplateFacts;
@@ -135,6 +138,7 @@ export class Attempts {
     const { journal, host, tried } = attempt;
     const { begin } = journal;
     await this.#recallWritten();
+    await decideKeptOut(attempt);
     const held = await HeldRendering.create(begin.manifest, rendering);
     supply.applying(held.current.services);
     const evidence = redactTexts(await runAttempt(held, attempt), this.#options.secrets.redactor);
@@ -164,14 +168,16 @@ export class Attempts {
     const attempt = this.#contextOf(journal, neverSuperseded);
     const { host, signals, progress, tried } = attempt;
     if (failure.superseded === true) progress.event('', supersededStep, 'output', failure.message);
-    const undone = await undoAttempt(failure, attempt);
+    const keptOut = await keepOutAfterFailure(attempt);
+    const rolledBack = await undoAttempt(failure, attempt);
+    const undone = withKeptOut(rolledBack, journal.begin.purpose === 'manifest' ? keptOut : []);
     const untouched = undone.undone && journal.begun().length === 0 && journal.removing().length === 0;
     const reported = untouched ? { ...undone, untouched } : undone;
     if (signals.ending.aborted) return interrupted(journal);
     tried.failed(host.clock.now());
     await forgetMissingClaims(host, false);
     const outcome = await this.#endFailed(journal.begin, reported);
-    await journal.end(reported.undone ? undefined : host.paths.unfinished);
+    await journal.end(rolledBack.undone ? undefined : host.paths.unfinished);
     return outcome;
   }
 
@@ -190,7 +196,7 @@ export class Attempts {
   }
 
   #contextOf(journal: Journal, superseded: AbortSignal): AttemptContext {
-    const { host, drains, watcher, traffic, facts, progress, stop, listener } = this.#options;
+    const { host, drains, tasks, watcher, traffic, facts, progress, stop, listener } = this.#options;
     return {
       journal,
       host,
@@ -198,6 +204,7 @@ export class Attempts {
       progress: new AttemptProgress(progress, journal.begin),
       watcher,
       drains,
+      tasks,
       traffic,
       tried: this.#tried,
       observed: new ObservedChanges(host.state, listener),

@@ -87,6 +87,7 @@ type Entry =
   | { readonly kind: 'draining' | 'undrained'; readonly service: string }
   | { readonly kind: 'traffic'; readonly service: string; readonly before: TrafficWindow }
   | { readonly kind: 'answers'; readonly service: string; readonly answers: OldAnswers }
+  | { readonly kind: 'migrated'; readonly service: string; readonly step: string }
   | { readonly kind: 'resumed' }
   | ({ readonly kind: 'command' } & NotedCommand);
 
@@ -178,12 +179,16 @@ export class Journal {
 
   /** The commands that ran and have no undo command, as `service/step`: of one service, or (default) of all. */
   lastingSteps(of?: string): string[] {
-    return this.begun()
-      .filter(
-        ({ service, type, undo }) =>
-          (of ?? service) === service && type === 'exec' && (undo as ExecUndo).command === null,
-      )
-      .map(({ service, step }) => `${service}/${step}`);
+    const commands = this.begun().filter(
+      ({ type, undo }) => type === 'exec' && (undo as ExecUndo).command === null,
+    );
+    const steps = [...commands, ...this.migrated()].filter(({ service }) => (of ?? service) === service);
+    return [...new Set(steps.map(({ service, step }) => `${service}/${step}`))];
+  }
+
+  /** The tasks that have run, after which the service's old version may not work. */
+  migrated(): readonly Pick<BegunStep, 'service' | 'step'>[] {
+    return this.#entries.filter((entry) => entry.kind === 'migrated');
   }
 
   wasUndone(begun: BegunStep): boolean {

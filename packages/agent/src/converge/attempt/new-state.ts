@@ -4,6 +4,7 @@ import { originsOf } from '../rehearsal/origins.js';
 import type { Rendering } from '../render/host-rendering.js';
 import { notifyingFiles } from '../steps/service-action.js';
 import type { AttemptBegin } from './journal.js';
+import { stillKeptOut } from './keep-out.js';
 import { isLater } from './selection.js';
 
 /** What changes in the state when an attempt succeeds. `rendering`: what it applied. */
@@ -13,6 +14,7 @@ export function newState(
   before: ConvergeState,
 ): Partial<Omit<ConvergeState, 'format'>> {
   const known = ({ name }: RenderedService) => before.services.find((old) => old.name === name);
+  const stopped = before.stopped?.filter((name) => services.some((one) => one.name === name));
   return {
     running: { hash: begin.hash, revision: begin.revision },
     ...(begin.purpose === 'manifest' ? { failed: null } : {}),
@@ -20,9 +22,8 @@ export function newState(
     services: services.flatMap((service) =>
       isLater(service, begin) ? (known(service) ?? []) : serviceInForce(service),
     ),
-    ...(before.stopped && {
-      stopped: before.stopped.filter((name) => services.some((one) => one.name === name)),
-    }),
+    ...(stopped && { stopped }),
+    ...stillKeptOut(begin, before, stopped),
     pools,
     ports,
     sizes,
@@ -51,6 +52,7 @@ export function serviceInForce(service: RenderedService): ServiceInForce {
     ...(service.supplied === undefined ? {} : { supplied: service.supplied }),
     ...(service.primaries === undefined ? {} : { primaries: service.primaries }),
     ...(service.publishes === undefined ? {} : { publishes: service.publishes }),
+    ...(service.tasks === undefined ? {} : { tasks: service.tasks }),
     ...(service.actions === undefined ? {} : { actions: service.actions }),
     ...(service.reports === undefined ? {} : { reports: service.reports }),
   };

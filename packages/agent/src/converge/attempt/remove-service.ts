@@ -76,7 +76,7 @@ async function drainFor(
 }
 
 /** Journaled like a unit step, so that a rollback restores it. */
-async function disableUnit(service: string, unit: string, attempt: StepParts): Promise<void> {
+export async function disableUnit(service: string, unit: string, attempt: StepParts): Promise<void> {
   const { ask, run } = undoContext(service, step, attempt);
   const state = await showUnit(ask, unit);
   if (!state.found) return;

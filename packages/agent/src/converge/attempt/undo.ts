@@ -143,7 +143,8 @@ async function uninterrupted(wait: () => Promise<unknown>): Promise<void> {
 async function releaseService(service: ServiceInForce, attempt: AttemptContext): Promise<void> {
   if (!attempt.journal.draining().includes(service.name)) return;
   try {
-    await uninterrupted(() => passGate(service, attempt));
+    if (!isStopped(service.name, attempt.host.state.current))
+      await uninterrupted(() => passGate(service, attempt));
   } catch (thrown) {
     const text = `with the previous files: ${StepError.of(thrown).message}`;
     attempt.progress.event(service.name, 'health', 'output', text);
@@ -156,7 +157,10 @@ async function restoreProcess(
   journal: Journal,
   { state, supervisor }: HostAccess,
 ): Promise<string> {
-  if (isStopped(service.name, state.current)) return 'an operator has stopped the process';
+  if (isStopped(service.name, state.current)) {
+    await supervisor.stop(service.process);
+    return 'the process stays stopped';
+  }
   const removed = journal.removing().some(({ name }) => name === service.name);
   const asked = serviceSteps(journal).some((begun) => begun.service === service.name);
   const running = (await supervisor.status(service.process)).state === 'running';

@@ -11,10 +11,12 @@ import {
 import { failureOf } from '../../host/command.js';
 import type { HostAccess } from '../context/host-access.js';
 import type { ServiceInForce } from '../model/state.js';
+import type { NodeTasks } from '../tasks/node-tasks.js';
 
 export interface ServiceActionsOptions {
   readonly host: Pick<HostAccess, 'run' | 'clock'>;
   readonly services: () => readonly Pick<ServiceInForce, 'name' | 'actions' | 'process'>[];
+  readonly tasks: Pick<NodeTasks, 'startByHand'>;
   readonly redactor: () => Redactor;
   /** Ends running commands. */
   readonly stopping: AbortSignal;
@@ -22,7 +24,7 @@ export interface ServiceActionsOptions {
 
 const longestLine = 1000;
 
-/** Runs the actions that the services in force declare, and nothing else. */
+/** Runs the actions and tasks that the services in force declare, and nothing else. */
 export class ServiceActions {
   readonly #options: ServiceActionsOptions;
   readonly #busy = new Set<string>();
@@ -33,7 +35,12 @@ export class ServiceActions {
 
   /** One at a time for each service. An error is part of the result. */
   async run(request: ActionRequest__Output): Promise<ActionResult> {
-    const { id, service } = request;
+    const { id, service, action: task, taskRun } = request;
+    if (taskRun !== undefined)
+      return this.#options.tasks.startByHand({ service, task, id: taskRun }).then(
+        () => ({ id }),
+        (thrown: unknown) => ({ id, error: ShoalError.from(thrown).message }),
+      );
     if (this.#busy.has(service)) return { id, isBusy: true };
     this.#busy.add(service);
     try {

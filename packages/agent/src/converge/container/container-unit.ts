@@ -5,6 +5,7 @@ import {
   type ContainerVolume,
   containerIdentifier,
   containerName,
+  type ManifestTask,
   type PublishedPort,
 } from '@shoal/common';
 import { execLine } from './exec-line.js';
@@ -117,6 +118,37 @@ export function containerUnit(plan: ContainerPlan, part: 'whole' | 'essential'):
   ].join('\n');
 }
 
+/** The lines of a unit that runs a task in a container of its own: like the service's, but without ports. */
+export function containerTask(plan: ContainerPlan, { name: task, command }: ManifestTask): string[] {
+  const { service, files, facts } = plan;
+  const name = `${containerName(service)}.${task}`;
+  const copies = `/run/${name}`;
+  const own = { ...plan, settings: { ...plan.settings, command, ports: [] } };
+  const copy =
+    files.length === 0 ? [] : [['install', '-m', '0444', '-t', copies, ...files.map(({ source }) => source)]];
+  const run = runCommand(own, copies, 5, true, [
+    `--name=${name}`,
+    '--replace',
+    '--rm',
+    '--pull=never',
+    '--cgroups=split',
+    '--no-healthcheck',
+    '--log-driver=none',
+  ]);
+  return [
+    'Delegate=yes',
+    'KillMode=mixed',
+    'TasksMax=infinity',
+    ...(facts['maxOpenFiles'] === undefined ? [] : [`LimitNOFILE=${facts['maxOpenFiles']}`]),
+    `RuntimeDirectory=${name}`,
+    'RuntimeDirectoryMode=0700',
+    `WorkingDirectory=${copies}`,
+    ...[...copy, ...permit(plan, copies)].map((words) => `ExecStartPre=${execLine(words)}`),
+    `ExecStart=${execLine(run, ' \\\n  ')}`,
+    `ExecStopPost=-${execLine([...podman, 'rm', '--force', '--ignore', '--time=0', '--volumes', name])}`,
+  ];
+}
+
 /** The commands that give the copies their own modes and owners. A reload keeps them. */
 function permit({ files, settings: { permissions = {} } }: ContainerPlan, copies: string): string[][] {
   return files.flatMap(({ source, path }) => {
@@ -126,7 +158,29 @@ function permit({ files, settings: { permissions = {} } }: ContainerPlan, copies
   });
 }
 
-function runCommand(plan: ContainerPlan, copies: string, stopSeconds: number, isWhole: boolean): string[] {
+function serviceOptions(service: string): string[] {
+  return [
+    `--name=${containerName(service)}`,
+    // A power cut leaves the last container behind.
+    '--replace',
+    '--rm',
+    '--detach',
+    '--pull=never',
+    '--cgroups=split',
+    '--sdnotify=conmon',
+    '--no-healthcheck',
+    '--log-driver=journald',
+    `--log-opt=tag=${containerIdentifier(service)}`,
+  ];
+}
+
+function runCommand(
+  plan: ContainerPlan,
+  copies: string,
+  stopSeconds: number,
+  isWhole: boolean,
+  options: readonly string[] = serviceOptions(plan.service),
+): string[] {
   const { service, settings, image, files, facts } = plan;
   const { entrypoint = [], command = [], environment = {}, volumes = [], ports = [], memory } = settings;
   const option = (name: string, value: string | number | boolean | undefined) =>
@@ -139,17 +193,7 @@ function runCommand(plan: ContainerPlan, copies: string, stopSeconds: number, is
   const hostname = isWhole && settings.network === 'bridge' ? containerName(service).slice(0, 63) : undefined;
   return [
     ...podmanRun(program, image, isWhole ? volumes : []),
-    `--name=${containerName(service)}`,
-    // A power cut leaves the last container behind.
-    '--replace',
-    '--rm',
-    '--detach',
-    '--pull=never',
-    '--cgroups=split',
-    '--sdnotify=conmon',
-    '--no-healthcheck',
-    '--log-driver=journald',
-    `--log-opt=tag=${containerIdentifier(service)}`,
+    ...options,
     // podman's own defaults fail on hosts that don't allow raising limits.
     ...ulimit('nofile', facts['maxOpenFiles']),
     ...ulimit('nproc', facts['maxProcesses']),

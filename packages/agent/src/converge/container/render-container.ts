@@ -12,10 +12,10 @@ import {
   sha256,
 } from '@shoal/common';
 import type { ProcessSpec } from '../../supervise/supervisor.js';
-import type { RenderedFile, RenderedStep } from '../model/rendered.js';
+import type { RenderedFile, RenderedStep, RenderedTaskRunner } from '../model/rendered.js';
 import type { TemplateContext } from '../template/context.js';
 import { invalid, secretsDirectory } from './container-settings.js';
-import { containerUnit, type MountedFile } from './container-unit.js';
+import { containerTask, containerUnit, type MountedFile } from './container-unit.js';
 import { imageStep } from './render-image.js';
 
 /** A service with a container, in the terms of any other service. */
@@ -24,13 +24,14 @@ export interface RenderedContainer {
   readonly steps: readonly RenderedStep[];
   readonly process: ProcessSpec;
   readonly published: readonly ListeningPort[];
+  readonly taskRunner: RenderedTaskRunner;
 }
 
 /** Expands a container into steps, and puts them among the service's `own`. The last of those starts it. */
 export function renderContainer(
   settings: ContainerSettings,
   own: readonly RenderedStep[],
-  { images }: Pick<ManifestService, 'images'>,
+  { images, tasks = [] }: Pick<ManifestService, 'images' | 'tasks'>,
   { service, facts }: Pick<TemplateContext, 'service' | 'facts'>,
   supplied: readonly RenderedFile[],
 ): RenderedContainer {
@@ -58,15 +59,25 @@ export function renderContainer(
   const afterPackages = own.findLastIndex(({ type }) => type === 'package') + 1;
   const path = `/etc/systemd/system/${unit}`;
   const { reloadSignal } = settings;
+  const unitFile: RenderedFile = {
+    type: 'file',
+    id: 'container.unit',
+    path,
+    ...texts,
+    mode: 0o644,
+    mounts,
+    notify: 'restart',
+  };
+  const inputs = [...files.map(({ step }) => step), ...(variables === undefined ? [] : [variables])];
   return {
+    taskRunner: { before: unitFile.id, settings: (task) => containerTask(plan, task) },
     steps: [
       ...own.slice(0, afterPackages),
       image,
       ...own.slice(afterPackages, -1),
-      // A rollback restores the unit last, so systemd can't restart the old one with the new files.
-      { type: 'file', id: 'container.unit', path, ...texts, mode: 0o644, mounts, notify: 'restart' },
-      ...files.map(({ step }) => step),
-      ...(variables === undefined ? [] : [variables]),
+      // A rollback restores the unit last, so systemd can't restart the old one with the new files. But a migration
+      // needs the new files, and a power cut during it must not start the new image.
+      ...(tasks.some(({ version }) => version) ? [...inputs, unitFile] : [unitFile, ...inputs]),
       { type: 'unit', id: 'container.enable', unit, enabled: true },
       ...own.slice(-1),
     ],

@@ -19,6 +19,8 @@ export interface ConvergePaths {
   readonly drift: string;
   /** The files of the controller's certificates. SELinux lets services read /etc/ssl, but not the data directory. */
   readonly certificates: string;
+  /** The runs of tasks, until the controller has them. */
+  readonly taskRuns: string;
   /** A service's own directory: `{{ service.directory }}`. */
   service(name: string): string;
   /** Paths that the steps of a service must not touch. */
@@ -38,6 +40,7 @@ export function convergePaths(dataDir: string, supervisor: SupervisorKind = 'pro
     run: join(dataDir, 'run'),
     drift: join(own, 'drift.json'),
     certificates,
+    taskRuns: join(dataDir, 'task-runs'),
     service,
     guard: (name) => ({ dataDir, own: service(name), shared: certificates }),
   };

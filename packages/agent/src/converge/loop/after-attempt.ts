@@ -8,6 +8,7 @@ import type { Progress } from '../context/progress.js';
 import type { Drains } from '../drain/drains.js';
 import type { ImageCleanup } from '../images/image-cleanup.js';
 import type { Outcome } from '../model/outcome.js';
+import type { NodeTasks } from '../tasks/node-tasks.js';
 import type { ServiceWatcher } from '../watcher/service-watcher.js';
 import { forgetMissingClaims } from '../written/claims.js';
 import { deleteSecretFiles } from '../written/delete-secrets.js';
@@ -18,6 +19,7 @@ interface Parts {
   readonly secrets: SecretStore;
   readonly supply: NodeSupply;
   readonly drains: Drains;
+  readonly tasks: NodeTasks;
   readonly images: ImageCleanup;
   readonly watcher: ServiceWatcher;
   readonly progress: Progress;
@@ -40,6 +42,7 @@ export async function afterAttempt(
   if (outcome?.kind === 'interrupted') return;
   drains.endAll();
   drains.stop(host.state.current.stopped ?? []);
+  parts.tasks.watch();
   await deleteSecrets(parts, offered);
   if (outcome?.kind === 'done') await forgetMissingClaims(host, true);
   if (outcome?.kind === 'failed') {

@@ -5,6 +5,7 @@ import type {
   ImageReference,
   ListeningPort,
   LogSource,
+  ManifestTask,
   MetricSource,
   PinnedImage,
   RegistryAccess,
@@ -286,6 +287,23 @@ export interface RenderedReport {
   readonly timeoutMs: number;
 }
 
+/** A task of a service. */
+export interface RenderedTask
+  extends Pick<ManifestTask, 'name' | 'timeoutMs' | 'version' | 'oldVersionWorks'> {
+  /** Absent: it has no schedule. */
+  readonly scheduledOn?: ManifestTask['nodes'];
+  /** The names of its units, each of which is a file. */
+  readonly units: readonly string[];
+}
+
+/** How the tasks of a service run. */
+export interface RenderedTaskRunner {
+  /** Id of the step that the tasks' steps precede. */
+  readonly before: string;
+  /** The lines of a task's unit that run its command. */
+  readonly settings: (task: ManifestTask) => readonly string[];
+}
+
 /** Digest of each file that requires a reload or restart when it changes, by path. */
 export type NotifyingFiles = Readonly<
   Record<
@@ -336,6 +354,8 @@ export interface RenderedService {
   readonly reports?: readonly RenderedReport[];
   /** With rendered commands; absent: none. Not in the digest. */
   readonly actions?: readonly ActionDefinition[];
+  /** Absent: none. */
+  readonly tasks?: readonly RenderedTask[];
   /** The service has secrets, so the fields above may contain them. */
   readonly confidential: boolean;
   /** SHA-256 of everything else: renderings with the same digest require the same on the host. */

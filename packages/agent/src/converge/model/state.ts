@@ -16,6 +16,7 @@ import type {
   RenderedHealth,
   RenderedReport,
   RenderedService,
+  RenderedTask,
   SuppliedVersions,
 } from './rendered.js';
 
@@ -67,6 +68,7 @@ export interface ServiceInForce {
   readonly metrics: readonly MetricSource[];
   readonly reports?: readonly RenderedReport[];
   readonly actions?: readonly ActionDefinition[];
+  readonly tasks?: readonly RenderedTask[];
 }
 
 export interface Failure {
@@ -150,6 +152,8 @@ export interface ConvergeState {
   readonly drained: readonly string[];
   /** Services that operators stopped. Absent: none. */
   readonly stopped?: readonly string[];
+  /** Services that are in `stopped` because their change failed after a task had run. Absent: none. */
+  readonly keptOut?: readonly string[];
   /** The images that Shoal fetched, and hasn't removed yet. Absent: none. */
   readonly images?: readonly KeptImage[];
   /** Absent in files of earlier versions. */

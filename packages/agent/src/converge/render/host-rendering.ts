@@ -100,6 +100,7 @@ export class HostRendering {
       keyedDigest: (text) => secrets.digest(text),
       supervisor: host.supervisor.kind,
       directoryOf: paths.service,
+      runsDirectory: paths.taskRuns,
       pools,
       sizeOf,
       proxiesOn,

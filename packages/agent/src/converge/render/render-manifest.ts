@@ -19,6 +19,8 @@ export async function renderManifest(
   options: {
     readonly supervisor: SupervisorKind;
     readonly directoryOf: (service: string) => string;
+    /** Where tasks record their runs. Default: in the service's directory. */
+    readonly runsDirectory?: string;
     /** See the template context. */
     readonly keyedDigest?: DigestOf;
     readonly pools: PoolMemory;
@@ -34,7 +36,7 @@ export async function renderManifest(
     const supplied = await options.suppliedOf?.(service);
     const context = templateContext(supplied?.service ?? service, facts, { ...options, directory });
     try {
-      services.push(await renderService(service, context, supplied));
+      services.push(await renderService(service, context, supplied, options.runsDirectory));
       await mkdir(directory, { recursive: true, mode: 0o700 });
     } catch (thrown) {
       throw StepFailed.of(service.name, thrown instanceof RenderError ? thrown.step : 'render', thrown);

@@ -39,6 +39,7 @@ import { Renderer } from '../template/renderer.js';
 import { renderDrain } from './render-drain.js';
 import { renderPublishes } from './render-publishes.js';
 import { renderStep } from './render-step.js';
+import { renderTaskRunner, renderTasks } from './render-tasks.js';
 
 /**
  * Rendering failed. `step`: id of the step, or `variables`, `process`, `health` and so on for other parts.
@@ -58,6 +59,7 @@ export async function renderService(
   service: ManifestService,
   context: TemplateContext,
   supplied?: Omit<Supplied, 'service'>,
+  runsDirectory: string = context.service.directory,
 ): Promise<RenderedService> {
   const renderer = new Renderer({ ...context, ...supplied?.variables });
   await attributed('variables', () => defineVariables(service, renderer));
@@ -72,7 +74,12 @@ export async function renderService(
   const container =
     settings &&
     (await attributed('process', async () => renderContainer(settings, own, service, context, managed)));
-  const steps = container?.steps ?? own;
+  const { steps, tasks } = await attributed('tasks', async () => {
+    const steps = container?.steps ?? own;
+    if (service.tasks === undefined) return { steps, tasks: undefined };
+    const runner = container?.taskRunner ?? (await renderTaskRunner(service, renderer, context));
+    return renderTasks(service.tasks, steps, { ...runner, service: context.service, runsDirectory });
+  });
   const health = await attributed('health', () => renderHealth(service.health, renderer));
   const rendered = {
     name: service.name,
@@ -93,6 +100,7 @@ export async function renderService(
   const reports = await attributed('reports', () => renderReports(service.reports ?? [], renderer));
   const parts = {
     ...rendered,
+    ...(tasks === undefined ? {} : { tasks }),
     ...(reports.length === 0 ? {} : { reports }),
     ...(drain === undefined ? {} : { drain }),
     ...(publishes.length === 0 ? {} : { publishes }),

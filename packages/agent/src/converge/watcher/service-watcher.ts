@@ -43,6 +43,8 @@ export interface ServiceWatcherOptions {
   readonly listener: ConvergeListener;
   /** Whether an operator has stopped a service. Then its health isn't checked. Default: never. */
   readonly isStopped?: (service: string) => boolean;
+  /** Whether it is stopped because its change failed after a task. Default: never. */
+  readonly isKeptOut?: (service: string) => boolean;
   /** Called regularly for each service, to start what is down. Never rejects. */
   readonly revive: (service: ServiceInForce, isRunning: boolean) => Promise<void>;
 }
@@ -55,6 +57,7 @@ export class ServiceWatcher {
   readonly #listener: ConvergeListener;
   readonly #revive: ServiceWatcherOptions['revive'];
   readonly #isStopped: (service: string) => boolean;
+  readonly #isKeptOut: (service: string) => boolean;
   #watched = new Map<string, Watched>();
   /**
    * Restarts of a new service before it was in force; null until they are known. They aren't crashes: a package may start
@@ -65,6 +68,7 @@ export class ServiceWatcher {
   constructor(options: ServiceWatcherOptions) {
     this.#revive = options.revive;
     this.#isStopped = options.isStopped ?? (() => false);
+    this.#isKeptOut = options.isKeptOut ?? (() => false);
     this.#supervisor = options.supervisor;
     this.#probe = options.probe;
     this.#clock = options.clock;
@@ -152,13 +156,14 @@ export class ServiceWatcher {
       process: status.state,
       health: health === undefined ? 'unknown' : health.healthy ? 'healthy' : 'unhealthy',
       detail: [health?.detail, status.detail].filter(Boolean).join('; '),
+      ...(status.warning === undefined ? {} : { warning: status.warning }),
       ...(health?.warning === undefined ? {} : { warning: health.warning }),
       startedAtMs: status.startedAt ?? 0,
       restarts: status.restarts,
       ...(status.exit === undefined ? {} : { exit: status.exit }),
       ...(primarySince === undefined ? {} : { primarySinceMs: primarySince }),
       ...outer(service),
-      ...(this.#isStopped(service.name) && stoppedStatus(status)),
+      ...(this.#isStopped(service.name) && stoppedStatus(status, this.#isKeptOut(service.name))),
     }));
   }
 
@@ -236,13 +241,25 @@ export class ServiceWatcher {
 }
 
 /** A process that exits with an error when it is stopped hasn't failed. */
-function stoppedStatus({ state }: ProcessStatus): ServiceStatus {
+function stoppedStatus({ state }: ProcessStatus, isKeptOut: boolean): ServiceStatus {
   const process = state === 'failed' ? 'stopped' : state;
+  if (isKeptOut)
+    return {
+      process,
+      health: 'unhealthy',
+      detail: 'stopped, because its change failed after a task had run',
+    };
   return { stopped: true, process, health: 'unknown', detail: 'stopped by an operator' };
 }
 
 /** systemd computes start times from two clocks, so they can differ by a millisecond. */
 function sameStatus(a: ProcessStatus, b: ProcessStatus): boolean {
   const startedClose = Math.abs((a.startedAt ?? 0) - (b.startedAt ?? 0)) < 1000;
-  return a.state === b.state && a.detail === b.detail && a.restarts === b.restarts && startedClose;
+  return (
+    a.state === b.state &&
+    a.detail === b.detail &&
+    a.warning === b.warning &&
+    a.restarts === b.restarts &&
+    startedClose
+  );
 }

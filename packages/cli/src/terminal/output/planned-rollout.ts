@@ -19,7 +19,7 @@ const shownBatches = 12;
 
 /** A planned rollout as text: strategy, batches, what it waits for, and the gate. */
 export function plannedRolloutText(rollout: PlanRollout): string {
-  const { strategy, batches, atOnce, promoteAfterMs, onFailure, gate } = rollout;
+  const { strategy, batches, atOnce, promoteAfterMs, gate } = rollout;
   if (batches.length === 0) return '\nRollout: none, all nodes already run this\n';
   const isInLine = strategy === 'one-by-one' || batches.length === 1;
   const bound = batches.some((nodes) => nodes.length > atOnce) ? `, at most ${atOnce} at once` : '';
@@ -34,7 +34,7 @@ export function plannedRolloutText(rollout: PlanRollout): string {
     ...checkWords(rollout, (paths) => printable(paths.join(', ')), formatDuration).map(
       (words) => `  ${words}`,
     ),
-    `  if a node fails, ${nodeFailureWords[onFailure]}`,
+    `  if a node fails, ${nodeFailureWords(rollout)}`,
     '',
   ].join('\n');
 }

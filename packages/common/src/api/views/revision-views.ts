@@ -155,6 +155,16 @@ export interface PlanRollout {
   readonly rehearsed?: readonly RehearsedService[];
   /** How long changed services are watched after the end, in milliseconds; 0 or absent: not at all. */
   readonly watchMs?: Integer;
+  /** The tasks that run first. Absent: none. */
+  readonly tasks?: readonly PlannedTask[];
+}
+
+/** A task that runs before a service gets a new version. */
+export interface PlannedTask {
+  readonly service: string;
+  readonly task: string;
+  /** Once it has run, the rollout isn't undone, whatever `onFailure` says. */
+  readonly preventsUndo: boolean;
 }
 
 /** A changed service and the requests of its rehearsal. */

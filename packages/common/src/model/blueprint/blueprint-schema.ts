@@ -233,6 +233,16 @@ export const blueprintSchema: JsonSchema = {
     logs: { type: 'array', items: log },
     reports: { type: 'array', items: report, maxItems: 20 },
     actions: { type: 'array', items: action, maxItems: 30 },
+    tasks: {
+      type: 'object',
+      properties: {
+        version: { type: 'array', items: { type: 'string' }, minItems: 1 },
+        before: { type: 'string' },
+        settings: { type: 'string' },
+      },
+      required: ['version', 'before', 'settings'],
+      additionalProperties: false,
+    },
   },
   required: ['name', 'version', 'description', 'parameters', 'steps', 'process'],
   additionalProperties: false,

@@ -239,6 +239,16 @@ export interface ReportDefinition {
   readonly timeout?: Duration;
 }
 
+/** How the tasks of a service run. A container needs none. */
+export interface TaskRunner {
+  /** The parameters that make up the service's version. */
+  readonly version: readonly string[];
+  /** Id of the step that switches the service to a new version. Tasks are ready before it. */
+  readonly before: string;
+  /** Template for lines in the section `[Service]` of each task's unit. */
+  readonly settings: string;
+}
+
 /**
  * The reusable definition of a service: `blueprint.yaml` and a `templates/` folder. It contains YAML and
  * templates, but no code.
@@ -280,4 +290,6 @@ export interface Blueprint {
   readonly reports?: readonly ReportDefinition[];
   /** Default: none. */
   readonly actions?: readonly ActionDefinition[];
+  /** Default: only a container can have tasks. */
+  readonly tasks?: TaskRunner;
 }

@@ -26,6 +26,7 @@ export const templated = [
   'drain',
   'reports',
   'actions',
+  'tasks',
 ] as const;
 
 /**
@@ -53,6 +54,7 @@ export async function checkBlueprint(document: YamlDocument, blueprint: Blueprin
       if (names.indexOf(name) !== index) report([`${kind}s`, index, 'name'], `duplicate ${kind} "${name}"`);
   }
   checkActions(blueprint, report);
+  checkTaskRunner(blueprint, report);
   for (const member of templated) {
     for (const { path, text } of textsOf(blueprint[member], [member])) {
       for (const message of await checkText(path, text, blueprint)) report(path, message);
@@ -81,6 +83,14 @@ function checkActions({ actions = [], health }: Blueprint, report: Report): void
     if (previews && confirm === undefined) needs('previews', '"confirm"');
     if (revealsSecrets && role !== 'admin') needs('revealsSecrets', '"role: admin"');
   }
+}
+
+function checkTaskRunner({ tasks, steps, parameters }: Blueprint, report: Report): void {
+  if (tasks === undefined) return;
+  if (!steps.some(({ id, when }) => id === tasks.before && when === undefined))
+    report(['tasks', 'before'], `expected the id of a step without "when", found "${tasks.before}"`);
+  for (const [index, name] of tasks.version.entries())
+    if (!Object.hasOwn(parameters, name)) report(['tasks', 'version', index], `unknown parameter "${name}"`);
 }
 
 function checkSteps(steps: readonly Step[], report: Report): void {

@@ -18,6 +18,7 @@ import type { CreateSpec, ServiceSpec, Spec } from '../spec/spec.js';
 import { mostServicesOnNode } from '../template/service-tags.js';
 import { createFindings, withCreated } from './check-create.js';
 import { type NodePlace, type ParamLayer, paramLayers, resolveParams, runsOn } from './resolve-params.js';
+import { taskMistakes } from './tasks.js';
 
 /** Secrets and certificates that exist, but are outside the scope of the spec's author. */
 export interface HiddenNames {
@@ -90,7 +91,10 @@ export function checkSpec(
     if (service.count === undefined) checkPeers(service, blueprint, ['services', name, 'nodes'], report);
     checkParams(service, blueprint, ['services', name], report);
     checkSecrets(service, ['services', name], surroundings, report);
-    for (const { path, message } of addressMistakes(service, spec, blueprints))
+    for (const { path, message } of [
+      ...addressMistakes(service, spec, blueprints),
+      ...taskMistakes(service, blueprint, spec),
+    ])
       report(['services', name, ...path], message);
     for (const { path, message } of literalReferences(service, referable))
       reportTo(warnings)(['services', name, ...path], message);

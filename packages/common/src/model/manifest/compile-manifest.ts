@@ -16,6 +16,7 @@ import { mainPort, withBackendPort } from './backend-ports.js';
 import type { Manifest, ManifestAddress, ManifestSecret, ManifestService } from './manifest.js';
 import { proxiesOf, usersByService, usesProxies } from './proxies.js';
 import { type NodePlace, resolveParams, runsOn, servicesOn } from './resolve-params.js';
+import { compileTasks } from './tasks.js';
 
 /** The input for a manifest. */
 export interface ManifestSources {
@@ -54,10 +55,12 @@ export function compileManifest(sources: ManifestSources): Manifest {
     const placed = placeSecrets(params, secrets, `services.${name}.params`, problems);
     const proxies = usesProxies(blueprint) ? proxiesOf(name, spec, blueprints) : undefined;
     const images = Object.hasOwn(sources.images ?? {}, name) ? sources.images?.[name] : undefined;
+    const tasks = compileTasks(service, blueprint, images);
     services.push({
       ...compileService(name, service, blueprint, { params, secrets: placed, proxies }),
       ...placeTexts(parameterPlaces(blueprint, params), sources),
       ...(images === undefined ? {} : { images }),
+      ...(tasks.length > 0 && { tasks, ...(blueprint.tasks && { taskRunner: blueprint.tasks }) }),
       ...(proxies === undefined && users?.has(name) ? { pooled: true as const } : {}),
     });
   }

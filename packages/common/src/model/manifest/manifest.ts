@@ -10,9 +10,10 @@ import type {
   ProcessDefinition,
   ReplacedDefinition,
   ReportDefinition,
+  TaskRunner,
 } from '../blueprint/blueprint.js';
 import type { Step } from '../blueprint/step.js';
-import type { NodeSelector, Params } from '../spec/spec.js';
+import type { NodeSelector, Params, TaskSpec } from '../spec/spec.js';
 
 /** A secret in a service's parameters: its path in `params`, its name and version. */
 export interface ManifestSecret {
@@ -53,6 +54,16 @@ export interface ManifestAddress {
   readonly port?: number;
   /** Only the service's primary will do. */
   readonly primary?: true;
+}
+
+/** A task of a service, with its defaults. */
+export interface ManifestTask
+  extends Pick<TaskSpec, 'command' | 'schedule'>,
+    Required<Pick<TaskSpec, 'timeZone' | 'nodes' | 'oldVersionWorks'>> {
+  readonly name: string;
+  readonly timeoutMs: number;
+  /** A digest of the service's version, the same on all nodes. Absent: it doesn't run before rollouts. */
+  readonly version?: string;
 }
 
 /** A service on one node: the blueprint's parts and the node's parameters, with unrendered templates. */
@@ -104,6 +115,10 @@ export interface ManifestService {
   readonly reports?: readonly ReportDefinition[];
   /** Absent: none. */
   readonly actions?: readonly ActionDefinition[];
+  /** Absent: none. */
+  readonly tasks?: readonly ManifestTask[];
+  /** Absent without tasks, and for a container. */
+  readonly taskRunner?: TaskRunner;
   /** Absent: drift is only reported. Manifests from before this key keep their content hash. */
   readonly drift?: 'repair';
 }

@@ -16,3 +16,6 @@ export const gateDefaults: Required<Omit<RolloutGate, 'observe' | 'accept' | 'un
   laterObserveMs: 3000,
   observedBatches: 10,
 };
+
+/** Used without `rollout.nodeDeadline`. */
+export const defaultNodeDeadline = '5m';

@@ -56,6 +56,31 @@ const placement: JsonSchema = {
   additionalProperties: false,
 };
 
+const task: JsonSchema = {
+  type: 'object',
+  properties: {
+    command: {
+      type: 'array',
+      minItems: 1,
+      expected: 'a list of the program and its arguments, such as [./shop, migrate]',
+      items: { type: 'string', pattern: '^[^\\x00]*$', expected: 'a text; put numbers in quotes' },
+    },
+    beforeRollout: { type: 'boolean' },
+    oldVersionWorks: { type: 'boolean' },
+    schedule: { type: 'string', maxLength: 500 },
+    timeZone: { type: 'string' },
+    nodes: { type: 'string', enum: ['one', 'each'] },
+    timeout: { type: 'string', pattern: durationPattern, expected: durationExpected },
+  },
+  required: ['command'],
+  additionalProperties: false,
+};
+
+const taskName: JsonSchema = {
+  ...serviceName,
+  expected: "a task's name: 1 to 63 of a-z, 0-9 and '-', starting with a letter",
+};
+
 const service: JsonSchema = {
   type: 'object',
   properties: {
@@ -72,6 +97,7 @@ const service: JsonSchema = {
     params,
     perSite: { type: 'object', additionalProperties: params },
     perNode: { type: 'object', propertyNames: nodeName, additionalProperties: params },
+    tasks: { type: 'object', propertyNames: taskName, additionalProperties: task, maxProperties: 50 },
   },
   required: ['blueprint'],
   if: { required: ['count'] },

@@ -26,6 +26,23 @@ export interface PlacementPolicy {
   readonly moveAfter?: Duration;
 }
 
+/** A command that runs with a service's program, user, environment and files. Any task can be run by hand. */
+export interface TaskSpec {
+  readonly command: readonly string[];
+  /** Run it once in the cluster for each version of the service, before a node restarts with it. Default: false. */
+  readonly beforeRollout?: boolean;
+  /** The version before still works after it, so a failed rollout can be undone. Default: false. */
+  readonly oldVersionWorks?: boolean;
+  /** A cron expression. Default: none. */
+  readonly schedule?: string;
+  /** Default `UTC`. */
+  readonly timeZone?: string;
+  /** On how many of the service's nodes it runs. Default `one`. */
+  readonly nodes?: 'one' | 'each';
+  /** Default: `4m` with `beforeRollout`, otherwise `1h`. */
+  readonly timeout?: Duration;
+}
+
 /** One service of the spec. */
 export interface ServiceSpec {
   /** Name of the blueprint, optionally `name@version`. */
@@ -48,6 +65,8 @@ export interface ServiceSpec {
   readonly perSite?: Readonly<Record<string, Params>>;
   /** Values that override `params` and `perSite` on a node. */
   readonly perNode?: Readonly<Record<string, Params>>;
+  /** By name. Those with `beforeRollout` run in this order. */
+  readonly tasks?: Readonly<Record<string, TaskSpec>>;
 }
 
 /**

@@ -136,3 +136,6 @@ export type {
 } from './generated/shoal/v1/SuppliedCertificate.js';
 export type { SuppliedKeySet } from './generated/shoal/v1/SuppliedKeySet.js';
 export type { SupplyReport, SupplyReport__Output } from './generated/shoal/v1/SupplyReport.js';
+export type { TaskClaim__Output } from './generated/shoal/v1/TaskClaim.js';
+export type { TaskRun__Output } from './generated/shoal/v1/TaskRun.js';
+export type { TaskVerdict__Output } from './generated/shoal/v1/TaskVerdict.js';

@@ -97,6 +97,6 @@ export function PlannedRollout({ rollout }: { rollout: PlanRollout }): JSX.Eleme
 }
 
 /** What happens if a node fails. */
-export function failureSentence({ onFailure }: Pick<PlanRollout, 'onFailure'>): string {
-  return `If a node fails, ${nodeFailureWords[onFailure]}.`;
+export function failureSentence(rollout: Pick<PlanRollout, 'onFailure' | 'tasks'>): string {
+  return `If a node fails, ${nodeFailureWords(rollout)}.`;
 }

@@ -44,7 +44,7 @@ export function agentTooOld(
   return undefined;
 }
 
-function needsApplications({ joins, addresses, steps, logs }: ManifestService): boolean {
+function needsApplications({ joins, addresses, tasks, steps, logs }: ManifestService): boolean {
   const hasNameTemplate = steps.some(
     (step) => (step.type === 'user' || step.type === 'package') && step.name.startsWith('{'),
   );
@@ -53,5 +53,5 @@ function needsApplications({ joins, addresses, steps, logs }: ManifestService): 
       parser === 'logfmt' ||
       (container === undefined && Object.values(traffic).some((field) => /{[{%]/.test(String(field)))),
   );
-  return hasNameTemplate || hasNewLog || (joins ?? addresses) !== undefined;
+  return hasNameTemplate || hasNewLog || (joins ?? addresses ?? tasks) !== undefined;
 }

@@ -1,10 +1,13 @@
-import { type GatePolicy, gateDefaults, parseDuration, type RolloutPolicy } from '@shoal/common';
+import {
+  defaultNodeDeadline,
+  type GatePolicy,
+  gateDefaults,
+  parseDuration,
+  type RolloutPolicy,
+} from '@shoal/common';
 
 /** Longest time that an offer can contain, ms: 49.7 days. */
 const longestObservation = 2 ** 32 - 1;
-
-/** Used without `rollout.nodeDeadline`. */
-export const defaultNodeDeadline = '5m';
 
 /**
  * How long the traffic of changed services is observed on a node, in ms; 0: not at all. `batch`: its batch in the

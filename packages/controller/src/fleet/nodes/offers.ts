@@ -109,7 +109,7 @@ export class Offers {
   }
 
   #gateAt(manifest: Manifest, target: Target | undefined): GatePolicy {
-    if (target?.undo) return { observeMs: 0 };
+    if (target?.undo) return { observeMs: 0, ...(target.keepOut && { keepOut: [...target.keepOut] }) };
     const policy = this.#parts.manifests.spec(manifest.revision)?.rollout ?? {};
     return (target && this.#gate(target, manifest)) ?? gateOf(policy, target?.batch);
   }

@@ -15,6 +15,8 @@ export interface Target {
   readonly undo?: boolean;
   /** See `TargetChange`. */
   readonly batch?: number;
+  /** See `TargetChange`. */
+  readonly keepOut?: readonly string[];
 }
 
 /** The nodes' targets, stored and cached in memory. */
@@ -65,4 +67,6 @@ export interface TargetChange {
   readonly undo: boolean;
   /** Its batch in the rollout: the gate watches the first ones longer. Absent: it isn't part of one. */
   readonly batch?: number;
+  /** With `undo`: services that stay stopped instead of returning to their old version. Absent: none. */
+  readonly keepOut?: readonly string[];
 }

@@ -22,7 +22,13 @@ import { advance, nextDeadline, resumeAfterStart } from './machine.js';
 import { applyRequest } from './requests.js';
 import { retryNode } from './retry-node.js';
 import { noRollout, type Rollouts } from './rollouts.js';
-import type { ClockReading, Observation, RolloutState, Verdicts } from './state.js';
+import {
+  type ClockReading,
+  type Observation,
+  type RolloutState,
+  type Verdicts,
+  withMigrated,
+} from './state.js';
 import { rolloutView } from './view.js';
 import { WakeUp } from './wake-up.js';
 
@@ -46,6 +52,8 @@ export interface DriverComponents {
       state: RolloutState,
     ): Promise<{ verdicts(state: RolloutState, nodes: Observation['nodes']): Verdicts }>;
   };
+  /** See `RolloutState.migrated`. Default: none. */
+  readonly migrated?: (from: number, revision: number) => Promise<readonly string[]>;
   readonly logger: Logger;
   /** Reads both clocks of the host. */
   readonly clocks: () => ClockReading;
@@ -260,6 +268,7 @@ export class RolloutDriver {
       await manifests.prepare(needed);
     }
     const watch = await this.#parts.watcher?.of(state);
+    const migrated = (await this.#parts.migrated?.(state.from, revision)) ?? [];
     const { ranks, instances, touched } = this.#changeOf(state);
     const back = (name: string): number => previous.get(name) ?? 0;
     const isCounted = policy.maxUnavailable !== null;
@@ -267,7 +276,10 @@ export class RolloutDriver {
     const observed = this.#looking(() => nodes.observe(query));
     const clock = clocks();
     const verdicts = this.#looking(() => watch?.verdicts(state, observed));
-    return { state: keepTime(state, clock), observation: { at: clock.at, nodes: observed, verdicts } };
+    return {
+      state: withMigrated(keepTime(state, clock), migrated),
+      observation: { at: clock.at, nodes: observed, verdicts },
+    };
   }
 
   /** The summary of the change, cached until the rollout or the number of nodes changes. */

@@ -415,3 +415,21 @@ t.test(
     t.equal(state.status, 'succeeded');
   },
 );
+
+t.test('after a task has run, a failure stops the rollout, and its service stays out', async (t) => {
+  const world = worldOf('a', 'b', 'c');
+  let state: RolloutState = { ...world.begin(), migrated: ['shop'] };
+  world.runs('a');
+  state = world.settle(state);
+  world.at += deadline;
+  state = world.settle(state);
+  t.same(statuses(state), { a: 'succeeded', b: 'failed', c: 'untouched' });
+  t.match(
+    [...world.targets.values()],
+    [
+      { revision: 2, keepOut: undefined },
+      { revision: 1, keepOut: ['shop'] },
+    ],
+  );
+  t.match(rolloutView(state), { status: 'failed', message: "isn't undone, because a task of shop has run" });
+});

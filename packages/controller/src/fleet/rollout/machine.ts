@@ -84,6 +84,18 @@ export function nextDeadline(
  * After a rollout has ended, it still tracks the nodes that were offline or in progress then.
  */
 export function advance(before: RolloutState, observation: Observation): Advance {
+  const { state, targets } = step(before, observation);
+  const { migrated: keepOut = [] } = state;
+  return {
+    state,
+    targets:
+      keepOut.length === 0
+        ? targets
+        : targets.map((target) => (target.undo ? { ...target, keepOut } : target)),
+  };
+}
+
+function step(before: RolloutState, observation: Observation): Advance {
   if (before.status === 'superseded') return { state: before, targets: [] };
   const targets: TargetChange[] = [];
   if (isRolloutEnded(before.status)) {
@@ -107,7 +119,8 @@ function decide(state: RolloutState, observation: Observation): Advance {
   if (state.status === 'undoing') return advanceUndo(state, observation);
   const cause = causeOf(state, observation.at) ?? lostReplacement(state, observation);
   if (cause === undefined) return offerNext(state, observation);
-  if (state.policy.onFailure === 'undo') return beginUndo(state, 'failed', cause, observation);
+  if (state.policy.onFailure === 'undo' && !state.migrated?.length)
+    return beginUndo(state, 'failed', cause, observation);
   return stop(state, cause, observation);
 }
 

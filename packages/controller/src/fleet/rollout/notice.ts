@@ -199,7 +199,8 @@ function endWords(state: RolloutState, newest: number): Words {
     command: `shoal revision restore ${revision}`,
     link: `/revisions/${revision}`,
   };
-  const canUndo = !undone && (left.length > 0 || stuck.length > 0);
+  const { migrated = [] } = state;
+  const canUndo = migrated.length === 0 && !undone && (left.length > 0 || stuck.length > 0);
   return words(
     isOld
       ? [restore]
@@ -214,6 +215,9 @@ function endWords(state: RolloutState, newest: number): Words {
         ],
     why,
     undone ? undoneWords(state) : undefined,
+    migrated.length > 0
+      ? `It isn't undone, because a task of ${migrated.join(', ')} has run, or may have. Apply a corrected spec`
+      : undefined,
     about(of('undoing'), (one) => `${one ? 'is' : 'are'} not restored yet (offline nodes: on reconnecting)`),
     about(of('offered'), (one) => `${one ? 'is' : 'are'} still in progress`),
     about(firstTimers, (one) => `ran nothing before and ${one ? 'keeps' : 'keep'} revision ${revision}`),

@@ -3,6 +3,7 @@ import {
   changeRanks,
   type DormantServices,
   holdersFirst,
+  type PlannedTask,
   type PlanRollout,
   type Rehearsal__Output,
   type Spec,
@@ -40,12 +41,14 @@ export function planRollout(
     blueprints,
     changed: changedServices,
     rehearsals = [],
+    tasks = [],
   }: {
     readonly before?: Spec['services'] | undefined;
     readonly dormant?: DormantServices | undefined;
     readonly changed?: () => ReadonlySet<string>;
     readonly blueprints: BlueprintSet;
     readonly rehearsals?: readonly Rehearsal__Output[];
+    readonly tasks?: readonly PlannedTask[];
   },
 ): PlanRollout {
   const policy = policyOf(spec.rollout);
@@ -83,6 +86,7 @@ export function planRollout(
     ...watch,
     rehearsed,
     watchMs,
+    ...(tasks.length > 0 && { tasks }),
   };
 }
 

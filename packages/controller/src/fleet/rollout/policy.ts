@@ -1,5 +1,11 @@
-import { type NodeCount, parseDuration, type RolloutPolicy, type RolloutStrategy } from '@shoal/common';
-import { defaultNodeDeadline, isGateOff } from '../nodes/gate.js';
+import {
+  defaultNodeDeadline,
+  type NodeCount,
+  parseDuration,
+  type RolloutPolicy,
+  type RolloutStrategy,
+} from '@shoal/common';
+import { isGateOff } from '../nodes/gate.js';
 
 /** The `rollout` section of a spec with defaults filled in. Times are in milliseconds. */
 export interface Policy {

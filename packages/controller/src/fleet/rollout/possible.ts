@@ -13,8 +13,18 @@ const actions: Readonly<Record<RolloutStatus, readonly RolloutAction[]>> = {
 };
 
 /** What an operator can do with the newest rollout now, most likely first. */
-export function possibleActions({ status, undone, nodes }: RolloutState): readonly RolloutAction[] {
-  return actions[status].filter((action) => {
+export function possibleActions({
+  status,
+  undone,
+  nodes,
+  migrated = [],
+}: RolloutState): readonly RolloutAction[] {
+  const usual = actions[status];
+  const offered =
+    migrated.length === 0
+      ? usual
+      : usual.flatMap((one) => (one === 'undo' ? [] : one === 'abort' ? 'keep' : one));
+  return offered.filter((action) => {
     if (action === 'undo')
       return !undone && nodes.some((node) => node.startedAt !== null && node.previous > 0);
     if (action === 'retry' && status === 'succeeded') return nodes.some((node) => node.status === 'failed');

@@ -197,6 +197,13 @@ function abort(before: RolloutState, state: RolloutState, observation: Observati
     throw refuse(before, 'rollout-nothing-to-abort', 'there is nothing to abort', again);
   }
   const isEnded = isRolloutEnded(before.status);
+  if (before.migrated?.length)
+    throw refuse(
+      before,
+      'rollout-after-task',
+      `a task of ${before.migrated.join(', ')} has begun to run, and the old version may not work after it`,
+      `${isEnded ? '' : 'To stop here: shoal rollout abort --keep. '}If you are sure that it works: shoal revision restore ${before.from}`,
+    );
   if (isEnded && before.undone)
     throw refuse(
       before,

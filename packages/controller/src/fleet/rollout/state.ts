@@ -86,6 +86,8 @@ export interface RolloutState {
   readonly clock: ClockReading | null;
   /** The watch after it has succeeded; absent: none. */
   readonly watch?: WatchView;
+  /** Services whose task has run, or may have, so that the rollout can't be undone. Absent: none. */
+  readonly migrated?: readonly string[];
 }
 
 /** What clients get from a node that runs the revision. `watch`: that isn't known yet. */
@@ -149,6 +151,11 @@ export function beginRollout(options: {
     nodes: [],
     clock: null,
   };
+}
+
+/** Returns the same state if it has these services already. */
+export function withMigrated(state: RolloutState, migrated: readonly string[]): RolloutState {
+  return migrated.join() === (state.migrated ?? []).join() ? state : { ...state, migrated };
 }
 
 /** Whether the node's turn hasn't come yet. */

@@ -56,6 +56,7 @@ function actionsOf({ code, subject, nodes, revision, undo }: Alert): readonly No
   if (kind === 'signing-key') return [seeAction(`shoal key show ${name}`, `/nodes/${nodes[0]}`)];
   if (kind === 'protection') return [seeAction('shoal under-attack', '/protection')];
   if (code === 'instances-missing') return [seeAction(`shoal service show ${name}`, `/services/${name}`)];
+  if (code.startsWith('task-')) return [seeAction(`shoal task runs ${name}`, `/services/${name}`)];
   if (code === 'instances-waiting') return [seeAction('shoal rollout show', '/rollouts')];
   if (code === 'access-log-silent') return [seeAction(`shoal service show ${name}`, `/services/${name}`)];
   const [node] = nodes;

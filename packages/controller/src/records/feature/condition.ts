@@ -21,6 +21,8 @@ export type AlertCode =
   | 'provider-not-switched'
   | 'service-warning'
   | 'signing-key-unconfirmed'
+  | 'task-failed'
+  | 'task-missed'
   | 'under-attack'
   | 'under-attack-paused';
 
@@ -46,6 +48,8 @@ export const alertSeverities: Readonly<Record<AlertCode, Notice['severity']>> = 
   'provider-not-switched': 'critical',
   'service-warning': 'warning',
   'signing-key-unconfirmed': 'warning',
+  'task-failed': 'warning',
+  'task-missed': 'warning',
   'under-attack': 'warning',
   'under-attack-paused': 'warning',
 };

@@ -27,6 +27,7 @@ import type { MessageSink } from '../../fleet/nodes/outbox.js';
 import { Session, type SessionListener } from '../../fleet/nodes/session.js';
 import type { StepEvents } from '../../fleet/rollout/step-events.js';
 import type { Takeover } from '../../fleet/takeover/takeover.js';
+import type { TaskReports } from '../../fleet/tasks/task-reports.js';
 import { FirstNew } from '../../observe/telemetry/first-new.js';
 import { NodeClock } from '../../observe/telemetry/node-clock.js';
 import type { LogStorage, StatStorage } from '../../observe/telemetry/storage.js';
@@ -55,6 +56,7 @@ export interface LinkComponents {
   readonly packages: Pick<Packages, 'forStep' | 'part'>;
   readonly archives: Pick<ImageArchives, 'part'>;
   readonly certificates: Pick<CertificateDelivery, 'sign'>;
+  readonly taskReports: TaskReports;
   readonly leases: Leases;
   readonly stepEvents: StepEvents;
   readonly events: EventBus;
@@ -83,6 +85,12 @@ type ControlStream = ServerDuplexStream<AgentMessage__Output, ControllerMessage>
 /** Handles the agents' connections: `Link` in proto/shoal/v1/link.proto. */
 export function createLinkHandlers(parts: LinkComponents): LinkHandlers {
   const { callers, logs, stats, logger, stopping, now } = parts;
+  /** The calling node, if this controller may decide for it. */
+  const asLeader = (call: Parameters<Callers['node']>[0]): string => {
+    if (!parts.permit.isHeld()) throw unconfirmedError();
+    parts.takeover.refuseOnStandby();
+    return callers.node(call).name;
+  };
   return {
     Control: (call) => serveControl(call, parts),
     FetchPackage: unary(async (call) => {
@@ -98,10 +106,13 @@ export function createLinkHandlers(parts: LinkComponents): LinkHandlers {
       callers.node(call);
       return { packages: await parts.packages.forStep(call.request) };
     }),
-    SignCertificate: unary(async (call) => {
-      if (!parts.permit.isHeld()) throw unconfirmedError();
-      parts.takeover.refuseOnStandby();
-      return parts.certificates.sign(callers.node(call).name, call.request.name, call.request.csrPem);
+    SignCertificate: unary(async (call) =>
+      parts.certificates.sign(asLeader(call), call.request.name, call.request.csrPem),
+    ),
+    ClaimTask: unary(async (call) => parts.taskReports.claim(asLeader(call), call.request)),
+    ReportTaskRun: unary(async (call) => {
+      await parts.taskReports.report(asLeader(call), call.request);
+      return {};
     }),
     ShipLogs: (call) => {
       refusing(call, () => {

@@ -15,11 +15,41 @@ const run: MaintenanceRunView = {
   nodes: [],
 };
 
+const taskRun = {
+  id: '0123456789ab',
+  service: 'web',
+  task: 'clean',
+  node: 'web1',
+  trigger: 'manual',
+  result: 'succeeded',
+  startedAt: 1,
+  durationMs: 5,
+  detail: '',
+} as const;
+
 /** Parts that always answer with the same run. */
 export const fakeMaintenance: Pick<
   TableParts,
-  'maintenance' | 'systemUpdates' | 'serviceControl' | 'servicePurge'
+  'maintenance' | 'systemUpdates' | 'serviceControl' | 'servicePurge' | 'tasks'
 > = {
+  tasks: {
+    list: async () => [
+      {
+        service: 'web',
+        name: 'clean',
+        beforeRollout: false,
+        schedule: '@daily',
+        timeZone: 'UTC',
+        nodes: 'one',
+        nextAt: 2,
+        lastRun: taskRun,
+      },
+    ],
+    runs: async () => [taskRun],
+    get: async () => ({ run: taskRun, output: 'done' }),
+    run: async () => [taskRun],
+    resolve: async () => taskRun,
+  },
   serviceControl: {
     control: async () => run,
     run: async () => ({ node: 'web1', output: 'done', durationMs: 1000, isPreview: false }),

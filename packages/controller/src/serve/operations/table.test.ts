@@ -110,6 +110,10 @@ const inputs: Readonly<Record<string, Record<string, unknown>>> = {
   'service.files': { name: 'web' },
   'service.leftovers': { name: 'web' },
   'service.purge': { name: 'web', node: 'web1', leftovers: ['/srv/web'] },
+  'task.runs': { service: 'web' },
+  'task.get': { service: 'web', id: '0123456789ab' },
+  'task.run': { service: 'web', task: 'clean' },
+  'task.resolve': { service: 'web', id: '0123456789ab', result: 'failed' },
   'stat.query': { metrics: ['cpu.used', 'load.1m'], since: 1, until: 2, points: 10 },
 };
 

@@ -33,6 +33,7 @@ export const serviceComments: Readonly<Record<string, string>> = {
   Specs: 'Plans, applies and restores the spec.',
   Stats: 'Time series of nodes and services.',
   SystemUpdates: "Updates of the nodes' operating systems.",
+  Tasks: 'Commands of services that run before rollouts, on a schedule or by hand.',
   Traffic: 'Requests, errors and latency of services.',
   UnderAttack: 'Stricter protection during a flood.',
   Upgrades: 'Upgrades of Shoal itself.',

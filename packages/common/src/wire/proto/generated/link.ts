@@ -89,7 +89,11 @@ import type { StepFailure as _shoal_v1_StepFailure, StepFailure__Output as _shoa
 import type { SuppliedCertificate as _shoal_v1_SuppliedCertificate, SuppliedCertificate__Output as _shoal_v1_SuppliedCertificate__Output } from './shoal/v1/SuppliedCertificate.js';
 import type { SuppliedKeySet as _shoal_v1_SuppliedKeySet, SuppliedKeySet__Output as _shoal_v1_SuppliedKeySet__Output } from './shoal/v1/SuppliedKeySet.js';
 import type { SupplyReport as _shoal_v1_SupplyReport, SupplyReport__Output as _shoal_v1_SupplyReport__Output } from './shoal/v1/SupplyReport.js';
+import type { TaskClaim as _shoal_v1_TaskClaim, TaskClaim__Output as _shoal_v1_TaskClaim__Output } from './shoal/v1/TaskClaim.js';
 import type { TaskOrder as _shoal_v1_TaskOrder, TaskOrder__Output as _shoal_v1_TaskOrder__Output } from './shoal/v1/TaskOrder.js';
+import type { TaskRun as _shoal_v1_TaskRun, TaskRun__Output as _shoal_v1_TaskRun__Output } from './shoal/v1/TaskRun.js';
+import type { TaskRunStored as _shoal_v1_TaskRunStored, TaskRunStored__Output as _shoal_v1_TaskRunStored__Output } from './shoal/v1/TaskRunStored.js';
+import type { TaskVerdict as _shoal_v1_TaskVerdict, TaskVerdict__Output as _shoal_v1_TaskVerdict__Output } from './shoal/v1/TaskVerdict.js';
 import type { Tasks as _shoal_v1_Tasks, Tasks__Output as _shoal_v1_Tasks__Output } from './shoal/v1/Tasks.js';
 import type { TrafficCounts as _shoal_v1_TrafficCounts, TrafficCounts__Output as _shoal_v1_TrafficCounts__Output } from './shoal/v1/TrafficCounts.js';
 import type { TrafficSlot as _shoal_v1_TrafficSlot, TrafficSlot__Output as _shoal_v1_TrafficSlot__Output } from './shoal/v1/TrafficSlot.js';
@@ -203,7 +207,11 @@ export interface ProtoGrpcType {
       SuppliedCertificate: MessageTypeDefinition<_shoal_v1_SuppliedCertificate, _shoal_v1_SuppliedCertificate__Output>
       SuppliedKeySet: MessageTypeDefinition<_shoal_v1_SuppliedKeySet, _shoal_v1_SuppliedKeySet__Output>
       SupplyReport: MessageTypeDefinition<_shoal_v1_SupplyReport, _shoal_v1_SupplyReport__Output>
+      TaskClaim: MessageTypeDefinition<_shoal_v1_TaskClaim, _shoal_v1_TaskClaim__Output>
       TaskOrder: MessageTypeDefinition<_shoal_v1_TaskOrder, _shoal_v1_TaskOrder__Output>
+      TaskRun: MessageTypeDefinition<_shoal_v1_TaskRun, _shoal_v1_TaskRun__Output>
+      TaskRunStored: MessageTypeDefinition<_shoal_v1_TaskRunStored, _shoal_v1_TaskRunStored__Output>
+      TaskVerdict: MessageTypeDefinition<_shoal_v1_TaskVerdict, _shoal_v1_TaskVerdict__Output>
       Tasks: MessageTypeDefinition<_shoal_v1_Tasks, _shoal_v1_Tasks__Output>
       TrafficCounts: MessageTypeDefinition<_shoal_v1_TrafficCounts, _shoal_v1_TrafficCounts__Output>
       TrafficSlot: MessageTypeDefinition<_shoal_v1_TrafficSlot, _shoal_v1_TrafficSlot__Output>

@@ -1842,6 +1842,65 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     required: ['kind', 'name'],
     additionalProperties: false,
   },
+  Task: {
+    description: 'A task of a service.',
+    type: 'object',
+    properties: {
+      service: { type: 'string' },
+      name: { type: 'string' },
+      beforeRollout: { type: 'boolean' },
+      schedule: {
+        anyOf: [{ type: 'string' }, { type: 'null' }],
+        description: 'A cron expression; null: none.',
+      },
+      timeZone: { type: 'string' },
+      nodes: { type: 'string', enum: ['one', 'each'] },
+      nextAt: {
+        anyOf: [
+          { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
+          { type: 'null' },
+        ],
+        description: 'Null without a schedule.',
+      },
+      lastRun: { anyOf: [{ $ref: '#/components/schemas/TaskRun' }, { type: 'null' }] },
+    },
+    required: ['service', 'name', 'beforeRollout', 'schedule', 'timeZone', 'nodes', 'nextAt', 'lastRun'],
+    additionalProperties: false,
+  },
+  TaskRun: {
+    description: 'One run of a task on one node.',
+    type: 'object',
+    properties: {
+      id: { type: 'string' },
+      service: { type: 'string' },
+      task: { type: 'string' },
+      node: { type: 'string', description: 'Empty if a task for one node was missed.' },
+      trigger: { type: 'string', enum: ['rollout', 'schedule', 'manual'] },
+      result: {
+        type: 'string',
+        enum: ['running', 'succeeded', 'failed', 'missed', 'unknown'],
+        description:
+          "`missed`: it didn't start. `unknown`: it started, and its node didn't see it end or is offline.",
+      },
+      startedAt: {
+        type: 'integer',
+        description: "By the node's clock. For a missed run: when it was due.",
+        format: 'epoch-ms',
+        minimum: 0,
+      },
+      durationMs: {
+        anyOf: [{ type: 'integer' }, { type: 'null' }],
+        description: 'Null unless its node saw it end.',
+      },
+      detail: { type: 'string', description: 'Why it has this result; empty if there is nothing to add.' },
+      doubled: {
+        type: 'boolean',
+        description: 'The task is for one node, but another one ran it in the same minute. Absent: no.',
+      },
+    },
+    required: ['id', 'service', 'task', 'node', 'trigger', 'result', 'startedAt', 'durationMs', 'detail'],
+    additionalProperties: false,
+  },
   HostRequirements: {
     description: 'What the check of new hosts needs to know about the cluster.',
     type: 'object',
@@ -2438,6 +2497,11 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         description:
           'How long changed services are watched after the end, in milliseconds; 0 or absent: not at all.',
       },
+      tasks: {
+        type: 'array',
+        items: { $ref: '#/components/schemas/PlannedTask' },
+        description: 'The tasks that run first. Absent: none.',
+      },
     },
     required: ['strategy', 'batches', 'atOnce', 'promoteAfterMs', 'onFailure', 'gate', 'unwatched'],
     additionalProperties: false,
@@ -2505,6 +2569,20 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       },
     },
     required: ['service', 'paths'],
+    additionalProperties: false,
+  },
+  PlannedTask: {
+    description: 'A task that runs before a service gets a new version.',
+    type: 'object',
+    properties: {
+      service: { type: 'string' },
+      task: { type: 'string' },
+      preventsUndo: {
+        type: 'boolean',
+        description: "Once it has run, the rollout isn't undone, whatever `onFailure` says.",
+      },
+    },
+    required: ['service', 'task', 'preventsUndo'],
     additionalProperties: false,
   },
   PlanCreate: {
@@ -5373,6 +5451,100 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
       required: ['deleted'],
       additionalProperties: false,
     },
+  },
+  'task.list': {
+    input: {
+      type: 'object',
+      properties: { service: { type: 'string', minLength: 1, maxLength: 200, description: 'Default: all.' } },
+      additionalProperties: false,
+    },
+    output: {
+      type: 'object',
+      properties: { tasks: { type: 'array', items: { $ref: '#/components/schemas/Task' } } },
+      required: ['tasks'],
+      additionalProperties: false,
+    },
+  },
+  'task.runs': {
+    description: 'Newest first.',
+    input: {
+      type: 'object',
+      properties: {
+        limit: {
+          description: 'Maximum number of items.',
+          type: 'integer',
+          minimum: 1,
+          maximum: 1000,
+          default: 100,
+        },
+        service: { type: 'string', minLength: 1, maxLength: 200 },
+        task: { type: 'string', minLength: 1, maxLength: 200, description: 'Default: all.' },
+      },
+      required: ['service'],
+      additionalProperties: false,
+    },
+    output: {
+      type: 'object',
+      properties: { runs: { type: 'array', items: { $ref: '#/components/schemas/TaskRun' } } },
+      required: ['runs'],
+      additionalProperties: false,
+    },
+  },
+  'task.get': {
+    description: '`output` is the end of what the run printed, once it has ended.',
+    input: {
+      type: 'object',
+      properties: {
+        service: { type: 'string', minLength: 1, maxLength: 200 },
+        id: { type: 'string', minLength: 1, maxLength: 200 },
+      },
+      required: ['service', 'id'],
+      additionalProperties: false,
+    },
+    output: {
+      type: 'object',
+      properties: { run: { $ref: '#/components/schemas/TaskRun' }, output: { type: 'string' } },
+      required: ['run', 'output'],
+      additionalProperties: false,
+    },
+  },
+  'task.run': {
+    description: 'Responds when the runs have started. Follow them with `task.get`.',
+    input: {
+      type: 'object',
+      properties: {
+        service: { type: 'string', minLength: 1, maxLength: 200 },
+        task: { type: 'string', minLength: 1, maxLength: 200 },
+        node: {
+          type: 'string',
+          minLength: 1,
+          maxLength: 200,
+          description: 'Default: one node or each, as the task says.',
+        },
+      },
+      required: ['service', 'task'],
+      additionalProperties: false,
+    },
+    output: {
+      type: 'object',
+      properties: { runs: { type: 'array', items: { $ref: '#/components/schemas/TaskRun' } } },
+      required: ['runs'],
+      additionalProperties: false,
+    },
+  },
+  'task.resolve': {
+    description: 'For a run with the result `unknown`. After `failed`, the next rollout runs the task again.',
+    input: {
+      type: 'object',
+      properties: {
+        service: { type: 'string', minLength: 1, maxLength: 200 },
+        id: { type: 'string', minLength: 1, maxLength: 200 },
+        result: { type: 'string', enum: ['succeeded', 'failed'] },
+      },
+      required: ['service', 'id', 'result'],
+      additionalProperties: false,
+    },
+    output: { $ref: '#/components/schemas/TaskRun' },
   },
   'host.requirements': {
     input: {

@@ -11,7 +11,12 @@ export interface ActionRequest {
   'values'?: ({[key: string]: string});
   'file'?: (Buffer | Uint8Array | string);
   'confirmed'?: (boolean);
+  /**
+   * If set, `action` names a task. It is only started, as a run with this id.
+   */
+  'taskRun'?: (string);
   '_file'?: "file";
+  '_taskRun'?: "taskRun";
 }
 
 /**
@@ -24,5 +29,10 @@ export interface ActionRequest__Output {
   'values': ({[key: string]: string});
   'file'?: (Buffer);
   'confirmed': (boolean);
+  /**
+   * If set, `action` names a task. It is only started, as a run with this id.
+   */
+  'taskRun'?: (string);
   '_file'?: "file";
+  '_taskRun'?: "taskRun";
 }

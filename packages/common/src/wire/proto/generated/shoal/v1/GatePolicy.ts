@@ -39,6 +39,10 @@ export interface GatePolicy {
    * Services without an entry aren't rehearsed.
    */
   'rehearsals'?: (_shoal_v1_Rehearsal)[];
+  /**
+   * For a rollback: services whose task has run. They stay stopped instead of returning to another version.
+   */
+  'keepOut'?: (string)[];
   '_observeMs'?: "observeMs";
   '_maxErrorRateIncrease'?: "maxErrorRateIncrease";
   '_maxLatencyIncrease'?: "maxLatencyIncrease";
@@ -82,6 +86,10 @@ export interface GatePolicy__Output {
    * Services without an entry aren't rehearsed.
    */
   'rehearsals': (_shoal_v1_Rehearsal__Output)[];
+  /**
+   * For a rollback: services whose task has run. They stay stopped instead of returning to another version.
+   */
+  'keepOut': (string)[];
   '_observeMs'?: "observeMs";
   '_maxErrorRateIncrease'?: "maxErrorRateIncrease";
   '_maxLatencyIncrease'?: "maxLatencyIncrease";

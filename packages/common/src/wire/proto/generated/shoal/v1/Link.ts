@@ -13,12 +13,31 @@ import type { PackageRequest as _shoal_v1_PackageRequest, PackageRequest__Output
 import type { SignedCertificate as _shoal_v1_SignedCertificate, SignedCertificate__Output as _shoal_v1_SignedCertificate__Output } from '../../shoal/v1/SignedCertificate.js';
 import type { SigningRequest as _shoal_v1_SigningRequest, SigningRequest__Output as _shoal_v1_SigningRequest__Output } from '../../shoal/v1/SigningRequest.js';
 import type { StatBatch as _shoal_v1_StatBatch, StatBatch__Output as _shoal_v1_StatBatch__Output } from '../../shoal/v1/StatBatch.js';
+import type { TaskClaim as _shoal_v1_TaskClaim, TaskClaim__Output as _shoal_v1_TaskClaim__Output } from '../../shoal/v1/TaskClaim.js';
+import type { TaskRun as _shoal_v1_TaskRun, TaskRun__Output as _shoal_v1_TaskRun__Output } from '../../shoal/v1/TaskRun.js';
+import type { TaskRunStored as _shoal_v1_TaskRunStored, TaskRunStored__Output as _shoal_v1_TaskRunStored__Output } from '../../shoal/v1/TaskRunStored.js';
+import type { TaskVerdict as _shoal_v1_TaskVerdict, TaskVerdict__Output as _shoal_v1_TaskVerdict__Output } from '../../shoal/v1/TaskVerdict.js';
 
 /**
  * The link between one agent and the controller. The agent dials; mutual TLS names it. Control has a stream
  * of its own, so that bulk (logs, stats) never delays it.
  */
 export interface LinkClient extends grpc.Client {
+  /**
+   * Whether this node runs a task before it switches a service to a new version. A repeated claim gets the same answer.
+   */
+  ClaimTask(argument: _shoal_v1_TaskClaim, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_shoal_v1_TaskVerdict__Output>): grpc.ClientUnaryCall;
+  ClaimTask(argument: _shoal_v1_TaskClaim, metadata: grpc.Metadata, callback: grpc.requestCallback<_shoal_v1_TaskVerdict__Output>): grpc.ClientUnaryCall;
+  ClaimTask(argument: _shoal_v1_TaskClaim, options: grpc.CallOptions, callback: grpc.requestCallback<_shoal_v1_TaskVerdict__Output>): grpc.ClientUnaryCall;
+  ClaimTask(argument: _shoal_v1_TaskClaim, callback: grpc.requestCallback<_shoal_v1_TaskVerdict__Output>): grpc.ClientUnaryCall;
+  /**
+   * Whether this node runs a task before it switches a service to a new version. A repeated claim gets the same answer.
+   */
+  claimTask(argument: _shoal_v1_TaskClaim, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_shoal_v1_TaskVerdict__Output>): grpc.ClientUnaryCall;
+  claimTask(argument: _shoal_v1_TaskClaim, metadata: grpc.Metadata, callback: grpc.requestCallback<_shoal_v1_TaskVerdict__Output>): grpc.ClientUnaryCall;
+  claimTask(argument: _shoal_v1_TaskClaim, options: grpc.CallOptions, callback: grpc.requestCallback<_shoal_v1_TaskVerdict__Output>): grpc.ClientUnaryCall;
+  claimTask(argument: _shoal_v1_TaskClaim, callback: grpc.requestCallback<_shoal_v1_TaskVerdict__Output>): grpc.ClientUnaryCall;
+  
   /**
    * One stream per agent. The agent's first message carries `hello` and a full `report`; the controller's first
    * answer carries `welcome`. Unchanged parts of a report are omitted afterwards. A gap in `sequence` makes the
@@ -63,6 +82,21 @@ export interface LinkClient extends grpc.Client {
   findPackages(argument: _shoal_v1_PackageQuery, metadata: grpc.Metadata, callback: grpc.requestCallback<_shoal_v1_PackageList__Output>): grpc.ClientUnaryCall;
   findPackages(argument: _shoal_v1_PackageQuery, options: grpc.CallOptions, callback: grpc.requestCallback<_shoal_v1_PackageList__Output>): grpc.ClientUnaryCall;
   findPackages(argument: _shoal_v1_PackageQuery, callback: grpc.requestCallback<_shoal_v1_PackageList__Output>): grpc.ClientUnaryCall;
+  
+  /**
+   * A run of a task, when it starts and when it ends. The answer means: durable on the controller.
+   */
+  ReportTaskRun(argument: _shoal_v1_TaskRun, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_shoal_v1_TaskRunStored__Output>): grpc.ClientUnaryCall;
+  ReportTaskRun(argument: _shoal_v1_TaskRun, metadata: grpc.Metadata, callback: grpc.requestCallback<_shoal_v1_TaskRunStored__Output>): grpc.ClientUnaryCall;
+  ReportTaskRun(argument: _shoal_v1_TaskRun, options: grpc.CallOptions, callback: grpc.requestCallback<_shoal_v1_TaskRunStored__Output>): grpc.ClientUnaryCall;
+  ReportTaskRun(argument: _shoal_v1_TaskRun, callback: grpc.requestCallback<_shoal_v1_TaskRunStored__Output>): grpc.ClientUnaryCall;
+  /**
+   * A run of a task, when it starts and when it ends. The answer means: durable on the controller.
+   */
+  reportTaskRun(argument: _shoal_v1_TaskRun, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_shoal_v1_TaskRunStored__Output>): grpc.ClientUnaryCall;
+  reportTaskRun(argument: _shoal_v1_TaskRun, metadata: grpc.Metadata, callback: grpc.requestCallback<_shoal_v1_TaskRunStored__Output>): grpc.ClientUnaryCall;
+  reportTaskRun(argument: _shoal_v1_TaskRun, options: grpc.CallOptions, callback: grpc.requestCallback<_shoal_v1_TaskRunStored__Output>): grpc.ClientUnaryCall;
+  reportTaskRun(argument: _shoal_v1_TaskRun, callback: grpc.requestCallback<_shoal_v1_TaskRunStored__Output>): grpc.ClientUnaryCall;
   
   /**
    * Log records, in the order of their sequence numbers. An acknowledgment means: durable on the controller.
@@ -113,6 +147,11 @@ export interface LinkClient extends grpc.Client {
  */
 export interface LinkHandlers extends grpc.UntypedServiceImplementation {
   /**
+   * Whether this node runs a task before it switches a service to a new version. A repeated claim gets the same answer.
+   */
+  ClaimTask: grpc.handleUnaryCall<_shoal_v1_TaskClaim__Output, _shoal_v1_TaskVerdict>;
+  
+  /**
    * One stream per agent. The agent's first message carries `hello` and a full `report`; the controller's first
    * answer carries `welcome`. Unchanged parts of a report are omitted afterwards. A gap in `sequence` makes the
    * receiver ask for a full report. RESOURCE_EXHAUSTED with metadata "retry-after-ms": come back later.
@@ -128,6 +167,11 @@ export interface LinkHandlers extends grpc.UntypedServiceImplementation {
    * The Debian packages that the controller serves to hosts like this one. UNIMPLEMENTED counts as none.
    */
   FindPackages: grpc.handleUnaryCall<_shoal_v1_PackageQuery__Output, _shoal_v1_PackageList>;
+  
+  /**
+   * A run of a task, when it starts and when it ends. The answer means: durable on the controller.
+   */
+  ReportTaskRun: grpc.handleUnaryCall<_shoal_v1_TaskRun__Output, _shoal_v1_TaskRunStored>;
   
   /**
    * Log records, in the order of their sequence numbers. An acknowledgment means: durable on the controller.
@@ -149,9 +193,11 @@ export interface LinkHandlers extends grpc.UntypedServiceImplementation {
 }
 
 export interface LinkDefinition extends grpc.ServiceDefinition {
+  ClaimTask: MethodDefinition<_shoal_v1_TaskClaim, _shoal_v1_TaskVerdict, _shoal_v1_TaskClaim__Output, _shoal_v1_TaskVerdict__Output>
   Control: MethodDefinition<_shoal_v1_AgentMessage, _shoal_v1_ControllerMessage, _shoal_v1_AgentMessage__Output, _shoal_v1_ControllerMessage__Output>
   FetchPackage: MethodDefinition<_shoal_v1_PackageRequest, _shoal_v1_PackagePart, _shoal_v1_PackageRequest__Output, _shoal_v1_PackagePart__Output>
   FindPackages: MethodDefinition<_shoal_v1_PackageQuery, _shoal_v1_PackageList, _shoal_v1_PackageQuery__Output, _shoal_v1_PackageList__Output>
+  ReportTaskRun: MethodDefinition<_shoal_v1_TaskRun, _shoal_v1_TaskRunStored, _shoal_v1_TaskRun__Output, _shoal_v1_TaskRunStored__Output>
   ShipLogs: MethodDefinition<_shoal_v1_LogBatch, _shoal_v1_BatchAck, _shoal_v1_LogBatch__Output, _shoal_v1_BatchAck__Output>
   ShipStats: MethodDefinition<_shoal_v1_StatBatch, _shoal_v1_BatchAck, _shoal_v1_StatBatch__Output, _shoal_v1_BatchAck__Output>
   SignCertificate: MethodDefinition<_shoal_v1_SigningRequest, _shoal_v1_SignedCertificate, _shoal_v1_SigningRequest__Output, _shoal_v1_SignedCertificate__Output>

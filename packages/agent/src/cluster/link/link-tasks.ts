@@ -1,0 +1,22 @@
+import type { CallOptions, requestCallback } from '@grpc/grpc-js';
+import { fromServiceError, type LinkClient } from '@shoal/common';
+import type { TaskController } from '../../converge/context/task-controller.js';
+import { PassingError } from '../../host/step-error.js';
+
+const timeoutMs = 10_000;
+
+/** Claims and reports tasks over the link that is open at that moment. */
+export function linkTasks(client: () => LinkClient | undefined): TaskController {
+  const call = <T>(send: (link: LinkClient, options: CallOptions, done: requestCallback<T>) => unknown) =>
+    new Promise<T>((resolve, reject) => {
+      const link = client();
+      if (link === undefined) throw new PassingError("the controller can't be reached");
+      send(link, { deadline: Date.now() + timeoutMs }, (failure, answer) =>
+        answer === undefined ? reject(fromServiceError(failure)) : resolve(answer),
+      );
+    });
+  return {
+    claim: (claim) => call((link, options, done) => link.ClaimTask(claim, options, done)),
+    report: (run) => call((link, options, done) => link.ReportTaskRun(run, options, done)),
+  };
+}

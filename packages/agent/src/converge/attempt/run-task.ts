@@ -1,0 +1,88 @@
+import { messageOf, sha256, type TaskVerdict__Output } from '@shoal/common';
+import { StepError } from '../../host/step-error.js';
+import { Interrupted, throwIfStopped } from '../context/signals.js';
+import { mustRun } from '../context/step-handler.js';
+import type { RenderedTask } from '../model/rendered.js';
+import { taskStep } from '../model/task-names.js';
+import type { RunName } from '../tasks/run-files.js';
+import type { ServiceChange } from './service-change.js';
+import { undoContext } from './step-context.js';
+
+const claimEveryMs = 1000;
+const lookEveryMs = 250;
+
+/**
+ * Returns once a task has succeeded for the service's new version, on this node or another. An attempt starts it at
+ * most once, also if it is resumed. Throws StepError, Superseded or Interrupted.
+ */
+export async function runBeforeRollout(task: RenderedTask, change: ServiceChange): Promise<void> {
+  const { service, attempt } = change;
+  const { journal, host, progress, tasks } = attempt;
+  const { name, version } = task;
+  const before = host.state.current.services.find((one) => one.name === service.name);
+  if (version === undefined || before?.tasks?.some((old) => old.name === name && old.version === version))
+    return;
+  const step = taskStep(name);
+  const run = {
+    service: service.name,
+    task: name,
+    id: sha256(`${journal.begin.id} ${service.name} ${name}`).slice(0, 12),
+  };
+  const isStarted = (await tasks.look(run)) !== undefined;
+  // A program that can't run at all gets a clearer error here.
+  const { validate } = service.steps.find((one) => one.type === 'service') ?? {};
+  if (!isStarted && validate)
+    await mustRun(undoContext(service.name, step, attempt).run, validate, { timeoutMs: 60_000 });
+  const answer = isStarted ? undefined : await claim(run, version, change);
+  if (answer?.verdict === 'run') await tasks.start(run, 'rollout');
+  progress.event(
+    service.name,
+    step,
+    'done',
+    answer?.verdict === 'done' ? answer.text : await follow(run, change),
+  );
+  if (before !== undefined && !task.oldVersionWorks && !answer?.isOutdated)
+    await journal.append({ kind: 'migrated', service: service.name, step });
+}
+
+async function claim(run: RunName, version: string, change: ServiceChange): Promise<TaskVerdict__Output> {
+  const { host, signals, progress, tasks } = change.attempt;
+  for (let shown = ''; ; ) {
+    throwIfStopped(signals);
+    const answer = await tasks
+      .claim({ ...run, version })
+      .catch((thrown: unknown) => ({ verdict: 'wait', text: messageOf(thrown), isOutdated: false }));
+    if (answer.verdict === 'refused') throw new StepError(answer.text);
+    if (answer.verdict !== 'wait') return answer;
+    if (answer.text !== shown)
+      progress.event(run.service, taskStep(run.task), 'started', `waiting: ${answer.text}`);
+    shown = answer.text;
+    await change.letOthersFollow();
+    await host.clock.sleep(claimEveryMs, signals.wakes);
+  }
+}
+
+/** Another revision has to wait: a migration must not be cut short. */
+async function follow(name: RunName, change: ServiceChange): Promise<string> {
+  const { host, signals, progress, tasks } = change.attempt;
+  const step = taskStep(name.task);
+  progress.event(name.service, step, 'started', `running the task ${name.task}`);
+  let run = await tasks.look(name);
+  while (run?.result === 'running') {
+    if (signals.stopping.aborted) throw new Interrupted();
+    if (!signals.superseded.aborted) await change.letOthersFollow();
+    await host.clock.sleep(lookEveryMs, signals.stopping);
+    run = await tasks.look(name);
+  }
+  if (run === undefined) throw new StepError(`the record of the task ${name.task} was deleted`);
+  // The rollout depends on it, so it must arrive before this node's result.
+  await tasks.report(run);
+  const lines = (await tasks.output(name)).split('\n').filter((line) => line !== '');
+  if (run.result === 'unknown')
+    throw new StepError(
+      `the result of the task ${name.task} is unknown: ${run.detail}. See: shoal task show ${name.service} ${name.id}`,
+    );
+  if (run.result !== 'succeeded') throw new StepError(`the task ${name.task} failed: ${run.detail}`, lines);
+  for (const line of lines.slice(-20)) progress.event(name.service, step, 'output', line);
+  return `the task ${name.task} succeeded in ${((run.durationMs ?? 0) / 1000).toFixed(1)} s`;
+}

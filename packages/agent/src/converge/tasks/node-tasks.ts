@@ -1,0 +1,175 @@
+import { type Logger, SerialQueue, type TaskClaim__Output, type TaskVerdict__Output } from '@shoal/common';
+import { StepError } from '../../host/step-error.js';
+import { showActivity } from '../../supervise/systemctl.js';
+import type { HostAccess } from '../context/host-access.js';
+import type { TaskController } from '../context/task-controller.js';
+import type { Discretion } from '../model/discretion.js';
+import type { TemplateFacts } from '../model/facts.js';
+import type { RenderedTask } from '../model/rendered.js';
+import { isStopped } from '../model/state.js';
+import { recorderUnit, type TaskName, taskKey } from '../model/task-names.js';
+import { type RecordedRun, RunFiles, type RunName } from './run-files.js';
+import { isChosen, markChosen } from './turns.js';
+
+export interface NodeTasksOptions {
+  readonly host: Pick<HostAccess, 'run' | 'clock' | 'state' | 'paths'>;
+  readonly secrets: Discretion;
+  readonly facts: () => TemplateFacts;
+  /** Absent without a cluster. */
+  readonly controller: TaskController | undefined;
+  readonly stopping: AbortSignal;
+  readonly logger: Logger;
+}
+
+const intervalMs = 2000;
+/** How many runs of a task wait for the controller. */
+const mostWaiting = 200;
+
+/** The tasks of this host: starts runs, tells timers whose turn it is, and reports runs to the controller. */
+export class NodeTasks {
+  readonly #options: NodeTasksOptions;
+  readonly #files: RunFiles;
+  /** A run that is being started must not look lost. */
+  readonly #queue = new SerialQueue();
+  /** The result that the controller has, by id. */
+  readonly #reported = new Map<string, string>();
+  #loops: Promise<unknown> | undefined;
+
+  constructor(options: NodeTasksOptions) {
+    this.#options = options;
+    this.#files = new RunFiles(options.host.paths.taskRuns);
+  }
+
+  /** Call it when the services in force may have changed. A host that never had tasks does nothing. */
+  watch(): void {
+    if (this.#inForce().length > 0) this.#beginLoops();
+  }
+
+  /** Resolves once the agent is stopping and others can take over. */
+  async ended(): Promise<void> {
+    await this.#loops;
+    for (const task of this.#loops ? this.#inForce() : []) await markChosen(task, false).catch(() => {});
+  }
+
+  /** Without a controller, this host is the whole cluster. */
+  async claim(claim: TaskClaim__Output): Promise<TaskVerdict__Output> {
+    return (await this.#options.controller?.claim(claim)) ?? { verdict: 'run', text: '', isOutdated: false };
+  }
+
+  /** Starts a task in force for an operator. Throws StepError. */
+  async startByHand(run: RunName): Promise<void> {
+    if (!this.#inForce().some((task) => taskKey(task) === taskKey(run)))
+      throw new StepError(`the node runs ${run.service} without this task, or not at all`);
+    await this.start(run, 'manual');
+  }
+
+  /** The run is on disk first, so that it can't be forgotten. */
+  start(run: RunName, trigger: 'rollout' | 'manual'): Promise<void> {
+    const { clock, run: command } = this.#options.host;
+    this.#beginLoops();
+    return this.#queue.run(async () => {
+      await this.#files.begin(run, trigger, clock.now());
+      const unit = recorderUnit(run, run.id);
+      const { code } = await command(['systemctl', 'start', '--no-block', '--', unit], { timeoutMs: 60_000 });
+      if (code !== 0 && code !== null) await this.#files.end(run, 'canceled', clock.now());
+    });
+  }
+
+  /** Undefined if it wasn't started. */
+  look(run: RunName): Promise<RecordedRun | undefined> {
+    this.#beginLoops();
+    return this.#settle(run, false);
+  }
+
+  /** Without secrets. */
+  async output(run: RunName): Promise<string> {
+    return this.#options.secrets.redactor.text(await this.#files.output(run));
+  }
+
+  /** Resolves with whether the controller has the run as it is now. */
+  async report(run: RecordedRun): Promise<boolean> {
+    const { controller } = this.#options;
+    if (this.#reported.get(run.id) === run.result) return true;
+    const { timeoutMs = 0 } = this.#inForce().find((task) => taskKey(task) === taskKey(run)) ?? {};
+    const output = run.result === 'running' ? '' : await this.output(run);
+    if (controller === undefined) this.#log(run, output);
+    else if (!(await controller.report({ ...run, output, timeoutMs }).catch(() => undefined))) return false;
+    this.#reported.set(run.id, run.result);
+    return true;
+  }
+
+  #log({ service, task, result, detail }: RecordedRun, output: string): void {
+    const level = result === 'running' || result === 'succeeded' ? 'info' : 'warn';
+    this.#options.logger[level]({ service, task, detail, output }, `task ${result}`);
+  }
+
+  #inForce(): (RenderedTask & TaskName)[] {
+    return this.#options.host.state.current.services.flatMap(({ name: service, tasks = [] }) =>
+      tasks.map((task) => ({ ...task, service, task: task.name })),
+    );
+  }
+
+  /** Turns have a loop of their own, so that a slow controller can't delay them. */
+  #beginLoops(): void {
+    this.#loops ??= Promise.all([this.#repeat(() => this.#markTurns()), this.#repeat(() => this.#collect())]);
+  }
+
+  async #repeat(work: () => Promise<void>): Promise<void> {
+    const { host, stopping, logger } = this.#options;
+    while (!stopping.aborted) {
+      await work().catch((err: unknown) => logger.warn({ err }, 'tasks could not be checked'));
+      await host.clock.sleep(intervalMs, stopping);
+    }
+  }
+
+  async #markTurns(): Promise<void> {
+    const { host, facts } = this.#options;
+    for (const task of this.#inForce()) {
+      if (task.scheduledOn === 'one') await markChosen(task, isChosen(task, facts()));
+      if (task.scheduledOn) await this.#files.pause(task, isStopped(task.service, host.state.current));
+    }
+  }
+
+  async #collect(): Promise<void> {
+    const runs = await this.#files.list();
+    let isReachable = true;
+    for (const [index, listed] of runs.entries()) {
+      const later = runs.slice(index + 1).filter((other) => taskKey(other) === taskKey(listed));
+      const isFollowed = later.some(({ trigger }) => trigger === listed.trigger);
+      const run =
+        listed.result === 'running'
+          ? await this.#settle(listed, isFollowed && listed.trigger === 'schedule')
+          : listed;
+      if (run === undefined) continue;
+      isReachable &&= await this.report(run);
+      // An attempt that is resumed must find its run, or it would start another.
+      if (run.result === 'running' || (run.trigger === 'rollout' && !isFollowed)) continue;
+      if (!isReachable && later.length < mostWaiting) continue;
+      await this.#files.remove(run);
+      this.#reported.delete(run.id);
+    }
+  }
+
+  /** Ends a run whose recorder is gone. `isReplaced`: its unit has been started again since. */
+  #settle(name: RunName, isReplaced: boolean): Promise<RecordedRun | undefined> {
+    const { run: command, clock } = this.#options.host;
+    return this.#queue.run(async () => {
+      const run = await this.#files.read(name);
+      if (run?.result !== 'running') return run;
+      const unit = recorderUnit(run, run.trigger === 'schedule' ? 'schedule' : run.id);
+      if (!isReplaced && (await isBusy(command, unit))) return run;
+      // It may have ended meanwhile.
+      if ((await this.#files.read(name))?.result === 'running')
+        await this.#files.end(name, 'lost', clock.now());
+      return this.#files.read(name);
+    });
+  }
+}
+
+/** A unit whose start is queued, such as during a boot, is still inactive. */
+async function isBusy(run: HostAccess['run'], unit: string): Promise<boolean> {
+  const isActive = async () => !['inactive', 'failed'].includes((await showActivity(run, unit)).active);
+  if (await isActive()) return true;
+  const { code, lines } = await run(['systemctl', 'show', '-p', 'Job', '--', unit], { timeoutMs: 20_000 });
+  return code !== 0 || /^Job=\d/.test(lines[0] ?? '') || (await isActive());
+}

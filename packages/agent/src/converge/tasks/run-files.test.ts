@@ -1,0 +1,30 @@
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import t from 'tap';
+import { parseRun, RunFiles } from './run-files.js';
+
+const name = { service: 'shop', task: 'migrate', id: 'abc' };
+const begun = 'trigger=rollout\nstarted=1000\n';
+
+t.test('a run has only ended once its last line is whole', async (t) => {
+  const whole = `${begun}Result=exit-code\nExecMainStatus=3\nended=1500\n`;
+  t.match(parseRun(name, whole), { result: 'failed', detail: 'it exited with 3', durationMs: 500 });
+  for (let end = 0; end < whole.length; end += 1)
+    t.equal(parseRun(name, whole.slice(0, end)).result, 'running');
+});
+
+t.test('a run that was cut off is unknown, whatever it had begun to write', async (t) => {
+  const directory = t.testdir({ 'shop_migrate.abc.run': `${begun}Result=success\nend` });
+  const files = new RunFiles(directory);
+  await files.end(name, 'lost', 9000);
+  t.match(await files.list(), [{ ...name, result: 'unknown', durationMs: undefined }]);
+});
+
+t.test('output that was cut loses its first line, which may be the rest of a secret', async (t) => {
+  const directory = t.testdir();
+  await writeFile(join(directory, 'shop_migrate.abc.out'), `${'ame7731'.padEnd(16_380)}\nlast`);
+  t.equal(
+    await new RunFiles(directory).output(name),
+    "(earlier output isn't kept; the limit is 16 KiB)\nlast",
+  );
+});

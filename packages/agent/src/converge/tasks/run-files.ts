@@ -1,0 +1,96 @@
+import { appendFile, mkdir, readdir, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { readIfExists, type TaskRun__Output, taskOutputBytes, writeFileAtomic } from '@shoal/common';
+import { type TaskName, taskKey } from '../model/task-names.js';
+
+/** A run of a task. */
+export interface RunName extends TaskName {
+  readonly id: string;
+}
+
+/** A run as its file describes it. */
+export type RecordedRun = Omit<TaskRun__Output, 'output' | 'timeoutMs'>;
+
+/** By systemd's `Result`, and those of the recorder. */
+const outcomes: Readonly<Record<string, readonly [result: string, detail: string]>> = {
+  success: ['succeeded', ''],
+  timeout: ['failed', 'it took longer than its timeout and was terminated'],
+  'oom-kill': ['failed', 'it ran out of memory'],
+  canceled: ['failed', "it was stopped, or its unit couldn't start"],
+  overlap: ['missed', 'the previous run was still in progress'],
+  clock: ['missed', "the host's clock was set back, and it has already run for this time"],
+  lost: ['unknown', 'the node lost power or restarted during the run'],
+};
+
+/** Reads lines `name=value`. A line that a power cut left incomplete is ignored. */
+export function parseRun(name: RunName, text: string): RecordedRun {
+  const values = new Map([...text.matchAll(/^(\w+)=(.*)\n/gm)].map(([, key, value]) => [key, value]));
+  const [startedAtMs, ended] = [Number(values.get('started')) || 0, values.get('ended')];
+  const run = { ...name, trigger: values.get('trigger') ?? 'schedule', startedAtMs };
+  if (ended === undefined) return { ...run, result: 'running', detail: '' };
+  const [why = 'lost', status] = [values.get('Result'), values.get('ExecMainStatus')];
+  const other = { 'exit-code': `it exited with ${status}`, signal: `it was terminated by signal ${status}` }[
+    why
+  ];
+  const [result, detail] = outcomes[why] ?? ['failed', other ?? `systemd reports "${why}"`];
+  const hasRun = result === 'succeeded' || result === 'failed';
+  return { ...run, result, detail, ...(hasRun && { durationMs: Math.max(0, Number(ended) - startedAtMs) }) };
+}
+
+/** The files that `render/task-recorder.ts` writes. */
+export class RunFiles {
+  readonly #directory: string;
+
+  constructor(directory: string) {
+    this.#directory = directory;
+  }
+
+  /** Oldest first. */
+  async list(): Promise<RecordedRun[]> {
+    const runs: RecordedRun[] = [];
+    for (const file of await readdir(this.#directory).catch(() => [])) {
+      const [, service = '', task = '', id] = /^([^_.]+)_([^_.]+)\.(\w+)\.run$/.exec(file) ?? [];
+      const run = id === undefined ? undefined : await this.read({ service, task, id });
+      if (run !== undefined) runs.push(run);
+    }
+    return runs.sort((a, b) => a.startedAtMs - b.startedAtMs);
+  }
+
+  async read({ service, task, id }: RunName): Promise<RecordedRun | undefined> {
+    const text = await readIfExists(this.#path({ service, task }, `${id}.run`));
+    return text === undefined ? undefined : parseRun({ service, task, id }, text);
+  }
+
+  /** If it is cut, its first line goes, which could begin in the middle of a secret. */
+  async output(run: RunName): Promise<string> {
+    const text = (await readIfExists(this.#path(run, `${run.id}.out`))) ?? '';
+    if (Buffer.byteLength(text) <= taskOutputBytes) return text;
+    return text.replace(/^.*/, `(earlier output isn't kept; the limit is ${taskOutputBytes / 1024} KiB)`);
+  }
+
+  /** Durable when it resolves. */
+  async begin(run: RunName, trigger: 'rollout' | 'manual', at: number): Promise<void> {
+    await mkdir(this.#directory, { recursive: true, mode: 0o700 });
+    await writeFileAtomic(this.#path(run, `${run.id}.run`), `trigger=${trigger}\nstarted=${at}\n`);
+  }
+
+  /** Ends a run that has no recorder. */
+  end(run: RunName, why: 'lost' | 'canceled', at: number): Promise<void> {
+    return appendFile(this.#path(run, `${run.id}.run`), `\nResult=${why}\nended=${at}\n`);
+  }
+
+  async remove(run: RunName): Promise<void> {
+    for (const ending of ['out', 'run']) await rm(this.#path(run, `${run.id}.${ending}`), { force: true });
+  }
+
+  /** While a task is paused, its timer starts nothing. */
+  async pause(task: TaskName, isPaused: boolean): Promise<void> {
+    if (!isPaused) return rm(this.#path(task, 'paused'), { force: true });
+    await mkdir(this.#directory, { recursive: true, mode: 0o700 });
+    await appendFile(this.#path(task, 'paused'), '');
+  }
+
+  #path(task: TaskName, ending: string): string {
+    return join(this.#directory, `${taskKey(task)}.${ending}`);
+  }
+}

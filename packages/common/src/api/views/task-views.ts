@@ -1,0 +1,35 @@
+import type { Integer, Timestamp } from '../../base/numbers.js';
+
+/** One run of a task on one node. */
+export interface TaskRunView {
+  readonly id: string;
+  readonly service: string;
+  readonly task: string;
+  /** Empty if a task for one node was missed. */
+  readonly node: string;
+  readonly trigger: 'rollout' | 'schedule' | 'manual';
+  /** `missed`: it didn't start. `unknown`: it started, and its node didn't see it end or is offline. */
+  readonly result: 'running' | 'succeeded' | 'failed' | 'missed' | 'unknown';
+  /** By the node's clock. For a missed run: when it was due. */
+  readonly startedAt: Timestamp;
+  /** Null unless its node saw it end. */
+  readonly durationMs: Integer | null;
+  /** Why it has this result; empty if there is nothing to add. */
+  readonly detail: string;
+  /** The task is for one node, but another one ran it in the same minute. Absent: no. */
+  readonly doubled?: boolean;
+}
+
+/** A task of a service. */
+export interface TaskView {
+  readonly service: string;
+  readonly name: string;
+  readonly beforeRollout: boolean;
+  /** A cron expression; null: none. */
+  readonly schedule: string | null;
+  readonly timeZone: string;
+  readonly nodes: 'one' | 'each';
+  /** Null without a schedule. */
+  readonly nextAt: Timestamp | null;
+  readonly lastRun: TaskRunView | null;
+}

@@ -1,0 +1,90 @@
+import type { PinnedImages } from '../../artifacts/images/image.js';
+import { formatDuration, parseDuration } from '../../base/config/duration.js';
+import type { DocumentPath } from '../../base/config/yaml-document.js';
+import { isTimeZone, parseSchedule } from '../../base/time/schedule.js';
+import type { Blueprint } from '../blueprint/blueprint.js';
+import { defaultNodeDeadline } from '../spec/gate-defaults.js';
+import type { ServiceSpec, Spec, TaskSpec } from '../spec/spec.js';
+import type { ManifestTask } from './manifest.js';
+import { contentHash } from './manifest-content.js';
+import { resolveEachLayer } from './resolve-params.js';
+
+/** The longest output that is kept of a run, in bytes. */
+export const taskOutputBytes: number = 16_384;
+
+function timeoutMs({ timeout, beforeRollout }: TaskSpec): number {
+  return parseDuration(timeout ?? (beforeRollout ? '4m' : '1h'));
+}
+
+/** The tasks of a service. `images`: those of its container. */
+export function compileTasks(
+  service: ServiceSpec,
+  blueprint: Blueprint,
+  images: PinnedImages | undefined,
+): ManifestTask[] {
+  return Object.entries(service.tasks ?? {}).map(([name, task]) => {
+    const { command, schedule, timeZone = 'UTC', nodes = 'one', oldVersionWorks = false } = task;
+    return {
+      ...{ name, command, timeZone, nodes, oldVersionWorks, timeoutMs: timeoutMs(task) },
+      ...(schedule !== undefined && { schedule }),
+      ...(task.beforeRollout && { version: serviceVersion(service, blueprint, images) }),
+    };
+  });
+}
+
+/** Nodes may have different downloads of one version, such as for their processors. */
+function serviceVersion(
+  service: ServiceSpec,
+  blueprint: Blueprint,
+  images: PinnedImages | undefined,
+): string {
+  const names = blueprint.tasks?.version ?? ['image'];
+  const parts =
+    images === undefined
+      ? resolveEachLayer(blueprint, service).map(({ params }) =>
+          JSON.stringify(names.map((name) => params[name])),
+        )
+      : Object.values(images).map(({ digest }) => digest);
+  return contentHash([...new Set(parts)].sort().join()).slice(0, 16);
+}
+
+/** What the schema can't find in a service's tasks. Paths are within the service. */
+export function* taskMistakes(
+  { tasks = {} }: ServiceSpec,
+  blueprint: Blueprint,
+  { rollout }: Pick<Spec, 'rollout'>,
+): Generator<{ readonly path: DocumentPath; readonly message: string }> {
+  if (Object.keys(tasks).length > 0 && (blueprint.tasks ?? blueprint.process.container) === undefined)
+    yield {
+      path: ['tasks'],
+      message: `blueprint "${blueprint.name}" can't run tasks; "app" and "container" can`,
+    };
+  const deadlineMs = parseDuration(rollout?.nodeDeadline ?? defaultNodeDeadline);
+  for (const [name, task] of Object.entries(tasks))
+    for (const [key, problem] of Object.entries(problems(task, deadlineMs)))
+      if (problem) yield { path: ['tasks', name, key], message: `task "${name}": ${key}: ${problem}` };
+}
+
+function problems(task: TaskSpec, deadlineMs: number): Record<string, string | false | undefined> {
+  const { beforeRollout, schedule, timeZone } = task;
+  const parsed = schedule === undefined ? undefined : parseSchedule(schedule);
+  const limitMs = timeoutMs(task);
+  return {
+    schedule:
+      typeof parsed === 'string' ? parsed : parsed && beforeRollout && 'not possible with "beforeRollout"',
+    timeZone:
+      timeZone !== undefined &&
+      (parsed === undefined
+        ? 'needs "schedule"'
+        : !isTimeZone(timeZone) &&
+          `expected a time zone such as Europe/Berlin, found ${JSON.stringify(timeZone)}`),
+    nodes: beforeRollout && task.nodes === 'each' && 'with "beforeRollout", it runs on one node',
+    oldVersionWorks: task.oldVersionWorks && !beforeRollout && 'needs "beforeRollout: true"',
+    timeout:
+      limitMs < 1000
+        ? 'expected at least 1s'
+        : beforeRollout &&
+          limitMs >= deadlineMs &&
+          `${formatDuration(limitMs)} doesn't fit into a node's deadline of ${formatDuration(deadlineMs)}. Lower it, or raise rollout.nodeDeadline`,
+  };
+}

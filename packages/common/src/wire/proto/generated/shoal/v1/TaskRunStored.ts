@@ -1,0 +1,8 @@
+// Original file: shoal/v1/link.proto
+
+
+export interface TaskRunStored {
+}
+
+export interface TaskRunStored__Output {
+}

@@ -1,0 +1,21 @@
+import type { TaskRunView, TaskView } from '../api/views/task-views.js';
+
+/** When a task runs: `30 3 * * * Europe/Berlin, on one node`. */
+export function taskWhenWords({ beforeRollout, schedule, timeZone, nodes }: TaskView): string {
+  if (schedule !== null) return `${schedule} ${timeZone}, on ${nodes} node`;
+  return beforeRollout ? 'before a rollout' : 'by hand';
+}
+
+/** Why a run has its result; empty if there is nothing to add. */
+export function taskRunDetail({ detail, doubled }: TaskRunView): string {
+  return [detail, doubled && 'another node ran it too'].filter(Boolean).join('; ');
+}
+
+/** How long a run took: `0.4 s`, `3 min 5 s`; `-` if that isn't known. */
+export function taskRunDuration({ durationMs }: TaskRunView): string {
+  if (durationMs === null) return '-';
+  const seconds = Math.round(durationMs / 1000);
+  return seconds < 60
+    ? `${(durationMs / 1000).toFixed(1)} s`
+    : `${Math.floor(seconds / 60)} min ${seconds % 60} s`;
+}

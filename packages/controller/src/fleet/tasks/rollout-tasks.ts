@@ -1,0 +1,75 @@
+import { compileTasks, type ManifestTask, type PlannedTask } from '@shoal/common';
+import type { Manifests, RevisionContent } from '../../records/manifests/manifests.js';
+import { lastMigration } from './decide-claim.js';
+import type { TaskRuns } from './task-runs.js';
+
+/** A task with the name of its service. */
+export type ServiceTask = ManifestTask & { readonly service: string };
+
+/** The tasks of all services of a revision. */
+export function tasksIn({ spec, blueprints, images }: RevisionContent): ServiceTask[] {
+  return Object.entries(spec.services).flatMap(([name, service]) => {
+    const blueprint = service.tasks && blueprints.get(service.blueprint);
+    const pins = images && Object.hasOwn(images, name) ? images[name] : undefined;
+    return blueprint
+      ? compileTasks(service, blueprint, pins).map((task) => ({ ...task, service: name }))
+      : [];
+  });
+}
+
+/** The tasks for which a change brings a new version. */
+function newVersions(
+  before: RevisionContent | undefined,
+  after: RevisionContent,
+): (PlannedTask & { readonly version: string })[] {
+  const old = before === undefined ? [] : tasksIn(before);
+  return tasksIn(after).flatMap(({ service, name: task, version, oldVersionWorks }) => {
+    if (
+      version === undefined ||
+      old.some((one) => one.service === service && one.name === task && one.version === version)
+    )
+      return [];
+    return {
+      service,
+      task,
+      version,
+      preventsUndo: !oldVersionWorks && Object.hasOwn(before?.spec.services ?? {}, service),
+    };
+  });
+}
+
+/** The tasks that a change would run. */
+export function plannedTasks(
+  before: RevisionContent | undefined,
+  after: RevisionContent,
+  runs: Pick<TaskRuns, 'of'>,
+): PlannedTask[] {
+  return newVersions(before, after).flatMap(({ version, ...planned }) =>
+    runs
+      .of(planned.service, planned.task)
+      .some((run) => run.version === version && run.result === 'succeeded')
+      ? []
+      : planned,
+  );
+}
+
+/** For a rollout: the services that must not return to their old version, because a task has run, or may have. */
+export function migrations(
+  manifests: Pick<Manifests, 'content'>,
+  runs: Pick<TaskRuns, 'of'>,
+): (from: number, revision: number) => Promise<string[]> {
+  let known = { revision: 0, tasks: [] as ReturnType<typeof newVersions> };
+  return async (from, revision) => {
+    if (from === 0) return [];
+    if (known.revision !== revision)
+      known = {
+        revision,
+        tasks: newVersions(await manifests.content(from), await manifests.content(revision)),
+      };
+    const lasting = known.tasks.filter(
+      ({ service, task, version, preventsUndo }) =>
+        preventsUndo && lastMigration(runs.of(service, task))?.version === version,
+    );
+    return [...new Set(lasting.map(({ service }) => service))];
+  };
+}

@@ -1,0 +1,28 @@
+import type { TaskRunView } from '@shoal/common';
+
+/** A run as it is stored. The times that it adds are by the controller's clock, in ms since the epoch. */
+export interface RunRecord extends Omit<TaskRunView, 'doubled'> {
+  /** When it got its result. */
+  readonly notedAt: number;
+  /** After this, it can't be running any more. */
+  readonly deadlineAt: number;
+  /** Of the service, if the run is part of a rollout. */
+  readonly version?: string;
+}
+
+/** From the start of a run until its node has certainly ended it, ms. */
+export const longestRunMs = (timeoutMs: number): number => timeoutMs + 60_000;
+
+/** Whether the task may be running somewhere because of this run. */
+export const mayBeRunning = ({ result, deadlineAt }: RunRecord, now: number): boolean =>
+  result === 'running' && now <= deadlineAt;
+
+/** The run for people. Nothing is known about one whose node is offline, or has missed its deadline. */
+export function runView(record: RunRecord, now: number, isConnected: boolean): TaskRunView {
+  const { notedAt: _noted, deadlineAt: _deadline, version: _version, ...view } = record;
+  if (view.result !== 'running' || (isConnected && mayBeRunning(record, now))) return view;
+  const detail = mayBeRunning(record, now)
+    ? 'its node is offline, and may still be running it'
+    : 'its node never reported the end';
+  return { ...view, result: 'unknown', detail };
+}

@@ -1,0 +1,115 @@
+import {
+  ShoalError,
+  type TaskClaim__Output,
+  type TaskRun__Output,
+  type TaskVerdict__Output,
+  taskOutputBytes,
+} from '@shoal/common';
+import type { Manifests } from '../../records/manifests/manifests.js';
+import type { Nodes } from '../nodes/nodes.js';
+import type { Targets } from '../nodes/targets.js';
+import { decideClaim } from './decide-claim.js';
+import { longestRunMs } from './run-record.js';
+import type { TaskRuns } from './task-runs.js';
+
+export interface TaskReportsComponents {
+  readonly taskRuns: TaskRuns;
+  readonly nodes: Pick<Nodes, 'place' | 'measured'>;
+  readonly targets: Pick<Targets, 'get'>;
+  readonly manifests: Pick<Manifests, 'at'>;
+  /** When the newest rollout gave a node its turn, or else began, ms since the epoch. */
+  readonly turnSince: (node: string) => number;
+  readonly now: () => number;
+}
+
+const results = ['running', 'succeeded', 'failed', 'missed', 'unknown'] as const;
+const isId = (id: string): boolean => /^[0-9a-f]{12}$/.test(id);
+
+/** Answers what nodes ask and report about tasks. */
+export class TaskReports {
+  readonly #parts: TaskReportsComponents;
+
+  constructor(parts: TaskReportsComponents) {
+    this.#parts = parts;
+  }
+
+  /** The verdict `run` is stored before it is given. */
+  claim(node: string, { id, service, task, version }: TaskClaim__Output): Promise<TaskVerdict__Output> {
+    const { taskRuns, nodes, targets, manifests, turnSince, now } = this.#parts;
+    return taskRuns.queue.run(async () => {
+      const [place, target] = [nodes.place(node), targets.get(node)];
+      const compiled = place && target && manifests.at(place, target.revision);
+      const services = compiled === undefined || ShoalError.is(compiled) ? [] : compiled.manifest.services;
+      const wanted = services
+        .find(({ name }) => name === service)
+        ?.tasks?.find((one) => one.name === task && one.version === version);
+      if (wanted === undefined || !isId(id) || (taskRuns.get(id)?.node ?? node) !== node)
+        return {
+          verdict: 'refused',
+          text: 'the rollout no longer wants this version here',
+          isOutdated: false,
+        };
+      if (target?.undo) return { verdict: 'done', text: 'tasks are skipped in a rollback', isOutdated: true };
+      const at = now();
+      const answer = decideClaim(
+        { id, version, since: turnSince(node), now: at },
+        taskRuns.of(service, task),
+      );
+      const times = {
+        startedAt: at,
+        notedAt: at,
+        deadlineAt: at + longestRunMs(wanted.timeoutMs),
+        durationMs: null,
+      };
+      if (answer.verdict === 'run')
+        await taskRuns.put({
+          id,
+          service,
+          task,
+          node,
+          version,
+          trigger: 'rollout',
+          result: 'running',
+          detail: '',
+          ...times,
+        });
+      return answer;
+    });
+  }
+
+  /** Only runs on a schedule begin without the controller. A node's result replaces an operator's guess. */
+  report(node: string, run: TaskRun__Output): Promise<void> {
+    const { taskRuns, nodes, now } = this.#parts;
+    return taskRuns.queue.run(async () => {
+      const { id, service, task, startedAtMs: startedAt, durationMs = null } = run;
+      const result = results.find((one) => one === run.result);
+      const isOwn =
+        run.trigger === 'schedule' &&
+        isId(id) &&
+        /^[a-z][a-z0-9-]{0,62}$/.test(task) &&
+        nodes.measured(node)?.services.some((one) => one.service === service);
+      const begun = {
+        id,
+        service,
+        task,
+        node,
+        trigger: 'schedule',
+        result: 'running',
+        durationMs: null,
+        deadlineAt: now() + longestRunMs(run.timeoutMs),
+      } as const;
+      const known = taskRuns.get(id) ?? (isOwn ? begun : undefined);
+      if (known?.node !== node || result === undefined) return;
+      if (known.durationMs !== null || (known.result !== 'running' && durationMs === null)) return;
+      const next = {
+        ...known,
+        result,
+        startedAt,
+        durationMs,
+        detail: run.detail.slice(0, 500),
+        notedAt: now(),
+      };
+      await taskRuns.put(next, run.output.slice(-2 * taskOutputBytes));
+    });
+  }
+}

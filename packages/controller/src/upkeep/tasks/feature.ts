@@ -1,0 +1,67 @@
+import type { TaskOperations } from '@shoal/common';
+import { feature } from '../../records/feature/feature.js';
+import type { Rows } from '../../records/feature/rows.js';
+import { ScheduleWatch, type ScheduleWatchComponents } from './schedule-watch.js';
+import { Tasks, type TasksComponents } from './tasks.js';
+
+export interface Used {
+  readonly tasks: Pick<Tasks, 'list' | 'runs' | 'get' | 'run' | 'resolve'>;
+}
+
+const operations: Rows<TaskOperations, Used> = {
+  'task.list': {
+    summary: 'List the tasks of services, with their last and next runs',
+    role: 'viewer',
+    scope: 'filtered',
+    http: { method: 'GET', path: '/tasks' },
+    run: async (input, { parts }) => ({ tasks: await parts.tasks.list(input) }),
+  },
+  'task.runs': {
+    summary: "List the runs of a service's tasks",
+    role: 'viewer',
+    scope: 'filtered',
+    http: { method: 'GET', path: '/services/:service/task-runs' },
+    run: async (input, { parts }) => ({ runs: await parts.tasks.runs(input) }),
+  },
+  'task.get': {
+    summary: 'Show a run of a task, with its output',
+    role: 'viewer',
+    scope: 'filtered',
+    http: { method: 'GET', path: '/services/:service/task-runs/:id' },
+    run: (input, { parts }) => parts.tasks.get(input),
+  },
+  'task.run': {
+    summary: 'Start a task now',
+    role: 'operator',
+    scope: 'checked',
+    http: { method: 'POST', path: '/services/:service/tasks/:task/run' },
+    audit: { input: (input) => input },
+    run: async (input, { parts }) => ({ runs: await parts.tasks.run(input) }),
+  },
+  'task.resolve': {
+    summary: 'Set the result of a run whose result is unknown',
+    role: 'operator',
+    scope: 'checked',
+    http: { method: 'POST', path: '/services/:service/task-runs/:id/resolve' },
+    audit: { input: (input) => input },
+    run: (input, { parts, actor }) => parts.tasks.resolve(input, actor),
+  },
+};
+
+export const tasks = feature({
+  name: 'tasks',
+  operations,
+  open(needs: TasksComponents & ScheduleWatchComponents) {
+    const tasks = new Tasks(needs);
+    return { parts: { tasks }, running: new ScheduleWatch(needs), conditions: () => tasks.conditions() };
+  },
+  scoped: ({ tasks }, reach) => ({
+    tasks: {
+      list: (input) => tasks.list(input, reach),
+      runs: (input) => tasks.runs(input, reach),
+      get: (input) => tasks.get(input, reach),
+      run: (input) => tasks.run(input, reach),
+      resolve: (input, actor) => tasks.resolve(input, actor, reach),
+    },
+  }),
+});

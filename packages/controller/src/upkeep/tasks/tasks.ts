@@ -1,0 +1,276 @@
+import { randomBytes } from 'node:crypto';
+import {
+  isRolloutEnded,
+  meantOrKnown,
+  messageOf,
+  type NodeView,
+  type OperationInput,
+  type OperationOutput,
+  runsOn,
+  ShoalError,
+  scopeListHas,
+  type TaskRunView,
+  type TaskView,
+  utcTime,
+} from '@shoal/common';
+import type { Actor } from '../../base/callers/actor.js';
+import type { Reach } from '../../base/callers/reach.js';
+import type { Nodes } from '../../fleet/nodes/nodes.js';
+import type { Rollouts } from '../../fleet/rollout/rollouts.js';
+import { type ServiceTask, tasksIn } from '../../fleet/tasks/rollout-tasks.js';
+import { longestRunMs, mayBeRunning, type RunRecord, runView } from '../../fleet/tasks/run-record.js';
+import type { TaskRuns } from '../../fleet/tasks/task-runs.js';
+import type { Condition } from '../../records/feature/condition.js';
+import type { RevisionContent } from '../../records/manifests/manifests.js';
+import { chooseNode } from '../service-control/choose-node.js';
+import { doubledRuns, scheduledTimes } from './missed-runs.js';
+import { openProblems, taskConditions } from './task-conditions.js';
+
+export interface TasksComponents {
+  readonly taskRuns: TaskRuns;
+  readonly nodes: Pick<Nodes, 'views' | 'ask' | 'connection' | 'has' | 'place'>;
+  readonly rollouts: Pick<Rollouts, 'newest'>;
+  /** The newest last. */
+  readonly revisionsInUse: () => Promise<readonly RevisionContent[]>;
+  readonly now: () => number;
+}
+
+/** The longest time between two runs: from one 29 February to the next. */
+const longestPauseMs = 8 * 366 * 24 * 3_600_000;
+const startTimeoutMs = 20_000;
+
+/** Shows tasks and their runs, and runs them for operators. `reach`: the caller's scope. */
+export class Tasks {
+  readonly #parts: TasksComponents;
+
+  constructor(parts: TasksComponents) {
+    this.#parts = parts;
+  }
+
+  async list({ service }: OperationInput<'task.list'>, reach?: Reach): Promise<TaskView[]> {
+    const at = this.#parts.now();
+    const { tasks } = await this.#find(service, reach);
+    return tasks.map((task) => {
+      const { service, name, version, schedule = null, timeZone, nodes } = task;
+      const [nextAt = null] = scheduledTimes(task, at, at + longestPauseMs);
+      const [lastRun = null] = this.#views(this.#parts.taskRuns.of(service, name), task, reach);
+      return {
+        service,
+        name,
+        beforeRollout: version !== undefined,
+        schedule,
+        timeZone,
+        nodes,
+        nextAt,
+        lastRun,
+      };
+    });
+  }
+
+  /** Includes the runs of a removed task. @throws ShoalError `not_found` */
+  async runs(
+    { service, task: name, limit = 100 }: OperationInput<'task.runs'>,
+    reach?: Reach,
+  ): Promise<TaskRunView[]> {
+    const { tasks } = await this.#find(service, reach);
+    const groups = this.#parts.taskRuns
+      .all()
+      .filter(([run]) => run?.service === service && run.task === (name ?? run.task));
+    if (groups.length === 0 && name !== undefined) named(tasks, service, name);
+    const views = groups.flatMap((runs) =>
+      this.#views(
+        runs,
+        tasks.find((task) => task.name === runs[0]?.task),
+        reach,
+      ),
+    );
+    return views.sort((a, b) => b.startedAt - a.startedAt).slice(0, limit);
+  }
+
+  /** @throws ShoalError `not_found` */
+  async get(input: OperationInput<'task.get'>, reach?: Reach): Promise<OperationOutput<'task.get'>> {
+    return {
+      run: this.#view(this.#record(input, reach)),
+      output: await this.#parts.taskRuns.output(input.id),
+    };
+  }
+
+  /** @throws ShoalError `not_found`, `conflict`, `failed_precondition` */
+  async run(
+    { service, task: name, node }: OperationInput<'task.run'>,
+    reach?: Reach,
+  ): Promise<TaskRunView[]> {
+    const { taskRuns, rollouts, now } = this.#parts;
+    const { tasks, content } = await this.#find(service, reach);
+    const placed = this.#placed(service, content, reach);
+    const task = named(tasks, service, name);
+    if (node !== undefined && !placed.some((one) => one.name === node))
+      throw new ShoalError('node-service-unknown', `Node "${node}" doesn't run the service "${service}"`);
+    const isOnEach = task.nodes === 'each';
+    const chosen =
+      node !== undefined ? [node] : isOnEach ? placed.map((one) => one.name) : [chooseNode(placed, service)];
+    if (
+      task.version !== undefined &&
+      rollouts.newest !== undefined &&
+      !isRolloutEnded(rollouts.newest.status)
+    )
+      throw new ShoalError('task-in-progress', `Task ${name} is part of rollouts, and one is in progress`);
+    const begun = await taskRuns.queue.run(async () => {
+      const at = now();
+      const busy = taskRuns
+        .of(service, name)
+        .find((run) => mayBeRunning(run, at) && (!isOnEach || chosen.includes(run.node)));
+      if (busy !== undefined)
+        throw new ShoalError(
+          'task-in-progress',
+          `Task ${name} of ${service} has been running on ${busy.node} since ${utcTime(busy.startedAt)}`,
+          {
+            hint: `Wait for it: shoal task show ${service} ${busy.id} --follow`,
+          },
+        );
+      const times = {
+        startedAt: at,
+        notedAt: at,
+        deadlineAt: at + longestRunMs(task.timeoutMs),
+        durationMs: null,
+      };
+      const runs = chosen.map(
+        (on): RunRecord => ({
+          id: randomBytes(6).toString('hex'),
+          service,
+          task: name,
+          node: on,
+          trigger: 'manual',
+          result: 'running',
+          detail: '',
+          ...times,
+        }),
+      );
+      for (const run of runs) await taskRuns.put(run);
+      return runs;
+    });
+    return Promise.all(begun.map(async (run) => this.#view(await this.#start(run))));
+  }
+
+  /** Without an answer the node may have started it, so the run stays open. */
+  async #start(run: RunRecord): Promise<RunRecord> {
+    const { taskRuns, nodes } = this.#parts;
+    let refusal: string;
+    try {
+      const asked = nodes
+        .ask(run.node)
+        .action({ service: run.service, action: run.task, taskRun: run.id }, startTimeoutMs);
+      refusal = (await asked.catch(() => undefined))?.error ?? '';
+    } catch (thrown) {
+      refusal = messageOf(thrown);
+    }
+    if (refusal === '') return run;
+    const missed = { ...run, result: 'missed', detail: refusal } as const;
+    await taskRuns.queue.run(() => taskRuns.put(missed));
+    return missed;
+  }
+
+  /** @throws ShoalError `not_found`, `failed_precondition` */
+  async resolve(input: OperationInput<'task.resolve'>, actor: Actor, reach?: Reach): Promise<TaskRunView> {
+    const { taskRuns, now } = this.#parts;
+    this.#placed(input.service, (await this.#find(input.service, reach)).content, reach);
+    return taskRuns.queue.run(async () => {
+      const run = this.#record(input, reach);
+      if (mayBeRunning(run, now()))
+        throw new ShoalError('task-not-unknown', `Run ${run.id} may still be in progress on ${run.node}`, {
+          hint: `Wait until the node reports its end, or until ${utcTime(run.deadlineAt + 60_000)}, when its timeout has ended it.`,
+        });
+      if (this.#view(run).result !== 'unknown')
+        throw new ShoalError('task-not-unknown', `The result of run ${run.id} is known: ${run.result}`);
+      const next = {
+        ...run,
+        result: input.result,
+        detail: `its result was unknown, and ${actor.name} has set it`,
+        notedAt: now(),
+      };
+      await taskRuns.put(next);
+      return this.#view(next);
+    });
+  }
+
+  async conditions(): Promise<Condition[]> {
+    const { taskRuns, nodes, now } = this.#parts;
+    const { tasks, content } = await this.#find(undefined, undefined);
+    return taskConditions(
+      tasks.flatMap(({ service, name, nodes: on }) => {
+        const runs = taskRuns.of(service, name).map((run) => ({ ...this.#view(run), notedAt: run.notedAt }));
+        const isThere = ({ node }: TaskRunView) => {
+          const [place, spec] = [nodes.place(node), content?.spec.services[service]];
+          return on === 'one' || (place !== undefined && spec !== undefined && runsOn(spec, place));
+        };
+        return openProblems(runs.filter(isThere), on === 'each', now());
+      }),
+    );
+  }
+
+  /** The tasks of the newest revision in use. */
+  async #find(
+    service: string | undefined,
+    reach: Reach | undefined,
+  ): Promise<{ readonly tasks: ServiceTask[]; readonly content: RevisionContent | undefined }> {
+    reach?.check({ service });
+    const content = (await this.#parts.revisionsInUse()).at(-1);
+    const hasRuns = () => this.#parts.taskRuns.all().some(([run]) => run?.service === service);
+    if (service !== undefined && !Object.hasOwn(content?.spec.services ?? {}, service) && !hasRuns())
+      throw new ShoalError('service-unknown', `There is no service "${service}"`, {
+        hint: 'List them: shoal service ls',
+      });
+    const isWanted = (task: ServiceTask) =>
+      task.service === (service ?? task.service) && scopeListHas(reach?.scope.services, task.service);
+    return { tasks: content === undefined ? [] : tasksIn(content).filter(isWanted), content };
+  }
+
+  /** The nodes of a service. A task can change what they share, so all must be in the caller's scope. */
+  #placed(service: string, content: RevisionContent | undefined, reach: Reach | undefined): NodeView[] {
+    const spec = content?.spec.services[service];
+    const nodes = this.#parts.nodes.views().filter((node) => spec !== undefined && runsOn(spec, node));
+    for (const { name } of nodes) reach?.checkChange(name, service);
+    return nodes;
+  }
+
+  #record({ service, id }: OperationInput<'task.get'>, reach: Reach | undefined): RunRecord {
+    reach?.check({ service });
+    const run = this.#parts.taskRuns.get(id);
+    if (run?.service === service && isVisible(run, reach)) return run;
+    throw new ShoalError('task-run-unknown', `Service "${service}" has no run "${id}"`, {
+      hint: `List them: shoal task runs ${service}`,
+    });
+  }
+
+  #view(run: RunRecord): TaskRunView {
+    const { nodes, now } = this.#parts;
+    return runView(
+      run,
+      now(),
+      run.result === 'running' && nodes.has(run.node) && nodes.connection(run.node) !== null,
+    );
+  }
+
+  #views(runs: readonly RunRecord[], task: ServiceTask | undefined, reach: Reach | undefined): TaskRunView[] {
+    const doubled = doubledRuns(task?.nodes === 'one' ? runs : []);
+    return runs
+      .filter((run) => isVisible(run, reach))
+      .map((run) => ({ ...this.#view(run), ...(doubled.has(run.id) && { doubled: true }) }));
+  }
+}
+
+function isVisible({ node, service }: RunRecord, reach: Reach | undefined): boolean {
+  return node === '' || (reach?.has(node, service) ?? true);
+}
+
+function named(tasks: readonly ServiceTask[], service: string, name: string): ServiceTask {
+  const task = tasks.find((one) => one.name === name);
+  if (task !== undefined) return task;
+  throw new ShoalError(
+    'task-unknown',
+    `Service "${service}" has no task "${name}"${meantOrKnown(
+      name,
+      tasks.map((one) => one.name),
+    )}`,
+  );
+}
