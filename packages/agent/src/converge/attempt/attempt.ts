@@ -82,6 +82,7 @@ export async function runAttempt(
   const evidence: ServiceEvidence__Output[] = [];
   for (const service of services) {
     const change = new ServiceChange(service, attempt, begin.purpose, meanwhile);
+    change.followsRestart = isInForce(service, before) && evidence.some(({ restarted }) => restarted);
     await runService(change, before, judgments).finally(() => change.close());
     if (journal.hasBegun(service.name)) evidence.push(change.seen());
     held.settled(service.name);

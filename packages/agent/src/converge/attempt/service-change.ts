@@ -34,6 +34,11 @@ export class ServiceChange implements BetweenChecks {
   readonly attempt: AttemptContext;
   /** `facts` also if the service only follows the members while the attempt changes another one. */
   readonly purpose: Purpose;
+  /**
+   * The revision leaves it as it is, but has restarted another service on this node. As a load balancer, it is then as
+   * slow at first as that one.
+   */
+  followsRestart = false;
   readonly #meanwhile: Meanwhile | undefined;
   readonly #evidence: Evidence;
   #isDrainDecided = false;
@@ -179,7 +184,7 @@ export class ServiceChange implements BetweenChecks {
     if (this.purpose !== 'manifest') return;
     if (wasDrained) await waitForReturn(this.service, this.attempt, this.#meanwhile);
     const change = {
-      isRestarted,
+      isRestarted: isRestarted || this.followsRestart,
       isRehearsed,
       usedSince: wasDrained ? undefined : healthySince,
       evidence: this.#evidence,

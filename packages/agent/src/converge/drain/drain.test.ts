@@ -1,5 +1,6 @@
 import { createServer } from 'node:net';
 import type { ManifestService, MemberView } from '@shoal/common';
+import { bucketCount, bucketOf } from '@shoal/common/latency-buckets';
 import { until } from '@shoal/common/testing/until';
 import t from 'tap';
 import { systemClock } from '../../host/clock.js';
@@ -261,6 +262,26 @@ t.test('a new service reaches another new one through a load balancer on the sam
   );
   const server = createServer().listen(18494, '127.41.0.1');
   t.teardown(() => server.close());
+  t.equal((await changing).failure, null);
+});
+
+t.test('a restarted service may be slow at first, also behind a load balancer on its node', async (t) => {
+  const s = await scene(t, 18495);
+  const own = (drain = ''): MemberView => ({ ...member('one', '127.41.0.1'), tags: { svc: 'toy:h', drain } });
+  const all = (seconds: number) => new Array<number>(bucketCount).fill(0).with(bucketOf(seconds), 6000);
+  s.host.members = [own(), other()];
+  await change(s, 1, [s.service('one'), balancer(s, 18496)]);
+  s.traffic.before = { ...goodMinute, latency: all(0.002) };
+  s.traffic.after = { ...goodMinute, latency: all(0.1) };
+  s.traffic.seen = Number.POSITIVE_INFINITY;
+  const changing = change(s, 2, [s.service('two'), balancer(s, 18496)], { observeMs: 600, adapts: true });
+  await until('it to drain', () => s.host.converger.draining().includes('toy'));
+  s.host.members = [own('toy'), other()];
+  await until(
+    'the load balancer to follow',
+    async () => (await fetchText('http://127.41.0.1:18496/')) === 'two',
+  );
+  s.traffic.seen = undefined;
   t.equal((await changing).failure, null);
 });
 
