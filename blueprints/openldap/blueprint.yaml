@@ -388,6 +388,10 @@ actions:
     description: Find entries that differ between the servers, by name
     command: ["{{ command }}", compare]
     timeout: 1h
+  - name: conflicts
+    description: List changes that a server lost after a separation, by name
+    command: ["{{ command }}", conflicts]
+    node: named
   - name: repair
     description: Give the other servers this one's version of entries that differ
     command: ["{{ command }}", repair]
@@ -404,6 +408,7 @@ actions:
       - { name: file, type: file, description: "LDIF, plain or gzip", required: true }
       - { name: dry-run, type: flag, description: "Only check, and count the changes" }
       - { name: replace, type: flag, description: Overwrite entries that exist with other values }
+      - { name: accept-unusable-passwords, type: flag, description: "Also import hashes that the server can't check" }
       - { name: encoding, option: --encoding, description: "utf-8 (default), latin-1 or windows-1252" }
     role: admin
     timeout: 1h
@@ -421,3 +426,16 @@ actions:
     confirm: Changes since that backup will be lost
     previews: true
     timeout: 1h
+  - name: rebuild
+    description: Replace a server's data with a copy from another
+    command: ["{{ command }}", rebuild]
+    role: admin
+    node: named
+    confirm: Entries that only this server has will be lost
+    timeout: 1h
+  - name: serve-alone
+    description: Let a server serve clients although most others can't be reached
+    command: ["{{ command }}", serve-alone]
+    role: admin
+    node: named
+    confirm: This server's data may be outdated

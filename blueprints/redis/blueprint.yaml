@@ -420,9 +420,9 @@ actions:
     description: Replace the data on all nodes with a backup
     command: ["{{ command }}", restore]
     parameters:
-      [{ name: path, description: An RDB file on the node; the report backups lists them, required: true }]
+      [{ name: path, description: An RDB file on the primary; see the report backups, required: true }]
     role: admin
-    node: named
+    node: primary
     confirm: The data on all nodes will be replaced
     previews: true
     timeout: 1h
