@@ -28,9 +28,9 @@ const lab = (name) => import(join(root, 'test/dist/lab', name));
 /** What takes minutes is made here, because a test's time is limited. Keys are parts of the files' names. */
 const slowParts = {
   'hosts-rpm': async () => (await lab('cluster/rpm-layer.js')).ensureRpmLayer(),
-  'identity-|truth-logs|safety-postgresql': async () =>
+  'identity-|truth-logs|safety-postgresql|apps-miniflux|apps-actions': async () =>
     (await lab('cluster/postgresql-layer.js')).ensurePostgresqlLayers(),
-  'directory-|truth-logs|safety-redis': async () =>
+  'directory-|truth-logs|safety-redis|apps-actions': async () =>
     (await lab('subjects/directory/directory-lab.js')).ensureDirectoryLayers(),
   'safety-postgresql': async () =>
     (await lab('cluster/postgresql-layer.js')).ensurePostgresqlLayers('trixie'),
@@ -41,7 +41,8 @@ const slowParts = {
   'truth-': async () => (await lab('subjects/truth/truth-scene.js')).ensureCaddyLayer(),
   'containers-|truth-|outside-debian': async () =>
     (await lab('subjects/containers/containers-images.js')).buildImage({ version: '1' }),
-  'alone/identity-|people-sso|outside-debian': () => script('programs/keycloak.mjs', '--install'),
+  'alone/identity-|people-sso|outside-debian|apps-actions': () =>
+    script('programs/keycloak.mjs', '--install'),
   'outside-debian': async () => {
     const before = process.env.SHOAL_LAB_SUITE ?? 'bookworm';
     process.env.SHOAL_LAB_SUITE = 'trixie';
@@ -51,6 +52,7 @@ const slowParts = {
     await (await lab('subjects/containers/containers-layer.js')).ensureContainersLayers();
     process.env.SHOAL_LAB_SUITE = before;
   },
+  'apps-miniflux': () => script('programs/miniflux.mjs'),
   'operate-export': () => script('programs/otel-collector.mjs', '--install'),
 };
 

@@ -42,8 +42,8 @@ export async function stageCommand({ directory, version, licenseKeys }) {
   put('usr/share/doc/shoal/copyright', `${notices(inside)}\n${'-'.repeat(78)}\n\n${nodeNotice(runtime)}`);
   cpSync(join(root, 'docs'), join(tree, 'usr/share/doc/shoal/docs'), { recursive: true });
   put('usr/share/doc/shoal/examples/cluster.yaml', readFileSync(join(root, 'deploy/examples/cluster.yaml')));
-  const example = 'examples/identity-cluster';
-  cpSync(join(root, example), join(tree, 'usr/share/doc/shoal', example), { recursive: true });
+  for (const example of ['examples/identity-cluster', 'examples/miniflux'])
+    cpSync(join(root, example), join(tree, 'usr/share/doc/shoal', example), { recursive: true });
   return { name: 'shoal', tree };
 }
 

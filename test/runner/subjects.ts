@@ -260,20 +260,23 @@ export const subjects: readonly Subject[] = [
       ['test/lab/cluster/keycloak-realms.py'],
     ],
     [
-      lab('identity/alone/ outside/outside-keycloak.'),
+      lab('identity/alone/ outside/outside-keycloak. apps/apps-actions.'),
       integration('keycloak. signing-keys. python.'),
       agent('converge/built-in/jwks.'),
     ],
   ),
   subject(
     [blueprints('postgresql/ shared/python/')],
-    [lab('identity/ safety/safety-postgresql.'), integration('postgresql. python.')],
+    [
+      lab('identity/ safety/safety-postgresql. apps/apps-actions. apps/apps-miniflux.'),
+      integration('postgresql. python.'),
+    ],
   ),
   subject(
     [blueprints('redis shared/python/'), ['blueprint-kit/']],
     [
       lab('directory/directory-redis. directory/directory-cluster. outside/outside-redis.'),
-      lab('safety/safety-redis.'),
+      lab('safety/safety-redis. apps/apps-actions.'),
       integration('redis. python.'),
     ],
   ),
@@ -281,6 +284,7 @@ export const subjects: readonly Subject[] = [
     [blueprints('openldap shared/python/'), ['blueprint-kit/']],
     [
       lab('directory/directory-openldap. directory/directory-cluster. safety/safety-directory.'),
+      lab('apps/apps-actions.'),
       integration('openldap. openldap-servers. python.'),
     ],
   ),
@@ -290,6 +294,10 @@ export const subjects: readonly Subject[] = [
       lab('directory/directory-files. directory/directory-cluster. safety/safety-directory.'),
       integration('files. files-nodes. python.'),
     ],
+  ),
+  subject(
+    [['examples/miniflux/', 'test/interop/miniflux-', 'scripts/programs/miniflux.mjs']],
+    [lab('apps/apps-miniflux.')],
   ),
   subject(
     [blueprints('app/'), agent('converge/commands/'), controller('upkeep/service-control/')],

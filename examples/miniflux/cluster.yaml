@@ -1,0 +1,28 @@
+# yaml-language-server: $schema=../../docs/schemas/cluster.schema.json
+cluster: shoal
+create:
+  secrets: [db-password]
+  certificates: { db: { hosts: [postgresql.internal] } }
+services:
+  db:
+    blueprint: postgresql
+    nodes: &nodes [node1, node2, node3]
+    params:
+      certificate: { certificate: db }
+      databases: { feeds: { password: { secret: db-password } } }
+  feeds:
+    blueprint: app
+    nodes: *nodes
+    params:
+      url: https://github.com/miniflux/v2/releases/download/2.3.5/miniflux-linux-amd64
+      sha256: PUT_THE_CHECKSUM_HERE
+      port: 8080
+      healthPath: /healthcheck
+      environment:
+        DATABASE_URL: { url: ["postgres://feeds:", { secret: db-password }, "@", { address: db }, "/feeds"] }
+        DATABASE_MIN_CONNS: "10"
+        CREATE_ADMIN: "1"
+        ADMIN_USERNAME: admin
+        ADMIN_PASSWORD: { secret: admin-password }
+        RUN_MIGRATIONS: "1"
+  lb: { blueprint: haproxy, nodes: *nodes, params: { service: feeds, checkPath: /healthcheck } }
