@@ -23,6 +23,7 @@ function labFor(changed: string): string[] {
 
 t.test('a change selects the labs of its subject, and no others', async (t) => {
   t.strictSame(labFor('blueprints/redis/blueprint.yaml'), [
+    'apps-actions',
     'directory-cluster',
     'directory-redis',
     'outside-debian',
