@@ -24,5 +24,6 @@ services:
         CREATE_ADMIN: "1"
         ADMIN_USERNAME: admin
         ADMIN_PASSWORD: { secret: admin-password }
-        RUN_MIGRATIONS: "1"
+    tasks:
+      migrate: { command: [./feeds, -migrate], beforeRollout: true }
   lb: { blueprint: haproxy, nodes: *nodes, params: { service: feeds, checkPath: /healthcheck } }

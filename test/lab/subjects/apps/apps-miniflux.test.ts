@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { TaskRunView } from '@shoal/common';
 import t, { type Test } from 'tap';
 import { createCluster } from '../../cluster/cluster.js';
 import { describeLoad, startLabLoad } from '../../cluster/load.js';
@@ -64,6 +65,8 @@ const version = async ({ address }: Host) => {
 };
 const query = async (node: Host, statement: string) =>
   (await node.exec(['runuser', '-u', 'postgres', '--', 'psql', '-Atc', statement, 'feeds'])).stdout.trim();
+const migrations = async () =>
+  (await cluster.ask<TaskRunView[]>('task', 'runs', 'feeds', 'migrate')).map(({ result }) => result);
 const running = () => nodes.filter((node) => node.running);
 
 const primary = (): Promise<Host> =>
@@ -123,6 +126,7 @@ t.test('an upgrade with a migration', async (t) => {
   const before = await schema();
   t.equal(await failuresDuring(t, () => release(readFileSync(programs['2.3.6']))), 0);
   t.equal(await schema(), before + 2);
+  t.same(await migrations(), ['succeeded', 'succeeded'], 'one for each version');
   t.same(await Promise.all(nodes.map(version)), ['2.3.6', '2.3.6', '2.3.6']);
 });
 
@@ -134,9 +138,15 @@ t.test('a broken release', async (t) => {
     const { code, stderr } = await release(program, false);
     t.comment(stderr);
     t.equal(code, 7);
+    t.same(await Promise.all(nodes.map((node) => version(node).catch(() => 'down'))), [
+      'down',
+      '2.3.6',
+      '2.3.6',
+    ]);
     await cluster.shoal(['revision', 'restore', '2'], patiently);
   };
   t.equal(await failuresDuring(t, breakAndRestore), 0);
+  t.equal((await migrations()).length, 3, 'the restore ran none');
   t.same(await Promise.all(nodes.map(version)), ['2.3.6', '2.3.6', '2.3.6']);
 });
 
