@@ -135,9 +135,7 @@ t.test('a broken release', async (t) => {
   const program = readFileSync(programs['2.3.6']);
   program.write('GET {', program.indexOf('GET /healthcheck'));
   const breakAndRestore = async () => {
-    const { code, stderr } = await release(program, false);
-    t.comment(stderr);
-    t.equal(code, 7);
+    t.match(await release(program, false), { code: 7, stderr: 'node1 failed (feeds/health)' });
     t.same(await Promise.all(nodes.map((node) => version(node).catch(() => 'down'))), [
       'down',
       '2.3.6',
