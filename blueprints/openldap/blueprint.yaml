@@ -408,7 +408,11 @@ actions:
       - { name: file, type: file, description: "LDIF, plain or gzip", required: true }
       - { name: dry-run, type: flag, description: "Only check, and count the changes" }
       - { name: replace, type: flag, description: Overwrite entries that exist with other values }
-      - { name: accept-unusable-passwords, type: flag, description: "Also import hashes that the server can't check" }
+      - {
+          name: accept-unusable-passwords,
+          type: flag,
+          description: "Also import hashes that the server can't check",
+        }
       - { name: encoding, option: --encoding, description: "utf-8 (default), latin-1 or windows-1252" }
     role: admin
     timeout: 1h
