@@ -50,6 +50,8 @@ export function madeUpCluster(trouble: Trouble): Answers {
   return {
     ...withNodes(nodes, trouble),
     'service.list': () => ({ services }),
+    'task.list': () => ({ tasks: [] }),
+    'task.runs': () => ({ runs: [] }),
     'service.get': (input) => found(services.find(({ name }) => name === input.get('name'))),
     'traffic.query': (input) => trafficView(input, groupsOf(input, trouble)),
     'event.list': (input) => {

@@ -1,4 +1,4 @@
-import type { ReportView, ServiceView } from '@shoal/common';
+import type { ReportView, ServiceView, TaskRunView, TaskView } from '@shoal/common';
 import { needs } from '@shoal/common/testing/needs';
 import { test } from 'tap';
 import type { Answers } from './fake-controller.js';
@@ -168,5 +168,66 @@ test('the timeline is live and has filters', options, async (t) => {
   await page.reload();
   await events.getByText('Anna applied revision 12').waitFor();
   t.equal(await events.getByText('Login failed').count(), 0, 'the address keeps the filter');
+  t.same(problems, []);
+});
+
+test('tasks show their runs, run by hand, and an unknown result can be set', options, async (t) => {
+  const run = (
+    id: string,
+    task: string,
+    result: TaskRunView['result'],
+    more: Partial<TaskRunView> = {},
+  ): TaskRunView => ({
+    ...{ id, service: 'auth', task, node: 'auth-1', trigger: 'schedule', result, detail: '' },
+    ...{ startedAt: Date.now() - 60_000, durationMs: null, ...more },
+  });
+  const runs = [
+    run('aa', 'clean', 'failed', { durationMs: 1200, detail: 'it exited with <b>4</b>' }),
+    run('bb', 'clean', 'missed', { node: '', detail: 'no node reported a run' }),
+    run('cc', 'clean', 'succeeded', { durationMs: 185_000, doubled: true }),
+    run('dd', 'migrate', 'unknown', {
+      trigger: 'rollout',
+      detail: 'the node lost power or restarted during the run',
+    }),
+  ];
+  const task = { service: 'auth', timeZone: 'Europe/Berlin', nodes: 'one' } as const;
+  const tasks: TaskView[] = [
+    { ...task, name: 'migrate', beforeRollout: true, schedule: null, nextAt: null, lastRun: runs[3] ?? null },
+    {
+      ...task,
+      name: 'clean',
+      beforeRollout: false,
+      schedule: '30 3 * * *',
+      nextAt: Date.now() + 60_000,
+      lastRun: runs[0] ?? null,
+    },
+  ];
+  const answers: Answers = {
+    ...madeUpCluster('backend'),
+    'task.list': () => ({ tasks }),
+    'task.runs': () => ({ runs }),
+    'task.run': () => ({ runs: runs.slice(0, 1) }),
+    'task.get': (input) => ({
+      run: runs.find(({ id }) => id === input.get('id')) ?? run('', '', 'missed'),
+      output: input.get('id') === 'aa' ? '<i>no</i> such table' : '',
+    }),
+    'task.resolve': () => run('dd', 'migrate', 'failed'),
+  };
+  const { page, problems } = await visit(t, answers, '/services/auth');
+  const dialog = page.getByRole('dialog');
+  await table(page, 'Runs of the tasks of auth').getByText('it exited with <b>4</b>').waitFor();
+  await checkLooks(t, page, 'service-tasks');
+  await page.getByRole('button', { name: 'Run clean' }).click();
+  await dialog.getByRole('button', { name: 'Run' }).click();
+  await dialog.getByText('<i>no</i> such table').waitFor();
+  await dialog.getByRole('button', { name: 'Done' }).click();
+  await page.getByRole('button', { name: 'Show run dd' }).click();
+  await dialog.getByRole('button', { name: 'It failed' }).waitFor();
+  await checkLooks(t, page, 'service-task-run');
+  const [request] = await Promise.all([
+    page.waitForRequest(/task\.resolve/),
+    dialog.getByRole('button', { name: 'It failed' }).click(),
+  ]);
+  t.match(Object.fromEntries(new URL(request.url()).searchParams), { id: 'dd', result: 'failed' });
   t.same(problems, []);
 });

@@ -122,7 +122,9 @@ function withReportedDrains({ local, reports }: Situation): Merged {
   for (const [node, report] of reports) {
     const asked = local.value<DrainRequest>(keys.drain(node))?.services ?? [];
     // A stopped service drains itself, until it is started.
-    const stopped = report.services.flatMap(({ service, stopped }) => (stopped ? service : []));
+    const stopped = report.services.flatMap(({ service, process, stopped }) =>
+      stopped || process === 'stopped' ? service : [],
+    );
     const services = (report.draining ?? []).filter(
       (name) => asked.includes(name) || !stopped.includes(name),
     );

@@ -25,7 +25,7 @@ const web = {
   ports: [{ port: 8202, containerPort: 8080, address: '127.0.0.1' }],
   user: '999:999',
   entrypoint: [script],
-  files: { [script]: '#!/bin/sh\nexec /bin/web\n' },
+  files: { [script]: '#!/bin/sh\n[ $# = 0 ] && exec /bin/web\nexec "$@"\n' },
   secrets: { key: { secret: 'pw' } },
   permissions: { [script]: { mode: '0755' }, '/run/secrets/key': { mode: '0600', owner: '999:999' } },
   environment: { API: { address: 'api' } },
@@ -80,6 +80,29 @@ t.test('operators see its files, and restart, stop and start it', async (t) => {
   t.equal((await answer(8201)).text, password);
 });
 
+t.test(
+  "a task gets a container of its own, with the service's user, variables, files and volumes",
+  async (t) => {
+    const tasks = {
+      migrate: {
+        command: ['sh', '-c', 'echo "$TEXT"; id -u; stat -c %a /run/secrets/key; ls /data'],
+        beforeRollout: true,
+      },
+      hang: { command: ['sh', '-c', 'echo hanging; sleep 999'], timeout: '5s' },
+    };
+    await node.exec('podman exec -u 0 shoal-web touch /data/mark');
+    const before = await shell('podman ps --quiet');
+    t.match(await apply(web, { api }, tasks), { code: 0, text: 'the task migrate succeeded' });
+    t.match(await said('task', 'run', 'web', 'migrate'), /^0: \[secret pw\]\n999\n600\nmark\n\nTask migrate/);
+    t.match(await said('task', 'run', 'web', 'hang'), /^7: hanging\n.*longer than its timeout/s);
+    t.equal(
+      await shell('podman ps --all --quiet'),
+      before,
+      'the service was left alone, and no container stays',
+    );
+  },
+);
+
 t.test('a purge deletes what the container left, and nothing of the application', async (t) => {
   t.match(await said('service', 'purge', 'web', '--yes'), 'The spec still has web on node');
   await node.exec('podman exec -u 0 shoal-web dd if=/dev/urandom of=/data/rows bs=1M count=3');
@@ -90,6 +113,7 @@ t.test('a purge deletes what the container left, and nothing of the application'
   t.equal(await shell('podman volume ls --quiet'), 'shoal-web2_data');
   t.equal(await shell('ls /var/lib/shoal/agent/services'), 'api');
   t.equal(await shell(`systemctl show -P LoadState ${webUnit}`), 'not-found');
+  t.equal(await shell('ls /etc/systemd/system | grep shoal-task'), '');
   t.equal(await said('service', 'purge', 'web'), '0: Found nothing of web.\n');
   t.match(await said('audit', '--json'), /service\.purge.*shoal-web_data/s);
   t.equal((await answer(8100)).version, 'none');

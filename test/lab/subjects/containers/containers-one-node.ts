@@ -13,6 +13,7 @@ export interface OneNode {
   apply(
     params: object | null,
     others?: object,
+    tasks?: object,
   ): Promise<{ readonly code: number | null; readonly text: string }>;
   /** Like `apply`, and asserts that it succeeds. Returns its output. */
   applied(t: Test, params: object | null): Promise<string>;
@@ -45,8 +46,8 @@ export async function startOneNode(t: Test, options: Partial<ImageOptions> = {})
   const one: OneNode = {
     cluster,
     node,
-    async apply(params, others = {}) {
-      const web = { blueprint: 'container', nodes: ['node'], params: { image, registry, ...params } };
+    async apply(params, others = {}, tasks = undefined) {
+      const web = { blueprint: 'container', nodes: ['node'], params: { image, registry, ...params }, tasks };
       const spec = {
         cluster: 'shoal',
         rollout: { gate: { observe: '0s' } },

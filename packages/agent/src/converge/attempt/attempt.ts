@@ -250,8 +250,18 @@ async function verify(step: RenderedStep, service: RenderedService, attempt: Ste
   if (step.type === 'exec' && step.check === undefined) return;
   // Needs a new context: the old one still has what the process ran with before.
   const after = await checkStep(step, stepContext(service, step.id, attempt));
-  if (!after.holds)
-    throw new StepError(`the step was applied, but its check still finds a difference: ${after.difference}`);
+  if (after.holds) return;
+  const { supervisor } = attempt.host;
+  if (
+    step.type === 'service' &&
+    !isStopped(service.name, attempt.host.state.current) &&
+    (await supervisor.status(service.process)).state !== 'running'
+  )
+    throw new StepError(
+      'the process ended right after its start',
+      await supervisor.lastOutput(service.process),
+    );
+  throw new StepError(`the step was applied, but its check still finds a difference: ${after.difference}`);
 }
 
 async function gate(change: ServiceChange): Promise<void> {

@@ -3,6 +3,7 @@ import { throwIfStopped } from '../context/signals.js';
 import { type Elsewhere, elsewhere } from '../drain/elsewhere.js';
 import { drainProgress } from '../drain/progress.js';
 import type { RenderedDrain, RenderedService } from '../model/rendered.js';
+import { isStopped } from '../model/state.js';
 import type { AttemptContext } from './attempt-context.js';
 
 /** Name of the drain step in events. */
@@ -126,13 +127,13 @@ export async function waitForReturn(
 /** Lets load balancers use the service again. Does nothing if this attempt isn't draining it. */
 export async function undrainService(
   service: string,
-  { journal, progress, drains }: Pick<AttemptContext, 'journal' | 'progress' | 'drains'>,
+  { journal, progress, drains, host }: Pick<AttemptContext, 'journal' | 'progress' | 'drains' | 'host'>,
 ): Promise<void> {
   if (!journal.draining().includes(service)) return;
   drains.end(service);
   // Without this entry the next agent keeps the service drained until it is done, which is safe. A full disk
   // must not stop the rest.
   await journal.append({ kind: 'undrained', service }).catch(() => {});
-  const stays = drains.isAsked(service);
-  progress.event(service, step, 'done', stays ? 'stays drained by an operator' : 'accepts requests again');
+  const stays = `stays drained ${isStopped(service, host.state.current) ? 'while it is stopped' : 'by an operator'}`;
+  progress.event(service, step, 'done', drains.isAsked(service) ? stays : 'accepts requests again');
 }

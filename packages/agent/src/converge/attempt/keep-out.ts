@@ -84,6 +84,7 @@ export function stillKeptOut(
   if (purpose !== 'manifest') return { keptOut };
   const refused = { service, step: 'gate', message: 'its change was refused', output: '', undone: false };
   const earlier =
-    failed?.failure.undone === false ? failed : { hash, revision, failure: withKeptOut(refused, keptOut) };
-  return { keptOut, failed: { ...earlier, attempt } };
+    failed?.failure.undone === false ? failed : { revision, failure: withKeptOut(refused, keptOut) };
+  // With this hash, the controller doesn't wait for the rollback any longer.
+  return { keptOut, failed: { ...earlier, hash, attempt } };
 }

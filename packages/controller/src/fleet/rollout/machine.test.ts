@@ -431,5 +431,5 @@ t.test('after a task has run, a failure stops the rollout, and its service stays
       { revision: 1, keepOut: ['shop'] },
     ],
   );
-  t.match(rolloutView(state), { status: 'failed', message: "isn't undone, because a task of shop has run" });
+  t.match(rolloutView(state), { status: 'failed', message: 'No node returns to the old version of shop' });
 });

@@ -87,6 +87,15 @@ function action(
   return { code: `rollout-${what}`, text, command, link: `/rollouts/${revision}` };
 }
 
+function restoreAction(revision: number, text: string): NoticeAction {
+  return {
+    code: 'revision-restore',
+    text,
+    command: `shoal revision restore ${revision}`,
+    link: `/revisions/${revision}`,
+  };
+}
+
 /** A sentence about some nodes; undefined if there are none. */
 function about(nodes: readonly RolloutNode[], words: (one: boolean) => string): string | undefined {
   return nodes.length === 0 ? undefined : `${nodeNames(nodes)} ${words(nodes.length === 1)}`;
@@ -193,19 +202,16 @@ function endWords(state: RolloutState, newest: number): Words {
   const stuck = undone ? [] : of('failed').filter(({ previous }) => previous > 0);
   const why = status === 'aborted' && request !== null ? requestWords(request) : failureWords(state);
   const isOld = newest > revision;
-  const restore: NoticeAction = {
-    code: 'revision-restore',
-    text: 'Apply this revision again',
-    command: `shoal revision restore ${revision}`,
-    link: `/revisions/${revision}`,
-  };
   const { migrated = [] } = state;
   const canUndo = migrated.length === 0 && !undone && (left.length > 0 || stuck.length > 0);
   return words(
     isOld
-      ? [restore]
+      ? [restoreAction(revision, 'Apply this revision again')]
       : [
-          ...(isRejected(state) ? [correctAction(revision)] : []),
+          ...(isRejected(state) || migrated.length > 0 ? [correctAction(revision)] : []),
+          ...(migrated.length > 0
+            ? [restoreAction(state.from, 'Or, if the old version still works, restore it')]
+            : []),
           ...(canUndo ? [action(state, 'abort', 'Undo its changes')] : []),
           action(
             state,
@@ -216,7 +222,7 @@ function endWords(state: RolloutState, newest: number): Words {
     why,
     undone ? undoneWords(state) : undefined,
     migrated.length > 0
-      ? `It isn't undone, because a task of ${migrated.join(', ')} has run, or may have. Apply a corrected spec`
+      ? `No node returns to the old version of ${migrated.join(', ')}, because its task has run, or may have`
       : undefined,
     about(of('undoing'), (one) => `${one ? 'is' : 'are'} not restored yet (offline nodes: on reconnecting)`),
     about(of('offered'), (one) => `${one ? 'is' : 'are'} still in progress`),

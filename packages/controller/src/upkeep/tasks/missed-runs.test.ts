@@ -70,7 +70,7 @@ t.test(
     t.equal(open([run(2, 'b', { trigger: 'manual' })], 3), 0);
     t.equal(open([run(2, 'b')], 999, true), 1, 'another node proves nothing for this one');
     t.match(taskConditions([failed, ...missed(one, [], 1)]), [
-      { code: 'task-failed', text: 'Task tick of shop failed on a', details: 'it exited with 4' },
+      { code: 'task-failed', text: 'Task tick of shop failed on a (it exited with 4)' },
       { code: 'task-missed', text: 'Task tick of shop was missed' },
     ]);
   },

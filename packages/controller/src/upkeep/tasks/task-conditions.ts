@@ -1,4 +1,4 @@
-import { listed, plainText, type TaskRunView, utcTime } from '@shoal/common';
+import { listed, plainText, type TaskRunView } from '@shoal/common';
 import type { Condition } from '../../records/feature/condition.js';
 
 /** A run, and when the controller learned its result, ms since the epoch. */
@@ -32,15 +32,15 @@ export function taskConditions(problems: readonly TaskRunView[]): Condition[] {
   return [...groups.values()].flatMap((runs): Condition[] => {
     const [run] = runs;
     if (run === undefined) return [];
-    const { service, task, node, result, detail, startedAt } = run;
+    const { service, task, node, result, detail } = run;
     const what = { missed: 'was missed', unknown: 'has an unknown result' }[result as string] ?? 'failed';
     const others = [...new Set(runs.map((one) => one.task))].slice(1);
     return [
       {
         code: result === 'missed' ? 'task-missed' : 'task-failed',
         subject: { kind: 'service', name: service },
-        text: `Task ${task} of ${service} ${what}${node === '' ? '' : ` on ${node}`}`,
-        details: `Run of ${utcTime(startedAt)}: ${plainText(detail, 500)}${others.length === 0 ? '' : `. Also affected: ${listed(others, 3)}`}`,
+        text: `Task ${task} of ${service} ${what}${node === '' ? '' : ` on ${node}`} (${plainText(detail, 500)})`,
+        ...(others.length > 0 && { details: `Also affected: ${listed(others, 3)}` }),
         nodes: [...new Set(runs.flatMap((one) => one.node || []))],
       },
     ];
