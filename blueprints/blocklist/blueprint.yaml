@@ -253,6 +253,10 @@ health:
   probes: ["{{ monitor }}/crowdsec"]
   deadline: 2m
 
+charts:
+  - { title: Bans, metric: blocklist_bans, unit: bans }
+  - { title: Dropped packets, metric: blocklist_dropped_packets_total, unit: packets }
+
 metrics:
   - { type: prometheus, url: "{{ monitor }}/metrics" }
 

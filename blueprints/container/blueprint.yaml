@@ -312,6 +312,9 @@ process:
     stopSignal: "{{ params.stopSignal }}"
     stopTimeout: "{{ params.stopTimeout }}"
 
+addresses: |
+  {% if params.port > 0 %}{% if params.healthPath != "" %}http://{% endif %}{{ host }}:{{ params.port }}{% endif %}
+
 ports:
   - name: tcp
     port: |

@@ -231,6 +231,10 @@ ports:
 health:
   url: "{{ monitor }}/health"
 
+charts:
+  - { title: Serving addresses, metric: dns_failover_serving_addresses, unit: addresses }
+  - { title: Published addresses, metric: dns_failover_published_addresses, unit: addresses }
+
 metrics:
   - { type: prometheus, url: "{{ monitor }}/metrics" }
 

@@ -280,6 +280,12 @@ health:
   probes: ["{{ monitor }}/provided/{{ files.current.digest }}"]
   deadline: 1m
 
+charts:
+  - { title: Files, metric: files_files, unit: files }
+  - { title: Size, metric: files_bytes, unit: bytes }
+  - { title: Not replicated yet, metric: files_missing_bytes, unit: bytes }
+  - { title: Conflicts, metric: files_conflicts, unit: files }
+
 metrics:
   - { type: prometheus, url: "{{ monitor }}/metrics" }
 

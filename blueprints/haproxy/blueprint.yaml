@@ -428,6 +428,16 @@ health:
   healthyFor: 2s
   deadline: 30s
 
+#include shared/balancers/addresses.yaml hasCertificate="params.tlsCertificate != ''"
+
+charts:
+  - { title: Open connections, metric: haproxy_process_current_connections, unit: connections }
+  - { title: New connections, metric: haproxy_process_connections_total, unit: connections }
+  - { title: Received, metric: haproxy_frontend_bytes_in_total, unit: bytes }
+  - { title: Sent, metric: haproxy_frontend_bytes_out_total, unit: bytes }
+  - { title: Waiting for a server, metric: haproxy_backend_current_queue, unit: requests }
+  - { title: Failed connections to servers, metric: haproxy_backend_connection_errors_total, unit: errors }
+
 metrics:
   - type: prometheus
     # The agent reads 1 MiB at most, so many servers or pools are left out.

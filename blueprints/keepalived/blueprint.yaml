@@ -149,6 +149,14 @@ drain:
   handOver: [/usr/bin/python3, -BEsu, "{{ program }}/main.py", hand-over]
   guards: "{{ params.service }}"
 
+addresses: |
+  {% for address in params.addresses %}{{ address }}
+  {% endfor %}
+
+charts:
+  - { title: Takeovers, metric: keepalived_takeovers_total, unit: takeovers }
+  - { title: Peers that answer, metric: keepalived_peers_answering, unit: nodes }
+
 metrics:
   - { type: prometheus, url: "{{ monitor }}/metrics" }
 

@@ -378,6 +378,13 @@ publishes: |
   {{ realm[1].signingKey }} https://{{ host }}:{{ params.listenPort }}/realms/{{ realm[0] }}/protocol/openid-connect/certs
   {% endif %}{% endfor %}
 
+addresses: "{{ params.publicUrl }}"
+
+charts:
+  - { title: Logins, metric: keycloak_logins_total, unit: logins }
+  - { title: Failed logins, metric: keycloak_failed_logins_total, unit: logins }
+  - { title: Tokens, metric: keycloak_tokens_total, unit: tokens }
+
 metrics:
   - { type: prometheus, url: "{{ monitor }}/metrics" }
 

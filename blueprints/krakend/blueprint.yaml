@@ -498,6 +498,16 @@ health:
   healthyFor: 2s
   deadline: 15s
 
+addresses: >-
+  http{% if params.configuration.tls %}{% unless params.configuration.tls.disabled %}s{% endunless %}
+  {%- elsif params.tls.certificate %}s{% endif %}://{{ host }}:{{ params.configuration.port | default: params.listenPort }}
+
+charts:
+  - { title: Requests, metric: requests_total, unit: requests }
+  - { title: Errors, metric: errors_total, unit: errors }
+  - { title: Heap, metric: heap_bytes, unit: bytes }
+  - { title: Goroutines, metric: goroutines, unit: goroutines }
+
 metrics:
   - type: krakend
     url: "http://{{ metricsHost }}/__stats"

@@ -302,6 +302,14 @@ health:
   provedByTraffic: true
   deadline: 30s
 
+#include shared/balancers/addresses.yaml hasCertificate="params.tlsCertificate != '' or params.tlsCertificates.size > 0"
+
+charts:
+  - { title: Open connections, metric: connections, unit: connections }
+  - { title: New connections, metric: accepted_total, unit: connections }
+  - { title: Requests in progress, metric: writing, unit: requests }
+  - { title: Idle connections, metric: waiting, unit: connections }
+
 metrics:
   - type: nginx-stub-status
     url: "http://{{ host }}:{{ params.adminPort }}/status"

@@ -186,6 +186,12 @@ health:
   provedByTraffic: true
   deadline: 30s
 
+charts:
+  - { title: Open connections, metric: connections, unit: connections }
+  - { title: New connections, metric: accepted_total, unit: connections }
+  - { title: Requests in progress, metric: writing, unit: requests }
+  - { title: Idle connections, metric: waiting, unit: connections }
+
 metrics:
   - type: nginx-stub-status
     url: "http://{{ agentAddress }}:{{ params.listenPort }}/status"

@@ -354,6 +354,12 @@ health:
   # Building indexes and catching up take time.
   deadline: 10m
 
+charts:
+  - { title: Operations, metric: openldap_operations_total, unit: operations }
+  - { title: Connections, metric: openldap_connections, unit: connections }
+  - { title: Entries, metric: openldap_entries, unit: entries }
+  - { title: Database used, metric: openldap_database_used_ratio, unit: ratio }
+
 metrics:
   - { type: prometheus, url: "{{ monitor }}/metrics" }
 

@@ -437,6 +437,12 @@ health:
   healthyFor: 2s
   deadline: 2m
 
+charts:
+  - { title: Replication lag, metric: postgresql_replication_lag_seconds, unit: seconds }
+  - { title: Connections, metric: postgresql_connections, unit: connections }
+  - { title: Commits, metric: postgresql_commits_total, unit: commits }
+  - { title: Streaming replicas, metric: postgresql_streaming_replicas, unit: replicas }
+
 metrics:
   - { type: prometheus, url: "{{ monitor }}/metrics" }
 

@@ -377,6 +377,14 @@ health:
   probes: ["{{ monitor }}/provided/{{ files.passwords.digest }}"]
   deadline: 5m
 
+charts:
+  - { title: Replication lag, metric: redis_replication_lag_seconds, unit: seconds }
+  - { title: Commands, metric: redis_commands_total, unit: commands }
+  - { title: Memory, metric: redis_memory_used_bytes, unit: bytes }
+  - { title: Clients, metric: redis_connected_clients, unit: clients }
+  - { title: Misses, metric: redis_keyspace_misses_total, unit: lookups }
+  - { title: Evictions, metric: redis_evicted_keys_total, unit: keys }
+
 metrics:
   - { type: prometheus, url: "{{ monitor }}/metrics" }
 

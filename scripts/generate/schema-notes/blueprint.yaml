@@ -199,6 +199,9 @@ follows.notify: { description: What a change asks of the process., default: relo
 publishes:
   description: "Where the service serves its signing keys, so that the agent can confirm them: a template for lines PATH URL."
   examples: ["{{ params.signingKey }} http://127.0.0.1:8080/jwks.json"]
+addresses:
+  description: "The URLs or host:port that people open, one per line: a template with only params and host. Default: from ports."
+  examples: ["https://{{ host }}:{{ params.listenPort }}/admin"]
 health: When the service counts as healthy. Without it any change counts as a good one.
 health.url: "GET answers 2xx or 3xx; a template."
 health.probes: Further URLs that must answer during a gate.
@@ -263,6 +266,14 @@ tasks: How the tasks of a service run. A blueprint with a container doesn't need
 tasks.version: The parameters that make up the service's version.
 tasks.before: Id of the step that switches the service to a new version. Tasks are ready before it.
 tasks.settings: Template for lines in the section [Service] of each task's unit.
+charts: The charts on the service's page.
+charts[].title: { description: Title of the chart., examples: [Open connections] }
+charts[].metric:
+  {
+    description: One of the service's own metrics. A counter (_total) is shown per second.,
+    examples: [connections],
+  }
+charts[].unit: { description: "bytes, seconds, ratio (0 to 1), or what is counted.", examples: [connections] }
 reports: Tables that nodes make on request, for shoal service report and the console.
 reports[].name: { description: Name of the report., examples: [replication] }
 reports[].description: What the report shows.

@@ -1,4 +1,5 @@
 import type { LatestSample, StatSeries } from '../api/views/cluster-views.js';
+import type { ServiceMember } from '../api/views/traffic-views.js';
 
 /** What agents compute from access logs. It is shown as traffic. */
 const fromAccessLog = /^(requests_per_s|refused_per_s|error_rate|latency_p\d+_s)$/;
@@ -30,4 +31,13 @@ export function rates(points: StatSeries['points']): StatSeries['points'] {
     if (before === undefined || value < before[1] || at <= before[0]) return [];
     return [[at, ((value - before[1]) * 1000) / (at - before[0])] as const];
   });
+}
+
+/** `primary`, `replica, 0.2 s behind`; empty if neither is known. */
+export function replicationText({
+  primary,
+  lagSeconds,
+}: Pick<ServiceMember, 'primary' | 'lagSeconds'>): string {
+  if (primary) return 'primary';
+  return lagSeconds === undefined ? '' : `replica, ${Number(lagSeconds.toFixed(1))} s behind`;
 }

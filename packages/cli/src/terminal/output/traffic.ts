@@ -1,5 +1,5 @@
 import type { ServiceSummary, ServiceView, TrafficFigures, TrafficGroup } from '@shoal/common';
-import { latencyText, newLeaderText, noticeText, statusShare } from '@shoal/common';
+import { latencyText, newLeaderText, noticeText, replicationText, statusShare } from '@shoal/common';
 import { type Column, formatTable } from './table.js';
 import { ago, type Palette, printable } from './text.js';
 
@@ -123,6 +123,9 @@ export function serviceText(service: ServiceView, paint: Palette): string {
     { heading: 'NODE', cell: ({ node }) => node },
     { heading: 'SITE', cell: ({ site }) => printable(site) },
     { heading: 'STATE', cell: ({ state }) => paintState(state, paint) },
+    ...(nodes.some((one) => replicationText(one) !== '')
+      ? [{ heading: 'REPLICATION', cell: replicationText }]
+      : []),
     ...figureColumns<ServiceView['nodes'][number]>(({ traffic }) => traffic, paint),
     { heading: 'SINCE', cell: ({ since }) => ago(since) },
     { heading: 'REASON', cell: ({ reason }) => printable(reason) },
@@ -141,6 +144,7 @@ export function serviceText(service: ServiceView, paint: Palette): string {
   ]);
   return [
     `${paint.bold(name)} (${blueprint}${about}), traffic of the last minute\n`,
+    ...(service.addresses ?? []).map((address) => `  ${printable(address)}\n`),
     periodLine(service),
     ...noticeLines(service, paint),
     `\n${members}`,

@@ -1,6 +1,7 @@
 import type { Notice } from '../../base/errors/notice.js';
 import type { Integer, Timestamp } from '../../base/numbers.js';
 import type { ActionSummary } from '../../model/blueprint/action.js';
+import type { ChartDefinition } from '../../model/blueprint/blueprint.js';
 import type { ReportSummary } from '../../model/blueprint/report-views.js';
 
 /** Requests by the class of their status. 5xx are `errors`. */
@@ -80,6 +81,10 @@ export interface ServiceMember {
   /** Why it isn't serving; empty if it is. */
   readonly reason: string;
   readonly since: Timestamp | null;
+  /** It takes the service's writes. Absent: it doesn't, or the service has no primary. */
+  readonly primary?: boolean;
+  /** How far this replica is behind the primary. Absent: it is no replica, or that is unknown. */
+  readonly lagSeconds?: number;
   /** The last minute. */
   readonly traffic: TrafficFigures;
 }
@@ -131,4 +136,8 @@ export interface ServiceView extends ServiceSummary {
   readonly reports?: readonly ReportSummary[];
   /** For `service.run`. Absent: its blueprint has none. */
   readonly actions?: readonly ActionSummary[];
+  /** The URLs or `host:port` that people open, the best first, of at most 10 nodes. Absent: none is known. */
+  readonly addresses?: readonly string[];
+  /** Absent: its blueprint chooses none. */
+  readonly charts?: readonly ChartDefinition[];
 }

@@ -133,6 +133,13 @@ const metric: JsonSchema = {
   additionalProperties: false,
 };
 
+const chart: JsonSchema = {
+  type: 'object',
+  properties: { title: text, metric: text, unit: text },
+  required: ['title', 'metric', 'unit'],
+  additionalProperties: false,
+};
+
 const log: JsonSchema = {
   type: 'object',
   properties: {
@@ -227,9 +234,11 @@ export const blueprintSchema: JsonSchema = {
     replaces: { type: 'array', items: replaced },
     follows,
     publishes: text,
+    addresses: text,
     health,
     drain,
     metrics: { type: 'array', items: metric },
+    charts: { type: 'array', items: chart, maxItems: 12 },
     logs: { type: 'array', items: log },
     reports: { type: 'array', items: report, maxItems: 20 },
     actions: { type: 'array', items: action, maxItems: 30 },

@@ -208,6 +208,15 @@ export interface MetricSource {
   readonly when?: string;
 }
 
+/** A chart on the service's page. */
+export interface ChartDefinition {
+  readonly title: string;
+  /** The name of one of the service's own metrics. A counter (`_total`) is shown per second. */
+  readonly metric: string;
+  /** `bytes`, `seconds`, `ratio` (0 to 1), or what is counted, such as `connections`. */
+  readonly unit: string;
+}
+
 /** A source of log lines. Exactly one of `file`, `unit`, `stdout` and `container` is set. */
 export interface LogSource {
   /** The name in `shoal logs`: `access`, `error`, ... */
@@ -283,9 +292,16 @@ export interface Blueprint {
   readonly follows?: FollowDefinition;
   /** Where the service serves its signing keys: a template for lines `PATH URL`. Default: nowhere. */
   readonly publishes?: string;
+  /**
+   * Template for the URLs or `host:port` that people open, one per line. The controller renders it for each node, with
+   * only `params` and `host`. Default: from `ports`.
+   */
+  readonly addresses?: string;
   readonly health?: HealthCheck;
   readonly drain?: DrainDefinition;
   readonly metrics?: readonly MetricSource[];
+  /** Default: the first metrics by name. */
+  readonly charts?: readonly ChartDefinition[];
   readonly logs?: readonly LogSource[];
   readonly reports?: readonly ReportDefinition[];
   /** Default: none. */

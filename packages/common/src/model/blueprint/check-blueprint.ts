@@ -20,6 +20,7 @@ export const templated = [
   'replaces',
   'follows',
   'publishes',
+  'addresses',
   'health',
   'metrics',
   'logs',

@@ -87,8 +87,9 @@ async function usesOf(
   return uses;
 }
 
-/** `digest` is defined in the text of a file, `staged` in its validation. */
+/** `digest` is defined in the text of a file, `staged` in its validation, `host` in `addresses`. */
 function namesAt(path: DocumentPath): string[] {
+  if (path[0] === 'addresses') return ['host'];
   if (path[0] !== 'steps') return [];
   if (path[2] === 'content') return ['digest'];
   return path[2] === 'validate' ? ['staged'] : [];

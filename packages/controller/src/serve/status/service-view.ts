@@ -11,7 +11,7 @@ import {
   seeAction,
   type TrafficFigures,
 } from '@shoal/common';
-import type { RecentTraffic } from '../../observe/telemetry/storage.js';
+import type { RecentTraffic, StatStorage } from '../../observe/telemetry/storage.js';
 import { type FoundBackend, noRequests } from './service-backends.js';
 import { memberState } from './service-members.js';
 
@@ -21,6 +21,8 @@ export interface KnownServices {
   readonly blueprints: BlueprintSet;
   readonly nodes: readonly NodeView[];
   readonly traffic: readonly RecentTraffic[];
+  /** The newest sample of each node. */
+  readonly metrics: ReturnType<StatStorage['latest']>;
   /** See `ServiceSummary`. */
   readonly trafficSince?: number;
   /** The traffic of all nodes by service. */
@@ -59,6 +61,7 @@ export function serviceView(name: string, service: ServiceSpec, known: KnownServ
     backends,
     ...(reports.length === 0 ? {} : { reports }),
     ...(actions.length === 0 ? {} : { actions }),
+    ...(blueprint?.charts === undefined ? {} : { charts: blueprint.charts }),
   };
 }
 
@@ -78,8 +81,9 @@ function noticesOf(
 function membersOf(
   name: string,
   service: ServiceSpec,
-  { nodes, traffic, whyUnlisted }: KnownServices,
+  { nodes, traffic, metrics, whyUnlisted, blueprints }: KnownServices,
 ): ServiceMember[] {
+  const isReplicated = blueprints.get(service.blueprint)?.health?.primary !== undefined;
   const figures = new Map(
     traffic
       .filter((recent) => recent.service === name && recent.backend === null)
@@ -94,8 +98,23 @@ function membersOf(
       node: node.name,
       site: node.site,
       ...memberState(node, name, whyUnlisted(name, node.name)),
+      ...(isReplicated ? replication(name, node, metrics) : {}),
       traffic: figures.get(node.name) ?? noRequests,
     }));
+}
+
+/** The last report of a lost node may still call it the primary. */
+function replication(
+  service: string,
+  node: NodeView,
+  metrics: KnownServices['metrics'],
+): Pick<ServiceMember, 'primary' | 'lagSeconds'> {
+  if (!node.connected) return {};
+  if (node.services.some((one) => one.service === service && one.primary)) return { primary: true };
+  const lag = Object.entries(metrics.find((sample) => sample.node === node.name)?.values ?? {}).find(
+    ([name]) => name.startsWith(`service.${service}.`) && name.endsWith('replication_lag_seconds'),
+  );
+  return lag === undefined ? {} : { lagSeconds: lag[1] };
 }
 
 function memberNotices(service: string, members: readonly ServiceMember[]): Notice[] {

@@ -2,6 +2,7 @@ import {
   nearest,
   type OperationInput,
   type ReportView,
+  type ServiceMember,
   type ServiceSpec,
   type ServiceSummary,
   type ServiceView,
@@ -20,6 +21,7 @@ import type { StatStorage, TrafficStorage } from '../../observe/telemetry/storag
 import type { Membership } from '../../records/cluster/membership.js';
 import type { Manifests } from '../../records/manifests/manifests.js';
 import { scopedSources } from './scoped-sources.js';
+import { serviceAddresses } from './service-addresses.js';
 import { backendsOf } from './service-backends.js';
 import { collectReport } from './service-reports.js';
 import { type KnownServices, serviceView } from './service-view.js';
@@ -59,7 +61,14 @@ export class Services {
       .map(([name, service]) => serviceView(name, service, known))
       .filter((view) => isShown(view, reach))
       .map(
-        ({ nodes: _nodes, backends: _backends, reports: _reports, actions: _actions, ...summary }) => summary,
+        ({
+          nodes: _nodes,
+          backends: _backends,
+          reports: _reports,
+          actions: _actions,
+          charts: _charts,
+          ...summary
+        }) => summary,
       );
   }
 
@@ -69,7 +78,7 @@ export class Services {
     const found = services.find(([other]) => other === name);
     if (found !== undefined) {
       const view = serviceView(...found, known);
-      if (reach === undefined || isShown(view, reach)) return view;
+      if (reach === undefined || isShown(view, reach)) return withAddresses(view, found[1], known);
       throw outsideScope(reach.caller, `service ${name}`);
     }
     const near = nearest(
@@ -136,11 +145,28 @@ export class Services {
       blueprints,
       nodes,
       traffic,
+      metrics,
       ...totals,
       backends: backendsOf({ spec, blueprints, nodes, traffic, latest: recent(latestMs), metrics }),
     };
     return { services: Object.entries(spec.services).sort(([a], [b]) => natural.compare(a, b)), known };
   }
+}
+
+async function withAddresses(
+  view: ServiceView,
+  service: ServiceSpec,
+  known: KnownServices,
+): Promise<ServiceView> {
+  const blueprint = known.blueprints.get(service.blueprint);
+  const byName = new Map(known.nodes.map((node) => [node.name, node]));
+  const rank = ({ primary, state }: ServiceMember) => (state !== 'serving' ? 2 : primary ? 0 : 1);
+  const nodes = view.nodes
+    .toSorted((a, b) => rank(a) - rank(b))
+    .flatMap(({ node }) => byName.get(node) ?? []);
+  const addresses =
+    blueprint === undefined ? [] : await serviceAddresses(view.name, service, blueprint, nodes);
+  return addresses.length === 0 ? view : { ...view, addresses };
 }
 
 function isShown({ name, nodes }: ServiceView, reach: Reach | undefined): boolean {

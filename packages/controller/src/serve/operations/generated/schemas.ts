@@ -4036,6 +4036,17 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         items: { $ref: '#/components/schemas/ActionSummary' },
         description: 'For `service.run`. Absent: its blueprint has none.',
       },
+      addresses: {
+        type: 'array',
+        items: { type: 'string' },
+        description:
+          'The URLs or `host:port` that people open, the best first, of at most 10 nodes. Absent: none is known.',
+      },
+      charts: {
+        type: 'array',
+        items: { $ref: '#/components/schemas/ChartDefinition' },
+        description: 'Absent: its blueprint chooses none.',
+      },
     },
     required: ['name', 'blueprint', 'members', 'hasTraffic', 'traffic', 'notices', 'nodes', 'backends'],
     additionalProperties: false,
@@ -4058,6 +4069,15 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
           { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
           { type: 'null' },
         ],
+      },
+      primary: {
+        type: 'boolean',
+        description: "It takes the service's writes. Absent: it doesn't, or the service has no primary.",
+      },
+      lagSeconds: {
+        type: 'number',
+        description:
+          'How far this replica is behind the primary. Absent: it is no replica, or that is unknown.',
       },
       traffic: { $ref: '#/components/schemas/TrafficFigures', description: 'The last minute.' },
     },
@@ -4122,6 +4142,12 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       required: { type: 'boolean' },
     },
     required: ['name', 'description'],
+    additionalProperties: false,
+  },
+  ChartDefinition: {
+    type: 'object',
+    properties: { title: { type: 'string' }, metric: { type: 'string' }, unit: { type: 'string' } },
+    required: ['title', 'metric', 'unit'],
     additionalProperties: false,
   },
   Report: {
