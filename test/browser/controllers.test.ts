@@ -38,16 +38,8 @@ test("a cluster on etcd shows its controllers and etcd's members", {
       ...answers,
       'status.get': () => ({ ...status, controllers: view.controllers }),
       'controller.list': () => view,
-      'maintenance.get': () => ({ run: null }),
-      'upgrade.get': () => ({
-        controller: '0.2.0',
-        hostname: 'ctl1',
-        agents: { '0.2.0': 2 },
-        available: null,
-        upgrade: null,
-      }),
     },
-    '/maintenance',
+    '/controllers',
   );
   t.match(await table(page, 'Controllers').textContent(), /ctl1\s*leader.*ctl3\s*offline/s);
   t.match(await table(page, 'Members of etcd').textContent(), /etcd2\S+\s*follower\s*3\.4\.23/);

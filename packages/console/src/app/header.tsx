@@ -67,15 +67,23 @@ export function Header({ user, path }: { user: User; path: string }): JSX.Elemen
 export function SectionPages({ user, path }: { user: User; path: string }): JSX.Element | null {
   const section = sectionOf(path);
   if (section?.pages === undefined) return null;
+  const pages = section.pages.filter(({ role }) => may(user.role, role));
   return (
     <nav class="subnav" aria-label={section.label}>
-      {section.pages
-        .filter(({ role }) => may(user.role, role))
-        .map((page) => (
-          <Link key={page.to} to={page.to} current={isWithin(path, page)}>
-            {page.label}
-          </Link>
-        ))}
+      {[...new Set(pages.map(({ group }) => group))].map((group) => (
+        <div key={group} class="subnav-row">
+          {group !== undefined && <span class="subnav-group">{group}</span>}
+          <div class="subnav-links">
+            {pages
+              .filter((page) => page.group === group)
+              .map((page) => (
+                <Link key={page.to} to={page.to} current={isWithin(path, page)}>
+                  {page.label}
+                </Link>
+              ))}
+          </div>
+        </div>
+      ))}
     </nav>
   );
 }

@@ -10,21 +10,26 @@ import { AccountPage } from '../pages/account-page.js';
 import { ActivityPage } from '../pages/activity-page.js';
 import { AdditionPage } from '../pages/addition-page.js';
 import { AdditionsPage } from '../pages/additions-page.js';
+import { AlertsPage } from '../pages/alerts-page.js';
 import { ApiTokensPage } from '../pages/api-tokens-page.js';
 import { ApplyPage } from '../pages/apply-page.js';
 import { AuditPage } from '../pages/audit-page.js';
+import { BackupsPage } from '../pages/backups-page.js';
 import { BlueprintPage } from '../pages/blueprint-page.js';
 import { BlueprintsPage } from '../pages/blueprints-page.js';
 import { CertificatePage } from '../pages/certificate-page.js';
 import { CertificatesPage } from '../pages/certificates-page.js';
 import { CliLoginPage } from '../pages/cli-login-page.js';
+import { ControllersPage } from '../pages/controllers-page.js';
 import { EventsPage } from '../pages/events-page.js';
+import { GossipKeysPage } from '../pages/gossip-keys-page.js';
 import { LicensePage } from '../pages/license-page.js';
 import { LogsPage } from '../pages/logs-page.js';
 import { MaintenancePage } from '../pages/maintenance-page.js';
 import { NodePage } from '../pages/node-page.js';
 import { NodesPage } from '../pages/nodes-page.js';
 import { NotFoundPage } from '../pages/not-found-page.js';
+import { PackagesPage } from '../pages/packages-page.js';
 import { ProtectionPage } from '../pages/protection-page.js';
 import { RecoveryPage } from '../pages/recovery-page.js';
 import { RevisionPage } from '../pages/revision-page.js';
@@ -34,6 +39,7 @@ import { RolloutsPage } from '../pages/rollouts-page.js';
 import { SecretsPage } from '../pages/secrets-page.js';
 import { ServicePage } from '../pages/service-page.js';
 import { ServicesPage } from '../pages/services-page.js';
+import { SigningKeysPage } from '../pages/signing-keys-page.js';
 import { TokensPage } from '../pages/tokens-page.js';
 import { UsersPage } from '../pages/users-page.js';
 import { ConnectionBanner } from '../ui/connection-banner.js';
@@ -66,6 +72,12 @@ const routes: readonly (readonly [string, ComponentType<PageProps>])[] = [
   ['/protection', ProtectionPage],
   ['/certificates', CertificatesPage],
   ['/certificates/:name', CertificatePage],
+  ['/alerts', AlertsPage],
+  ['/backups', BackupsPage],
+  ['/controllers', ControllersPage],
+  ['/gossip-keys', GossipKeysPage],
+  ['/packages', PackagesPage],
+  ['/signing-keys', SigningKeysPage],
   ['/users', UsersPage],
   ['/tokens', TokensPage],
   ['/api-tokens', ApiTokensPage],

@@ -6,7 +6,6 @@ import { cluster } from '../data/state/cluster.js';
 import { may } from '../data/state/roles.js';
 import type { PageProps } from '../data/state/session.js';
 import { useStore } from '../data/state/store.js';
-import { ControllersPanel } from '../nodes/maintenance/controllers-panel.js';
 import { HostUpdates } from '../nodes/maintenance/host-updates.js';
 import { RunPanel } from '../nodes/maintenance/run-panel.js';
 import { UpgradePanel } from '../nodes/upgrade/upgrade-panel.js';
@@ -33,7 +32,6 @@ export function MaintenancePage({ user }: PageProps): JSX.Element {
     <Page title="Maintenance">
       {error !== undefined && <ErrorNotice error={error} />}
       {run !== null && <RunPanel run={run} {...controls} mayChange={controls.mayChange && isRunInScope} />}
-      {isOnEtcd && <ControllersPanel />}
       <UpgradePanel isOnEtcd={isOnEtcd} isAdmin={may(user.role, 'admin')} />
       <HostUpdates isBusy={run?.endedAt === null} {...controls} />
     </Page>

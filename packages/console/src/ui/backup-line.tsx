@@ -2,6 +2,7 @@ import { noBackupText } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { cluster } from '../data/state/cluster.js';
 import { useStore } from '../data/state/store.js';
+import { Link } from './link.js';
 import { Time } from './text.js';
 
 /** The services that hold data, with the age of their backups. */
@@ -25,10 +26,14 @@ export function BackupLine(): JSX.Element | null {
   return (
     <p class="hint">
       Last good backup of the controller: <Time at={backup.lastGoodAt} none="none yet" />.{' '}
-      {backup.destination === null
-        ? 'There is no schedule. To make one backup now, run '
-        : 'Scheduled backups go to '}
-      <code>{backup.destination ?? 'shoal backup'}</code>.
+      {backup.destination === null ? (
+        <Link to="/backups">There is no schedule</Link>
+      ) : (
+        <>
+          Scheduled backups go to <code>{backup.destination}</code>
+        </>
+      )}
+      .
     </p>
   );
 }

@@ -6,6 +6,8 @@ export interface NavigationPage {
   readonly label: string;
   /** Who can use it. */
   readonly role: Role;
+  /** The row of the section's navigation, if it has several. */
+  readonly group?: string;
 }
 
 /** A part of the console. If it has several pages, they have a navigation of their own. */
@@ -39,16 +41,22 @@ export const settings: NavigationSection = {
   label: 'Settings',
   role: 'viewer',
   pages: [
-    { to: '/blueprints', label: 'Blueprints', role: 'viewer' },
-    { to: '/secrets', label: 'Secrets', role: 'viewer' },
-    { to: '/certificates', label: 'Certificates', role: 'viewer' },
-    { to: '/protection', label: 'Protection', role: 'viewer' },
-    { to: '/tokens', label: 'Join tokens', role: 'admin' },
-    { to: '/api-tokens', label: 'API tokens', role: 'admin' },
-    { to: '/license', label: 'License', role: 'viewer' },
-    { to: '/users', label: 'Users', role: 'admin' },
-    { to: '/audit', label: 'Audit log', role: 'admin' },
-    { to: '/account', label: 'Account', role: 'viewer' },
+    { to: '/blueprints', label: 'Blueprints', role: 'viewer', group: 'Services' },
+    { to: '/secrets', label: 'Secrets', role: 'viewer', group: 'Services' },
+    { to: '/certificates', label: 'Certificates', role: 'viewer', group: 'Services' },
+    { to: '/signing-keys', label: 'Signing keys', role: 'viewer', group: 'Services' },
+    { to: '/protection', label: 'Protection', role: 'viewer', group: 'Services' },
+    { to: '/backups', label: 'Backups', role: 'viewer', group: 'Cluster' },
+    { to: '/alerts', label: 'Alerts', role: 'viewer', group: 'Cluster' },
+    { to: '/controllers', label: 'Controllers', role: 'viewer', group: 'Cluster' },
+    { to: '/gossip-keys', label: 'Gossip keys', role: 'viewer', group: 'Cluster' },
+    { to: '/packages', label: 'Packages and images', role: 'viewer', group: 'Cluster' },
+    { to: '/license', label: 'License', role: 'viewer', group: 'Cluster' },
+    { to: '/users', label: 'Users', role: 'admin', group: 'Access' },
+    { to: '/tokens', label: 'Join tokens', role: 'admin', group: 'Access' },
+    { to: '/api-tokens', label: 'API tokens', role: 'admin', group: 'Access' },
+    { to: '/audit', label: 'Audit log', role: 'admin', group: 'Access' },
+    { to: '/account', label: 'Account', role: 'viewer', group: 'Access' },
   ],
 };
 

@@ -45,6 +45,7 @@ function ActionText({ action, plain }: { action: NoticeAction; plain: boolean })
 
 function mayOpen({ role, scope }: Rights, link: string): boolean {
   if (link.startsWith('/license?')) return may(role, 'admin');
+  if (link === '/backups' || link === '/alerts' || link === '/single-sign-on') return may(role, 'admin');
   if (link.startsWith('/recovery')) return may(role, 'operator') && scope === undefined;
   return !link.startsWith('/apply') || may(role, 'operator');
 }
@@ -52,5 +53,6 @@ function mayOpen({ role, scope }: Rights, link: string): boolean {
 /** `See node-2`: what a link shows, because several of them can be in a row. */
 function seeWords(link: string): string {
   const [, section, name = ''] = link.split('/');
+  if (name === '') return `See ${section?.replaceAll('-', ' ')}`;
   return `See ${section === 'rollouts' ? 'the rollout' : decodeURIComponent(name)}`;
 }

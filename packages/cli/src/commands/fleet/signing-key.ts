@@ -58,10 +58,12 @@ export function addSigningKeyCommands(program: Command): void {
     .command('show <name>')
     .description('Show present and past keys, what each node confirms, and when the next step is due')
     .option('--jwks', 'Print only the public keys, as a JWK Set')
+    .option('--old-jwks', 'Print only the public keys that were removed, except revoked ones')
     .action(
-      action(async (context, name: string, flags: { jwks?: boolean }) => {
+      action(async (context, name: string, flags: { jwks?: boolean; oldJwks?: boolean }) => {
         const view = await context.withClient((client) => client.call('key.get', { name }));
-        if (flags.jwks === true) context.show(JSON.parse(view.jwks) as unknown, () => `${view.jwks}\n`);
+        const jwks = flags.oldJwks ? view.oldJwks : view.jwks;
+        if (flags.jwks || flags.oldJwks) context.show(JSON.parse(jwks) as unknown, () => `${jwks}\n`);
         else context.show(view, () => keySetText(view, context.paint));
       }),
     );

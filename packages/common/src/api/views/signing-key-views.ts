@@ -56,4 +56,6 @@ export interface KeySetView {
   readonly waitsFor: readonly string[];
   /** The public keys as a JWK Set, in JSON. */
   readonly jwks: string;
+  /** The same for the keys in `history`, except revoked ones: to check old signatures. */
+  readonly oldJwks: string;
 }

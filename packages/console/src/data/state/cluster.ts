@@ -217,6 +217,11 @@ async function readGossipKeys(signal: AbortSignal): Promise<void> {
   cluster.update((state) => (state.gossipKeys === before ? { ...state, gossipKeys } : state));
 }
 
+/** Shows the effect of a change now, instead of at the next poll. */
+export async function refreshStatus(): Promise<void> {
+  await readStatus(new AbortController().signal);
+}
+
 /** Loads the cluster's name, tier and warnings. Resolves to false after an error. */
 export async function readStatus(signal: AbortSignal): Promise<boolean> {
   try {

@@ -17,7 +17,7 @@ export function rotationNotices({ rotation }: GossipKeysView, now: number): Noti
       subject: { kind: 'gossip-key', name: to },
       text: `The rotation of the gossip key is waiting for ${first.member}${more}`,
       at: stageAt,
-      actions: [seeAction('shoal gossip-key ls')],
+      actions: [seeAction('shoal gossip-key ls', '/gossip-keys')],
     }),
   ];
 }

@@ -3,13 +3,23 @@ import type { KeySet } from '../../records/signing-keys/key-set.js';
 import { dueAt, holdsUp, rotatesAt } from '../../records/signing-keys/machine.js';
 
 /** Alerts ask every few seconds, and parsing certificates is slow. */
-const knownJwks = new WeakMap<KeySet['keys'], string>();
+const knownJwks = new WeakMap<object, string>();
+
+function cachedJwks(keys: KeySet['keys'] | KeySet['history']): string {
+  const jwks =
+    knownJwks.get(keys) ??
+    jwksOf(
+      keys.flatMap(({ kid, algorithm, certificate }) =>
+        certificate ? [{ kid, algorithm, certificate }] : [],
+      ),
+    );
+  knownJwks.set(keys, jwks);
+  return jwks;
+}
 
 /** A set as people and programs see it. */
 export function keySetView(set: KeySet, holders: readonly KeyHolderView[], now: number): KeySetView {
   const { algorithm, rotateEveryMs, cacheMs, tokenMs } = set.settings;
-  const jwks = knownJwks.get(set.keys) ?? jwksOf(set.keys);
-  knownJwks.set(set.keys, jwks);
   return {
     name: set.name,
     algorithm,
@@ -29,9 +39,10 @@ export function keySetView(set: KeySet, holders: readonly KeyHolderView[], now: 
       removedAt: null,
       dueAt: dueAt(set, key),
     })),
-    history: set.history.map((key) => ({ ...key, dueAt: null })),
+    history: set.history.map(({ certificate: _, ...key }) => ({ ...key, dueAt: null })),
     holders,
     waitsFor: [...new Set(holders.filter((holder) => holdsUp(set, holder, now)).map(({ node }) => node))],
-    jwks,
+    jwks: cachedJwks(set.keys),
+    oldJwks: cachedJwks(set.history),
   };
 }

@@ -11,7 +11,7 @@ export function receiverNotice({ name, problem }: Pick<Courier, 'name' | 'proble
       subject: { kind: 'controller', name: '' },
       text: `Alerts can't be sent to ${name} since ${utcTime(since)}: ${plainText(message)}`,
       at: since,
-      actions: [{ code: 'alert-test', text: 'Test it', command: 'shoal alert test', link: null }],
+      actions: [{ code: 'alert-test', text: 'Test it', command: 'shoal alert test', link: '/alerts' }],
     }),
   ];
 }

@@ -25,6 +25,8 @@ export interface PastKey
   extends Pick<KeyRecord, 'kid' | 'algorithm' | 'createdAt' | 'createdBy' | 'activatedAt' | 'retiredAt'> {
   readonly state: 'removed' | 'revoked';
   readonly removedAt: number;
+  /** Its public part, as PEM. Absent if it was revoked, or removed by an earlier version. */
+  readonly certificate?: string;
 }
 
 /** A set of signing keys, key `signing-keys/<name>`. */

@@ -179,7 +179,9 @@ function historyWith(
   state: PastKey['state'],
   now: number,
 ): PastKey[] {
-  const past = gone.map(({ kid, algorithm, createdAt, createdBy, activatedAt, retiredAt }) => ({
+  const past = gone.map(({ kid, algorithm, createdAt, createdBy, activatedAt, retiredAt, certificate }) => ({
+    // Anyone may have signed with a revoked key, so it proves nothing.
+    ...(state === 'removed' && { certificate }),
     ...{ kid, algorithm, createdAt, createdBy, activatedAt, state, removedAt: now },
     retiredAt: retiredAt ?? (activatedAt === null ? null : now),
   }));

@@ -58,7 +58,7 @@ export function expiredBackups(
 /** What needs attention. */
 export function backupNotices({ state, failure, destination, everyMs, now }: BackupFacts): Notice[] {
   const subject = { kind: 'controller', name: '' } as const;
-  const actions = [{ code: 'back-up', text: 'Back up now', command: 'shoal backup', link: null }];
+  const actions = [{ code: 'back-up', text: 'Back up now', command: 'shoal backup', link: '/backups' }];
   const notices: Notice[] = [];
   const ageMs = now - (state.lastGoodAt ?? now);
   if (failure !== undefined) {
@@ -80,7 +80,7 @@ export function backupNotices({ state, failure, destination, everyMs, now }: Bac
             code: 'save-backup-key',
             text: 'Keep it on another machine',
             command: 'shoal backup key',
-            link: null,
+            link: '/backups',
           },
         ],
       }),

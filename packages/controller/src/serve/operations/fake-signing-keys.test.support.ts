@@ -13,6 +13,7 @@ const set: KeySetView = {
   history: [],
   holders: [],
   waitsFor: [],
+  oldJwks: '{"keys":[]}',
   jwks: '{"keys":[]}',
 };
 

@@ -4,7 +4,7 @@ import { controllerClockNotices } from './host-notices.js';
 
 /** A warning about one controller, or with an empty name about all. */
 export function controllerNotice(code: string, name: string, text: string): Notice {
-  const actions = [seeAction('shoal controller ls', '/maintenance')];
+  const actions = [seeAction('shoal controller ls', '/controllers')];
   return createNotice({ code, subject: { kind: 'controller', name }, text, actions });
 }
 

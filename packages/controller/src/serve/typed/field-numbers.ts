@@ -244,7 +244,7 @@ export const fieldNumbers: FieldNumbers = {
   'KeyHolder': 'node service state current serves is_fetched problem',
   'KeyHolder.Serves': 'values',
   'KeyHolder.State': 'confirmed pending differs failed offline',
-  'KeySet': 'name algorithm rotate_every cache_time token_lifetime updated_at rotates_at keys history holders waits_for jwks',
+  'KeySet': 'name algorithm rotate_every cache_time token_lifetime updated_at rotates_at keys history holders waits_for jwks old_jwks',
   'KeySet.Algorithm': 'RS256 PS256 ES256',
   'LatestSample': 'node at values',
   'Leftover': 'kind name bytes kept',

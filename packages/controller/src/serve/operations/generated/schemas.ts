@@ -2962,6 +2962,10 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         description: "The nodes without whose confirmation the rotation can't continue.",
       },
       jwks: { type: 'string', description: 'The public keys as a JWK Set, in JSON.' },
+      oldJwks: {
+        type: 'string',
+        description: 'The same for the keys in `history`, except revoked ones: to check old signatures.',
+      },
     },
     required: [
       'name',
@@ -2976,6 +2980,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       'holders',
       'waitsFor',
       'jwks',
+      'oldJwks',
     ],
     additionalProperties: false,
   },

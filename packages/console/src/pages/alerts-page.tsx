@@ -1,0 +1,24 @@
+import type { JSX } from 'preact';
+import { sortNotices } from '../data/lib/notices.js';
+import { cluster } from '../data/state/cluster.js';
+import { may } from '../data/state/roles.js';
+import type { PageProps } from '../data/state/session.js';
+import { useStore } from '../data/state/store.js';
+import { TestReceivers } from '../observe/alerts/test-receivers.js';
+import { Link } from '../ui/link.js';
+import { NoticeList } from '../ui/notice-list.js';
+import { Page, Section } from '../ui/page.js';
+
+/** What is wrong now, and who is notified. */
+export function AlertsPage({ user }: PageProps): JSX.Element {
+  const notices = useStore(cluster, (state) => state.status?.notices);
+  return (
+    <Page title="Alerts">
+      <Section title="Alerts and warnings" aside={<Link to="/events?topic=alerts">Earlier alerts</Link>}>
+        {notices?.length === 0 && <p class="muted">Nothing needs attention.</p>}
+        <NoticeList notices={sortNotices(notices ?? [])} />
+      </Section>
+      {may(user.role, 'admin') && <TestReceivers />}
+    </Page>
+  );
+}
