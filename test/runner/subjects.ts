@@ -300,7 +300,11 @@ export const subjects: readonly Subject[] = [
     [lab('apps/apps-miniflux.')],
   ),
   subject(
-    [blueprints('app/'), agent('converge/commands/'), controller('upkeep/service-control/')],
+    [
+      blueprints('app/'),
+      agent('converge/commands/ converge/tasks/'),
+      controller('upkeep/service-control/ upkeep/tasks/ fleet/tasks/'),
+    ],
     [lab('apps/'), integration('apps-control. apps-addresses.')],
   ),
   subject(

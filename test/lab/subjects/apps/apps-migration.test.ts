@@ -198,7 +198,7 @@ const ended = () =>
 const kill = async (host: typeof lb, unit: string) => host.kill(await host.mainPid(unit), 'KILL');
 
 t.test('the controller and the agent are killed during a migration', async (t) => {
-  await apply(spec('v6', 'sleep 15', {}, together), '--no-wait');
+  await apply(spec('v6', 'sleep 15', {}, together), '--detach');
   const node = lab.host((await begun('v6')).split(' ')[2] ?? '');
   await Promise.all([kill(controller, 'shoal-controller'), kill(node, 'shoal-agent')]);
   t.equal((await ended()).status, 'succeeded');
@@ -207,7 +207,7 @@ t.test('the controller and the agent are killed during a migration', async (t) =
 });
 
 t.test('the controller is killed and a node loses power during a migration', async (t) => {
-  await apply(spec('v7', 'sleep 15', {}, together), '--no-wait');
+  await apply(spec('v7', 'sleep 15', {}, together), '--detach');
   const node = lab.host((await begun('v7')).split(' ')[2] ?? '');
   await Promise.all([kill(controller, 'shoal-controller'), node.powerCut()]);
   const run = await lab.waitFor(lastRun, { what: 'the controller', timeoutMs: 60_000 });

@@ -135,7 +135,7 @@ t.test('a broken release', async (t) => {
   const program = readFileSync(programs['2.3.6']);
   program.write('GET {', program.indexOf('GET /healthcheck'));
   const breakAndRestore = async () => {
-    t.match(await release(program, false), { code: 7, stderr: 'node1 failed (feeds/health)' });
+    t.match(await release(program, false), { code: 7, stderr: /node1 failed \(feeds\/(health|run)\)/ });
     t.same(await Promise.all(nodes.map((node) => version(node).catch(() => 'down'))), [
       'down',
       '2.3.6',

@@ -76,6 +76,7 @@ t.test(
     t.strictSame(await ran('all', first), ['node1', 'node2', 'node3']);
     t.ok(await alert(/Task bad of jobs failed on node\d.*it exited with 4/s));
     t.match(await shown('task', 'show', 'jobs', (await runs('bad'))[0]?.id ?? ''), 'oh no');
+    t.match(await shown('service', 'show', 'jobs'), 'Task bad of jobs failed');
     t.ok(await alert(/the last run of own.service failed/));
     t.match(
       (await cluster.shoal(['task', 'run', 'jobs', 'slow'], { check: false })).stderr,

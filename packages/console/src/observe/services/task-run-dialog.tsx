@@ -52,9 +52,9 @@ export function TaskRunDialog({ service, id, onClose }: RunProps): JSX.Element {
           {data.run.result === 'running' && <p class="hint">Its output appears when it has ended.</p>}
         </>
       )}
+      {mayResolve && <p>Check the data, then set the result.</p>}
       {mayResolve && (
-        <p>
-          Check the data, then set the result:{' '}
+        <div class="dialog-actions">
           {(['succeeded', 'failed'] as const).map((result) => (
             <button
               key={result}
@@ -68,7 +68,7 @@ export function TaskRunDialog({ service, id, onClose }: RunProps): JSX.Element {
               It {result}
             </button>
           ))}
-        </p>
+        </div>
       )}
       {shownError !== undefined && <ErrorNotice error={shownError} />}
       <DoneButton onClick={onClose} />

@@ -46,7 +46,7 @@ export function TasksPanel({ service }: { readonly service: string }): JSX.Eleme
     { heading: 'Started', cell: ({ startedAt }) => absoluteTime(startedAt) },
     { heading: 'Node', cell: ({ node }) => node || '–' },
     { heading: 'By', cell: ({ trigger }) => trigger },
-    { heading: 'Took', kind: 'number', cell: taskRunDuration },
+    { heading: 'Took', cell: taskRunDuration },
     {
       heading: 'Result',
       kind: 'text',
@@ -71,33 +71,37 @@ export function TasksPanel({ service }: { readonly service: string }): JSX.Eleme
     if (runs.length === 1) setShown(runs[0]?.id);
   };
   return (
-    <section aria-labelledby="tasks">
-      <h2 id="tasks" class="table-title">
-        Tasks
-      </h2>
+    <>
       {data.tasks.length > 0 && (
-        <Table
-          caption={`Tasks of ${service}`}
-          columns={mayRun ? [...taskColumns, runButton] : taskColumns}
-          rows={data.tasks}
-          rowKey={({ name }) => name}
-        />
+        <section aria-labelledby="tasks">
+          <h2 id="tasks" class="table-title">
+            Tasks
+          </h2>
+          <Table
+            caption={`Tasks of ${service}`}
+            columns={mayRun ? [...taskColumns, runButton] : taskColumns}
+            rows={data.tasks}
+            rowKey={({ name }) => name}
+          />
+        </section>
       )}
       {data.runs.length > 0 && (
-        <>
-          <h3 class="table-title">Runs</h3>
+        <section aria-labelledby="task-runs">
+          <h2 id="task-runs" class="table-title">
+            Runs of tasks
+          </h2>
           <Table
             caption={`Runs of the tasks of ${service}`}
             columns={runColumns}
             rows={data.runs}
             rowKey={({ id }) => id}
           />
-        </>
-      )}
-      {data.runs.length === limit && limit < 200 && (
-        <button type="button" class="button" onClick={() => setLimit(200)}>
-          Show older runs
-        </button>
+          {data.runs.length === limit && limit < 200 && (
+            <button type="button" class="button" onClick={() => setLimit(200)}>
+              Show older runs
+            </button>
+          )}
+        </section>
       )}
       {starting !== undefined && (
         <FormDialog
@@ -114,6 +118,6 @@ export function TasksPanel({ service }: { readonly service: string }): JSX.Eleme
       {shown !== undefined && (
         <TaskRunDialog service={service} id={shown} onClose={() => setShown(undefined)} />
       )}
-    </section>
+    </>
   );
 }
