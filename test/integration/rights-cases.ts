@@ -114,6 +114,7 @@ export const cases: Readonly<Record<string, Case>> = {
   }),
   'adoption.plan': failing(/^node-/, { node: 'nowhere' }),
   'adoption.apply': failing(/^node-/, { node: 'nowhere', specHash: 'ab' }),
+  'spec.edit': { input: { edits: [{ op: 'set', path: ['hostsFile'], value: true }] } },
   'spec.plan': { aim: async (...at) => ({ ...(await change(...at)), onNodes: true }) },
   'spec.apply': { aim: async (...at) => ({ ...(await change(...at)), confirmed: true }) },
   'spec.restore': {

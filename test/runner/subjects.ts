@@ -142,6 +142,10 @@ export const subjects: readonly Subject[] = [
     ],
   ),
   subject(
+    [cli('commands/changes/service-edit.'), controller('changes/spec-editor.')],
+    [integration('forms-commands.')],
+  ),
+  subject(
     [['packages/console/']],
     [['test/browser/'], lab('hosts/hosts-console. people/people-sso. people/people-proxy.')],
   ),

@@ -57,7 +57,7 @@ test('completion depends on the position of the word', async (t) => {
     const { words, kind } = wantedAt(program, line.split(' '));
     return kind ?? words.join(' ');
   };
-  t.match(at(''), /^status service traffic node .*completion/);
+  t.match(at(''), /^status service task traffic node .*completion/);
   t.notMatch(at(''), '--', 'flags after a dash');
   t.equal(at('completion '), 'bash zsh fish');
   t.match(at('rollout watch --'), /--revision .*--credentials --json/);

@@ -91,7 +91,7 @@ export class Commits {
     const { revisions, rollouts, creations, logger, now } = this.#parts;
     const head = await revisions.head();
     const { latest, active } = head.value;
-    await this.#checkBase(input.basedOn, latest);
+    await this.checkBase(input.basedOn, latest);
     const snapshot = snapshotBlueprints(spec, blueprints);
     const creation = creations.prepare(input.createsNothing ? {} : spec, actor.name);
     const content = { spec, blueprints, secrets: input.secrets ?? newestSecrets(spec, creation) };
@@ -171,7 +171,7 @@ export class Commits {
   }
 
   /** @throws ShoalError `conflict` that names the authors of newer revisions */
-  async #checkBase(basedOn: number | undefined, latest: number): Promise<void> {
+  async checkBase(basedOn: number | undefined, latest: number): Promise<void> {
     if (basedOn === undefined || basedOn === latest) return;
     if (basedOn > latest) {
       throw new ShoalError(

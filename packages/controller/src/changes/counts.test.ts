@@ -77,8 +77,7 @@ t.test('wrong counts are refused with their cause', async (t) => {
   await settled(1);
   await t.rejects(specChanges.scale({ name: 'lb', count: 2 }, admin), { message: /has no count/ });
   await t.rejects(specChanges.scale({ name: 'oen', count: 2 }, admin), { message: /did you mean "one"/ });
-  for (const name of ['one', 'two'])
-    await t.rejects(specChanges.scale({ name, count: 0 }, admin), { message: /YAML anchors prevent/ });
+  await t.rejects(specChanges.scale({ name: 'one', count: 0 }, admin), { message: /YAML anchors prevent/ });
 });
 
 t.test('a list of nodes becomes a count without a move, and a move starts before it stops', async (t) => {

@@ -1,6 +1,7 @@
 import {
   type ApplyResult,
   type BlueprintSet,
+  type EditedSpec,
   type HiddenNames,
   type OperationInput,
   type Placement,
@@ -23,6 +24,7 @@ import type { Change, Commits } from './commits.js';
 import type { Creations } from './creations.js';
 import type { Scopes } from './scopes/scopes.js';
 import type { SpecChecker, SpecText } from './spec-checker.js';
+import { editSpec } from './spec-editor.js';
 import { hasContainers, type Pins, type SpecResolver } from './spec-resolver.js';
 import { withCount } from './with-count.js';
 
@@ -46,6 +48,11 @@ export class SpecChanges {
 
   constructor(parts: SpecChangesComponents) {
     this.#parts = parts;
+  }
+
+  /** The spec for a next revision: see `editSpec`. */
+  edit(input: OperationInput<'spec.edit'>): Promise<EditedSpec> {
+    return editSpec(input, this.#parts);
   }
 
   /**

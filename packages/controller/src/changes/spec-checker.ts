@@ -70,6 +70,11 @@ export class SpecChecker {
     this.#parts = parts;
   }
 
+  /** The name that specs must have in `cluster`. */
+  get clusterName(): string {
+    return this.#parts.clusterName;
+  }
+
   /**
    * Parses and checks a spec. `hidden`: what its problems must not reveal.
    * @throws ShoalError `invalid_input` with all problems, `resource_exhausted` for an unlicensed feature

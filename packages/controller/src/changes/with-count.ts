@@ -1,4 +1,3 @@
-import { isDeepStrictEqual } from 'node:util';
 import { meantOrKnown, parseSpecInTurns, ShoalError, setInYamlInTurns } from '@shoal/common';
 import type { SpecText } from './spec-checker.js';
 
@@ -22,10 +21,10 @@ export async function withCount(
     throw new ShoalError('service-not-scalable', `Service ${name} has no count: it runs on all its nodes`, {
       hint,
     });
-  const edited = await setInYamlInTurns(text, ['services', name, 'count'], String(count));
-  const expected = { ...spec, services: { ...spec.services, [name]: { ...service, count } } };
-  if (edited !== undefined && isDeepStrictEqual(await parseSpecInTurns(edited, file), expected))
-    return edited;
+  const edited = await setInYamlInTurns(text, [
+    { op: 'set', path: ['services', name, 'count'], value: count },
+  ]);
+  if (edited !== undefined) return edited.text;
   throw new ShoalError('service-not-scalable', `YAML anchors prevent changing only the count of ${name}`, {
     hint,
   });

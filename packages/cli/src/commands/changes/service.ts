@@ -6,6 +6,7 @@ import { reportText } from '../../terminal/output/report.js';
 import { strategyOption } from '../../terminal/output/strategy.js';
 import { serviceTable, serviceText } from '../../terminal/output/traffic.js';
 import { followApplied } from './applied.js';
+import { addServiceEditCommands } from './service-edit.js';
 
 const examples = `
 Examples:
@@ -16,11 +17,11 @@ Examples:
   shoal service report ldap    See how far each directory server is behind
 `;
 
-/** `shoal service ls|show|scale|report`. Returns their parent. */
+/** `shoal service ls|show|add|set|rm|scale|report`. Returns their parent. */
 export function addServiceCommands(program: Command): Command {
   const service = program
     .command('service')
-    .description('Show, restart and scale services, and run their actions')
+    .description('Show, add, change and restart services, and run their actions')
     .addHelpText('after', examples);
   service
     .command('ls')
@@ -40,6 +41,7 @@ export function addServiceCommands(program: Command): Command {
         context.show(view, (found) => serviceText(found, context.paint));
       }),
     );
+  addServiceEditCommands(service);
   service
     .command('scale')
     .argument('<name>')

@@ -1,4 +1,4 @@
-import { contentHash, type Plan, type RolloutStrategy, ShoalError } from '@shoal/common';
+import { contentHash, type OperationInput, type Plan, type RolloutStrategy, ShoalError } from '@shoal/common';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { readSpec } from '../../tasks/blueprint/read-spec.js';
 import { action, type CommandContext } from '../../terminal/context.js';
@@ -13,7 +13,14 @@ import { reviewChange } from './review-change.js';
 const dryRunTimeoutMs = 180_000;
 
 async function plan(context: CommandContext, file: string, flags: { onNodes?: boolean }): Promise<void> {
-  const input = { ...(await readSpec(file)), onNodes: flags.onNodes === true };
+  await showPlan(context, { ...(await readSpec(file)), onNodes: flags.onNodes === true });
+}
+
+/** @throws ShoalError `step_failed` if a node would refuse the change */
+export async function showPlan(
+  context: CommandContext,
+  input: OperationInput<'spec.plan'> & { onNodes: boolean },
+): Promise<void> {
   const made = await context.withClient((client) => client.call('spec.plan', input), {
     timeoutMs: dryRunTimeoutMs,
   });

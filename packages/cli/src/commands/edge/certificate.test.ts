@@ -48,7 +48,7 @@ t.test(
         .replace('# both', '# both\n          tls: { certificate: shop }')
         .replace('b.shop.example]', 'b.shop.example], tls: { certificate: shop }')
         .replace('c.shop.example', 'c.shop.example\n            tls: { certificate: shop }')
-        .replace('certificate: old', '{ certificate: shop }'),
+        .replace('certificate: old', 'certificate: shop'),
     );
     t.equal(place(placed, hosts), placed);
     t.throws(() => place(balancer, ['other.example']), {
@@ -61,14 +61,13 @@ t.test("--use-in doesn't change another service through a YAML anchor", async (t
   const service = (name: string, params: string): string =>
     `  ${name}: { blueprint: edge, nodes: all, params: ${params} }\n`;
   const anchor = '&shared { sites: [{ hosts: [shop.example] }] }';
-  for (const services of [
-    service('lb', anchor) + service('other', '*shared'),
-    service('other', anchor) + service('lb', '*shared'),
-    service('other', anchor) + service('lb', '{ <<: *shared }'),
-  ]) {
-    t.throws(() => place(services, ['shop.example']), {
-      message: 'YAML anchors prevent changing only services.lb.params.sites.0.tls',
-    });
+  t.throws(() => place(service('lb', anchor) + service('other', '*shared'), ['shop.example']), {
+    message: 'YAML anchors prevent changing only services.lb.params.sites.0.tls',
+  });
+  const own = '{ <<: *shared, sites: [{ hosts: [shop.example], tls: { certificate: shop } }] }';
+  for (const params of ['*shared', '{ <<: *shared }']) {
+    const placed = place(service('other', anchor) + service('lb', params), ['shop.example']);
+    t.equal(placed, service('other', anchor) + service('lb', own));
   }
 });
 

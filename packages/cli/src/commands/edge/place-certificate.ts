@@ -1,11 +1,9 @@
-import { isDeepStrictEqual } from 'node:util';
 import {
   type Blueprint,
   type CertificatePlace,
   certificatePlaces,
   coversHost,
   listed,
-  parseSpec,
   resolveEachLayer,
   type ServiceSpec,
   ShoalError,
@@ -19,8 +17,6 @@ export interface SpecService {
   readonly service: ServiceSpec;
   readonly blueprint: Pick<Blueprint, 'parameters'>;
 }
-
-const file = 'cluster.yaml';
 
 /**
  * The service's places for certificates, with their paths in the spec.
@@ -59,15 +55,11 @@ export function placeCertificate(
   }
   const paths = covered.filter((place) => place.name !== name).map(({ path }) => path);
   if (paths.length === 0) return target.text;
-  // The copy shares nothing between aliases, so it shows what should change.
-  const expected = JSON.parse(JSON.stringify(parseSpec(target.text, file))) as Record<string, unknown>;
-  for (const path of paths) setIn(expected, path.map(String), { certificate: name });
-  // Without quotes, a name such as `2027` wouldn't be text.
-  const written = [name, `"${name}"`].map((form) =>
-    paths.reduce((text, path) => setInYaml(text, path, `{ certificate: ${form} }`) ?? text, target.text),
+  const edited = setInYaml(
+    target.text,
+    paths.map((path) => ({ op: 'set', path, value: { certificate: name } })),
   );
-  const edited = written.find((text) => hasContent(text, expected));
-  if (edited !== undefined) return edited;
+  if (edited !== undefined) return edited.text;
   const where = listed(
     paths.map((path) => path.join('.')),
     3,
@@ -75,21 +67,4 @@ export function placeCertificate(
   throw new ShoalError('certificate-no-place', `${stored}, but YAML anchors prevent changing only ${where}`, {
     hint: `Write { certificate: ${name} } there in your spec, and apply it.`,
   });
-}
-
-function hasContent(text: string, expected: unknown): boolean {
-  try {
-    return isDeepStrictEqual(JSON.parse(JSON.stringify(parseSpec(text, file))), expected);
-  } catch {
-    return false;
-  }
-}
-
-function setIn(
-  parent: Record<string, unknown>,
-  [key = '', ...rest]: readonly string[],
-  value: unknown,
-): void {
-  parent[key] = rest.length === 0 ? value : (parent[key] ?? {});
-  if (rest.length > 0) setIn(parent[key] as Record<string, unknown>, rest, value);
 }

@@ -1,6 +1,7 @@
 import type { Integer } from '../../base/numbers.js';
 import type {
   ApplyResult,
+  EditedSpec,
   Plan,
   RevisionDetail,
   RevisionDiff,
@@ -18,8 +19,34 @@ type SpecInput = {
   file?: string;
 };
 
+/** @maxLength 1000 */
+type PathSegment = string;
+
+/** A change at one place of the spec. */
+type SpecEdit = {
+  /** `set` creates missing mappings on its way. `append` adds to a list what it lacks. `remove` accepts a missing key. */
+  op: 'set' | 'append' | 'remove';
+  /** Keys and indexes, such as `["services", "web", "params", "port"]`. @minItems 1 @maxItems 50 */
+  path: readonly PathSegment[];
+  /** For `set` and `append`. */
+  value?: unknown;
+};
+
 /** Specs and their revisions. */
 export interface ChangeOperations {
+  /**
+   * Starts from the revision that runs or is being rolled out, and keeps its comments, order and other lines. It stores
+   * and checks nothing: pass the result to `spec.plan` and `spec.apply`.
+   */
+  'spec.edit': {
+    input: {
+      /** The request is refused if this is no longer the newest revision. Default: the newest. @minimum 0 */
+      basedOn?: Integer;
+      /** In this order. Without any, the spec is returned as it is. @maxItems 1000 */
+      edits: readonly SpecEdit[];
+    };
+    output: EditedSpec;
+  };
   'spec.plan': {
     input: SpecInput & {
       /** Let the nodes do a dry run. */

@@ -1,5 +1,5 @@
 import type { Integer, Timestamp } from '../../base/numbers.js';
-import type { RolloutStrategy } from '../../model/spec/spec.js';
+import type { RolloutStrategy, Spec } from '../../model/spec/spec.js';
 
 export type RevisionStatus = 'pending' | 'rolling-out' | 'active' | 'failed' | 'aborted' | 'superseded';
 
@@ -19,6 +19,19 @@ export interface RevisionView {
 export interface RevisionDetail extends RevisionView {
   /** The spec as its author wrote it (YAML). */
   readonly spec: string;
+}
+
+/** A spec after edits. It isn't stored. */
+export interface EditedSpec {
+  /** As YAML. */
+  readonly spec: string;
+  /** Its values, with aliases resolved and without defaults. @asType object */
+  readonly content: Spec;
+  /** Unified diff of the edits; empty if they change nothing. */
+  readonly diff: string;
+  /** The newest revision, to be passed to `spec.apply` as `basedOn`; 0 if there is none yet. */
+  readonly basedOn: Integer;
+  readonly warnings: readonly string[];
 }
 
 /** A value that differs between two specs. */

@@ -1,39 +1,55 @@
+import { isDeepStrictEqual } from 'node:util';
+import { ShoalError } from '../errors/shoal-error.js';
 import { atOnce, inTurns, type Steps } from '../time/steps.js';
 import { composeYaml } from './compose-yaml.js';
 import { loadYaml } from './lazy.js';
-import type { DocumentPath } from './yaml-document.js';
+import { type ValueEdit, withEdits } from './value-edits.js';
+import { parseSteps } from './yaml-document.js';
+import { YamlSplices } from './yaml-splices.js';
+
+/** A YAML text, and the value that it stands for. */
+export interface EditedYaml {
+  readonly text: string;
+  readonly value: unknown;
+}
 
 /**
- * Sets a key of a mapping in valid YAML to `value`, which is YAML on one line. Unlike `editYaml`, it leaves the
- * rest of the text as it is. Undefined if the mapping is empty, missing, or reached through an alias.
+ * Edits a valid YAML mapping. Unlike `editYaml`, it rewrites only the values that differ, also within a mapping or
+ * a list that is set as a whole. Undefined if anchors or merge keys would make other values change too.
+ *
+ * @throws ShoalError like `withEdits`
  */
-export function setInYaml(text: string, path: DocumentPath, value: string): string | undefined {
-  return atOnce(setSteps(text, path, value));
+export function setInYaml(text: string, edits: readonly ValueEdit[]): EditedYaml | undefined {
+  return atOnce(setSteps(text, edits));
 }
 
 /** `setInYaml`, but other work runs between the parts of a long text. */
-export function setInYamlInTurns(
-  text: string,
-  path: DocumentPath,
-  value: string,
-): Promise<string | undefined> {
-  return inTurns(setSteps(text, path, value));
+export function setInYamlInTurns(text: string, edits: readonly ValueEdit[]): Promise<EditedYaml | undefined> {
+  return inTurns(setSteps(text, edits));
 }
 
-function* setSteps(text: string, path: DocumentPath, value: string): Steps<string | undefined> {
-  const { isMap, isNode, LineCounter } = loadYaml();
-  const mapping = (yield* composeYaml(text, new LineCounter())).getIn(path.slice(0, -1), true);
-  if (!isMap(mapping)) return undefined;
-  const key = String(path.at(-1));
-  const present = mapping.get(key, true);
-  const neighbor = present ?? mapping.items.at(-1)?.value;
-  if (!isNode(neighbor) || !neighbor.range || !mapping.range) return undefined;
-  const [start, after] = neighbor.range;
-  // Block values include their line end.
-  const end = text.slice(0, after).trimEnd().length;
-  if (present !== undefined) return text.slice(0, start) + value + text.slice(end);
-  if (mapping.flow) return `${text.slice(0, end)}, ${key}: ${value}${text.slice(end)}`;
-  const indent = ' '.repeat(mapping.range[0] - text.lastIndexOf('\n', mapping.range[0]) - 1);
-  const lineEnd = end + text.slice(end).search(/\r?\n|$/);
-  return `${text.slice(0, lineEnd)}\n${indent}${key}: ${value}${text.slice(lineEnd)}`;
+function* setSteps(given: string, edits: readonly ValueEdit[]): Steps<EditedYaml | undefined> {
+  const mark = given.startsWith('\uFEFF') ? '\uFEFF' : '';
+  const source = given.slice(mark.length).replace(/\r(?!\n)/g, '\n');
+  const document = yield* composeYaml(source, new (loadYaml().LineCounter)());
+  const before: unknown = document.toJS({ maxAliasCount: -1 });
+  const value = withEdits(before, edits);
+  if (isDeepStrictEqual(before, value)) return { text: given, value };
+  // A new block of text would swallow an indented comment below it. Values on one line never do.
+  for (const isInline of [false, true]) {
+    const splices = new YamlSplices(source, isInline);
+    if (!splices.patch(document.contents, before, value)) return undefined;
+    const text = mark + splices.result();
+    if (yield* standsFor(text, value)) return { text, value };
+  }
+  return undefined;
+}
+
+function* standsFor(text: string, value: unknown): Steps<boolean> {
+  try {
+    return isDeepStrictEqual((yield* parseSteps(text, 'the edited text')).value, value);
+  } catch (thrown) {
+    if (ShoalError.from(thrown).reason === 'yaml-invalid') return false;
+    throw thrown;
+  }
 }

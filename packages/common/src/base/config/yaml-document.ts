@@ -48,7 +48,8 @@ export function parseYamlInTurns(text: string, file: string): Promise<YamlDocume
   return inTurns(parseSteps(text, file));
 }
 
-function* parseSteps(given: string, file: string): Steps<YamlDocument> {
+/** `parseYaml` as a part of longer work. */
+export function* parseSteps(given: string, file: string): Steps<YamlDocument> {
   const bytes = Buffer.byteLength(given);
   if (bytes > maxYamlBytes) {
     throw new ShoalError(

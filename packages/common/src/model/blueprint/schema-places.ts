@@ -50,3 +50,12 @@ function addPlaces(place: SchemaPlace, places: SchemaPlace[]): void {
     if (!Object.hasOwn(properties, key)) add(key, schema['additionalProperties'], value[key], value);
   }
 }
+
+/** The schema of the place at `path`, whether it has a value or not. Undefined if nothing describes it. */
+export function schemaAt(schema: unknown, [key, ...rest]: DocumentPath): JsonSchema | undefined {
+  if (!isMapping(schema)) return undefined;
+  if (key === undefined) return schema;
+  const { properties, items, additionalProperties } = schema;
+  const own = isMapping(properties) && Object.hasOwn(properties, key) ? properties[key] : undefined;
+  return schemaAt(own ?? items ?? additionalProperties, rest);
+}

@@ -5,6 +5,13 @@ import type { OperationParts } from './parts.js';
 
 /** Specs and their revisions. */
 export const changeOperations: Rows<ChangeOperations, OperationParts> = {
+  'spec.edit': {
+    summary: 'Return the spec with some values changed, without storing it',
+    role: 'operator',
+    scope: 'open',
+    http: { method: 'POST', path: '/spec/edit' },
+    run: (input, { parts }) => parts.specChanges.edit(input),
+  },
   'spec.plan': {
     summary: 'Show what a spec would change, without changing anything',
     role: 'operator',

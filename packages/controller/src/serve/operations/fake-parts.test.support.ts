@@ -233,6 +233,10 @@ function fakeChanges(
         note('specChanges.apply', { input, actor });
         return { revision: 3, changed: input.reason !== 'same' };
       },
+      edit: async (input) => {
+        note('specChanges.edit', input);
+        return { spec: '', content: { cluster: 'shoal', services: {} }, diff: '', basedOn: 2, warnings: [] };
+      },
       scale: async (input, actor) => {
         note('specChanges.scale', { input, actor });
         return { revision: 3, changed: true };

@@ -39,7 +39,7 @@ export interface OperationParts {
   readonly takeover: Pick<Takeover, 'view' | 'takeOver'>;
   /** Undefined with the embedded store. */
   readonly roster?: (Pick<Roster, 'stepDown'> & { readonly self: { readonly name: string } }) | undefined;
-  readonly specChanges: Pick<SpecChanges, 'apply' | 'restore' | 'scale'>;
+  readonly specChanges: Pick<SpecChanges, 'edit' | 'apply' | 'restore' | 'scale'>;
   readonly scopes: Pick<Scopes, keyof Scopes>;
   readonly secrets: Pick<Secrets, 'list'>;
   readonly certificates: Pick<Certificates, 'list'>;

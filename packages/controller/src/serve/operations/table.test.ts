@@ -79,6 +79,7 @@ const inputs: Readonly<Record<string, Record<string, unknown>>> = {
   'certificate.issue': { name: 'shop', hosts: ['shop.example'], days: 7 },
   'certificate.renew': { name: 'shop', previous: true },
   'certificate.remove': { name: 'shop', force: true },
+  'spec.edit': { edits: [{ op: 'set', path: ['services', 'web', 'nodes'], value: ['a'] }], basedOn: 2 },
   'spec.restore': { revision: 1, reason: 'why', basedOn: 2, strategy: 'one-by-one' },
   'service.scale': { name: 'web', count: 3 },
   'rollout.abort': { revision: 2, keep: true },

@@ -6,6 +6,7 @@ export const cliReasons = {
   'time-invalid': 'invalid_input',
   'file-exists': 'already_exists',
   'file-unwritable': 'failed_precondition',
+  'service-exists': 'already_exists',
   'spec-unreadable': 'invalid_input',
   'secret-file-unreadable': 'invalid_input',
   'secret-values-differ': 'invalid_input',

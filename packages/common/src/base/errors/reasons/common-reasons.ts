@@ -40,6 +40,7 @@ export const commonReasons = {
   'node-name-invalid': 'invalid_input',
   'operator-name-invalid': 'invalid_input',
   'spec-invalid': 'invalid_input',
+  'spec-edit-invalid': 'invalid_input',
   'spec-no-place': 'invalid_input',
   'spec-port-conflict': 'invalid_input',
   'feature-not-licensed': 'resource_exhausted',

@@ -156,6 +156,7 @@ export const controllerReasons = {
   'adoption-impossible': 'failed_precondition',
   'adoption-refused': 'failed_precondition',
   'adoption-outdated': 'conflict',
+  'spec-edit-blocked': 'failed_precondition',
   'spec-outdated': 'conflict',
   'base-revision-unknown': 'conflict',
   'spec-blueprint-missing': 'invalid_input',

@@ -2323,6 +2323,23 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     required: ['code', 'client', 'address', 'sameAddress', 'createdAt'],
     additionalProperties: false,
   },
+  EditedSpec: {
+    description: "A spec after edits. It isn't stored.",
+    type: 'object',
+    properties: {
+      spec: { type: 'string', description: 'As YAML.' },
+      content: { description: 'Its values, with aliases resolved and without defaults.', type: 'object' },
+      diff: { type: 'string', description: 'Unified diff of the edits; empty if they change nothing.' },
+      basedOn: {
+        type: 'integer',
+        description:
+          'The newest revision, to be passed to `spec.apply` as `basedOn`; 0 if there is none yet.',
+      },
+      warnings: { type: 'array', items: { type: 'string' } },
+    },
+    required: ['spec', 'content', 'diff', 'basedOn', 'warnings'],
+    additionalProperties: false,
+  },
   Plan: {
     description: 'What applying a spec would change.',
     type: 'object',
@@ -6011,6 +6028,51 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
       required: ['file'],
       additionalProperties: false,
     },
+  },
+  'spec.edit': {
+    description:
+      'Starts from the revision that runs or is being rolled out, and keeps its comments, order and other lines. It stores and checks nothing: pass the result to `spec.plan` and `spec.apply`.',
+    input: {
+      type: 'object',
+      properties: {
+        basedOn: {
+          type: 'integer',
+          description:
+            'The request is refused if this is no longer the newest revision. Default: the newest.',
+          minimum: 0,
+        },
+        edits: {
+          type: 'array',
+          items: {
+            type: 'object',
+            properties: {
+              op: {
+                type: 'string',
+                enum: ['set', 'append', 'remove'],
+                description:
+                  '`set` creates missing mappings on its way. `append` adds to a list what it lacks. `remove` accepts a missing key.',
+              },
+              path: {
+                type: 'array',
+                items: { type: 'string', maxLength: 1000 },
+                description: 'Keys and indexes, such as `["services", "web", "params", "port"]`.',
+                minItems: 1,
+                maxItems: 50,
+              },
+              value: { description: 'For `set` and `append`.' },
+            },
+            required: ['op', 'path'],
+            additionalProperties: false,
+            description: 'A change at one place of the spec.',
+          },
+          description: 'In this order. Without any, the spec is returned as it is.',
+          maxItems: 1000,
+        },
+      },
+      required: ['edits'],
+      additionalProperties: false,
+    },
+    output: { $ref: '#/components/schemas/EditedSpec' },
   },
   'spec.plan': {
     input: {

@@ -1,0 +1,75 @@
+import {
+  type EditedSpec,
+  inlineYaml,
+  listed,
+  maxYamlDepth,
+  type OperationInput,
+  ShoalError,
+  type Spec,
+  setInYamlInTurns,
+} from '@shoal/common';
+import type { Rollouts } from '../fleet/rollout/rollouts.js';
+import { wantedRevision } from '../fleet/rollout/wanted-revision.js';
+import type { Revisions } from '../records/manifests/revisions.js';
+import { unifiedDiff } from '../records/manifests/unified-diff.js';
+import type { Commits } from './commits.js';
+import type { SpecChecker } from './spec-checker.js';
+
+/**
+ * Edits the text of the revision that runs or is being rolled out. It stores nothing, and doesn't check the result.
+ * @throws ShoalError `conflict` if `basedOn` isn't the newest revision, `invalid_input` like `withEdits`,
+ * `failed_precondition` if anchors are in the way
+ */
+export async function editSpec(
+  { edits, basedOn }: OperationInput<'spec.edit'>,
+  parts: {
+    readonly checker: Pick<SpecChecker, 'clusterName' | 'withPresentNames'>;
+    readonly commits: Pick<Commits, 'checkBase'>;
+    readonly revisions: Pick<Revisions, 'record'>;
+    readonly rollouts: Pick<Rollouts, 'head' | 'newest'>;
+  },
+): Promise<EditedSpec> {
+  const { checker, commits, revisions, rollouts } = parts;
+  const { latest } = rollouts.head;
+  const base = wantedRevision(rollouts) || latest;
+  await commits.checkBase(basedOn, latest);
+  if (edits.some(({ path, value }) => isDeeper(value, maxYamlDepth - path.length)))
+    throw new ShoalError('spec-edit-invalid', `A value is nested too deeply: at most ${maxYamlDepth} levels`);
+  const before =
+    base === 0
+      ? `cluster: ${inlineYaml(checker.clusterName)}\nservices: {}\n`
+      : await checker.withPresentNames((await revisions.record(base)).spec, base);
+  const edited = await setInYamlInTurns(before, edits);
+  if (edited === undefined) {
+    const paths = listed(
+      edits.map(({ path }) => path.join('.')),
+      3,
+    );
+    throw new ShoalError('spec-edit-blocked', `YAML anchors or merge keys prevent changing only ${paths}`, {
+      hint: 'Other parts of the spec share these values. Make the change in the text of the spec, and apply it.',
+      actions: [
+        {
+          code: 'edit-spec',
+          text: 'Edit the spec',
+          command: 'shoal revision show > cluster.yaml',
+          link: '/apply',
+        },
+      ],
+    });
+  }
+  return {
+    spec: edited.text,
+    content: edited.value as Spec,
+    diff: unifiedDiff(before, edited.text, `revision ${base}`, 'cluster.yaml'),
+    basedOn: latest,
+    warnings:
+      base === latest
+        ? []
+        : [`Revision ${latest} didn't succeed, so this change is based on revision ${base}`],
+  };
+}
+
+function isDeeper(value: unknown, levels: number): boolean {
+  if (typeof value !== 'object' || value === null) return false;
+  return levels <= 0 || Object.values(value).some((member) => isDeeper(member, levels - 1));
+}
