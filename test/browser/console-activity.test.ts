@@ -160,8 +160,8 @@ test('services with problems come first', async (t) => {
     logic.sortServices(all).map(({ name }) => name),
     ['lost', 'slow', 'partly', 'passes', 'new', 'web-9', 'web-10', 'unused'],
   );
-  t.equal(logic.memberWords({ serving: 3, offline: 1 }), '3 of 4 serving, 1 offline');
-  t.equal(logic.memberWords({ serving: 3 }), '3 serving');
+  t.equal(logic.memberWords({ serving: 3, offline: 1 }), '3 of 4 healthy, 1 offline');
+  t.equal(logic.memberWords({ serving: 3 }), '3 healthy');
 });
 
 test('a backend has the worst state that a load balancer sees', async (t) => {

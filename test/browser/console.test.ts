@@ -124,14 +124,15 @@ async function firstChange(t: Test, { page, cluster }: Story): Promise<void> {
   await checkLooks(t, page, 'rollout');
   for (const node of [1, 2, 3]) t.equal(await cluster.ask(node), 'ahoy');
   await goTo(page, 'Nodes');
-  for (const name of names) await row(page, name).getByText('ok', { exact: true }).waitFor();
-  await row(page, 'node-1').getByText('healthy').waitFor();
+  for (const name of names)
+    await row(page, name).locator('.cell-status').getByText('healthy', { exact: true }).waitFor();
+  await row(page, 'node-1').locator('.cell-services').getByText('healthy').waitFor();
   await checkLooks(t, page, 'nodes');
 }
 
 async function nodePage(t: Test, { page, cluster }: Story): Promise<void> {
   await section(page, 'node-2').click();
-  await heading(page, /^node-2 ok/).waitFor();
+  await heading(page, /^node-2 healthy/).waitFor();
   await page.getByText('Up to date.').waitFor();
   await cluster.ask(2, '/seen/by/the/console');
   await logRow(page, '/seen/by/the/console').waitFor();
@@ -196,9 +197,6 @@ async function conflict(t: Test, story: Story): Promise<void> {
 }
 
 async function failedRollout(t: Test, { page, cluster }: Story): Promise<void> {
-  await goTo(page, 'Rollouts');
-  await page.getByRole('row', { name: /^2 succeeded/ }).waitFor();
-  await checkLooks(t, page, 'rollouts');
   await goTo(page, 'Apply');
   await page.getByText('Based on revision 2').waitFor();
   await write(page, spec('theirs').replace('nodes: all', 'nodes: [node-1]'));
@@ -231,8 +229,10 @@ async function failedRollout(t: Test, { page, cluster }: Story): Promise<void> {
 
 async function revisions(t: Test, { page }: Story): Promise<void> {
   await goTo(page, 'Revisions');
-  await page.getByRole('row', { name: /^3 failed admin/ }).waitFor();
-  await page.getByRole('row', { name: /^2 active admin The night shift was faster/ }).waitFor();
+  await page.getByRole('row', { name: /^3 failed Changed body, upstreams of web admin/ }).waitFor();
+  await page
+    .getByRole('row', { name: /^2 active Changed body of web The night shift was faster admin/ })
+    .waitFor();
   await checkLooks(t, page, 'revisions');
   await section(page, '2').click();
   await heading(page, /^Revision 2 active/).waitFor();

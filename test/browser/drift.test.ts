@@ -30,7 +30,7 @@ async function drift(t: Test, { page, cluster }: Story): Promise<void> {
   await page.locator('.drifts .diff-added').getByText('ahoy').waitFor();
   await checkLooks(t, page, 'node-drifted');
   await page.getByRole('button', { name: 'Repair web' }).click();
-  await page.getByRole('heading', { level: 1, name: /^node-1 ok/ }).waitFor();
+  await page.getByRole('heading', { level: 1, name: /^node-1 healthy/ }).waitFor();
   await page.getByRole('heading', { name: 'Drift', exact: true }).waitFor({ state: 'detached' });
   t.equal(await readFile(config, 'utf8'), good);
 }

@@ -38,9 +38,7 @@ const openPage = async (page: Page): Promise<void> => {
 };
 
 async function freeTier(t: Test, { page }: Story): Promise<void> {
-  await row(page, 'node-1')
-    .getByText(/^active/)
-    .waitFor();
+  t.equal(await page.getByRole('columnheader', { name: 'Lease' }).count(), 0, 'active leases are left out');
   t.equal(await banner(page).count(), 0, 'there are no warnings');
   await checkLooks(t, page, 'nodes-leases');
   await page.getByRole('link', { name: 'License: free' }).click();

@@ -32,7 +32,7 @@ async function rename(t: Test, story: Story): Promise<void> {
   await page.getByText('This node was renamed to').waitFor();
   await checkLooks(t, page, 'node-renamed');
   await button(page, 'Done').click();
-  await heading(page, /^web.berlin ok/).waitFor();
+  await heading(page, /^web.berlin healthy/).waitFor();
   await page.getByText('former names').waitFor();
   t.equal(await cluster.ask(1), 'ahoy from node-1');
 }

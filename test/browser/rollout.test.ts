@@ -55,10 +55,10 @@ async function promote(t: Test, story: Story): Promise<void> {
 async function abort(t: Test, story: Story): Promise<void> {
   const { page, cluster } = story;
   await post(story, '/spec/apply', { spec: change('third') });
-  await goTo(page, 'Rollouts');
+  await goTo(page, 'Revisions');
   await page.getByRole('row', { name: /^3 awaiting promotion/ }).waitFor();
   await checkLooks(t, page, 'rollouts-awaiting');
-  await section(page, '3').click();
+  await section(page, 'Details').first().click();
   await heading(page, /^Rollout of revision 3 awaiting promotion/).waitFor();
   await button(page, 'Abort…').click();
   const dialog = page.getByRole('dialog');
@@ -110,7 +110,7 @@ async function restore(t: Test, story: Story): Promise<void> {
 async function drain(t: Test, { page, cluster }: Story): Promise<void> {
   await goTo(page, 'Nodes');
   await section(page, 'node-2').click();
-  await heading(page, /^node-2 ok/).waitFor();
+  await heading(page, /^node-2 healthy/).waitFor();
   for (let n = 0; n < 30; n += 1) await cluster.ask(2, n % 3 === 0 ? '/healthz/no' : '/');
   await button(page, 'Drain…').click();
   const dialog = page.getByRole('dialog');

@@ -98,7 +98,7 @@ rollout: { gate: { observe: 0s } }
   await goTo(page, 'Nodes');
   await page.locator('tr[data-node="node-1"]').getByText('connected').waitFor();
   await post('/spec/apply', { spec });
-  await page.locator('tr[data-node="node-1"]').getByText('healthy').waitFor();
+  await page.locator('tr[data-node="node-1"] .cell-services').getByText('healthy').waitFor();
   t.equal(await cluster.ask(1), value, 'the node has it');
   await goTo(page, 'Secrets');
   await row.getByText('in use').waitFor();

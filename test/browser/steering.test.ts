@@ -138,8 +138,8 @@ function signalGateways(story: Story, signal: 'SIGSTOP' | 'SIGCONT'): void {
 async function stopRollback(t: Test, story: Story): Promise<void> {
   const { page, cluster } = story;
   await post(story, '/spec/apply', { spec: change('fourth', allAtOnce) });
-  await goTo(page, 'Rollouts');
-  await page.getByRole('row', { name: /^4 succeeded/ }).waitFor();
+  await goTo(page, 'Revisions');
+  await page.getByRole('row', { name: /^4 active/ }).waitFor();
   const canary = '{ strategy: canary, canary: { nodes: 2 }, maxUnavailable: 1, gate: { observe: 0s } }';
   await post(story, '/spec/apply', { spec: change('fifth', canary) });
   await page.getByText('The rollout of revision 5 is waiting for promotion').waitFor();

@@ -44,7 +44,7 @@ export const section = (page: Page, name: string): ReturnType<Page['getByRole']>
 
 /** The sections of pages that the navigation shows in a second row. */
 const sectionOf: Readonly<Record<string, string>> = {
-  ...{ Apply: 'Changes', Revisions: 'Changes', Rollouts: 'Changes' },
+  ...{ Apply: 'Changes', Revisions: 'Changes' },
   ...{ 'Join tokens': 'Settings', 'API tokens': 'Settings' },
   ...{ Blueprints: 'Settings', Secrets: 'Settings', Certificates: 'Settings', License: 'Settings' },
 };
@@ -121,5 +121,6 @@ export async function serve(story: Story, nodes: readonly string[], text: string
     },
     { intervalMs: 200 },
   );
-  for (const name of nodes) await row(page, name).getByText('healthy').first().waitFor();
+  for (const name of nodes)
+    await row(page, name).locator('.cell-services').getByText('healthy').first().waitFor();
 }

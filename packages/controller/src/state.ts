@@ -310,6 +310,7 @@ export async function openState(parts: StateComponents, stops: Parts): Promise<C
     losses,
     scopes,
     revisions,
+    manifests,
     rollouts,
     keySetStore,
     logger,

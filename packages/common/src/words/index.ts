@@ -10,6 +10,7 @@ export * from './capitalized.js';
 export * from './container-metrics.js';
 export * from './drained-words.js';
 export * from './escape-invisible.js';
+export * from './failure-reason.js';
 export * from './history-words.js';
 export * from './latency-text.js';
 export * from './log-words.js';

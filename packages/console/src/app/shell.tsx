@@ -35,7 +35,6 @@ import { RecoveryPage } from '../pages/recovery-page.js';
 import { RevisionPage } from '../pages/revision-page.js';
 import { RevisionsPage } from '../pages/revisions-page.js';
 import { RolloutPage } from '../pages/rollout-page.js';
-import { RolloutsPage } from '../pages/rollouts-page.js';
 import { SecretsPage } from '../pages/secrets-page.js';
 import { ServicePage } from '../pages/service-page.js';
 import { ServicesPage } from '../pages/services-page.js';
@@ -63,7 +62,7 @@ const routes: readonly (readonly [string, ComponentType<PageProps>])[] = [
   ['/recovery', RecoveryPage],
   ['/revisions', RevisionsPage],
   ['/revisions/:number', RevisionPage],
-  ['/rollouts', RolloutsPage],
+  ['/rollouts', RevisionsPage],
   ['/rollouts/:revision', RolloutPage],
   ['/blueprints', BlueprintsPage],
   ['/blueprints/:name', BlueprintPage],

@@ -91,6 +91,15 @@ function useLapsed(): boolean {
   return useStore(cluster, ({ status }) => status !== null && isLapsed(status.license));
 }
 
+/** Whether any node's lease needs attention. */
+export function useLeaseProblem(): boolean {
+  const lapsed = useLapsed();
+  const isInactive = useStore(cluster, ({ nodes }) =>
+    [...nodes.values()].some(({ lease }) => lease !== null && lease.state !== 'active'),
+  );
+  return lapsed || isInactive;
+}
+
 /** The number of leases in each state. */
 export function LeaseCounts({ nodes }: { nodes: readonly Pick<NodeView, 'lease'>[] }): JSX.Element {
   const lapsed = useLapsed();

@@ -1,14 +1,18 @@
 import type { NodeView, ServiceStatusView } from '@shoal/common';
 import type { JSX } from 'preact';
+import { useMemo } from 'preact/hooks';
+import { call } from '../data/api/operations.js';
 import type { NodeGroup } from '../data/lib/node-list.js';
+import { usePoll } from '../data/lib/use-poll.js';
 import { nodePath } from '../data/state/router.js';
-import { Lease } from '../license/license-badge.js';
+import { Lease, useLeaseProblem } from '../license/license-badge.js';
 import { Link } from '../ui/link.js';
 import { DrainMark, DriftMark, NodeBadge, WordBadge } from '../ui/status.js';
 import { type Column, GroupedTable } from '../ui/table.js';
 import { Time } from '../ui/text.js';
+import { usageColumns } from './usage-columns.js';
 
-const columns: readonly Column<NodeView>[] = [
+const first: readonly Column<NodeView>[] = [
   {
     heading: 'Status',
     kind: 'status',
@@ -19,6 +23,7 @@ const columns: readonly Column<NodeView>[] = [
     ),
   },
   { heading: 'Node', kind: 'name', cell: ({ name }) => <Link to={nodePath(name)}>{name}</Link> },
+  { heading: 'Address', cell: ({ address }) => address.replace(/^\[|\]?:\d+$/g, '') || '–' },
   { heading: 'Site', cell: ({ site }) => site },
   { heading: 'Revision', cell: (node) => <RevisionCell node={node} /> },
   {
@@ -26,20 +31,34 @@ const columns: readonly Column<NodeView>[] = [
     class: 'cell-services',
     cell: ({ services, connected }) => <Services services={services} stale={!connected} />,
   },
-  { heading: 'Lease', title: 'The node’s license lease', cell: (node) => <Lease node={node} /> },
-  {
-    heading: 'Last seen',
-    cell: ({ connected, lastSeenAt }) =>
-      connected ? (
-        <span title="Connected to the controller">connected</span>
-      ) : (
-        <Time at={lastSeenAt} none="never" />
-      ),
-  },
 ];
+
+const lease: Column<NodeView> = {
+  heading: 'Lease',
+  title: 'The node’s license lease',
+  cell: (node) => <Lease node={node} />,
+};
+
+const lastSeen: Column<NodeView> = {
+  heading: 'Last seen',
+  cell: ({ connected, lastSeenAt }) =>
+    connected ? (
+      <span title="Connected to the controller">connected</span>
+    ) : (
+      <Time at={lastSeenAt} none="never" />
+    ),
+};
+
+const samplesEveryMs = 10_000;
 
 /** One row per node, or one card on narrow screens. */
 export function NodeTable({ groups }: { groups: readonly NodeGroup[] }): JSX.Element {
+  const { data } = usePoll((signal) => call('stat.latest', { hostOnly: true }, signal), samplesEveryMs, []);
+  const hasLeaseProblem = useLeaseProblem();
+  const columns = useMemo(
+    () => [...first, ...usageColumns(data?.nodes ?? []), ...(hasLeaseProblem ? [lease] : []), lastSeen],
+    [data, hasLeaseProblem],
+  );
   return (
     <GroupedTable
       caption="Nodes of the cluster"

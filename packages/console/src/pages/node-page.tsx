@@ -126,7 +126,12 @@ function NodeContent({ node, isAdmin, mayOperate, onRename }: NodeContentProps):
         <p class="lead muted">{offlineReason(node) ?? nodeLook(node.status).meaning}.</p>
       )}
       {node.failed !== null && (
-        <Failure failure={node.failed.failure} where={<>Revision {node.failed.revision}</>} />
+        <Failure
+          failure={node.failed.failure}
+          revision={node.failed.revision}
+          previous={node.running?.revision ?? 0}
+          where={<>Revision {node.failed.revision}</>}
+        />
       )}
       <LeaseNotice node={node} />
       <DrainNotice node={node} mayDrain={mayOperate} />

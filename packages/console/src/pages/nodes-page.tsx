@@ -62,7 +62,7 @@ function NodeList({ nodes }: { nodes: readonly NodeView[] }): JSX.Element {
   return (
     <>
       <p role="status" class="muted">
-        {ok} of {count(nodes.length, 'node')} ok, {count(sites.length, 'site')}
+        {ok} of {count(nodes.length, 'node')} healthy, {count(sites.length, 'site')}
       </p>
       <search class="filters">
         <input

@@ -4,6 +4,7 @@ import { useState } from 'preact/hooks';
 import { call } from '../data/api/operations.js';
 import { useQuery } from '../data/lib/use-query.js';
 import { cluster } from '../data/state/cluster.js';
+import { useParameter } from '../data/state/parameter.js';
 import { may } from '../data/state/roles.js';
 import type { PageProps } from '../data/state/session.js';
 import { useStore } from '../data/state/store.js';
@@ -16,13 +17,15 @@ import { RestoreRevision } from '../ui/restore-revision.js';
 import { Scrollable } from '../ui/scrollable.js';
 import { RevisionBadge } from '../ui/status.js';
 import { Hash, Time } from '../ui/text.js';
+import { UndoButton } from '../ui/undo-button.js';
 
 /** One revision: author, reason, changes compared with another revision, and the spec. */
 export function RevisionPage({ user, params }: PageProps): JSX.Element {
   const number = Number(params['number']);
   const changes = useStore(cluster, (state) => state.revisionEvents);
   const newest = useStore(cluster, (state) => state.newest?.number);
-  const [restoring, setRestoring] = useState(false);
+  const [asked] = useParameter('do');
+  const [restoring, setRestoring] = useState(asked === 'restore');
   const { data, error } = useQuery((signal) => call('revision.get', { number }, signal), [number, changes]);
   if (data === undefined) {
     return (
@@ -39,6 +42,7 @@ export function RevisionPage({ user, params }: PageProps): JSX.Element {
           Restore…
         </button>
       )}
+      <UndoButton revision={data} isAsked={asked === 'undo'} />
       <Link to={`/apply?from=${number}`} class="button">
         Edit as new revision
       </Link>
@@ -61,7 +65,7 @@ export function RevisionPage({ user, params }: PageProps): JSX.Element {
           {data.spec}
         </Scrollable>
       </Section>
-      {restoring && newest !== undefined && (
+      {restoring && actions !== false && newest !== undefined && (
         <RestoreRevision revision={number} newest={newest} onClose={() => setRestoring(false)} />
       )}
     </Page>
@@ -71,6 +75,7 @@ export function RevisionPage({ user, params }: PageProps): JSX.Element {
 function About({ revision }: { revision: RevisionDetail }): JSX.Element {
   return (
     <div class="about">
+      {revision.summary !== undefined && <p>{revision.summary.text}.</p>}
       <p>{revision.reason === '' ? <span class="muted">No reason given.</span> : revision.reason}</p>
       <p class="muted">
         {revision.author}, <Time at={revision.createdAt} />; based on{' '}

@@ -2,11 +2,13 @@ import type { ServiceView } from '@shoal/common';
 import { newLeaderText } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
+import { ChangeTable, useRevisions } from '../changes/change-table.js';
 import { call } from '../data/api/operations.js';
 import { usePoll } from '../data/lib/use-poll.js';
-import { blueprintPath, logsPath } from '../data/state/router.js';
+import { logsPath } from '../data/state/router.js';
 import type { PageProps } from '../data/state/session.js';
 import { RecentEvents } from '../observe/events/recent-events.js';
+import { AboutService } from '../observe/services/about-service.js';
 import { ActionsPanel } from '../observe/services/actions-panel.js';
 import { BackendTable } from '../observe/services/backend-table.js';
 import { ServiceBadge } from '../observe/services/badges.js';
@@ -26,8 +28,9 @@ import { Link } from '../ui/link.js';
 import { ErrorNotice } from '../ui/notice.js';
 import { NoticeList } from '../ui/notice-list.js';
 import { Loading, Page } from '../ui/page.js';
+import { UndoButton } from '../ui/undo-button.js';
 
-/** One service, live: where its requests come from, its nodes, and its backends. */
+/** One service, live: what it is, where its requests come from, its nodes, and its backends. */
 export function ServicePage({ params }: PageProps): JSX.Element {
   const name = params['name'] ?? '';
   const { data, error } = usePoll((signal) => call('service.get', { name }, signal), servicesEveryMs, [name]);
@@ -52,6 +55,9 @@ export function ServicePage({ params }: PageProps): JSX.Element {
 
 function ServiceContent({ service }: { service: ServiceView }): JSX.Element {
   const { name, blueprint, hasTraffic } = service;
+  const { data: revisions = [] } = useRevisions();
+  const history = revisions.filter(({ summary }) => summary?.services.includes(name));
+  const last = history.find(({ status }) => status !== 'failed' && status !== 'aborted');
   const { front, behind } = useMemo(() => {
     const all = groupBackends(service.backends);
     return {
@@ -74,13 +80,12 @@ function ServiceContent({ service }: { service: ServiceView }): JSX.Element {
           <Link to={logsPath(name)} class="button">
             Logs
           </Link>
-          <Link to={blueprintPath(blueprint)} class="button">
-            Blueprint
-          </Link>
+          {last !== undefined && <UndoButton revision={last} />}
         </>
       }
     >
       <NoticeList notices={service.notices} />
+      <AboutService service={service} last={last} />
       {service.trafficSince !== undefined && <p class="hint">{newLeaderText}</p>}
       <ServiceFlow service={service} front={front} behind={behind} />
       {hasTraffic ? (
@@ -131,6 +136,14 @@ function ServiceContent({ service }: { service: ServiceView }): JSX.Element {
           <TopGroups title="Where requests come from" service={name} by="client" />
           <TopGroups title="Top routes" service={name} by="route" />
         </div>
+      )}
+      {history.length > 0 && (
+        <section aria-labelledby="history">
+          <h2 id="history" class="table-title">
+            History
+          </h2>
+          <ChangeTable revisions={history.slice(0, 5)} />
+        </section>
       )}
       <RecentEvents service={name} limit={8} />
     </Page>

@@ -1,10 +1,27 @@
 import type { FailureView } from '@shoal/common';
+import { failureReason } from '@shoal/common/words';
 import type { ComponentChildren, JSX } from 'preact';
+import { call } from '../data/api/operations.js';
+import { withFullStop } from '../data/lib/format.js';
+import { suspectLine } from '../data/lib/spec-line.js';
+import { useQuery } from '../data/lib/use-query.js';
 import { Notice } from './notice.js';
 import { Scrollable } from './scrollable.js';
 
-/** Why an attempt failed: the step, its error, and the output of the failed command. */
-export function Failure({ failure, where }: { failure: FailureView; where: ComponentChildren }): JSX.Element {
+interface FailureProps {
+  readonly failure: FailureView;
+  /** The one that failed. */
+  readonly revision: number;
+  /** The one that the node ran before; 0: none. */
+  readonly previous: number;
+}
+
+/** Why an attempt failed: the step, its error, and the details. */
+export function Failure({
+  where,
+  ...props
+}: FailureProps & { readonly where: ComponentChildren }): JSX.Element {
+  const { failure } = props;
   return (
     <Notice
       tone={failure.untouched === true ? 'warn' : 'bad'}
@@ -14,14 +31,38 @@ export function Failure({ failure, where }: { failure: FailureView; where: Compo
         </>
       }
     >
-      <p>{failure.message}</p>
+      <p>{withFullStop(failureReason(failure).replace(/^the /, 'The '))}</p>
+      <FailureDetails {...props} />
+      {failure.step !== 'deadline' && <p class="muted">{aftermath(failure)}</p>}
+    </Notice>
+  );
+}
+
+/** The line of the spec to check, and the output of the failed command. */
+export function FailureDetails({ failure, revision, previous }: FailureProps): JSX.Element {
+  const { data: line } = useQuery(
+    async (signal) => {
+      const [{ spec }, { text }] = await Promise.all([
+        call('revision.get', { number: revision }, signal),
+        call('revision.diff', { from: previous, to: revision }, signal),
+      ]);
+      return suspectLine(failure, spec, text);
+    },
+    [revision, previous, failure.service, failure.message],
+  );
+  return (
+    <>
+      {line !== undefined && (
+        <p>
+          Check line {line.number} of the spec: <code>{line.text.trim().slice(0, 200)}</code>
+        </p>
+      )}
       {failure.output !== '' && (
         <Scrollable class="output" label="Command output">
           {failure.output}
         </Scrollable>
       )}
-      {failure.step !== 'deadline' && <p class="muted">{aftermath(failure)}</p>}
-    </Notice>
+    </>
   );
 }
 

@@ -27,7 +27,6 @@ export const sections: readonly NavigationSection[] = [
     pages: [
       { to: '/apply', label: 'Apply', role: 'operator' },
       { to: '/revisions', label: 'Revisions', role: 'viewer' },
-      { to: '/rollouts', label: 'Rollouts', role: 'viewer' },
       { to: '/maintenance', label: 'Maintenance', role: 'viewer' },
     ],
   },
@@ -62,6 +61,8 @@ export const settings: NavigationSection = {
 
 /** Whether `path` is the page itself or one below it, such as `/nodes/gw-1`. */
 export function isWithin(path: string, { to }: NavigationPage): boolean {
+  // Rollouts are listed with their revisions.
+  if (to === '/revisions' && /^\/rollouts(\/|$)/.test(path)) return true;
   return path === to || (to !== '/' && path.startsWith(`${to}/`));
 }
 

@@ -15,17 +15,26 @@ interface NoticeTextProps {
 /** A message from the controller with its suggested actions. */
 export function NoticeText({ notice, plain = false }: NoticeTextProps): JSX.Element {
   const { text, actions } = notice;
+  const offersUndo = may(useRights().role, 'operator') && !plain;
   return (
     <>
       {text !== '' && withFullStop(localText(notice, Date.now()))}
-      {actions.map((action) => (
-        <span key={action.command}>
+      {(offersUndo ? actions.flatMap(withUndo) : actions).map((action) => (
+        <span key={`${action.code} ${action.command}`}>
           {' '}
           <ActionText action={action} plain={plain} />
         </span>
       ))}
     </>
   );
+}
+
+/** Where a notice names a revision, one click opens the dialog that undoes or restores it. */
+function withUndo(action: NoticeAction): NoticeAction[] {
+  const { code, link } = action;
+  if (code === 'revision-restore') return [{ ...action, link: `${link}?do=restore` }];
+  if (code !== 'revision-diff') return [action];
+  return [action, { ...action, code: 'revision-undo', text: 'Undo it', link: `${link}?do=undo` }];
 }
 
 /** A link to the page for an action. If there is none, or the user's role doesn't allow it: the command. */

@@ -8,7 +8,7 @@ import { readNewestRevision } from '../data/state/cluster.js';
 import { navigate } from '../data/state/router.js';
 import { Dialog, DialogActions } from './dialog.js';
 import { DrainedNodes } from './drained-nodes.js';
-import { ErrorNotice } from './notice.js';
+import { ErrorNotice, Notice } from './notice.js';
 import { ReasonField } from './reason-field.js';
 import { RevisionDifference } from './revision-difference.js';
 import { StrategyField } from './strategy-field.js';
@@ -17,11 +17,13 @@ interface RestoreRevisionProps {
   readonly revision: number;
   /** The newest revision: the changes are shown against it. */
   readonly newest: number;
+  /** The later revision that the user wants to undo by this. */
+  readonly undoes?: number;
   readonly onClose: () => void;
 }
 
 /** Shows what restoring a revision changes, commits it, and opens its rollout. */
-export function RestoreRevision({ revision, newest, onClose }: RestoreRevisionProps): JSX.Element {
+export function RestoreRevision({ revision, newest, undoes, onClose }: RestoreRevisionProps): JSX.Element {
   // If another revision is committed meanwhile, the changes shown are outdated: the controller reports a
   // conflict.
   const [basedOn] = useState(newest);
@@ -49,11 +51,18 @@ export function RestoreRevision({ revision, newest, onClose }: RestoreRevisionPr
     });
   };
   return (
-    <Dialog title={`Restore revision ${revision}?`} onClose={onClose} closable={!busy}>
+    <Dialog
+      title={undoes === undefined ? `Restore revision ${revision}?` : `Undo revision ${undoes}?`}
+      onClose={onClose}
+      closable={!busy}
+    >
       <form class="form" onSubmit={submit}>
+        {undoes !== undefined && undoes < basedOn && (
+          <Notice tone="warn" title={`This also undoes all changes after revision ${undoes}.`} />
+        )}
         <p>
-          Its spec is committed as a new revision and rolled out, with the same blueprints, images and secret
-          values as before. Changes from revision {basedOn}:
+          The spec of revision {revision} is committed as a new revision and rolled out, with the same
+          blueprints, images and secret values as before. Changes from revision {basedOn}:
         </p>
         <RevisionDifference from={basedOn} to={revision} />
         <DrainedNodes />
@@ -62,7 +71,7 @@ export function RestoreRevision({ revision, newest, onClose }: RestoreRevisionPr
         <StrategyField value={strategy} onChange={setStrategy} specDefault={`As in revision ${revision}`} />
         <ReasonField value={reason} onInput={setReason} />
         <DialogActions busy={busy} onCancel={onClose}>
-          {busy ? 'Restoring…' : 'Restore'}
+          {busy ? 'Restoring…' : undoes === undefined ? 'Restore' : 'Undo'}
         </DialogActions>
       </form>
     </Dialog>

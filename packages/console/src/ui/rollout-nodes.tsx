@@ -124,7 +124,9 @@ function OneNode({ node, revision, events, heading: Heading }: OneNodeProps): JS
           <span class="muted took">{duration(end - startedAt)}</span>
         )}
       </div>
-      {failure !== null && <Failure failure={failure} where={node.node} />}
+      {failure !== null && (
+        <Failure failure={failure} revision={revision} previous={previous} where={node.node} />
+      )}
       {retry !== undefined && <p class="hint">{retryText(retry, now)}</p>}
       {evidence.map((one) => (
         <Evidence key={one.service} evidence={one} />

@@ -31,7 +31,7 @@ export const look = (tone: Tone, icon: IconName, word: string, meaning: string):
 });
 
 const nodeLooks: Readonly<Record<NodeView['status'], Look>> = {
-  ok: look('good', 'check', 'ok', 'Connected, up to date and healthy'),
+  ok: look('good', 'check', 'healthy', 'Connected, up to date and healthy'),
   converging: look('busy', 'sync', 'converging', 'A change is being applied'),
   failed: look(
     'warn',

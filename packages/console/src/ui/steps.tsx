@@ -3,6 +3,7 @@ import type { JSX } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { count } from '../data/lib/format.js';
 import { clockTime } from '../data/lib/time.js';
+import { diffPath, parseUnifiedDiff } from '../data/lib/unified-diff.js';
 import { Scrollable } from './scrollable.js';
 
 const tones: Readonly<Record<string, string>> = {
@@ -45,12 +46,26 @@ export function Steps({ events, label, limit = 300 }: StepsProps): JSX.Element {
                 {event.service === undefined ? event.step : `${event.service}/${event.step}`}
               </code>
               <span class={`step-kind tone-${tones[event.kind] ?? 'quiet'}`}>{event.kind}</span>
-              {event.text !== '' && <span class="step-text">{event.text}</span>}
+              {event.text !== '' && <StepText text={event.text} />}
             </li>
           ))}
         </ol>
       </Scrollable>
     </>
+  );
+}
+
+/** A file's changes are folded: they can be the whole source of a program. */
+function StepText({ text }: { text: string }): JSX.Element {
+  const changed = parseUnifiedDiff(text).filter(({ kind }) => kind === 'added' || kind === 'removed');
+  if (changed.length === 0) return <span class="step-text">{text}</span>;
+  return (
+    <details class="step-text">
+      <summary>
+        {count(changed.length, 'line')} of {diffPath(text)?.split('/').at(-1) ?? 'a file'}
+      </summary>
+      {text}
+    </details>
   );
 }
 

@@ -21,7 +21,13 @@ import type { Rollouts } from '../fleet/rollout/rollouts.js';
 import { beginRollout } from '../fleet/rollout/state.js';
 import { wantedRevision } from '../fleet/rollout/wanted-revision.js';
 import { type AuditRecord, auditWrite } from '../records/audit/audit.js';
-import { type RevisionContent, snapshotBlueprints, withDecisions } from '../records/manifests/manifests.js';
+import {
+  asWritten,
+  type Manifests,
+  type RevisionContent,
+  snapshotBlueprints,
+  withDecisions,
+} from '../records/manifests/manifests.js';
 import type { RevisionRecord, Revisions } from '../records/manifests/revisions.js';
 import type { KeySetStore } from '../records/signing-keys/key-set-store.js';
 import { newestSecrets, useWrites } from '../records/vault/secrets.js';
@@ -30,6 +36,7 @@ import type { Losses } from './losses.js';
 import type { Scopes } from './scopes/scopes.js';
 import type { SpecText } from './spec-checker.js';
 import type { Places, SpecResolver } from './spec-resolver.js';
+import { type Summarized, summarizeRevision } from './summarize-revision.js';
 
 export interface CommitsComponents {
   readonly resolver: Pick<SpecResolver, 'place' | 'keepForeign' | 'dormant'>;
@@ -37,6 +44,7 @@ export interface CommitsComponents {
   readonly losses: Pick<Losses, 'check'>;
   readonly scopes: Pick<Scopes, 'admit'>;
   readonly revisions: Pick<Revisions, 'head' | 'record' | 'list'>;
+  readonly manifests: Pick<Manifests, 'content'>;
   readonly rollouts: Pick<Rollouts, 'head' | 'newest' | 'commit'>;
   readonly keySetStore: Pick<KeySetStore, 'stage'>;
   readonly logger: Logger;
@@ -133,9 +141,10 @@ export class Commits {
     const settings = policyOf(input.policy ?? { ...spec.rollout, ...(strategy && { strategy }) });
     const policy = { ...settings, ...(accept && { accept }), ...(isUndo && { isUndo, watchMs: 0 }) };
     const rollout = beginRollout({ revision, from: active, at, policy });
+    const summary = summarizeRevision(await this.#running(active), { ...record, spec });
     const writes = [
       ...created.writes,
-      putJson(keys.revision(revision), record),
+      putJson(keys.revision(revision), { ...record, summary }),
       ...snapshot.writes,
       ...useWrites(versions, revision),
       audit,
@@ -151,6 +160,12 @@ export class Commits {
       ...(moved.length === 0 ? {} : { placement: moved }),
       ...(warnings.length === 0 ? {} : { warnings }),
     };
+  }
+
+  async #running(active: number): Promise<Summarized | undefined> {
+    if (active === 0) return undefined;
+    const { revisions, manifests } = this.#parts;
+    return { ...(await revisions.record(active)), spec: asWritten(await manifests.content(active)).spec };
   }
 
   async #decide(

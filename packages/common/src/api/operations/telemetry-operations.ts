@@ -114,6 +114,8 @@ export interface TelemetryOperations {
     input: {
       /** Only this node. */
       node?: Name;
+      /** Leave out the metrics of services. */
+      hostOnly?: boolean;
     };
     output: { nodes: readonly LatestSample[] };
   };

@@ -13,6 +13,16 @@ export interface RevisionView {
   /** SHA-256 of the spec's text, in hex. */
   readonly specHash: string;
   readonly basedOn: Integer;
+  /** Absent if an older version of Shoal committed it. */
+  readonly summary?: RevisionSummary;
+}
+
+/** What a revision changed, compared with the one that ran before. */
+export interface RevisionSummary {
+  /** For people: `Added shop. Changed port of web`. */
+  readonly text: string;
+  /** The services that it added, changed or removed. */
+  readonly services: readonly string[];
 }
 
 /** A revision with its spec. */

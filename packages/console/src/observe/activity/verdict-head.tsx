@@ -6,6 +6,7 @@ import { duration, hourAndMinute, relativeTime } from '../../data/lib/time.js';
 import { clock } from '../../data/state/clock.js';
 import { cluster } from '../../data/state/cluster.js';
 import { useStore } from '../../data/state/store.js';
+import { FailureDetails } from '../../ui/failure.js';
 import { Icon } from '../../ui/icon.js';
 import { Link } from '../../ui/link.js';
 import { NoticeList, NoticeOrigin } from '../../ui/notice-list.js';
@@ -38,6 +39,7 @@ export function VerdictDetails({ verdict, services }: VerdictDetailsProps): JSX.
   return (
     <div class="verdict-details">
       {first === undefined ? <Size services={services} /> : <Beginning problem={first} />}
+      {first !== undefined && <FailedChange problem={first} />}
       <LastChange problem={first} />
       {first !== undefined && (
         <p class="verdict-actions">
@@ -78,6 +80,18 @@ function Beginning({ problem }: { problem: Notice }): JSX.Element | null {
   );
 }
 
+/** The details of a change that failed, from the node that the problem is about, or the first of its rollout. */
+function FailedChange({ problem: { code, subject } }: { problem: Notice }): JSX.Element | null {
+  const node = useStore(cluster, ({ nodes }) => {
+    if (code === 'node-failed' || code === 'change-rejected') return nodes.get(subject.name);
+    if (code !== 'rollout-failed') return undefined;
+    return [...nodes.values()].find(({ failed }) => String(failed?.revision) === subject.name);
+  });
+  if (node?.failed == null) return null;
+  const { failure, revision } = node.failed;
+  return <FailureDetails failure={failure} revision={revision} previous={node.running?.revision ?? 0} />;
+}
+
 /** The newest revision, and how long before the problem it was made: it may be the reason. */
 function LastChange({ problem }: { problem: Notice | undefined }): JSX.Element | null {
   const newest = useStore(cluster, (state) => state.newest);
@@ -85,6 +99,7 @@ function LastChange({ problem }: { problem: Notice | undefined }): JSX.Element |
   const cause = problem?.actions.find(({ code }) => code === 'revision-diff');
   // The title already names the change that may be the reason. A later one would only mislead.
   if (cause !== undefined && cause.link !== `/revisions/${newest.number}`) return null;
+  const about = newest.reason || newest.summary?.text;
   const before = cause !== undefined ? undefined : changedBefore(problem, newest);
   return (
     <p>
@@ -98,7 +113,7 @@ function LastChange({ problem }: { problem: Notice | undefined }): JSX.Element |
           , <strong>{duration(before)} before this problem</strong>
         </>
       )}
-      {newest.reason !== '' && `: ${newest.reason}`}
+      {about !== undefined && `: ${about}`}
     </p>
   );
 }

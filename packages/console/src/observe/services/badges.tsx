@@ -9,12 +9,12 @@ const serviceLooks: Readonly<Record<ServiceState, Look>> = {
   warning: look('warn', 'alert', 'warning', 'A node or something else needs attention'),
   changing: look('busy', 'sync', 'changing', 'Some nodes are drained or don’t run it yet'),
   stopped: look('warn', 'minus', 'stopped', 'An operator has stopped it on some or all nodes'),
-  ok: look('good', 'check', 'ok', 'All its nodes serve it'),
+  ok: look('good', 'check', 'healthy', 'All its nodes serve it'),
   empty: look('quiet', 'minus', 'no nodes', 'The spec places it on no node'),
 };
 
 const memberLooks: Readonly<Record<ServiceMember['state'], Look>> = {
-  serving: look('good', 'check', 'serving', 'Load balancers send requests there'),
+  serving: look('good', 'check', 'healthy', 'Load balancers send requests there'),
   draining: look('busy', 'down', 'draining', 'Load balancers send no new requests there'),
   unhealthy: look('bad', 'alert', 'unhealthy', 'Its health check fails'),
   offline: look('bad', 'unlink', 'offline', 'The host is gone'),
@@ -23,7 +23,7 @@ const memberLooks: Readonly<Record<ServiceMember['state'], Look>> = {
 };
 
 const backendLooks: Readonly<Record<BackendView['state'], Look>> = {
-  up: look('good', 'check', 'up', 'The load balancer sends requests there'),
+  up: look('good', 'check', 'healthy', 'The load balancer sends requests there'),
   down: look('bad', 'down', 'down', 'The load balancer can’t reach it or its check fails'),
   draining: look('busy', 'down', 'draining', 'The load balancer sends no new requests there'),
   unknown: look('quiet', 'dot', 'unknown', 'The load balancer doesn’t report a state'),

@@ -1,4 +1,5 @@
 import type { ServiceMember, ServiceView } from '@shoal/common';
+import { replicationText } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { formatNumber, formatPercent, withFullStop } from '../../data/lib/format.js';
 import { compareNames } from '../../data/lib/names.js';
@@ -45,6 +46,11 @@ const reason: Column<ServiceMember> = {
   cell: (member) => <Reason member={member} />,
 };
 
+const replication: Column<ServiceMember> = {
+  heading: 'Replication',
+  cell: (member) => replicationText(member) || <span class="muted">unknown</span>,
+};
+
 /** The nodes of a service: their state and why, and their part of the traffic. */
 export function MemberTable({ service }: { service: ServiceView }): JSX.Element {
   const total = service.nodes.reduce((sum, { traffic }) => sum + traffic.requests, 0);
@@ -57,6 +63,7 @@ export function MemberTable({ service }: { service: ServiceView }): JSX.Element 
     },
     { heading: 'Node', kind: 'name', cell: ({ node }) => <Link to={nodePath(node)}>{node}</Link> },
     ...(hasSites ? [{ heading: 'Site', cell: ({ site }: ServiceMember) => site }] : []),
+    ...(service.nodes.some((member) => replicationText(member) !== '') ? [replication] : []),
     ...(service.nodes.some(({ state }) => state !== 'serving') ? [reason] : []),
     {
       heading: 'Share',

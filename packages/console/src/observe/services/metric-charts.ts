@@ -1,13 +1,19 @@
-import type { StatSeries } from '@shoal/common';
+import type { ChartDefinition, StatSeries } from '@shoal/common';
 import { containerMetric, isCounter, rates, serviceMetric } from '@shoal/common/words';
-import { formatBytes, formatLatency, formatNumber, formatRate } from '../../data/lib/format.js';
+import { formatBytes, formatLatency, formatNumber, formatPercent } from '../../data/lib/format.js';
 import type { ChartGroup } from '../charts/chart-groups.js';
 import { containerCharts } from '../charts/container-charts.js';
+
+const formats = new Map([
+  ['bytes', formatBytes],
+  ['seconds', formatLatency],
+  ['ratio', formatPercent],
+]);
 
 /** The chart of a service's own metric, with a line for each node. A counter is shown as its rate. */
 export function metricChart(
   service: string,
-  name: string,
+  { title, metric: name, unit }: ChartDefinition,
   nodes: readonly string[],
   series: readonly StatSeries[],
 ): ChartGroup {
@@ -16,7 +22,17 @@ export function metricChart(
     return { label: node, points: isCounter(name) ? rates(points) : points };
   });
   // Nodes take their samples at different times, so each line has gaps at the times of the others.
-  return { title: name, series: lines, format: formatOf(name), minScale: 1, spanGaps: true };
+  const format = formats.get(unit) ?? formatNumber;
+  const perSecond = isCounter(name) ? '/s' : '';
+  // The axis has no room for the name of what is counted.
+  const counted = unit === '' || formats.has(unit) ? '' : ` (${unit}${perSecond})`;
+  return {
+    title: title + counted,
+    series: lines,
+    format: (value) => format(value) + perSecond,
+    minScale: 1,
+    spanGaps: true,
+  };
 }
 
 /** The charts of a service's containers, with a line for each node. */
@@ -37,10 +53,7 @@ function pointsOf(series: readonly StatSeries[], node: string, metric: string): 
   return series.find((one) => one.node === node && one.metric === metric)?.points ?? [];
 }
 
-/** Names of Prometheus metrics end with their unit. */
-function formatOf(name: string): ChartGroup['format'] {
-  if (name.endsWith('_bytes_total')) return (value) => `${formatBytes(value)}/s`;
-  if (isCounter(name)) return formatRate;
-  if (name.endsWith('_bytes')) return formatBytes;
-  return name.endsWith('_seconds') ? formatLatency : formatNumber;
+/** A chart of a metric that the blueprint doesn't describe. Names of Prometheus metrics end with their unit. */
+export function plainChart(metric: string): ChartDefinition {
+  return { title: metric, metric, unit: /_(bytes|seconds|ratio)(_total)?$/.exec(metric)?.[1] ?? '' };
 }

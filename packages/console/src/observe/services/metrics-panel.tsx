@@ -14,7 +14,7 @@ import { usePointerTime } from '../charts/pointer.js';
 import { ranges, readEveryMs } from '../charts/time-ranges.js';
 import { lineLimit } from '../traffic/line-colors.js';
 import { ContainersPanel } from './containers-panel.js';
-import { metricChart } from './metric-charts.js';
+import { metricChart, plainChart } from './metric-charts.js';
 import { useNodeCharts } from './use-node-charts.js';
 
 /** A service can have hundreds of metrics. */
@@ -54,12 +54,13 @@ function Metrics({ service, nodes, names }: MetricsProps): JSX.Element {
   const [range, setRange] = useState<number>(ranges[0].value);
   const [search, setSearch] = useState('');
   const pointer = usePointerTime();
-  const shown = names
-    .filter((name) => name.toLowerCase().includes(search.trim().toLowerCase()))
-    .slice(0, mostCharts);
+  const wanted = search.trim().toLowerCase();
+  const chosen = (service.charts ?? []).filter(({ metric }) => names.includes(metric));
+  const found = names.filter((name) => name.toLowerCase().includes(wanted)).slice(0, mostCharts);
+  const shown = wanted === '' && chosen.length > 0 ? chosen : found.map(plainChart);
   const { data, error } = useNodeCharts(
-    { nodes, metrics: shown.map((name) => serviceMetric(service.name, name)), range },
-    (series) => shown.map((name) => metricChart(service.name, name, nodes, series)),
+    { nodes, metrics: shown.map(({ metric }) => serviceMetric(service.name, metric)), range },
+    (series) => shown.map((chart) => metricChart(service.name, chart, nodes, series)),
   );
   return (
     <Section
@@ -67,7 +68,7 @@ function Metrics({ service, nodes, names }: MetricsProps): JSX.Element {
       class="metrics"
       aside={<Segments label="Time range" choices={ranges} value={range} onChange={setRange} />}
     >
-      {(names.length > mostCharts || search !== '') && (
+      {(names.length > shown.length || search !== '') && (
         <search class="filters">
           <input
             type="search"

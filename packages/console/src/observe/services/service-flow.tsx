@@ -45,7 +45,7 @@ export function ServiceFlow({ service, front, behind }: ServiceFlowProps): JSX.E
         <li>
           <Stop
             title="Backends"
-            note={`${up} of ${behind.length} up`}
+            note={`${up} of ${behind.length} healthy`}
             traffic={addTraffic(behind.map((one) => one.traffic))}
           />
         </li>

@@ -36,7 +36,7 @@ export function sortServices<Service extends Judged & Pick<ServiceSummary, 'name
 
 const memberStates = ['serving', 'draining', 'unhealthy', 'offline', 'missing', 'stopped'] as const;
 
-/** `3 of 4 serving, 1 offline` */
+/** `3 of 4 healthy, 1 offline` */
 export function memberWords(members: ServiceSummary['members']): string {
   const total = Object.values(members).reduce((sum, number) => sum + number, 0);
   const { serving = 0 } = members;
@@ -45,7 +45,7 @@ export function memberWords(members: ServiceSummary['members']): string {
     const number = members[state] ?? 0;
     return number === 0 ? [] : [`${number} ${state}`];
   });
-  return [others.length === 0 ? `${serving} serving` : `${serving} of ${total} serving`, ...others].join(
+  return [others.length === 0 ? `${serving} healthy` : `${serving} of ${total} healthy`, ...others].join(
     ', ',
   );
 }

@@ -5,6 +5,7 @@ import type {
   RevisionDiff,
   RevisionImages,
   RevisionStatus,
+  RevisionSummary,
   RevisionView,
   RolloutStatus,
 } from '@shoal/common';
@@ -46,6 +47,8 @@ export interface RevisionRecord {
   readonly images?: RevisionImages;
   /** Absent: none. */
   readonly dormant?: DormantServices;
+  /** Absent: an older version committed it. */
+  readonly summary?: RevisionSummary;
 }
 
 /** The current revisions, key `spec/head`. */
@@ -115,10 +118,10 @@ export class Revisions {
   }
 
   async view(record: RevisionRecord): Promise<RevisionView> {
-    const { number, createdAt, author, reason, specHash, basedOn } = record;
+    const { number, createdAt, author, reason, specHash, basedOn, summary } = record;
     const rollout = await getJson<{ readonly status: RolloutStatus }>(this.#store, keys.rollout(number));
     const status = statusOf(number, rollout?.value, (await this.head()).value);
-    return { number, createdAt, author, reason, status, specHash, basedOn };
+    return { number, createdAt, author, reason, status, specHash, basedOn, ...(summary && { summary }) };
   }
 
   /** Newest first. */

@@ -79,10 +79,15 @@ export const telemetryOperations: Rows<TelemetryOperations, OperationParts> = {
     role: 'viewer',
     scope: 'filtered',
     http: { method: 'GET', path: '/stats/latest' },
-    run: async ({ node }, { parts }) => {
+    run: async ({ node, hostOnly }, { parts }) => {
       const nodes = parts.stats.latest(node);
       if (nodes.length === 0) await refuseUnknownNode(node, parts);
-      return { nodes };
+      if (!hostOnly) return { nodes };
+      const host = (values: object) =>
+        Object.entries(values).filter(([name]) => !name.startsWith('service.'));
+      return {
+        nodes: nodes.map((sample) => ({ ...sample, values: Object.fromEntries(host(sample.values)) })),
+      };
     },
   },
 };

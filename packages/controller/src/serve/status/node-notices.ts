@@ -1,6 +1,7 @@
 import {
   correctAction,
   createNotice,
+  failureReason,
   listed,
   type NodeView,
   type Notice,
@@ -50,20 +51,21 @@ function failureDraft(node: NodeView): Draft[] {
   const { name, failed, running } = node;
   if (failed === null)
     return [{ code: 'node-failed', text: `The last change of node ${name} failed`, actions: [show(node)] }];
-  const { message, undone } = failed.failure;
+  const { undone } = failed.failure;
   const again = undone && running !== null ? `. It runs revision ${running.revision} again` : '';
-  const text = `Revision ${failed.revision} failed on node ${name}: ${message}${again}`;
+  const text = `Revision ${failed.revision} failed on node ${name}: ${failureReason(failed.failure)}${again}`;
   return [{ code: 'node-failed', text, actions: [show(node)] }];
 }
 
 /** The node keeps running as before, so only the change needs attention. */
-function rejectionDraft({ name, failed, running, connected }: NodeView): Draft[] {
+function rejectionDraft(node: NodeView): Draft[] {
+  const { name, failed, running, connected } = node;
   if (failed?.failure.untouched !== true || !connected) return [];
-  const { service, step, message } = failed.failure;
+  const { service, step } = failed.failure;
   const where = service === '' ? step : `${service}/${step}`;
   const keeps = running === null ? '' : ` and keeps running revision ${running.revision}`;
-  const text = `Node ${name} rejected revision ${failed.revision}${keeps}. ${where}: ${message}`;
-  return [{ code: 'change-rejected', text, actions: [correctAction(failed.revision)] }];
+  const text = `Node ${name} rejected revision ${failed.revision}${keeps}. ${where}: ${failureReason(failed.failure)}`;
+  return [{ code: 'change-rejected', text, actions: [correctAction(failed.revision), show(node)] }];
 }
 
 function reachDraft(node: NodeView): Draft[] {

@@ -1,0 +1,60 @@
+import { isDeepStrictEqual } from 'node:util';
+import { listed, type RevisionSummary, type Spec } from '@shoal/common';
+import { changedSecrets } from '../records/manifests/changed-secrets.js';
+import type { RevisionRecord } from '../records/manifests/revisions.js';
+
+/** A revision with its spec as it was written. */
+export interface Summarized extends Pick<RevisionRecord, 'blueprints' | 'secrets' | 'placement' | 'images'> {
+  readonly spec: Spec;
+}
+
+/** How many names, and how many changed services, a summary lists. */
+const named = 3;
+
+/** What changed, in a few words. It names no values, because they can be long or secret. */
+export function summarizeRevision(before: Summarized | undefined, after: Summarized): RevisionSummary {
+  const { services: old = {}, ...oldRest } = before?.spec ?? ({} as Partial<Spec>);
+  const { services: now, ...rest } = after.spec;
+  const added = Object.keys(now).filter((name) => !Object.hasOwn(old, name));
+  const removed = Object.keys(old).filter((name) => !Object.hasOwn(now, name));
+  const changed = before === undefined ? [] : changedServices(before, after);
+  const sections = before === undefined ? [] : changedKeys(oldRest, rest);
+  const changes = [...changed.map(({ name, what }) => `${listed(what, named)} of ${name}`), ...sections];
+  const sentences = [
+    added.length > 0 && `Added ${listed(added, named)}`,
+    removed.length > 0 && `Removed ${listed(removed, named)}`,
+    changes.length > 0 && `Changed ${listed(changes, named, '; ')}`,
+  ].filter((sentence) => sentence !== false);
+  return {
+    text: sentences.join('. ') || 'No service changed',
+    services: [...added, ...removed, ...changed.map(({ name }) => name)],
+  };
+}
+
+function changedServices(before: Summarized, after: Summarized): { name: string; what: string[] }[] {
+  const secrets = changedSecrets(after.spec, before.secrets, after.secrets);
+  return Object.entries(after.spec.services).flatMap(([name, { params = {}, ...service }]) => {
+    const was = Object.hasOwn(before.spec.services, name) ? before.spec.services[name] : undefined;
+    if (was === undefined) return [];
+    const { params: oldParams = {}, ...old } = was;
+    const written = [...changedKeys(oldParams, params), ...changedKeys(old, service)];
+    const decisions = ({ blueprints, images, placement }: Summarized) => ({
+      blueprint: blueprints[service.blueprint],
+      image: images?.[name],
+      nodes: placement?.[name],
+    });
+    const what = new Set([
+      ...written,
+      ...changedKeys(decisions(before), decisions(after)),
+      ...secrets.filter(({ services }) => services.includes(name)).map((one) => `secret ${one.name}`),
+    ]);
+    return what.size === 0 ? [] : [{ name, what: [...what] }];
+  });
+}
+
+function changedKeys(before: object, after: object): string[] {
+  const [old, now] = [new Map(Object.entries(before)), new Map(Object.entries(after))];
+  return [...new Set([...now.keys(), ...old.keys()])].filter(
+    (key) => !isDeepStrictEqual(old.get(key), now.get(key)),
+  );
+}
