@@ -17,6 +17,7 @@ import { groupBackends } from '../observe/services/group-backends.js';
 import { MemberTable } from '../observe/services/member-table.js';
 import { MetricsPanel } from '../observe/services/metrics-panel.js';
 import { NoAccessLog } from '../observe/services/no-access-log.js';
+import { RemoveButton } from '../observe/services/remove-button.js';
 import { ReportsPanel } from '../observe/services/reports-panel.js';
 import { ScaleButton } from '../observe/services/scale-button.js';
 import { ServiceFlow } from '../observe/services/service-flow.js';
@@ -81,6 +82,7 @@ function ServiceContent({ service }: { service: ServiceView }): JSX.Element {
             Logs
           </Link>
           {last !== undefined && <UndoButton revision={last} />}
+          <RemoveButton service={name} />
         </>
       }
     >

@@ -30,8 +30,13 @@ export function UndoButton({
   if (!may(useRights().role, 'operator') || !hasRun || basedOn === 0) return null;
   return (
     <>
-      <button type="button" class={small ? 'button small' : 'button'} onClick={() => setOpen(true)}>
-        Undo<span class="visually-hidden"> revision {number}</span>…
+      <button
+        type="button"
+        class={small ? 'button small' : 'button'}
+        aria-label={`Undo revision ${number}`}
+        onClick={() => setOpen(true)}
+      >
+        Undo…
       </button>
       {isOpen && <UndoDialog number={number} onClose={() => setOpen(false)} />}
     </>

@@ -64,7 +64,7 @@ function rejectionDraft(node: NodeView): Draft[] {
   const { service, step } = failed.failure;
   const where = service === '' ? step : `${service}/${step}`;
   const keeps = running === null ? '' : ` and keeps running revision ${running.revision}`;
-  const text = `Node ${name} rejected revision ${failed.revision}${keeps}. ${where}: ${failureReason(failed.failure)}`;
+  const text = `Node ${name} rejected revision ${failed.revision} (${where})${keeps}: ${failureReason(failed.failure)}`;
   return [{ code: 'change-rejected', text, actions: [correctAction(failed.revision), show(node)] }];
 }
 

@@ -127,6 +127,33 @@ function services(change: Partial<ServicesComponents> = {}): Services {
   });
 }
 
+t.test('a replicated service names its primary, and the lag of replicas', async (t) => {
+  const replicated = createBlueprintSet([
+    { ...blueprint('db', false), health: { url: '', primary: 'http://a' } },
+  ]);
+  const db = parseSpec('cluster: c\nservices: { web: { blueprint: db, nodes: all } }', 'cluster.yaml');
+  const primary = [{ ...web, primary: true }];
+  const views = [
+    { ...ok, name: 'a', services: primary },
+    { ...ok, name: 'b' },
+    { ...ok, name: 'lost', services: primary, connected: false },
+  ];
+  const values = { 'service.web.db_replication_lag_seconds': 2.5 };
+  const { nodes } = await services({
+    manifests: { content: async () => ({ spec: db, blueprints: replicated, secrets: {} }) },
+    nodes: { views: () => views, ask },
+    stats: { query: async () => [], latest: () => [{ node: 'b', at: 100_000, values }] },
+  }).get('web');
+  t.strictSame(
+    nodes.map((one) => [one.primary, one.lagSeconds]),
+    [
+      [true, undefined],
+      [undefined, 2.5],
+      [undefined, undefined],
+    ],
+  );
+});
+
 t.test('services are listed with their members and traffic', async (t) => {
   const list = await services().list();
   t.strictSame(

@@ -1302,8 +1302,26 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       },
       specHash: { type: 'string', description: "SHA-256 of the spec's text, in hex." },
       basedOn: { type: 'integer' },
+      summary: {
+        $ref: '#/components/schemas/RevisionSummary',
+        description: 'Absent if an older version of Shoal committed it.',
+      },
     },
     required: ['number', 'createdAt', 'author', 'reason', 'status', 'specHash', 'basedOn'],
+    additionalProperties: false,
+  },
+  RevisionSummary: {
+    description: 'What a revision changed, compared with the one that ran before.',
+    type: 'object',
+    properties: {
+      text: { type: 'string', description: 'For people: `Added shop. Changed port of web`.' },
+      services: {
+        type: 'array',
+        items: { type: 'string' },
+        description: 'The services that it added, changed or removed.',
+      },
+    },
+    required: ['text', 'services'],
     additionalProperties: false,
   },
   StepEvent: {
@@ -2667,6 +2685,10 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       },
       specHash: { type: 'string', description: "SHA-256 of the spec's text, in hex." },
       basedOn: { type: 'integer' },
+      summary: {
+        $ref: '#/components/schemas/RevisionSummary',
+        description: 'Absent if an older version of Shoal committed it.',
+      },
       spec: { type: 'string', description: 'The spec as its author wrote it (YAML).' },
     },
     required: ['number', 'createdAt', 'author', 'reason', 'status', 'specHash', 'basedOn', 'spec'],
@@ -7616,7 +7638,10 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
   'stat.latest': {
     input: {
       type: 'object',
-      properties: { node: { type: 'string', minLength: 1, maxLength: 200, description: 'Only this node.' } },
+      properties: {
+        node: { type: 'string', minLength: 1, maxLength: 200, description: 'Only this node.' },
+        hostOnly: { type: 'boolean', description: 'Leave out the metrics of services.' },
+      },
       additionalProperties: false,
     },
     output: {

@@ -1,0 +1,71 @@
+import type { JSX } from 'preact';
+import { useState } from 'preact/hooks';
+import { call } from '../../data/api/operations.js';
+import { sentence } from '../../data/lib/format.js';
+import { useQuery } from '../../data/lib/use-query.js';
+import { useRequest } from '../../data/lib/use-request.js';
+import { may } from '../../data/state/roles.js';
+import { navigate } from '../../data/state/router.js';
+import { useRights } from '../../data/state/session.js';
+import { Diff } from '../../ui/diff.js';
+import { QueryResult } from '../../ui/query-result.js';
+import { RemovalDialog } from '../../ui/removal-dialog.js';
+
+/** Removes a service from the spec, and opens the rollout. */
+export function RemoveButton({ service }: { service: string }): JSX.Element | null {
+  const [isOpen, setOpen] = useState(false);
+  if (!may(useRights().role, 'operator')) return null;
+  return (
+    <>
+      <button type="button" class="button" onClick={() => setOpen(true)}>
+        Remove…
+      </button>
+      {isOpen && <RemoveDialog service={service} onClose={() => setOpen(false)} />}
+    </>
+  );
+}
+
+function RemoveDialog({ service, onClose }: { service: string; onClose: () => void }): JSX.Element {
+  const request = useRequest();
+  const query = useQuery(
+    async (signal) => {
+      const edited = await call(
+        'spec.edit',
+        { edits: [{ op: 'remove', path: ['services', service] }] },
+        signal,
+      );
+      const plan = await call('spec.plan', { spec: edited.spec }, signal);
+      const losses = (plan.losses ?? []).map(({ text }) => text);
+      return { ...edited, effects: [...new Set([...losses, ...edited.warnings, ...plan.warnings])] };
+    },
+    [service],
+  );
+  const remove = async () => {
+    if (query.data === undefined) return;
+    const { spec, basedOn } = query.data;
+    await request.run(async () => {
+      const { revision } = await call('spec.apply', { spec, basedOn, confirmed: true });
+      navigate(`/rollouts/${revision}`);
+    });
+  };
+  return (
+    <RemovalDialog
+      title={`Remove ${service}?`}
+      request={request}
+      disabled={query.data === undefined}
+      remove={remove}
+      onClose={onClose}
+    >
+      <QueryResult query={query} what="the plan">
+        {({ effects, diff }) => (
+          <>
+            {effects.map((text) => (
+              <p key={text}>{sentence(text)}</p>
+            ))}
+            <Diff text={diff} label="Changes of the spec" />
+          </>
+        )}
+      </QueryResult>
+    </RemovalDialog>
+  );
+}
