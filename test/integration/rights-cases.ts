@@ -232,6 +232,8 @@ export const cases: Readonly<Record<string, Case>> = {
   ...each('recovery.adopt recovery.apply', failing(/^recovery-/)),
   'controller.token': failing(/store-not-etcd/),
   'controller.remove': failing(/store-not-etcd/, nobody),
+  'setting.get': { input: { name: 'backup' } },
+  'setting.set': { input: { name: 'backup', settings: {} } },
   'alert.test': failing(/^alert/),
   ...each('under-attack.get under-attack.stop', plain),
   'under-attack.start': failing(/^providers-none$/),

@@ -28,6 +28,7 @@ import { addUserCommands } from './commands/people/user.js';
 import { addAuditCommands } from './commands/records/audit.js';
 import { addBlueprintCommands } from './commands/records/blueprint.js';
 import { addSecretCommands } from './commands/records/secret.js';
+import { addSettingsCommands } from './commands/records/settings.js';
 import { addBackupCommands } from './commands/recovery/backup.js';
 import { addRecoveryCommands } from './commands/recovery/recovery.js';
 import { addCompleteCommand } from './commands/serve/complete.js';
@@ -129,6 +130,7 @@ export function createProgram(): Command {
   addStatsCommand(program);
   addBackupCommands(program);
   addAlertCommands(program);
+  addSettingsCommands(program);
   addUnderAttackCommands(program);
   addPackageCommands(program);
   addImageCommands(program);

@@ -22,6 +22,7 @@ import { blueprints } from './records/blueprints/feature.js';
 import { FeatureList } from './records/feature/feature-list.js';
 import type { AnyOperation } from './records/feature/rows.js';
 import { idempotency } from './records/idempotency/feature.js';
+import { storedSettings } from './records/settings/feature.js';
 import { secrets } from './records/vault/feature.js';
 import { backups } from './recovery/backup/feature.js';
 import { recovery } from './recovery/feature.js';
@@ -43,6 +44,7 @@ import { upgrades } from './upkeep/upgrade/feature.js';
 export const features = new FeatureList<Given>()
   .add(audit)
   .add(idempotency)
+  .add(storedSettings)
   .add(recovery)
   .add(secrets)
   .add(blueprints)

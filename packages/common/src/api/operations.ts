@@ -31,6 +31,7 @@ import type {
 } from './operations/second-factor-operations.js';
 import type { SecretOperations } from './operations/secret-operations.js';
 import type { ServiceControlOperations } from './operations/service-control-operations.js';
+import type { SettingOperations } from './operations/setting-operations.js';
 import type { SigningKeyOperations } from './operations/signing-key-operations.js';
 import type { SystemUpdateOperations } from './operations/system-update-operations.js';
 import type { TakeoverOperations } from './operations/takeover-operations.js';
@@ -73,6 +74,7 @@ export type {
   SecondFactorOperations,
   SecretOperations,
   ServiceControlOperations,
+  SettingOperations,
   SigningKeyOperations,
   SystemUpdateOperations,
   TakeoverOperations,
@@ -128,6 +130,7 @@ export interface OperationTypes
     AcmeOperations,
     EventOperations,
     AuditOperations,
+    SettingOperations,
     AlertOperations {}
 
 export type OperationName = keyof OperationTypes;

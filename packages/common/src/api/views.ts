@@ -38,6 +38,7 @@ export type * from './views/revision-views.js';
 export type * from './views/rollout-views.js';
 export type * from './views/second-factor-views.js';
 export type * from './views/service-control-views.js';
+export type * from './views/setting-views.js';
 export type * from './views/signing-key-views.js';
 export type * from './views/task-views.js';
 export type * from './views/traffic-views.js';

@@ -39,6 +39,7 @@ import { SecretsPage } from '../pages/secrets-page.js';
 import { ServicePage } from '../pages/service-page.js';
 import { ServicesPage } from '../pages/services-page.js';
 import { SigningKeysPage } from '../pages/signing-keys-page.js';
+import { SingleSignOnPage } from '../pages/single-sign-on-page.js';
 import { TokensPage } from '../pages/tokens-page.js';
 import { UsersPage } from '../pages/users-page.js';
 import { ConnectionBanner } from '../ui/connection-banner.js';
@@ -77,6 +78,7 @@ const routes: readonly (readonly [string, ComponentType<PageProps>])[] = [
   ['/gossip-keys', GossipKeysPage],
   ['/packages', PackagesPage],
   ['/signing-keys', SigningKeysPage],
+  ['/single-sign-on', SingleSignOnPage],
   ['/users', UsersPage],
   ['/tokens', TokensPage],
   ['/api-tokens', ApiTokensPage],

@@ -4,10 +4,12 @@ import { cluster } from '../data/state/cluster.js';
 import { may } from '../data/state/roles.js';
 import type { PageProps } from '../data/state/session.js';
 import { useStore } from '../data/state/store.js';
-import { TestReceivers } from '../observe/alerts/test-receivers.js';
+import { LimitsPanel } from '../observe/alerts/limits-panel.js';
+import { ReceiversPanel } from '../observe/alerts/receivers-panel.js';
 import { Link } from '../ui/link.js';
 import { NoticeList } from '../ui/notice-list.js';
 import { Page, Section } from '../ui/page.js';
+import { StoredSettings } from '../ui/settings/stored-settings.js';
 
 /** What is wrong now, and who is notified. */
 export function AlertsPage({ user }: PageProps): JSX.Element {
@@ -18,7 +20,16 @@ export function AlertsPage({ user }: PageProps): JSX.Element {
         {notices?.length === 0 && <p class="muted">Nothing needs attention.</p>}
         <NoticeList notices={sortNotices(notices ?? [])} />
       </Section>
-      {may(user.role, 'admin') && <TestReceivers />}
+      {may(user.role, 'admin') && (
+        <StoredSettings name="alerts">
+          {(props) => (
+            <>
+              <ReceiversPanel {...props} />
+              <LimitsPanel {...props} />
+            </>
+          )}
+        </StoredSettings>
+      )}
     </Page>
   );
 }

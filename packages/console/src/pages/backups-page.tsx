@@ -5,9 +5,11 @@ import type { PageProps } from '../data/state/session.js';
 import { useStore } from '../data/state/store.js';
 import { BackupActions } from '../nodes/backups/backup-actions.js';
 import { BackupFiles } from '../nodes/backups/backup-files.js';
+import { SchedulePanel } from '../nodes/backups/schedule-panel.js';
 import { DataBackupLines } from '../ui/backup-line.js';
 import { FactList } from '../ui/fact-list.js';
 import { Page, Section } from '../ui/page.js';
+import { StoredSettings } from '../ui/settings/stored-settings.js';
 import { Time } from '../ui/text.js';
 
 /** The controller's backups, and how current those of services are. */
@@ -32,6 +34,7 @@ export function BackupsPage({ user }: PageProps): JSX.Element {
           {isAdmin && <BackupActions hasDestination={backup.destination !== null} />}
         </Section>
       )}
+      {isAdmin && <StoredSettings name="backup">{(props) => <SchedulePanel {...props} />}</StoredSettings>}
       {isAdmin && backup?.destination != null && (
         <BackupFiles destination={backup.destination} lastGoodAt={backup.lastGoodAt} />
       )}

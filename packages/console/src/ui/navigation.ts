@@ -52,6 +52,7 @@ export const settings: NavigationSection = {
     { to: '/packages', label: 'Packages and images', role: 'viewer', group: 'Cluster' },
     { to: '/license', label: 'License', role: 'viewer', group: 'Cluster' },
     { to: '/users', label: 'Users', role: 'admin', group: 'Access' },
+    { to: '/single-sign-on', label: 'Single sign-on', role: 'admin', group: 'Access' },
     { to: '/tokens', label: 'Join tokens', role: 'admin', group: 'Access' },
     { to: '/api-tokens', label: 'API tokens', role: 'admin', group: 'Access' },
     { to: '/audit', label: 'Audit log', role: 'admin', group: 'Access' },

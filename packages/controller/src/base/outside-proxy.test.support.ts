@@ -28,8 +28,10 @@ const uses: Record<string, () => Promise<string | null | undefined>> = {
     const visitor = new Visitor({ controller, provider: { approve } });
     await visitor.open('sso/login');
     if (visitor.error === null) await visitor.open(await approve(visitor.location, 'ann'));
-    await controller.parts.sso?.check();
-    return controller.parts.sso?.notices()[0]?.text ?? ((await visitor.user()) ? null : 'not logged in');
+    await controller.parts.sso.current?.check();
+    return (
+      controller.parts.sso.current?.notices()[0]?.text ?? ((await visitor.user()) ? null : 'not logged in')
+    );
   },
   async acme() {
     const order = { name: 'shop', hosts: ['shop.example'], dnsProvider: 'zone', agreeTerms: true };

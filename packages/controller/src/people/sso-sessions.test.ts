@@ -191,7 +191,7 @@ t.test('the controller starts and local users log in while the provider never an
   const provider = await FakeProvider.start(t);
   provider.state = 'silent';
   const world = await SsoWorld.start(t, provider);
-  t.same(world.controller.parts.sso?.notices(), [], "the start didn't wait for the first check");
+  t.same(world.controller.parts.sso.current?.notices(), [], "the start didn't wait for the first check");
   const waiting = world.logIn();
   const local = new Visitor(world);
   const account = { name: 'root', password: 'violet tractor under snow' };
@@ -200,7 +200,7 @@ t.test('the controller starts and local users log in while the provider never an
   await local.open('login', account);
   t.has(await local.user(), { name: 'root' });
   t.equal((await waiting).error, 'sso-unavailable');
-  const notice = await until('the notice', () => world.controller.parts.sso?.notices()[0]);
+  const notice = await until('the notice', () => world.controller.parts.sso.current?.notices()[0]);
   t.match(notice.text, /no answer within 10 s. Local users can still log in/);
   t.match(await (await local.open('/metrics')).text(), /^shoal_sso_failing 1$/m);
 });
@@ -222,7 +222,7 @@ t.test('checkEvery sets the pause between checks', async (t) => {
   const world = await SsoWorld.start(t);
   await world.restart({ checkEvery: '7m' });
   const timers = t.capture(globalThis, 'setTimeout', setTimeout);
-  SingleSignOn.prototype.start.call(world.controller.parts.sso);
+  SingleSignOn.prototype.start.call(world.controller.parts.sso.current);
   await until('the timer', () => timers.args().some(([, ms]) => ms === 7 * minuteMs));
   t.pass();
 });

@@ -52,7 +52,7 @@ export class SsoWorld<P extends TestProvider = FakeProvider> {
     if (this.provider.state === 'silent') return;
     await this.check();
     // Tests decide when sessions are checked.
-    const part = this.controller.parts.sso;
+    const part = this.controller.parts.sso.current;
     if (part !== undefined) part.start = () => undefined;
   }
 
@@ -62,7 +62,7 @@ export class SsoWorld<P extends TestProvider = FakeProvider> {
 
   /** Checks the sessions now. Returns the notice about single sign-on, or an empty text. */
   async check(): Promise<string> {
-    await this.controller.parts.sso?.check();
+    await this.controller.parts.sso.current?.check();
     const { notices } = await this.controller.parts.status.view();
     return notices.find(({ code }) => code === 'sso-failing')?.text ?? '';
   }

@@ -16,7 +16,7 @@ export function TestReceivers(): JSX.Element {
   return (
     <>
       <div class="actions">
-        <button type="button" class="button" disabled={busy} onClick={() => void run(test)}>
+        <button type="button" class="button small" disabled={busy} onClick={() => void run(test)}>
           Send a test message
         </button>
       </div>

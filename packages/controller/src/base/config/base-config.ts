@@ -5,6 +5,8 @@ import {
   durationPattern,
   parseDuration,
   parseSize,
+  type SettingsName,
+  type SettingValues,
   ShoalError,
   sizeSchema,
 } from '@shoal/common';
@@ -36,6 +38,8 @@ export const leastRevisions = 10;
 
 /** The settings that belong to no feature. See docs/configuration-controller.md. */
 export interface BaseConfig {
+  /** What was written for the sections that can also be stored, without defaults. It wins over what is stored. */
+  readonly fixed?: Readonly<Partial<Record<SettingsName, SettingValues>>>;
   readonly cluster: { readonly name: string };
   /** Tells this controller from the others on etcd. Default: the host name. */
   readonly name?: string;
@@ -78,7 +82,8 @@ interface RetentionFile {
 }
 
 /** The same, as they are written. */
-export interface BaseFile extends Omit<BaseConfig, 'retention' | 'leaseTtlMs' | 'certificateTtlMs'> {
+export interface BaseFile
+  extends Omit<BaseConfig, 'fixed' | 'retention' | 'leaseTtlMs' | 'certificateTtlMs'> {
   readonly retention: {
     readonly logs: RetentionFile;
     readonly stats: RetentionFile;
@@ -96,6 +101,8 @@ export interface Section<File, Config> {
   /** The JSON Schema of each key. */
   readonly schema: Readonly<Record<keyof File, unknown>>;
   readonly defaults?: object;
+  /** Its only key, if administrators can also set it at run time. */
+  readonly storedAs?: SettingsName;
   /** Converts what the schema has accepted. */
   readonly read: (file: File & BaseFile) => Config;
   /** What would change the cluster's behavior with its leader, and so must be equal on all controllers. */

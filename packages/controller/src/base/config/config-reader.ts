@@ -49,7 +49,8 @@ export function joinSections<File, Config>(
   const schema = { type: 'object', additionalProperties: false, properties };
   const defaults = Object.assign({}, ...all.map(({ defaults }) => defaults));
   const validator = compileSchema<BaseFile & File>(schema);
-  const readLayers = (sources: ConfigSources) => {
+  const stored: readonly string[] = sections.flatMap(({ storedAs }) => storedAs ?? []);
+  const readLayers = (sources: ConfigSources, under: object = defaults) => {
     const file = configFileOf(sources);
     return readConfig<BaseFile & File>({
       validator,
@@ -57,15 +58,21 @@ export function joinSections<File, Config>(
       fileRequired: sources.configFile !== undefined,
       env: { prefix: 'SHOAL_CONTROLLER_', values: sources.env ?? {} },
       flags: { ...flatten(sources.config ?? {}), ...sources.flags },
-      defaults,
+      defaults: under,
     });
+  };
+  /** Read without their defaults, because a value that equals its default is fixed too. */
+  const readFixed = async (sources: ConfigSources) => {
+    const others = Object.fromEntries(Object.entries(defaults).filter(([key]) => !stored.includes(key)));
+    const fixed = Object.entries(await readLayers(sources, others)).filter(([key]) => stored.includes(key));
+    return fixed.length === 0 ? {} : { fixed: Object.fromEntries(fixed) };
   };
   return {
     schema,
     defaults,
     async read(sources) {
       const file = await readLayers(sources);
-      return Object.assign({}, ...all.map(({ read }) => read(file)));
+      return Object.assign(await readFixed(sources), ...all.map(({ read }) => read(file)));
     },
     async written(sources) {
       const usual = flatten(defaults);

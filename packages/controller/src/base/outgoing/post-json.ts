@@ -1,13 +1,13 @@
 import { messageOf, ShoalError } from '@shoal/common';
 import type { ProxySettings } from '../config/proxy-settings.js';
-import { readSecretFile } from '../config/secret-file.js';
+import { readSecretFile, type SecretSource } from '../config/secret-file.js';
 import { basicLogin } from './basic-login.js';
 import { send } from './send.js';
 
 interface PostOptions {
   /** Contains a bearer token. */
-  readonly tokenFile?: string | undefined;
-  readonly login?: { readonly user: string; readonly passwordFile: string } | undefined;
+  readonly tokenFile?: SecretSource | undefined;
+  readonly login?: { readonly user: string; readonly passwordFile: SecretSource } | undefined;
   readonly proxy: ProxySettings | undefined;
   readonly signal: AbortSignal;
   /** Default: 30 s. */

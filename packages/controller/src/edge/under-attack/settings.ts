@@ -14,6 +14,7 @@ export interface CloudflareSettings {
 /** An address that is told when the mode starts and stops. */
 export type ProviderHookSettings = Extract<ReceiverSettings, { readonly kind: 'webhook' }> & {
   readonly name: string;
+  readonly tokenFile?: string;
 };
 
 /** What counts as a flood, and when it is over. */

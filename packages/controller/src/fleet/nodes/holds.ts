@@ -9,6 +9,7 @@ const harmless = [
   'backup.',
   'console.',
   'controller.',
+  'setting.',
   'user.',
 ];
 

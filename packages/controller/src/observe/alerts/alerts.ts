@@ -14,7 +14,7 @@ import type { Rollouts } from '../../fleet/rollout/rollouts.js';
 import type { Condition } from '../../records/feature/condition.js';
 import type { RecentTraffic, StatStorage, TrafficStorage } from '../telemetry/storage.js';
 import { alertNotice } from './alert-notice.js';
-import { AlertStore } from './alert-store.js';
+import { type AlertState, AlertStore } from './alert-store.js';
 import { allConditions } from './conditions/all-conditions.js';
 import { badChange } from './conditions/bad-change.js';
 import {
@@ -72,8 +72,8 @@ export interface AlertsComponents {
 
 /** Finds alerts in the latest measurements, and sends them to the receivers. */
 export class Alerts {
-  readonly #parts: AlertsComponents;
-  readonly #trends: Trends;
+  #parts: AlertsComponents;
+  #trends: Trends;
   readonly #file: AlertStore;
   #couriers: readonly Courier[] = [];
   #alerts: readonly Alert[] = [];
@@ -90,28 +90,26 @@ export class Alerts {
 
   /** Continues with the stored alerts. */
   async start(): Promise<void> {
-    const { settings, receivers, logger, now, intervalMs = defaultIntervalMs } = this.#parts;
+    const { now, intervalMs = defaultIntervalMs } = this.#parts;
     const { alerts, told } = await this.#file.read(now());
     this.#alerts = alerts;
-    this.#couriers = receivers.map(
-      (receiver) =>
-        new Courier({
-          receiver,
-          told: told[receiver.name] ?? {},
-          afterMs: settings.afterMs,
-          repeatMs: settings.repeatMs,
-          compose: (message) => this.#compose(message),
-          onTold: () => this.#save(),
-          logger,
-          now,
-        }),
-    );
+    this.#couriers = this.#createCouriers(told);
     this.#timer = setInterval(() => {
       if (this.#parts.isMuted?.()) return;
       this.#checking ??= this.#check().finally(() => {
         this.#checking = undefined;
       });
     }, intervalMs);
+  }
+
+  /** Continues with other settings. Receivers that stay aren't sent the same alerts again. */
+  async configure(change: Pick<AlertsComponents, 'settings' | 'receivers' | 'console'>): Promise<void> {
+    await Promise.all(this.#couriers.map((courier) => courier.stop()));
+    const former = this.#trends;
+    this.#parts = { ...this.#parts, ...change };
+    this.#trends = new Trends({ ...this.#parts, minRequests: change.settings.minRequests });
+    this.#couriers = this.#createCouriers(this.#told());
+    await former.idle();
   }
 
   async stop(): Promise<void> {
@@ -144,7 +142,7 @@ export class Alerts {
   async test(): Promise<readonly ReceiverTestView[]> {
     if (this.#couriers.length === 0) {
       throw new ShoalError('alert-receivers-none', 'No receivers of alerts are configured', {
-        hint: 'Add them to /etc/shoal/controller.yaml (alerts.receivers) and restart the controller',
+        hint: 'Add one in the console, with shoal settings set alerts, or in controller.yaml (alerts.receivers)',
       });
     }
     const { cluster, console, now } = this.#parts;
@@ -247,7 +245,27 @@ export class Alerts {
   }
 
   #save(): void {
-    const told = Object.fromEntries(this.#couriers.map((courier) => [courier.name, courier.told]));
-    this.#file.write({ alerts: this.#alerts, told });
+    this.#file.write({ alerts: this.#alerts, told: this.#told() });
+  }
+
+  #told(): AlertState['told'] {
+    return Object.fromEntries(this.#couriers.map((courier) => [courier.name, courier.told]));
+  }
+
+  #createCouriers(told: AlertState['told']): Courier[] {
+    const { settings, receivers, logger, now } = this.#parts;
+    return receivers.map(
+      (receiver) =>
+        new Courier({
+          receiver,
+          told: told[receiver.name] ?? {},
+          afterMs: settings.afterMs,
+          repeatMs: settings.repeatMs,
+          compose: (message) => this.#compose(message),
+          onTold: () => this.#save(),
+          logger,
+          now,
+        }),
+    );
   }
 }

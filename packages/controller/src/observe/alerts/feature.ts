@@ -3,6 +3,7 @@ import type { BaseConfig } from '../../base/config/base-config.js';
 import { addSeries } from '../../base/metrics/metric-kinds.js';
 import { feature } from '../../records/feature/feature.js';
 import type { Rows } from '../../records/feature/rows.js';
+import type { FollowSettings } from '../../records/settings/feature.js';
 import { Alerts, type AlertsComponents } from './alerts.js';
 import { createReceivers } from './delivery/create-receiver.js';
 import { type AlertSettings, alertsSection } from './settings.js';
@@ -26,19 +27,26 @@ export interface Needs extends Omit<AlertsComponents, 'settings' | 'receivers' |
   readonly config: BaseConfig & { readonly alerts: AlertSettings };
   readonly consoleAddress: { readonly url: string };
   readonly isLeading: () => boolean;
+  readonly followSettings: FollowSettings;
 }
 
 export const alerts = feature({
   name: 'alerts',
   settings: alertsSection,
   operations,
-  open(needs: Needs) {
-    const { alerts: settings, proxy } = needs.config;
+  async open(needs: Needs) {
+    const configured = ({ alerts: settings }: { readonly alerts: AlertSettings }) => ({
+      settings,
+      receivers: createReceivers(settings.receivers, needs.now, needs.config.proxy),
+      console: () => settings.console?.replace(/\/+$/, '') ?? needs.consoleAddress.url,
+    });
+    const stored = await needs.followSettings({
+      section: alertsSection,
+      apply: (config): Promise<void> => alerts.configure(configured(config)),
+    });
     const alerts = new Alerts({
       ...needs,
-      settings,
-      receivers: createReceivers(settings.receivers, needs.now, proxy),
-      console: () => settings.console?.replace(/\/+$/, '') ?? needs.consoleAddress.url,
+      ...configured(stored ?? needs.config),
       // Alerts change nothing, so a controller on hold still sends them.
       isMuted: () => !needs.isLeading(),
       logger: needs.logger.child({ part: 'alerts' }),

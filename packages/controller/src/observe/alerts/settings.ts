@@ -7,21 +7,22 @@ import {
   ShoalError,
 } from '@shoal/common';
 import type { Section } from '../../base/config/base-config.js';
+import type { SecretSource } from '../../base/config/secret-file.js';
 
 interface Login {
   readonly user: string;
-  readonly passwordFile: string;
+  readonly passwordFile: SecretSource;
 }
 
 /** Where alerts are sent. Secrets are in files, which are read for each message. */
 export type ReceiverSettings =
   /** `urlFile`: contains the address, if that is secret. `tokenFile`: contains a bearer token. */
-  | { readonly kind: 'webhook'; readonly url: string; readonly tokenFile?: string }
-  | { readonly kind: 'webhook'; readonly urlFile: string; readonly tokenFile?: string }
+  | { readonly kind: 'webhook'; readonly url: string; readonly tokenFile?: SecretSource }
+  | { readonly kind: 'webhook'; readonly urlFile: string; readonly tokenFile?: SecretSource }
   | {
       readonly kind: 'alertmanager';
       readonly url: string;
-      readonly tokenFile?: string;
+      readonly tokenFile?: SecretSource;
       readonly login?: Login;
     }
   | {
@@ -61,13 +62,13 @@ interface ReceiverFile {
   readonly webhook?: string;
   readonly webhookFile?: string;
   readonly alertmanager?: string;
-  readonly tokenFile?: string;
+  readonly tokenFile?: SecretSource;
   readonly email?: string;
   readonly smtp?: string;
   readonly from?: string;
   readonly helo?: string;
   readonly user?: string;
-  readonly passwordFile?: string;
+  readonly passwordFile?: SecretSource;
 }
 
 /** `alerts` in `controller.yaml`. */
@@ -207,7 +208,10 @@ export function checkUrl(key: string, url: string): string {
   throw new ShoalError('config-invalid', `${key}: the address is invalid`);
 }
 
-export const alertsSection: Section<{ readonly alerts: AlertsFile }, { readonly alerts: AlertSettings }> = {
+export const alertsSection: Section<{ readonly alerts: AlertsFile }, { readonly alerts: AlertSettings }> & {
+  readonly storedAs: 'alerts';
+} = {
+  storedAs: 'alerts',
   schema: { alerts: alertsSchema },
   defaults: { alerts: alertDefaults },
   read: ({ alerts }) => ({ alerts: readAlertSettings(alerts) }),

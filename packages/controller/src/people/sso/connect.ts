@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { messageOf, readTextFile, ShoalError, splitPem } from '@shoal/common';
 import * as oidc from 'openid-client';
-import { readSecretFile } from '../../base/config/secret-file.js';
+import { HeldSecret, readSecretFile, type SecretSource } from '../../base/config/secret-file.js';
 import type { SsoComponents } from './components.js';
 import { Provider } from './provider.js';
 import { providerError } from './provider-error.js';
@@ -22,17 +22,8 @@ const toleranceSeconds = 180;
 export async function connect(components: SsoComponents, stopping: AbortSignal): Promise<Provider> {
   const { settings, key, consoleAddress } = components;
   if (ShoalError.is(key)) throw key;
-  const { clientId, caFile } = settings;
-  const isPlain = settings.issuer.startsWith('http:');
-  const fetch = createProviderFetch({
-    ca: caFile && (await readCertificates(caFile)),
-    proxy: components.proxy,
-    isPlain,
-    timeoutMs,
-    stopping,
-  });
-  const options = { [oidc.customFetch]: fetch, execute: isPlain ? [oidc.allowInsecureRequests] : [] };
-  const server = await discover(settings.issuer, options);
+  const { clientId } = settings;
+  const { server, options, fetch, isPlain } = await reachProvider(components, stopping);
   const client =
     clientId === undefined
       ? await registeredClient(components, options)
@@ -44,19 +35,49 @@ export async function connect(components: SsoComponents, stopping: AbortSignal):
   return new Provider(config, signedBy(server.jwks_uri, fetch), settings, consoleAddress.url);
 }
 
-async function readCertificates(path: string): Promise<string> {
+interface ReachedProvider {
+  readonly server: oidc.ServerMetadata & { readonly jwks_uri: string };
+  readonly options: oidc.DiscoveryRequestOptions;
+  readonly fetch: ReturnType<typeof createProviderFetch>;
+  readonly isPlain: boolean;
+}
+
+/** Reads the provider's metadata, which changes nothing there. Throws like `connect`. */
+export async function reachProvider(
+  { settings, proxy }: SsoComponents,
+  stopping: AbortSignal,
+): Promise<ReachedProvider> {
+  const { caFile } = settings;
+  const isPlain = settings.issuer.startsWith('http:');
+  const fetch = createProviderFetch({
+    ca: caFile && (await readCertificates(caFile)),
+    proxy,
+    isPlain,
+    timeoutMs,
+    stopping,
+  });
+  const options = { [oidc.customFetch]: fetch, execute: isPlain ? [oidc.allowInsecureRequests] : [] };
+  const server = await discover(settings.issuer, options);
+  return { server, options, fetch, isPlain };
+}
+
+async function readCertificates(path: SecretSource): Promise<string> {
   try {
-    const blocks = splitPem(await readTextFile(path));
+    const blocks = splitPem(path instanceof HeldSecret ? path.reveal() : await readTextFile(path));
     if (blocks.length === 0) throw new Error('expected certificates in PEM format');
     return blocks
       .map((block) => new X509Certificate(block.replace(/\s*[\r\n]\s*/g, '\n')).toString())
       .join('');
   } catch (thrown) {
-    throw new ShoalError('sso-misconfigured', `sso.caFile: can't use ${path}: ${messageOf(thrown)}`);
+    const where = path instanceof HeldSecret ? 'sso.ca' : `sso.caFile: can't use ${path}`;
+    throw new ShoalError('sso-misconfigured', `${where}: ${messageOf(thrown)}`);
   }
 }
 
-async function discover(issuer: string, options: oidc.DiscoveryRequestOptions) {
+async function discover(
+  issuer: string,
+  options: oidc.DiscoveryRequestOptions,
+): Promise<ReachedProvider['server']> {
   // With the document's own address, the library leaves the issuer to the exact comparison below.
   const address = new URL(`${issuer.replace(/\/$/, '')}/.well-known/openid-configuration`);
   const found = await oidc

@@ -1,12 +1,14 @@
 import { addNoticeCount } from '../../base/metrics/metric-kinds.js';
 import { feature } from '../../records/feature/feature.js';
+import type { FollowSettings } from '../../records/settings/feature.js';
 import type { SsoComponents } from './components.js';
 import { type SsoSettings, ssoSection } from './settings.js';
-import { openSingleSignOn } from './single-sign-on.js';
+import { SignOn } from './sign-on.js';
 
 export interface Needs extends Omit<SsoComponents, 'settings' | 'key'> {
   readonly config: { readonly sso?: SsoSettings };
   readonly sealingKey: SsoComponents['key'];
+  readonly followSettings: FollowSettings;
 }
 
 /** Single sign-on. It has routes instead of operations, because its callers aren't logged in yet. */
@@ -14,8 +16,16 @@ export const sso = feature({
   name: 'single sign-on',
   settings: ssoSection,
   async open(needs: Needs) {
-    const sso = await openSingleSignOn(needs.config.sso, { ...needs, key: needs.sealingKey });
-    const notices = () => sso?.notices() ?? [];
+    const sso = new SignOn({ ...needs, key: needs.sealingKey });
+    const stored = await needs.followSettings({
+      section: ssoSection,
+      // Otherwise another issuer could be sent the secret from the host's file.
+      together: 'all',
+      check: (config, actor) => sso.checkChange(config.sso, actor),
+      apply: (config) => sso.configure(config.sso),
+    });
+    await sso.configure((stored ?? needs.config).sso);
+    const notices = () => sso.current?.notices() ?? [];
     const help = "1 while the single sign-on provider can't confirm logins.";
     return {
       parts: { sso },

@@ -7,6 +7,7 @@ import {
   ShoalError,
 } from '@shoal/common';
 import type { Section } from '../../base/config/base-config.js';
+import type { SecretSource } from '../../base/config/secret-file.js';
 
 /** Gives a role to everyone whose role claim contains `value`. */
 export interface RoleRule extends Scope {
@@ -21,10 +22,10 @@ export interface SsoSettings {
   readonly issuer: string;
   /** Undefined: the controller registers itself at the provider. */
   readonly clientId?: string;
-  readonly clientSecretFile?: string;
+  readonly clientSecretFile?: SecretSource;
   readonly clientAuth: 'basic' | 'post';
-  readonly registrationTokenFile?: string;
-  readonly caFile?: string;
+  readonly registrationTokenFile?: SecretSource;
+  readonly caFile?: SecretSource;
   readonly scopes: readonly string[];
   /** Added to the address of the login page. */
   readonly loginParameters?: Readonly<Record<string, string | number | boolean>>;
@@ -145,7 +146,10 @@ function readCheckEvery(checkEvery: string, gracePeriod: string): number {
   throw new ShoalError('config-invalid', `sso.checkEvery: expected ${expected}, found ${checkEvery}`);
 }
 
-export const ssoSection: Section<{ readonly sso?: SsoFile }, { readonly sso?: SsoSettings }> = {
+export const ssoSection: Section<{ readonly sso?: SsoFile }, { readonly sso?: SsoSettings }> & {
+  readonly storedAs: 'sso';
+} = {
+  storedAs: 'sso',
   schema: { sso: ssoSchema },
   read: ({ sso }) => (sso ? { sso: readSsoSettings(sso) } : {}),
   shared: ({ sso }) => ({ sso }),

@@ -1,11 +1,11 @@
 import {
   createNotice,
-  ignoreDiskFull,
   messageOf,
   type Notice,
   plainText,
   SerialQueue,
   ShoalError,
+  seeAction,
   utcTime,
 } from '@shoal/common';
 import type { Actor } from '../../base/callers/actor.js';
@@ -14,21 +14,10 @@ import { type Attempt, Attempts } from './attempts.js';
 import type { SsoComponents } from './components.js';
 import type { Provider } from './provider.js';
 import { admit } from './provider-users.js';
-import { endProviderSessions, SessionChecks } from './session-checks.js';
-import type { SsoSettings } from './settings.js';
+import { SessionChecks } from './session-checks.js';
 
 /** The default pause between checks. It leaves time for slow answers and for open streams to end within a minute. */
 const checkMs = 20_000;
-
-/** Without settings, it ends the sessions that an earlier provider left, and returns undefined. */
-export async function openSingleSignOn(
-  settings: SsoSettings | undefined,
-  components: Omit<SsoComponents, 'settings'>,
-): Promise<SingleSignOn | undefined> {
-  if (settings !== undefined) return new SingleSignOn({ ...components, settings });
-  await endProviderSessions(components).catch(ignoreDiskFull);
-  return undefined;
-}
 
 /** Logs people in with an OpenID Connect provider, and keeps their sessions in line with it. */
 export class SingleSignOn {
@@ -114,8 +103,15 @@ export class SingleSignOn {
     if (this.#problem === undefined) return [];
     const { since, message } = this.#problem;
     const text = `Single sign-on has been failing since ${utcTime(since)}: ${message}. Local users can still log in`;
+    const actions = [seeAction('shoal settings show sso', '/single-sign-on')];
     return [
-      createNotice({ code: 'sso-failing', subject: { kind: 'controller', name: '' }, text, at: since }),
+      createNotice({
+        code: 'sso-failing',
+        subject: { kind: 'controller', name: '' },
+        text,
+        at: since,
+        actions,
+      }),
     ];
   }
 

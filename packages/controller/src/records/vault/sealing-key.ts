@@ -21,7 +21,7 @@ export function fingerprintOf(key: Buffer): string {
 /**
  * Reads the key that encrypts stored secrets: 32 random bytes as base64 in a separate file (mode 0600), so
  * that the store alone doesn't reveal secrets. It is created at the first start, or later while there are no
- * secrets, certificates or signing keys.
+ * secrets, certificates, signing keys or secrets of settings.
  *
  * Returns an error if the file is missing or has another key than the stored secrets. The controller then
  * works, except that it can't read or set secrets.
@@ -30,7 +30,7 @@ export async function openSealingKey(dataDir: string, store: Store): Promise<Buf
   const path = join(dataDir, keyFile);
   const known = (await getJson<StoredFingerprint>(store, keys.secretsKey))?.value.fingerprint;
   const found = await readKey(path);
-  const sealed = [keys.secretValues, keys.certificates, keys.keySets].map((prefix) =>
+  const sealed = [keys.secretValues, keys.certificates, keys.keySets, keys.settingSecrets].map((prefix) =>
     store.list(prefix, { limit: 1 }),
   );
   const isEmpty = (await Promise.all(sealed)).flat().length === 0;

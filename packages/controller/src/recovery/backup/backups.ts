@@ -31,7 +31,7 @@ import {
   expiredBackups,
   nextBackupAt,
 } from './schedule.js';
-import type { BackupConfig } from './settings.js';
+import type { BackupConfig, BackupSettings } from './settings.js';
 
 /** What backups need. */
 export interface BackupComponents {
@@ -54,9 +54,11 @@ const keptDownloads = 16;
 
 /** Makes backups, on request and on schedule. */
 export class Backups {
-  readonly #parts: BackupComponents;
+  #parts: BackupComponents;
   readonly #stopping = new AbortController();
-  readonly #destination: Destination | undefined;
+  /** Ends the requests to a destination that is being replaced. */
+  #replacing = new AbortController();
+  #destination: Destination | undefined;
   readonly #runs = new SerialQueue();
   readonly #keyUses = new SerialQueue();
   #downloads: { readonly backup: BackupView; readonly key: BackupKey }[] = [];
@@ -66,15 +68,26 @@ export class Backups {
 
   constructor(parts: BackupComponents) {
     this.#parts = parts;
-    this.#destination = createDestination(parts.config, this.#stopping.signal);
+    this.#destination = this.#createDestination();
   }
 
   /** Starts the schedule. A backup that is due begins immediately. */
   async start(): Promise<void> {
     this.#state = (await getJson<BackupState>(this.#parts.store, keys.backups))?.value ?? {};
     await this.#reportRestore();
-    if (this.#destination === undefined) return;
     this.#timer = setInterval(() => void this.runIfDue(), checkEveryMs);
+    void this.runIfDue();
+  }
+
+  /** Continues with other settings. A new destination gets a backup at once. */
+  async configure(backup: BackupSettings): Promise<void> {
+    this.#replacing.abort(new ShoalError('cancelled', 'The settings of backups have changed'));
+    await this.#runs.run(async () => {
+      this.#parts = { ...this.#parts, config: { ...this.#parts.config, backup } };
+      this.#replacing = new AbortController();
+      this.#destination = this.#createDestination();
+      this.#failure = undefined;
+    });
     void this.runIfDue();
   }
 
@@ -159,6 +172,13 @@ export class Backups {
     return readClusterFiles(this.#parts.config.dataDir);
   }
 
+  #createDestination(): Destination | undefined {
+    return createDestination(
+      this.#parts.config,
+      AbortSignal.any([this.#stopping.signal, this.#replacing.signal]),
+    );
+  }
+
   #facts(): BackupFacts {
     const { config, now } = this.#parts;
     const destination = this.#destination?.label ?? null;
@@ -178,7 +198,7 @@ export class Backups {
   #configured(): Destination {
     if (this.#destination !== undefined) return this.#destination;
     throw new ShoalError('backup-not-configured', 'No folder or bucket for backups is configured', {
-      hint: 'Set backup.folder or backup.s3 in controller.yaml, or write a file: shoal backup --output FILE',
+      hint: 'Set backup.folder or backup.s3 in the console or in controller.yaml, or write a file: shoal backup --output FILE',
     });
   }
 
@@ -234,7 +254,7 @@ export class Backups {
   }
 
   #failed(what: string, error: unknown, retry: boolean): void {
-    if (this.#stopping.signal.aborted) return;
+    if (this.#stopping.signal.aborted || this.#replacing.signal.aborted) return;
     const { logger, timeline, now } = this.#parts;
     const { message, hint } = ShoalError.from(error);
     const text = `${what}: ${message}`;

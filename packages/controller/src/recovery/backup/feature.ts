@@ -3,8 +3,9 @@ import type { Registry } from 'prom-client';
 import { addGauge } from '../../base/metrics/metric-kinds.js';
 import { feature } from '../../records/feature/feature.js';
 import type { Rows } from '../../records/feature/rows.js';
+import type { FollowSettings } from '../../records/settings/feature.js';
 import { type BackupComponents, Backups } from './backups.js';
-import { backupSection } from './settings.js';
+import { backupSection, resolveFolder } from './settings.js';
 
 export interface Used {
   readonly backups: Pick<Backups, 'create' | 'list' | 'download' | 'confirm' | 'exportKey'>;
@@ -64,8 +65,14 @@ export const backups = feature({
   name: 'backups',
   settings: backupSection,
   operations,
-  open(needs: BackupComponents) {
-    const backups = new Backups(needs);
+  async open(needs: BackupComponents & { readonly followSettings: FollowSettings }) {
+    const stored = await needs.followSettings({
+      section: backupSection,
+      together: ['folder', 's3'],
+      resolve: (values) => resolveFolder(values, needs.config.dataDir),
+      apply: ({ backup }): Promise<void> => backups.configure(backup),
+    });
+    const backups = new Backups({ ...needs, config: { ...needs.config, ...stored } });
     return {
       parts: { backups },
       running: backups,

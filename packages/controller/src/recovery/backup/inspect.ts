@@ -49,7 +49,8 @@ export async function inspect(records: AsyncIterable<BackupRecord>, name: string
     else if (key === keys.secretsKey) sealingKey.expected = JSON.parse(value).fingerprint;
     else if (key.startsWith(keys.nodes)) counts.nodes += 1;
     else if (key.startsWith(keys.secrets)) counts.secrets += 1;
-    else if (key.startsWith(keys.certificates) || key.startsWith(keys.keySets)) hasPrivateKeys = true;
+    else if ([keys.certificates, keys.keySets, keys.settingSecrets].some((prefix) => key.startsWith(prefix)))
+      hasPrivateKeys = true;
   }
   if (header === undefined || cluster === undefined) throw notABackup(name);
   return {

@@ -1,5 +1,13 @@
-import { durationSchema, type JsonSchema, parseDuration, ShoalError } from '@shoal/common';
+import { join } from 'node:path';
+import {
+  durationSchema,
+  type JsonSchema,
+  parseDuration,
+  type SettingValues,
+  ShoalError,
+} from '@shoal/common';
 import type { BaseConfig, Section } from '../../base/config/base-config.js';
+import type { SecretSource } from '../../base/config/secret-file.js';
 
 /** A bucket of S3-compatible storage. */
 export interface S3Settings {
@@ -10,7 +18,7 @@ export interface S3Settings {
   /** A folder in the bucket. */
   readonly prefix?: string;
   readonly accessKeyId: string;
-  readonly secretKeyFile: string;
+  readonly secretKeyFile: SecretSource;
 }
 
 /** `backup` in `controller.yaml`. */
@@ -73,10 +81,30 @@ export function readBackupSettings({ every, ...rest }: BackupFile): BackupSettin
   return { ...rest, everyMs };
 }
 
+/**
+ * Stored settings have a choice of two folders, so that an administrator can't write elsewhere on the host.
+ * @throws ShoalError `setting-names-path`
+ */
+export function resolveFolder(values: SettingValues, dataDir: string): SettingValues {
+  const { folder } = values;
+  if (folder === 'backups') return { ...values, folder: join(dataDir, folder) };
+  if (folder === undefined || folder === '/var/backups/shoal') return values;
+  throw new ShoalError(
+    'setting-names-path',
+    'backup.folder: expected /var/backups/shoal, or backups for a folder in the data directory',
+    {
+      hint: 'Only controller.yaml can name another folder.',
+    },
+  );
+}
+
 /** What backups take from the configuration. */
 export type BackupConfig = BaseConfig & { readonly backup: BackupSettings };
 
-export const backupSection: Section<{ readonly backup: BackupFile }, { readonly backup: BackupSettings }> = {
+export const backupSection: Section<{ readonly backup: BackupFile }, { readonly backup: BackupSettings }> & {
+  readonly storedAs: 'backup';
+} = {
+  storedAs: 'backup',
   schema: { backup: backupSchema },
   defaults: { backup: backupDefaults },
   read: ({ backup }) => ({ backup: readBackupSettings(backup) }),

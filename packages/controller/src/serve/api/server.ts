@@ -12,7 +12,7 @@ import type { Users } from '../../people/access/users.js';
 import type { ApiTokens } from '../../people/api-tokens/api-tokens.js';
 import type { CliLogins } from '../../people/cli-login/cli-logins.js';
 import type { LoginFactors } from '../../people/second-factor/login-factors.js';
-import type { SingleSignOn } from '../../people/sso/single-sign-on.js';
+import type { SignOn } from '../../people/sso/sign-on.js';
 import type { Dispatcher } from '../operations/dispatcher.js';
 import { defaultStreamLimits, StreamLimiter, type StreamLimits } from '../operations/stream-limiter.js';
 import { restPrefix } from '../operations/table.js';
@@ -37,7 +37,7 @@ export interface ApiServerOptions extends OriginOptions {
   readonly checkLogin: Login;
   readonly loginFactors: LoginFactors;
   readonly sessions: Sessions;
-  readonly sso?: SingleSignOn | undefined;
+  readonly sso?: Pick<SignOn, 'current'> | undefined;
   readonly cliLogins?: CliLogins;
   readonly metrics: Metrics;
   /** Gets the logins. */

@@ -4,7 +4,7 @@ import { RateLimiter } from '../../base/store/rate-limiter.js';
 import type { Store } from '../../base/store/store.js';
 import { loginEvent } from '../../observe/timeline/request-events.js';
 import { completeFirstRun } from '../../people/access/first-run.js';
-import type { SingleSignOn } from '../../people/sso/single-sign-on.js';
+import type { SignOn } from '../../people/sso/sign-on.js';
 import { outcomeOf } from '../../records/audit/audit.js';
 import { restPrefix } from '../operations/table.js';
 import { addLoginRoutes, type LoginRoutesComponents, shownUser } from './login-routes.js';
@@ -12,7 +12,7 @@ import { bodyLimit, bodyOf, bodySchema } from './request-body.js';
 
 export interface SessionRoutesComponents extends LoginRoutesComponents {
   readonly store: Store;
-  readonly sso?: Pick<SingleSignOn, 'logOut'> | undefined;
+  readonly sso?: Pick<SignOn, 'current'> | undefined;
   readonly logger: Logger;
 }
 
@@ -33,7 +33,7 @@ export function addSessionRoutes(app: FastifyInstance, components: SessionRoutes
 
   app.post(`${restPrefix}/logout`, { bodyLimit }, async (request, reply) => {
     const actor = await authentication.actorOf(request);
-    const redirect = actor && (await components.sso?.logOut(actor));
+    const redirect = actor && (await components.sso?.current?.logOut(actor));
     await authentication.logOut(request, reply);
     if (actor?.credential?.kind === 'session')
       await audit.record({ at: now(), actor, operation: 'session.logout', input: {}, outcome: 'ok' });

@@ -7,14 +7,13 @@ import { addressGroup } from '../../people/access/address-group.js';
 import { type Sessions, sessionActor } from '../../people/access/sessions.js';
 import { attemptMs, localPage } from '../../people/sso/attempts.js';
 import { callbackPath } from '../../people/sso/components.js';
-import type { SingleSignOn } from '../../people/sso/single-sign-on.js';
+import type { SignOn } from '../../people/sso/sign-on.js';
 import { type AuditLog, outcomeOf } from '../../records/audit/audit.js';
 import { restPrefix } from '../operations/table.js';
 import type { Authentication } from './authentication.js';
 
 export interface SsoRoutesComponents {
-  /** Undefined: single sign-on isn't configured. */
-  readonly sso?: SingleSignOn | undefined;
+  readonly sso?: Pick<SignOn, 'current'> | undefined;
   readonly sessions: Sessions;
   readonly authentication: Authentication;
   readonly consoleAddress: { readonly url: string };
@@ -42,12 +41,13 @@ function attemptCookie(publicUrl: string, state: string) {
 
 /** Adds the routes that send a browser to the provider, and log it in when it returns. */
 export function addSsoRoutes(app: FastifyInstance, components: SsoRoutesComponents): void {
-  const { sso, sessions, authentication, consoleAddress, audit, timeline, logger, now } = components;
+  const { sso: signOn, sessions, authentication, consoleAddress, audit, timeline, logger, now } = components;
   // The login must start at the public URL, or its cookie would be missing on the way back.
   app.get(`${restPrefix}/sso`, async () => ({
-    provider: sso === undefined ? null : { name: sso.name, loginUrl: `${consoleAddress.url}${loginPath}` },
+    provider: signOn?.current
+      ? { name: signOn.current.name, loginUrl: `${consoleAddress.url}${loginPath}` }
+      : null,
   }));
-  if (sso === undefined) return;
   const requests = new RateLimiter(120, 60_000);
 
   /** Redirects to the result of `step`. After an error, the login page gets its reason and the audit log the rest. */
@@ -70,6 +70,8 @@ export function addSsoRoutes(app: FastifyInstance, components: SsoRoutesComponen
   };
 
   app.get(loginPath, (request, reply) => {
+    const sso = signOn?.current;
+    if (sso === undefined) return reply.callNotFound();
     const page = localPage(queryOf(request).get('next') ?? '/');
     return redirect(reply, page, async () => {
       // A link on another site leads to the login page, so that nobody is logged in without a click there.
@@ -88,6 +90,8 @@ export function addSsoRoutes(app: FastifyInstance, components: SsoRoutesComponen
   });
 
   app.get(callbackPath, (request, reply) => {
+    const sso = signOn?.current;
+    if (sso === undefined) return reply.callNotFound();
     const answer = queryOf(request);
     const { name, options } = attemptCookie(consoleAddress.url, answer.get('state') ?? '');
     const attempt = sso.attempts.cookies.open(request.cookies[name]);
@@ -96,6 +100,10 @@ export function addSsoRoutes(app: FastifyInstance, components: SsoRoutesComponen
       if (attempt !== undefined) reply.clearCookie(name, options);
       const { user, providerTokens } = await sso.logIn(attempt, answer);
       const session = await authentication.logIn(reply, user, { providerTokens });
+      if (signOn?.current !== sso) {
+        await sessions.end(session.id);
+        throw new ShoalError('sso-login-expired', 'The settings of single sign-on changed during the login');
+      }
       if (attempt?.replaces !== undefined) await sessions.end(attempt.replaces);
       const actor = sessionActor({ session, user }, { door: 'http', address: request.ip });
       await audit.record({ ...login, at: now(), actor, outcome: 'ok' });

@@ -19,6 +19,7 @@ import { fakeHostChecks } from './fake-host-checks.test.support.js';
 import { fakeMaintenance } from './fake-maintenance.test.support.js';
 import { fakePackages } from './fake-packages.test.support.js';
 import { fakeScopes } from './fake-scopes.test.support.js';
+import { fakeSettings } from './fake-settings.test.support.js';
 import { fakeSigningKeys } from './fake-signing-keys.test.support.js';
 import { fakeTraffic } from './fake-traffic.test.support.js';
 import { fakeUnderAttack } from './fake-under-attack.test.support.js';
@@ -446,6 +447,7 @@ export function createFakeParts(store: Store = new MemoryStore()): FakeParts {
     additions: fakeAdditions,
     accountFactors: fakeFactors,
     backups: fakeBackups,
+    settingsSection: fakeSettings,
     controllerChanges: fakeControllerChanges,
     alerts: { test: async () => [{ receiver: 'webhook chat.example.com', error: null }] },
   };

@@ -29,6 +29,7 @@ export const serviceComments: Readonly<Record<string, string>> = {
   Rollouts: 'Moves nodes from one revision to another.',
   Secrets: 'Secret values that the spec refers to. No method returns a value.',
   Services: 'The services of the spec, and their instances on nodes.',
+  Settings: 'Settings of alerts, backups and single sign-on that apply without a restart.',
   SigningKeys: "The controller's keys, and their rotation.",
   Specs: 'Plans, applies and restores the spec.',
   Stats: 'Time series of nodes and services.',

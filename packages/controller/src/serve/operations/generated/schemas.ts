@@ -4976,6 +4976,67 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     required: ['kind', 'from', 'to', 'text'],
     additionalProperties: false,
   },
+  Settings: {
+    description: "One section of the controller's settings.",
+    type: 'object',
+    properties: {
+      name: {
+        type: 'string',
+        enum: ['alerts', 'backup', 'sso'],
+        description: 'A section of `controller.yaml` that can also be set while the controller runs.',
+      },
+      settings: {
+        type: 'object',
+        additionalProperties: {},
+        description: 'What is stored, without `fixedKeys`.',
+      },
+      fixed: {
+        type: 'object',
+        additionalProperties: {},
+        description: 'What the leader got from `controller.yaml`, its environment or its flags. It wins.',
+      },
+      fixedKeys: {
+        type: 'array',
+        items: { type: 'string' },
+        description: "The keys that can't be set: those in `fixed`, and those that belong with them.",
+      },
+      defaults: {
+        type: 'object',
+        additionalProperties: {},
+        description:
+          'Keys as in `controller.yaml`, but with contents instead of files: `token` for `tokenFile`. Such a content, and the address of a webhook, is returned as `{ "sealed": ID }`. Send that back to keep it.',
+      },
+      version: { type: 'integer', description: 'Rises with each change; 0: never set.' },
+      updatedAt: {
+        anyOf: [
+          { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
+          { type: 'null' },
+        ],
+      },
+      updatedBy: { anyOf: [{ type: 'string' }, { type: 'null' }] },
+      problem: {
+        anyOf: [{ type: 'string' }, { type: 'null' }],
+        description: "Why the stored settings aren't in force; null: they are.",
+      },
+      consoleUrl: {
+        type: 'string',
+        description: "The console's public address, to which a sign-on provider redirects.",
+      },
+    },
+    required: [
+      'name',
+      'settings',
+      'fixed',
+      'fixedKeys',
+      'defaults',
+      'version',
+      'updatedAt',
+      'updatedBy',
+      'problem',
+      'consoleUrl',
+    ],
+    additionalProperties: false,
+  },
   ReceiverTest: {
     description: 'The result of a test message to a receiver of alerts.',
     type: 'object',
@@ -8666,6 +8727,50 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
       additionalProperties: false,
     },
     output: { $ref: '#/components/schemas/AuditCheck' },
+  },
+  'setting.get': {
+    input: {
+      type: 'object',
+      properties: {
+        name: {
+          type: 'string',
+          enum: ['alerts', 'backup', 'sso'],
+          description: 'A section of `controller.yaml` that can also be set while the controller runs.',
+        },
+      },
+      required: ['name'],
+      additionalProperties: false,
+    },
+    output: { $ref: '#/components/schemas/Settings' },
+  },
+  'setting.set': {
+    description: 'Replaces what is stored for the section. Without keys, it returns to the defaults.',
+    input: {
+      type: 'object',
+      properties: {
+        name: {
+          type: 'string',
+          enum: ['alerts', 'backup', 'sso'],
+          description: 'A section of `controller.yaml` that can also be set while the controller runs.',
+        },
+        settings: {
+          type: 'object',
+          additionalProperties: {},
+          description:
+            'Keys as in `controller.yaml`, but with contents instead of files: `token` for `tokenFile`. Such a content, and the address of a webhook, is returned as `{ "sealed": ID }`. Send that back to keep it.',
+          writeOnly: true,
+        },
+        basedOn: {
+          type: 'integer',
+          description:
+            'The version that the change is based on. If it is no longer the newest, the request is refused.',
+          minimum: 0,
+        },
+      },
+      required: ['name', 'settings'],
+      additionalProperties: false,
+    },
+    output: { $ref: '#/components/schemas/Settings' },
   },
   'alert.test': {
     input: {

@@ -1,0 +1,64 @@
+import { isMapping, parseYaml, type SettingsName, type SettingsView, ShoalError } from '@shoal/common';
+import { Argument, type Command } from 'commander';
+import { readSpec } from '../../tasks/blueprint/read-spec.js';
+import { action, type CommandContext } from '../../terminal/context.js';
+import { printable } from '../../terminal/output/text.js';
+
+const examples = `
+The keys are those of controller.yaml, with contents instead of files: token for tokenFile.
+
+Examples:
+  shoal settings show alerts > alerts.yaml    Secrets appear as { sealed: ID }, which keeps them
+  shoal settings set alerts alerts.yaml
+  echo '{ folder: backups, every: 6h }' | shoal settings set backup -
+  shoal settings reset sso                    Turn single sign-on off
+`;
+
+const section = () =>
+  new Argument('<section>', 'The section of controller.yaml').choices(['alerts', 'backup', 'sso']);
+
+async function show(context: CommandContext, view: SettingsView): Promise<void> {
+  const { stringify } = await import('yaml');
+  const fixed = `Fixed in controller.yaml:\n${stringify(view.fixed)}`.trimEnd().replace(/^/gm, '# ');
+  context.show(view, () => `${view.fixedKeys.length > 0 ? `${fixed}\n` : ''}${stringify(view.settings)}`);
+  if (view.problem !== null) context.note(`These settings aren't in force: ${printable(view.problem)}`);
+}
+
+async function set(context: CommandContext, name: SettingsName, settings: unknown): Promise<void> {
+  if (!isMapping(settings))
+    throw new ShoalError('content-invalid', `Expected the keys of ${name}, as YAML or JSON`);
+  await show(context, await context.withClient((client) => client.call('setting.set', { name, settings })));
+}
+
+/** `shoal settings show|set|reset`. */
+export function addSettingsCommands(program: Command): void {
+  const settings = program
+    .command('settings')
+    .description('Set up alerts, backups and single sign-on without a restart')
+    .addHelpText('after', examples);
+  settings
+    .command('show')
+    .description('Show the stored settings as YAML, and those that controller.yaml fixes')
+    .addArgument(section())
+    .action(
+      action(async (context, name: SettingsName) =>
+        show(context, await context.withClient((client) => client.call('setting.get', { name }))),
+      ),
+    );
+  settings
+    .command('set')
+    .description('Replace the stored settings')
+    .addArgument(section())
+    .argument('<file>', 'A YAML file, or - for standard input')
+    .action(
+      action(async (context, name: SettingsName, path: string) => {
+        const { spec: text, file } = await readSpec(path);
+        await set(context, name, parseYaml(text, file).value);
+      }),
+    );
+  settings
+    .command('reset')
+    .description('Remove the stored settings with their secrets')
+    .addArgument(section())
+    .action(action((context, name: SettingsName) => set(context, name, {})));
+}

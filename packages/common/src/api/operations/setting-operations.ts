@@ -1,0 +1,18 @@
+import type { Integer } from '../../base/numbers.js';
+import type { SettingsName, SettingsView, SettingValues } from '../views/setting-views.js';
+
+/** Settings that apply without a restart. No operation returns their secrets. */
+export interface SettingOperations {
+  'setting.get': { input: { name: SettingsName }; output: SettingsView };
+  /** Replaces what is stored for the section. Without keys, it returns to the defaults. */
+  'setting.set': {
+    input: {
+      name: SettingsName;
+      /** @writeOnly */
+      settings: SettingValues;
+      /** The version that the change is based on. If it is no longer the newest, the request is refused. @minimum 0 */
+      basedOn?: Integer;
+    };
+    output: SettingsView;
+  };
+}

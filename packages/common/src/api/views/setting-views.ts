@@ -1,0 +1,30 @@
+import type { Integer, Timestamp } from '../../base/numbers.js';
+
+/** A section of `controller.yaml` that can also be set while the controller runs. */
+export type SettingsName = 'alerts' | 'backup' | 'sso';
+
+/**
+ * Keys as in `controller.yaml`, but with contents instead of files: `token` for `tokenFile`. Such a content, and the
+ * address of a webhook, is returned as `{ "sealed": ID }`. Send that back to keep it.
+ */
+export type SettingValues = Readonly<Record<string, unknown>>;
+
+/** One section of the controller's settings. */
+export interface SettingsView {
+  readonly name: SettingsName;
+  /** What is stored, without `fixedKeys`. */
+  readonly settings: SettingValues;
+  /** What the leader got from `controller.yaml`, its environment or its flags. It wins. */
+  readonly fixed: SettingValues;
+  /** The keys that can't be set: those in `fixed`, and those that belong with them. */
+  readonly fixedKeys: readonly string[];
+  readonly defaults: SettingValues;
+  /** Rises with each change; 0: never set. */
+  readonly version: Integer;
+  readonly updatedAt: Timestamp | null;
+  readonly updatedBy: string | null;
+  /** Why the stored settings aren't in force; null: they are. */
+  readonly problem: string | null;
+  /** The console's public address, to which a sign-on provider redirects. */
+  readonly consoleUrl: string;
+}

@@ -1,0 +1,73 @@
+import type { SettingValues } from '@shoal/common';
+import type { JSX } from 'preact';
+import { DialogButton } from '../../ui/dialog-button.js';
+import { Section } from '../../ui/page.js';
+import type { SettingField } from '../../ui/settings/setting-fields.js';
+import { SettingsButton } from '../../ui/settings/settings-button.js';
+import { isOpen, SettingFacts, type SettingsProps } from '../../ui/settings/stored-settings.js';
+
+const when = (values: SettingValues) => values['folder'] === undefined;
+
+const fields: readonly SettingField[] = [
+  {
+    path: 'folder',
+    label: 'Destination',
+    options: [
+      ['backups', 'The controller’s data directory'],
+      ['/var/backups/shoal', '/var/backups/shoal'],
+      ['', 'An S3 bucket'],
+    ],
+  },
+  {
+    path: 's3.url',
+    label: 'Bucket address',
+    hint: 'Such as https://s3.example.com/BUCKET.',
+    required: true,
+    when,
+  },
+  { path: 's3.region', label: 'Region', hint: 'Default: us-east-1.', when },
+  { path: 's3.prefix', label: 'Folder in the bucket', hint: 'Optional.', when },
+  { path: 's3.accessKeyId', label: 'Access key ID', required: true, when },
+  { path: 's3.secretKey', label: 'Secret key', kind: 'secret', required: true, when },
+  { path: 'every', label: 'Interval', hint: 'Such as 6h or 7d.' },
+  { path: 'keep', label: 'Backups to keep', kind: 'number' },
+];
+
+/** Where backups go, and how often. */
+export function SchedulePanel({ view, save }: SettingsProps): JSX.Element {
+  const { settings, fixed, defaults } = view;
+  const values = { ...defaults, ...settings, ...fixed };
+  const isOn = 'folder' in values || 's3' in values;
+  const open = fields.filter((field) => isOpen(view, field));
+  return (
+    <Section title="Schedule" class="maintenance">
+      {isOn ? (
+        <SettingFacts values={values} fields={fields} isFixed={(field) => !isOpen(view, field)} />
+      ) : (
+        <p class="muted">Backups aren’t scheduled.</p>
+      )}
+      {values['folder'] === 'backups' && (
+        <p class="muted">
+          These backups are lost with the controller’s disk. Copy them to another machine, or use a bucket.
+        </p>
+      )}
+      <div class="actions">
+        {open.length > 0 && (
+          <SettingsButton
+            label={isOn ? 'Change the schedule' : 'Schedule backups'}
+            title="Schedule backups"
+            fields={open}
+            values={isOn ? settings : { ...settings, folder: 'backups' }}
+            defaults={defaults}
+            save={save}
+          />
+        )}
+        {('folder' in settings || 's3' in settings) && (
+          <DialogButton label="Turn off" subject="scheduled backups" submit={() => save({})}>
+            <p>The backups that were made stay where they are.</p>
+          </DialogButton>
+        )}
+      </div>
+    </Section>
+  );
+}

@@ -1,0 +1,70 @@
+import {
+  createNotice,
+  type Notice,
+  type SettingOperations,
+  type SettingsName,
+  type SettingsView,
+  seeAction,
+} from '@shoal/common';
+import { feature } from '../feature/feature.js';
+import type { Rows } from '../feature/rows.js';
+import type { Storable } from './read-section.js';
+import { type SettingsComponents, StoredSection } from './stored-section.js';
+
+type OpenSection = Pick<StoredSection<unknown>, 'view' | 'set'>;
+
+export interface Used {
+  readonly settingsSection: (name: SettingsName) => OpenSection;
+}
+
+/** Offers a section to administrators. Returns its settings, or undefined if those of `controller.yaml` apply. */
+export type FollowSettings = <Config>(rules: Storable<Config>) => Promise<Config | undefined>;
+
+const operations: Rows<SettingOperations, Used> = {
+  'setting.get': {
+    summary: 'Show the settings of alerts, backups or single sign-on, without their secrets',
+    role: 'admin',
+    http: { method: 'GET', path: '/settings/:name' },
+    run: async ({ name }, { parts }) => parts.settingsSection(name).view(),
+  },
+  'setting.set': {
+    summary: 'Replace the stored settings of alerts, backups or single sign-on',
+    role: 'admin',
+    http: { method: 'POST', path: '/settings/:name' },
+    audit: { input: ({ name }) => ({ name }), writtenByPart: () => true },
+    run: (input, { parts, actor }) => parts.settingsSection(input.name).set(input, actor),
+  },
+};
+
+const pages = { alerts: '/alerts', backup: '/backups', sso: '/single-sign-on' } as const;
+
+function unusableNotices({ name, problem }: SettingsView): Notice[] {
+  if (problem === null) return [];
+  return [
+    createNotice({
+      code: 'settings-unusable',
+      severity: 'critical',
+      subject: { kind: 'controller', name: '' },
+      text: `The stored settings of ${name} aren't in force: ${problem}`,
+      actions: [seeAction(`shoal settings show ${name}`, pages[name])],
+    }),
+  ];
+}
+
+/** Sections of `controller.yaml` that are kept in the store. The features that own them open later. */
+export const storedSettings = feature({
+  name: 'stored settings',
+  operations,
+  open(needs: SettingsComponents) {
+    const sections = {} as Record<SettingsName, OpenSection>;
+    const followSettings: FollowSettings = (rules) => {
+      const section = new StoredSection(needs, rules);
+      sections[rules.section.storedAs] = section;
+      return section.load();
+    };
+    return {
+      parts: { followSettings, settingsSection: (name: SettingsName) => sections[name] },
+      notices: () => Object.values(sections).flatMap((section) => unusableNotices(section.view())),
+    };
+  },
+});

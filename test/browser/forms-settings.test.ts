@@ -1,0 +1,152 @@
+import { once } from 'node:events';
+import { readFile } from 'node:fs/promises';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import type { SettingsView } from '@shoal/common';
+import type { Page } from 'playwright-core';
+import type { Test } from 'tap';
+import { checkLooks } from './looks.js';
+import { button, logInFirst, post, runStory, type Story, section } from './story.js';
+import { region, table } from './visit.js';
+
+const markup = '<img src=x onerror=alert(1)>';
+
+runStory(
+  'the pages of settings',
+  [
+    ['a receiver is added, tested, changed and removed', receivers],
+    ['backups are scheduled, and their key is saved', backups],
+    ['single sign-on is set up, and keeps what the form lacks', singleSignOn],
+    ['a signing key is rotated, and old public keys are exported', signingKeys],
+    ['the gossip key is rotated; controllers and packages are listed', others],
+  ],
+  logInFirst,
+  { settings: { backup: { keep: 5 } } },
+);
+
+const press = (page: Page, name: string) =>
+  page.getByRole('dialog').getByRole('button', { name, exact: true }).click();
+const fill = (page: Page, label: string, text: string) =>
+  page.getByRole('dialog').getByLabel(label, { exact: true }).fill(text);
+
+async function submit(page: Page, name = 'Save'): Promise<void> {
+  await press(page, name);
+  await page.getByRole('dialog').waitFor({ state: 'detached' });
+}
+
+async function open(page: Page, name: string): Promise<void> {
+  await section(page, 'Settings').click();
+  await page.getByRole('navigation', { name: 'Settings' }).getByRole('link', { name, exact: true }).click();
+}
+
+async function downloaded(page: Page, click: () => Promise<void>): Promise<string> {
+  const [download] = await Promise.all([page.waitForEvent('download'), click()]);
+  return readFile(await download.path(), 'latin1');
+}
+
+/** Accepts any message, and has the metadata of an OpenID provider. */
+async function startServer(t: Test): Promise<{ url: string; paths: string[] }> {
+  const paths: string[] = [];
+  const server = createServer((request, response) => {
+    paths.push(request.url ?? '');
+    response.setHeader('content-type', 'application/json');
+    response.end(JSON.stringify({ issuer: url, jwks_uri: `${url}/keys` }));
+  }).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  t.teardown(() => server.close().closeAllConnections());
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  return { url, paths };
+}
+
+async function receivers(t: Test, { page }: Story): Promise<void> {
+  const { url, paths } = await startServer(t);
+  await open(page, 'Alerts');
+  await button(page, 'Add webhook').click();
+  await fill(page, 'Address', 'chat');
+  await press(page, 'Save');
+  await page.getByRole('dialog').getByRole('alert').waitFor();
+  await fill(page, 'Address', `${url}/secret-path`);
+  await submit(page);
+  await button(page, /^Change 127/).click();
+  await fill(page, 'Bearer token', 'secret-token');
+  await submit(page);
+  await button(page, 'Send a test message').click();
+  await page.getByText('accepted the message').waitFor();
+  t.same(paths, ['/secret-path']);
+  t.notMatch(await page.content(), /secret-(path|token)/);
+  await checkLooks(t, page, 'alerts');
+  await button(page, /^Remove 127/).click();
+  await submit(page, 'Remove');
+  await page.getByText('Nobody is notified').waitFor();
+}
+
+async function backups(t: Test, { page }: Story): Promise<void> {
+  await open(page, 'Backups');
+  await button(page, 'Schedule backups').click();
+  t.equal(await page.getByLabel('Backups to keep').count(), 0, 'controller.yaml has it');
+  await fill(page, 'Interval', '6h');
+  await submit(page);
+  await table(page, 'Backups').waitFor();
+  t.match(await region(page, 'Schedule').textContent(), /6h.*5\s*fixed in controller.yaml/);
+  await checkLooks(t, page, 'backups');
+  await button(page, /^Save the key/).click();
+  t.match(await downloaded(page, () => submit(page, 'Save the key')), /^AGE-SECRET-KEY-/);
+  t.match(await downloaded(page, () => button(page, 'Download a backup').click()), /^age-encryption.org/);
+}
+
+async function singleSignOn(t: Test, story: Story): Promise<void> {
+  const { page, context, cluster } = story;
+  const { url } = await startServer(t);
+  const scoped = { value: 'berlin', role: 'operator', sites: ['berlin'] };
+  const settings = { issuer: url, clientId: 'old', roles: [scoped], gracePeriod: '2h' };
+  await post(story, '/settings/sso', { settings });
+  await open(page, 'Single sign-on');
+  await button(page, 'Change the provider').click();
+  await fill(page, 'Client ID', 'shoal');
+  await fill(page, 'Client secret', 'client-secret');
+  await fill(page, 'Groups of administrators', `admins\n${markup}`);
+  await checkLooks(t, page, 'single-sign-on-form');
+  await submit(page);
+  await region(page, 'Provider').getByText(`admins, ${markup}`).waitFor();
+  await checkLooks(t, page, 'single-sign-on');
+  const view = (await (
+    await context.request.get(`${cluster.url}/api/v1/settings/sso`)
+  ).json()) as SettingsView;
+  t.has(view.settings, {
+    clientId: 'shoal',
+    gracePeriod: '2h',
+    roles: [{ value: 'admins', role: 'admin' }, { value: markup }, scoped],
+  });
+  await button(page, /^Turn off/).click();
+  await submit(page, 'Turn off');
+  await page.getByText('Single sign-on is off').waitFor();
+}
+
+async function signingKeys(t: Test, story: Story): Promise<void> {
+  const { page } = story;
+  const spec =
+    'cluster: harbor\nsigningKeys:\n  login: { algorithm: ES256, cacheTime: 1s, tokenLifetime: 1s }\nservices: {}\n';
+  await post(story, '/spec/apply', { spec });
+  await open(page, 'Signing keys');
+  const first = await downloaded(page, () => button(page, 'Export public keys').click());
+  await button(page, /^Rotate login/).click();
+  await submit(page, 'Rotate');
+  t.equal(await downloaded(page, () => button(page, 'Export old public keys').click()), first);
+  await checkLooks(t, page, 'signing-keys');
+}
+
+async function others(t: Test, { page }: Story): Promise<void> {
+  await open(page, 'Gossip keys');
+  const before = await table(page, 'Gossip keys').getByRole('rowheader').textContent();
+  await button(page, /^Rotate/).click();
+  await submit(page, 'Rotate');
+  await table(page, 'Gossip keys')
+    .getByText(before ?? '')
+    .waitFor({ state: 'detached' });
+  await checkLooks(t, page, 'gossip-keys');
+  await open(page, 'Packages and images');
+  await page.getByText('shoal image add').waitFor();
+  await checkLooks(t, page, 'packages');
+  await open(page, 'Controllers');
+  await table(page, 'Controllers').getByText('leader').waitFor();
+}
