@@ -17,7 +17,7 @@ runStory(
     ['a receiver is added, tested, changed and removed', receivers],
     ['backups are scheduled, and their key is saved', backups],
     ['single sign-on is set up, and keeps what the form lacks', singleSignOn],
-    ['a signing key is rotated, and old public keys are exported', signingKeys],
+    ['a signing key is rotated and scheduled, and old public keys are exported', signingKeys],
     ['the gossip key is rotated; controllers and packages are listed', others],
   ],
   logInFirst,
@@ -132,6 +132,16 @@ async function signingKeys(t: Test, story: Story): Promise<void> {
   await button(page, /^Rotate login/).click();
   await submit(page, 'Rotate');
   t.equal(await downloaded(page, () => button(page, 'Export old public keys').click()), first);
+  await button(page, /^Change the interval/).click();
+  await fill(page, 'Interval', '30d');
+  await press(page, 'Change the interval');
+  await page
+    .getByRole('dialog')
+    .getByRole('button', { name: /^Apply/ })
+    .click();
+  await page.waitForURL(/rollouts\/2$/);
+  await open(page, 'Signing keys');
+  await page.getByText('every 30 d').waitFor();
   await checkLooks(t, page, 'signing-keys');
 }
 

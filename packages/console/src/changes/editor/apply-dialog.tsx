@@ -53,7 +53,8 @@ export function ApplyDialog({ value, plan, onClose }: ApplyDialogProps): JSX.Ele
       const input = strategyOverride === undefined ? change : { ...change, strategy: strategyOverride };
       const { revision, changed } = await call('spec.apply', input);
       if (!changed) return setUnchanged(true);
-      draft.set(undefined);
+      // A change from a form leaves the editor's own draft alone.
+      if (draft.get()?.text === value.text) draft.set(undefined);
       navigate(`/rollouts/${revision}`);
     } catch (thrown) {
       setError(ApiError.from(thrown));

@@ -14,6 +14,7 @@ import { Section } from '../../ui/page.js';
 import { Badge, type Look, look } from '../../ui/status.js';
 import { type Column, Table } from '../../ui/table.js';
 import { Hash, Time } from '../../ui/text.js';
+import { ChangeInterval } from './change-interval.js';
 
 const looks: Readonly<Record<TokenKeyView['state'], Look>> = {
   next: look('busy', 'behind', 'next', 'Published, but doesn’t sign yet'),
@@ -56,7 +57,7 @@ export function KeySetPanel({ set, mayChange, onChange }: KeySetProps & { mayCha
     </button>
   );
   return (
-    <Section title={name}>
+    <Section title={name} class="maintenance">
       <FactList
         facts={[
           ['Algorithm', set.algorithm],
@@ -67,6 +68,7 @@ export function KeySetPanel({ set, mayChange, onChange }: KeySetProps & { mayCha
       />
       <div class="actions">
         {mayChange && <Rotate set={set} onChange={onChange} />}
+        {mayChange && <ChangeInterval set={set} />}
         {exportButton('Export public keys', `${name}.jwks.json`, set.jwks)}
         {set.history.some(({ state }) => state === 'removed') &&
           exportButton('Export old public keys', `${name}-old.jwks.json`, set.oldJwks)}

@@ -85,6 +85,10 @@ t.test('a leak replaces all keys', async (t) => {
     { kid: 'b', state: 'revoked', retiredAt: null },
     { kid: 'a', state: 'revoked', retiredAt: 9 },
   ]);
+  t.notOk(
+    replaced.history.some((key) => 'certificate' in key),
+    "leaked keys can't be exported",
+  );
 });
 
 t.test('after a restore, the keys of the nodes win, whatever the controller did meanwhile', async (t) => {
