@@ -142,6 +142,10 @@ export const subjects: readonly Subject[] = [
     ],
   ),
   subject(
+    [cli('commands/records/settings.'), controller('records/settings/'), docs('configuration-controller.md')],
+    [integration('forms-settings-command.'), ['test/browser/forms-settings.']],
+  ),
+  subject(
     [cli('commands/changes/service-edit.'), controller('changes/spec-editor.')],
     [integration('forms-commands.')],
   ),
