@@ -180,6 +180,8 @@ steps:
     check: [sh, -c, 'test -z "$({{ oldReleases }})"', "{{ releases }}", "{{ release }}", "{{ unitFile }}"]
     command:
       [sh, -c, "{{ oldReleases }} | xargs -r rm -rf", "{{ releases }}", "{{ release }}", "{{ unitFile }}"]
+    # They can be downloaded again.
+    undo: ["true"]
   - { id: releases, type: directory, path: "{{ releases }}", when: format != '' }
   - { id: release, type: directory, path: "{{ release }}", when: format != '' }
   - { id: directory, type: directory, path: "{{ release }}/files", when: format == 'binary' }

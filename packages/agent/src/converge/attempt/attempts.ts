@@ -71,7 +71,7 @@ export class Attempts {
 
   async begin(given: Omit<AttemptBegin, 'id'>, superseded: AbortSignal): Promise<Outcome> {
     const { progress, ended, supply } = this.#options;
-    const begin = { ...given, id: randomUUID() };
+    const begin = { ...given, id: randomUUID(), at: this.#options.host.clock.now() };
     progress.enter('converging', begin.hash);
     const outcome = await this.#begin(begin, superseded);
     ended(begin.purpose, outcome);

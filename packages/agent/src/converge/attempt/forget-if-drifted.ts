@@ -1,9 +1,12 @@
 import { readFile, readlink } from 'node:fs/promises';
 import { sha256 } from '@shoal/common';
 import { digestOfFile, fileAt } from '../adopt/config-files.js';
+import type { HostAccess } from '../context/host-access.js';
 import { checksumOf } from '../files/checksum.js';
 import type { RenderedStep } from '../model/rendered.js';
+import type { ServiceInForce } from '../model/state.js';
 import type { StateFile } from '../model/state-file.js';
+import type { Journal } from './journal.js';
 
 /**
  * Call this before a step replaces something that the process reads. If the content on disk isn't what the
@@ -57,4 +60,29 @@ async function forgetDriftedFiles(service: string, state: StateFile): Promise<vo
       files[path] = { ...file, digest: '' };
   }
   await state.update({ applied: { ...state.current.applied, [service]: { ...applied, files } } });
+}
+
+/**
+ * Call this before a rollback. A process that started during the attempt, after a crash or a power cut, may have read
+ * the files that were already replaced. Resolves with whether that is so.
+ */
+export async function forgetIfRestarted(
+  { name, process }: ServiceInForce,
+  journal: Journal,
+  { state, supervisor }: HostAccess,
+): Promise<boolean> {
+  const applied = state.current.applied[name];
+  const replaced = journal
+    .begun()
+    .flatMap(({ service, undo }) =>
+      service === name && 'backup' in undo && 'path' in undo ? [undo.path] : [],
+    );
+  if (applied === undefined || !replaced.some((path) => path in applied.files)) return false;
+  const { startedAt } = await supervisor.status(process);
+  if ((startedAt ?? 0) <= (journal.begin.at ?? Number.POSITIVE_INFINITY)) return false;
+  const files = Object.fromEntries(
+    Object.entries(applied.files).filter(([path]) => !replaced.includes(path)),
+  );
+  await state.remember({ applied: { ...state.current.applied, [name]: { ...applied, files } } });
+  return true;
 }

@@ -24,6 +24,8 @@ import type { OldAnswers } from './rehearse.js';
 export interface AttemptBegin {
   /** Random. */
   readonly id: string;
+  /** In milliseconds since the epoch; absent in files of earlier versions. */
+  readonly at?: number;
   readonly purpose: Purpose;
   /** The steps to repair, by service; only for repairs. */
   readonly drifted?: Readonly<Record<string, readonly string[]>>;

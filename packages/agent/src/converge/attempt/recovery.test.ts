@@ -5,6 +5,7 @@ import { createLogger, manifestHash } from '@shoal/common';
 import { until } from '@shoal/common/testing/until';
 import { t } from 'tap';
 import { systemClock } from '../../host/clock.js';
+import { noteOf, readNote } from '../../supervise/launch.js';
 import { convergePaths } from '../context/paths.js';
 import { ConvergeLoop } from '../loop/converge-loop.js';
 import { openly } from '../model/discretion.js';
@@ -120,6 +121,23 @@ t.test('killed in the middle, and failing after: all of both agents is undone', 
   t.equal(await fetchText(s.url), 'one');
   t.same(notesOf(s.directory), ['start'], 'the process was never touched');
   t.same(leftovers(s), ['state.json']);
+});
+
+t.test('a process that restarts with the new files before its turn gets the old ones back', async (t) => {
+  const s = scene(t, 18209);
+  const host = await s.again();
+  await host.converge(manifestOf(1, s.service('one')));
+  const next = s.service('two');
+  const failing: Step = { type: 'exec', id: 'fail', command: ['false'] };
+  const ended = host.converge(
+    manifestOf(2, { ...next, steps: next.steps.toSpliced(-1, 0, blocking(s.directory), failing) }),
+  );
+  await until('the step after the file', blocks(s));
+  process.kill(readNote(noteOf(join(s.dataDir, 'run'), 'toy'))?.pid ?? Number.NaN, 'SIGKILL');
+  await until('its restart', async () => (await fetchText(s.url).catch(() => '')) === 'two');
+  writeFileSync(join(s.directory, 'go'), '');
+  t.match((await ended).failure, { step: 'fail', undone: true });
+  t.ok(await until('the old answer', async () => (await fetchText(s.url)) === 'one'));
 });
 
 t.test('killed while it waits for health, the next agent asks for health again', async (t) => {

@@ -10,6 +10,7 @@ import { decideAction, wantedOf } from '../steps/service-action.js';
 import type { AttemptContext } from './attempt-context.js';
 import { disturbs } from './disturbs.js';
 import { drainService, undrainService } from './drain.js';
+import { forgetIfRestarted } from './forget-if-drifted.js';
 import { passGate } from './gate.js';
 import { handOver, handOverGuards } from './hand-over.js';
 import type { BegunStep, Journal } from './journal.js';
@@ -39,7 +40,9 @@ export async function undoAttempt(failure: Failure, attempt: AttemptContext): Pr
   if (journal.failure() === undefined) {
     await tried(failure.service, failure.step, () => journal.append({ kind: 'undoing', failure }));
   }
+  const restarted = new Set<string>();
   for (const service of touchedInForce(journal, host)) {
+    if (await forgetIfRestarted(service, journal, host).catch(() => false)) restarted.add(service.name);
     await tried(service.name, 'hand-over', () => handOverGuards(service, undefined, 'restart', attempt));
     await tried(service.name, 'drain', () => drainAgain(service, attempt));
   }
@@ -52,7 +55,9 @@ export async function undoAttempt(failure: Failure, attempt: AttemptContext): Pr
     await tried(begun.service, begun.step, () => undoBegun(begun, attempt));
   }
   for (const service of touchedInForce(journal, host)) {
-    await tried(service.name, 'service', () => restoreProcess(service, journal, host));
+    await tried(service.name, 'service', () =>
+      restoreProcess(service, journal, host, restarted.has(service.name)),
+    );
     await tried(service.name, 'drain', () => releaseService(service, attempt));
   }
   for (const begun of serviceSteps(journal)) {
@@ -156,6 +161,7 @@ async function restoreProcess(
   service: ServiceInForce,
   journal: Journal,
   { state, supervisor }: HostAccess,
+  hasRestarted: boolean,
 ): Promise<string> {
   if (isStopped(service.name, state.current)) {
     await supervisor.stop(service.process);
@@ -165,7 +171,7 @@ async function restoreProcess(
   const asked = serviceSteps(journal).some((begun) => begun.service === service.name);
   const running = (await supervisor.status(service.process)).state === 'running';
   // The attempt never reached the service step, so a running process still has the old files.
-  if (running && !asked && !removed) return 'the process still runs with the previous files';
+  if (running && !asked && !removed && !hasRestarted) return 'the process still runs with the previous files';
   const wanted = wantedOf(service.process, service.files, supervisor.kind);
   // A released process was never touched.
   const applied =
