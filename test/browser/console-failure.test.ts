@@ -28,6 +28,8 @@ const failure = {
 t.test('a failure points to a changed line of its service', async (t) => {
   const line = (diff: string, service = 'web') => suspectLine({ ...failure, service }, spec, diff)?.number;
   t.equal(line(added(4, 5, 6, 7, 8, 9, 10)), 10, 'the one that the error quotes');
+  const both = { service: 'web', message: 'upstreams[0]: expected a body', output: '' };
+  t.equal(suspectLine(both, spec, added(9, 10))?.number, 10, 'the longer match');
   t.equal(line(added(4, 9, 11)), 9, 'the only one');
   t.equal(line(added(8, 9)), 5, 'or else the service');
   t.equal(line(added(9), ''), undefined);

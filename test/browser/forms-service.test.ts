@@ -31,12 +31,22 @@ async function nodes(t: Test, { page }: Story): Promise<void> {
 
 async function failure(t: Test, story: Story): Promise<void> {
   const { page } = story;
-  await post(story, '/spec/apply', { spec: spec('never seen', '      upstreams: ["gone.invalid:99999"]\n') });
+  await post(story, '/spec/apply', {
+    spec: spec('never seen', '      upstreams: ["gone.invalid:99999"]\n').replace('8080', '8081'),
+  });
   await goTo(page, 'Activity');
   await heading(page, /rejected revision 2.*the new configuration of web is invalid\.$/).waitFor();
   await page.getByText('Check line 9 of the spec: upstreams:').waitFor();
   await page.getByLabel('Command output').getByText('expected host:port').waitFor();
   await checkLooks(t, page, 'activity-failure');
+  await section(page, 'web').first().click();
+  t.match(
+    await region(page, 'About')
+      .getByRole('link', { name: /^http:/ })
+      .textContent(),
+    /:8080$/,
+    'not the rejected port',
+  );
 }
 
 async function undo(t: Test, story: Story): Promise<void> {
@@ -91,7 +101,7 @@ test("a blueprint's charts have units, and replicas their lag", options, async (
   const service = {
     ...auth,
     addresses: ['javascript:alert(1)', markup, 'https://id.example', '10.0.0.1:5432'],
-    charts: [{ title: 'Logins', metric: 'auth_logins_total', unit: 'logins' }],
+    charts: [{ title: 'Arrivals', metric: 'auth_logins_total', unit: 'logins' }],
     nodes: [
       { ...auth.nodes[0], primary: true },
       { ...auth.nodes[0], node: 'gw-2', lagSeconds: 1.24 },
@@ -100,7 +110,7 @@ test("a blueprint's charts have units, and replicas their lag", options, async (
   const answers = { ...madeUpCluster('none'), ...madeUpMetrics('auth'), 'service.get': () => service };
   const { page, problems } = await visit(t, answers, '/services/auth');
   await region(page, 'Metrics')
-    .getByRole('figure', { name: /^Logins \(logins\/s\)/ })
+    .getByRole('figure', { name: /^Arrivals \(logins\/s\)/ })
     .waitFor();
   t.equal(await region(page, 'Metrics').getByRole('figure').count(), 1);
   await table(page, 'Nodes of auth')

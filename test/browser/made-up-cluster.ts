@@ -68,6 +68,11 @@ export function withNodes(nodes: readonly NodeView[], trouble: Trouble = 'none')
     'status.get': () => statusOf(trouble, nodes),
     'node.list': () => ({ nodes }),
     'revision.list': () => ({ revisions: nodes.length === 0 ? [] : [revision()] }),
+    'certificate.list': () => ({ certificates: [] }),
+    'setting.get': () => ({
+      ...{ name: 'alerts', settings: {}, fixed: {}, fixedKeys: [], defaults: {}, version: 0 },
+      ...{ updatedAt: null, updatedBy: null, problem: null, consoleUrl: '' },
+    }),
     'rollout.list': () => ({ rollouts: [] }),
     'gossip-key.list': () => ({ encrypted: false, members: nodes.length + 1, keys: [], rotation: null }),
     'stat.query': () => ({ series: [] }),

@@ -3,9 +3,11 @@ import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
 import { count } from '../data/lib/format.js';
 import { cluster } from '../data/state/cluster.js';
+import { may } from '../data/state/roles.js';
 import type { PageProps } from '../data/state/session.js';
 import { useStore } from '../data/state/store.js';
 import { JoinHelp } from '../nodes/join-help.js';
+import { Checklist } from '../observe/activity/checklist.js';
 import { verdictOf } from '../observe/activity/verdict.js';
 import { VerdictDetails, VerdictTitle } from '../observe/activity/verdict-head.js';
 import { RecentEvents } from '../observe/events/recent-events.js';
@@ -21,7 +23,7 @@ import { UnlessScoped } from '../ui/unless-scoped.js';
 const totalNote = 'A request that passes several services, such as a load balancer, counts once in each.';
 
 /** The first page: whether all is well, the traffic, and the services, problems first. */
-export function ActivityPage(_: PageProps): JSX.Element {
+export function ActivityPage({ user }: PageProps): JSX.Element {
   const status = useStore(cluster, (state) => state.status);
   const loaded = useStore(cluster, (state) => state.loaded);
   const nodes = useStore(cluster, (state) => state.nodes.size);
@@ -35,9 +37,12 @@ export function ActivityPage(_: PageProps): JSX.Element {
       </Page>
     );
   }
+  const setsUp = may(user.role, 'admin') && user.scope === undefined;
+  const checklist = setsUp && services !== undefined && <Checklist services={services} />;
   if (nodes === 0) {
     return (
       <Page title="Activity">
+        {checklist}
         <JoinHelp />
       </Page>
     );
@@ -56,6 +61,7 @@ export function ActivityPage(_: PageProps): JSX.Element {
             },
           })}
     >
+      {checklist}
       {isEmpty ? (
         <UnlessScoped what="services">
           <p class="empty">

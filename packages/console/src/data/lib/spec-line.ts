@@ -23,10 +23,13 @@ export function suspectLine(
   const changed = lines.filter(({ number }) => added.has(number));
   // Paths contain the names of the service and its program, whatever the cause is.
   const error = new Set(words(`${message}\n${output}`.replace(/\/\S+/g, '')));
+  // Short words such as `port` are in many errors.
   const score = ({ text }: SpecLine) =>
     /^\s*blueprint:/.test(text)
       ? 0
-      : words(text).filter((word) => word !== service && error.has(word)).length;
+      : words(text)
+          .filter((word) => word !== service && error.has(word))
+          .join('').length;
   const [best] = changed.filter((line) => score(line) > 0).sort((a, b) => score(b) - score(a));
   return best ?? (changed.length === 1 ? changed[0] : lines[0]);
 }

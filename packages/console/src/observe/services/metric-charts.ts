@@ -25,12 +25,12 @@ export function metricChart(
   const format = formats.get(unit) ?? formatNumber;
   const perSecond = isCounter(name) ? '/s' : '';
   // The axis has no room for the name of what is counted.
-  const counted = unit === '' || formats.has(unit) ? '' : ` (${unit}${perSecond})`;
+  const counted = formats.has(unit) || title.toLowerCase().includes(unit) ? '' : ` (${unit}${perSecond})`;
   return {
     title: title + counted,
     series: lines,
     format: (value) => format(value) + perSecond,
-    minScale: 1,
+    minScale: unit === 'bytes' ? 1000 : 1,
     spanGaps: true,
   };
 }

@@ -1,4 +1,5 @@
 import {
+  type NodeView,
   nearest,
   type OperationInput,
   type ReportView,
@@ -28,7 +29,7 @@ import { type KnownServices, serviceView } from './service-view.js';
 
 export interface ServicesComponents {
   readonly manifests: Pick<Manifests, 'content'>;
-  readonly rollouts: Pick<Rollouts, 'head'>;
+  readonly rollouts: Pick<Rollouts, 'head'> & Partial<Pick<Rollouts, 'newest'>>;
   readonly nodes: Pick<Nodes, 'views'> & { ask(name: string): Pick<Questions, 'serviceReport'> };
   readonly membership: Pick<Membership, 'member'>;
   readonly traffic: Pick<TrafficStorage, 'query' | 'recent' | 'receivingSince'>;
@@ -78,7 +79,7 @@ export class Services {
     const found = services.find(([other]) => other === name);
     if (found !== undefined) {
       const view = serviceView(...found, known);
-      if (reach === undefined || isShown(view, reach)) return withAddresses(view, found[1], known);
+      if (reach === undefined || isShown(view, reach)) return this.#withAddresses(view, known.nodes);
       throw outsideScope(reach.caller, `service ${name}`);
     }
     const near = nearest(
@@ -99,6 +100,24 @@ export class Services {
     return collectReport(input, definitions, service.nodes, async (node, report, timeoutMs) =>
       nodes.ask(node).serviceReport(input.name, report, timeoutMs),
     );
+  }
+
+  /** After a rollback, they are those of the revision that runs. */
+  async #withAddresses(view: ServiceView, all: readonly NodeView[]): Promise<ServiceView> {
+    const { manifests, rollouts } = this.#parts;
+    const revision = rollouts.newest?.undone ? rollouts.head.active : rollouts.head.latest;
+    if (revision === 0) return view;
+    const { spec, blueprints } = await manifests.content(revision);
+    const service = spec.services[view.name];
+    const blueprint = service && blueprints.get(service.blueprint);
+    if (service === undefined || blueprint === undefined) return view;
+    const byName = new Map(all.map((node) => [node.name, node]));
+    const rank = ({ primary, state }: ServiceMember) => (state !== 'serving' ? 2 : primary ? 0 : 1);
+    const nodes = view.nodes
+      .toSorted((a, b) => rank(a) - rank(b))
+      .flatMap(({ node }) => byName.get(node) ?? []);
+    const addresses = await serviceAddresses(view.name, service, blueprint, nodes);
+    return addresses.length === 0 ? view : { ...view, addresses };
   }
 
   async #totals(
@@ -151,22 +170,6 @@ export class Services {
     };
     return { services: Object.entries(spec.services).sort(([a], [b]) => natural.compare(a, b)), known };
   }
-}
-
-async function withAddresses(
-  view: ServiceView,
-  service: ServiceSpec,
-  known: KnownServices,
-): Promise<ServiceView> {
-  const blueprint = known.blueprints.get(service.blueprint);
-  const byName = new Map(known.nodes.map((node) => [node.name, node]));
-  const rank = ({ primary, state }: ServiceMember) => (state !== 'serving' ? 2 : primary ? 0 : 1);
-  const nodes = view.nodes
-    .toSorted((a, b) => rank(a) - rank(b))
-    .flatMap(({ node }) => byName.get(node) ?? []);
-  const addresses =
-    blueprint === undefined ? [] : await serviceAddresses(view.name, service, blueprint, nodes);
-  return addresses.length === 0 ? view : { ...view, addresses };
 }
 
 function isShown({ name, nodes }: ServiceView, reach: Reach | undefined): boolean {
