@@ -1,6 +1,9 @@
 import type { ControllersView, StatusView } from '@shoal/common';
 import { needs } from '@shoal/common/testing/needs';
+import { loggedIn } from '@shoal/controller/testing/callers';
+import { startControllers } from '@shoal/controller/testing/controllers';
 import { test } from 'tap';
+import { launchBrowser, openPage } from './browser.js';
 import { checkLooks } from './looks.js';
 import { madeUpCluster } from './made-up-cluster.js';
 import { table, visit } from './visit.js';
@@ -45,4 +48,30 @@ test("a cluster on etcd shows its controllers and etcd's members", {
   t.match(await table(page, 'Members of etcd').textContent(), /etcd2\S+\s*follower\s*3\.4\.23/);
   await checkLooks(t, page, 'controllers');
   t.same(problems, []);
+});
+
+test('an administrator hands over to a follower, and removes a lost one', {
+  skip: needs('chromium', 'etcd'),
+}, async (t) => {
+  const controllers = await startControllers(t);
+  const first = await controllers.leader();
+  const url = `http://${first.addresses.http}`;
+  const { page, context } = await openPage(await launchBrowser(t));
+  const { cookie } = await loggedIn(first, 'ann', { role: 'admin' });
+  await context.addCookies([{ name: 'shoal_session', value: cookie, url }]);
+  await controllers.all[2]?.stop();
+  await page.goto(`${url}/controllers`);
+  const row = (name: RegExp) => table(page, 'Controllers').getByRole('row', { name });
+  const confirm = (name: string) =>
+    page.getByRole('dialog').getByRole('button', { name, exact: true }).click();
+  await row(/^c3 offline/)
+    .getByRole('button', { name: 'Remove c3' })
+    .click();
+  await page.getByText('will be lost').waitFor();
+  await confirm('Remove');
+  await row(/^c3/).waitFor({ state: 'detached' });
+  await page.getByRole('button', { name: 'Hand over to c2' }).click();
+  await confirm('Hand over');
+  await row(/^c2 leader/).waitFor();
+  t.ok(controllers.all[1]?.isLeading);
 });

@@ -3,6 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { SettingsView } from '@shoal/common';
+import { until } from '@shoal/common/testing/until';
 import type { Page } from 'playwright-core';
 import type { Test } from 'tap';
 import { checkLooks } from './looks.js';
@@ -69,6 +70,7 @@ async function receivers(t: Test, { page }: Story): Promise<void> {
   await submit(page);
   await button(page, /^Change 127/).click();
   await fill(page, 'Bearer token', 'secret-token');
+  await checkLooks(t, page, 'alerts-form');
   await submit(page);
   await button(page, 'Send a test message').click();
   await page.getByText('accepted the message').waitFor();
@@ -92,6 +94,17 @@ async function backups(t: Test, { page }: Story): Promise<void> {
   await button(page, /^Save the key/).click();
   t.match(await downloaded(page, () => submit(page, 'Save the key')), /^AGE-SECRET-KEY-/);
   t.match(await downloaded(page, () => button(page, 'Download a backup').click()), /^age-encryption.org/);
+  const { url, paths } = await startServer(t);
+  await button(page, 'Change the schedule').click();
+  await page.getByLabel('Destination').selectOption('An S3 bucket');
+  await fill(page, 'Bucket address', `${url}/bucket`);
+  await fill(page, 'Access key ID', 'shoal');
+  await fill(page, 'Secret key', 'secret-key');
+  await submit(page);
+  await until('a backup for the bucket', () => paths.some((path) => path.startsWith('/bucket/shoal-')));
+  await button(page, /^Turn off/).click();
+  await submit(page, 'Turn off');
+  await page.getByText('Backups aren’t scheduled').waitFor();
 }
 
 async function singleSignOn(t: Test, story: Story): Promise<void> {

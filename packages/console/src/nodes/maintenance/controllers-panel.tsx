@@ -61,8 +61,16 @@ const actionsColumn: Column<ListedController> = {
         </DialogButton>
       )}{' '}
       {role !== 'leader' && (
-        <DialogButton label="Remove" subject={name} submit={() => call('controller.remove', { name })}>
-          <p>The leader copies the logs and metrics of {name}, which then stops being a controller.</p>
+        <DialogButton
+          label="Remove"
+          subject={name}
+          submit={() => call('controller.remove', { name, force: role === 'offline' })}
+        >
+          <p>
+            {role === 'offline'
+              ? `${name} is offline, so the logs and metrics that it holds will be lost. To keep them, start it first.`
+              : `The leader copies the logs and metrics of ${name}, which then stops being a controller.`}
+          </p>
         </DialogButton>
       )}
     </>

@@ -37,6 +37,11 @@ const fields: readonly SettingField[] = [
   { path: 'name', label: 'Name on the login button', hint: 'Optional.' },
   { path: 'scopes', label: 'Scopes', kind: 'list', hint: 'One on each line. Default: profile and email.' },
   {
+    path: 'loginParameters.prompt',
+    label: 'Prompt',
+    hint: 'Optional. Some providers only issue refresh tokens with: consent.',
+  },
+  {
     path: 'ca',
     label: 'CA certificate',
     kind: 'pem',
