@@ -16,7 +16,8 @@ export interface ExaminedController extends Examination {
 /** Checks the controller with this configuration file, whether or not it runs. */
 export async function examineController(configFile: string): Promise<ExaminedController> {
   const { readControllerConfig } = await import('@shoal/controller');
-  const config = await readControllerConfig({ configFile, env: process.env });
+  // `fixed` repeats settings as they were written, with their secrets and files.
+  const { fixed: _, ...config } = await readControllerConfig({ configFile, env: process.env });
   const { dataDir, grpc } = config;
   const pid = await lockHolder(dataDir);
   const runs = pid !== undefined;
