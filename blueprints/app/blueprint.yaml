@@ -7,6 +7,7 @@ checks: checks.liquid
 parameters:
   url:
     type: string
+    basic: true
     pattern: '^(https?://\S+)?$'
     expected: an http or https URL
     default: ""
@@ -14,6 +15,7 @@ parameters:
     description: Where nodes download the program, or an archive with it
   sha256:
     type: string
+    basic: true
     pattern: "^([0-9a-fA-F]{64})?$"
     expected: a SHA-256 of 64 hexadecimal digits
     default: ""
@@ -30,6 +32,7 @@ parameters:
     description: Leave out the top directory of a tar archive, such as shop-1.0/
   package:
     type: string
+    basic: true
     pattern: "^([A-Za-z0-9][A-Za-z0-9+._-]+)?$"
     expected: a package's name
     default: ""
@@ -42,6 +45,7 @@ parameters:
     description: Exactly this version of the package; empty, any
   command:
     type: array
+    basic: true
     items: { type: string, expected: "a text; put numbers in quotes" }
     default: []
     examples: [[./bin/shop, serve]]
@@ -52,6 +56,7 @@ parameters:
     description: Run no process of its own, only the service's tasks
   environment:
     type: object
+    basic: true
     propertyNames: { pattern: "^[A-Za-z_][A-Za-z0-9_]*$", expected: the name of an environment variable }
     # YAML would turn 1.10 into 1.1, and 007 into 7.
     additionalProperties: { type: string, expected: "a text; put numbers and booleans in quotes" }
@@ -69,6 +74,7 @@ parameters:
     description: "Files in /run/shoal-app/SERVICE, by name: a text, { secret: NAME }, or { certificate: NAME } for its chain and key"
   port:
     type: integer
+    basic: true
     minimum: 0
     maximum: 65535
     default: 0

@@ -31,6 +31,7 @@ parameters:
     description: Arguments of the entrypoint; empty, the image's
   environment:
     type: object
+    basic: true
     propertyNames: { pattern: "^[A-Za-z_][A-Za-z0-9_.-]*$", expected: the name of an environment variable }
     # YAML would turn 1.10 into 1.1, and 007 into 7.
     additionalProperties: { type: string, expected: "a text; put numbers and booleans in quotes" }
@@ -82,6 +83,7 @@ parameters:
     description: Mode and owner of files and secrets, by their path in the container
   volumes:
     type: array
+    basic: true
     items:
       type: object
       properties:
@@ -124,6 +126,7 @@ parameters:
     description: Host name in the container; empty, the host's, or shoal-SERVICE with the network `bridge`
   port:
     type: integer
+    basic: true
     minimum: 0
     maximum: 65535
     default: 0
@@ -136,6 +139,7 @@ parameters:
     description: With the network `bridge`, where ports are published, or `node`; empty, on all IPv4 addresses
   containerPort:
     type: integer
+    basic: true
     minimum: 0
     maximum: 65535
     default: 0

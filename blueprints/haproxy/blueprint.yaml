@@ -92,8 +92,10 @@ parameters:
     description: Largest request body, by the length that the request announces; 0 for any
   tlsCertificate:
     type: string
+    basic: true
     pattern: "^(|/[^;{}'\"\\s]+|[\\s\\S]*-----BEGIN [\\s\\S]+)$"
     expected: a path, or a certificate in PEM
+    refersTo: certificate
     default: ""
     description: >-
       Certificate with its chain for HTTPS: the path of a file that holds the key as well (or has it beside it as FILE.key), the path of a directory of such

@@ -5,6 +5,7 @@ description: KrakenD API gateway (Community Edition)
 parameters:
   listenPort:
     formerName: port
+    basic: true
     type: integer
     minimum: 1
     maximum: 65535
@@ -12,11 +13,13 @@ parameters:
     description: TCP port to listen on
   listenOn:
     type: string
+    basic: true
     enum: [all, node]
     default: all
     description: Listen on all addresses of the host, or only on the node's own (its gossip address)
   endpoints:
     type: array
+    basic: true
     default: []
     description: What the gateway offers; each endpoint asks one or several backends
     items:
@@ -127,6 +130,7 @@ parameters:
         extra: { type: object, description: "More members of the endpoint's extra_config" }
   hosts:
     type: array
+    basic: true
     items:
       type: string
       pattern: '^(https?://)?[^\s/]+$'

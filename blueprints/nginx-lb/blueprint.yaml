@@ -96,8 +96,10 @@ parameters:
     description: Largest request body; 0 for any
   tlsCertificate:
     type: string
+    basic: true
     pattern: "^(|/[^;{}'\"]+|[\\s\\S]*-----BEGIN [\\s\\S]+)$"
     expected: a path, or a certificate in PEM
+    refersTo: certificate
     default: ""
     description: Certificate with its chain for HTTPS, its path on the host or its text; without it there is no HTTPS
   tlsKey:

@@ -6,6 +6,7 @@ description: nginx as web server or reverse proxy
 parameters:
   listenPort:
     formerName: port
+    basic: true
     type: integer
     minimum: 1
     maximum: 65535
@@ -19,15 +20,18 @@ parameters:
     description: Host names that are served, as in nginx's server_name
   body:
     type: string
+    basic: true
     default: ""
     description: Content of the page at /, when neither root nor upstreams are given
   root:
     type: string
+    basic: true
     pattern: "^(/[^;{}]*)?$"
     default: ""
     description: Directory whose files are served; empty serves body
   upstreams:
     type: array
+    basic: true
     items:
       type: string
       pattern: '^[^;{}\s]+:[0-9]+$'

@@ -1,6 +1,7 @@
 #note HTTPS, and where the load balancer is asked for its health.
 tlsPort:
   type: integer
+  basic: true
   minimum: 1
   maximum: 65535
   default: 443

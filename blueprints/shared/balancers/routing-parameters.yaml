@@ -1,5 +1,6 @@
 backends:
   type: object
+  basic: true
   maxProperties: 200
   propertyNames:
     pattern: "^[a-z][a-z0-9-]{0,40}$"
@@ -106,6 +107,7 @@ backends:
   description: Named groups of servers that sites and tcp send traffic to
 sites:
   type: array
+  basic: true
   maxItems: 200
   items:
     type: object

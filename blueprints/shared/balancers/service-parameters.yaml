@@ -1,6 +1,7 @@
 #note One service of the spec, without sites.
 service:
   type: string
+  basic: true
   pattern: "^(|[A-Za-z0-9][A-Za-z0-9-]{0,62})$"
   expected: a service's name, as in the spec
   refersTo: service
@@ -40,6 +41,7 @@ paths:
     Paths that go to other services: the path itself and all below it, the longest first; rewrite takes the path's place in what the service is asked for
 listenPort:
   type: integer
+  basic: true
   minimum: 1
   maximum: 65535
   default: 80

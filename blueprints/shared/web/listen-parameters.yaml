@@ -1,5 +1,6 @@
 listenOn:
   type: string
+  basic: true
   enum: [all, node]
   default: all
   description: Listen on all addresses of the host, or only on the node's own (its gossip address)

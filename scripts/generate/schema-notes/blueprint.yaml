@@ -12,7 +12,8 @@ parameters: What a spec can set, by name. Templates know them as params.NAME.
 parameters.*.type: Kind of value.
 parameters.*.description: What it is for, in one sentence.
 parameters.*.secret: "Its value is to be kept secret: a plan warns when it is given as plain text."
-parameters.*.refersTo: "`service`: the value names a service of the spec that requests go to."
+parameters.*.refersTo: "`service`: the value names a service of the spec that requests go to. `certificate`: forms offer the stored certificates."
+parameters.*.basic: Forms show it from the start. If no parameter has it, they show the first five.
 parameters.*.certificateFor: The sibling that lists the host names which a certificate in this place must cover.
 parameters.*.formerName: Another name by which specs can set the parameter. Templates see only the present name.
 parameters.*.default: Value where the spec gives none; without it the parameter is required.

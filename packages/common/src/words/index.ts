@@ -3,6 +3,7 @@
  * imports what works in browsers.
  */
 
+export * from '../base/config/is-mapping.js';
 export * from '../base/text/listed.js';
 export * from './alike-nodes.js';
 export * from './backup-words.js';

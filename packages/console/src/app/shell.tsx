@@ -36,6 +36,7 @@ import { RevisionPage } from '../pages/revision-page.js';
 import { RevisionsPage } from '../pages/revisions-page.js';
 import { RolloutPage } from '../pages/rollout-page.js';
 import { SecretsPage } from '../pages/secrets-page.js';
+import { NewServicePage, ServiceSettingsPage } from '../pages/service-form-pages.js';
 import { ServicePage } from '../pages/service-page.js';
 import { ServicesPage } from '../pages/services-page.js';
 import { SigningKeysPage } from '../pages/signing-keys-page.js';
@@ -50,7 +51,9 @@ import { Header, SectionPages } from './header.js';
 const routes: readonly (readonly [string, ComponentType<PageProps>])[] = [
   ['', ActivityPage],
   ['/services', ServicesPage],
+  ['/services/new', NewServicePage],
   ['/services/:name', ServicePage],
+  ['/services/:name/settings', ServiceSettingsPage],
   ['/nodes', NodesPage],
   ['/nodes/:name', NodePage],
   ['/logs', LogsPage],

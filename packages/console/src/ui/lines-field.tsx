@@ -6,11 +6,12 @@ interface LinesFieldProps {
   readonly value: string;
   readonly onInput: (value: string) => void;
   readonly hint: ComponentChildren;
+  readonly error?: string | undefined;
   readonly rows: number;
 }
 
 /** A labeled input for several lines that aren't prose. */
-export function LinesField({ label, value, onInput, hint, rows }: LinesFieldProps): JSX.Element {
+export function LinesField({ label, value, onInput, hint, error, rows }: LinesFieldProps): JSX.Element {
   const id = useId();
   return (
     <div class="field">
@@ -25,9 +26,10 @@ export function LinesField({ label, value, onInput, hint, rows }: LinesFieldProp
         value={value}
         onInput={(event) => onInput(event.currentTarget.value)}
         aria-describedby={`${id}-hint`}
+        aria-invalid={error !== undefined}
       />
-      <p id={`${id}-hint`} class="hint">
-        {hint}
+      <p id={`${id}-hint`} class={error === undefined ? 'hint' : 'hint error'}>
+        {error ?? hint}
       </p>
     </div>
   );

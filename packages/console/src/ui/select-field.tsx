@@ -1,4 +1,4 @@
-import type { JSX } from 'preact';
+import type { ComponentChildren, JSX } from 'preact';
 import { useId } from 'preact/hooks';
 
 interface SelectFieldProps {
@@ -6,21 +6,33 @@ interface SelectFieldProps {
   readonly options: readonly (readonly [value: string, text: string])[];
   readonly value: string;
   readonly onChange: (value: string) => void;
+  readonly hint?: ComponentChildren;
+  /** It replaces the hint. */
+  readonly error?: string | undefined;
 }
 
 /** A labeled choice in a form. */
-export function SelectField({ label, options, value, onChange }: SelectFieldProps): JSX.Element {
+export function SelectField({ label, options, value, onChange, hint, error }: SelectFieldProps): JSX.Element {
   const id = useId();
   return (
     <div class="field">
       <label for={id}>{label}</label>
-      <select id={id} value={value} onChange={(event) => onChange(event.currentTarget.value)}>
+      <select
+        id={id}
+        aria-describedby={`${id}-hint`}
+        aria-invalid={error !== undefined}
+        value={value}
+        onChange={(event) => onChange(event.currentTarget.value)}
+      >
         {options.map(([option, text]) => (
           <option key={option} value={option}>
             {text}
           </option>
         ))}
       </select>
+      <p id={`${id}-hint`} class={error === undefined ? 'hint' : 'hint error'} hidden={!(error ?? hint)}>
+        {error ?? hint}
+      </p>
     </div>
   );
 }

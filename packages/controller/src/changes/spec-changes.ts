@@ -51,8 +51,8 @@ export class SpecChanges {
   }
 
   /** The spec for a next revision: see `editSpec`. */
-  edit(input: OperationInput<'spec.edit'>): Promise<EditedSpec> {
-    return editSpec(input, this.#parts);
+  edit(input: OperationInput<'spec.edit'>, actor: Actor): Promise<EditedSpec> {
+    return editSpec(input, actor, this.#parts);
   }
 
   /**

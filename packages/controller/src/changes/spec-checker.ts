@@ -5,6 +5,7 @@ import {
   checkFeatures,
   checkPorts,
   checkSpec,
+  type EditedSpec,
   featuresOf,
   formatProblem,
   type HiddenNames,
@@ -30,8 +31,9 @@ import type { Nodes } from '../fleet/nodes/nodes.js';
 import type { Rollouts } from '../fleet/rollout/rollouts.js';
 import { faultNotices } from '../records/blueprints/known-faults.js';
 import type { CertificateStore } from '../records/certificates/certificate-store.js';
-import type { Manifests, RevisionContent } from '../records/manifests/manifests.js';
+import { asWritten, type Manifests, type RevisionContent } from '../records/manifests/manifests.js';
 import type { Vault } from '../records/vault/vault.js';
+import { portChanges } from './port-changes.js';
 
 /** Longest spec, in bytes: a revision is stored as one value. */
 const longestSpec = 900_000;
@@ -100,6 +102,40 @@ export class SpecChecker {
     const texts = [...document.oddTexts(), ...warnings].map(formatProblem);
     const faults = faultNotices({ spec, blueprints }).map(noticeText);
     return { spec, blueprints, warnings: [...texts, ...faults, ...backendPortWarnings(spec, blueprints)] };
+  }
+
+  /**
+   * For forms: the problems of a spec, or else the ports that differ from the revision `base`. Unlike `check`, it
+   * finds conflicts of ports together with wrong values.
+   */
+  async preview(
+    text: SpecText,
+    base: number,
+    hidden?: HiddenNames,
+  ): Promise<Pick<EditedSpec, 'problems' | 'ports'>> {
+    const { manifests, nodes } = this.#parts;
+    try {
+      const checked = await this.check(text, hidden);
+      const before = base === 0 ? undefined : asWritten(await manifests.content(base));
+      return { ports: await portChanges(before, checked, nodes.addressedPlaces()) };
+    } catch (thrown) {
+      const { problems, reason } = ShoalError.from(thrown);
+      if (problems.length === 0) throw thrown;
+      if (reason !== 'spec-invalid') return { problems };
+      const document = await parseYamlInTurns(text.spec, text.file);
+      const spec = withDefaultNodes(document.value as Spec);
+      // Wrong values can make this check fail in other ways, which add no problems.
+      const conflicts = await checkPorts(
+        spec,
+        await this.#parts.blueprints(),
+        nodes.addressedPlaces(),
+        document,
+      ).then(
+        () => [],
+        (error) => ShoalError.from(error).problems,
+      );
+      return { problems: [...problems, ...conflicts] };
+    }
   }
 
   /**

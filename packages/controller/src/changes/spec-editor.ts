@@ -8,28 +8,32 @@ import {
   type Spec,
   setInYamlInTurns,
 } from '@shoal/common';
+import type { Actor } from '../base/callers/actor.js';
 import type { Rollouts } from '../fleet/rollout/rollouts.js';
 import { wantedRevision } from '../fleet/rollout/wanted-revision.js';
 import type { Revisions } from '../records/manifests/revisions.js';
 import { unifiedDiff } from '../records/manifests/unified-diff.js';
 import type { Commits } from './commits.js';
+import type { Scopes } from './scopes/scopes.js';
 import type { SpecChecker } from './spec-checker.js';
 
 /**
- * Edits the text of the revision that runs or is being rolled out. It stores nothing, and doesn't check the result.
+ * Edits the text of the revision that runs or is being rolled out. It stores nothing.
  * @throws ShoalError `conflict` if `basedOn` isn't the newest revision, `invalid_input` like `withEdits`,
  * `failed_precondition` if anchors are in the way
  */
 export async function editSpec(
-  { edits, basedOn }: OperationInput<'spec.edit'>,
+  { edits, basedOn, check }: OperationInput<'spec.edit'>,
+  actor: Actor,
   parts: {
-    readonly checker: Pick<SpecChecker, 'clusterName' | 'withPresentNames'>;
+    readonly checker: Pick<SpecChecker, 'clusterName' | 'withPresentNames' | 'preview'>;
+    readonly scopes: Pick<Scopes, 'hiddenNames'>;
     readonly commits: Pick<Commits, 'checkBase'>;
     readonly revisions: Pick<Revisions, 'record'>;
     readonly rollouts: Pick<Rollouts, 'head' | 'newest'>;
   },
 ): Promise<EditedSpec> {
-  const { checker, commits, revisions, rollouts } = parts;
+  const { checker, commits, revisions, rollouts, scopes } = parts;
   const { latest } = rollouts.head;
   const base = wantedRevision(rollouts) || latest;
   await commits.checkBase(basedOn, latest);
@@ -57,10 +61,12 @@ export async function editSpec(
       ],
     });
   }
+  const text = { spec: edited.text, file: 'cluster.yaml' };
   return {
+    ...(check && (await checker.preview(text, base, await scopes.hiddenNames(actor)))),
     spec: edited.text,
     content: edited.value as Spec,
-    diff: unifiedDiff(before, edited.text, `revision ${base}`, 'cluster.yaml'),
+    diff: unifiedDiff(before, edited.text, `revision ${base}`, text.file),
     basedOn: latest,
     warnings:
       base === latest

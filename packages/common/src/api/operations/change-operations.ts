@@ -36,7 +36,7 @@ type SpecEdit = {
 export interface ChangeOperations {
   /**
    * Starts from the revision that runs or is being rolled out, and keeps its comments, order and other lines. It stores
-   * and checks nothing: pass the result to `spec.plan` and `spec.apply`.
+   * nothing: pass the result to `spec.plan` and `spec.apply`.
    */
   'spec.edit': {
     input: {
@@ -44,6 +44,8 @@ export interface ChangeOperations {
       basedOn?: Integer;
       /** In this order. Without any, the spec is returned as it is. @maxItems 1000 */
       edits: readonly SpecEdit[];
+      /** Also find the problems of the result, and the ports that change. Neither nodes nor registries are asked. */
+      check?: boolean;
     };
     output: EditedSpec;
   };

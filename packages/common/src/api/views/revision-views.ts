@@ -1,3 +1,4 @@
+import type { Problem } from '../../base/errors/shoal-error.js';
 import type { Integer, Timestamp } from '../../base/numbers.js';
 import type { RolloutStrategy, Spec } from '../../model/spec/spec.js';
 
@@ -42,6 +43,22 @@ export interface EditedSpec {
   /** The newest revision, to be passed to `spec.apply` as `basedOn`; 0 if there is none yet. */
   readonly basedOn: Integer;
   readonly warnings: readonly string[];
+  /** With `check`: why it can't be applied. Absent if there are none. */
+  readonly problems?: readonly Problem[];
+  /** With `check`, if it has no problems. */
+  readonly ports?: readonly PortChange[];
+}
+
+/** A port that a service begins or ceases to listen on. */
+export interface PortChange {
+  readonly service: string;
+  readonly action: 'open' | 'close';
+  /** What the blueprint calls it. */
+  readonly name: string;
+  readonly port: Integer;
+  readonly protocol: 'tcp' | 'udp';
+  /** Other hosts can't reach it. */
+  readonly isLocal: boolean;
 }
 
 /** A value that differs between two specs. */

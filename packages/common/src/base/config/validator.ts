@@ -22,7 +22,8 @@ export interface Validator<T> {
 export const ownKeywords = {
   expected: { schemaType: 'string' },
   secret: { schemaType: 'boolean' },
-  refersTo: { schemaType: 'string', metaSchema: { enum: ['service'] } },
+  refersTo: { schemaType: 'string', metaSchema: { enum: ['service', 'certificate'] } },
+  basic: { schemaType: 'boolean' },
   certificateFor: { schemaType: 'string' },
   formerName: { schemaType: 'string' },
 } as const;

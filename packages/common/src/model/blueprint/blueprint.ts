@@ -13,10 +13,12 @@ export interface ParameterSchema {
   /** The value is secret: a plan warns if the spec contains it as plain text. Default: false. */
   readonly secret?: boolean;
   /**
-   * `service`: the value is the name of a service in the spec that receives requests. Also allowed in schemas
-   * of items and properties.
+   * `service`: the value is the name of a service in the spec that receives requests. `certificate`: forms
+   * offer the stored certificates. Also allowed in schemas of items and properties.
    */
-  readonly refersTo?: 'service';
+  readonly refersTo?: 'service' | 'certificate';
+  /** Forms show it from the start. Default: the first five are basic, unless another one has this keyword. */
+  readonly basic?: boolean;
   /**
    * The sibling that lists the host names which a certificate in this place must cover. Also allowed in
    * schemas of properties.

@@ -2,15 +2,18 @@ import { isDeepStrictEqual } from 'node:util';
 import { formatPath } from '../../base/config/describe-mistake.js';
 import { didYouMean, meantOrKnown } from '../../base/config/nearest.js';
 import { pointer } from '../../base/config/validate.js';
+import type { JsonSchema } from '../../base/config/validator.js';
 import type { DocumentPath, YamlDocument } from '../../base/config/yaml-document.js';
 import { hasEnoughProblems, problemsError } from '../../base/errors/problems.js';
 import type { Problem } from '../../base/errors/shoal-error.js';
 import type { Blueprint } from '../blueprint/blueprint.js';
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
 import { parameterMistakes } from '../blueprint/parameters.js';
+import { schemaAt } from '../blueprint/schema-places.js';
 import { type CertificateSurroundings, certificateFindings } from '../certificates/check-certificates.js';
 import { withImpliedNeeds } from '../references/address-references.js';
 import { addressMistakes, literalReferences } from '../references/check-references.js';
+import { valueAt } from '../references/joined-texts.js';
 import { secretReferences } from '../secrets/references.js';
 import { signingKeyFindings } from '../signing-keys/check-signing-keys.js';
 import { needsCycle } from '../spec/service-order.js';
@@ -79,6 +82,11 @@ export function checkSpec(
     secret: names.filter((name) => !hidden?.has(name)),
     address: Object.keys(spec.services),
   };
+  const { known = [], hidden: hiddenCertificates } = surroundings.certificates ?? {};
+  const stored = {
+    certificate: known.map(({ name }) => name).filter((name) => !hiddenCertificates?.has(name)),
+    secret: referable.secret,
+  };
   for (const [name, service] of Object.entries(spec.services)) {
     checkNeeds(service, ['services', name, 'needs'], spec, report);
     checkNodes(service, ['services', name], surroundings, report);
@@ -89,7 +97,7 @@ export function checkSpec(
     }
     checkCount(service, blueprint, ['services', name], hasController, report);
     if (service.count === undefined) checkPeers(service, blueprint, ['services', name, 'nodes'], report);
-    checkParams(service, blueprint, ['services', name], report);
+    checkParams(service, blueprint, ['services', name], stored, report);
     checkSecrets(service, ['services', name], surroundings, report);
     for (const { path, message } of [
       ...addressMistakes(service, spec, blueprints),
@@ -249,7 +257,24 @@ function layersOf(service: ServiceSpec, path: DocumentPath): ParamLayer[] {
   return paramLayers(service).map((layer) => ({ ...layer, path: [...path, ...layer.path] }));
 }
 
-function checkParams(service: ServiceSpec, blueprint: Blueprint, path: DocumentPath, report: Report): void {
+/** The names of certificates and secrets that may be suggested. */
+type StoredNames = Readonly<Record<'certificate' | 'secret', readonly string[]>>;
+
+/** Advice if a refused text is the name of a certificate or a secret; otherwise empty. */
+function meantReference(schema: JsonSchema | undefined, value: unknown, stored: StoredNames): string {
+  if (schema?.['type'] !== 'string' || schema['enum'] !== undefined || typeof value !== 'string') return '';
+  const kinds = schema['secret'] === true ? (['secret'] as const) : (['certificate', 'secret'] as const);
+  const kind = kinds.find((one) => stored[one].includes(value));
+  return kind === undefined ? '' : `; to use the stored ${kind}, write { ${kind}: ${value} }`;
+}
+
+function checkParams(
+  service: ServiceSpec,
+  blueprint: Blueprint,
+  path: DocumentPath,
+  stored: StoredNames,
+  report: Report,
+): void {
   const parameters = Object.entries(blueprint.parameters);
   for (const { params, path: layer } of layersOf(service, path)) {
     for (const [key, value] of Object.entries(params)) {
@@ -263,8 +288,11 @@ function checkParams(service: ServiceSpec, blueprint: Blueprint, path: DocumentP
         const conflict = `"${key}" is the former name of "${name}", and the two have different values`;
         report(place, `${formatPath(layer)}: ${conflict}; remove "${key}"`, 'key');
       } else {
-        for (const mistake of parameterMistakes(schema, value, place))
-          report(mistake.path, mistake.message, mistake.part);
+        for (const mistake of parameterMistakes(schema, value, place)) {
+          const within = mistake.path.slice(place.length);
+          const advice = meantReference(schemaAt(schema, within), valueAt(value, within), stored);
+          report(mistake.path, mistake.message + advice, mistake.part);
+        }
       }
     }
   }

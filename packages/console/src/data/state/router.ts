@@ -68,7 +68,8 @@ export function nodePath(name: string): string {
 
 /** The address of a service's page. */
 export function servicePath(name: string): string {
-  return `/services/${segment(name)}`;
+  // `/services/new` is the catalog.
+  return `/services/${name === 'new' ? '%6Eew' : segment(name)}`;
 }
 
 /** The address of the log lines of a service, on one node or on all. */

@@ -10,7 +10,7 @@ export const changeOperations: Rows<ChangeOperations, OperationParts> = {
     role: 'operator',
     scope: 'open',
     http: { method: 'POST', path: '/spec/edit' },
-    run: (input, { parts }) => parts.specChanges.edit(input),
+    run: (input, { parts, actor }) => parts.specChanges.edit(input, actor),
   },
   'spec.plan': {
     summary: 'Show what a spec would change, without changing anything',

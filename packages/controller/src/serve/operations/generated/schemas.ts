@@ -2354,8 +2354,48 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
           'The newest revision, to be passed to `spec.apply` as `basedOn`; 0 if there is none yet.',
       },
       warnings: { type: 'array', items: { type: 'string' } },
+      problems: {
+        type: 'array',
+        items: { $ref: '#/components/schemas/Problem' },
+        description: "With `check`: why it can't be applied. Absent if there are none.",
+      },
+      ports: {
+        type: 'array',
+        items: { $ref: '#/components/schemas/PortChange' },
+        description: 'With `check`, if it has no problems.',
+      },
     },
     required: ['spec', 'content', 'diff', 'basedOn', 'warnings'],
+    additionalProperties: false,
+  },
+  Problem: {
+    type: 'object',
+    properties: {
+      message: { type: 'string' },
+      path: { type: 'string' },
+      position: { $ref: '#/components/schemas/SourcePosition' },
+    },
+    required: ['message'],
+    additionalProperties: false,
+  },
+  SourcePosition: {
+    type: 'object',
+    properties: { file: { type: 'string' }, line: { type: 'number' }, column: { type: 'number' } },
+    required: ['file', 'line', 'column'],
+    additionalProperties: false,
+  },
+  PortChange: {
+    description: 'A port that a service begins or ceases to listen on.',
+    type: 'object',
+    properties: {
+      service: { type: 'string' },
+      action: { type: 'string', enum: ['open', 'close'] },
+      name: { type: 'string', description: 'What the blueprint calls it.' },
+      port: { type: 'integer' },
+      protocol: { type: 'string', enum: ['tcp', 'udp'] },
+      isLocal: { type: 'boolean', description: "Other hosts can't reach it." },
+    },
+    required: ['service', 'action', 'name', 'port', 'protocol', 'isLocal'],
     additionalProperties: false,
   },
   Plan: {
@@ -3738,22 +3778,6 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       'note',
       'uploaded',
     ],
-    additionalProperties: false,
-  },
-  Problem: {
-    type: 'object',
-    properties: {
-      message: { type: 'string' },
-      path: { type: 'string' },
-      position: { $ref: '#/components/schemas/SourcePosition' },
-    },
-    required: ['message'],
-    additionalProperties: false,
-  },
-  SourcePosition: {
-    type: 'object',
-    properties: { file: { type: 'string' }, line: { type: 'number' }, column: { type: 'number' } },
-    required: ['file', 'line', 'column'],
     additionalProperties: false,
   },
   BlueprintDetail: {
@@ -6114,7 +6138,7 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
   },
   'spec.edit': {
     description:
-      'Starts from the revision that runs or is being rolled out, and keeps its comments, order and other lines. It stores and checks nothing: pass the result to `spec.plan` and `spec.apply`.',
+      'Starts from the revision that runs or is being rolled out, and keeps its comments, order and other lines. It stores nothing: pass the result to `spec.plan` and `spec.apply`.',
     input: {
       type: 'object',
       properties: {
@@ -6150,6 +6174,11 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
           },
           description: 'In this order. Without any, the spec is returned as it is.',
           maxItems: 1000,
+        },
+        check: {
+          type: 'boolean',
+          description:
+            'Also find the problems of the result, and the ports that change. Neither nodes nor registries are asked.',
         },
       },
       required: ['edits'],

@@ -1,0 +1,113 @@
+import type { EditedSpec, Plan } from '@shoal/common';
+import { capitalized, strategyWords } from '@shoal/common/words';
+import type { JSX } from 'preact';
+import { useEffect, useState } from 'preact/hooks';
+import { call } from '../../data/api/operations.js';
+import { useQuery } from '../../data/lib/use-query.js';
+import { useRequest } from '../../data/lib/use-request.js';
+import { Checkbox } from '../../ui/checkbox.js';
+import { Diff } from '../../ui/diff.js';
+import { ErrorNotice } from '../../ui/notice.js';
+import { QueryResult } from '../../ui/query-result.js';
+import { ReasonField } from '../../ui/reason-field.js';
+import { NodeCheckPanel, problemsOf, useNodeCheck } from '../editor/node-check.js';
+import { PlannedCreations } from '../editor/planned-creations.js';
+import { failureSentence, PlanWarnings, RenewedSecrets } from '../editor/planned-rollout.js';
+import { actionSentences, portSentence } from './plan-sentences.js';
+import { StepPanel } from './step-panel.js';
+
+interface ChangeReviewProps {
+  /** The result of `spec.edit` with `check`. */
+  readonly edited: EditedSpec;
+  /** The user can change it. */
+  readonly reason: string;
+  readonly onBack: () => void;
+  readonly onApplied: (revision: number) => void;
+}
+
+/** The plan of an edited spec in plain words. It is checked on the nodes before it can be applied. */
+export function ChangeReview(props: ChangeReviewProps): JSX.Element {
+  const { edited, onBack } = props;
+  const plan = useQuery((signal) => call('spec.plan', { spec: edited.spec }, signal), [edited]);
+  return (
+    <div class="service-form">
+      <StepPanel title="What will happen">
+        <QueryResult query={plan} what="the plan">
+          {(made) => <Planned {...props} plan={made} />}
+        </QueryResult>
+        {plan.data === undefined && <BackButton onBack={onBack} />}
+      </StepPanel>
+      <section class="panel" aria-label="Changes to the spec">
+        <h2>Changes to the spec</h2>
+        <Diff text={edited.diff} label="YAML" />
+      </section>
+    </div>
+  );
+}
+
+function BackButton({ onBack }: Pick<ChangeReviewProps, 'onBack'>): JSX.Element {
+  return (
+    <button type="button" class="button" onClick={onBack}>
+      Back to the form
+    </button>
+  );
+}
+
+function Planned({
+  edited,
+  plan,
+  reason: suggested,
+  onBack,
+  onApplied,
+}: ChangeReviewProps & { plan: Plan }): JSX.Element {
+  const { spec, basedOn, ports = [] } = edited;
+  const [reason, setReason] = useState(suggested);
+  const [confirmed, setConfirmed] = useState(false);
+  const { busy, error, run } = useRequest();
+  const check = useNodeCheck(spec, plan);
+  useEffect(() => void check.run(), []);
+  const removals = (plan.losses ?? []).filter(({ kind }) => kind === 'removal').map(({ text }) => text);
+  const mustConfirm = removals.length > 0 || problemsOf(check.nodes).length > 0;
+  const isBlocked = busy || check.done < check.total || (mustConfirm && !confirmed);
+  const upgrades = plan.blueprints.map(({ service, after }) => `${service} gets the blueprint ${after}.`);
+  const sentences = [...actionSentences(check.nodes), ...ports.map(portSentence), ...upgrades];
+  const { strategy, batches } = plan.rollout;
+  const submit = (event: Event) => {
+    event.preventDefault();
+    if (isBlocked) return;
+    void run(async () =>
+      onApplied((await call('spec.apply', { spec, reason, basedOn, confirmed })).revision),
+    );
+  };
+  return (
+    <form class="form" onSubmit={submit}>
+      <PlanWarnings warnings={[...edited.warnings, ...removals, ...plan.warnings]} />
+      <ul class="plan-sentences">
+        {sentences.map((text) => (
+          <li key={text}>{text}</li>
+        ))}
+        <li>
+          {batches.length === 0
+            ? 'Nothing changes on any node.'
+            : `${capitalized(strategyWords(strategy, batches.length))}. ${failureSentence(plan.rollout)}`}
+        </li>
+      </ul>
+      {plan.create && <PlannedCreations create={plan.create} />}
+      <RenewedSecrets secrets={plan.secrets} />
+      <NodeCheckPanel check={check} disabled={busy} />
+      <ReasonField value={reason} onInput={setReason} />
+      {mustConfirm && (
+        <Checkbox checked={confirmed} onChange={setConfirmed}>
+          Apply anyway
+        </Checkbox>
+      )}
+      {error !== undefined && <ErrorNotice error={error} />}
+      <div class="actions">
+        <button type="submit" class="button primary" aria-disabled={isBlocked}>
+          {busy ? 'Applying…' : 'Apply'}
+        </button>
+        <BackButton onBack={onBack} />
+      </div>
+    </form>
+  );
+}

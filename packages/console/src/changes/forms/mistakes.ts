@@ -1,0 +1,43 @@
+import type { Problem } from '@shoal/common';
+import { capitalized } from '@shoal/common/words';
+
+/** A problem, with its path below the place that gets it. */
+export interface Mistake {
+  readonly path: readonly string[];
+  readonly text: string;
+}
+
+/** Sorts the controller's problems into those of a service, and the texts of all others. */
+export function sortProblems(
+  problems: readonly Problem[],
+  service: string,
+): { own: Mistake[]; others: string[] } {
+  const [own, others]: [Mistake[], string[]] = [[], []];
+  for (const { path: pointer = '', message } of problems) {
+    const [, root, name, ...path] = pointer
+      .split('/')
+      .map((key) => key.replaceAll('~1', '/').replaceAll('~0', '~'));
+    // A missing parameter has no place in the text.
+    const missing = path.length === 0 ? /^missing parameter "(\w+)"/.exec(message)?.[1] : undefined;
+    if (root !== 'services' || name !== service) others.push(message);
+    else if (missing !== undefined) own.push({ path: ['params', missing], text: 'This is required' });
+    else own.push({ path, text: capitalized(message.replace(/^services[.[]\S*: /, '')) });
+  }
+  return { own, others };
+}
+
+/** The mistakes at and below a key. */
+export function mistakesAt(mistakes: readonly Mistake[], key: string): Mistake[] {
+  return mistakes
+    .filter(({ path }) => path[0] === key)
+    .map(({ path, text }) => ({ path: path.slice(1), text }));
+}
+
+/** The text for a field, without the mistakes that the fields at these keys show. Undefined: there are none. */
+export function mistakeText(
+  mistakes: readonly Mistake[],
+  except: readonly string[] = [],
+): string | undefined {
+  const own = mistakes.filter(({ path: [key] }) => key === undefined || !except.includes(key));
+  return [...new Set(own.map(({ text }) => text))].join('. ') || undefined;
+}

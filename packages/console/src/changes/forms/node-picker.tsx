@@ -1,0 +1,80 @@
+import type { NodeSelector } from '@shoal/common';
+import type { JSX } from 'preact';
+import { useState } from 'preact/hooks';
+import { cluster } from '../../data/state/cluster.js';
+import { useStore } from '../../data/state/store.js';
+import { Checkbox } from '../../ui/checkbox.js';
+import { Field } from '../../ui/field.js';
+import { SelectField } from '../../ui/select-field.js';
+import { Group } from './schema-fields.js';
+
+/** With more nodes, the user searches. */
+const mostShown = 24;
+
+interface NodePickerProps {
+  readonly value: NodeSelector;
+  /** The service's nodes share state, so they must be named. */
+  readonly needsNames: boolean;
+  readonly error: string | undefined;
+  readonly onChange: (value: NodeSelector) => void;
+}
+
+/** Chooses all nodes, those of a site, or single ones. */
+export function NodePicker({ value, needsNames, error, onChange }: NodePickerProps): JSX.Element {
+  const nodes = [...useStore(cluster, (state) => state.nodes).values()];
+  const [search, setSearch] = useState('');
+  const site = typeof value === 'object' && 'site' in value ? value.site : undefined;
+  const chosen: readonly string[] | undefined = Array.isArray(value) ? value : undefined;
+  const sites = new Set([...nodes.map((node) => node.site), site ?? ''].filter((name) => name !== '').sort());
+  const names = [...new Set([...nodes.map(({ name }) => name), ...(chosen ?? [])])].sort();
+  const found = names.filter((name) => name.includes(search.trim()));
+  const shown = found.filter((name, index) => index < mostShown || chosen?.includes(name));
+  return (
+    <>
+      {!(needsNames && chosen) && (
+        <SelectField
+          label="Runs on"
+          options={[
+            ['all', 'All nodes'],
+            ...[...sites].map((name) => [`site ${name}`, `The nodes of site ${name}`] as const),
+            ['chosen', 'Chosen nodes…'],
+          ]}
+          value={chosen ? 'chosen' : site === undefined ? 'all' : `site ${site}`}
+          onChange={(picked) =>
+            onChange(
+              picked === 'all' ? picked : picked === 'chosen' ? [] : { site: picked.slice('site '.length) },
+            )
+          }
+          error={chosen ? undefined : error}
+        />
+      )}
+      {chosen && (
+        <Group
+          label="Nodes"
+          hint={`${chosen.length} of ${names.length} chosen.`}
+          error={error !== undefined && chosen.length === 0 ? 'Choose at least one node' : error}
+        >
+          {names.length > mostShown && (
+            <Field
+              label="Find a node"
+              value={search}
+              onInput={setSearch}
+              hint={`${shown.length} of ${found.length} matching nodes are shown.`}
+            />
+          )}
+          <div class="actions node-choices">
+            {shown.map((name) => (
+              <Checkbox
+                key={name}
+                checked={chosen.includes(name)}
+                onChange={(isOn) => onChange(isOn ? [...chosen, name] : chosen.filter((one) => one !== name))}
+              >
+                {name}
+              </Checkbox>
+            ))}
+          </div>
+        </Group>
+      )}
+    </>
+  );
+}

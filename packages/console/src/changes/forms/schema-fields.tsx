@@ -1,0 +1,254 @@
+import type { JsonSchema } from '@shoal/common';
+import { capitalized, isMapping } from '@shoal/common/words';
+import type { ComponentChildren, JSX } from 'preact';
+import { useState } from 'preact/hooks';
+import { Field } from '../../ui/field.js';
+import {
+  basicKeys,
+  firstMembers,
+  type Input,
+  inputKind,
+  type Member,
+  partSchema,
+  properties,
+  requiredKeys,
+  toInput,
+  withMember,
+} from './inputs.js';
+import { type Mistake, mistakesAt, mistakeText } from './mistakes.js';
+import { type FieldProps, hintFor, SingleField } from './single-field.js';
+
+/** The controls for any place of a schema. */
+function SchemaField(props: FieldProps): JSX.Element {
+  const { schema, input } = props;
+  const shown = input ?? toInput(schema, schema['default']) ?? emptyInput(schema);
+  if (shown?.kind === 'list') return <ListField {...props} items={shown.items} />;
+  if (shown?.kind === 'mapping') return <MappingField {...props} members={shown.members} />;
+  return <SingleField {...props} />;
+}
+
+function emptyInput(schema: JsonSchema): Input | undefined {
+  const kind = inputKind(schema);
+  if (kind === 'list') return { kind, items: [] };
+  return kind === 'mapping' ? { kind, members: [] } : undefined;
+}
+
+function newEntry(schema: JsonSchema): Input | undefined {
+  return inputKind(schema) === 'mapping' ? { kind: 'mapping', members: firstMembers(schema) } : undefined;
+}
+
+/** `tlsCertificate` as `TLS certificate`. */
+function labelFor(key: string): string {
+  const words = key.replace(/([a-z0-9])([A-Z])/g, '$1 $2').toLowerCase();
+  return capitalized(
+    words
+      .replace(/\b(tls|tcp|url|ca|id|ttl|sha256)\b/g, (word) => word.toUpperCase())
+      .replace('ipv6', 'IPv6'),
+  );
+}
+
+interface PropertyFieldsProps {
+  readonly schema: JsonSchema;
+  readonly members: readonly Member[];
+  readonly mistakes: readonly Mistake[];
+  readonly onChange: (key: string, input: Input | undefined) => void;
+}
+
+/** The fields for the fixed keys of a mapping: first the basic ones, and the others on request. */
+export function PropertyFields({ schema, members, mistakes, onChange }: PropertyFieldsProps): JSX.Element {
+  const [basic] = useState(() =>
+    basicKeys(
+      schema,
+      members.map(([key]) => key),
+    ),
+  );
+  const [isOpen, setIsOpen] = useState(false);
+  const more = Object.keys(properties(schema)).filter((key) => !basic.includes(key));
+  const inputs = new Map(members);
+  const field = (key: string) => (
+    <SchemaField
+      key={key}
+      name={key}
+      label={labelFor(key)}
+      schema={partSchema(schema, key)}
+      input={inputs.get(key)}
+      isRequired={requiredKeys(schema).includes(key)}
+      mistakes={mistakesAt(mistakes, key)}
+      onChange={(input) => onChange(key, input)}
+    />
+  );
+  const isShown = (key: string) => isOpen || inputs.has(key) || mistakesAt(mistakes, key).length > 0;
+  return (
+    <>
+      {basic.map(field)}
+      {more.length > 0 && (
+        <button type="button" class="button small" aria-expanded={isOpen} onClick={() => setIsOpen(!isOpen)}>
+          {isOpen ? 'Fewer settings' : `More settings (${more.length})`}
+        </button>
+      )}
+      {more.filter(isShown).map(field)}
+    </>
+  );
+}
+
+/** Several controls under one name. */
+export function Group(props: {
+  label: string;
+  hint: string;
+  error: string | undefined;
+  children: ComponentChildren;
+}): JSX.Element {
+  return (
+    <fieldset class="field-group">
+      <legend>{props.label}</legend>
+      {props.hint !== '' && <p class="hint">{props.hint}</p>}
+      {props.error !== undefined && <p class="hint error">{props.error}</p>}
+      {props.children}
+    </fieldset>
+  );
+}
+
+function Entry({
+  label,
+  onRemove,
+  children,
+}: {
+  label: string;
+  onRemove: () => void;
+  children: ComponentChildren;
+}): JSX.Element {
+  return (
+    <div class="field-entry">
+      <div class="fields">{children}</div>
+      <button type="button" class="button small" aria-label={`Remove ${label}`} onClick={onRemove}>
+        Remove
+      </button>
+    </div>
+  );
+}
+
+/** A key that changes with each removal: the entries below it move up, and must not keep the state of others. */
+function useRemovals(): readonly [number, () => void] {
+  const [removals, setRemovals] = useState(0);
+  return [removals, () => setRemovals(removals + 1)];
+}
+
+function ListField({
+  label,
+  schema,
+  items,
+  mistakes,
+  onChange,
+}: FieldProps & { items: readonly (Input | undefined)[] }): JSX.Element {
+  const [removals, countRemoval] = useRemovals();
+  const own = partSchema(schema, '');
+  const change = (next: readonly (Input | undefined)[]) =>
+    onChange(
+      next.length === 0 && schema['default'] === undefined ? undefined : { kind: 'list', items: next },
+    );
+  const remove = (index: number) => {
+    countRemoval();
+    change(items.filter((_, at) => at !== index));
+  };
+  return (
+    <Group label={label} hint={hintFor(schema)} error={mistakeText(mistakes, Object.keys(items))}>
+      {items.map((item, index) => (
+        <Entry key={`${removals} ${index}`} label={`${label} ${index + 1}`} onRemove={() => remove(index)}>
+          <SchemaField
+            name=""
+            label={`${label} ${index + 1}`}
+            schema={own}
+            input={item}
+            isRequired
+            mistakes={mistakesAt(mistakes, `${index}`)}
+            onChange={(input) => change(items.map((one, at) => (at === index ? input : one)))}
+          />
+        </Entry>
+      ))}
+      <button
+        type="button"
+        class="button small"
+        aria-label={`Add to ${label}`}
+        onClick={() => change([...items, newEntry(own)])}
+      >
+        Add
+      </button>
+    </Group>
+  );
+}
+
+function MappingField(props: FieldProps & { members: readonly Member[] }): JSX.Element {
+  const { label, schema, members, mistakes, onChange } = props;
+  const change = (next: readonly Member[]) =>
+    onChange(next.length === 0 ? undefined : { kind: 'mapping', members: next });
+  const isOpen = isMapping(schema['additionalProperties']);
+  const keys = isOpen ? members.map(([key]) => key) : Object.keys(properties(schema));
+  return (
+    <Group label={label} hint={hintFor(schema)} error={mistakeText(mistakes, keys)}>
+      {isOpen ? (
+        <NamedEntries {...props} change={change} />
+      ) : (
+        <PropertyFields
+          schema={schema}
+          members={members}
+          mistakes={mistakes}
+          onChange={(key, input) =>
+            change(withMember(members, key, input).filter(([, member]) => member !== undefined))
+          }
+        />
+      )}
+    </Group>
+  );
+}
+
+/** The members of a mapping whose keys the user chooses. */
+function NamedEntries({
+  label,
+  schema,
+  members,
+  mistakes,
+  change,
+}: FieldProps & { members: readonly Member[]; change: (members: readonly Member[]) => void }): JSX.Element {
+  const [removals, countRemoval] = useRemovals();
+  const replace = (index: number, member: Member) =>
+    change(members.map((one, at) => (at === index ? member : one)));
+  const remove = (index: number) => {
+    countRemoval();
+    change(members.filter((_, at) => at !== index));
+  };
+  return (
+    <>
+      {members.map(([key, input], index) => (
+        <Entry key={`${removals} ${index}`} label={`${label} ${index + 1}`} onRemove={() => remove(index)}>
+          <Field
+            label={`${label} ${index + 1}: name`}
+            value={key}
+            onInput={(typed) => replace(index, [typed, input])}
+            error={
+              members.slice(index + 1).some(([other]) => other === key)
+                ? 'An entry below has the same name, and replaces this one'
+                : undefined
+            }
+          />
+          <SchemaField
+            name=""
+            label={`${label} ${index + 1}: value`}
+            schema={partSchema(schema, key)}
+            input={input}
+            isRequired={false}
+            mistakes={mistakesAt(mistakes, key)}
+            onChange={(typed) => replace(index, [key, typed])}
+          />
+        </Entry>
+      ))}
+      <button
+        type="button"
+        class="button small"
+        aria-label={`Add to ${label}`}
+        onClick={() => change([...members, ['', newEntry(partSchema(schema, ''))]])}
+      >
+        Add
+      </button>
+    </>
+  );
+}

@@ -1,0 +1,102 @@
+import type { Blueprint, JsonSchema, NodeSelector, OperationInput, ServiceSpec } from '@shoal/common';
+import {
+  type Create,
+  firstMembers,
+  type Input,
+  type Member,
+  partSchema,
+  toInput,
+  toValue,
+  withMember,
+} from './inputs.js';
+
+type SpecEdit = OperationInput<'spec.edit'>['edits'][number];
+
+/** What a form is about. */
+export interface Subject {
+  /** As the spec names it: `name` or `name@version`. */
+  readonly reference: string;
+  readonly blueprint: Pick<Blueprint, 'parameters' | 'peers'>;
+  /** Undefined: the service is new. */
+  readonly service: ServiceSpec | undefined;
+}
+
+/** What the user has entered. It holds nothing else, so it also fits a newer revision. */
+export interface Entered {
+  readonly name: string;
+  readonly nodes?: NodeSelector;
+  readonly count?: string;
+  readonly params: readonly Member[];
+}
+
+/** The parameters as the schema of one mapping. Those that the service sets by a former name have that name. */
+export function paramsSchema({ blueprint, service }: Subject): JsonSchema {
+  const named = Object.entries(blueprint.parameters).map(([name, schema]) => {
+    const { formerName = name } = schema;
+    return [Object.hasOwn(service?.params ?? {}, formerName) ? formerName : name, schema] as const;
+  });
+  const required = named.filter(([, schema]) => schema.default === undefined).map(([name]) => name);
+  return { type: 'object', properties: Object.fromEntries(named), required, additionalProperties: false };
+}
+
+/** The form at its start. */
+export function firstEntered(subject: Subject, name: string): Entered {
+  if (subject.service !== undefined) return { name, params: [] };
+  return { name, nodes: subject.blueprint.peers ? [] : 'all', params: firstMembers(paramsSchema(subject)) };
+}
+
+/** The inputs of all parameters that are set, in the spec or in the form. */
+export function paramsInput(subject: Subject, { params }: Entered): Extract<Input, { kind: 'mapping' }> {
+  const schema = paramsSchema(subject);
+  const stored = Object.entries(subject.service?.params ?? {}).map(
+    ([key, value]): Member => [key, toInput(partSchema(schema, key), value)],
+  );
+  return {
+    kind: 'mapping',
+    members: params.reduce<Member[]>((members, [key, input]) => withMember(members, key, input), stored),
+  };
+}
+
+/** The edits that write the form into the spec, with the secrets and certificates that it creates. */
+export function serviceEdits(subject: Subject, entered: Entered): SpecEdit[] {
+  const { reference, service } = subject;
+  const { name, nodes, count } = entered;
+  const edit = (path: readonly string[], value: unknown): SpecEdit =>
+    value === undefined
+      ? { op: 'remove', path: ['services', name, ...path] }
+      : { op: 'set', path: ['services', name, ...path], value };
+  const creations: SpecEdit[] = [];
+  const create: Create = (kind, path, hosts) => {
+    const created = createdName(name, path);
+    creations.push(
+      kind === 'secret'
+        ? { op: 'append', path: ['create', 'secrets'], value: created }
+        : { op: 'set', path: ['create', 'certificates', created], value: { hosts } },
+    );
+    return created;
+  };
+  const schema = paramsSchema(subject);
+  const values = new Map(Object.entries(toValue(schema, paramsInput(subject, entered), create) as object));
+  const isDefault = (key: string) =>
+    !Object.hasOwn(service?.params ?? {}, key) &&
+    JSON.stringify(values.get(key)) === JSON.stringify(partSchema(schema, key)['default']);
+  return [
+    ...(service === undefined ? [edit([], { blueprint: reference })] : []),
+    ...(nodes === undefined ? [] : [edit(['nodes'], nodes)]),
+    ...(count === undefined ? [] : [edit(['count'], toValue({}, { kind: 'number', text: count }, create))]),
+    ...entered.params
+      .filter(([key]) => !isDefault(key))
+      .map(([key]) => edit(['params', key], values.get(key))),
+    ...creations,
+  ];
+}
+
+/** `lb-tls-certificate`. A name that is too long keeps its end, where those of one service differ. */
+function createdName(service: string, path: readonly string[]): string {
+  const words = path
+    .join('-')
+    .replace(/([a-z0-9])([A-Z])/g, '$1-$2')
+    .replace(/[^\w.-]/g, '-');
+  const start = service.slice(0, 40);
+  return `${start}-${words.slice(start.length - 62)}`.toLowerCase();
+}

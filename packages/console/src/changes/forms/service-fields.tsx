@@ -1,0 +1,76 @@
+import type { JSX } from 'preact';
+import { Field } from '../../ui/field.js';
+import { Link } from '../../ui/link.js';
+import { properties, withMember } from './inputs.js';
+import { type Mistake, mistakesAt, mistakeText } from './mistakes.js';
+import { NodePicker } from './node-picker.js';
+import { PropertyFields } from './schema-fields.js';
+import { type Entered, paramsInput, paramsSchema, type Subject } from './service-edits.js';
+
+interface ServiceFieldsProps {
+  readonly subject: Subject;
+  readonly entered: Entered;
+  readonly nameError: string | undefined;
+  /** Their paths start in the service. */
+  readonly mistakes: readonly Mistake[];
+  readonly onChange: (entered: Entered) => void;
+}
+
+/** A service's name, nodes and parameters. */
+export function ServiceFields({
+  subject,
+  entered,
+  nameError,
+  mistakes,
+  onChange,
+}: ServiceFieldsProps): JSX.Element {
+  const { service, blueprint } = subject;
+  const schema = paramsSchema(subject);
+  const inParams = mistakesAt(mistakes, 'params');
+  const placed = ['nodes', 'params', ...(blueprint.peers ? [] : ['count'])];
+  const others = [
+    mistakeText(mistakes, placed),
+    mistakeText(inParams, Object.keys(properties(schema))),
+  ].filter(Boolean);
+  return (
+    <>
+      {service === undefined && (
+        <Field
+          label="Name"
+          value={entered.name}
+          onInput={(name) => onChange({ ...entered, name })}
+          error={nameError}
+          autocomplete="off"
+        />
+      )}
+      <NodePicker
+        value={entered.nodes ?? service?.nodes ?? 'all'}
+        needsNames={blueprint.peers !== undefined}
+        error={mistakeText(mistakesAt(mistakes, 'nodes'))}
+        onChange={(nodes) => onChange({ ...entered, nodes })}
+      />
+      {blueprint.peers === undefined && (
+        <Field
+          label="Instances"
+          value={entered.count ?? String(service?.count ?? '')}
+          onInput={(count) => onChange({ ...entered, count })}
+          hint="On how many of these nodes it runs. Empty: on each."
+          error={mistakeText(mistakesAt(mistakes, 'count'))}
+        />
+      )}
+      {(service?.perSite ?? service?.perNode) !== undefined && (
+        <p class="muted">
+          Some sites or nodes have values of their own, which win. You can change those{' '}
+          <Link to="/apply">in the spec</Link>.
+        </p>
+      )}
+      <PropertyFields
+        schema={schema}
+        members={paramsInput(subject, entered).members}
+        mistakes={inParams}
+        onChange={(key, input) => onChange({ ...entered, params: withMember(entered.params, key, input) })}
+      />
+      {others.length > 0 && <p class="hint error">{others.join('. ')}</p>}
+    </>
+  );
+}

@@ -1,0 +1,175 @@
+import type { EditedSpec } from '@shoal/common';
+import type { JSX } from 'preact';
+import { useEffect, useRef, useState } from 'preact/hooks';
+import type { ApiError } from '../../data/api/api-error.js';
+import { call } from '../../data/api/operations.js';
+import { count, sentence } from '../../data/lib/format.js';
+import { useQuery } from '../../data/lib/use-query.js';
+import { useRequest } from '../../data/lib/use-request.js';
+import { Diff } from '../../ui/diff.js';
+import { ErrorNotice, Notice } from '../../ui/notice.js';
+import { Section } from '../../ui/page.js';
+import { PlanWarnings } from '../editor/planned-rollout.js';
+import { ChangeOutcome } from './change-outcome.js';
+import { ChangeReview } from './change-review.js';
+import { type Mistake, sortProblems } from './mistakes.js';
+import { type Entered, firstEntered, type Subject, serviceEdits } from './service-edits.js';
+import { ServiceFields } from './service-fields.js';
+import { FormChoices } from './single-field.js';
+import { useStoredNames } from './use-stored-names.js';
+
+/** How long typing must pause before the controller is asked, in ms. */
+const pauseMs = 250;
+
+interface ServiceFormProps {
+  readonly subject: Subject;
+  /** The service's name, or a suggestion for a new one. */
+  readonly name: string;
+  /** The spec that the form changes. */
+  readonly base: EditedSpec;
+  /** Loads the newest spec. What the user has entered stays. */
+  readonly reload: () => void;
+}
+
+/** Adds or changes a service: its form, then the plan, then the rollout. */
+export function ServiceForm({ subject, name, base, reload }: ServiceFormProps): JSX.Element {
+  const [entered, setEntered] = useState(() => firstEntered(subject, name));
+  const [reviewed, setReviewed] = useState<EditedSpec>();
+  const [revision, setRevision] = useState<number>();
+  // If a cluster's first revision fails, the next one starts from it, so it has this service already.
+  const [tried, setTried] = useState<string>();
+  const back = () => {
+    setReviewed(undefined);
+    setRevision(undefined);
+  };
+  const startAgain = () => {
+    back();
+    reload();
+  };
+  if (revision !== undefined)
+    return <ChangeOutcome service={entered.name} revision={revision} onBack={startAgain} />;
+  if (reviewed === undefined)
+    return (
+      <Editing {...{ subject, base, reload, entered, tried }} onChange={setEntered} onReview={setReviewed} />
+    );
+  return (
+    <ChangeReview
+      edited={reviewed}
+      reason={`${subject.service === undefined ? 'adds' : 'changes'} ${entered.name}`}
+      onBack={back}
+      onApplied={(number) => {
+        setTried(entered.name);
+        setRevision(number);
+      }}
+    />
+  );
+}
+
+interface EditingProps extends Omit<ServiceFormProps, 'name'> {
+  readonly entered: Entered;
+  readonly tried: string | undefined;
+  readonly onChange: (entered: Entered) => void;
+  readonly onReview: (edited: EditedSpec) => void;
+}
+
+function Editing({ subject, base, reload, entered, tried, onChange, onReview }: EditingProps): JSX.Element {
+  const names = Object.keys(base.content.services);
+  const nameError = subject.service
+    ? undefined
+    : nameMistake(
+        entered.name,
+        names.filter((one) => one !== tried),
+      );
+  const edit = (signal?: AbortSignal) => {
+    const renamed =
+      tried === undefined || tried === entered.name
+        ? []
+        : [{ op: 'remove', path: ['services', tried] } as const];
+    return call(
+      'spec.edit',
+      { edits: [...renamed, ...serviceEdits(subject, entered)], basedOn: base.basedOn, check: true },
+      signal,
+    );
+  };
+  const preview = useQuery(
+    async (signal) => {
+      await new Promise((resolve) => setTimeout(resolve, pauseMs));
+      return nameError === undefined ? edit(signal) : undefined;
+    },
+    [entered, base],
+  );
+  const request = useRequest();
+  const [attempts, setAttempts] = useState(0);
+  const submit = (event: Event) => {
+    event.preventDefault();
+    void request.run(async () => {
+      const edited = nameError === undefined ? await edit().catch(() => undefined) : undefined;
+      if (edited !== undefined && !edited.problems?.length) return onReview(edited);
+      setAttempts(attempts + 1);
+      preview.reload();
+    });
+  };
+  const { own, others } = sortProblems(preview.data?.problems ?? [], entered.name);
+  const mistakes = attempts > 0 ? own : own.filter((mistake) => isTouched(mistake, entered));
+  const form = useFocusOnMistake(preview.loading ? undefined : attempts);
+  const choices = { ...useStoredNames(), service: names.filter((one) => one !== entered.name) };
+  return (
+    <div class="service-form">
+      <form ref={form} class="panel fields" aria-label="Settings" noValidate onSubmit={submit}>
+        <PlanWarnings warnings={base.warnings} />
+        <FormChoices.Provider value={choices}>
+          <ServiceFields {...{ subject, entered, nameError, mistakes, onChange }} />
+        </FormChoices.Provider>
+        {preview.error !== undefined && <EditError error={preview.error} reload={reload} />}
+        {attempts > 0 && own.length + others.length > 0 && (
+          <Notice tone="bad" urgent title={`Correct ${count(own.length + others.length, 'mistake')} first.`}>
+            {others.map((text) => (
+              <p key={text}>{sentence(text)}</p>
+            ))}
+          </Notice>
+        )}
+        <button type="submit" class="button primary" aria-disabled={request.busy}>
+          Review…
+        </button>
+      </form>
+      <Section title="Changes to the spec">
+        {preview.data !== undefined && <Diff text={preview.data.diff} label="YAML" />}
+      </Section>
+    </div>
+  );
+}
+
+function nameMistake(name: string, taken: readonly string[]): string | undefined {
+  if (taken.includes(name)) return 'A service with this name exists already';
+  return name === '' ? 'This is required' : undefined;
+}
+
+/** Until the user asks for the plan, fields that are still empty show no mistakes. */
+function isTouched({ path: [root, key] }: Mistake, { params, nodes }: Entered): boolean {
+  if (root === 'nodes') return !Array.isArray(nodes) || nodes.length > 0;
+  return root !== 'params' || params.some(([name]) => name === key);
+}
+
+/** Moves the focus to the first wrong field, once for each attempt. Undefined: its mistakes aren't shown yet. */
+function useFocusOnMistake(attempt: number | undefined) {
+  const form = useRef<HTMLFormElement>(null);
+  const done = useRef(0);
+  useEffect(() => {
+    if (attempt === undefined || attempt === done.current) return;
+    done.current = attempt;
+    form.current?.querySelector<HTMLElement>('[aria-invalid="true"]')?.focus();
+  }, [attempt]);
+  return form;
+}
+
+function EditError({ error, reload }: { error: ApiError; reload: () => void }): JSX.Element {
+  if (error.reason !== 'spec-outdated') return <ErrorNotice error={error} />;
+  return (
+    <Notice tone="warn" urgent title="The spec was changed meanwhile. Nothing was overwritten.">
+      <p>{sentence(error.message)}</p>
+      <button type="button" class="button" onClick={reload}>
+        Continue with the newest revision
+      </button>
+    </Notice>
+  );
+}

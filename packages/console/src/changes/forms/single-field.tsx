@@ -1,0 +1,169 @@
+import type { JsonSchema } from '@shoal/common';
+import { createContext, type JSX } from 'preact';
+import { useContext, useState } from 'preact/hooks';
+import { formatValue, sentence } from '../../data/lib/format.js';
+import { Field } from '../../ui/field.js';
+import { LinesField } from '../../ui/lines-field.js';
+import { SelectField } from '../../ui/select-field.js';
+import { type Input, inputKind, pickerFor, type Reference, toInput } from './inputs.js';
+import { type Mistake, mistakeText } from './mistakes.js';
+
+/** The names that pickers offer. */
+export type Choices = Readonly<Record<Reference['kind'] | 'service', readonly string[]>>;
+
+export const FormChoices = createContext<Choices>({ service: [], secret: [], certificate: [] });
+
+/** The controls for one place of a schema. */
+export interface FieldProps {
+  /** Its key in a mapping; empty in a list. */
+  readonly name: string;
+  readonly label: string;
+  readonly schema: JsonSchema;
+  readonly input: Input | undefined;
+  readonly isRequired: boolean;
+  readonly mistakes: readonly Mistake[];
+  readonly onChange: (input: Input | undefined) => void;
+}
+
+/** What a place is for. */
+export function hintFor({ description, expected }: JsonSchema): string {
+  const text = description ?? expected;
+  return typeof text === 'string' ? sentence(text.trim()) : '';
+}
+
+/** The control for a value without parts. */
+export function SingleField(props: FieldProps): JSX.Element {
+  const { name, schema, input } = props;
+  const options = schema['type'] === 'boolean' ? [true, false] : schema['enum'];
+  const picker =
+    input?.kind === 'secret' || input?.kind === 'certificate' ? input.kind : pickerFor(schema, name);
+  if (Array.isArray(options)) return <OptionField {...props} options={options} />;
+  if (picker === undefined || input?.kind === 'json') return <TextField {...props} />;
+  return picker === 'service' ? <ServiceField {...props} /> : <ReferenceField {...props} kind={picker} />;
+}
+
+function TextField({ label, schema, input, isRequired, mistakes, onChange }: FieldProps): JSX.Element {
+  const shown = input ?? toInput(schema, schema['default']);
+  const value = shown !== undefined && 'text' in shown ? shown.text : '';
+  const own = shown?.kind ?? inputKind(schema);
+  const kind = own === 'text' || own === 'number' ? own : 'json';
+  const allowsLines =
+    schema['pattern'] === undefined ? !isRequired : String(schema['pattern']).includes('\\s\\S');
+  // The control must not be replaced while the user types.
+  const [hasLines] = useState(kind === 'json' || (kind === 'text' && allowsLines) || value.includes('\n'));
+  // Where there is a default, an empty text is a value of its own.
+  const onInput = (text: string) => onChange(text === '' && !schema['default'] ? undefined : { kind, text });
+  const hint = `${hintFor(schema)}${kind === 'json' ? ' Write it as JSON.' : ''}`;
+  const field = { label, value, onInput, hint, error: mistakeText(mistakes) };
+  if (hasLines) return <LinesField {...field} rows={Math.min(value.split('\n').length, 12)} />;
+  return <Field {...field} autocomplete="off" />;
+}
+
+function OptionField({
+  label,
+  schema,
+  input,
+  isRequired,
+  mistakes,
+  onChange,
+  options,
+}: FieldProps & { options: readonly unknown[] }): JSX.Element {
+  const words = (value: unknown) =>
+    typeof value === 'boolean' ? (value ? 'Yes' : 'No') : formatValue(value) || 'None';
+  const inputs = options.map((option) => toInput(schema, option));
+  const index = inputs.findIndex((one) => JSON.stringify(one) === JSON.stringify(input));
+  const unset =
+    schema['default'] === undefined ? unsetWords(isRequired) : `Default: ${words(schema['default'])}`;
+  const isOther = input !== undefined && index < 0;
+  return (
+    <SelectField
+      label={label}
+      options={[
+        ['', unset],
+        ...options.map((option, at) => [`${at}`, words(option)] as const),
+        ...(isOther ? [['-1', 'As in the spec'] as const] : []),
+      ]}
+      value={input === undefined ? '' : `${index}`}
+      onChange={(chosen) => onChange(chosen === '' ? undefined : inputs[Number(chosen)])}
+      hint={hintFor(schema)}
+      error={mistakeText(mistakes)}
+    />
+  );
+}
+
+function unsetWords(isRequired: boolean): string {
+  return isRequired ? 'Choose…' : 'Not set';
+}
+
+function ServiceField({ label, schema, input, isRequired, mistakes, onChange }: FieldProps): JSX.Element {
+  const value = input?.kind === 'text' ? input.text : '';
+  const names = new Set([...useContext(FormChoices).service, value].filter((name) => name !== ''));
+  return (
+    <SelectField
+      label={label}
+      options={[
+        ['', schema['default'] ? `Default: ${schema['default']}` : unsetWords(isRequired)],
+        ...[...names].map((name) => [name, name] as const),
+      ]}
+      value={value}
+      onChange={(text) => onChange(text === '' ? undefined : { kind: 'text', text })}
+      hint={hintFor(schema)}
+      error={mistakeText(mistakes)}
+    />
+  );
+}
+
+const newWords = {
+  secret: 'New secret with a random value',
+  certificate: 'New certificate from the cluster’s CA',
+};
+// No stored name has these characters.
+const [asNew, asText] = ['(new)', '(text)'];
+
+function ReferenceField(props: FieldProps & { kind: Reference['kind'] }): JSX.Element {
+  const { label, schema, input, isRequired, mistakes, onChange, kind } = props;
+  const name = input?.kind === kind ? input.name : undefined;
+  const names = new Set([...useContext(FormChoices)[kind], ...(name === undefined ? [] : [name])]);
+  const isText = input?.kind === 'text';
+  const choose = (chosen: string) => {
+    if (chosen === asText) onChange({ kind: 'text', text: '' });
+    else onChange(chosen === '' ? undefined : { kind, ...(chosen !== asNew && { name: chosen }) });
+  };
+  const hint = (
+    <>
+      {hintFor(schema)}{' '}
+      {kind === 'secret' &&
+        input?.kind === kind &&
+        name === undefined &&
+        'Nobody can read a random value later. '}
+      <a href={`/${kind}s`} target="_blank" rel="noopener">
+        Add a {kind} in a new tab
+      </a>
+    </>
+  );
+  return (
+    <>
+      <SelectField
+        label={label}
+        options={[
+          ['', unsetWords(isRequired)],
+          ...[...names].map((one) => [one, one] as const),
+          [asNew, newWords[kind]],
+          [asText, 'Text in the spec…'],
+        ]}
+        value={isText ? asText : input === undefined ? '' : (name ?? asNew)}
+        onChange={choose}
+        hint={hint}
+        error={isText ? undefined : mistakeText(mistakes)}
+      />
+      {isText && (
+        <TextField
+          {...props}
+          label={`${label} as text`}
+          schema={{ ...schema, description: 'Everyone who can see the spec can read it' }}
+          onChange={(typed) => onChange(typed ?? { kind: 'text', text: '' })}
+        />
+      )}
+    </>
+  );
+}

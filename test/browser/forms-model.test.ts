@@ -1,0 +1,141 @@
+import { isDeepStrictEqual } from 'node:util';
+import {
+  type Blueprint,
+  builtinBlueprintsDir,
+  isMapping,
+  type JsonSchema,
+  loadBlueprints,
+  type OperationInput,
+  parseYaml,
+  type ServiceSpec,
+  type Spec,
+  setInYaml,
+} from '@shoal/common';
+import t from 'tap';
+import { stringify } from 'yaml';
+import { loadLogic } from './console-logic.js';
+
+interface Subject {
+  readonly reference: string;
+  readonly blueprint: Blueprint;
+  readonly service: ServiceSpec;
+}
+interface Entered {
+  readonly name: string;
+  readonly params: readonly (readonly [string, unknown])[];
+}
+
+const { toInput, paramsInput, serviceEdits } = await loadLogic<{
+  toInput(schema: JsonSchema, value: unknown): unknown;
+  paramsInput(subject: Subject, entered: Entered): { members: Entered['params'] };
+  serviceEdits(subject: Subject, entered: Entered): OperationInput<'spec.edit'>['edits'];
+}>(['changes/forms/inputs', 'changes/forms/service-edits']);
+
+const seeds = 6;
+const texts = [
+  '',
+  'a b',
+  '007',
+  'true',
+  'a: b',
+  '# c',
+  ' d',
+  'e\n',
+  'f\n  g\n',
+  '"h',
+  '<b>é</b>',
+  '{ secret: i }',
+  '*j',
+];
+const references = [
+  { secret: 'a' },
+  { certificate: '1' },
+  { address: 'db' },
+  { url: ['x', { secret: 'b' }] },
+];
+
+/** Values of the shape of a schema. They needn't be valid: forms also hold mistakes. */
+function generator(seed: number) {
+  let state = seed;
+  const below = (limit: number): number => {
+    state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0;
+    return Math.floor((state / 2 ** 32) * limit);
+  };
+  const pick = <T>(all: readonly T[]): T => all[below(all.length)] as T;
+  const value = (schema: unknown): unknown => {
+    if (!isMapping(schema) || below(20) === 0) return pick([...texts, 1.5, null, { a: [1, {}] }]);
+    const { type, items, properties = {}, additionalProperties: others } = schema;
+    if (Array.isArray(schema['enum'])) return pick(schema['enum']);
+    if (type === 'array') return Array.from({ length: below(4) }, () => value(items));
+    if (type === 'boolean') return below(2) === 0;
+    if (type === 'integer' || type === 'number') return below(70_000);
+    if (type !== 'object') return below(4) === 0 ? pick(references) : pick(texts);
+    const open = others === false ? [] : ['a.b', 'x y', '/c'].map((key) => [key, others] as const);
+    const chosen = [...Object.entries(properties as object), ...open].filter(() => below(3) === 0);
+    return Object.fromEntries(chosen.map(([key, own]) => [key, value(own)]));
+  };
+  return { below, pick, value };
+}
+
+for (const blueprint of (await loadBlueprints([builtinBlueprintsDir()])).list()) {
+  const reference = `${blueprint.name}@${blueprint.version}`;
+  t.test(
+    `${reference}: a spec passes the form unchanged, and an edit changes only its own lines`,
+    async (t) => {
+      const wrong: string[] = [];
+      for (let seed = 1; seed <= seeds; seed += 1) {
+        const { below, pick, value } = generator(seed * 7919 + reference.length);
+        const all = Object.entries(blueprint.parameters);
+        const [key, schema] = pick(all);
+        const given = all
+          .filter(([name]) => name === key || below(3) === 0)
+          .map(([name, own]) => [name, value(own)] as const);
+        const lineEnd = pick(['\n', '\r\n']);
+        const written = given.map(([name, one]) => {
+          const text =
+            below(3) === 0
+              ? `${name}: ${JSON.stringify(one)}\n`
+              : stringify(
+                  { [name]: one },
+                  { indent: pick([2, 4]), indentSeq: below(2) === 0, aliasDuplicateObjects: false },
+                );
+          return [`      # About ${name}\n`, text.replace(/^(?=.)/gm, '      ')];
+        });
+        const at = given.findIndex(([name]) => name === key) * 2 + 1;
+        const head = `# Ours\ncluster: a\nservices:\n  web:\n    blueprint: ${reference} # pinned\n    nodes: all\n    params:\n`;
+        const [above = '', own = '', rest = ''] = [
+          head + written.flat().slice(0, at).join(''),
+          written.flat()[at] ?? '',
+          `${written
+            .flat()
+            .slice(at + 1)
+            .join('')}  other: {blueprint: nginx,   nodes: [ a ]}\n`,
+        ].map((part) => part.replaceAll('\n', lineEnd));
+        const text = above + own + rest;
+        const read = (yaml: string) =>
+          (parseYaml(yaml, 'cluster.yaml').value as Spec).services['web'] as ServiceSpec;
+        const subject = { reference, blueprint, service: read(text) };
+        const save = (params: Entered['params']) =>
+          setInYaml(text, serviceEdits(subject, { name: 'web', params }))?.text;
+
+        if (save(paramsInput(subject, { name: 'web', params: [] }).members) !== text)
+          wrong.push(`seed ${seed}: changed`);
+        for (const wanted of [value(schema), value(schema), undefined]) {
+          const edited = save([[key, toInput(schema, wanted)]]) ?? '';
+          const params = JSON.parse(JSON.stringify({ ...subject.service.params, [key]: wanted }));
+          // Without its last parameter, `params` becomes `{}`.
+          const start = Object.keys(params).length === 0 ? above.replace('params:', 'params: {}') : above;
+          if (
+            !edited.startsWith(start) ||
+            !edited.endsWith(rest) ||
+            !isDeepStrictEqual(read(edited).params, params)
+          )
+            wrong.push(
+              `seed ${seed}: ${own} to ${JSON.stringify(wanted)} gives ${edited.slice(above.length, -rest.length)}`,
+            );
+        }
+      }
+      t.same(wrong, []);
+    },
+  );
+}
