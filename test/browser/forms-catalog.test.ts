@@ -1,8 +1,10 @@
+import { once } from 'node:events';
 import { readdirSync, readFileSync } from 'node:fs';
+import { createServer } from 'node:net';
 import type { Page } from 'playwright-core';
 import type { Test } from 'tap';
 import { checkLooks } from './looks.js';
-import { button, logInFirst, post, runStory, type Story } from './story.js';
+import { button, goTo, logInFirst, post, runStory, type Story, section } from './story.js';
 
 const gateway = new URL('../../../examples/blueprints/gateway/', import.meta.url);
 const markup = '<img src=x onerror=alert(1)>';
@@ -12,6 +14,7 @@ runStory(
   [
     ['an uploaded blueprint gets a form, which ends with the address', add],
     ["settings keep comments, and don't overwrite another change", change],
+    ['a failed rollout leads back to the form, which has kept its values', failure],
     ['a load balancer has pickers, and shows all its mistakes at once', balancer],
     ['a directory gets its certificate and its password with the revision', directory],
   ],
@@ -44,8 +47,9 @@ async function apply(page: Page): Promise<void> {
   await page.getByText('web is ready at').waitFor();
 }
 
-async function add(t: Test, { page, cluster }: Story): Promise<void> {
-  await page.goto(`${cluster.url}/services/new`);
+async function add(t: Test, { page }: Story): Promise<void> {
+  await goTo(page, 'Services');
+  await section(page, 'Add a service').click();
   await page.getByText(`Our ${markup}`).waitFor();
   await checkLooks(t, page, 'catalog');
   await page.getByRole('link', { name: 'shop', exact: true }).click();
@@ -67,7 +71,8 @@ async function add(t: Test, { page, cluster }: Story): Promise<void> {
 async function change(t: Test, story: Story): Promise<void> {
   const { page, cluster } = story;
   const stored = async () => (await post<{ spec: string }>(story, '/spec/edit', { edits: [] })).spec;
-  await page.goto(`${cluster.url}/services/web/settings`);
+  await section(page, 'Show the service').click();
+  await section(page, 'Change settings').click();
   t.equal(await field(page, 'Body').inputValue(), markup);
   const other = `# From a colleague\n${await stored()}rollout: { gate: { observe: 0s } }\n`;
   await post(story, '/spec/apply', { spec: other });
@@ -79,6 +84,25 @@ async function change(t: Test, story: Story): Promise<void> {
   await apply(page);
   t.equal(await stored(), other.replace(`"${markup}"`, 'ahoy'));
   t.equal(await cluster.ask(1), 'ahoy');
+}
+
+async function failure(t: Test, { page, cluster }: Story): Promise<void> {
+  const { hostname } = new URL((await page.getByRole('link', { name: /^http:.*:8080/ }).textContent()) ?? '');
+  const other = createServer().listen(8081, hostname);
+  t.teardown(() => void other.close());
+  await once(other, 'listening');
+  await page.goto(`${cluster.url}/services/new?blueprint=shop`);
+  await field(page, 'Port').fill('8081');
+  await button(page, 'Review…').click();
+  await page.getByText('The rollout would fail').waitFor();
+  await field(page, 'Apply anyway').check();
+  await page.getByRole('button', { name: 'Apply', exact: true }).click();
+  await section(page, 'Show the rollout').waitFor();
+  await button(page, 'Back to the form').click();
+  await page.getByText("Revision 4 didn't succeed").waitFor();
+  t.equal(await field(page, 'Port').inputValue(), '8081');
+  await yaml(page).getByText('blueprint: shop').last().waitFor();
+  t.equal(await wrongFields(page).count(), 0, 'the name is still free');
 }
 
 async function balancer(t: Test, { page, cluster }: Story): Promise<void> {

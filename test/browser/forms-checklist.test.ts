@@ -18,7 +18,7 @@ async function ticks(t: Test, story: Story): Promise<void> {
   await checkLooks(t, page, 'checklist-empty');
   for (const link of await list.getByRole('link').allTextContents()) {
     await section(page, link).click();
-    await heading(page, /^(Add hosts|Apply.*|Certificates|Backups|Alerts)$/).waitFor();
+    await heading(page, /^(Add hosts|Add a service|Certificates|Backups|Alerts)$/).waitFor();
     await page.goBack();
   }
   const { token } = await post<{ token: string }>(story, '/tokens', {});

@@ -5,8 +5,9 @@ import { useMemo } from 'preact/hooks';
 import { ChangeTable, useRevisions } from '../changes/change-table.js';
 import { call } from '../data/api/operations.js';
 import { usePoll } from '../data/lib/use-poll.js';
-import { logsPath } from '../data/state/router.js';
-import type { PageProps } from '../data/state/session.js';
+import { may } from '../data/state/roles.js';
+import { logsPath, servicePath } from '../data/state/router.js';
+import { type PageProps, useRights } from '../data/state/session.js';
 import { RecentEvents } from '../observe/events/recent-events.js';
 import { AboutService } from '../observe/services/about-service.js';
 import { ActionsPanel } from '../observe/services/actions-panel.js';
@@ -55,6 +56,7 @@ export function ServicePage({ params }: PageProps): JSX.Element {
 }
 
 function ServiceContent({ service }: { service: ServiceView }): JSX.Element {
+  const mayChange = may(useRights().role, 'operator');
   const { name, blueprint, hasTraffic } = service;
   const { data: revisions = [] } = useRevisions();
   const history = revisions.filter(({ summary }) => summary?.services.includes(name));
@@ -76,6 +78,11 @@ function ServiceContent({ service }: { service: ServiceView }): JSX.Element {
       }
       actions={
         <>
+          {mayChange && (
+            <Link to={`${servicePath(name)}/settings`} class="button">
+              Change settings
+            </Link>
+          )}
           <ControlButton service={service} />
           {service.count !== undefined && <ScaleButton service={name} count={service.count} />}
           <Link to={logsPath(name)} class="button">

@@ -1,4 +1,5 @@
 import type { JSX } from 'preact';
+import { may } from '../data/state/roles.js';
 import type { PageProps } from '../data/state/session.js';
 import { ServiceTable } from '../observe/services/service-table.js';
 import { useServices } from '../observe/services/use-services.js';
@@ -9,17 +10,20 @@ import { Loading, Page } from '../ui/page.js';
 import { UnlessScoped } from '../ui/unless-scoped.js';
 
 /** All services with their traffic and problems, live. */
-export function ServicesPage(_: PageProps): JSX.Element {
+export function ServicesPage({ user }: PageProps): JSX.Element {
   const { data: services, error } = useServices();
+  const add = (
+    <Link to="/services/new" class="button primary">
+      Add a service
+    </Link>
+  );
   return (
-    <Page title="Services">
+    <Page title="Services" actions={may(user.role, 'operator') ? add : undefined}>
       {error !== undefined && <ErrorNotice error={error} />}
       {services === undefined && error === undefined && <Loading what="the services" />}
       {services?.length === 0 && (
         <UnlessScoped what="services">
-          <p class="empty">
-            No services yet. To run the first one, <Link to="/apply">apply a change</Link>.
-          </p>
+          <p class="empty">No services yet.</p>
         </UnlessScoped>
       )}
       {services !== undefined && services.length > 0 && <ServiceTable services={services} withNotices />}
