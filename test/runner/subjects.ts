@@ -149,6 +149,7 @@ export const subjects: readonly Subject[] = [
     [cli('commands/changes/service-edit.'), controller('changes/spec-editor.')],
     [integration('forms-commands.')],
   ),
+  subject([common('api/recipes.')], [['test/browser/forms-https-site.', 'test/browser/forms-recipes.']]),
   subject(
     [['packages/console/']],
     [['test/browser/'], lab('hosts/hosts-console. people/people-sso. people/people-proxy.')],

@@ -1,5 +1,7 @@
+import { recipes } from '@shoal/common/recipes';
 import type { JSX } from 'preact';
 import { Catalog } from '../changes/forms/catalog.js';
+import { RecipeForm } from '../changes/forms/recipe-form.js';
 import { ServiceForm } from '../changes/forms/service-form.js';
 import { ApiError } from '../data/api/api-error.js';
 import { call } from '../data/api/operations.js';
@@ -14,9 +16,17 @@ import { Notice } from '../ui/notice.js';
 import { Page } from '../ui/page.js';
 import { QueryResult } from '../ui/query-result.js';
 
-/** The catalog. `?blueprint=NAME`: the form for a new service. */
+/** The catalog. `?blueprint=NAME`: the form for a new service. `?recipe=ID`: that of a recipe. */
 export function NewServicePage({ user }: PageProps): JSX.Element {
   const [blueprint] = useParameter('blueprint');
+  const [id] = useParameter('recipe');
+  const recipe = recipes.find((one) => one.id === id);
+  if (recipe !== undefined)
+    return (
+      <Page key={`recipe ${id}`} title={recipe.title}>
+        {may(user.role, 'operator') ? <RecipeForm recipe={recipe} /> : <OnlyViewer />}
+      </Page>
+    );
   const content = blueprint === '' ? <Catalog /> : <LoadedForm blueprint={blueprint} />;
   return (
     <Page key={blueprint} title={blueprint === '' ? 'Add a service' : `Add ${blueprint}`}>

@@ -1,3 +1,4 @@
+import { recipes } from '@shoal/common/recipes';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { call } from '../../data/api/operations.js';
@@ -6,7 +7,7 @@ import { Field } from '../../ui/field.js';
 import { Link } from '../../ui/link.js';
 import { QueryResult } from '../../ui/query-result.js';
 
-/** The blueprints from which a service can be added. */
+/** The recipes and blueprints from which a service can be added. */
 export function Catalog(): JSX.Element {
   const query = useQuery((signal) => call('blueprint.list', {}, signal), []);
   const [search, setSearch] = useState('');
@@ -23,6 +24,16 @@ export function Catalog(): JSX.Element {
           );
         return (
           <>
+            <ul class="catalog" aria-label="Recipes">
+              {recipes.map(({ id, title, description }) => (
+                <li key={id} class="panel">
+                  <h2>
+                    <Link to={`/services/new?recipe=${id}`}>{title}</Link> <span class="hint">recipe</span>
+                  </h2>
+                  <p>{description}</p>
+                </li>
+              ))}
+            </ul>
             <Field label="Find a blueprint" value={search} onInput={setSearch} autocomplete="off" />
             <ul class="catalog" aria-label="Blueprints">
               {found.map(({ name, version, description, source }) => (

@@ -1,5 +1,5 @@
 import type { EditedSpec } from '@shoal/common';
-import type { JSX } from 'preact';
+import type { JSX, RefObject } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { ApiError } from '../../data/api/api-error.js';
 import { call } from '../../data/api/operations.js';
@@ -19,7 +19,7 @@ import { FormChoices } from './single-field.js';
 import { useStoredNames } from './use-stored-names.js';
 
 /** How long typing must pause before the controller is asked, in ms. */
-const pauseMs = 250;
+export const pauseMs = 250;
 
 interface ServiceFormProps {
   readonly subject: Subject;
@@ -151,7 +151,7 @@ function isTouched({ path: [root, key] }: Mistake, { params, nodes }: Entered): 
 }
 
 /** Moves the focus to the first wrong field, once for each attempt. Undefined: its mistakes aren't shown yet. */
-function useFocusOnMistake(attempt: number | undefined) {
+export function useFocusOnMistake(attempt: number | undefined): RefObject<HTMLFormElement> {
   const form = useRef<HTMLFormElement>(null);
   const done = useRef(0);
   useEffect(() => {
@@ -162,7 +162,8 @@ function useFocusOnMistake(attempt: number | undefined) {
   return form;
 }
 
-function EditError({ error, reload }: { error: ApiError; reload: () => void }): JSX.Element {
+/** Why the spec couldn't be edited. After someone else's change, it offers to continue from there. */
+export function EditError({ error, reload }: { error: ApiError; reload: () => void }): JSX.Element {
   if (error.reason !== 'spec-outdated') return <ErrorNotice error={error} />;
   return (
     <Notice tone="warn" urgent title="The spec was changed meanwhile. Nothing was overwritten.">

@@ -1,0 +1,78 @@
+import type { Problem } from '@shoal/common';
+import type { Answers, Question, Recipe } from '@shoal/common/recipes';
+import { capitalized } from '@shoal/common/words';
+import type { JSX } from 'preact';
+import { Field } from '../../ui/field.js';
+import { LinesField } from '../../ui/lines-field.js';
+import { SelectField } from '../../ui/select-field.js';
+import { NodePicker } from './node-picker.js';
+
+/** Texts by the key of their question, by `nodes`, or by an empty key if no field causes them. */
+type Mistakes = ReadonlyMap<string, readonly string[]>;
+
+/** Sorts the controller's problems by the answers that cause them, and adds the missing answers. */
+export function sortRecipeProblems(
+  problems: readonly Problem[],
+  questions: readonly Question[],
+  { texts }: Answers,
+): Mistakes {
+  const sorted = new Map<string, string[]>();
+  for (const { path = '', message } of problems) {
+    const question = questions.find(({ at }) => at?.test(path));
+    // Its secret is stored only once all else is right.
+    if (question?.kind === 'password' && texts[question.key]) continue;
+    const key = question?.key ?? (/^\/services\/[^/]+\/nodes/.test(path) ? 'nodes' : '');
+    // One answer can be in several places of the spec.
+    if (key === '') sorted.set(key, [...(sorted.get(key) ?? []), message]);
+    else if (!sorted.has(key))
+      sorted.set(key, [capitalized(message.replace(/^(services|create)[.[]\S*: /, ''))]);
+  }
+  for (const { key, isRequired } of questions)
+    if (isRequired && !texts[key]) sorted.set(key, ['This is required']);
+  return sorted;
+}
+
+interface RecipeFieldsProps {
+  readonly recipe: Recipe;
+  readonly questions: readonly Question[];
+  readonly answers: Answers;
+  readonly certificates: readonly string[];
+  readonly nameError: string | undefined;
+  readonly mistakes: Mistakes;
+  readonly onChange: (answers: Answers) => void;
+}
+
+/** A recipe's name, nodes and questions. */
+export function RecipeFields(props: RecipeFieldsProps): JSX.Element {
+  const { recipe, questions, answers, certificates, nameError, mistakes, onChange } = props;
+  const field = ({ key, label, hint, kind }: Question) => {
+    const onInput = (text: string) => onChange({ ...answers, texts: { ...answers.texts, [key]: text } });
+    const own = { label, hint, value: answers.texts[key] ?? '', error: mistakes.get(key)?.[0] };
+    if (kind === 'lines') return <LinesField key={key} {...own} onInput={onInput} rows={3} />;
+    if (kind === 'password')
+      return <Field key={key} {...own} onInput={onInput} type="password" autocomplete="new-password" />;
+    if (kind === undefined) return <Field key={key} {...own} onInput={onInput} autocomplete="off" />;
+    const stored = certificates.map((name) => [name, name] as const);
+    const options = [['', 'New certificate from the cluster’s CA'] as const, ...stored];
+    return <SelectField key={key} {...own} options={options} onChange={onInput} />;
+  };
+  return (
+    <>
+      <Field
+        label="Name"
+        value={answers.name}
+        onInput={(name) => onChange({ ...answers, name })}
+        hint={`Adds the services ${recipe.suffixes.map((suffix) => answers.name + suffix).join(', ')}.`}
+        error={nameError}
+        autocomplete="off"
+      />
+      <NodePicker
+        value={answers.nodes}
+        needsNames={recipe.needsNames === true}
+        error={mistakes.get('nodes')?.[0]}
+        onChange={(nodes) => onChange({ ...answers, nodes })}
+      />
+      {questions.map(field)}
+    </>
+  );
+}

@@ -1,0 +1,111 @@
+import type { EditedSpec } from '@shoal/common';
+import { recipes } from '@shoal/common/recipes';
+import type { Page } from 'playwright-core';
+import type { Test } from 'tap';
+import { checkLooks } from './looks.js';
+import { button, logInFirst, post, runStory, type Story, section } from './story.js';
+
+const markup = '<img src=x onerror=alert(1)>';
+
+runStory(
+  'the controller plans what recipes make',
+  [
+    ['on hosts of their own, all use the ports 80 and 443', ownHosts],
+    ['a site shows its mistakes at their fields, and takes a stored certificate', site],
+    ['an API gateway needs an address and a path', gateway],
+    ["an application gets the password that was typed, and doesn't replace a stored one", application],
+  ],
+  async (story) => {
+    await logInFirst(story);
+    const { token } = await post<{ token: string }>(story, '/tokens', { uses: 1 });
+    await story.cluster.join('node-1', token);
+    await story.page.goto(`${story.cluster.url}/nodes`);
+    await story.page.locator('tr[data-node="node-1"]').getByText('connected').waitFor();
+    await post(story, '/certificates/shop/issue', { hosts: ['shop.example'] });
+  },
+);
+
+const field = (page: Page, label: string) => page.getByLabel(label, { exact: true });
+const wrongFields = (page: Page) => page.locator('.field:has([aria-invalid="true"])').allInnerTexts();
+
+async function open({ page, cluster }: Story, title: string): Promise<void> {
+  await page.goto(`${cluster.url}/services/new`);
+  await section(page, title).click();
+}
+
+async function refused(page: Page): Promise<string[]> {
+  await button(page, 'Review…').click();
+  await page.locator('[aria-invalid="true"]:focus').waitFor();
+  return wrongFields(page);
+}
+
+/** The changed YAML, once the controller has made its plan. */
+async function planned(page: Page, port: string): Promise<string> {
+  await button(page, 'Review…').click();
+  await page.getByText(port).waitFor();
+  return (await page.getByRole('region', { name: 'YAML' }).textContent()) ?? '';
+}
+
+async function ownHosts(t: Test, story: Story): Promise<void> {
+  const around = { spec: { services: {} }, secrets: [], certificates: [], isOneMachine: false };
+  const { url } = story.cluster;
+  const typed = { host: 'new.example', backend: url, path: '/users', url, sha256: 'ab'.repeat(32) };
+  for (const recipe of recipes) {
+    const suggested = recipe.questions(around).map(({ key, suggested = '' }) => [key, suggested]);
+    const texts = { ...Object.fromEntries(suggested), ...typed };
+    const { edits } = recipe.add({ name: 'new', nodes: ['node-1'], texts }, around);
+    const { spec, ports = [] } = await post<EditedSpec>(story, '/spec/edit', { edits, check: true });
+    await post(story, '/spec/plan', { spec });
+    const open = ports.filter(({ service, isLocal }) => service === 'new-lb' && !isLocal);
+    t.same(new Set(open.map(({ port }) => port)), new Set([80, 443]), recipe.title);
+  }
+}
+
+async function site(t: Test, story: Story): Promise<void> {
+  const { page } = story;
+  await open(story, 'HTTPS site');
+  await field(page, 'Host name').fill(markup);
+  t.match(await refused(page), [/^Host name.*host name.*<img/s]);
+  t.equal(await page.locator('main img').count(), 0);
+  await field(page, 'Host name').fill('other.example');
+  await field(page, 'Directory').fill('www');
+  await field(page, 'HTTPS port').fill('high');
+  t.match(await refused(page), [/^Directory/, /^HTTPS port.*Expected/s]);
+  await field(page, 'Directory').fill('/var/www/shop');
+  await field(page, 'HTTPS port').fill('8443');
+  await field(page, 'Certificate').selectOption('shop');
+  t.match(await refused(page), [/^Certificate.*other\.example/s]);
+  await field(page, 'Host name').fill('shop.example ');
+  const yaml = await planned(page, 'site-lb opens port 8443 (https).');
+  t.match(yaml, /root: \/var\/www\/shop.*certificate: shop/s);
+  t.notMatch(yaml, 'create:');
+}
+
+async function gateway(t: Test, story: Story): Promise<void> {
+  const { page } = story;
+  await open(story, 'API gateway');
+  t.match(await refused(page), [/^Address of your API.*required/s, /^First endpoint.*required/s]);
+  await field(page, 'Address of your API').fill(story.cluster.url);
+  await field(page, 'First endpoint').fill('/users/{id}');
+  t.match(await planned(page, 'api-lb opens port 8443 (https).'), /blueprint: krakend.*\/users\/\{id\}/s);
+}
+
+async function application(t: Test, story: Story): Promise<void> {
+  const { page, cluster } = story;
+  await post(story, '/secrets/my-feeds-admin-password', { value: 'of a colleague' });
+  await open(story, 'Application with a database');
+  await field(page, 'Name').fill('my-feeds');
+  await field(page, 'Download URL').fill(`${cluster.url}/feeds`);
+  await field(page, 'SHA-256').fill('ab'.repeat(32));
+  await field(page, 'Administrator’s password').fill('only I know this');
+  await field(page, 'More variables').fill('CREATE_ADMIN');
+  t.match(await refused(page), [/^More variables/]);
+  await checkLooks(t, page, 'recipe-application');
+  await field(page, 'More variables').fill('CREATE_ADMIN=1\n');
+  const yaml = await planned(page, 'my-feeds-db opens port 5432');
+  t.match(yaml, /postgres:\/\/my_feeds:.*CREATE_ADMIN: "1".*secret: my-feeds-admin-password-2/s);
+  t.notMatch(yaml, 'only I know this');
+  t.same(await page.getByText('with a random value').locator('..').allInnerTexts(), [
+    'Secret my-feeds-db-password with a random value',
+  ]);
+}
