@@ -42,7 +42,7 @@ async function together(...runs: readonly Promise<Outcome>[]): Promise<readonly 
   return [a, b];
 }
 
-const specOf = (params: string, blueprint = 'app', extra = ''): string => `cluster: demo
+const specOf = (params: string, blueprint = 'own', extra = ''): string => `cluster: demo
 rollout: { gate: { observe: 0s } }
 services:
   app:
@@ -59,7 +59,7 @@ test('a failed change is reported clearly and undone', { timeout: 240_000 }, asy
     await writeFile(join(blueprints, name, 'blueprint.yaml'), blueprint(name, template));
     await writeFile(join(blueprints, name, 'templates/app.mjs'), program);
   };
-  await write('app');
+  await write('own');
   const state = await prepareDemo(cwd, { network, blueprints, spec: specOf('{}') });
   await startDemo(t, cwd, network);
   const apply = async (spec: string, ...flags: string[]) => {
@@ -152,7 +152,7 @@ test('a failed change is reported clearly and undone', { timeout: 240_000 }, asy
     const before = await answers();
     const { number: good } = await ask<{ number: number }>('revision', 'show');
     await write('next');
-    await rename(join(blueprints, 'app'), join(cwd, 'gone'));
+    await rename(join(blueprints, 'own'), join(cwd, 'gone'));
     const failing = specOf('{ body: new }', 'next', '    perNode: { node-2: { status: 500 } }\n');
     const { code, stdout, stderr } = await apply(failing);
     t.equal(code, 7, stdout + stderr);
@@ -164,7 +164,7 @@ test('a failed change is reported clearly and undone', { timeout: 240_000 }, asy
       t.equal(failed !== null, name === 'node-2', name);
     }
 
-    t.match(await apply(specOf('{}')), { code: 2, stderr: /spec-.*\.yaml:5:16: unknown blueprint "app"/ });
+    t.match(await apply(specOf('{}')), { code: 2, stderr: /spec-.*\.yaml:5:16: unknown blueprint "own"/ });
     const restored = await shoal(cwd, 'revision', 'restore', '1');
     t.equal(restored.code, 0, restored.stderr);
     t.same(await answers(), everywhere('200 one'));
