@@ -204,6 +204,8 @@ test('a demo with the service on this machine: start, stop and start again', asy
     await api.request('POST', `${base}/certificates/inner/issue`, { hosts: ['api.internal'] });
     for (const path of ['certificates', 'certificates/inner', 'certificate-authority', 'signing-keys'])
       t.equal((await api.request('GET', `${base}/${path}`)).status, 200, path);
+    for (const path of ['tasks', 'services/web/task-runs', 'settings/alerts'])
+      t.equal((await api.request('GET', `${base}/${path}`)).status, 200, path);
     // The demo has no place for backups, and no staged packages.
     const refused = {
       'additions/1': 404,
@@ -212,6 +214,7 @@ test('a demo with the service on this machine: start, stop and start again', asy
       'certificates/inner/order/watch': 404,
       'signing-keys/inner': 404,
       'services/web/report?report=none': 404,
+      'services/web/task-runs/1': 404,
       'upgrade/plan': 404,
       'packages/agent?format=deb&architecture=s390x': 404,
       [`packages/download?sha256=${'0'.repeat(64)}`]: 404,
@@ -227,6 +230,7 @@ test('a demo with the service on this machine: start, stop and start again', asy
             `GET ${base}/${path
               .split('?')[0]
               ?.replace('/1', '/{id}')
+              .replace('/web/task', '/{service}/task')
               .replace(/\/(inner|web)/, '/{name}')}`,
         )
         .sort(),
