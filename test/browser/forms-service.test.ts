@@ -104,7 +104,7 @@ test("a blueprint's charts have units, and replicas their lag", options, async (
     charts: [{ title: 'Arrivals', metric: 'auth_logins_total', unit: 'logins' }],
     nodes: [
       { ...auth.nodes[0], primary: true },
-      { ...auth.nodes[0], node: 'gw-2', lagSeconds: 1.24 },
+      { ...auth.nodes[0], node: 'gw-2', lagMs: 1240 },
     ],
   };
   const answers = { ...madeUpCluster('none'), ...madeUpMetrics('auth'), 'service.get': () => service };

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { cp, rm } from 'node:fs/promises';
-import { createServer } from 'node:net';
+import { createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { createLogger } from '@shoal/common';
 import { ownNetwork } from '@shoal/common/testing/own-network';
@@ -141,10 +141,14 @@ t.test('no command is needed for another IP address, or for a copy at the same a
 t.test('an agent that is enrolling stops without waiting for a silent controller', async (t) => {
   const { agents, network, token } = await cluster(t);
   await Promise.all([agents.stop('n1'), agents.stop('n2')]);
-  const silent = createServer((socket) => socket.resume()).listen(9898, `${network}.1`);
-  t.teardown(() => void silent.close());
+  // Any connection that stays open would keep this process alive.
+  const sockets: Socket[] = [];
+  const silent = createServer((socket) => sockets.push(socket.resume())).listen(9898, `${network}.1`);
+  t.teardown(() => {
+    silent.close();
+    for (const one of sockets) one.destroy();
+  });
   const [[socket]] = await Promise.all([once(silent, 'connection'), agents.start(3, token)]);
   await agents.stop('n3');
   t.notOk(socket.readableEnded, 'its attempt has not timed out yet');
-  socket.destroy();
 });

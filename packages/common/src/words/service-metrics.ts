@@ -34,10 +34,7 @@ export function rates(points: StatSeries['points']): StatSeries['points'] {
 }
 
 /** `primary`, `replica, 0.2 s behind`; empty if neither is known. */
-export function replicationText({
-  primary,
-  lagSeconds,
-}: Pick<ServiceMember, 'primary' | 'lagSeconds'>): string {
+export function replicationText({ primary, lagMs }: Pick<ServiceMember, 'primary' | 'lagMs'>): string {
   if (primary) return 'primary';
-  return lagSeconds === undefined ? '' : `replica, ${Number(lagSeconds.toFixed(1))} s behind`;
+  return lagMs === undefined ? '' : `replica, ${Number((lagMs / 1000).toFixed(1))} s behind`;
 }

@@ -84,7 +84,7 @@ export interface ServiceMember {
   /** It takes the service's writes. Absent: it doesn't, or the service has no primary. */
   readonly primary?: boolean;
   /** How far this replica is behind the primary. Absent: it is no replica, or that is unknown. */
-  readonly lagSeconds?: number;
+  readonly lagMs?: Integer;
   /** The last minute. */
   readonly traffic: TrafficFigures;
 }

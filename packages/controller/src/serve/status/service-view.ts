@@ -108,13 +108,14 @@ function replication(
   service: string,
   node: NodeView,
   metrics: KnownServices['metrics'],
-): Pick<ServiceMember, 'primary' | 'lagSeconds'> {
+): Pick<ServiceMember, 'primary' | 'lagMs'> {
   if (!node.connected) return {};
   if (node.services.some((one) => one.service === service && one.primary)) return { primary: true };
   const lag = Object.entries(metrics.find((sample) => sample.node === node.name)?.values ?? {}).find(
     ([name]) => name.startsWith(`service.${service}.`) && name.endsWith('replication_lag_seconds'),
   );
-  return lag === undefined ? {} : { lagSeconds: lag[1] };
+  const lagMs = Math.round((lag?.[1] ?? Number.NaN) * 1000);
+  return Number.isSafeInteger(lagMs) ? { lagMs } : {};
 }
 
 function memberNotices(service: string, members: readonly ServiceMember[]): Notice[] {

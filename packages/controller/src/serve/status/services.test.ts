@@ -145,10 +145,10 @@ t.test('a replicated service names its primary, and the lag of replicas', async 
     stats: { query: async () => [], latest: () => [{ node: 'b', at: 100_000, values }] },
   }).get('web');
   t.strictSame(
-    nodes.map((one) => [one.primary, one.lagSeconds]),
+    nodes.map((one) => [one.primary, one.lagMs]),
     [
       [true, undefined],
-      [undefined, 2.5],
+      [undefined, 2500],
       [undefined, undefined],
     ],
   );

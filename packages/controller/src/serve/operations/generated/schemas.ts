@@ -4142,8 +4142,8 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         type: 'boolean',
         description: "It takes the service's writes. Absent: it doesn't, or the service has no primary.",
       },
-      lagSeconds: {
-        type: 'number',
+      lagMs: {
+        type: 'integer',
         description:
           'How far this replica is behind the primary. Absent: it is no replica, or that is unknown.',
       },
