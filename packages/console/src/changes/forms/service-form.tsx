@@ -151,7 +151,7 @@ function isTouched({ path: [root, key] }: Mistake, { params, nodes }: Entered): 
 }
 
 /** Moves the focus to the first wrong field, once for each attempt. Undefined: its mistakes aren't shown yet. */
-export function useFocusOnMistake(attempt: number | undefined): RefObject<HTMLFormElement> {
+export function useFocusOnMistake(attempt: number | undefined): RefObject<HTMLFormElement | null> {
   const form = useRef<HTMLFormElement>(null);
   const done = useRef(0);
   useEffect(() => {
