@@ -8,13 +8,18 @@ t.jobs = 8;
 
 const banner = '#'.repeat(300);
 
-/** A directory with a spool, so that log files in it are newer than that. */
+/** File times come from a coarser clock. */
+async function nextTick(): Promise<void> {
+  const now = Date.now();
+  await until('the next tick', () => Date.now() > now + 20);
+}
+
+/** A directory with a spool. `files` are older than that, and later ones are newer. */
 async function newHost(t: Test, files: Record<string, string> = {}): Promise<string> {
   const host = join(t.testdir({ host: files }), 'host');
+  await nextTick();
   await (await collect(t, host, { stdout: true })).stop();
-  // File times come from a coarser clock.
-  const createdAt = Date.now();
-  await until('the next tick', () => Date.now() > createdAt + 20);
+  await nextTick();
   return host;
 }
 
