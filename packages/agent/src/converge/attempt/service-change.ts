@@ -173,8 +173,11 @@ export class ServiceChange implements BetweenChecks {
 
   /** The service changed and has been healthy since then. Throws StepError if its traffic got worse. */
   async passed(healthySince: number | undefined): Promise<void> {
-    const isRestarted = (await this.#fateOfProcess()) === 'replaced';
-    if (isRestarted) this.#reportGap(healthySince);
+    const isReplaced = (await this.#fateOfProcess()) === 'replaced';
+    if (isReplaced) this.#reportGap(healthySince);
+    // A service that was kept out has a new process too, which is as slow at first.
+    const { keptOut = [] } = this.attempt.host.state.current;
+    const isRestarted = isReplaced || keptOut.includes(this.service.name);
     this.#isRestarted = isRestarted;
     const isRehearsed = this.#isRehearsed;
     if (this.purpose === 'manifest') this.#rehearsal ??= await rehearse(this.service, this.attempt);
