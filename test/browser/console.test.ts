@@ -1,7 +1,18 @@
 import type { Page } from 'playwright-core';
 import type { Test } from 'tap';
 import { checkLooks } from './looks.js';
-import { goTo, heading, names, password, post, row, runStory, type Story, section, spec } from './story.js';
+import {
+  goTo,
+  heading,
+  names,
+  password,
+  rollOut,
+  row,
+  runStory,
+  type Story,
+  section,
+  spec,
+} from './story.js';
 
 const logRow = (page: Page, text: string) => page.locator('.log-row').filter({ hasText: text });
 
@@ -182,7 +193,7 @@ async function conflict(t: Test, story: Story): Promise<void> {
   await goTo(page, 'Apply');
   await page.getByText('Based on revision 1').waitFor();
   await write(page, spec('mine'));
-  await post(story, '/spec/apply', { spec: spec('theirs'), reason: 'The night shift was faster' });
+  await rollOut(story, { spec: spec('theirs'), reason: 'The night shift was faster' });
   const alert = page.getByRole('alert');
   await alert.getByText('admin has committed revision 2 in the meantime').waitFor();
   await alert.getByText('The night shift was faster').waitFor();

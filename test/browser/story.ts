@@ -94,6 +94,22 @@ export async function post<T>({ context, cluster }: Story, path: string, data: o
   return (await response.json()) as T;
 }
 
+/** Applies a spec and waits until its rollout has succeeded. A later change would otherwise take its place. */
+export async function rollOut(
+  story: Story,
+  change: { readonly spec: string; readonly reason?: string },
+): Promise<void> {
+  await post(story, '/spec/apply', change);
+  await until(
+    'the rollout to succeed',
+    async () => {
+      const response = await story.context.request.get(`${story.cluster.url}/api/v1/rollout`);
+      return ((await response.json()) as Partial<RolloutView>).status === 'succeeded';
+    },
+    { intervalMs: 200 },
+  );
+}
+
 /** Creates the administrator. Afterwards the page shows how nodes join. */
 export async function logInFirst({ page, cluster }: Story): Promise<void> {
   await page.goto(cluster.firstRunUrl);
@@ -111,16 +127,7 @@ export async function serve(story: Story, nodes: readonly string[], text: string
   const { token } = await post<{ token: string }>(story, '/tokens', { uses: nodes.length });
   for (const name of nodes) await cluster.join(name, token);
   for (const name of nodes) await row(page, name).getByText('connected').waitFor();
-  await post(story, '/spec/apply', { spec: text });
-  // A node's first service is healthy before its others have started.
-  await until(
-    'the rollout to succeed',
-    async () => {
-      const response = await story.context.request.get(`${cluster.url}/api/v1/rollout`);
-      return ((await response.json()) as Partial<RolloutView>).status === 'succeeded';
-    },
-    { intervalMs: 200 },
-  );
+  await rollOut(story, { spec: text });
   for (const name of nodes)
     await row(page, name).locator('.cell-services').getByText('healthy').first().waitFor();
 }
