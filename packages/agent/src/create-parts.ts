@@ -2,9 +2,8 @@ import { Backoff, BanGossip, BanStore, type Logger } from '@shoal/common';
 import type { GossipOptions } from '@shoal/gossip';
 import type { AgentParts } from './agent-parts.js';
 import { ClusterNode } from './cluster/cluster-node.js';
+import { linkCalls } from './cluster/link/link-calls.js';
 import { linkPackages } from './cluster/link/link-packages.js';
-import { linkSigning } from './cluster/link/link-signing.js';
-import { linkTasks } from './cluster/link/link-tasks.js';
 import { Standalone } from './cluster/standalone/standalone.js';
 import type { Converger } from './converge/converger.js';
 import { createConverger } from './converge/create-converger.js';
@@ -109,8 +108,7 @@ export function createParts(basis: AgentBasis, seams: AgentSeams): AgentParts {
     logger,
     secrets,
     packages: config.cluster && linkPackages(() => source.connection?.link.client),
-    sign: config.cluster && linkSigning(() => source.connection?.link.client),
-    tasks: config.cluster && linkTasks(() => source.connection?.link.client),
+    ...(config.cluster && linkCalls(() => source.connection?.link.client)),
     driftIntervalMs: config.drift.intervalMs,
     traffic: telemetry.traffic,
   });

@@ -150,7 +150,7 @@ export * from './model/ports/listening-port.js';
 export * from './model/ports/parse-sockets.js';
 export * from './model/ports/probe-host.js';
 export { type NodeWithAddress, SpecPorts } from './model/ports/spec-ports.js';
-export { serviceAddresses, withImpliedNeeds } from './model/references/address-references.js';
+export { addressReferences, withImpliedNeeds } from './model/references/address-references.js';
 export { enclosingJoin, encodeSecret, withJoined } from './model/references/joined-texts.js';
 export * from './model/secrets/context.js';
 export * from './model/secrets/redactor.js';

@@ -139,7 +139,7 @@ t.test('under load', async (t) => {
       const before = await pids();
       t.match(
         await apply(spec('v3', 'echo no such table && false', {}, together)),
-        /^7:.*the task migrate failed( on web\d)?: it exited with 1/s,
+        /^7:.*the task migrate failed( on web\d)?: it exited with 1.*no such table/s,
       );
       t.equal((await heard('v3')).length, 1, "the other node doesn't try it too");
       const endless = 'yes $(seq -s " " 500) | head -c 2000000000; echo last words; sleep 999';

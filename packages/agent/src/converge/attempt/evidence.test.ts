@@ -1,5 +1,9 @@
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
 import type { GatePolicy, ManifestService, TrafficWindow } from '@shoal/common';
+import { until } from '@shoal/common/testing/until';
 import { type Test, t } from 'tap';
+import { noteOf, readNote } from '../../supervise/launch.js';
 import { change, goodMinute, type Scene, scene } from '../drain/scene.test.support.js';
 import { toyService } from '../testing/harness.test.support.js';
 
@@ -49,6 +53,20 @@ t.test('a restarted process, and a service without a health check, are watched t
   t.match(verdict(s), /^no requests in/);
   await change(s, 3, [{ ...restarting(next({}, 'three')), health: null }], adapting);
   t.match(verdict(s), /^no requests in/);
+});
+
+t.test('a process that was down counts as restarted', async (t) => {
+  const { s, next } = await busyToy(t, 18549);
+  // Without its file, it ends at each start.
+  rmSync(join(s.directory, 'toy.json'));
+  process.kill(readNote(noteOf(join(s.host.dataDir, 'run'), 'toy'))?.pid ?? Number.NaN, 'SIGKILL');
+  await until('its end', () =>
+    fetch(s.url).then(
+      () => false,
+      () => true,
+    ),
+  );
+  t.match(await change(s, 2, [next()], adapting), { evidence: [{ restarted: true }] });
 });
 
 t.test('many requests are no proof if they fail', async (t) => {

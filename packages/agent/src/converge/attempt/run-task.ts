@@ -11,6 +11,8 @@ import { undoContext } from './step-context.js';
 const claimEveryMs = 1000;
 const lookEveryMs = 250;
 
+const linesOf = (output: string): string[] => output.split('\n').filter((line) => line !== '');
+
 /**
  * Returns once a task has succeeded for the service's new version, on this node or another. An attempt starts it at
  * most once, also if it is resumed. Throws StepError, Superseded or Interrupted.
@@ -49,10 +51,13 @@ async function claim(run: RunName, version: string, change: ServiceChange): Prom
   const { host, signals, progress, tasks } = change.attempt;
   for (let shown = ''; ; ) {
     throwIfStopped(signals);
-    const answer = await tasks
-      .claim({ ...run, version })
-      .catch((thrown: unknown) => ({ verdict: 'wait', text: messageOf(thrown), isOutdated: false }));
-    if (answer.verdict === 'refused') throw new StepError(answer.text);
+    const answer = await tasks.claim({ ...run, version }).catch((thrown: unknown) => ({
+      verdict: 'wait',
+      text: messageOf(thrown),
+      isOutdated: false,
+      output: '',
+    }));
+    if (answer.verdict === 'refused') throw new StepError(answer.text, linesOf(answer.output));
     if (answer.verdict !== 'wait') return answer;
     if (answer.text !== shown)
       progress.event(run.service, taskStep(run.task), 'started', `waiting: ${answer.text}`);
@@ -77,7 +82,7 @@ async function follow(name: RunName, change: ServiceChange): Promise<string> {
   if (run === undefined) throw new StepError(`the record of the task ${name.task} was deleted`);
   // The rollout depends on it, so it must arrive before this node's result.
   await tasks.report(run);
-  const lines = (await tasks.output(name)).split('\n').filter((line) => line !== '');
+  const lines = linesOf(await tasks.output(name));
   if (run.result === 'unknown')
     throw new StepError(
       `the result of the task ${name.task} is unknown: ${run.detail}. See: shoal task show ${name.service} ${name.id}`,

@@ -175,9 +175,7 @@ export class ServiceChange implements BetweenChecks {
   async passed(healthySince: number | undefined): Promise<void> {
     const isReplaced = (await this.#fateOfProcess()) === 'replaced';
     if (isReplaced) this.#reportGap(healthySince);
-    // A service that was kept out has a new process too, which is as slow at first.
-    const { keptOut = [] } = this.attempt.host.state.current;
-    const isRestarted = isReplaced || keptOut.includes(this.service.name);
+    const isRestarted = isReplaced || this.#wasDown;
     this.#isRestarted = isRestarted;
     const isRehearsed = this.#isRehearsed;
     if (this.purpose === 'manifest') this.#rehearsal ??= await rehearse(this.service, this.attempt);
@@ -203,6 +201,12 @@ export class ServiceChange implements BetweenChecks {
       observed: this.#observed,
     };
     return seenOf(this.service, seen, this.attempt);
+  }
+
+  /** The node had the service, but no process of it: it had crashed, or was kept out. The new one is slow at first. */
+  get #wasDown(): boolean {
+    const { services } = this.attempt.host.state.current;
+    return this.#process?.startedAt === null && services.some(({ name }) => name === this.service.name);
   }
 
   /** What became of the old process; undefined if there was none, or is none now. */

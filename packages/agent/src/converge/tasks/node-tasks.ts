@@ -53,7 +53,14 @@ export class NodeTasks {
 
   /** Without a controller, this host is the whole cluster. */
   async claim(claim: TaskClaim__Output): Promise<TaskVerdict__Output> {
-    return (await this.#options.controller?.claim(claim)) ?? { verdict: 'run', text: '', isOutdated: false };
+    return (
+      (await this.#options.controller?.claim(claim)) ?? {
+        verdict: 'run',
+        text: '',
+        isOutdated: false,
+        output: '',
+      }
+    );
   }
 
   /** Starts a task in force for an operator. Throws StepError. */

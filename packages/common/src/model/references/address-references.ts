@@ -34,7 +34,7 @@ export function addressesAmong(places: readonly SchemaPlace[]): AddressReference
 }
 
 /** The references of a service, once each, with their paths within the service: `['perNode', 'n1', 'url']`. */
-export function serviceAddresses(service: ServiceSpec, blueprints: BlueprintSet): AddressReference[] {
+export function addressReferences(service: ServiceSpec, blueprints: BlueprintSet): AddressReference[] {
   const blueprint = blueprints.get(service.blueprint);
   if (blueprint === undefined) return [];
   const found = resolveEachLayer(blueprint, service).flatMap(({ params, sourceOf }) =>
@@ -47,7 +47,7 @@ export function serviceAddresses(service: ServiceSpec, blueprints: BlueprintSet)
 export function withImpliedNeeds(spec: Spec, blueprints: BlueprintSet): Spec {
   const changed = Object.entries(spec.services).flatMap(([name, service]) => {
     const { needs = [] } = service;
-    const all = new Set([...needs, ...serviceAddresses(service, blueprints).map((one) => one.name)]);
+    const all = new Set([...needs, ...addressReferences(service, blueprints).map((one) => one.name)]);
     return all.size === needs.length ? [] : [[name, { ...service, needs: [...all] }]];
   });
   return changed.length === 0

@@ -4,7 +4,7 @@ import type { BlueprintSet } from '../blueprint/blueprint-set.js';
 import { mainPort } from '../manifest/backend-ports.js';
 import { paramLayers } from '../manifest/resolve-params.js';
 import type { ServiceSpec, Spec } from '../spec/spec.js';
-import { serviceAddresses } from './address-references.js';
+import { addressReferences } from './address-references.js';
 
 /** A problem at a path within a service. */
 export interface ReferenceFinding {
@@ -18,7 +18,7 @@ export function addressMistakes(
   spec: Spec,
   blueprints: BlueprintSet,
 ): ReferenceFinding[] {
-  return serviceAddresses(service, blueprints).flatMap(({ path, name, key }) => {
+  return addressReferences(service, blueprints).flatMap(({ path, name, key }) => {
     const found = (message: string) => [{ path: [...path, key], message }];
     if (!Object.hasOwn(spec.services, name))
       return found(`unknown service "${name}"${meantOrKnown(name, Object.keys(spec.services))}`);

@@ -1,4 +1,5 @@
 import {
+  addressReferences,
   blueprintHash,
   canonicalJson,
   inScope,
@@ -11,7 +12,6 @@ import {
   type ServiceSpec,
   scopeListHas,
   secretReferences,
-  serviceAddresses,
   sha256,
   usesProxies,
 } from '@shoal/common';
@@ -118,7 +118,7 @@ function effectsOf(content: RevisionContent, name: string): (place: NodePlace) =
   const blueprint = service && content.blueprints.get(service.blueprint);
   if (service === undefined || blueprint === undefined) return () => ({});
   const { nodes: _nodes, params: _params, perSite: _perSite, perNode: _perNode, ...settings } = service;
-  const ports = serviceAddresses(service, content.blueprints).map(({ key, name: other }) =>
+  const ports = addressReferences(service, content.blueprints).map(({ key, name: other }) =>
     key === 'address' ? mainPort(content.spec, other, content.blueprints) : undefined,
   );
   const everywhere = {

@@ -24,7 +24,11 @@ t.test('it succeeds once for each version', async (t) => {
 });
 
 t.test('a failure is only repeated by a later attempt', async (t) => {
-  t.match(decide([run('failed')]), { verdict: 'refused', text: 'failed on web1: it exited with 1' });
+  t.match(decide([run('failed')]), {
+    verdict: 'refused',
+    text: 'failed on web1: it exited with 1',
+    failedRun: 'a',
+  });
   t.match(decide([run('failed')], { since: 101 }), { verdict: 'run' });
 });
 

@@ -8,6 +8,9 @@ export interface Claim extends Pick<TaskClaim__Output, 'id' | 'version'> {
   readonly now: number;
 }
 
+/** The answer to a claim. `failedRun`: the id of the run whose failure is the reason. */
+export type Decision = Omit<TaskVerdict__Output, 'output'> & { readonly failedRun?: string };
+
 /** The last run in a rollout that has changed the service's data, or may have. */
 export function lastMigration(runs: readonly RunRecord[]): RunRecord | undefined {
   // Not by `startedAt`: the clocks of nodes differ.
@@ -17,10 +20,7 @@ export function lastMigration(runs: readonly RunRecord[]): RunRecord | undefined
 }
 
 /** A task succeeds at most once for a version, and runs on at most one node at a time. `runs`: all of the task. */
-export function decideClaim(
-  { id, version, since, now }: Claim,
-  runs: readonly RunRecord[],
-): TaskVerdict__Output {
+export function decideClaim({ id, version, since, now }: Claim, runs: readonly RunRecord[]): Decision {
   const answer = (verdict: string, text = '') => ({ verdict, text, isOutdated: false });
   const same = runs.filter((run) => run.version === version);
   const done = same.find(({ result }) => result === 'succeeded');
@@ -45,6 +45,9 @@ export function decideClaim(
   }
   const failed = same.find(({ notedAt }) => notedAt >= since);
   return failed
-    ? answer('refused', `the task ${failed.task} failed on ${failed.node}: ${failed.detail}`)
+    ? {
+        ...answer('refused', `the task ${failed.task} failed on ${failed.node}: ${failed.detail}`),
+        failedRun: failed.id,
+      }
     : answer('run');
 }

@@ -6,8 +6,17 @@ import type { TaskRuns } from './task-runs.js';
 /** A task with the name of its service. */
 export type ServiceTask = ManifestTask & { readonly service: string };
 
+/** Alerts and schedules ask every few seconds, and a revision never changes. */
+const compiled = new WeakMap<RevisionContent, readonly ServiceTask[]>();
+
 /** The tasks of all services of a revision. */
-export function tasksIn({ spec, blueprints, images }: RevisionContent): ServiceTask[] {
+export function tasksIn(content: RevisionContent): readonly ServiceTask[] {
+  const tasks = compiled.get(content) ?? compile(content);
+  compiled.set(content, tasks);
+  return tasks;
+}
+
+function compile({ spec, blueprints, images }: RevisionContent): ServiceTask[] {
   return Object.entries(spec.services).flatMap(([name, service]) => {
     const blueprint = service.tasks && blueprints.get(service.blueprint);
     const pins = images && Object.hasOwn(images, name) ? images[name] : undefined;

@@ -10,8 +10,15 @@ export interface RunRecord extends Omit<TaskRunView, 'doubled'> {
   readonly version?: string;
 }
 
-/** From the start of a run until its node has certainly ended it, ms. */
-export const longestRunMs = (timeoutMs: number): number => timeoutMs + 60_000;
+/** The record of a run that begins `at`. Its node has certainly ended it a minute after its timeout. */
+export function begunRun(
+  run: Pick<RunRecord, 'id' | 'service' | 'task' | 'node' | 'trigger' | 'version'>,
+  timeoutMs: number,
+  at: number,
+): RunRecord {
+  const times = { startedAt: at, notedAt: at, deadlineAt: at + timeoutMs + 60_000, durationMs: null };
+  return { ...run, result: 'running', detail: '', ...times };
+}
 
 /** Whether the task may be running somewhere because of this run. */
 export const mayBeRunning = ({ result, deadlineAt }: RunRecord, now: number): boolean =>

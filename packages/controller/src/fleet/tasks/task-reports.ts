@@ -9,7 +9,7 @@ import type { Manifests } from '../../records/manifests/manifests.js';
 import type { Nodes } from '../nodes/nodes.js';
 import type { Targets } from '../nodes/targets.js';
 import { decideClaim } from './decide-claim.js';
-import { longestRunMs } from './run-record.js';
+import { begunRun } from './run-record.js';
 import type { TaskRuns } from './task-runs.js';
 
 export interface TaskReportsComponents {
@@ -48,32 +48,21 @@ export class TaskReports {
           verdict: 'refused',
           text: 'the rollout no longer wants this version here',
           isOutdated: false,
+          output: '',
         };
-      if (target?.undo) return { verdict: 'done', text: 'tasks are skipped in a rollback', isOutdated: true };
+      if (target?.undo)
+        return { verdict: 'done', text: 'tasks are skipped in a rollback', isOutdated: true, output: '' };
       const at = now();
-      const answer = decideClaim(
+      const { failedRun, ...answer } = decideClaim(
         { id, version, since: turnSince(node), now: at },
         taskRuns.of(service, task),
       );
-      const times = {
-        startedAt: at,
-        notedAt: at,
-        deadlineAt: at + longestRunMs(wanted.timeoutMs),
-        durationMs: null,
-      };
       if (answer.verdict === 'run')
-        await taskRuns.put({
-          id,
-          service,
-          task,
-          node,
-          version,
-          trigger: 'rollout',
-          result: 'running',
-          detail: '',
-          ...times,
-        });
-      return answer;
+        await taskRuns.put(
+          begunRun({ id, service, task, node, version, trigger: 'rollout' }, wanted.timeoutMs, at),
+        );
+      // This node's failure may be the first that the rollout hears of.
+      return { ...answer, output: failedRun === undefined ? '' : await taskRuns.output(failedRun) };
     });
   }
 
@@ -88,16 +77,7 @@ export class TaskReports {
         isId(id) &&
         /^[a-z][a-z0-9-]{0,62}$/.test(task) &&
         nodes.measured(node)?.services.some((one) => one.service === service);
-      const begun = {
-        id,
-        service,
-        task,
-        node,
-        trigger: 'schedule',
-        result: 'running',
-        durationMs: null,
-        deadlineAt: now() + longestRunMs(run.timeoutMs),
-      } as const;
+      const begun = begunRun({ id, service, task, node, trigger: 'schedule' }, run.timeoutMs, now());
       const known = taskRuns.get(id) ?? (isOwn ? begun : undefined);
       if (known?.node !== node || result === undefined) return;
       if (known.durationMs !== null || (known.result !== 'running' && durationMs === null)) return;

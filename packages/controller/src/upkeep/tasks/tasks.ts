@@ -18,7 +18,7 @@ import type { Reach } from '../../base/callers/reach.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
 import { type ServiceTask, tasksIn } from '../../fleet/tasks/rollout-tasks.js';
-import { longestRunMs, mayBeRunning, type RunRecord, runView } from '../../fleet/tasks/run-record.js';
+import { begunRun, mayBeRunning, type RunRecord, runView } from '../../fleet/tasks/run-record.js';
 import type { TaskRuns } from '../../fleet/tasks/task-runs.js';
 import type { Condition } from '../../records/feature/condition.js';
 import type { RevisionContent } from '../../records/manifests/manifests.js';
@@ -128,24 +128,10 @@ export class Tasks {
             hint: `Wait for it: shoal task show ${service} ${busy.id} --follow`,
           },
         );
-      const times = {
-        startedAt: at,
-        notedAt: at,
-        deadlineAt: at + longestRunMs(task.timeoutMs),
-        durationMs: null,
-      };
-      const runs = chosen.map(
-        (on): RunRecord => ({
-          id: randomBytes(6).toString('hex'),
-          service,
-          task: name,
-          node: on,
-          trigger: 'manual',
-          result: 'running',
-          detail: '',
-          ...times,
-        }),
-      );
+      const runs = chosen.map((on) => {
+        const id = randomBytes(6).toString('hex');
+        return begunRun({ id, service, task: name, node: on, trigger: 'manual' }, task.timeoutMs, at);
+      });
       for (const run of runs) await taskRuns.put(run);
       return runs;
     });

@@ -14,6 +14,10 @@ export interface TaskVerdict {
    * With `done`: it has run for another version since.
    */
   'isOutdated'?: (boolean);
+  /**
+   * With `refused` after a failure: the end of that run's output.
+   */
+  'output'?: (string);
 }
 
 export interface TaskVerdict__Output {
@@ -29,4 +33,8 @@ export interface TaskVerdict__Output {
    * With `done`: it has run for another version since.
    */
   'isOutdated': (boolean);
+  /**
+   * With `refused` after a failure: the end of that run's output.
+   */
+  'output': (string);
 }

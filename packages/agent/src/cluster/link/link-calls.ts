@@ -2,11 +2,15 @@ import type { CallOptions, requestCallback } from '@grpc/grpc-js';
 import { fromServiceError, type LinkClient } from '@shoal/common';
 import type { TaskController } from '../../converge/context/task-controller.js';
 import { PassingError } from '../../host/step-error.js';
+import type { SignCertificate } from '../../trust/certificates/issuer.js';
 
 const timeoutMs = 10_000;
 
-/** Claims and reports tasks over the link that is open at that moment. */
-export function linkTasks(client: () => LinkClient | undefined): TaskController {
+/** What the converger asks the controller, over the link that is open at that moment. */
+export function linkCalls(client: () => LinkClient | undefined): {
+  readonly sign: SignCertificate;
+  readonly tasks: TaskController;
+} {
   const call = <T>(send: (link: LinkClient, options: CallOptions, done: requestCallback<T>) => unknown) =>
     new Promise<T>((resolve, reject) => {
       const link = client();
@@ -16,7 +20,11 @@ export function linkTasks(client: () => LinkClient | undefined): TaskController 
       );
     });
   return {
-    claim: (claim) => call((link, options, done) => link.ClaimTask(claim, options, done)),
-    report: (run) => call((link, options, done) => link.ReportTaskRun(run, options, done)),
+    sign: (name, csrPem) =>
+      call((link, options, done) => link.SignCertificate({ name, csrPem }, options, done)),
+    tasks: {
+      claim: (claim) => call((link, options, done) => link.ClaimTask(claim, options, done)),
+      report: (run) => call((link, options, done) => link.ReportTaskRun(run, options, done)),
+    },
   };
 }
