@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=/usr/share/doc/shoal/docs/schemas/agent.schema.json
-# The Shoal agent's configuration. All keys are optional; /usr/share/doc/shoal/docs/configuration-agent.md explains each.
+# The Shoal agent's configuration. All keys are optional; /usr/share/doc/shoal/docs/reference/configuration-agent.md explains each.
 # After a change: systemctl restart shoal-agent (services go on meanwhile).
 
 # To join a cluster, take the comment signs away and put in a token from "shoal token create" on the controller:

@@ -1,4 +1,4 @@
-# Add this to your Prometheus configuration to monitor a Shoal cluster. docs/metrics.md lists the metrics.
+# Add this to your Prometheus configuration to monitor a Shoal cluster. docs/reference/metrics.md lists the metrics.
 
 rule_files:
   - shoal-alerts.yml

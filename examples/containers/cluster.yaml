@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../docs/schemas/cluster.schema.json
-# An image on two nodes, behind HAProxy. See docs/containers.md.
+# An image on two nodes, behind HAProxy. See docs/guides/containers.md.
 cluster: shoal
 
 services:

@@ -94,7 +94,7 @@ t.test('the metrics of controller and agents', async (t) => {
   const names = Object.values(pages).flatMap(namesOf);
 
   await t.test('are all documented', async (t) => {
-    const text = await readFile(join(root, 'docs/metrics.md'), 'utf8');
+    const text = await readFile(join(root, 'docs/reference/metrics.md'), 'utf8');
     const documented = new Set([...text.matchAll(/`(\w+)(?:\{[^`]*)?`/g)].map(([, name]) => name));
     const names = [
       ...namesOf(pages.controller).filter((name) => name.startsWith('shoal_')),

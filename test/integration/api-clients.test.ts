@@ -9,7 +9,7 @@ import { prepareDemo, shoal, startDemo, temporaryDirectory } from '../demo.js';
 import { procedure } from '../lab/cluster/procedure.js';
 import { run } from '../lab/machine/command.js';
 
-// The examples of docs/api.md, against the bundled program with its agents. Clients only get an API token.
+// The examples of docs/reference/api.md, against the bundled program with its agents. Clients only get an API token.
 
 const root = join(import.meta.dirname, '../../..');
 const skip = needs('grpc-tools');
@@ -19,7 +19,7 @@ const spec = (body: string) =>
 /** What grpcurl prints: JSON documents, one after another. */
 const documents = (text: string) => text.split(/^(?=\{)/m).map((one) => JSON.parse(one));
 
-t.test('programs use gRPC as docs/api.md describes', { skip, timeout: 900_000 }, async (t) => {
+t.test('programs use gRPC as docs/reference/api.md describes', { skip, timeout: 900_000 }, async (t) => {
   const network = await ownNetwork('127.94');
   const [demo, cwd] = [await temporaryDirectory(t), await temporaryDirectory(t)];
   await prepareDemo(demo, { network, blueprints: join(root, 'examples/blueprints'), spec: spec('first') });
@@ -46,7 +46,9 @@ t.test('programs use gRPC as docs/api.md describes', { skip, timeout: 900_000 },
   const served = async () => (await fetch(`http://${network}.1:8080/from-test`)).text();
   const places = { '/usr/share/shoal/proto': proto };
 
-  await shell(procedure('Start with gRPC', { 'controller.example.com:9898': server }, 'api.md')('ca.pem'));
+  await shell(
+    procedure('Start with gRPC', { 'controller.example.com:9898': server }, 'reference/api.md')('ca.pem'),
+  );
   await served();
   await until(
     'the request in the logs',
@@ -56,7 +58,7 @@ t.test('programs use gRPC as docs/api.md describes', { skip, timeout: 900_000 },
       timeoutMs: 60_000,
     },
   );
-  const example = procedure('grpcurl', {}, 'api.md')('call list');
+  const example = procedure('grpcurl', {}, 'reference/api.md')('call list');
   const call = (words: string, input = {}, options = {}) =>
     shell(
       `${example.slice(0, example.indexOf('call list'))}call ${words} <<< '${JSON.stringify(input)}'`,
@@ -130,7 +132,7 @@ t.test('programs use gRPC as docs/api.md describes', { skip, timeout: 900_000 },
     { skip: needs('python-clients') },
     async (t) => {
       path.unshift(dirname(installed<{ python: string }>('python-clients').python));
-      const block = procedure('Python', places, 'api.md');
+      const block = procedure('Python', places, 'reference/api.md');
       await writeFile(join(cwd, 'cluster.yaml'), spec('python'));
       await writeFile(join(cwd, 'deploy.py'), block('import grpc'));
       t.match(await shell(`${block('grpc_tools')}python deploy.py`), report('python'));
@@ -141,7 +143,7 @@ t.test('programs use gRPC as docs/api.md describes', { skip, timeout: 900_000 },
   await t.test('a Go client does too', { skip: needs('go-clients') }, async (t) => {
     for (const [name, file] of Object.entries(installed<Record<string, string>>('go-clients')))
       await symlink(file, join(bin, name));
-    const block = procedure('Go', places, 'api.md');
+    const block = procedure('Go', places, 'reference/api.md');
     for (const file of ['go.mod', 'go.sum'])
       await cp(join(root, 'test/interop/go-clients', file), join(cwd, file));
     await writeFile(join(cwd, 'cluster.yaml'), spec('go'));

@@ -12,12 +12,16 @@ import { run } from '../lab/machine/command.js';
 const example = join(import.meta.dirname, '../../../examples/api-client');
 const specOf = (name: string) => `cluster: shoal\nservices:\n  ${name}: { blueprint: nginx, nodes: all }\n`;
 
-t.test('programs use the API as docs/api.md describes', async (t) => {
+t.test('programs use the API as docs/reference/api.md describes', async (t) => {
   const directory = await temporaryDirectory(t);
   const logger = createLogger({ name: 'test', level: 'silent' });
   const { addresses, credentialsFile } = await controllerFor(t, { directory, network: '127.94.1', logger });
   const url = { 'https://shoal.example.com': `http://${addresses.http}` };
-  const block = procedure('API tokens', { ...url, 'controller.example.com:9898': addresses.grpc }, 'api.md');
+  const block = procedure(
+    'API tokens',
+    { ...url, 'controller.example.com:9898': addresses.grpc },
+    'reference/api.md',
+  );
   const shell = async (script: string, env: NodeJS.ProcessEnv, cwd = directory) => {
     const start = `cd '${cwd}'; shoal() { '${process.execPath}' '${programFile()}' "$@"; }`;
     const base = { PATH: process.env['PATH'], HOME: directory, npm_config_update_notifier: 'false' };
@@ -55,7 +59,7 @@ t.test('programs use the API as docs/api.md describes', async (t) => {
       // @ts-expect-error
       (await createClient<paths>().GET('/api/v1/status')).data?.noSuchField;`,
     );
-    const script = procedure('A TypeScript client', url, 'api.md')('npm run build');
+    const script = procedure('A TypeScript client', url, 'reference/api.md')('npm run build');
     t.match(await shell(script, program, copy), 'revision 2 by token:deploy');
     const env = { SHOAL_URL: `http://${addresses.http}`, SHOAL_TOKEN: program.SHOAL_TOKEN.slice(0, -1) };
     await t.rejects(shell('node dist/apply.js', env, copy), /api-token-malformed/);

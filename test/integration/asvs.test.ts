@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import t from 'tap';
 
-const page = new URL('../../../docs/asvs.md', import.meta.url);
+const page = new URL('../../../docs/internals/asvs.md', import.meta.url);
 const text = readFileSync(page, 'utf8');
 
 /** How many requirements of levels 1 and 2 each section of ASVS 5.0.0 has, by chapter. They come first in it. */
@@ -14,7 +14,7 @@ const sections = {
 };
 const statuses = ['met', 'partly', 'not met', 'not applicable'];
 
-t.test('docs/asvs.md answers every requirement, and its tests exist', async (t) => {
+t.test('docs/internals/asvs.md answers every requirement, and its tests exist', async (t) => {
   const numbers = Object.entries(sections).flatMap(([chapter, lengths]) =>
     lengths.flatMap((length, section) =>
       Array.from({ length }, (_, i) => `${chapter}.${section + 1}.${i + 1}`),

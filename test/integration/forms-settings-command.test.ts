@@ -14,7 +14,7 @@ t.test('shoal settings works as documented, and what it shows can be set again',
   const block = procedure(
     'Settings without a restart',
     { 'https://chat.example.com': 'http://127.94.7.2:9' },
-    'configuration-controller.md',
+    'reference/configuration-controller.md',
   );
   const script = block('shoal settings').replace('show alerts', 'show alerts | shoal settings set alerts -');
   const start = `set -e -o pipefail; shoal() { '${process.execPath}' '${programFile()}' "$@"; }`;

@@ -1,4 +1,4 @@
-// Every operation, for every role and scope, as the table in docs/api.md says.
+// Every operation, for every role and scope, as the table in docs/reference/api.md says.
 import type { OperationDescription, OperationOutput, Rights } from '@shoal/common';
 import { loggedIn } from '@shoal/controller/testing/callers';
 import { admin, type Cell, cells, markOf, twoSites } from '@shoal/controller/testing/two-sites';

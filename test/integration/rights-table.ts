@@ -4,7 +4,7 @@ import type { Cell } from '@shoal/controller/testing/two-sites';
 
 const roles = ['viewer', 'operator', 'admin'];
 
-/** An operation as docs/api.md describes it. */
+/** An operation as docs/reference/api.md describes it. */
 export interface DocumentedRow {
   readonly name: string;
   readonly role: string;
@@ -16,9 +16,9 @@ export interface DocumentedRow {
   readonly remark: string;
 }
 
-/** Reads the tables of operations in docs/api.md. */
+/** Reads the tables of operations in docs/reference/api.md. */
 export function documentedRows(): DocumentedRow[] {
-  const text = readFileSync(new URL('../../../docs/api.md', import.meta.url), 'utf8');
+  const text = readFileSync(new URL('../../../docs/reference/api.md', import.meta.url), 'utf8');
   const tables = text.matchAll(/^\| (viewer|operator|admin) \| (GET|POST) \|.*\n.*\n((?:\|.*\n)+)/gm);
   return [...tables].flatMap(([, role = '', usual = '', lines = '']) =>
     [...lines.matchAll(/^\| `(.+?)` \| `(.+?)`([^|]*)\|(?: (\w+) \|)?$/gm)].map(

@@ -57,8 +57,7 @@ t.test('every example fits its schema', async (t) => {
   const counts = { cluster: 0, blueprint: 0, agent: 0, controller: 0 };
   const pages = [
     'README.md',
-    'docs/schemas/README.md',
-    ...readdirSync(join(root, 'docs')).map((file) => `docs/${file}`),
+    ...readdirSync(join(root, 'docs'), { recursive: true }).map((file) => `docs/${file}`),
   ];
   for (const page of pages.filter((path) => path.endsWith('.md'))) {
     for (const example of examplesOf(page)) {

@@ -15,7 +15,7 @@ const house = (folder: string, rooms: string, rest: Partial<House> = {}): House 
   ...rest,
 });
 
-/** docs/architecture.md says what each room is for. */
+/** docs/internals/architecture.md says what each room is for. */
 export const houses: readonly House[] = [
   house('packages/controller/src', 'serve upkeep recovery changes edge people observe fleet records base'),
   house('packages/agent/src', 'local-api cluster upkeep converge supervise observe membership trust host'),

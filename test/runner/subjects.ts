@@ -46,7 +46,7 @@ export const subjects: readonly Subject[] = [
       controller('observe/watch/'),
       agent('converge/rehearsal/ converge/attempt/ observe/traffic/'),
       common('logs/traffic/'),
-      docs('verification.md'),
+      docs('guides/rollouts.md'),
     ],
     [lab('truth/ rollouts/alone/rolling-change.'), integration('traffic-gate. mixed-versions.')],
   ),
@@ -79,7 +79,7 @@ export const subjects: readonly Subject[] = [
   subject(
     [
       cli('program.ts commands/fleet/license commands/records/blueprint. terminal/output/local-status.'),
-      docs('cli.md'),
+      docs('reference/cli.md'),
     ],
     [
       cli('program. tasks/blueprint/blueprint. commands/fleet/license. terminal/output/local-status.'),
@@ -110,7 +110,7 @@ export const subjects: readonly Subject[] = [
     [
       controller('base/etcd/ base/election/ serve/front/ base/peers/ base/roster/ recovery/moving/'),
       controller('fleet/takeover/'),
-      docs('controllers.md'),
+      docs('guides/controllers.md'),
     ],
     [lab('controllers/'), integration('controllers- election. takeover.')],
   ),
@@ -123,7 +123,7 @@ export const subjects: readonly Subject[] = [
       agent('upkeep/names/ trust/enrol/ converge/adopt/'),
       cli('tasks/hosts/ tasks/packages/ commands/upkeep/host'),
       blueprints('adopted-'),
-      docs('hosts.md adopt.md offline.md networks.md systems.md'),
+      docs('guides/hosts.md guides/adopt.md guides/offline.md guides/networks.md reference/systems.md'),
     ],
     [lab('hosts/ membership/addresses.'), integration('node-')],
   ),
@@ -132,7 +132,7 @@ export const subjects: readonly Subject[] = [
       controller('people/access/ changes/scopes/ people/sso/ people/second-factor/ people/cli-login/'),
       controller('people/api-tokens/ records/audit/ records/idempotency/ base/callers/'),
       cli('tasks/login/'),
-      docs('people.md single-sign-on.md reverse-proxy.md api.md'),
+      docs('guides/people.md guides/single-sign-on.md guides/reverse-proxy.md reference/api.md'),
       ['examples/api-client/'],
     ],
     [
@@ -142,7 +142,11 @@ export const subjects: readonly Subject[] = [
     ],
   ),
   subject(
-    [cli('commands/records/settings.'), controller('records/settings/'), docs('configuration-controller.md')],
+    [
+      cli('commands/records/settings.'),
+      controller('records/settings/'),
+      docs('reference/configuration-controller.md'),
+    ],
     [integration('forms-settings-command.'), ['test/browser/forms-settings.']],
   ),
   subject(
@@ -167,7 +171,7 @@ export const subjects: readonly Subject[] = [
     [
       controller('serve/typed/'),
       cli('commands/base/print-ca.'),
-      docs('api.md'),
+      docs('reference/api.md'),
       ['proto/shoal/api/', 'proto/buf.yaml', 'scripts/package/proto.mjs'],
       below('scripts/programs/')('grpc-tools.mjs go-clients.mjs python-clients.mjs'),
       below('test/interop/')('go-clients/ python-clients/'),
@@ -176,7 +180,7 @@ export const subjects: readonly Subject[] = [
   ),
 
   // Operating
-  subject([docs('operating.md')], [lab('operate/')]),
+  subject([docs('guides/operating.md')], [lab('operate/')]),
   subject(
     [controller('recovery/'), cli('tasks/doctor/')],
     [
@@ -322,7 +326,7 @@ export const subjects: readonly Subject[] = [
       controller('changes/images/ changes/placement/'),
       agent('converge/container/ converge/images/'),
       cli('tasks/images/'),
-      docs('images.md'),
+      docs('guides/images.md'),
       lab('containers/containers-service/'),
     ],
     [lab('containers/ safety/safety-containers. apps/apps-containers.')],

@@ -5,7 +5,7 @@ case "$1 $2" in
   'agent run')
     if [ -e "$library/agent.cjs" ]; then
       # Small while idle: its own bundle, no optimized code until it is busy, one malloc arena, and unused memory given
-      # back (docs/decisions/0007-agent-footprint.md).
+      # back (docs/internals/decisions/0007-agent-footprint.md).
       export MALLOC_ARENA_MAX=1 MALLOC_TRIM_THRESHOLD_=65536
       exec "$library/node" --no-node-snapshot --max-semi-space-size=4 --no-opt --no-maglev \
         --expose-gc --flush-code-based-on-time --no-memory-reducer --disable-warning=ExperimentalWarning \

@@ -1,6 +1,6 @@
 #!/bin/sh
 # Upgrades Shoal's packages on this host, and rolls them back if the new programs don't confirm that they work. Runs as
-# root in a unit of its own, and needs nothing from the new packages. See docs/decisions/0028-upgrades.md.
+# root in a unit of its own, and needs nothing from the new packages. See docs/internals/decisions/0028-upgrades.md.
 #
 #   install ID VERSION SECONDS DIRECTORY   install from DIRECTORY, then wait SECONDS for the confirmations
 #   roll-back ID                           undo an upgrade that succeeded on this host

@@ -231,7 +231,7 @@ test("a secret is read from standard input or a file, and errors don't contain i
 });
 
 test('the documentation lists each exit code', async (t) => {
-  const page = await readFile(join(import.meta.dirname, '../../../docs/cli.md'), 'utf8');
+  const page = await readFile(join(import.meta.dirname, '../../../docs/reference/cli.md'), 'utf8');
   const listed = [...page.matchAll(/^\| (\d) \| /gm)].map(([, exit]) => Number(exit));
   const exits = [0, ...Object.values(errorStatus).map(({ exit }) => exit)];
   t.strictSame(listed, [...new Set(exits)].sort());

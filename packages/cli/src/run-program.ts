@@ -58,7 +58,7 @@ export function exitWith(code: number): void {
   }, lingerMs).unref();
 }
 
-/** Parses the arguments, runs the command, and returns its exit code (see docs/cli.md). */
+/** Parses the arguments, runs the command, and returns its exit code (see docs/reference/cli.md). */
 export async function runProgram(program: Command, argv: readonly string[]): Promise<number> {
   process.stdout.on('error', (error: NodeJS.ErrnoException) => {
     // The reader closed the pipe (`shoal logs | head`). That isn't an error.

@@ -24,7 +24,7 @@ import { watchEtcd } from './serve/status/watch-etcd.js';
 import { serveAsFollower } from './serve-as-follower.js';
 import { usesTls } from './surroundings.js';
 
-/** Lifetime of a controller's lease in etcd. See docs/decisions/0038. */
+/** Lifetime of a controller's lease in etcd. See docs/internals/decisions/0038. */
 const leaseS = 5;
 /** How often a follower checks whether the leader has revoked its admin credentials, ms. */
 const credentialsMs = 5000;

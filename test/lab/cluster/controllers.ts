@@ -4,10 +4,10 @@ import { installEtcd } from './etcd.js';
 import { procedure } from './procedure.js';
 import { installShoal } from './shoal.js';
 
-const page = 'controllers.md';
+const page = 'guides/controllers.md';
 const patient = { timeoutMs: 180_000 };
 
-/** Moves a cluster to etcd and adds controllers, as docs/controllers.md says. Each host gets an etcd member. */
+/** Moves a cluster to etcd and adds controllers, as docs/guides/controllers.md says. Each host gets an etcd member. */
 export async function moveToEtcd({ controller, lab }: Cluster, others: readonly Host[]): Promise<void> {
   const [store] = await Promise.all([
     installEtcd([controller, ...others]),

@@ -12,7 +12,7 @@ const docs = join(import.meta.dirname, '../../../../docs');
 export function procedure(
   heading: string,
   values: Readonly<Record<string, string>> = {},
-  page = 'operating.md',
+  page = 'guides/operating.md',
 ): Procedure {
   const blocks = blocksBelow(heading, page);
   const unused = Object.keys(values).find((value) => !blocks.some((block) => block.includes(value)));

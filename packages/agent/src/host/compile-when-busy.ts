@@ -36,7 +36,7 @@ export function isBusy(readings: readonly CpuReading[]): boolean {
 
 /**
  * Enables V8's optimizing compiler once the process is busy. The packages start the agent without it, which
- * saves memory on idle hosts (docs/decisions/0007-agent-footprint.md). With many log lines, it saves much
+ * saves memory on idle hosts (docs/internals/decisions/0007-agent-footprint.md). With many log lines, it saves much
  * processor time.
  */
 export function compileWhenBusy(): void {

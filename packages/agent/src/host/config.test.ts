@@ -94,7 +94,10 @@ metrics: {listen: '127.0.0.1:99999'}
 });
 
 t.test('the documented example is a valid configuration', async (t) => {
-  const page = await readFile(new URL('../../../../docs/configuration-agent.md', import.meta.url), 'utf8');
+  const page = await readFile(
+    new URL('../../../../docs/reference/configuration-agent.md', import.meta.url),
+    'utf8',
+  );
   const example = /```yaml\n([\s\S]*?)```/.exec(page)?.[1] ?? '';
   const configFile = join(t.testdir({ 'a.yaml': example }), 'a.yaml');
   const config = await readAgentConfig({ configFile });

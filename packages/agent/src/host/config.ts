@@ -17,7 +17,7 @@ import {
 
 /**
  * The agent's complete configuration: `agent.yaml`, environment and flags over defaults.
- * docs/configuration-agent.md describes each key.
+ * docs/reference/configuration-agent.md describes each key.
  */
 export interface AgentConfig {
   readonly node: { readonly name: string; readonly site: string };

@@ -33,7 +33,7 @@ export class IdleMemory {
 
 /**
  * Frees unused memory whenever the process becomes idle, above all code that only the start needed. V8 does
- * this only when it needs the memory itself (docs/decisions/0007-agent-footprint.md).
+ * this only when it needs the memory itself (docs/internals/decisions/0007-agent-footprint.md).
  */
 export function freeWhenIdle(): void {
   const { gc: collect } = globalThis as { gc?: Collect };

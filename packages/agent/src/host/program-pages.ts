@@ -37,7 +37,7 @@ export function unchangedRanges(smaps: string, program: string): AddressRange[] 
 
 /**
  * Hands the pages of the `node` program back to the kernel's file cache. Those that are still needed return
- * when they are used; most were only needed for the start (docs/decisions/0007-agent-footprint.md).
+ * when they are used; most were only needed for the start (docs/internals/decisions/0007-agent-footprint.md).
  * @returns whether this Node and this host can do that
  */
 export function releaseProgramPages(): boolean {

@@ -64,7 +64,7 @@ function rememberedProtection(surroundings: () => BanSurroundings): () => Protec
   };
 }
 
-/** Bans for programs and administrators on this host. docs/bans.md describes the routes. */
+/** Bans for programs and administrators on this host. docs/guides/floods.md describes the routes. */
 export function banRoutes(
   store: BanStore,
   surroundings: () => BanSurroundings,

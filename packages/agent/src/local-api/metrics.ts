@@ -5,7 +5,7 @@ export interface MetricsSnapshot {
   /** Help text and value by name; totals since the start. */
   readonly counters: Readonly<Record<string, readonly [help: string, value: number]>>;
   readonly gauges: Readonly<Record<string, readonly [help: string, value: number]>>;
-  /** The newest sample of host and services, with the names in docs/metrics.md. */
+  /** The newest sample of host and services, with the names in docs/reference/metrics.md. */
   readonly sample: Readonly<Record<string, number>>;
 }
 
@@ -28,7 +28,7 @@ async function renderMetrics(snapshot: MetricsSnapshot): Promise<{ type: string;
   }
   const sample = new Gauge({
     name: 'shoal_agent_sample',
-    help: 'Newest sample of host and services, by metric name (docs/metrics.md)',
+    help: 'Newest sample of host and services, by metric name (docs/reference/metrics.md)',
     labelNames: ['metric'],
     registers,
   });

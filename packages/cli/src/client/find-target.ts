@@ -42,7 +42,7 @@ export function isChosen(choice: Choice): boolean {
   return chosenSource(choice, process.env) !== undefined;
 }
 
-/** Which credentials apply, in the order that docs/cli.md lists. */
+/** Which credentials apply, in the order that docs/reference/cli.md lists. */
 export async function findSource(
   choice: Choice,
   { env = process.env, cwd = process.cwd() }: Surroundings = {},

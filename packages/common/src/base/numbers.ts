@@ -1,6 +1,6 @@
 /*
  * The compiler treats these types as `number` and `string`. The schemas that are generated from them are more
- * precise (docs/decisions/0004-one-table-of-operations.md).
+ * precise (docs/internals/decisions/0004-one-table-of-operations.md).
  */
 
 /** Milliseconds since the epoch. @asType integer @format epoch-ms @minimum 0 */

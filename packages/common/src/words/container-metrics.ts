@@ -1,6 +1,6 @@
 import { serviceMetric } from './service-metrics.js';
 
-/** What an agent measures of a service's container; docs/metrics.md explains each. */
+/** What an agent measures of a service's container; docs/reference/metrics.md explains each. */
 export type ContainerMetric =
   | 'cpu_cores'
   | 'cpu_limit_cores'

@@ -47,7 +47,14 @@ async function refusal(text: string): Promise<string> {
 await t.test('an archive on the controller runs on three hosts without any package source', async (t) => {
   await controller.copyIn((await buildImage({ version: '1', name })).file, '/root/app.tar');
   await controller.write('/root/cluster.yaml', spec('node1, node2, node3'));
-  const commands = procedure('From an archive', {}, 'images.md')('image add').trim().split('\n').slice(1);
+  const commands = procedure(
+    'From an archive',
+    {},
+    'guides/images.md',
+  )('image add')
+    .trim()
+    .split('\n')
+    .slice(1);
   const seconds: string[] = [];
   for (const command of commands) {
     const began = performance.now();

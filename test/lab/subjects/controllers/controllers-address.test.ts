@@ -38,7 +38,7 @@ const documented = procedure(
     'bind :443': `bind ${front}:8443`,
     '/etc/ssl/shoal': home,
   },
-  'controllers.md',
+  'guides/controllers.md',
 );
 const shoal = (line: string, env?: NodeJS.ProcessEnv) => onLaptop(t, home, line, env);
 const write = (name: string, text: string) => writeFile(join(home, name), text);

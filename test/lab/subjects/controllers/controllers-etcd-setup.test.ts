@@ -11,7 +11,7 @@ t.test(
     const { lab, controller } = cluster;
     const hosts = ['spare', 'node1', 'controller'].map((name) => lab.host(name));
     const addresses = Object.fromEntries(hosts.map(({ address }, index) => [`10.0.0.${index + 1}`, address]));
-    const block = procedure('etcd', addresses, 'controllers.md');
+    const block = procedure('etcd', addresses, 'guides/controllers.md');
 
     await controller.exec(`cd /root\n${block('openssl')}`);
     for (const host of hosts) {

@@ -14,7 +14,7 @@ const released = join(import.meta.dirname, '../../../../integration/released/096
 /** The quarter of an hour in which the released data was made. */
 const then = { since: '1797732300000', until: '1797733200000' };
 const etcdPassword = 'a-password-for-etcd';
-const page = 'controllers.md';
+const page = 'guides/controllers.md';
 
 /** All that may differ between two stages. */
 const expected: readonly RegExp[] = [

@@ -40,7 +40,7 @@ async function setUpEdge(): Promise<void> {
   await edge.install('haproxy');
   await edge.install('krakend');
   await edge.exec('mkdir -p /srv/balancer /etc/krakend');
-  // As docs/adopt.md advises.
+  // As docs/guides/adopt.md advises.
   await edge.exec('echo 1 > /proc/sys/net/ipv4/tcp_migrate_req');
   await edge.write('/etc/default/haproxy', `EXTRAOPTS="-f /srv/balancer"\nSHOP=${web.address}:8081\n`);
   await edge.write(

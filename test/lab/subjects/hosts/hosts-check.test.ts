@@ -64,7 +64,9 @@ t.test('bare hosts pass, also with noexec /tmp, and nothing changes on them', as
   await five.exec('mount -t tmpfs -o noexec tmpfs /tmp');
   const before = await Promise.all([four, five, six].map(snapshot));
   const started = performance.now();
-  const { stdout } = await cluster.controller.exec(procedure('The check', {}, 'hosts.md')('host check'));
+  const { stdout } = await cluster.controller.exec(
+    procedure('The check', {}, 'guides/hosts.md')('host check'),
+  );
   t.comment(`three hosts in ${Math.round(performance.now() - started)} ms`);
   for (const name of names) t.match(stdout, new RegExp(`^${name}( +ok){11} +Debian 1[23]`, 'm'));
   t.same(await Promise.all([four, five, six].map(snapshot)), before);

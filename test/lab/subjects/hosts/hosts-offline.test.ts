@@ -27,7 +27,7 @@ const buildTools = `set -e; cd /root; mkdir -p -m 755 tree/DEBIAN
     printf '#!/bin/sh\\ntest %s = 1\\n' $version > tree/DEBIAN/postinst; chmod 755 tree/DEBIAN/postinst
     dpkg-deb --build tree tool$version.deb
   done`;
-const page = procedure('Fetch what blueprints need', {}, 'offline.md');
+const page = procedure('Fetch what blueprints need', {}, 'guides/offline.md');
 const long = { timeoutMs: 600_000 };
 const names = ['web1', 'web2', 'lb'];
 

@@ -77,7 +77,7 @@ async function guess(t: Test, name: string): Promise<void> {
 async function start(t: Test, name: keyof typeof proxies, isDocumented: boolean) {
   const directory = await temporaryDirectory(t);
   const page = (values: Record<string, string>) =>
-    procedure('Behind a reverse proxy', values, 'reverse-proxy.md');
+    procedure('Behind a reverse proxy', values, 'guides/reverse-proxy.md');
   const settings = isDocumented ? parse(page({ 'https://shoal.example.com': url })('publicUrl')) : {};
   const logger = createLogger({ name: 'test', level: 'silent' });
   const controller = await controllerFor(t, { directory, network, logger, ...settings });

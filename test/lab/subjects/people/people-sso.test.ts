@@ -56,8 +56,8 @@ async function runController(t: Test, keycloak: Keycloak, host: string, token?: 
   const url = urlOf(host);
   const files = { '/etc/shoal': home };
   const values = { ...files, 'https://shoal.example.com': url, 'https://id.example.com': keycloak.url };
-  const configured = procedure('Set it up', values, 'single-sign-on.md')('sso:');
-  const registration = procedure('Dynamic registration', files, 'single-sign-on.md')('register');
+  const configured = procedure('Set it up', values, 'guides/single-sign-on.md')('sso:');
+  const registration = procedure('Dynamic registration', files, 'guides/single-sign-on.md')('register');
   await mkdir(home);
   await writeFile(join(home, token ? 'sso-token' : 'sso-secret'), token ?? secret);
   await writeFile(

@@ -1,7 +1,7 @@
 import { jwksOf, privateJwkOf } from '@shoal/common';
 import { currentKeyOf, type HeldKeySet } from '../../trust/certificates/held-key-set.js';
 
-/** An entry of the template variable `signingKeys`; docs/signing-keys.md describes its members. */
+/** An entry of the template variable `signingKeys`; docs/guides/signing-keys.md describes its members. */
 export function keySetVariable(held: HeldKeySet, isPublic: boolean): Readonly<Record<string, unknown>> {
   const { set: name, serial, cacheSeconds, tokenSeconds, keys } = held;
   const current = currentKeyOf(held);

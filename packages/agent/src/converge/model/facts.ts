@@ -3,7 +3,7 @@ import type { Enrolled } from '../../membership/enrolled.js';
 import type { Grant } from '../../trust/lease/lease-states.js';
 
 /**
- * What templates know about the host and the cluster, besides the service's parameters (docs/blueprints.md).
+ * What templates know about the host and the cluster, besides the service's parameters (docs/reference/blueprints.md).
  */
 export interface TemplateFacts {
   readonly node: {

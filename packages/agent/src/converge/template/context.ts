@@ -11,7 +11,7 @@ export const digestOf: unique symbol = Symbol('digestOf');
 /** Key of the function that returns `RenderedDrain.outerMs`. Call it after the templates are rendered. */
 export const outerWaitOf: unique symbol = Symbol('outerWaitOf');
 
-/** What a service's templates see besides its own variables; docs/blueprints.md describes each name. */
+/** What a service's templates see besides its own variables; docs/reference/blueprints.md describes each name. */
 export interface TemplateContext extends Readonly<Record<string, unknown>> {
   readonly params: ManifestService['params'];
   readonly facts: TemplateFacts['facts'];

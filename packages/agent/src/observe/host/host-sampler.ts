@@ -10,7 +10,7 @@ import {
   parseNetwork,
 } from './proc.js';
 
-/** Values by metric name; docs/metrics.md lists the names. */
+/** Values by metric name; docs/reference/metrics.md lists the names. */
 export type MetricValues = Record<string, number>;
 
 /** What the sampler reads from: kernel files, file systems and the clock. */

@@ -24,7 +24,7 @@ const defaultPort = 8800;
 
 function definition(name: string): string {
   return `# yaml-language-server: $schema=${join(schemasDir(), 'blueprint.schema.json')}
-# docs/blueprints.md describes all settings. Check this blueprint with: shoal blueprint lint ${name}
+# docs/reference/blueprints.md describes all settings. Check this blueprint with: shoal blueprint lint ${name}
 name: ${name}
 # A version can't be changed once it is uploaded. Raise it with each change.
 version: 0.1.0

@@ -16,7 +16,7 @@ export interface AddHostResult {
   readonly step: AddHostStep;
   /** What it serves, or why it failed. */
   readonly message: string;
-  /** The cause of a failure, as in docs/errors.md. */
+  /** The cause of a failure, as in docs/reference/errors.md. */
   readonly reason?: string;
   /** What to do about a failure. */
   readonly hint?: string;

@@ -6,7 +6,7 @@ import { controllerReasons } from './reasons/controller-reasons.js';
 import { hostReasons } from './reasons/host-reasons.js';
 import type { ErrorCode } from './shoal-error.js';
 
-/** The stable name of an error's cause, such as `node-unknown`. All are listed in docs/errors.md. */
+/** The stable name of an error's cause, such as `node-unknown`. All are listed in docs/reference/errors.md. */
 export type ErrorReason =
   | keyof typeof agentReasons
   | keyof typeof apiReasons

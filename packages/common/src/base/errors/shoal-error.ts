@@ -74,7 +74,7 @@ const brand: unique symbol = Symbol.for('shoal.error') as never;
 /** Shoal's error class: a code and a reason for programs, a message for people, and a hint on what to do. */
 export class ShoalError extends Error {
   readonly code: ErrorCode;
-  /** The exact cause, by its stable name (docs/errors.md), or the code if the cause has no name. */
+  /** The exact cause, by its stable name (docs/reference/errors.md), or the code if the cause has no name. */
   readonly reason: string;
   readonly hint: string | undefined;
   readonly problems: readonly Problem[];

@@ -9,7 +9,7 @@ interface ErrorStatus {
 }
 
 /**
- * The gRPC status, HTTP status and exit code for each error code. docs/cli.md lists the exit codes; 1 is
+ * The gRPC status, HTTP status and exit code for each error code. docs/reference/cli.md lists the exit codes; 1 is
  * reserved for unexpected errors.
  */
 export const errorStatus: Readonly<Record<ErrorCode, ErrorStatus>> = {

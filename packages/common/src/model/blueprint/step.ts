@@ -3,7 +3,7 @@ import type { Duration } from '../spec/spec.js';
 
 /**
  * Fields of every step. Texts marked "template" are Liquid templates, rendered on the agent
- * (docs/blueprints.md lists the variables).
+ * (docs/reference/blueprints.md lists the variables).
  */
 interface StepBase {
   /** Unique within the service: letters, digits, `-`. */

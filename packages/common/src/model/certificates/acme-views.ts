@@ -3,7 +3,7 @@ import type { Integer, Timestamp } from '../../base/numbers.js';
 /** Why the last attempt to get a certificate failed. */
 export interface AcmeFailure {
   readonly at: Timestamp;
-  /** As in docs/errors.md. */
+  /** As in docs/reference/errors.md. */
   readonly reason: string;
   readonly message: string;
   readonly hint: string;

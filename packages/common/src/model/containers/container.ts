@@ -32,7 +32,7 @@ export interface FilePermissions {
   readonly owner?: string;
 }
 
-/** A container after rendering. docs/blueprints.md describes each field. */
+/** A container after rendering. docs/reference/blueprints.md describes each field. */
 export interface ContainerSettings {
   readonly image: string;
   readonly registry?: RegistryAccess;

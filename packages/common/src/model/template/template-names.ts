@@ -2,7 +2,7 @@ import { didYouMean } from '../../base/config/nearest.js';
 
 /**
  * The variables that all templates have, with their known members; null if only the host knows them.
- * docs/blueprints.md describes each.
+ * docs/reference/blueprints.md describes each.
  */
 export const templateNames: Readonly<Record<string, readonly string[] | null>> = {
   node: ['name', 'site', 'address'],

@@ -36,7 +36,7 @@ export interface RevisionRetentionConfig {
 /** How many of the newest revisions are always kept. */
 export const leastRevisions = 10;
 
-/** The settings that belong to no feature. See docs/configuration-controller.md. */
+/** The settings that belong to no feature. See docs/reference/configuration-controller.md. */
 export interface BaseConfig {
   /** What was written for the sections that can also be stored, without defaults. It wins over what is stored. */
   readonly fixed?: Readonly<Partial<Record<SettingsName, SettingValues>>>;

@@ -32,7 +32,7 @@ export interface ElectionComponents extends RegistrationComponents, Pick<TermCom
   readonly self: MemberRecord;
 }
 
-/** Keeps this controller on the board, and leads whenever it has the leader key. See docs/decisions/0038. */
+/** Keeps this controller on the board, and leads whenever it has the leader key. See docs/internals/decisions/0038. */
 export class Election implements Roster {
   readonly #parts: ElectionComponents;
   readonly #registration: Registration;

@@ -1,6 +1,6 @@
 import { numberKey } from './json.js';
 
-/** The layout of the store; docs/decisions/0003-store-shape.md lists what each key holds. */
+/** The layout of the store; docs/internals/decisions/0003-store-shape.md lists what each key holds. */
 export const keys = {
   cluster: 'cluster/identity',
   gossipKeys: 'cluster/gossip-keys',

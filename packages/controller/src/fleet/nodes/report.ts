@@ -194,7 +194,7 @@ export function mergeReport(known: MeasuredState | null, report: NodeReport__Out
   const state = states[report.state];
   const attempt = report.attempt ?? known?.attempt;
   const dealtWith = attempt === undefined ? {} : { attempt };
-  // Neither object starts with a spread, which is slow for all who read it (docs/decisions/0056-ten-thousand-nodes.md).
+  // Neither object starts with a spread, which is slow for all who read it (docs/internals/decisions/0056-ten-thousand-nodes.md).
   if (report.full || known === null) {
     return {
       runningHash: report.runningHash,

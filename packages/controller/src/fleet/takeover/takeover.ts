@@ -50,7 +50,7 @@ export interface TakeoverComponents {
   readonly now: () => number;
 }
 
-/** Keeps the claim of who manages the cluster, and this controller's role. See docs/decisions/0027. */
+/** Keeps the claim of who manages the cluster, and this controller's role. See docs/internals/decisions/0027. */
 export class Takeover {
   readonly #parts: TakeoverComponents;
   readonly #contacts: Contacts;

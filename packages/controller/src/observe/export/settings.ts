@@ -33,7 +33,7 @@ interface Options extends TlsFiles {
   readonly passwordFile?: string;
 }
 
-/** An entry of `export` in `controller.yaml`. See docs/export.md. */
+/** An entry of `export` in `controller.yaml`. See docs/guides/export.md. */
 export interface ExportFile extends Options, Partial<Readonly<Record<Kind, string>>> {
   readonly send?: readonly ExportData[];
   readonly interval?: string;

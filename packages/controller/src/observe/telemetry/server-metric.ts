@@ -1,4 +1,4 @@
-/** A figure about a server behind a load balancer; see docs/metrics.md. */
+/** A figure about a server behind a load balancer; see docs/reference/metrics.md. */
 export interface ServerMetric {
   /** The load balancer's service. */
   readonly service: string;

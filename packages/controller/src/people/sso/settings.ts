@@ -15,7 +15,7 @@ export interface RoleRule extends Scope {
   readonly role: Role;
 }
 
-/** How people log in with an OpenID Connect provider. See docs/single-sign-on.md. */
+/** How people log in with an OpenID Connect provider. See docs/guides/single-sign-on.md. */
 export interface SsoSettings {
   /** The provider's name on the login page. */
   readonly name: string;

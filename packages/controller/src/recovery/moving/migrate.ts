@@ -187,7 +187,7 @@ async function moveData(
 
 /**
  * Moves a stopped cluster between the embedded store and the configured etcd. Leaving etcd also removes `store`
- * from the configuration file. It can be interrupted at any point and repeated. See docs/decisions/0041.
+ * from the configuration file. It can be interrupted at any point and repeated. See docs/internals/decisions/0041.
  */
 export async function migrateCluster(options: MigrateOptions, reader: ConfigReader): Promise<MigrateResult> {
   const config = await reader.read(options);

@@ -35,7 +35,7 @@ export interface MetricsComponents {
   readonly allStats: Pick<StatStorage, 'latest'>;
 }
 
-/** The controller's metrics, for Prometheus. docs/metrics.md lists them. */
+/** The controller's metrics, for Prometheus. docs/reference/metrics.md lists them. */
 export interface Metrics {
   readonly registry: Registry;
   /** The agents' metrics. They aren't in the registry. */

@@ -1,4 +1,4 @@
-// A client that knows only the .proto files and what docs/api.md says about them. It shares no code with the controller's side.
+// A client that knows only the .proto files and what docs/reference/api.md says about them. It shares no code with the controller's side.
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import {

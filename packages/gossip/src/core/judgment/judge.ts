@@ -31,7 +31,7 @@ export interface JudgeParts {
 }
 
 /**
- * Decides when a suspect is given up (docs/decisions/0011). Silence alone convinces nobody: a node gives another one
+ * Decides when a suspect is given up (docs/internals/decisions/0011). Silence alone convinces nobody: a node gives another one
  * up only after a failed probe of its own, with confirmations by others or after the memberlist protocol's full time,
  * and each answer of the suspect voids what was held against it. With `judgment: 'memberlist'`, only time and
  * confirmations count.

@@ -1,4 +1,4 @@
-/** Errors of the agent, by the name of their cause; docs/errors.md says what each means. */
+/** Errors of the agent, by the name of their cause; docs/reference/errors.md says what each means. */
 export const agentReasons = {
   'agent-controller-address-invalid': 'invalid_input',
   'agent-health-address-unavailable': 'failed_precondition',

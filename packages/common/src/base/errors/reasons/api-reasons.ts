@@ -1,4 +1,4 @@
-/** Errors of requests to the controller's API, by the name of their cause; docs/errors.md says what each means. */
+/** Errors of requests to the controller's API, by the name of their cause; docs/reference/errors.md says what each means. */
 export const apiReasons = {
   'operation-unknown': 'not_found',
   'operation-is-a-stream': 'invalid_input',

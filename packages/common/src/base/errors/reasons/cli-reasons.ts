@@ -1,4 +1,4 @@
-/** Causes of errors in the command line. docs/errors.md explains each. */
+/** Causes of errors in the command line. docs/reference/errors.md explains each. */
 export const cliReasons = {
   'argument-invalid': 'invalid_input',
   'argument-missing': 'invalid_input',

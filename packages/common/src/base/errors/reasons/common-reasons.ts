@@ -1,4 +1,4 @@
-/** Causes of errors in code that all programs share. docs/errors.md explains each. */
+/** Causes of errors in code that all programs share. docs/reference/errors.md explains each. */
 export const commonReasons = {
   'license-not-a-license': 'invalid_input',
   'license-truncated': 'invalid_input',

@@ -1,4 +1,4 @@
-/** Errors of the controller, by the name of their cause; docs/errors.md says what each means. */
+/** Errors of the controller, by the name of their cause; docs/reference/errors.md says what each means. */
 export const controllerReasons = {
   'sso-unavailable': 'unavailable',
   'sso-misconfigured': 'failed_precondition',

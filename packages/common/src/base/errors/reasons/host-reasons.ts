@@ -1,4 +1,4 @@
-/** Causes of errors in work on hosts over SSH. docs/errors.md explains each. */
+/** Causes of errors in work on hosts over SSH. docs/reference/errors.md explains each. */
 export const hostReasons = {
   'ssh-client-missing': 'failed_precondition',
   'ssh-target-invalid': 'invalid_input',

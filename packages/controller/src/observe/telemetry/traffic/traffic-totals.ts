@@ -36,7 +36,7 @@ interface Table {
   readonly idleMs: number;
 }
 
-/** docs/metrics.md states these limits. */
+/** docs/reference/metrics.md states these limits. */
 const tables: Readonly<Record<TotalsTable, Table>> = {
   requests: { labels: ['node', 'service'], limits: [10_000, 500], idleMs: 24 * hourMs },
   backendRequests: { labels: ['node', 'backend', 'service'], limits: [2000, 2000, 500], idleMs: hourMs },

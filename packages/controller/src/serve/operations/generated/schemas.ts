@@ -2991,7 +2991,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     type: 'object',
     properties: {
       at: { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
-      reason: { type: 'string', description: 'As in docs/errors.md.' },
+      reason: { type: 'string', description: 'As in docs/reference/errors.md.' },
       message: { type: 'string' },
       hint: { type: 'string' },
     },
@@ -5075,7 +5075,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     additionalProperties: false,
   },
   Error: {
-    description: 'The body of every failed request. docs/errors.md lists the reasons.',
+    description: 'The body of every failed request. docs/reference/errors.md lists the reasons.',
     type: 'object',
     properties: { error: { $ref: '#/components/schemas/ShoalError' } },
     required: ['error'],

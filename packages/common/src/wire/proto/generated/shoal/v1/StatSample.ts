@@ -8,7 +8,7 @@ export interface StatSample {
   'atMs'?: (number | string | Long);
   /**
    * Metric name to value: `cpu.used` (0..1 of all cores), `memory.used_bytes`, `disk./.used_bytes`, `net.rx_bytes_per_s`, `load.1m`,
-   * `service.<service>.<metric>`. docs/metrics.md lists them.
+   * `service.<service>.<metric>`. docs/reference/metrics.md lists them.
    */
   'values'?: ({[key: string]: number | string});
   /**
@@ -22,7 +22,7 @@ export interface StatSample__Output {
   'atMs': (number);
   /**
    * Metric name to value: `cpu.used` (0..1 of all cores), `memory.used_bytes`, `disk./.used_bytes`, `net.rx_bytes_per_s`, `load.1m`,
-   * `service.<service>.<metric>`. docs/metrics.md lists them.
+   * `service.<service>.<metric>`. docs/reference/metrics.md lists them.
    */
   'values': ({[key: string]: number});
   /**
