@@ -91,7 +91,7 @@ async function failure(t: Test, { page, cluster }: Story): Promise<void> {
   const other = createServer().listen(8081, hostname);
   t.teardown(() => void other.close());
   await once(other, 'listening');
-  await page.goto(`${cluster.url}/services/new?blueprint=shop`);
+  await page.goto(`${cluster.url}/catalog?blueprint=shop`);
   await field(page, 'Port').fill('8081');
   await button(page, 'Review…').click();
   await page.getByText('The rollout would fail').waitFor();
@@ -106,7 +106,7 @@ async function failure(t: Test, { page, cluster }: Story): Promise<void> {
 }
 
 async function balancer(t: Test, { page, cluster }: Story): Promise<void> {
-  await page.goto(`${cluster.url}/services/new?blueprint=haproxy`);
+  await page.goto(`${cluster.url}/catalog?blueprint=haproxy`);
   await field(page, 'Service').selectOption('web');
   await field(page, 'Listen port').fill('8080');
   await field(page, 'TLS port').fill('high');
@@ -133,7 +133,7 @@ async function balancer(t: Test, { page, cluster }: Story): Promise<void> {
 }
 
 async function directory(t: Test, { page, cluster }: Story): Promise<void> {
-  await page.goto(`${cluster.url}/services/new?blueprint=openldap`);
+  await page.goto(`${cluster.url}/catalog?blueprint=openldap`);
   await field(page, 'node-1').check();
   await button(page, 'Review…').click();
   await page.getByText('Correct 1 mistake first.').waitFor();

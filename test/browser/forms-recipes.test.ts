@@ -29,7 +29,7 @@ const field = (page: Page, label: string) => page.getByLabel(label, { exact: tru
 const wrongFields = (page: Page) => page.locator('.field:has([aria-invalid="true"])').allInnerTexts();
 
 async function open({ page, cluster }: Story, title: string): Promise<void> {
-  await page.goto(`${cluster.url}/services/new`);
+  await page.goto(`${cluster.url}/catalog`);
   await section(page, title).click();
 }
 
@@ -65,12 +65,11 @@ async function site(t: Test, story: Story): Promise<void> {
   const { page } = story;
   await open(story, 'HTTPS site');
   await field(page, 'Host name').fill(markup);
-  t.match(await refused(page), [/^Host name.*host name.*<img/s]);
-  t.equal(await page.locator('main img').count(), 0);
-  await field(page, 'Host name').fill('other.example');
   await field(page, 'Directory').fill('www');
   await field(page, 'HTTPS port').fill('high');
-  t.match(await refused(page), [/^Directory/, /^HTTPS port.*Expected/s]);
+  t.match(await refused(page), [/^Host name.*host name.*<img/s, /^Directory/, /^HTTPS port.*Expected/s]);
+  t.equal(await page.locator('main img').count(), 0);
+  await field(page, 'Host name').fill('other.example');
   await field(page, 'Directory').fill('/var/www/shop');
   await field(page, 'HTTPS port').fill('8443');
   await field(page, 'Certificate').selectOption('shop');

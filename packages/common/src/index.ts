@@ -117,7 +117,6 @@ export * from './model/blueprint/remembered-blueprints.js';
 export * from './model/blueprint/report-limits.js';
 export * from './model/blueprint/report-rows.js';
 export * from './model/blueprint/sample-params.js';
-export { schemaAt } from './model/blueprint/schema-places.js';
 export * from './model/blueprint/service-references.js';
 export * from './model/blueprint/step.js';
 export * from './model/certificates/certificate-references.js';

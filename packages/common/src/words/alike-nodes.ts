@@ -62,9 +62,8 @@ function generalized(node: PlanNode): PlanNode {
     ...node,
     note: general(note),
     refused: general(refused),
-    differences: differences.map(({ service, step, difference, problem }) => ({
-      service,
-      step,
+    differences: differences.map(({ difference, problem, ...rest }) => ({
+      ...rest,
       difference: general(difference),
       problem: general(problem),
     })),

@@ -5,6 +5,7 @@
 
 export * from '../base/config/is-mapping.js';
 export * from '../base/text/listed.js';
+export { schemaAt } from '../model/blueprint/schema-places.js';
 export * from './alike-nodes.js';
 export * from './backup-words.js';
 export * from './capitalized.js';

@@ -51,7 +51,7 @@ import { Header, SectionPages } from './header.js';
 const routes: readonly (readonly [string, ComponentType<PageProps>])[] = [
   ['', ActivityPage],
   ['/services', ServicesPage],
-  ['/services/new', NewServicePage],
+  ['/catalog', NewServicePage],
   ['/services/:name', ServicePage],
   ['/services/:name/settings', ServiceSettingsPage],
   ['/nodes', NodesPage],

@@ -66,7 +66,7 @@ export function ActivityPage({ user }: PageProps): JSX.Element {
         <UnlessScoped what="services">
           <p class="empty">
             {count(nodes, 'node')} joined, and nothing runs there yet. To run the first service,{' '}
-            <Link to="/services/new">choose it from the catalog</Link>.
+            <Link to="/catalog">choose it from the catalog</Link>.
           </p>
         </UnlessScoped>
       ) : (

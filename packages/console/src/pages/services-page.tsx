@@ -13,7 +13,7 @@ import { UnlessScoped } from '../ui/unless-scoped.js';
 export function ServicesPage({ user }: PageProps): JSX.Element {
   const { data: services, error } = useServices();
   const add = (
-    <Link to="/services/new" class="button primary">
+    <Link to="/catalog" class="button primary">
       Add a service
     </Link>
   );

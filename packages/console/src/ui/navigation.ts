@@ -64,6 +64,7 @@ export const settings: NavigationSection = {
 export function isWithin(path: string, { to }: NavigationPage): boolean {
   // Rollouts are listed with their revisions.
   if (to === '/revisions' && /^\/rollouts(\/|$)/.test(path)) return true;
+  if (to === '/services' && path === '/catalog') return true;
   return path === to || (to !== '/' && path.startsWith(`${to}/`));
 }
 

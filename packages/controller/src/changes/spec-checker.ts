@@ -12,6 +12,7 @@ import {
   isRolloutEnded,
   namedNodes,
   noticeText,
+  type Problem,
   parseYaml,
   parseYamlInTurns,
   presentNames,
@@ -106,7 +107,7 @@ export class SpecChecker {
 
   /**
    * For forms: the problems of a spec, or else the ports that differ from the revision `base`. Unlike `check`, it
-   * finds conflicts of ports together with wrong values.
+   * continues after the first kind of problem.
    */
   async preview(
     text: SpecText,
@@ -121,21 +122,39 @@ export class SpecChecker {
     } catch (thrown) {
       const { problems, reason } = ShoalError.from(thrown);
       if (problems.length === 0) throw thrown;
-      if (reason !== 'spec-invalid') return { problems };
-      const document = await parseYamlInTurns(text.spec, text.file);
-      const spec = withDefaultNodes(document.value as Spec);
-      // Wrong values can make this check fail in other ways, which add no problems.
-      const conflicts = await checkPorts(
-        spec,
-        await this.#parts.blueprints(),
-        nodes.addressedPlaces(),
-        document,
-      ).then(
-        () => [],
-        (error) => ShoalError.from(error).problems,
-      );
-      return { problems: [...problems, ...conflicts] };
+      const hasWrongValues = reason === 'content-invalid' || reason === 'spec-invalid';
+      return { problems: hasWrongValues ? await this.#withLaterProblems(problems, text, hidden) : problems };
     }
+  }
+
+  /** Adds what the checks find at other places, although they expect valid values. */
+  async #withLaterProblems(
+    first: readonly Problem[],
+    { spec: text, file }: SpecText,
+    hidden: HiddenNames | undefined,
+  ): Promise<Problem[]> {
+    const { nodes } = this.#parts;
+    const document = await parseYamlInTurns(text, file);
+    const blueprints = await this.#parts.blueprints();
+    const surroundings = this.#surroundings(await this.#running(), hidden);
+    const checks = [
+      (spec: Spec) => checkSpec(spec, blueprints, surroundings, document),
+      (spec: Spec) => runBlueprintChecks(spec, blueprints, nodes.places(), document),
+      (spec: Spec) => checkPorts(spec, blueprints, nodes.addressedPlaces(), document),
+    ];
+    const problems = [...first];
+    for (const check of checks) {
+      try {
+        await check(withDefaultNodes(document.value as Spec));
+      } catch (thrown) {
+        // A wrong value can make a check fail in other ways, or keep a blueprint's checks from being rendered.
+        const isNew = ({ path, missing }: Problem) =>
+          !/^\/services\/[^/]+\/blueprint$/.test(path ?? '') &&
+          !problems.some((known) => known.path === path && known.missing === missing);
+        problems.push(...ShoalError.from(thrown).problems.filter(isNew));
+      }
+    }
+    return problems;
   }
 
   /**

@@ -271,7 +271,10 @@ export class SpecPlanner {
         (supply) => session.ask.check({ ...request, supply }, checkTimeoutMs),
         creation.certificates,
       );
-      return { ...planned, differences };
+      return {
+        ...planned,
+        differences: differences.map(({ action, ...found }) => ({ ...found, ...(action && { action }) })),
+      };
     } catch (error) {
       const known = ShoalError.from(error);
       return { ...planned, note: known.code === 'unavailable' ? 'not connected' : known.message };

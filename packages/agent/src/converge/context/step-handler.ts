@@ -12,6 +12,8 @@ import type { Probe } from './health.js';
 export interface StepCheck {
   readonly holds: boolean;
   readonly difference: string;
+  /** What would be done to the service's process, such as `reload`. */
+  readonly action?: string;
 }
 
 export const holds: StepCheck = { holds: true, difference: '' };

@@ -10,7 +10,7 @@ t.test('a dry run tells what would change and changes nothing', async (t) => {
   const fresh = await host.converger.check(manifestOf(1, toyService({ ...toy, body: 'one' })));
   t.match(fresh, [
     { service: 'toy', step: 'config', difference: /^new file/ },
-    { service: 'toy', step: 'run', difference: /^start toy/ },
+    { service: 'toy', step: 'run', difference: /^start toy/, action: 'start' },
   ]);
   t.notOk(existsSync(join(directory, 'toy.json')));
   await host.converge(manifestOf(1, toyService({ ...toy, body: 'one' })));

@@ -1,7 +1,7 @@
 import { messageOf, type StepDifference } from '@shoal/common';
 import { preflight } from '../attempt/preflight.js';
 import type { HostAccess } from '../context/host-access.js';
-import type { StepContext } from '../context/step-handler.js';
+import type { StepCheck, StepContext } from '../context/step-handler.js';
 import { replacedFiles, replacedWords, replacesStep } from '../existing/replaced-files.js';
 import type { RenderedService } from '../model/rendered.js';
 import { StepFailed } from '../model/step-failed.js';
@@ -65,11 +65,11 @@ function isReported(
 }
 
 async function differenceOf(
-  check: () => Promise<{ holds: boolean; difference: string }>,
-): Promise<Pick<StepDifference, 'difference' | 'problem'> | undefined> {
+  check: () => Promise<StepCheck>,
+): Promise<Pick<StepDifference, 'difference' | 'action' | 'problem'> | undefined> {
   try {
-    const { holds, difference } = await check();
-    return holds ? undefined : { difference };
+    const { holds, ...found } = await check();
+    return holds ? undefined : found;
   } catch (thrown) {
     // An attempt also runs the check first, so it would fail with the same error.
     return { problem: messageOf(thrown) };

@@ -26,7 +26,7 @@ export const serviceHandler: StepHandler<RenderedServiceStep, ServiceUndo> = {
     }
     const { action, reason } = await actionOf(context);
     if (action === 'none') return holds;
-    return { holds: false, difference: `${action} ${context.service.name}: ${reason}` };
+    return { holds: false, difference: `${action} ${context.service.name}: ${reason}`, action };
   },
 
   async prepareUndo(_step, context) {

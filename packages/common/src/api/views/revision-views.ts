@@ -128,6 +128,8 @@ export interface PlanNode {
      * wouldn't.
      */
     readonly problem: string;
+    /** What would be done to the service's process: `start`, `reload`, `restart` or `stop`. Older agents don't say. */
+    readonly action?: string;
   }[];
   /** Why there is no dry run, for example `not connected`. */
   readonly note: string;

@@ -44,6 +44,8 @@ export interface Problem {
   /** JSON pointer into the document, e.g. `/services/web/params/port`. */
   readonly path?: string;
   readonly position?: SourcePosition;
+  /** The required parameter that the service at `path` lacks. */
+  readonly missing?: string;
 }
 
 export interface ShoalErrorOptions {

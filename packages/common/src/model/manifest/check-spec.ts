@@ -50,7 +50,7 @@ export interface SpecSurroundings {
   readonly runningCreates?: readonly CreateSpec[];
 }
 
-type Report = (path: DocumentPath, message: string, part?: 'key' | 'value') => void;
+type Report = (path: DocumentPath, message: string, part?: 'key' | 'value', missing?: string) => void;
 
 /**
  * Checks everything in a spec that depends on blueprints and nodes. Throws `invalid_input` with the first
@@ -69,8 +69,9 @@ export function checkSpec(
   const warnings: Problem[] = [];
   const reportTo =
     (list: Problem[]): Report =>
-    (path, message, part = 'value') => {
-      list.push({ message, path: pointer(path), position: source.positionOf(path, part) });
+    (path, message, part = 'value', missing) => {
+      const position = source.positionOf(path, part);
+      list.push({ message, path: pointer(path), position, ...(missing && { missing }) });
       if (hasEnoughProblems(problems)) throw problemsError(problems, 'spec-invalid');
     };
   const report = reportTo(problems);
@@ -333,6 +334,6 @@ function checkMissing(
     if (without.length === 0) continue;
     const where = without.length === placed.length ? '' : ` on ${without.join(', ')}`;
     const what = `missing parameter "${name}" of blueprint "${blueprint.name}"${where}`;
-    report(path, `${what}: ${schema.description}`, 'key');
+    report(path, `${what}: ${schema.description}`, 'key', name);
   }
 }

@@ -28,7 +28,7 @@ export function Catalog(): JSX.Element {
               {recipes.map(({ id, title, description }) => (
                 <li key={id} class="panel">
                   <h2>
-                    <Link to={`/services/new?recipe=${id}`}>{title}</Link> <span class="hint">recipe</span>
+                    <Link to={`/catalog?recipe=${id}`}>{title}</Link> <span class="hint">recipe</span>
                   </h2>
                   <p>{description}</p>
                 </li>
@@ -39,7 +39,7 @@ export function Catalog(): JSX.Element {
               {found.map(({ name, version, description, source }) => (
                 <li key={name} class="panel">
                   <h2>
-                    <Link to={`/services/new?blueprint=${encodeURIComponent(name)}`}>{name}</Link>{' '}
+                    <Link to={`/catalog?blueprint=${encodeURIComponent(name)}`}>{name}</Link>{' '}
                     <span class="hint">
                       {version}
                       {source !== 'built-in' && ', your own'}

@@ -1,5 +1,5 @@
 import type { JsonSchema } from '@shoal/common';
-import { isMapping } from '@shoal/common/words';
+import { isMapping, schemaAt } from '@shoal/common/words';
 
 /** What the controls for one value hold. Undefined in its place: the value isn't set. */
 export type Input =
@@ -29,9 +29,7 @@ export function properties(schema: JsonSchema): Readonly<Record<string, JsonSche
 
 /** The schema of a list's item, or of a mapping's member. What is in a secret value is secret too. */
 export function partSchema(schema: JsonSchema, key: string): JsonSchema {
-  const own = Object.hasOwn(properties(schema), key) ? properties(schema)[key] : undefined;
-  const part = own ?? schema['items'] ?? schema['additionalProperties'];
-  return { ...(schema['secret'] === true && { secret: true }), ...(isMapping(part) && part) };
+  return { ...(schema['secret'] === true && { secret: true }), ...schemaAt(schema, [key]) };
 }
 
 /** The kind of controls for a schema. `json`: it describes too little for anything else. */

@@ -7,21 +7,24 @@ export interface Mistake {
   readonly text: string;
 }
 
+/** A problem's message for its field, which needs no path in front. */
+export function fieldText(message: string): string {
+  return capitalized(message.replace(/^(services|create)[.[]\S*: /, ''));
+}
+
 /** Sorts the controller's problems into those of a service, and the texts of all others. */
 export function sortProblems(
   problems: readonly Problem[],
   service: string,
 ): { own: Mistake[]; others: string[] } {
   const [own, others]: [Mistake[], string[]] = [[], []];
-  for (const { path: pointer = '', message } of problems) {
+  for (const { path: pointer = '', message, missing } of problems) {
     const [, root, name, ...path] = pointer
       .split('/')
       .map((key) => key.replaceAll('~1', '/').replaceAll('~0', '~'));
-    // A missing parameter has no place in the text.
-    const missing = path.length === 0 ? /^missing parameter "(\w+)"/.exec(message)?.[1] : undefined;
     if (root !== 'services' || name !== service) others.push(message);
     else if (missing !== undefined) own.push({ path: ['params', missing], text: 'This is required' });
-    else own.push({ path, text: capitalized(message.replace(/^services[.[]\S*: /, '')) });
+    else own.push({ path, text: fieldText(message) });
   }
   return { own, others };
 }

@@ -1,25 +1,14 @@
 import type { PlanNode, PortChange } from '@shoal/common';
 import { listed } from '@shoal/common/words';
 
-const verbs: Readonly<Record<string, string>> = {
-  start: 'starts',
-  reload: 'reloads',
-  restart: 'restarts',
-  stop: 'stops',
-};
-
 /** What happens to each service on which nodes, according to their dry runs: `lb reloads on lb-1, lb-2.` */
 export function actionSentences(nodes: readonly PlanNode[]): string[] {
   const places = new Map<string, string[]>();
   for (const { node, services, differences } of nodes) {
     for (const service of services) {
       const own = differences.filter((one) => one.service === service);
-      const action = own
-        .map(({ difference }) => /^(\w+) (\S+): /.exec(difference))
-        .find((found) => found?.[2] === service)?.[1];
-      const verb = own.some(({ step }) => step === 'remove')
-        ? 'is removed'
-        : (verbs[action ?? ''] ?? 'changes');
+      const action = own.find((one) => one.action !== undefined)?.action ?? 'change';
+      const verb = own.some(({ step }) => step === 'remove') ? 'is removed' : `${action}s`;
       const key = `${service} ${verb}`;
       places.set(key, [...(places.get(key) ?? []), node]);
     }

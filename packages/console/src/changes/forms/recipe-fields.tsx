@@ -1,10 +1,10 @@
 import type { Problem } from '@shoal/common';
 import type { Answers, Question, Recipe } from '@shoal/common/recipes';
-import { capitalized } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { Field } from '../../ui/field.js';
 import { LinesField } from '../../ui/lines-field.js';
 import { SelectField } from '../../ui/select-field.js';
+import { fieldText } from './mistakes.js';
 import { NodePicker } from './node-picker.js';
 
 /** Texts by the key of their question, by `nodes`, or by an empty key if no field causes them. */
@@ -24,8 +24,7 @@ export function sortRecipeProblems(
     const key = question?.key ?? (/^\/services\/[^/]+\/nodes/.test(path) ? 'nodes' : '');
     // One answer can be in several places of the spec.
     if (key === '') sorted.set(key, [...(sorted.get(key) ?? []), message]);
-    else if (!sorted.has(key))
-      sorted.set(key, [capitalized(message.replace(/^(services|create)[.[]\S*: /, ''))]);
+    else if (!sorted.has(key)) sorted.set(key, [fieldText(message)]);
   }
   for (const { key, isRequired } of questions)
     if (isRequired && !texts[key]) sorted.set(key, ['This is required']);

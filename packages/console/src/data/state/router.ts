@@ -68,8 +68,7 @@ export function nodePath(name: string): string {
 
 /** The address of a service's page. */
 export function servicePath(name: string): string {
-  // `/services/new` is the catalog.
-  return `/services/${name === 'new' ? '%6Eew' : segment(name)}`;
+  return `/services/${segment(name)}`;
 }
 
 /** The address of the log lines of a service, on one node or on all. */

@@ -15,7 +15,7 @@ const everyMs = 5_000;
 
 const steps = [
   { name: 'hosts', to: '/additions', title: 'Connect hosts', hint: 'Add them over SSH, or with a token' },
-  { name: 'service', to: '/services/new', title: 'Run a service', hint: 'Choose it from the catalog' },
+  { name: 'service', to: '/catalog', title: 'Run a service', hint: 'Choose it from the catalog' },
   {
     name: 'certificate',
     to: '/certificates',

@@ -2374,6 +2374,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       message: { type: 'string' },
       path: { type: 'string' },
       position: { $ref: '#/components/schemas/SourcePosition' },
+      missing: { type: 'string' },
     },
     required: ['message'],
     additionalProperties: false,
@@ -2510,6 +2511,11 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
               type: 'string',
               description:
                 "Why the node would refuse the change, with the output of the program that refused it; empty if it wouldn't.",
+            },
+            action: {
+              type: 'string',
+              description:
+                "What would be done to the service's process: `start`, `reload`, `restart` or `stop`. Older agents don't say.",
             },
           },
           required: ['service', 'step', 'difference', 'problem'],

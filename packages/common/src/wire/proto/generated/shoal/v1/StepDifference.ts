@@ -12,6 +12,10 @@ export interface StepDifference {
    * Why converging would be refused here, with what the refusing program printed; empty: nothing speaks against it. With it `difference` may be empty.
    */
   'problem'?: (string);
+  /**
+   * What would be done to the service's process: start, reload, restart or stop. Empty for other steps, and from older agents.
+   */
+  'action'?: (string);
 }
 
 export interface StepDifference__Output {
@@ -25,4 +29,8 @@ export interface StepDifference__Output {
    * Why converging would be refused here, with what the refusing program printed; empty: nothing speaks against it. With it `difference` may be empty.
    */
   'problem': (string);
+  /**
+   * What would be done to the service's process: start, reload, restart or stop. Empty for other steps, and from older agents.
+   */
+  'action': (string);
 }
