@@ -8,6 +8,7 @@ import type { Locator, Page } from 'playwright-core';
 import { type Test, test } from 'tap';
 import { shoal, startDemo, temporaryDirectory } from '../demo.js';
 import { launchBrowser, openPage } from './browser.js';
+import { launchFirefox } from './firefox.js';
 import { checkLooks } from './looks.js';
 import { button, password, section } from './story.js';
 
@@ -117,6 +118,16 @@ test('the recipe HTTPS site on the demo', { skip: needs('chromium', 'nginx', 'ha
   await t.test('a second site is added with the keyboard alone', async (t) => {
     await page.goto(url);
     await checkAnswers(t, 'blog', await addSite(page, keyboard(page), 'blog'));
+  });
+
+  await t.test('a third site is added in Firefox', { skip: needs('firefox-esr') }, async (t) => {
+    const other = await openPage(await launchFirefox(t));
+    await other.page.goto(url);
+    await other.page.getByLabel('User name').fill('admin');
+    await other.page.getByLabel('Password', { exact: true }).fill(password);
+    await button(other.page, 'Log in').click();
+    await checkAnswers(t, 'wiki', await addSite(other.page, mouse(), 'wiki'));
+    t.same(other.problems, [], 'Firefox reports no problems');
   });
   t.same(problems, [], 'the browser reports no problems');
 });

@@ -34,6 +34,7 @@ export type NeedName =
   | 'dpkg'
   | 'dpkg-dev'
   | 'etcd'
+  | 'firefox-esr'
   | 'fish'
   | 'git'
   | 'gpg'
@@ -147,6 +148,7 @@ export const knownNeeds: Readonly<Record<NeedName, Need>> = {
   dpkg: debian('dpkg', 'dpkg', 'dpkg-deb', '/var/lib/dpkg/status'),
   'dpkg-dev': debian('dpkg-dev', 'dpkg-scanpackages'),
   etcd: debian('etcd-server etcd-client', 'etcd', 'etcdctl'),
+  'firefox-esr': debian('firefox-esr', '/usr/bin/firefox-esr'),
   fish: debian('fish', '/bin/fish'),
   git: debian('git', 'git'),
   gpg: debian('gpg gpg-agent', 'gpg', 'gpg-agent'),
