@@ -1,4 +1,4 @@
-# Alerts for a Shoal cluster. The controller can also send alerts by itself: docs/guides/operating.md.
+# Alerts for a Shoal cluster. The controller can also send alerts by itself: docs/guides/alerts.md.
 # Adjust the limits to your services.
 
 groups:

@@ -35,10 +35,7 @@ t.test('a change selects the labs of its subject, and no others', async (t) => {
   for (const name of ['rollout-crash', 'rolling-change', 'cluster', 'faults'])
     t.ok(rollout.includes(name), name);
   t.notOk(rollout.includes('directory-redis'));
-  const operating = labFor('docs/guides/operating.md');
-  for (const name of ['operate-backup', 'operate-restore', 'operate-upgrade'])
-    t.ok(operating.includes(name), name);
-  t.notOk(operating.includes('rollout-crash'));
+  t.strictSame(labFor('docs/guides/backups.md'), ['operate-backup', 'operate-move', 'operate-restore']);
 });
 
 t.test('a shared fragment selects the labs of each blueprint that includes it', async (t) => {
@@ -88,7 +85,7 @@ t.test('a page selects each lab test that runs its procedures', async (t) => {
     .filter((path) => /^test\/lab\/.*\.ts$/.test(path) && path !== 'test/lab/cluster/procedure.ts')
     .filter((path) => read(path).includes('procedure('))
     .flatMap((path) => {
-      const pages = read(path).match(/(?<=')[a-z/-]+\.md(?=')/g) ?? ['guides/operating.md'];
+      const pages = read(path).match(/(?<=')[a-z/-]+\.md(?=')/g) ?? [];
       const tests = [...usersOf(path).keys()].filter(isLabTest).map((test) => basename(test, '.test.ts'));
       return pages.flatMap((page) => tests.map((test) => ({ page, test })));
     });

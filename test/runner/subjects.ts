@@ -180,7 +180,17 @@ export const subjects: readonly Subject[] = [
   ),
 
   // Operating
-  subject([docs('guides/operating.md')], [lab('operate/')]),
+  subject(
+    [docs('guides/backups.md')],
+    [lab('operate/operate-backup. operate/operate-restore. operate/operate-move.')],
+  ),
+  subject(
+    [docs('guides/troubleshooting.md')],
+    [lab('operate/operate-doctor. operate/operate-disk. operate/operate-restore. people/people-login.')],
+  ),
+  subject([docs('guides/hosts.md')], [lab('operate/operate-remove. operate/operate-restore.')]),
+  subject([docs('guides/maintenance.md')], [lab('operate/operate-system-update.')]),
+  subject([docs('guides/upgrade.md')], [lab('operate/alone/operate-upgrade.')]),
   subject(
     [controller('recovery/'), cli('tasks/doctor/')],
     [

@@ -7,12 +7,13 @@ const docs = join(import.meta.dirname, '../../../../docs');
  * The code blocks below a heading of a page in docs/, up to the next heading. Tests run them, so the page
  * can't go out of date unnoticed. A `sh` block is a script that stops at its first failure.
  * @param values the page's example values → the lab's, e.g. `{ web1: 'node1' }`
+ * @param page its path below docs/, e.g. `guides/backups.md`
  * @throws Error if the page has no such heading, or its blocks lack one of the example values
  */
 export function procedure(
   heading: string,
-  values: Readonly<Record<string, string>> = {},
-  page = 'guides/operating.md',
+  values: Readonly<Record<string, string>>,
+  page: string,
 ): Procedure {
   const blocks = blocksBelow(heading, page);
   const unused = Object.keys(values).find((value) => !blocks.some((block) => block.includes(value)));

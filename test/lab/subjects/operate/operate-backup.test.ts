@@ -11,7 +11,10 @@ t.afterEach(async (t) => {
   if (!t.passing()) console.error(await cluster.journals());
 });
 
-const [backUp, restore] = [procedure('Back up'), procedure('Restore')('shoal restore')];
+const [backUp, restore] = [
+  procedure('Back up', {}, 'guides/backups.md'),
+  procedure('Restore', {}, 'guides/backups.md')('shoal restore'),
+];
 const run = (script: string) => controller.exec(`cd /root\n${script}`, { timeoutMs: 180_000 });
 const secrets = async () => (await cluster.ask<SecretView[]>('secret', 'ls')).map(({ name }) => name);
 const statusShows = (what: string, holds: (status: StatusView) => boolean) =>
@@ -26,7 +29,7 @@ t.test('a running controller is backed up and restored, and the restore is undon
   t.comment((await run(restore)).stdout);
   t.comment(`restored in ${Date.now() - started} ms`);
   t.same(await secrets(), ['first']);
-  await run(procedure('Undo a restore or an upgrade')('replaced'));
+  await run(procedure('Undo a restore or an upgrade', {}, 'guides/backups.md')('replaced'));
   t.same(await secrets(), ['first', 'second']);
   t.equal((await run('find /var/lib/shoal/controller ! -user shoal -o ! -group shoal')).stdout, '');
   await nodeIsBack();

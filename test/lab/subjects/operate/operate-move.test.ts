@@ -59,7 +59,7 @@ t.before(async () => {
   configured = await configurations();
   traffic = startTraffic(cluster.lab, [`http://${node1.address}:8080/`]);
 
-  await run(cluster.controller, procedure('Back up')('shoal backup key'));
+  await run(cluster.controller, procedure('Back up', {}, 'guides/backups.md')('shoal backup key'));
   const { stdout } = await run(cluster.controller, 'tar -c cluster.age shoal-backup.key | base64');
   await spare.exec('base64 -d | tar -C /root -x', { input: stdout });
   await run(cluster.controller, 'shoal gossip-key rotate --yes');
@@ -90,12 +90,12 @@ t.test("an agent stops cleanly after the controller's host has vanished", async 
 
 t.test('restored on another address, with an outdated gossip key, it gets all agents back', async (t) => {
   await spare.write('/etc/shoal/controller.yaml', 'grpc: {advertise: [controller]}\n');
-  await run(spare, procedure('Restore')('shoal restore cluster.age'));
+  await run(spare, procedure('Restore', {}, 'guides/backups.md')('shoal restore cluster.age'));
   await notice(spare, 'controller-not-taken-over');
   let began = performance.now();
   const back = connected(spare, 2).then(() => t.comment(`running agents were back after ${since(began)}`));
   const [{ stdout, stderr }] = await Promise.all([
-    run(spare, procedure('Move the controller')('take-over')),
+    run(spare, procedure('Move the controller', {}, 'guides/backups.md')('take-over')),
     back,
   ]);
   t.comment(`${stderr}${stdout}`);
@@ -128,10 +128,10 @@ t.test('the old host returns and goes on standby', async (t) => {
 
 t.test('the operator chooses the old controller', async (t) => {
   const { controller } = cluster;
-  await run(controller, procedure('Two controllers')('take-over'));
+  await run(controller, procedure('Two controllers', {}, 'guides/backups.md')('take-over'));
   await connected(controller, 3);
   await notice(spare, 'controller-standby');
-  await run(spare, procedure('Two controllers')('disable'));
+  await run(spare, procedure('Two controllers', {}, 'guides/backups.md')('disable'));
   await run(controller, 'shoal recovery adopt --yes');
   await gossipHasControllerAt(controller.address);
   t.match((await cluster.lab.fetch(`http://${node1.address}:8080/`)).body, 'two', 'the newer change stays');

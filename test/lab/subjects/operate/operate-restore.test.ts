@@ -8,7 +8,7 @@ import type { Host } from '../../machine/host.js';
 // A backup that is three revisions old is restored, once by `shoal restore` and once as a plain copy.
 
 const data = '/var/lib/shoal/controller';
-const decide = procedure('When nodes are ahead of the controller');
+const decide = procedure('When nodes are ahead of the controller', {}, 'guides/backups.md');
 let cluster: Cluster;
 let late: Host;
 let spare: Host;
@@ -64,7 +64,7 @@ t.before(async () => {
   [late, spare] = [cluster.lab.host('node2'), cluster.lab.host('node3')];
   await run('shoal node rm node3 --keep-gossip-key');
   await cluster.apply(specOf('one'), 'one');
-  await run(procedure('Back up')('shoal backup key'));
+  await run(procedure('Back up', {}, 'guides/backups.md')('shoal backup key'));
   await run(`systemctl stop shoal-controller; cp -a ${data} copy; systemctl start shoal-controller`);
   await connected(2);
   await giveToken(spare);
@@ -89,7 +89,7 @@ t.test(
   async (t) => {
     const before = await traces();
     await late.exec('systemctl stop shoal-agent');
-    await run(procedure('Restore')('shoal restore cluster.age'));
+    await run(procedure('Restore', {}, 'guides/backups.md')('shoal restore cluster.age'));
     const restoredAt = Date.now();
     await connected(1);
     t.comment(`the operator was asked ${Date.now() - restoredAt} ms after the restore`);
@@ -152,14 +152,18 @@ t.test('a host is replaced', async (t) => {
   await spare.exec('systemctl stop shoal-agent; shoal agent reset');
   await run('shoal node rm node3 --keep-gossip-key');
   await late.powerCut();
-  const removed = await cluster.controller.exec(procedure('Replace a host', { web1: 'node2' })('node rm'));
+  const removed = await cluster.controller.exec(
+    procedure('Replace a host', { web1: 'node2' }, 'guides/hosts.md')('node rm'),
+  );
   t.match(removed.stderr, 'warning: The spec names node2 in services.web.nodes');
   t.match(await run('shoal plan cluster.yaml || true'), 'node "node2" was removed from the cluster');
   const TOKEN = removed.stdout.trim().split('\n').at(-1) ?? '';
   await spare.exec(
-    procedure('Replace a host', { web1: 'node2', 'controller.example.com': 'controller', TOKEN })(
-      'agent.yaml',
-    ),
+    procedure(
+      'Replace a host',
+      { web1: 'node2', 'controller.example.com': 'controller', TOKEN },
+      'guides/hosts.md',
+    )('agent.yaml'),
   );
   const startedAt = Date.now();
   await nodesAre(2, 'ok', (node) => node.status === 'ok' && node.services.length === 1);
@@ -168,7 +172,7 @@ t.test('a host is replaced', async (t) => {
 });
 
 t.test('lost credentials and a lost password are replaced', async (t) => {
-  const lost = procedure('Lost credentials');
+  const lost = procedure('Lost credentials', {}, 'guides/troubleshooting.md');
   await run(`rm ${data}/admin-credentials.json`);
   t.not((await cluster.shoal(['status'], { check: false })).code, 0);
   await run(lost('systemctl restart'));

@@ -41,7 +41,7 @@ steps:
 process: { unit: pin.service, command: [/bin/sleep, infinity] }
 `;
 const installed = ['lab-feature', 'lab-kernel', 'lab-pinned', 'lab-plugin'];
-const steps = procedure("Update the hosts' systems");
+const steps = procedure("Update the hosts' systems", {}, 'guides/maintenance.md');
 const repository = t.testdir();
 const metrics =
   'curl -s -H "authorization: Bearer $(cat /var/lib/shoal/controller/metrics-token)" 127.0.0.1:9897/metrics';

@@ -14,7 +14,7 @@ import type { CommandResult } from '../../../machine/command.js';
 const nodeCount = Number(process.env['SHOAL_LAB_NODES'] ?? 10);
 const requestsPerSecond = Number(process.env['SHOAL_LAB_RATE'] ?? 500);
 const backends = Array.from({ length: nodeCount - 1 }, (_, index) => `web${index + 1}`);
-const commands = procedure('Upgrade Shoal', { '1.2.0': nextVersion });
+const commands = procedure('Upgrade Shoal', { '1.2.0': nextVersion }, 'guides/upgrade.md');
 
 const spec = `
 cluster: shoal
@@ -110,7 +110,7 @@ t.test('a broken build is rolled back on every host that got it', async (t) => {
 });
 
 t.test('once a key is trusted, unsigned packages are refused', async (t) => {
-  const signing = procedure('Sign the packages', { '1.2.0': nextVersion, 'sudo ': '' });
+  const signing = procedure('Sign the packages', { '1.2.0': nextVersion, 'sudo ': '' }, 'guides/upgrade.md');
   await inBuild(
     'good',
     `mkdir /root/signed && cp *.deb /root/signed && cd /root/signed\n${signing('trust')}`,
