@@ -57,7 +57,7 @@ test('completion depends on the position of the word', async (t) => {
     const { words, kind } = wantedAt(program, line.split(' '));
     return kind ?? words.join(' ');
   };
-  t.match(at(''), /^status service task traffic node .*completion/);
+  t.match(at(''), /^status plan apply .*completion/);
   t.notMatch(at(''), '--', 'flags after a dash');
   t.equal(at('completion '), 'bash zsh fish');
   t.match(at('rollout watch --'), /--revision .*--credentials --json/);
@@ -138,6 +138,19 @@ test('wrong usage exits with 2 and suggests a correction', async (t) => {
     code: 2,
     stderr: /"none" is not a whole number/,
   });
+});
+
+test("a usage error is followed by its command's help, except with --json", async (t) => {
+  t.match(await shoal('apply'), {
+    stdout: '',
+    stderr: /^error: missing .*\n\nUsage: shoal apply .*\nExamples:\n {2}shoal apply /s,
+  });
+  t.match(await shoal('token', 'create', '--uses', 'none'), {
+    stdout: '',
+    stderr: /^error: "none" .*\n\nUsage: shoal token create /,
+  });
+  for (const line of ['apply --json', 'token create --uses none --json', 'aply', 'plan .'])
+    t.notMatch((await shoal(...line.split(' '))).stderr, 'Usage:', line);
 });
 
 test('usual guesses work, or name the right command', async (t) => {

@@ -49,30 +49,8 @@ import { addServiceRunCommand } from './commands/upkeep/service-run.js';
 import { addSystemUpdateCommand } from './commands/upkeep/system-update.js';
 import { addTaskCommands } from './commands/upkeep/task.js';
 import { addUpgradeCommands } from './commands/upkeep/upgrade.js';
-
-const examples = `
-Examples:
-  shoal login https://HOST:9897    Log in from this computer
-  shoal status                     Show the state of the cluster
-  shoal token create --uses 3      Create a token that lets three hosts join
-  shoal plan cluster.yaml          Preview the changes
-  shoal apply cluster.yaml         Apply them, node by node
-  shoal traffic --by backend       Show requests, errors and latency of each backend
-  shoal events                     Show what happened
-  shoal logs -f --source error     Follow the error logs of all services
-
-Exit codes: 0 success, 1 unexpected error, 2 invalid input, 3 not allowed, 4 not found,
-5 conflict or not possible in the current state, 6 unavailable (a retry may help),
-7 a step failed or would be refused on a node, or a check failed (doctor, drift --check).
-`;
-
-const aliases: Readonly<Record<string, string>> = { ls: 'list', rm: 'remove', remove: 'rm' };
-
-function addAliases(command: Command): void {
-  const alias = aliases[command.name()];
-  if (alias !== undefined) command.alias(alias);
-  for (const one of command.commands) addAliases(one);
-}
+import { unifyGrammar } from './terminal/tree/grammar.js';
+import { arrangeHelp } from './terminal/tree/help.js';
 
 /** The whole command, ready to parse arguments. */
 export function createProgram(): Command {
@@ -86,8 +64,6 @@ export function createProgram(): Command {
     )
     .option('--json', 'Print JSON instead of text')
     .helpOption('-h, --help', 'Show help')
-    .helpCommand('help [command]', 'Show help for a command')
-    .addHelpText('after', examples)
     .showHelpAfterError('(shoal --help lists all commands)')
     .showSuggestionAfterError()
     .enablePositionalOptions(false)
@@ -141,6 +117,7 @@ export function createProgram(): Command {
   addVersionCommand(program);
   addCompletionCommand(program);
   addCompleteCommand(program);
-  addAliases(program);
+  unifyGrammar(program);
+  arrangeHelp(program);
   return program;
 }

@@ -2,6 +2,7 @@ import { errorStatus, formatProblems, ShoalError } from '@shoal/common';
 import { type Command, CommanderError } from 'commander';
 import { refuseGuess } from './guesses.js';
 import { jsonLine, type Palette, palette, writeTo } from './terminal/output/text.js';
+import { allCommands } from './terminal/tree/walk.js';
 
 /** An error as text: each problem with its position on its own line, then the hint. */
 function explainError(error: ShoalError, paint: Palette = palette(process.stderr)): string {
@@ -58,6 +59,28 @@ export function exitWith(code: number): void {
   }, lingerMs).unref();
 }
 
+/**
+ * Has usage errors followed by the help of their command. Commander does that for its own errors. For those of
+ * Shoal's parsers, the returned function prints it, unless the command has started.
+ */
+function helpAfterErrors(program: Command): () => void {
+  let parsing: Command | undefined;
+  for (const command of allCommands(program)) {
+    // The list of all commands would push "Did you mean" off the screen.
+    if (command !== program) command.showHelpAfterError();
+    command.hook('preSubcommand', (_, next) => {
+      parsing = next;
+    });
+  }
+  program.hook('preAction', () => {
+    parsing = undefined;
+  });
+  return () => {
+    if (parsing !== undefined) process.stderr.write('\n');
+    parsing?.outputHelp({ error: true });
+  };
+}
+
 /** Parses the arguments, runs the command, and returns its exit code (see docs/reference/cli.md). */
 export async function runProgram(program: Command, argv: readonly string[]): Promise<number> {
   process.stdout.on('error', (error: NodeJS.ErrnoException) => {
@@ -65,6 +88,7 @@ export async function runProgram(program: Command, argv: readonly string[]): Pro
     if (error.code === 'EPIPE') process.exit(0);
     throw error;
   });
+  const showHelp = argv.includes('--json') ? undefined : helpAfterErrors(program);
   try {
     refuseGuess(argv.slice(2));
     await program.parseAsync(idsAsValues(program, helpAsFlag(argv)));
@@ -74,6 +98,7 @@ export async function runProgram(program: Command, argv: readonly string[]): Pro
     const error = ShoalError.from(thrown);
     if (argv.includes('--json')) process.stderr.write(jsonLine({ error }));
     else writeTo(process.stderr, explainError(error));
+    if (error.code === 'invalid_input') showHelp?.();
     if (error.code === 'internal' && thrown instanceof Error) process.stderr.write(`${thrown.stack ?? ''}\n`);
     return errorStatus[error.code].exit;
   }

@@ -23,14 +23,6 @@ interface RemoveFlags {
   readonly force?: boolean;
 }
 
-const examples = `
-Examples:
-  docker save -o app.tar example.com/app:1.4          Save an image, on any computer
-  shoal image add app.tar                             Add it on the controller's host
-  shoal image add amd64.tar arm64.tar --name app:1.4  Add two architectures under one name
-  shoal image rm --unused                             Free the space of images that no revision needs
-`;
-
 function fullName(text: string): string {
   const reference = parseImageReference(text);
   if (reference !== undefined && reference.digest === undefined) return formatImageReference(reference);
@@ -137,10 +129,7 @@ async function remove(
 
 /** `shoal image`. */
 export function addImageCommands(program: Command): void {
-  const command = program
-    .command('image')
-    .description('Serve container images to hosts without a registry')
-    .addHelpText('after', examples);
+  const command = program.command('image').description('Serve container images to hosts without a registry');
   command
     .command('add')
     .description("Add archives of images; needs root on the controller's host")

@@ -35,14 +35,8 @@ interface Flags {
 type SpecEdit = OperationInput<'spec.edit'>['edits'][number];
 type Assignment = readonly [path: readonly string[], text: string];
 
-const examples = `
-A value is YAML. Where the blueprint expects text, it is used as it is, unless it starts with { or a quote.
-
-Examples:
-  shoal service add web nginx listenPort=8080 listenOn=node
-  shoal service add lb haproxy --nodes lb-1,lb-2 service=web 'tlsCertificate={ certificate: shop }'
-  shoal service set lb protection.client.burst=50 --unset sticky --plan
-`;
+const note = `
+A value is YAML. Where the blueprint expects text, it is used as it is, unless it starts with { or a quote.`;
 
 /** `shoal service add|set|rm`. */
 export function addServiceEditCommands(service: Command): void {
@@ -75,7 +69,7 @@ function withSettings(command: Command): Command {
       text.split(','),
     )
     .option('--count <number>', 'On how many of these nodes it runs', nonNegativeInteger)
-    .addHelpText('after', examples);
+    .addHelpText('after', note);
   return withCommitOptions(command);
 }
 

@@ -8,21 +8,11 @@ import { serviceTable, serviceText } from '../../terminal/output/traffic.js';
 import { followApplied } from './applied.js';
 import { addServiceEditCommands } from './service-edit.js';
 
-const examples = `
-Examples:
-  shoal service ls             Find the service with errors or missing nodes
-  shoal service show gateway   See which of its nodes and backends cause them
-  shoal service scale api 5    Run it on five nodes
-  shoal service restart api    Restart it on one node after another
-  shoal service report ldap    See how far each directory server is behind
-`;
-
 /** `shoal service ls|show|add|set|rm|scale|report`. Returns their parent. */
 export function addServiceCommands(program: Command): Command {
   const service = program
     .command('service')
-    .description('Show, add, change and restart services, and run their actions')
-    .addHelpText('after', examples);
+    .description('Show, add, change and restart services, and run their actions');
   service
     .command('ls')
     .description('List services: nodes that serve them, requests, errors and latency of the last minute')

@@ -84,7 +84,6 @@ export function addSpecCommands(program: Command): void {
     .action(action(plan));
   program
     .command('apply <file>')
-    .summary('Apply a spec: commit it as a new revision and roll it out')
     .description(
       'Commit a spec as a new revision, roll it out, and wait until the rollout ends (-: standard input). Exits with 7 if the rollout fails, or 5 if it is not confirmed, aborted or superseded.',
     )

@@ -15,13 +15,6 @@ interface Flags {
   readonly force?: boolean;
 }
 
-const examples = `
-Examples:
-  shoal ban add 192.0.2.7 --for 1d --reason scanner   Block a client on all load balancers
-  shoal ban ls 192.0.2.7                              See whether a client is blocked, and why
-  shoal ban rm 192.0.2.7 --local                      Let it in again, without the controller
-`;
-
 function banTable(bans: readonly Ban[]): string {
   return formatTable(bans, [
     { heading: 'NETWORK', cell: ({ network }) => network },
@@ -77,10 +70,7 @@ async function remove(context: CommandContext, networks: string[], { local }: Fl
 
 /** `shoal ban ls|add|rm`. */
 export function addBanCommands(program: Command): void {
-  const ban = program
-    .command('ban')
-    .description('Block clients on all load balancers')
-    .addHelpText('after', examples);
+  const ban = program.command('ban').description('Block clients on all load balancers');
   ban
     .command('ls [address]')
     .description('List the bans, or those that overlap an address or network')

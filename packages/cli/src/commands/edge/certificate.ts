@@ -31,15 +31,6 @@ interface AddFlags extends WaitFlags, AcmeFlags {
   readonly useIn?: string;
 }
 
-const examples = `
-Examples:
-  shoal certificate add shop fullchain.pem privkey.pem   Import it, or a new version of it
-  shoal certificate add shop shop.pfx --use-in lb        Import it, and use it for the sites of service lb
-  shoal certificate add shop --acme --host shop.example  Order it from Let's Encrypt, and keep renewing it
-  shoal certificate add db --cluster --host db.internal  Let the cluster's CA issue it to each node
-  shoal certificate renew shop --previous                Undo the last renewal
-`;
-
 /** The controller may take 45 s to read the files. */
 const callTimeoutMs = 60_000;
 
@@ -144,7 +135,6 @@ function addChangeCommands(certificate: Command): void {
       '--use-in <service>',
       'Then apply a revision in which this service uses it for the sites that it covers',
     )
-    .addHelpText('after', examples)
     .action(action(add));
   addAcmeOptions(addWaitOptions(adding));
   const renewing = certificate
@@ -172,8 +162,7 @@ function addChangeCommands(certificate: Command): void {
 export function addCertificateCommands(program: Command): void {
   const certificate = program
     .command('certificate')
-    .description('Manage the TLS certificates that specs refer to as { certificate: NAME }')
-    .addHelpText('after', examples);
+    .description('Manage the TLS certificates that specs refer to as { certificate: NAME }');
   certificate
     .command('ls')
     .description('List certificates with their host names, expiry, and the services that use them')

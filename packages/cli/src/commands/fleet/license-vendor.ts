@@ -39,20 +39,13 @@ import { printable } from '../../terminal/output/text.js';
 import { addIssueFlags, type IssueFlags, requestOfFlags } from './license-issue-flags.js';
 
 const keygenHelp = `
-Examples:
-  shoal license keygen --out acme.pem --vendor Acme --trust trusted-license-keys.json
+To use the trust list:
   SHOAL_LICENSE_KEYS=trusted-license-keys.json npm run package    Build packages with it
   SHOAL_LICENSE_KEYS=trusted-license-keys.json npm start          Try it in the demo
 
-Keep the private key secret and offline, with a backup. Shoal never prints or overwrites it.
-`;
+Keep the private key secret and offline, with a backup. Shoal never prints or overwrites it.`;
 
 const issueHelp = `
-Examples:
-  shoal license issue --key acme.pem --vendor Acme --customer 'Example Shop' \\
-    --cluster any --tier e-commerce --valid-for 365d --out example-shop.license
-  shoal license issue --key acme.pem --trust trusted-license-keys.json --request example-shop.yaml
-
 A request file contains the same settings in YAML; flags override it:
   customer: Example Shop
   cluster: any                       # or the cluster id that shoal status shows
@@ -60,8 +53,7 @@ A request file contains the same settings in YAML; flags override it:
   limits: { sites: 3, nodes: unlimited, features: [waf], service: { requestsPerSecond: 5000 } }
   expires: 2027-03-01                # midnight UTC; or validFor: 365d
   grace: 14d
-  lease: 7d
-`;
+  lease: 7d`;
 
 interface KeygenFlags {
   readonly out?: string;

@@ -13,13 +13,6 @@ interface RotateFlags {
   readonly timeout?: number;
 }
 
-const examples = `
-Examples:
-  shoal key rotate login         Replace the key; no valid token is refused
-  shoal key rotate login --now   Replace a leaked key at once
-  shoal key show login --jwks    Print the public keys
-`;
-
 async function rotate(context: CommandContext, name: string, flags: RotateFlags): Promise<void> {
   const now = flags.now === true;
   await context.withClient(async (client) => {
@@ -43,8 +36,7 @@ async function rotate(context: CommandContext, name: string, flags: RotateFlags)
 export function addSigningKeyCommands(program: Command): void {
   const key = program
     .command('key')
-    .description('Show and rotate the keys that sign tokens, which specs refer to as { signingKey: NAME }')
-    .addHelpText('after', examples);
+    .description('Show and rotate the keys that sign tokens, which specs refer to as { signingKey: NAME }');
   key
     .command('ls')
     .description('List the signing keys, their schedules, and the services that use them')

@@ -19,13 +19,6 @@ interface EventFlags {
 /** How many events that happened in the meantime are shown. */
 const missedEvents = 1000;
 
-const examples = `
-Examples:
-  shoal events -f                                      Follow what happens in the cluster
-  shoal events --node web1 --since 2h                  Show what happened to a node
-  shoal events --kind service-restarted node-crashed   Show crashes
-`;
-
 type Filter = Omit<OperationInput<'event.follow'>, 'backlog'>;
 
 function filterOf({ node, service, kind, since }: EventFlags): Filter {
@@ -94,6 +87,5 @@ export function addEventsCommand(program: Command): void {
     .addOption(new Option('--kind <kind...>', 'Show only events of these kinds').choices(eventKinds))
     .option('--since <time>', 'Show events since this time: a duration back (10m, 2h) or a time')
     .option('-n, --lines <count>', 'Show at most this many events, the newest', positiveInteger, 50)
-    .addHelpText('after', examples)
     .action(action(events));
 }

@@ -1,4 +1,11 @@
-import { type LogLine, logSearchExamples, logSourceOf, parseDuration, ShoalError } from '@shoal/common';
+import {
+  durationPattern,
+  type LogLine,
+  logSearchExamples,
+  logSourceOf,
+  parseDuration,
+  ShoalError,
+} from '@shoal/common';
 import { type LogFilter, logViewPath, soughtBy, viewOfFilter } from '@shoal/common/log-search';
 import { type Command, Option } from 'commander';
 import type { ControllerClient } from '../../client/client.js';
@@ -43,20 +50,11 @@ const printEveryMs = 100;
 const help = `
 Words and conditions must all be true:
 ${logSearchExamples.map(([search, finds]) => `  ${search.padEnd(22)}${finds}`).join('\n')}
-Put quotes, *, < and > in single quotes for the shell, and -- before a -word.
-
-Examples:
-  shoal logs timeout --since 2h               Find a word
-  shoal logs 'status=5*' --histogram          See when requests failed
-  shoal logs 'status=5*' --fields             See which paths and nodes failed
-  shoal logs '"connection refused"' -C 3      Show the lines around each hit
-  shoal logs -f --service web -- -health      Follow, without health checks
-  shoal logs --since 1d --all --json > day    Save a day of logs
-`;
+Put quotes, *, < and > in single quotes for the shell, and -- before a -word.`;
 
 /** Parses a duration before `now` (`10m`) or an ISO time, to ms since the epoch. */
 export function parseSince(text: string, now: number): number {
-  if (/^\d+(ms|s|m|h|d)$/.test(text)) return now - parseDuration(text);
+  if (new RegExp(durationPattern).test(text)) return now - parseDuration(text);
   const at = Date.parse(text);
   if (Number.isNaN(at)) {
     throw new ShoalError(

@@ -29,13 +29,6 @@ const watchedPeriod = '1m';
 /** Moves the cursor to the top left and clears the terminal. */
 const clear = `${String.fromCharCode(27)}[H${String.fromCharCode(27)}[2J`;
 
-const examples = `
-Examples:
-  shoal traffic                                    Requests, errors and latency of each service
-  shoal traffic --by backend --service lb --watch  Find the backend that fails, live
-  shoal traffic --by route --since 24h             Find the slowest routes of a day
-`;
-
 function inputOf(flags: TrafficFlags): OperationInput<'traffic.query'> {
   const { by, service, node, site, limit, watch } = flags;
   const since = flags.since ?? (watch === true ? watchedPeriod : undefined);
@@ -88,6 +81,5 @@ export function addTrafficCommand(program: Command): void {
     .option('--since <time>', 'Start of the period: a duration back (15m, 24h) or a time (default: 15m)')
     .option('-n, --limit <count>', 'Show this many, those with most requests (default: 20)', positiveInteger)
     .option('-w, --watch', 'Update every second until Ctrl-C; shows the last minute by default')
-    .addHelpText('after', examples)
     .action(action(traffic));
 }

@@ -35,13 +35,6 @@ const pageSize = 500;
 /** Searches and checks can read the whole log. */
 const patient = { timeoutMs: 600_000 };
 
-const examples = `
-Examples:
-  shoal audit --user ann --since 7d        Show what a person did
-  shoal audit --result refused -f          Follow refused attempts
-  shoal audit --all --json > audit.jsonl   Export everything
-`;
-
 function show(context: CommandContext, entry: AuditEntry): void {
   context.print(context.json ? auditJsonLine(entry) : auditLine(entry, context.paint));
 }
@@ -137,7 +130,6 @@ export function addAuditCommands(program: Command): void {
         'before',
       ]),
     )
-    .addHelpText('after', examples)
     .action(action(audit));
   command
     .command('verify')

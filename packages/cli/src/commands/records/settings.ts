@@ -4,15 +4,8 @@ import { readSpec } from '../../tasks/blueprint/read-spec.js';
 import { action, type CommandContext } from '../../terminal/context.js';
 import { printable } from '../../terminal/output/text.js';
 
-const examples = `
-The keys are those of controller.yaml, with contents instead of files: token for tokenFile.
-
-Examples:
-  shoal settings show alerts > alerts.yaml    Secrets appear as { sealed: ID }, which keeps them
-  shoal settings set alerts alerts.yaml
-  echo '{ folder: backups, every: 6h }' | shoal settings set backup -
-  shoal settings reset sso                    Turn single sign-on off
-`;
+const note = `
+The keys are those of controller.yaml, with contents instead of files: token for tokenFile.`;
 
 const section = () =>
   new Argument('<section>', 'The section of controller.yaml').choices(['alerts', 'backup', 'sso']);
@@ -35,7 +28,7 @@ export function addSettingsCommands(program: Command): void {
   const settings = program
     .command('settings')
     .description('Set up alerts, backups and single sign-on without a restart')
-    .addHelpText('after', examples);
+    .addHelpText('after', note);
   settings
     .command('show')
     .description('Show the stored settings as YAML, and those that controller.yaml fixes')

@@ -15,14 +15,8 @@ interface Flags extends HostOptions, CheckFlags {
   readonly quiet?: boolean;
 }
 
-const examples = `
-Examples:
-  shoal host add web-4 --ssh ops@10.0.0.4 --site berlin
-  shoal host add web-5 web-6 --user ops
-  shoal host add --file hosts.csv
-
-It is safe to repeat: finished steps are skipped.
-`;
+const note = `
+It is safe to repeat: finished steps are skipped.`;
 
 async function add(context: CommandContext, names: string[], flags: Flags): Promise<void> {
   const { site = 'default', controllerAddress: controller, ignore, parallel, timeout: timeoutMs } = flags;
@@ -68,6 +62,6 @@ export function addHostAddCommand(host: Command): void {
       waitingTime,
     )
     .option('--quiet', 'Show the steps without their output')
-    .addHelpText('after', examples)
+    .addHelpText('after', note)
     .action(action(add));
 }

@@ -27,14 +27,6 @@ interface FetchFlags extends PlaceFlags, WantedFlags {
   readonly dryRun?: boolean;
 }
 
-const examples = `
-Examples:
-  shoal package fetch                                  Fetch what the cluster's spec needs
-  shoal package fetch --blueprint nginx --dir bundle   Fetch into a folder, on any computer with apt
-  shoal package add bundle                             Add that folder on the controller's host
-  shoal package add shoal*_arm64.deb                   Add Shoal's packages for another processor
-`;
-
 function matching(pattern: RegExp, example: string, text: string): string {
   if (pattern.test(text)) return text;
   throw new ShoalError('argument-invalid', `Expected a value like ${example}, found "${text}"`);
@@ -172,10 +164,7 @@ async function remove(
 
 /** `shoal package`. */
 export function addPackageCommands(program: Command): void {
-  const command = program
-    .command('package')
-    .description('Serve packages to hosts without internet')
-    .addHelpText('after', examples);
+  const command = program.command('package').description('Serve packages to hosts without internet');
   withPlace(command.command('fetch'))
     .description('Download packages with all their dependencies, by default for hosts like this one')
     .argument('[package...]', "NAME or NAME=VERSION (default: what the cluster's spec needs)")

@@ -15,14 +15,6 @@ import { printable } from '../../terminal/output/text.js';
 /** As base64, it must fit into a request. */
 const largestFileMiB = 2.5;
 
-const examples = `
-Examples:
-  shoal service run db                           List the actions of db
-  shoal service run db switchover to=db2         Make db2 the primary
-  shoal service run db backup full               A flag needs no value
-  shoal service run ldap import --file all.ldif  Upload a file for the action
-`;
-
 interface Flags {
   readonly node?: string;
   readonly file?: string;
@@ -37,7 +29,6 @@ export function addServiceRunCommand(service: Command): void {
     .option('--node <name>', 'Run it on this node (default: one that suits the action)')
     .option('--file <path>', `Upload this file for the action (at most ${largestFileMiB} MiB)`)
     .option('-y, --yes', "Don't ask for confirmation")
-    .addHelpText('after', examples)
     .action(action(run));
 }
 

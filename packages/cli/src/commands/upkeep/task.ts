@@ -14,25 +14,16 @@ import { positiveInteger } from '../../terminal/output/arguments.js';
 import { formatTable } from '../../terminal/output/table.js';
 import { ago, localTime, type Palette, printable } from '../../terminal/output/text.js';
 
-const examples = `
-Examples:
-  shoal task ls                       All tasks, with their last and next runs
-  shoal task run shop clean           Run a task now, and wait for it
-  shoal task runs shop                The runs of shop's tasks
-  shoal task show shop 5f0c2a91be47   A run and its output
-`;
-
 /** `shoal task`. */
 export function addTaskCommands(program: Command): void {
   const task = program
     .command('task')
-    .description('Show and run the tasks of services, such as migrations and scheduled jobs')
-    .addHelpText('after', examples);
+    .description('Show and run the tasks of services, such as migrations and scheduled jobs');
   task.command('ls [service]').description('List tasks, with their last and next runs').action(action(list));
   task
     .command('runs <service> [task]')
     .description('List runs, newest first')
-    .option('--limit <number>', 'Show at most this many', positiveInteger, 20)
+    .option('-n, --limit <count>', 'Show at most this many', positiveInteger, 20)
     .action(action(runs));
   task
     .command('show <service> <run>')

@@ -18,15 +18,9 @@ interface ListFlags {
   readonly list: string;
 }
 
-const examples = `
-Examples:
-  shoal upgrade key create release.pem                   Also writes release.pem.pub
-  shoal upgrade sign shoal*_1.2.0_*.deb --key release.pem
-  sudo shoal upgrade key trust release.pem.pub           On each controller's host
-
+const note = `
 Agents take the controller's keys with their next upgrade, and keep them. To replace a key, sign one release with the
-old and the new key.
-`;
+old and the new key.`;
 
 async function create(context: CommandContext, file: string): Promise<void> {
   const { privateKeyPem, publicKeyPem } = createSigningKey();
@@ -88,7 +82,7 @@ export function addUpgradeKeyCommands(upgrade: Command): void {
       'A private key; repeat it to sign with several',
       (one, all: string[] = []) => [...all, one],
     )
-    .addHelpText('after', examples)
+    .addHelpText('after', note)
     .action(
       action(async (context, files: string[], flags: { readonly key: string[] }) => {
         context.show(await signPackages(files, flags.key), (paths) => `${paths.join('\n')}\n`);
@@ -97,7 +91,7 @@ export function addUpgradeKeyCommands(upgrade: Command): void {
   const key = upgrade
     .command('key')
     .description('Manage the keys that sign packages')
-    .addHelpText('after', examples);
+    .addHelpText('after', note);
   const onList = (usage: string, description: string): Command =>
     key
       .command(usage)

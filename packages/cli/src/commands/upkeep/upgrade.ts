@@ -29,15 +29,8 @@ interface UpgradeFlags {
   readonly yes?: boolean;
 }
 
-const examples = `
-Examples:
-  shoal upgrade shoal*_1.2.0_*.deb       Stage these packages, and upgrade the cluster to them
-  shoal upgrade add shoal*_1.2.0_*.deb   Only stage them, to upgrade later or from the console
-  shoal upgrade --dry-run                Show which hosts would be upgraded
-  shoal maintenance abort                Upgrade no more agents
-
-On etcd, first upgrade the controllers with apt, one by one. Then run this on the leader.
-`;
+const note = `
+On etcd, first upgrade the controllers with apt, one by one. Then run this on the leader.`;
 
 function trialSeconds(text: string): number {
   const seconds = Math.ceil(parseDuration(text) / 1000);
@@ -135,7 +128,7 @@ export function addUpgradeCommands(program: Command): void {
     .option('--dry-run', 'Show which hosts would be upgraded, and change nothing')
     .option('--detach', "Don't wait for the upgrade")
     .option('-y, --yes', "Don't ask for confirmation")
-    .addHelpText('after', examples)
+    .addHelpText('after', note)
     .action(action(upgrade));
   command
     .command('add')

@@ -1,0 +1,94 @@
+import type { Command } from 'commander';
+import { examplesText } from './examples.js';
+
+/** The groups of `shoal --help`, and the line of each command. A command's own help has its full description. */
+const groups: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+  'Everyday commands:': {
+    status: 'Show the state of the cluster and its warnings',
+    plan: 'Preview what a spec would change',
+    apply: 'Apply a spec, node by node',
+    service: 'Show, add, change and restart services',
+    logs: 'Search and follow the logs of services',
+    node: 'Show, drain and remove nodes',
+  },
+  'Getting started:': {
+    demo: 'Run a small cluster on this machine',
+    login: 'Log in from this computer',
+    host: 'Check, add and remove hosts over SSH',
+  },
+  'Changes:': {
+    revision: 'Show, compare and restore versions of the spec',
+    rollout: 'Follow, pause and abort rollouts',
+    blueprint: 'Manage the reusable definitions of services',
+    secret: 'Manage the secrets that specs refer to',
+    task: 'Show and run migrations and scheduled jobs',
+  },
+  'Troubleshooting:': {
+    traffic: 'Show requests, errors and latency',
+    events: 'Show what happened in the cluster',
+    stats: 'Show CPU, memory, disk and network of nodes',
+    drift: 'Show and repair configuration drift',
+    doctor: 'Check this host and its cluster, and suggest fixes',
+    members: 'List the gossip members',
+    alert: 'Test the receivers of alerts',
+  },
+  'Certificates and protection:': {
+    certificate: 'Manage TLS certificates',
+    key: 'Show and rotate the keys that sign tokens',
+    ban: 'Block clients on all load balancers',
+    'under-attack': 'Ask protection services for help in a flood',
+  },
+  'People and access:': {
+    user: 'Manage the people who can log in',
+    'api-token': 'Manage tokens for pipelines and other programs',
+    audit: 'Show who did what',
+    session: 'List and end logins',
+    context: 'Switch between clusters',
+    whoami: 'Show your name and rights',
+    logout: 'End your login',
+    console: 'Regain access to the web console',
+  },
+  'Hosts:': {
+    token: 'Manage the tokens that let hosts join',
+    'system-update': 'Install security updates, host by host',
+    maintenance: 'Follow or stop an update, upgrade or restart',
+    package: 'Serve packages to hosts without internet',
+    image: 'Serve container images to hosts without a registry',
+    agent: 'Run the agent, the process on each host',
+  },
+  'Shoal itself:': {
+    settings: 'Set up alerts, backups and single sign-on',
+    backup: "Back up the controller's data",
+    restore: "Replace the controller's data with a backup",
+    recovery: 'Decide about nodes that are ahead of a restored backup',
+    upgrade: 'Upgrade the controller and the agents',
+    license: 'Manage licenses',
+    controller: 'Run, add and move controllers',
+    'gossip-key': 'Replace the keys that encrypt gossip',
+    completion: 'Print the completion script for a shell',
+    version: 'Show the versions of Shoal and Node.js',
+  },
+};
+
+const exitCodes = `
+
+Exit codes: 0 success, 1 unexpected error, 2 invalid input, 3 not allowed,
+4 not found, 5 conflict or not possible in the current state, 6 unavailable
+(a retry may help), 7 a step or a check failed, or a node would refuse a step.`;
+
+/** Sorts the commands into groups, and ends the help of each with its examples. */
+export function arrangeHelp(program: Command): void {
+  const others = new Map(program.commands.map((command) => [command.name(), command]));
+  const grouped = Object.entries(groups).flatMap(([heading, summaries]) =>
+    Object.entries(summaries).flatMap(([name, summary]) => {
+      const command = others.get(name)?.helpGroup(heading).summary(summary);
+      others.delete(name);
+      return command ?? [];
+    }),
+  );
+  Object.assign(program, { commands: [...grouped, ...others.values()] })
+    .commandsGroup('Shoal itself:')
+    .helpCommand('help [command]', 'Show help for a command')
+    .configureHelp({ subcommandTerm: (command) => command.name() })
+    .addHelpText('afterAll', ({ command }) => examplesText(command) + (command === program ? exitCodes : ''));
+}
