@@ -93,18 +93,14 @@ t.test('the metrics of controller and agents', async (t) => {
   const series = [...controller.keys(), ...seriesOf(pages.agent).keys()];
   const names = Object.values(pages).flatMap(namesOf);
 
-  await t.test('are all documented', async (t) => {
+  await t.test('are those that the reference lists', async (t) => {
     const text = await readFile(join(root, 'docs/reference/metrics.md'), 'utf8');
-    const documented = new Set([...text.matchAll(/`(\w+)(?:\{[^`]*)?`/g)].map(([, name]) => name));
-    const names = [
-      ...namesOf(pages.controller).filter((name) => name.startsWith('shoal_')),
-      ...namesOf(pages.agent).map((name) => name.replace('shoal_agent_', '')),
-    ];
-    t.ok(names.length > 50);
-    t.same(
-      names.filter((name) => !documented.has(name) && name !== 'sample'),
-      [],
-    );
+    const listed = (text.match(/^\| `shoal_.*? \|/gm) ?? []).join().match(/shoal_\w+/g) ?? [];
+    const served = names.filter((name) => name.startsWith('shoal_'));
+    t.ok(served.length > 50);
+    // This agent hasn't joined a cluster, so it doesn't count members.
+    const expected = listed.filter((name) => !name.startsWith('shoal_agent_gossip_members_'));
+    t.strictSame(served.sort(), expected.sort());
   });
 
   const { groups } = parse(await readFile(rules, 'utf8')) as {

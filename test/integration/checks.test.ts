@@ -13,6 +13,7 @@ const checks = {
   'generated API schemas': 'node scripts/generate/api-schemas.mjs --check',
   'generated typed API': 'node scripts/generate/typed-api.mjs --check',
   'generated schemas for editors': 'node scripts/generate/schemas.mjs --check',
+  'generated reference': 'node scripts/generate/reference.mjs --check',
 };
 
 for (const [name, command] of Object.entries(checks)) {

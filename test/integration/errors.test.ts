@@ -7,7 +7,7 @@ const root = join(import.meta.dirname, '../../..');
 
 t.test('every reason for an error is documented with its code', async (t) => {
   const page = readFileSync(join(root, 'docs/reference/errors.md'), 'utf8');
-  const rows = [...page.matchAll(/^\| `([a-z0-9-]+)` \| `([a-z_]+)` \| (.+) \|$/gm)];
+  const rows = [...page.matchAll(/^\| `([a-z0-9-]+)` \| `([a-z_]+)` \| (.*) \|$/gm)];
   const listed = Object.fromEntries(rows.map(([, reason, code]) => [reason, code]));
   t.strictSame(listed, { ...errorReasons });
   t.equal(rows.length, Object.keys(listed).length, 'once each');

@@ -1,41 +1,42 @@
 # Words for the keys of agent.yaml. Defaults come from the code; those that depend on the host are told in the words.
-node: Who this node is.
-node.name: { description: "Unique in the cluster. Default: the short host name.", examples: [gateway-1] }
-node.site: { description: "Where it stands: a location, a cloud, a data center.", examples: [berlin] }
-dataDir: The agent's state, readable by its user alone.
-cluster: The cluster that it belongs to. Without it the agent is standalone.
+node: This node's name and location.
+node.name:
+  description: "Unique in the cluster. Fixed once the node has joined. Default: the short host name."
+  examples: [gateway-1]
+node.site:
+  description: "The node's location, such as a data center or a cloud. A change may need approval (shoal node approve-move)."
+  examples: [berlin]
+dataDir: The agent's state. Only its user can read it, and only one agent can use it.
+cluster: The cluster to join. Without it, the agent is standalone.
 cluster.controller:
-  { description: "host:port of the controller's gRPC door.", examples: ["controller.example.com:9898"] }
-cluster.token: Join token, as shoal token create prints it; may be taken out once the node has joined.
+  description: "The controller's gRPC address (default port: 9898), or a list of up to 16 for several controllers. The agent follows a controller that moves."
+  examples: ["controller.example.com:9898"]
+cluster.token: Join token from shoal token create. Needed only to join.
 cluster.tokenFile: { description: A file that holds the join token., examples: [/etc/shoal/join-token] }
-gossip: Membership.
-gossip.listen: Where membership is spoken, UDP and TCP.
+gossip: How nodes find and check each other.
+gossip.listen: Address and port, UDP and TCP.
 gossip.advertise:
-  {
-    description: "Address at which the other nodes reach it. Default: worked out.",
-    examples: ["10.0.0.5:9896"],
-  }
-supervisor: "How services are run: as systemd units, or as child processes of the agent. Default: systemd where it runs and the agent is root."
+  description: "Address for other nodes. Default: the listen address; for 0.0.0.0, the address used to reach the controller."
+  examples: ["10.0.0.5:9896"]
+supervisor: "Whether services run as systemd units, or as child processes of the agent. Default: systemd if it runs and the agent is root."
 metrics: The agent's own metrics.
-metrics.listen: Where Prometheus reads /metrics, without authentication; off for nowhere.
+metrics.listen: Address of /metrics for Prometheus and of /health, or off. It has no authentication, so keep it on loopback.
 health: Health checks by load balancers outside the cluster.
 health.listen:
-  {
-    description: "Where other hosts read /health and /health/SERVICE, without authentication; off for nowhere.",
-    examples: ["0.0.0.0:9894"],
-  }
-health.drainWait: How long these load balancers need to notice a change of health. Drains wait at least that long.
-standalone: What counts without a cluster.
-standalone.spec: The spec that a standalone agent converges its host to.
-standalone.secrets: "File of secrets of a standalone agent: names to texts, readable by its owner alone."
+  description: "Address that serves only /health and /health/SERVICE, without authentication, or off."
+  examples: ["0.0.0.0:9894"]
+health.drainWait: How long these load balancers need to notice a change of health. Drains of the services that they check wait at least that long.
+standalone: Files of an agent without a cluster.
+standalone.spec: The spec that a standalone agent applies to its host.
+standalone.secrets: Names and values of a standalone agent's secrets. Only the file's owner may have access.
 blueprints: Directories of blueprints besides the built-in ones (standalone).
-spool: What waits for the controller.
-spool.maxBytes: Disk for log lines that the controller doesn't hold yet; at least 1MiB.
+spool: The buffer for log lines.
+spool.maxBytes: Disk space for log lines that the controller hasn't stored yet; at least 1MiB.
 stats: Samples of host and services.
 stats.interval: Time between two samples; at least 1s.
-drift: How what was converged is watched.
-drift.interval: Time between two looks at what may have drifted; at least 1s.
+drift: The check for changes on the host.
+drift.interval: Time between two checks; at least 1s.
 updates: The check for system updates.
-updates.interval: Time between two checks; at least 1h, or 0s to check only on request.
+updates.interval: Time between two checks, which run apt-get update; at least 1h, or 0s to check only on request. The first is 15 to 30 minutes after the start.
 log: The agent's own log.
 log.level: Least severe messages that are written.

@@ -1,11 +1,11 @@
 # Words for the keys of controller.yaml. Defaults come from the code.
-cluster: The cluster that it controls.
-cluster.name: Stands in every spec; can't be changed once the data directory is made.
-name: Tells this controller from the others on etcd. By default the host name.
-dataDir: "The controller's state: keep it as you keep keys."
+cluster: The cluster that this controller manages.
+cluster.name: Every spec names it. It can't change after the first start.
+name: "This controller's name among several. Default: the host name."
+dataDir: The controller's state. Protect it like private keys.
 http: "Console, REST and /metrics."
 http.listen: Address and port.
-http.tls: "auto: TLS by the cluster's own CA unless the address is loopback; off: a proxy in front does it."
+http.tls: "auto: TLS with the cluster's CA, except on loopback. off: for a proxy that handles TLS."
 http.advertise:
   { description: Further names and addresses for the certificate., examples: [[shoal.example.com]] }
 http.publicUrl:
@@ -15,21 +15,20 @@ http.trustedProxies:
   description: Addresses and networks of reverse proxies that set X-Forwarded-For.
   examples: [[127.0.0.1, 10.0.0.0/24]]
 http.certificateFile:
-  description: Your own certificate for the console, followed by its chain (PEM).
+  description: "Your own certificate for the console, followed by its chain (PEM). It is also used on loopback."
   examples: [/etc/shoal/console.crt]
 http.keyFile: { description: Its key without a passphrase (PEM)., examples: [/etc/shoal/console.key] }
 grpc: Agents, the shoal command and programs; always TLS, with a client certificate or a token.
 grpc.listen: Address and port.
 grpc.advertise:
-  {
-    description: Names and addresses by which agents dial the controller.,
-    examples: [["controller.example.com:9898"]],
-  }
-gossip: Membership.
-gossip.listen: Where membership is spoken, UDP and TCP.
+  description: "Names and addresses that are sent to agents, before the host's own. The first is for the shoal command on other hosts."
+  examples: [["controller.example.com:9898"]]
+gossip: How nodes find and check each other.
+gossip.listen: Address and port, UDP and TCP.
 gossip.advertise:
-  { description: "Address at which others reach it, when it is another one.", examples: ["10.0.0.1:9896"] }
-gossip.encrypt: AES-256; agents get the key as they enroll.
+  description: "Address for the nodes. Default: the listen address; for 0.0.0.0, the address in the nodes' network."
+  examples: ["10.0.0.1:9896"]
+gossip.encrypt: Encrypt with AES-256. Agents get the key when they join.
 gossip.rotateOnRemoval: Replace the key when a node that knows it is removed.
 blueprints:
   { description: "Directories of blueprints besides the built-in ones.", examples: [[/etc/shoal/blueprints]] }
@@ -42,18 +41,18 @@ images.allowedRegistries:
   examples: [[docker.io, "registry.example:5000"]]
 log: The controller's own log.
 log.level: Least severe messages that are written.
-retention: "How much is kept: what is older goes, and the oldest beyond the size."
+retention: How much is kept. Data over the age is deleted, and so is the oldest data over the size.
 retention.logs: Log lines of the services.
-retention.logs.age: How old they get.
-retention.logs.bytes: Disk for those of all nodes together; at least 1MiB.
+retention.logs.age: Maximum age.
+retention.logs.bytes: Disk space for all nodes together; at least 1MiB.
 retention.stats: Samples of hosts and services.
-retention.stats.age: How old they get.
-retention.stats.bytes: Disk for those of all nodes together; at least 1MiB.
+retention.stats.age: Maximum age.
+retention.stats.bytes: Disk space for all nodes together; at least 1MiB.
 retention.traffic: Requests of all services.
-retention.traffic.age: How old they get.
-retention.traffic.bytes: Disk for those of all nodes together; at least 1MiB.
+retention.traffic.age: Maximum age.
+retention.traffic.bytes: Disk space for all nodes together; at least 1MiB.
 retention.audit: Records of who did what.
-retention.audit.age: How old they get.
+retention.audit.age: Maximum age.
 retention.audit.bytes: Their size; at least 1MiB. Refused and started attempts may use another quarter of it.
 store: Where the cluster's state is kept. By default, in the data directory.
 store.etcd: An etcd that several controllers share.
@@ -76,24 +75,22 @@ audit.syslog.caFile: "File with the CA of the server's certificate. Default: the
 audit.syslog.certificateFile: File with a client certificate, if the server requires one.
 audit.syslog.keyFile: File with the client certificate's key.
 retention.events: What happened in the cluster (shoal events).
-retention.events.age: How old they get.
+retention.events.age: Maximum age.
 retention.events.count: Maximum number of events.
 retention.revisions: Which revisions are removed. Without it, all are kept.
-retention.revisions.age: How old they get.
+retention.revisions.age: Maximum age.
 retention.revisions.count: Maximum number of revisions.
 license:
-  {
-    description: File with the cluster's license; read again by itself when it changes.,
-    examples: [/etc/shoal/license],
-  }
-leaseTtl: "How long a node's lease lasts at most, whatever the license says; at least 1m. Default: as the license says, 7d without."
+  description: "File with a license, in addition to the installed ones. It is read again when it changes, and at once on SIGHUP."
+  examples: [/etc/shoal/license]
+leaseTtl: "Maximum term of a node's lease; at least 1m. Default: the license's, or 7d without one."
 secondFactor: "Authenticator apps and passkeys."
 secondFactor.required: "Local users must set up a second factor at their next login."
-certificateTtl: "Life of certificates of nodes, server and operator; at least 1h."
+certificateTtl: Lifetime of the certificates of nodes, the server and admin-credentials.json; at least 1h. They are renewed in the last third.
 backup: Scheduled backups. They are made if folder or s3 is set.
 backup.folder: { description: Folder for the backups., examples: [/var/backups/shoal] }
 backup.every: Time between backups, at least 1m.
-backup.keep: How many backups of this cluster are kept.
+backup.keep: How many of this cluster's newest backups are kept. Other files are left alone.
 backup.s3: S3-compatible storage for the backups.
 backup.s3.url: { description: Address of the bucket., examples: ["https://s3.example.com/backups"] }
 backup.s3.region: "Region of the bucket. Default: us-east-1."
@@ -138,7 +135,7 @@ sso.roleClaim:
 sso.roles: Which values of the claim give which role. The highest role applies.
 sso.roles[].value: A value of the role claim.
 sso.roles[].role: The role that it gives.
-sso.roles[].sites: Limits the role to these sites.
+sso.roles[].sites: Limits the role to these locations.
 sso.roles[].services: Limits the role to these services.
 sso.defaultRole: The role of people who match no rule. If unset, they are kept out.
 sso.gracePeriod: "How long sessions last while the provider can't confirm them; at least 30s. Default: 1h."
@@ -169,14 +166,16 @@ alerts.receivers[].webhookFile:
     examples: [/etc/shoal/chat-address],
   }
 alerts.receivers[].alertmanager:
-  { description: Address of a Prometheus Alertmanager., examples: ["http://alertmanager.example.com:9093"] }
+  description: "Address of a Prometheus Alertmanager, which then decides about repetitions."
+  examples: ["http://alertmanager.example.com:9093"]
 alerts.receivers[].tokenFile: File with a bearer token for the webhook or Alertmanager.
 alerts.receivers[].email:
   { description: E-mail address that messages are sent to., examples: [ops@example.com] }
 alerts.receivers[].smtp:
-  { description: "Mail server. Port 465 uses TLS from the start.", examples: ["mail.example.com:587"] }
+  description: "Mail server. Port 465 uses TLS from the start, other ports if the server offers it."
+  examples: ["mail.example.com:587"]
 alerts.receivers[].from: "Sender of e-mails. Default: the address in email."
-alerts.receivers[].helo: "Name in the greeting to the mail server. Default: the host's, or the sender's domain."
+alerts.receivers[].helo: "Name in the greeting to the mail server. Default: the host's if it has a domain, otherwise the sender's domain."
 alerts.receivers[].user: Login at the mail server or Alertmanager.
 alerts.receivers[].passwordFile: File with that user's password. It is only sent to a mail server encrypted.
 underAttack: Protection services that are asked for help in a flood.

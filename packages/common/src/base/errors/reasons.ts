@@ -6,7 +6,10 @@ import { controllerReasons } from './reasons/controller-reasons.js';
 import { hostReasons } from './reasons/host-reasons.js';
 import type { ErrorCode } from './shoal-error.js';
 
-/** The stable name of an error's cause, such as `node-unknown`. All are listed in docs/reference/errors.md. */
+/**
+ * The stable name of an error's cause, such as `node-unknown`. `npm run gen` lists all in docs/reference/errors.md,
+ * each with its docstring, which must be one line.
+ */
 export type ErrorReason =
   | keyof typeof agentReasons
   | keyof typeof apiReasons

@@ -1,7 +1,9 @@
-/** Causes of errors in the command line. docs/reference/errors.md explains each. */
+/** Causes of errors in the command line. */
 export const cliReasons = {
   'argument-invalid': 'invalid_input',
+  /** another flag needs it */
   'argument-missing': 'invalid_input',
+  /** the hint names the right one */
   'command-unknown': 'invalid_input',
   'time-invalid': 'invalid_input',
   'file-exists': 'already_exists',
@@ -9,34 +11,51 @@ export const cliReasons = {
   'service-exists': 'already_exists',
   'spec-unreadable': 'invalid_input',
   'secret-file-unreadable': 'invalid_input',
+  /** typed twice */
   'secret-values-differ': 'invalid_input',
+  /** by a node, which keeps the version it had */
   'certificate-refused': 'step_failed',
+  /** by a service, which keeps the keys it had */
   'signing-key-refused': 'step_failed',
+  /** `--use-in` can't change the spec */
   'certificate-no-place': 'failed_precondition',
+  /** no terminal; use `--yes` */
   'confirmation-impossible': 'invalid_input',
   cancelled: 'failed_precondition',
   'blueprint-name-invalid': 'invalid_input',
   'credentials-not-found': 'not_found',
   'credentials-unreadable': 'permission_denied',
   'credentials-invalid': 'invalid_input',
+  /** There is no context with this name. See `shoal context ls`. */
   'context-unknown': 'not_found',
+  /** The context with this name belongs to another cluster. */
   'context-taken': 'already_exists',
+  /** `shoal login` can't verify the server. Use the command that the console shows. */
   'console-not-trusted': 'permission_denied',
+  /** The address given to `shoal login` isn't a console, or its controller is too old. */
   'console-not-found': 'not_found',
   'local-agent-unreachable': 'unavailable',
   'rollout-failed': 'step_failed',
+  /** found by the watch after the rollout */
   'rollout-went-bad': 'step_failed',
   'rollout-aborted': 'conflict',
   'rollout-superseded': 'conflict',
   'adoption-output-unwritable': 'invalid_input',
+  /** a node would refuse the change */
   'dry-run-refused': 'step_failed',
+  /** the audit log failed its check */
   'audit-damaged': 'step_failed',
+  /** a system update, upgrade or restart failed on a node */
   'maintenance-failed': 'step_failed',
   'maintenance-aborted': 'failed_precondition',
+  /** the node still gets requests */
   'drain-incomplete': 'unavailable',
   'gossip-key-rotation-aborted': 'failed_precondition',
+  /** the operation continues */
   'watch-interrupted': 'unavailable',
+  /** something took too long */
   'wait-timeout': 'deadline_exceeded',
+  /** not the trust list's */
   'license-vendor-mismatch': 'invalid_input',
   'signing-key-revoked': 'failed_precondition',
   'signing-key-untrusted': 'failed_precondition',

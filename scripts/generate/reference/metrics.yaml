@@ -1,0 +1,238 @@
+# The sections of docs/reference/metrics.md. Texts are Markdown; a key of `metrics` lists names with their labels.
+# test/integration/alerts.test.ts compares the Prometheus metrics with those that the programs serve.
+- text: |
+    Times are in seconds, and expiry times in seconds since the epoch. To collect the metrics, see
+    [Monitor with Prometheus](docs/guides/prometheus.md).
+
+- heading: "## Samples"
+  text: |
+    Agents sample their host and services every `stats.interval`. While many requests fail, they report traffic every 2
+    seconds. See the samples with `shoal stats`, in the console, or in the agent's `/metrics` as
+    `shoal_agent_sample{metric="..."}`. Values that the host doesn't provide are missing, and so are error rate and latency
+    without requests.
+  metrics:
+    cpu.used, cpu.iowait: Share of all cores in use, and waiting for disks (0 to 1).
+    memory.total_bytes, memory.used_bytes, swap.used_bytes: "Used: not available to programs."
+    load.1m, load.5m, load.15m: Load averages.
+    disk.<mount>.total_bytes, disk.<mount>.used_bytes: "`/` and each mounted device, e.g. `disk./.used_bytes`."
+    disk.read_bytes_per_s, disk.written_bytes_per_s: All disks.
+    net.rx_bytes_per_s, net.tx_bytes_per_s: All interfaces except loopback.
+    agent.rss_bytes: The agent's memory.
+    service.<service>.requests_per_s: Over the last interval, at most a minute; longer if refused requests would be missed. This and the next three need [`traffic`](docs/reference/blueprints.md#metrics-and-logs) in the blueprint.
+    service.<service>.refused_per_s: Refused because of the [license's limit](docs/guides/licensing.md#request-limits). They count as requests, not as errors.
+    service.<service>.error_rate: Share of requests answered with 500 to 599.
+    service.<service>.latency_p50_s, .latency_p95_s, .latency_p99_s: Accurate to 2 %, from 0.1 ms to 10 minutes.
+    service.<service>.<metric>: From the sources below, set by `metrics` in the blueprint.
+  notes: |
+    | source | metrics |
+    |---|---|
+    | nginx `stub_status` | `connections`, `accepted_total`, `handled_total`, `requests_total`, `reading`, `writing`, `waiting` |
+    | Prometheus page | Up to 200 metrics by name. Series of one name are added up; histogram buckets and quantiles are left out. |
+    | KrakenD `/__stats` | `requests_total`, `errors_total` (5xx), `connected`, `connected_total`, `heap_bytes`, `goroutines` |
+    | HAProxy statistics, up to 50 servers | `server.<host:port>.` with `connections` (open now), `up` (1, or 0 if its health checks fail; missing without checks) and `draining` (1; otherwise missing). In pools of more than 32 cluster members, they aren't read. |
+    | KrakenD, up to 50 endpoints and 50 backends | `endpoint.<path>.` and `backend.<URL pattern>.` with `requests_total`, `errors_total` (backend: failed calls), `latency_p50_s`, `latency_p95_s` |
+
+- heading: "### A service's own metrics"
+  text: |
+    | where | shows |
+    |---|---|
+    | `shoal stats --service NAME` | the newest value on each node; for counters also the rate of the last minute |
+    | the service's page in the console | a chart for each metric, counters as rates. Up to six metrics at a time, on the first six nodes |
+    | the API's `stat.query` and `stat.latest`, the agent's `/metrics` | the values as they were read |
+
+    A metric is a counter if its name ends with `_total`. Metrics of single servers, endpoints and backends are listed by
+    `shoal stats --node NAME`.
+
+- heading: "### Containers"
+  text: |
+    For a service in a container, the agent reads the container's cgroup (v1 or v2). `shoal stats --service NAME` shows a row
+    for each node. The console has charts on the service's and the node's page; those for throttling and kills only appear if
+    there were any. In samples and in Prometheus, the names begin with `service.<service>.container.`:
+  metrics:
+    cpu_cores, cpu_limit_cores: Cores in use over the last interval, and the limit.
+    cpu_throttled: Share of its busy periods (100 ms each) in which the container reached the CPU limit and had to wait (0 to 1).
+    cpu_seconds_total: CPU time.
+    memory_bytes, memory_limit_bytes: "The working set: all memory except the inactive file cache."
+    processes, processes_limit: Threads count as processes.
+    oom_kills_total: Processes that the kernel killed because the container or the host was out of memory.
+  notes: |
+    - Limits that aren't set are missing. A container that isn't running only has the two totals.
+    - The totals continue when the container restarts, and start at 0 when the agent does. The CPU time between a container's
+      last sample and its end is missing.
+    - A kill that ends the container also removes its cgroup. It counts if the host reports an out-of-memory kill and, at
+      about the same time, systemd reports one for this container (cgroups v2) or the container exits with status 137.
+
+    ```promql
+    increase(shoal_agent_sample{metric=~"service[.].+[.]container[.]oom_kills_total"}[10m]) > 0
+    ```
+
+- heading: "## Traffic"
+  text: |
+    The controller adds up the requests in all services' access logs. See them with `shoal traffic`, `shoal service show` and
+    in the console, by service, node, backend, route or network of clients.
+
+    - Percentiles are those of all requests together, not means of the nodes' percentiles, and accurate to 2 %.
+    - Latencies that are shorter than the log can show are `< 1 ms`, and 0 in the API.
+    - The newest step may not have ended. Its requests per second are those of the part that is known.
+    - Errors are requests that were answered with 500 to 599, or not at all.
+    - The other requests are counted by status class: 2xx (with 1xx), 3xx and 4xx. Requests that an older version counted or
+      stored have no class: `?` in the CLI, *unknown* in the console. If a period has both, shares come from the known ones.
+    - Each service has up to 200 names of routes, backends and clients at a time. The rest is `other`.
+    - Steps last 10 seconds for the last 15 minutes, a minute for the last three days, then an hour or a day. Long periods with
+      very many names have longer steps.
+    - Routes and clients of a single node have steps of at least a minute.
+    - While somebody looks, nodes send their requests every second instead of every ten. With more than 250 nodes it is less
+      often: every two seconds with 500.
+    - If a node's clock differs from the controller's by more than two seconds, its times are corrected.
+
+    `retention.traffic` in [controller.yaml](docs/reference/configuration-controller.md) limits what is kept.
+
+- heading: "### A silent access log"
+  text: |
+    If a service's access log counts no requests on a node, Shoal looks for other signs of them. It raises the
+    [alert](docs/guides/operating.md#alerts) `access-log-silent` if it finds one of these twice, 20 seconds apart:
+
+    - The cluster's load balancers got at least 20 answers from it that aren't errors.
+    - Its own counter rises faster than health checks explain: by more than 5 requests per second (HAProxy: 2), plus one for
+      each node of a service that refers to it.
+
+- heading: "### Traffic in Prometheus"
+  metrics:
+    shoal_traffic_requests_total{node,service,status}: Requests by status class, `1xx` to `5xx`. Older agents report only `5xx`; their other requests are `unknown`.
+    shoal_traffic_backend_requests_total{node,service,backend,status}: Requests passed on to a backend, by its answer; `5xx` includes no answer. Each retry counts.
+    shoal_traffic_request_seconds{service}: "Histogram: duration of requests, from 1 ms to 30 s. Bounds are accurate to 4 %, the sum to 2 %."
+    shoal_traffic_backend_request_seconds{service,backend}: The same, by the backend that was tried last.
+  notes: |
+    The number of series is limited. Over a limit, further requests are counted with `_other` as their node, then as their
+    backend, and last as their service. Sums over that label stay right; figures for a single node or backend may then be too low.
+
+    | metric | combinations with all labels | then with `_other` as | expires without requests after |
+    |---|---|---|---|
+    | requests | 10,000 | node: 500 | a day |
+    | backend requests | 2,000 | node: 2,000; node and backend: 500 | an hour |
+    | duration | 500 | | a day |
+    | backend duration | 500 | backend: 100 | an hour |
+
+    - Each agent names its 50 busiest backends per service. The rest is `_other` too.
+    - The series of a removed or renamed node end at once.
+    - Counters start at 0 when the controller starts. Use `rate` or `increase`, then `sum`, which also adds up several controllers.
+    - Requests count when they reach the controller. After an outage they appear as a peak; `shoal traffic` shows their real times.
+    - No request counts twice. With several controllers, a sample that an agent has to send again may be left out, because
+      another controller may have counted it. `shoal traffic` includes it.
+
+- heading: "## The agent's own `/metrics`"
+  text: |
+    Served on `metrics.listen`.
+  metrics:
+    shoal_agent_sample{metric}: The newest [sample](#samples).
+    shoal_agent_link_up: "1: connected to the controller."
+    shoal_agent_certificate_expiry_seconds: End of the node's certificate.
+    shoal_agent_lease_state: "[Lease](docs/guides/licensing.md#leases): 0 active, 1 restored, 2 warning, 3 expired, 4 degraded."
+    shoal_agent_lease_expiry_seconds, shoal_agent_lease_remaining_seconds: "End of the lease (0: none); time left, including the grace period."
+    shoal_agent_lease_requests_per_second: "Limit for each service; 0: none."
+    shoal_agent_requests_refused_total: Requests refused because of that limit.
+    shoal_agent_lease_clock_ahead_seconds: How far the host's clock is ahead of the lease time.
+    shoal_agent_running_revision, shoal_agent_failed_revision: "Current revision, and the last that failed; 0: none."
+    shoal_agent_services, shoal_agent_services_unhealthy: Running services, and those with a failing health check.
+    shoal_agent_drifts: Steps that have [drifted](docs/guides/drift.md).
+    shoal_agent_spool_bytes, shoal_agent_spool_waiting_lines, shoal_agent_spool_full: Log lines not yet stored by the controller.
+    shoal_agent_gossip_members_alive, shoal_agent_gossip_members_suspect, shoal_agent_gossip_members_dead, shoal_agent_gossip_members_left: Members as seen by this node.
+    shoal_agent_gossip_packets_refused_total, shoal_agent_gossip_streams_refused_total, shoal_agent_gossip_malformed_total: "Dropped data: a wrong key, another cluster on the network, a slow stream, or an attack."
+    shoal_agent_gossip_health_score: "0: healthy, 7: worst."
+    shoal_agent_resident_memory_bytes, shoal_agent_cpu_seconds_total, shoal_agent_start_time_seconds: The agent's process.
+
+- heading: "### The agents' metrics from the controller"
+  text: |
+    `/metrics/nodes/NAME` has some of these metrics, from the node's last report. Their names also begin with
+    `shoal_agent_`:
+
+    - always: `link_up`, `certificate_expiry_seconds`, and also `sample_timestamp_seconds`, the time of the newest sample
+    - while the node is connected: `sample`, `lease_state`, `lease_expiry_seconds`, `running_revision`, `failed_revision`,
+      `services`, `services_unhealthy`, `drifts`, `resident_memory_bytes`
+
+    For the others, [scrape the agents directly](docs/guides/prometheus.md#scrape-the-agents-directly).
+
+- heading: "## The controller's `/metrics`"
+  text: |
+    Served on the console's address, with [authentication](docs/guides/prometheus.md). The usual `process_...` and `nodejs_...`
+    metrics are included. There are ready-made [alert rules](../../deploy/prometheus/shoal-alerts.yml). Names that end in
+    `_total` count since the start.
+  metrics:
+    shoal_nodes{status}: Nodes by status, as in `shoal node ls`.
+    shoal_links: Connected agents.
+    shoal_controller_term: Rises with each [takeover](docs/guides/operating.md#move-the-controller) and each election.
+    shoal_controller_standby: 1 while another controller manages the cluster.
+    shoal_controller_duplicates: Other controllers of this cluster that are running on standby.
+    shoal_controller_on_hold: 1 while the controller changes nothing on any node; `shoal status` shows why.
+    shoal_sso_failing: 1 while the single sign-on provider can't confirm logins.
+    shoal_backup_last_success_timestamp_seconds: When the last good [backup](docs/guides/operating.md#back-up) was made; 0 if there is none.
+    shoal_backup_failing: 1 while scheduled backups fail or are overdue.
+    shoal_api_tokens_expiring: "[API tokens](docs/reference/api.md#api-tokens) that expire soon, or expired in the last week."
+    shoal_console_certificate_problems: Above 0 while [your own certificate](docs/guides/reverse-proxy.md#your-own-certificate) can't be loaded or needs renewal.
+    shoal_audit_problems: Problems that the last check of the [audit log](docs/guides/audit.md) found.
+    shoal_audit_last_check_timestamp_seconds: When that check ended; 0 before the first one.
+    shoal_audit_syslog_pending: Audit entries that haven't been sent to syslog yet.
+    shoal_export_sent_total{destination,data}, shoal_export_dropped_total: "Log lines or data points that a [destination](docs/guides/export.md) accepted, or rejected permanently. `data`: `logs` or `metrics`."
+    shoal_export_gaps_total: How often data was deleted before it was sent.
+    shoal_export_backlog_seconds, shoal_export_failing: How far the destination is behind; 1 while requests to it fail.
+    shoal_under_attack: 1 while [under-attack mode](docs/guides/floods.md) is on.
+    shoal_under_attack_provider_failing{provider}: 1 while requests to a protection provider fail.
+    shoal_clock_offset_seconds{host}: "How far a connected node's clock is ahead of the controller's; negative: behind."
+    shoal_udp_blocked_members{host}: Gossip members that answer a node, or `controller`, over TCP but not over UDP.
+    shoal_data_free_bytes{host}: Free space for the data directory of a node, or of `controller`.
+    shoal_alerts{code,severity,kind,name}: "Active [alerts](docs/guides/operating.md#alerts); `kind` and `name`: the node, service or certificate."
+    shoal_service_certificate_expires_seconds{service}: When the service's first certificate expires.
+    shoal_certificate_expires_seconds{certificate}: When a [certificate](docs/guides/https.md) expires; from the cluster's CA, on the first node.
+    shoal_certificate_renews{certificate}: 1 while its automatic renewal is on schedule.
+    shoal_nodes_outdated{needs}: Hosts that need `security-updates` or a `reboot`.
+    shoal_maintenance{status}: 1 if the newest system update or upgrade is `in-progress`, or has `failed`.
+    shoal_rollouts{status}: The newest 100 rollouts by [status](docs/guides/rollouts.md#states).
+    shoal_offers_total{kind}, shoal_offer_bytes_total{kind}: "Manifests sent to nodes, and their size: `full`, or `delta` (only the changes)."
+    shoal_node_drifts{node,state}: "[Drift](docs/guides/drift.md): `left`, `repairing`, `failed` (repair failed), `flapping`."
+
+- heading: "### License"
+  metrics:
+    shoal_license_status{status,tier}: "1 for the current status: `none`, `refused` (no installed license is valid), `not-yet-valid`, `active`, `expiring`, `grace`, `expired`."
+    shoal_license_expires_seconds, shoal_license_grace_ends_seconds: "End of the license and of its grace period; 0: no license."
+    shoal_license_covered_until_seconds: "End of continuous cover by installed licenses; 0: no valid license."
+    shoal_license_limit{what}, shoal_license_used{what}: "Allowed locations and nodes (`+Inf` if unlimited), and those in use. `what` is `sites` or `nodes`."
+    shoal_license_problems: Invalid licenses, except expired and replaced ones.
+    shoal_license_warnings: Warnings of `shoal license show`.
+    shoal_node_leases{state}: Nodes by [lease state](docs/guides/licensing.md#leases).
+    shoal_leases_granted_total, shoal_growth_refused_total: Leases granted; nodes and locations refused because the license was full.
+
+- heading: "### Gossip"
+  metrics:
+    shoal_gossip_packets_refused_total, shoal_gossip_streams_refused_total, shoal_gossip_malformed_total: Dropped data, as on the agents.
+    shoal_gossip_key_created_timestamp_seconds: "Creation of the primary [gossip key](docs/guides/gossip-keys.md); 0: gossip isn't encrypted."
+    shoal_gossip_key_members: Members that encrypt with this key, including the controller.
+    shoal_gossip_key_rotations: Rotations so far, including a running one.
+    shoal_gossip_key_waiting_for: Members that the running rotation is waiting for.
+
+- heading: "### Storage and API"
+  metrics:
+    shoal_store_revision: Number of the store's newest transaction.
+    shoal_log_lines_total, shoal_log_duplicates_total, shoal_stat_samples_total: Log lines stored; duplicates dropped; samples stored.
+    shoal_log_storage_bytes, shoal_stat_storage_bytes, shoal_traffic_storage_bytes: Disk space used by logs, samples and [traffic](#traffic).
+    shoal_operations_total{operation,door,code}: Finished [operations](docs/reference/api.md) by interface (`http`, `grpc`) and result (`ok` or an error code).
+    shoal_operation_seconds{operation,door}: "Histogram: duration of operations, except streams."
+    shoal_http_requests_total{method,route,status}: HTTP requests.
+    shoal_http_request_seconds{method,route}: "Histogram: duration of HTTP requests."
+    shoal_event_streams: Open streams of server-sent events.
+
+- heading: "### On etcd"
+  text: |
+    Scrape [each controller](docs/guides/controllers.md#watch-the-controllers). Only the leader reports the metrics above. All report
+    those of their process, and these:
+  metrics:
+    shoal_controller_is_leader: 1 on the leader.
+    shoal_controller_has_leader: 1 while this controller can use etcd and knows a leader.
+    shoal_controllers, shoal_controllers_offline: All controllers, and those that are stopped or can't reach etcd.
+    shoal_controllers_failing: Controllers whose last attempt to lead failed.
+    shoal_controller_versions_differ: 1 while controllers run different versions.
+    shoal_controller_settings_differ: Controllers whose shared settings differ from the leader's.
+    shoal_etcd_quorum: 1 while etcd answers with a quorum.
+    shoal_etcd_members_offline: Endpoints that don't answer.
+    shoal_etcd_size_bytes, shoal_etcd_quota_bytes: Size and limit of etcd's database; absent if unknown.
+    shoal_etcd_write_seconds: Median duration of this controller's recent writes; absent without enough of them.
+    shoal_etcd_certificate_expires_seconds: When the client certificate expires; absent without one.
