@@ -80,6 +80,28 @@ parameters:
           description: Settings, clients and more, as in a realm file. A mapping, or JSON text
         overwrite: { type: boolean, description: Also replace values that were changed in Keycloak }
         signingKey: { type: string, description: "The keys that sign its tokens: { signingKey: NAME }" }
+        directory:
+          type: object
+          properties:
+            service:
+              type: string
+              pattern: "^[A-Za-z0-9][A-Za-z0-9-]{0,62}$"
+              expected: a service's name
+              description: A service with the blueprint openldap
+            suffix:
+              type: string
+              pattern: "^[A-Za-z]+=.+$"
+              expected: a name such as dc=example,dc=org
+              description: The users and groups are below this entry
+            password: { type: string, minLength: 1, secret: true, description: Its readerPassword }
+            tlsPort: { type: integer, minimum: 1, maximum: 65535, description: "Default: 636" }
+            settings:
+              type: object
+              additionalProperties: { type: [string, number, boolean] }
+              description: More settings of Keycloak's LDAP provider, such as customUserSearchFilter
+          required: [service, suffix, password]
+          additionalProperties: false
+          description: The directory from which its users and groups come
       additionalProperties: false
     default: {}
     examples: [{ shop: { definition: { displayName: Shop } } }]
@@ -244,8 +266,8 @@ steps:
     content: |
       e {{ logDirectory }} - - - 14d
       x {{ logDirectory }}/access.log
-  #program admin.py adopt.py commands.py compare.py definition.py database.py host.py judge.py keys.py
-  #program main.py monitor.py peers.py provide.py realms.py serve.py server.py upgrade.py
+  #program admin.py adopt.py commands.py compare.py definition.py database.py directories.py host.py
+  #program judge.py keys.py main.py monitor.py peers.py provide.py realms.py serve.py server.py upgrade.py
   - { id: command, type: file, path: "{{ command }}", template: command.sh.liquid, mode: "0755" }
 
   # Keycloak reads it again each minute.
@@ -260,6 +282,13 @@ steps:
     path: "{{ config }}/ca.pem"
     content: "{{ certificates[params.certificate].ca }}"
   - { id: peers, type: file, path: "{{ config }}/peers.json", template: peers.json.liquid }
+  # It changes with the members. In wanted.json, each such change would wait for the database.
+  - id: directories
+    type: file
+    path: "{{ config }}/directories.json"
+    template: directories.json.liquid
+    owner: keycloak
+    mode: "0600"
   - id: settings
     type: file
     path: "{{ config }}/settings.json"

@@ -31,6 +31,13 @@ parameters:
     secret: true
     examples: [example]
     description: Password of cn=admin,SUFFIX
+  readerPassword:
+    type: string
+    pattern: "^[^\\r\\n]*$"
+    expected: one line of text
+    secret: true
+    default: ""
+    description: Password of cn=reader, an account for applications that has no entry. If empty, it doesn't exist
   replication:
     type: boolean
     default: true
@@ -244,6 +251,13 @@ steps:
     validate: [sh, -c, 'test ! -x "$0" || "$0" check-definition < "$1"', "{{ command }}", "{{ staged }}"]
     notify: restart
     timeout: 1h
+  - id: reader
+    type: file
+    path: "{{ config }}/reader.json"
+    content: "{{ params.readerPassword | json }}"
+    owner: openldap
+    mode: "0600"
+    notify: restart
   # The monitor applies these, and the certificate, without a restart.
   - { id: peers, type: file, path: "{{ config }}/peers.json", template: peers.json.liquid }
   - { id: running, type: file, path: "{{ config }}/running.json", template: running.json.liquid }

@@ -34,6 +34,13 @@ t.test('mistakes in the spec are refused', async (t) => {
   await t.rejects(added('version: 26.8.0'), /the checksum of 26.8.0 isn't known. Set sha256/);
   await t.rejects(checked('{ certificate: keycloak }', '/etc/id.pem'), /--cluster --host keycloak.internal/);
   await t.rejects(checked('{ signingKey: demo }', 'demo'), /expected \{ signingKey: NAME \}/);
+  const realm = (service: string) =>
+    `      realms:\n        staff: { directory: { service: ${service}, suffix: o=gluu, password: x } }\n`;
+  await t.rejects(checked('      realms:\n', realm('ldap')), /directory.service: unknown service "ldap"/);
+  await t.rejects(
+    checked('      realms:\n', `      settings: { truststore-paths: /etc/own.pem }\n${realm('db')}`),
+    /truststore-paths: the directory of staff needs the cluster's CA/,
+  );
 });
 
 const exported = readFileSync(join(root, 'test/integration/keycloak-export.json'), 'utf8');

@@ -42,6 +42,7 @@ class Server(Node):
         self.write("settings.json", names | ports | more | {"replicationPort": 8002})
         self.write("jobs.json", {"cleaner": {}, "compareEvery": "1h"})
         self.write("admin.json", {"digest": "1", "password": "from the spec"})
+        self.write("reader.json", "for applications")
         self.define()
 
     def define(self, **changes):
@@ -101,6 +102,17 @@ class Imports(OnServers):
         self.succeeds(server.ldap("ldapadd", input=OLD_ADMIN))
         self.assertFalse(server.admits(ADMIN, "secret"), "also if the entry already has one")
         self.assertTrue(server.admits(ADMIN, "from the spec"))
+
+    def test_the_reader_sees_entries_but_no_passwords_and_changes_nothing(self):
+        (server,) = self.started("a")
+        self.succeeds(server.load(person("ann", f"userPassword: {SSHA}")))
+        reader = ("cn=reader", "for applications")
+        found = self.succeeds(server.as_user("ldapsearch", *reader, "-b", SUFFIX, "(uid=ann)"))
+        self.assertIn("sn: ann", found)
+        self.assertNotIn("userPassword", found)
+        deletion = server.as_user("ldapdelete", *reader, f"uid=ann,{SUFFIX}")
+        self.assertIn("Insufficient access", deletion.stdout)
+        self.assertFalse(server.admits("cn=reader", "from the spec"))
 
     def test_passwords_that_the_server_cannot_check_are_refused_by_name(self):
         (server,) = self.started("a")

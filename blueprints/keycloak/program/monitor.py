@@ -83,7 +83,7 @@ class Monitor:
         return found | {"up": int(self.not_ready is None)} | ({} if self.sessions is None else {"sessions": self.sessions})
 
     def provide(self) -> None:
-        changed = (host.CONFIG / "wanted.json").stat().st_mtime_ns
+        changed = [(host.CONFIG / name).stat().st_mtime_ns for name in ("wanted.json", "directories.json")]
         if (changed == self.tried.get("changed") and time.time() < self.due) or self.not_ready:
             return
         wanted = host.read("wanted.json")

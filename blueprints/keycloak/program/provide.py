@@ -4,6 +4,7 @@ from typing import Any
 
 import admin
 import definition
+import directories
 import host
 import keys
 import realms
@@ -25,6 +26,11 @@ def definitions(settings: dict[str, Any], wanted: dict[str, Any]) -> dict[str, d
 
 def mark(realm: dict[str, Any]) -> str:
     return digest([realm.get("definition"), realm.get("overwrite")])
+
+
+def servers(realm: str) -> str:
+    """The URLs of a realm's directory. Empty until a node runs it."""
+    return host.load(host.CONFIG / "directories.json").get(realm, "")
 
 
 def validate(settings: dict[str, Any], wanted: dict[str, Any], api: admin.Admin | None) -> None:
@@ -64,6 +70,11 @@ def provide(settings: dict[str, Any], wanted: dict[str, Any], reset: bool = Fals
                 note(f"realm {name}", None)
                 is_new = realms.apply(api, name, defined, reset or realm.get("overwrite", False), settings["version"])
                 note(f"realm {name}", mark(realm))
+            source, urls = realm.get("directory"), servers(name)
+            marked = source and digest([source, urls])
+            if applied.get(f"directory {name}") != marked and (urls or not source):
+                directories.apply(api, name, source, urls)
+                note(f"directory {name}", marked)
         except Refused as refusal:
             refusals.append(str(refusal))
         try:
@@ -92,5 +103,8 @@ def problems(settings: dict[str, Any], wanted: dict[str, Any], api: admin.Admin)
         if other := now.live.get("attributes", {}).get("frontendUrl"):
             found.append(f"realm {name} has the frontend URL {other}, which overrides publicUrl")
         if problem := name in wanted["keys"] and keys.problem(name, wanted["keys"][name], now.live):
+            found.append(problem)
+        source = wanted["realms"][name].get("directory")
+        if problem := source and directories.problem(api, name, source, servers(name)):
             found.append(problem)
     return found

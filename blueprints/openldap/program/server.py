@@ -54,10 +54,11 @@ def configure() -> None:
     is_frozen = not node.SETTINGS["replication"]
     library = "GnuTLS" if "libgnutls" in run("ldd", shutil.which("slapd")) else "OpenSSL"
     policies = node.HOME / "policies"
+    policies.mkdir(exist_ok=True)
+    reader = read("reader.json")
     if definition.get("passwordPolicy"):
-        policies.mkdir(exist_ok=True)
         write(policies / f"{POLICY}.ldif", policy_entry(definition["passwordPolicy"]))
-    write(node.CONF, server_text(definition, node.DATA, server_id=identity["id"], config=CONFIG, policies=policies, uid=os.getuid(), gid=os.getgid(), hashes=hashes, is_frozen=is_frozen, tls_library=library))
+    write(node.CONF, server_text(definition, node.DATA, server_id=identity["id"], config=CONFIG, policies=policies, uid=os.getuid(), gid=os.getgid(), hashes=hashes, reader_hash=reader and tools.hashed(reader), is_frozen=is_frozen, tls_library=library))
     # An index that is configured but not built hides entries from searches.
     built = node.DATA / "indexes.json"
     if json.loads(built.read_text()) != definition["indexes"]:
