@@ -14,6 +14,7 @@ runStory(
     ['a site shows its mistakes at their fields, and takes a stored certificate', site],
     ['an API gateway needs an address and a path', gateway],
     ["an application gets the password that was typed, and doesn't replace a stored one", application],
+    ['an identity cluster has optional parts, and can use an external load balancer', identity],
   ],
   async (story) => {
     await logInFirst(story);
@@ -56,7 +57,9 @@ async function ownHosts(t: Test, story: Story): Promise<void> {
     const { edits } = recipe.add({ name: 'new', nodes: ['node-1'], texts }, around);
     const { spec, ports = [] } = await post<EditedSpec>(story, '/spec/edit', { edits, check: true });
     await post(story, '/spec/plan', { spec });
-    const open = ports.filter(({ service, isLocal }) => service === 'new-lb' && !isLocal);
+    const open = ports.filter(
+      ({ service, name, isLocal }) => service === 'new-lb' && name !== 'tcp' && !isLocal,
+    );
     t.same(new Set(open.map(({ port }) => port)), new Set([80, 443]), recipe.title);
   }
 }
@@ -107,4 +110,44 @@ async function application(t: Test, story: Story): Promise<void> {
   t.same(await page.getByText('with a random value').locator('..').allInnerTexts(), [
     'Secret my-feeds-db-password with a random value',
   ]);
+}
+
+async function identity(t: Test, story: Story): Promise<void> {
+  const { page } = story;
+  await open(story, 'Identity cluster');
+  t.match(await refused(page), [/^Host name.*required/s]);
+  await field(page, 'Host name').fill('id.example');
+  for (const part of [/^An external/, /^Users come from/, /^Add a cache/, /^Choose Keycloak/])
+    await page.getByRole('checkbox', { name: part }).check();
+  await field(page, 'Its addresses').fill('balancer');
+  await field(page, 'Realm').fill(markup);
+  await field(page, 'Client secret for this console').fill('two words');
+  await field(page, 'Suffix').fill('example.org');
+  await field(page, 'Shared folders').fill('uploads');
+  await field(page, 'Version').fill('25');
+  t.match(await refused(page), [
+    /^Its addresses/,
+    /^Realm/,
+    /^Client secret/,
+    /^Suffix/,
+    /^Shared folders/,
+    /^Version/,
+  ]);
+  t.equal(await page.locator('main img').count(), 0);
+  await checkLooks(t, page, 'recipe-identity');
+  await field(page, 'Its addresses').fill('192.0.2.0/24');
+  await field(page, 'Realm').fill('staff');
+  await field(page, 'Suffix').fill('o=gluu');
+  await field(page, 'Custom schema').fill("objectclass ( 1.3.6.1.4.1.32473.3 NAME 'token' MUST cn )");
+  await field(page, 'Shared folders').fill('/srv/uploads\n/srv/metadata');
+  await page.getByRole('checkbox', { name: /^Choose Keycloak/ }).uncheck();
+  await field(page, 'Client secret for this console').fill('only-I-know-this');
+  const yaml = await planned(page, 'id-ldap opens port 636');
+  const blueprints = [...yaml.matchAll(/blueprint: ([a-z]+)/g)].map(([, name]) => name);
+  t.same(blueprints.sort(), ['files', 'haproxy', 'keycloak', 'openldap', 'postgresql', 'redis']);
+  for (const text of ["NAME 'token'", '192.0.2.0/24', '/srv/metadata', '/api/v1/sso/callback'])
+    t.match(yaml, text);
+  t.notMatch(yaml, /only-I-know-this|version:/);
+  t.equal(await page.getByText(/^\d+ warning/).count(), 0);
+  t.equal(await page.getByText(/opens port (80|443)\b/).count(), 0);
 }

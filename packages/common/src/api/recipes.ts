@@ -1,166 +1,27 @@
 /** Recipes turn a few answers into several services (`@shoal/common/recipes`). This module works in browsers. */
 
-import type { NodeSelector, Spec } from '../model/spec/spec.js';
-import type { ChangeOperations } from './operations/change-operations.js';
+import { identityCluster } from './identity-recipe.js';
+import {
+  balancer,
+  balancerQuestions,
+  createCertificate,
+  createSecrets,
+  freeName,
+  freePort,
+  hostQuestion,
+  type Question,
+  type Recipe,
+  setService,
+} from './recipe-parts.js';
 
-type SpecEdit = ChangeOperations['spec.edit']['input']['edits'][number];
-
-/** What a recipe must know about the cluster. */
-export interface Surroundings {
-  readonly spec: Pick<Spec, 'services' | 'create'>;
-  /** The names that are stored. A recipe never replaces one. */
-  readonly secrets: readonly string[];
-  readonly certificates: readonly string[];
-  /** The nodes share a machine, as in the demo. Each needs its own address, and ports that don't need root. */
-  readonly isOneMachine: boolean;
-}
-
-/** One thing that a recipe asks for. */
-export interface Question {
-  readonly key: string;
-  readonly label: string;
-  readonly hint: string;
-  /** Default: a line of text. `certificate`: the name of a stored one, or empty for a new one. */
-  readonly kind?: 'lines' | 'password' | 'certificate';
-  readonly suggested?: string;
-  readonly isRequired?: boolean;
-  /** Matches the paths of the spec's problems that this answer causes. */
-  readonly at?: RegExp;
-}
-
-/** `name` is that of the main service, and the start of all other names. */
-export interface Answers {
-  readonly name: string;
-  readonly nodes: NodeSelector;
-  /** By the keys of the questions. */
-  readonly texts: Readonly<Record<string, string>>;
-}
-
-/** What a recipe makes of its answers. */
-export interface Addition {
-  readonly edits: readonly SpecEdit[];
-  /** The passwords that the user chose, by the names of their secrets. Store them before the plan. */
-  readonly passwords?: Readonly<Record<string, string>>;
-}
-
-/** Several services that work together. Each recipe ends in a load balancer with HTTPS. */
-export interface Recipe {
-  readonly id: string;
-  readonly title: string;
-  readonly description: string;
-  /** The suggested name. */
-  readonly name: string;
-  /** What its services append to the name. */
-  readonly suffixes: readonly string[];
-  /** It has a database, whose nodes must be named. */
-  readonly needsNames?: boolean;
-  questions(around: Surroundings): readonly Question[];
-  add(answers: Answers, around: Surroundings): Addition;
-}
-
-/** The service at whose addresses people reach the result of a recipe. */
-export function balancerName(name: string): string {
-  return `${name}-lb`;
-}
-
-/** Why a recipe can't use this name. Undefined: it can. */
-export function recipeNameMistake(
-  { suffixes }: Recipe,
-  name: string,
-  { spec }: Surroundings,
-): string | undefined {
-  // It also becomes part of the names of a user, a database, secrets and certificates.
-  if (!/^[a-z]([a-z0-9-]{0,22}[a-z0-9])?$/.test(name))
-    return "Use up to 24 characters from a-z, 0-9 and '-'. Start with a letter, and don't end with '-'";
-  const taken = suffixes.map((suffix) => name + suffix).find((one) => Object.hasOwn(spec.services, one));
-  return taken && `The service ${taken} exists already`;
-}
-
-function freeName(wanted: string, taken: readonly string[]): string {
-  let name = wanted;
-  for (let number = 2; taken.includes(name); number += 1) name = `${wanted}-${number}`;
-  return name;
-}
-
-/** The first port from `wanted` that no service mentions. The plan finds conflicts with blueprints' defaults. */
-function freePort(wanted: number, { spec }: Surroundings): number {
-  const mentioned = new Set(JSON.stringify(spec.services).match(/\d+/g));
-  let port = wanted;
-  while (mentioned.has(String(port))) port += 1;
-  return port;
-}
-
-/** Other text stays as it is, so that the controller reports it. */
-function toPort(text = ''): number | string {
-  return /^\d{1,5}$/.test(text) ? Number(text) : text;
-}
-
-function setService(name: string, blueprint: string, nodes: NodeSelector, params: object): SpecEdit {
-  return { op: 'set', path: ['services', name], value: { blueprint, nodes, params } };
-}
-
-function createCertificate(name: string, hosts: readonly string[]): SpecEdit {
-  return { op: 'set', path: ['create', 'certificates', name], value: { hosts } };
-}
-
-const hostQuestion: Question = {
-  key: 'host',
-  label: 'Host name',
-  hint: 'Such as shop.example. Point it to the nodes in your DNS. Empty: use the addresses of the nodes.',
-  at: /\/sites\/0\/hosts|^\/create\/certificates\/.*\/hosts/,
-};
-
-function balancerQuestions(around: Surroundings): Question[] {
-  const suggest = (usual: number, high: number) => `${around.isOneMachine ? freePort(high, around) : usual}`;
-  return [
-    {
-      key: 'certificate',
-      label: 'Certificate',
-      kind: 'certificate',
-      hint: 'Browsers warn about the cluster’s CA until you import it. To get it: shoal certificate ca',
-      at: /\/(tls|tlsCertificate)(\/|$)/,
-    },
-    {
-      key: 'tlsPort',
-      label: 'HTTPS port',
-      hint: '',
-      suggested: suggest(443, 8443),
-      isRequired: true,
-      at: /\/params\/tlsPort/,
-    },
-    {
-      key: 'httpPort',
-      label: 'HTTP port',
-      hint: 'It redirects to HTTPS.',
-      suggested: suggest(80, 8880),
-      isRequired: true,
-      at: /-lb\/params\/listenPort/,
-    },
-  ];
-}
-
-/** HAProxy with HTTPS, in front of the main service's `port`. */
-function balancer({ name, nodes, texts }: Answers, around: Surroundings, port: number | string): SpecEdit[] {
-  const { host, certificate: stored, tlsPort, httpPort } = texts;
-  const hosts = host ? [host] : [];
-  const certificate = stored || freeName(name, around.certificates);
-  return [
-    setService(balancerName(name), 'haproxy', nodes, {
-      service: name,
-      backendPort: port,
-      listenPort: toPort(httpPort),
-      tlsPort: toPort(tlsPort),
-      tlsCertificate: { certificate },
-      ...(around.isOneMachine && { listenOn: 'node', adminPort: freePort(9181, around) }),
-      // A site makes the name one of the addresses, and has the certificate checked against it.
-      ...(host && {
-        backends: { [name]: { service: name, port } },
-        sites: [{ hosts, tls: { certificate }, backend: name }],
-      }),
-    }),
-    ...(stored ? [] : [createCertificate(certificate, hosts)]),
-  ];
-}
+export {
+  type Answers,
+  chosenNodes,
+  type Question,
+  type Recipe,
+  recipeNameMistake,
+  type Surroundings,
+} from './recipe-parts.js';
 
 const httpsSite: Recipe = {
   id: 'https-site',
@@ -296,7 +157,6 @@ const application: Recipe = {
     const [hostname, certificate] = [`${db}.internal`, freeName(db, around.certificates)];
     const secret = freeName(`${db}-password`, around.secrets);
     const admin = freeName(`${name}-admin-password`, around.secrets);
-    const isListed = around.spec.create?.secrets?.includes(secret);
     return {
       edits: [
         setService(db, 'postgresql', nodes, {
@@ -317,7 +177,7 @@ const application: Recipe = {
         }),
         ...balancer(answers, around, port),
         createCertificate(certificate, [hostname]),
-        ...(isListed ? [] : [{ op: 'append', path: ['create', 'secrets'], value: secret } as const]),
+        ...createSecrets([secret], around),
       ],
       ...(password && { passwords: { [admin]: password } }),
     };
@@ -325,4 +185,4 @@ const application: Recipe = {
 };
 
 /** All recipes, in the order of the catalog. */
-export const recipes: readonly Recipe[] = [httpsSite, apiGateway, application];
+export const recipes: readonly Recipe[] = [httpsSite, apiGateway, application, identityCluster];

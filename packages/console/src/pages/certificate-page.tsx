@@ -2,7 +2,9 @@ import type { CertificateView } from '@shoal/common';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { call } from '../data/api/operations.js';
+import { saveFile } from '../data/lib/save-file.js';
 import { usePoll } from '../data/lib/use-poll.js';
+import { useRequest } from '../data/lib/use-request.js';
 import { may } from '../data/state/roles.js';
 import type { PageProps } from '../data/state/session.js';
 import { AddCertificate } from '../edge/certificates/add-certificate.js';
@@ -14,7 +16,7 @@ import {
 } from '../edge/certificates/change-dialogs.js';
 import { Details } from '../edge/certificates/details.js';
 import { ErrorNotice } from '../ui/notice.js';
-import { Loading, Page } from '../ui/page.js';
+import { Loading, Page, Section } from '../ui/page.js';
 
 type OpenDialog = 'renew' | 'replace' | 'restore' | 'remove';
 
@@ -46,11 +48,29 @@ export function CertificatePage({ user, params }: PageProps): JSX.Element {
     >
       {error !== undefined && <ErrorNotice error={error} />}
       <Details certificate={data} />
+      {data.source === 'cluster' && <Authority />}
       {dialog === 'renew' && <RenewCertificate certificate={data} onClose={close} />}
       {dialog === 'replace' && <AddCertificate replaces={data} onClose={close} />}
       {dialog === 'restore' && <RestoreCertificate certificate={data} onClose={close} />}
       {dialog === 'remove' && <RemoveCertificate certificate={data} onClose={close} />}
     </Page>
+  );
+}
+
+function Authority(): JSX.Element {
+  const { error, run } = useRequest();
+  const save = async () =>
+    saveFile('shoal-services-ca.pem', new Blob([(await call('certificate.ca', {})).pem]));
+  return (
+    <Section title="The cluster’s CA" class="maintenance">
+      <p class="muted">Browsers and other clients trust this certificate once they have its CA.</p>
+      {error !== undefined && <ErrorNotice error={error} />}
+      <div class="actions">
+        <button type="button" class="button small" onClick={() => void run(save)}>
+          Download the CA
+        </button>
+      </div>
+    </Section>
   );
 }
 

@@ -12,6 +12,8 @@ import { Group } from './schema-fields.js';
 const mostShown = 24;
 
 interface NodePickerProps {
+  /** Default: `Nodes`. */
+  readonly label?: string;
   readonly value: NodeSelector;
   /** The service's nodes share state, so they must be named. */
   readonly needsNames: boolean;
@@ -20,7 +22,13 @@ interface NodePickerProps {
 }
 
 /** Chooses all nodes, those of a site, or single ones. */
-export function NodePicker({ value, needsNames, error, onChange }: NodePickerProps): JSX.Element {
+export function NodePicker({
+  label = 'Nodes',
+  value,
+  needsNames,
+  error,
+  onChange,
+}: NodePickerProps): JSX.Element {
   const nodes = [...useStore(cluster, (state) => state.nodes).values()];
   const [search, setSearch] = useState('');
   const site = typeof value === 'object' && 'site' in value ? value.site : undefined;
@@ -50,7 +58,7 @@ export function NodePicker({ value, needsNames, error, onChange }: NodePickerPro
       )}
       {chosen && (
         <Group
-          label="Nodes"
+          label={label}
           hint={`${chosen.length} of ${names.length} chosen.`}
           error={error !== undefined && chosen.length === 0 ? 'Choose at least one node' : error}
         >

@@ -1,6 +1,7 @@
 import type { Problem } from '@shoal/common';
-import type { Answers, Question, Recipe } from '@shoal/common/recipes';
+import { type Answers, chosenNodes, type Question, type Recipe } from '@shoal/common/recipes';
 import type { JSX } from 'preact';
+import { Checkbox } from '../../ui/checkbox.js';
 import { Field } from '../../ui/field.js';
 import { LinesField } from '../../ui/lines-field.js';
 import { SelectField } from '../../ui/select-field.js';
@@ -26,13 +27,17 @@ export function sortRecipeProblems(
     if (key === '') sorted.set(key, [...(sorted.get(key) ?? []), message]);
     else if (!sorted.has(key)) sorted.set(key, [fieldText(message)]);
   }
-  for (const { key, isRequired } of questions)
-    if (isRequired && !texts[key]) sorted.set(key, ['This is required']);
+  for (const { key, isRequired, mistake } of questions) {
+    const text = isRequired && !texts[key] ? 'This is required' : mistake?.(texts[key] ?? '');
+    if (text !== undefined) sorted.set(key, [text]);
+  }
   return sorted;
 }
 
 interface RecipeFieldsProps {
   readonly recipe: Recipe;
+  /** The names of those that the answers add. */
+  readonly services: readonly string[];
   readonly questions: readonly Question[];
   readonly answers: Answers;
   readonly certificates: readonly string[];
@@ -43,10 +48,30 @@ interface RecipeFieldsProps {
 
 /** A recipe's name, nodes and questions. */
 export function RecipeFields(props: RecipeFieldsProps): JSX.Element {
-  const { recipe, questions, answers, certificates, nameError, mistakes, onChange } = props;
+  const { recipe, services, questions, answers, certificates, nameError, mistakes, onChange } = props;
   const field = ({ key, label, hint, kind }: Question) => {
     const onInput = (text: string) => onChange({ ...answers, texts: { ...answers.texts, [key]: text } });
     const own = { label, hint, value: answers.texts[key] ?? '', error: mistakes.get(key)?.[0] };
+    if (kind === 'flag')
+      return (
+        <div key={key}>
+          <Checkbox checked={own.value !== ''} onChange={(isOn) => onInput(isOn ? 'yes' : '')}>
+            {label}
+          </Checkbox>
+          <p class="hint">{hint}</p>
+        </div>
+      );
+    if (kind === 'nodes')
+      return (
+        <NodePicker
+          key={key}
+          label={label}
+          value={chosenNodes(answers, key)}
+          needsNames
+          error={own.error}
+          onChange={(nodes) => onInput(JSON.stringify(nodes))}
+        />
+      );
     if (kind === 'lines') return <LinesField key={key} {...own} onInput={onInput} rows={3} />;
     if (kind === 'password')
       return <Field key={key} {...own} onInput={onInput} type="password" autocomplete="new-password" />;
@@ -61,7 +86,7 @@ export function RecipeFields(props: RecipeFieldsProps): JSX.Element {
         label="Name"
         value={answers.name}
         onInput={(name) => onChange({ ...answers, name })}
-        hint={`Adds the services ${recipe.suffixes.map((suffix) => answers.name + suffix).join(', ')}.`}
+        hint={`Adds the services ${services.toSorted().join(', ')}.`}
         error={nameError}
         autocomplete="off"
       />

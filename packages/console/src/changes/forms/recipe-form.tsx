@@ -1,7 +1,6 @@
 import type { EditedSpec, NodeSelector, Problem } from '@shoal/common';
 import {
   type Answers,
-  balancerName,
   type Question,
   type Recipe,
   recipeNameMistake,
@@ -13,6 +12,7 @@ import { call } from '../../data/api/operations.js';
 import { sentence } from '../../data/lib/format.js';
 import { useQuery } from '../../data/lib/use-query.js';
 import { useRequest } from '../../data/lib/use-request.js';
+import { useRights } from '../../data/state/session.js';
 import { Diff } from '../../ui/diff.js';
 import { ErrorNotice, Notice } from '../../ui/notice.js';
 import { Section } from '../../ui/page.js';
@@ -27,18 +27,21 @@ import { useStoredNames } from './use-stored-names.js';
 interface Loaded {
   readonly base: EditedSpec;
   readonly secrets: readonly string[];
+  readonly consoleUrl: string | undefined;
   readonly nodes: readonly { readonly name: string; readonly address: string }[];
 }
 
 /** Adds the services of a recipe: its questions, then the plan, then the rollout. */
 export function RecipeForm({ recipe }: { recipe: Recipe }): JSX.Element {
+  const { role } = useRights();
   const query = useQuery(async (signal): Promise<Loaded> => {
-    const [base, { secrets }, { nodes }] = await Promise.all([
+    const [base, { secrets }, { nodes }, sso] = await Promise.all([
       call('spec.edit', { edits: [] }, signal),
       call('secret.list', {}, signal),
       call('node.list', {}, signal),
+      role === 'admin' ? call('setting.get', { name: 'sso' }, signal) : undefined,
     ]);
-    return { base, nodes, secrets: secrets.map(({ name }) => name) };
+    return { base, nodes, consoleUrl: sso?.consoleUrl, secrets: secrets.map(({ name }) => name) };
   }, []);
   return (
     <>
@@ -56,7 +59,7 @@ function firstNodes({ needsNames }: Recipe, nodes: Loaded['nodes']): NodeSelecto
 }
 
 function Steps({ recipe, reload, ...loaded }: Loaded & { recipe: Recipe; reload: () => void }): JSX.Element {
-  const { base, nodes } = loaded;
+  const { base, nodes, consoleUrl } = loaded;
   // Those from before this form: another attempt uses the secrets of the first one again.
   const [secrets] = useState(loaded.secrets);
   // If a cluster's first revision fails, the next one starts from it, so it has these services already.
@@ -65,6 +68,7 @@ function Steps({ recipe, reload, ...loaded }: Loaded & { recipe: Recipe; reload:
   const around = {
     spec: { ...base.content, services: Object.fromEntries(services) },
     secrets,
+    consoleUrl,
     certificates: [],
     isOneMachine: nodes.length > 0 && nodes.every(({ address }) => address.startsWith('127.')),
   };
@@ -81,7 +85,13 @@ function Steps({ recipe, reload, ...loaded }: Loaded & { recipe: Recipe; reload:
     reload();
   };
   if (revision !== undefined)
-    return <ChangeOutcome service={balancerName(answers.name)} revision={revision} onBack={startAgain} />;
+    return (
+      <ChangeOutcome
+        service={answers.name + (recipe.entrance ?? '-lb')}
+        revision={revision}
+        onBack={startAgain}
+      />
+    );
   if (reviewed === undefined)
     return (
       <Asking
@@ -134,10 +144,11 @@ function Asking({
   onReview,
 }: AskingProps): JSX.Element {
   const { certificate: certificates } = useStoredNames();
-  const questions = recipe.questions(around);
+  const questions = recipe.questions(around).filter(({ when }) => when?.(answers.texts) ?? true);
   const given = trimmed(answers, questions);
   const nameError = recipeNameMistake(recipe, answers.name, around);
   const { edits, passwords = {} } = recipe.add(given, { ...around, certificates });
+  const services = edits.flatMap(({ path: [root, name] }) => (root === 'services' ? [`${name}`] : []));
   const removals = tried.map((name) => ({ op: 'remove', path: ['services', name] }) as const);
   const edit = (signal?: AbortSignal) =>
     call('spec.edit', { edits: [...removals, ...edits], basedOn: base.basedOn, check: true }, signal);
@@ -172,7 +183,9 @@ function Asking({
     <div class="service-form">
       <form ref={form} class="panel fields" aria-label="Settings" noValidate onSubmit={submit}>
         <PlanWarnings warnings={base.warnings} />
-        <RecipeFields {...{ recipe, questions, answers, certificates, nameError, mistakes, onChange }} />
+        <RecipeFields
+          {...{ recipe, services, questions, answers, certificates, nameError, mistakes, onChange }}
+        />
         {preview.error !== undefined && <EditError error={preview.error} reload={reload} />}
         {request.error !== undefined && <ErrorNotice error={request.error} />}
         {attempts > 0 && all.size > 0 && (

@@ -4,7 +4,7 @@ import { useState } from 'preact/hooks';
 import { call } from '../../data/api/operations.js';
 import { base64 } from '../../data/lib/base64.js';
 import { Checkbox } from '../../ui/checkbox.js';
-import { Dialog } from '../../ui/dialog.js';
+import { Dialog, DoneButton } from '../../ui/dialog.js';
 import { Field } from '../../ui/field.js';
 import { FileField } from '../../ui/file-field.js';
 import { FormDialog } from '../../ui/form-dialog.js';
@@ -30,6 +30,7 @@ export function ActionDialog({ service, action, onClose }: ActionProps): JSX.Ele
           Done on {result.node} in {(result.durationMs / 1000).toFixed(1)} s.
         </p>
         {result.output !== '' && <pre class="output">{result.output}</pre>}
+        <DoneButton onClick={onClose} />
       </Dialog>
     );
   }

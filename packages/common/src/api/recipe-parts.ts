@@ -1,0 +1,201 @@
+/** What recipes consist of. This module works in browsers. */
+
+import type { NodeSelector, Spec } from '../model/spec/spec.js';
+import type { ChangeOperations } from './operations/change-operations.js';
+
+/** One change of the spec. */
+export type SpecEdit = ChangeOperations['spec.edit']['input']['edits'][number];
+
+/** What a recipe must know about the cluster. */
+export interface Surroundings {
+  readonly spec: Pick<Spec, 'services' | 'create' | 'rollout' | 'signingKeys'>;
+  /** The names that are stored. A recipe never replaces one. */
+  readonly secrets: readonly string[];
+  readonly certificates: readonly string[];
+  /** The nodes share a machine, as in the demo. Each needs its own address, and ports that don't need root. */
+  readonly isOneMachine: boolean;
+  /** The console's address, if the user may set up its single sign-on. */
+  readonly consoleUrl?: string | undefined;
+}
+
+/** One thing that a recipe asks for. */
+export interface Question {
+  readonly key: string;
+  readonly label: string;
+  readonly hint: string;
+  /**
+   * Default: a line of text. `certificate`: the name of a stored one, or empty for a new one. `flag`: `yes` or empty.
+   * `nodes`: see `chosenNodes`.
+   */
+  readonly kind?: 'lines' | 'password' | 'certificate' | 'flag' | 'nodes';
+  /** Otherwise it isn't asked, and has no answer. */
+  readonly when?: (texts: Answers['texts']) => boolean;
+  readonly suggested?: string;
+  readonly isRequired?: boolean;
+  /** What is wrong with an answer that the controller doesn't check. */
+  readonly mistake?: (text: string) => string | undefined;
+  /** Matches the paths of the spec's problems that this answer causes. */
+  readonly at?: RegExp;
+}
+
+/** `name` is that of the main service, and the start of all other names. */
+export interface Answers {
+  readonly name: string;
+  readonly nodes: NodeSelector;
+  /** By the keys of the questions. */
+  readonly texts: Readonly<Record<string, string>>;
+}
+
+/** What a recipe makes of its answers. */
+export interface Addition {
+  readonly edits: readonly SpecEdit[];
+  /** The passwords that the user chose, by the names of their secrets. Store them before the plan. */
+  readonly passwords?: Readonly<Record<string, string>>;
+}
+
+/** Several services that work together. */
+export interface Recipe {
+  readonly id: string;
+  readonly title: string;
+  readonly description: string;
+  /** The suggested name. */
+  readonly name: string;
+  /** What its services append to the name. */
+  readonly suffixes: readonly string[];
+  /** The suffix of the service at whose addresses people reach the result. Default: `-lb`. */
+  readonly entrance?: string;
+  /** It has a database, whose nodes must be named. */
+  readonly needsNames?: boolean;
+  questions(around: Surroundings): readonly Question[];
+  add(answers: Answers, around: Surroundings): Addition;
+}
+
+/** The answer to a question of the kind `nodes`. Its text is JSON, or empty for the recipe's own nodes. */
+export function chosenNodes({ nodes, texts }: Answers, key: string): NodeSelector {
+  return texts[key] ? (JSON.parse(texts[key]) as NodeSelector) : nodes;
+}
+
+/** Why a recipe can't use this name. Undefined: it can. */
+export function recipeNameMistake(
+  { suffixes }: Recipe,
+  name: string,
+  { spec }: Surroundings,
+): string | undefined {
+  // It also becomes part of the names of a user, a database, secrets and certificates.
+  if (!/^[a-z]([a-z0-9-]{0,22}[a-z0-9])?$/.test(name))
+    return "Use up to 24 characters from a-z, 0-9 and '-'. Start with a letter, and don't end with '-'";
+  const taken = suffixes.map((suffix) => name + suffix).find((one) => Object.hasOwn(spec.services, one));
+  return taken && `The service ${taken} exists already`;
+}
+
+/** `wanted`, with a number if it is taken. */
+export function freeName(wanted: string, taken: readonly string[]): string {
+  let name = wanted;
+  for (let number = 2; taken.includes(name); number += 1) name = `${wanted}-${number}`;
+  return name;
+}
+
+/** The first port from `wanted` that no service mentions. The plan finds conflicts with blueprints' defaults. */
+export function freePort(wanted: number, { spec }: Surroundings): number {
+  const mentioned = new Set(JSON.stringify(spec.services).match(/\d+/g));
+  let port = wanted;
+  while (mentioned.has(String(port))) port += 1;
+  return port;
+}
+
+/** Other text stays as it is, so that the controller reports it. */
+export function toPort(text = ''): number | string {
+  return /^\d{1,5}$/.test(text) ? Number(text) : text;
+}
+
+/** Adds a service. */
+export function setService(
+  name: string,
+  blueprint: string,
+  nodes: NodeSelector,
+  params: object,
+  needs?: readonly string[],
+): SpecEdit {
+  return {
+    op: 'set',
+    path: ['services', name],
+    value: { blueprint, nodes, ...(needs && { needs }), params },
+  };
+}
+
+/** Has the revision create these secrets, with random values. */
+export function createSecrets(names: readonly string[], { spec }: Surroundings): SpecEdit[] {
+  return names
+    .filter((name) => !spec.create?.secrets?.includes(name))
+    .map((value) => ({ op: 'append', path: ['create', 'secrets'], value }));
+}
+
+/** Has the revision create a certificate from the cluster's CA. */
+export function createCertificate(name: string, hosts: readonly string[]): SpecEdit {
+  return { op: 'set', path: ['create', 'certificates', name], value: { hosts } };
+}
+
+/** The name at which people reach the result. */
+export const hostQuestion: Question = {
+  key: 'host',
+  label: 'Host name',
+  hint: 'Such as shop.example. Point it to the nodes in your DNS. Empty: use the addresses of the nodes.',
+  at: /\/sites\/0\/hosts|^\/create\/certificates\/.*\/hosts/,
+};
+
+/** The certificate and the ports of the load balancer. */
+export function balancerQuestions(around: Surroundings): Question[] {
+  const suggest = (usual: number, high: number) => `${around.isOneMachine ? freePort(high, around) : usual}`;
+  return [
+    {
+      key: 'certificate',
+      label: 'Certificate',
+      kind: 'certificate',
+      hint: 'Browsers warn about the cluster’s CA until you import it. The certificate’s page has it.',
+      at: /\/(tls|tlsCertificate)(\/|$)/,
+    },
+    {
+      key: 'tlsPort',
+      label: 'HTTPS port',
+      hint: '',
+      suggested: suggest(443, 8443),
+      isRequired: true,
+      at: /\/params\/tlsPort/,
+    },
+    {
+      key: 'httpPort',
+      label: 'HTTP port',
+      hint: 'It redirects to HTTPS.',
+      suggested: suggest(80, 8880),
+      isRequired: true,
+      at: /-lb\/params\/listenPort/,
+    },
+  ];
+}
+
+/** HAProxy with HTTPS, in front of the main service's `port`. */
+export function balancer(
+  { name, nodes, texts }: Answers,
+  around: Surroundings,
+  port: number | string,
+): SpecEdit[] {
+  const { host, certificate: stored, tlsPort, httpPort } = texts;
+  const hosts = host ? [host] : [];
+  const certificate = stored || freeName(name, around.certificates);
+  return [
+    setService(`${name}-lb`, 'haproxy', nodes, {
+      service: name,
+      backendPort: port,
+      listenPort: toPort(httpPort),
+      tlsPort: toPort(tlsPort),
+      tlsCertificate: { certificate },
+      ...(around.isOneMachine && { listenOn: 'node', adminPort: freePort(9181, around) }),
+      // A site makes the name one of the addresses, and has the certificate checked against it.
+      ...(host && {
+        backends: { [name]: { service: name, port } },
+        sites: [{ hosts, tls: { certificate }, backend: name }],
+      }),
+    }),
+    ...(stored ? [] : [createCertificate(certificate, hosts)]),
+  ];
+}
