@@ -20,7 +20,7 @@ export const loginCode: RegExp = /\b[A-Z]{4}-[A-Z]{4}\b/;
 export function onLaptop(t: Test, home: string, line: string, env: NodeJS.ProcessEnv = {}): Started {
   const child = spawn(process.execPath, [programFile(), ...line.split(' ')], {
     cwd: home,
-    env: { HOME: home, USER: 'ann', ...env },
+    env: { HOME: home, USER: 'ann', SHOAL_VERBOSE: '1', ...env },
   });
   t.teardown(() => void child.kill());
   let text = '';

@@ -28,7 +28,7 @@ t.test('users and their sessions are managed on the command line', async (t) => 
   };
 
   const added = await shoal('user add Zoë --role operator --site berlin,paris --service web');
-  t.match(added.stderr, 'the cluster has no site berlin yet');
+  t.match(added.stderr, 'the cluster has no location berlin yet');
   const invitation = { token: new URL(added.stdout).hash.slice(1), password };
   t.same([await post('invitation', invitation), await post('invitation', invitation)], [200, 403]);
   t.equal(await post('login', { name: 'zoë', password }), 200);

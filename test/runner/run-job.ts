@@ -32,7 +32,8 @@ export async function runJob(job: Job, timeout: number, signal: AbortSignal): Pr
   const argv =
     paths.length === 1 ? paths.map(compiledPath) : [join(import.meta.dirname, 'shared-process.js'), ...paths];
   // Without the saved fixtures, a test's directory is removed before its teardown has stopped what writes there.
-  const env = { ...process.env, TAP_TIMEOUT: String(timeout), TAP_SAVE_FIXTURE: '1' };
+  // Tests check the single steps of rollouts, which `shoal` prints only when it is verbose.
+  const env = { ...process.env, TAP_TIMEOUT: String(timeout), TAP_SAVE_FIXTURE: '1', SHOAL_VERBOSE: '1' };
   const begun = performance.now();
   const child = spawn(process.execPath, argv, { cwd: root, env, stdio: ['ignore', ...descriptors] });
   descriptors.forEach(closeSync);

@@ -37,7 +37,9 @@ export const subjects: readonly Subject[] = [
     ],
     [
       lab('rollouts/ containers/containers-traffic. controllers/controllers-failover.'),
-      integration('bad-change. bad-input. traffic-gate. restart-gap. demo. first-steps.'),
+      integration(
+        'bad-change. bad-input. traffic-gate. restart-gap. demo. first-steps. manual-everyday-commands.',
+      ),
       ['test/browser/steering.'],
     ],
   ),

@@ -5,14 +5,15 @@ import { ShoalError } from '@shoal/common';
 const guesses: readonly (readonly [typed: RegExp, meant: string])[] = [
   [/^((?:restart|reload|stop|start|scale|run)(?: .*)?)$/, 'shoal service $1'],
   [/^cert(?:s|ificates)?( .*)?$/, 'shoal certificate$1'],
+  [/^((?:api-)?token) (?:rm|remove)( .*)?$/, 'shoal $1 revoke$2'],
   [/^restore (\d+)(?: .*)?$/, 'shoal revision restore $1'],
   [
-    /^(?:(?:revision|rollout|service) )?(?:rollback|undo|revert)(?: .*)?$/,
-    'shoal revision restore NUMBER, to return to an earlier revision; or shoal rollout abort, to roll back the one in progress',
+    /^(?:(?:revision|rollout|service) (?:rollback|undo|revert)|rollback|revert|undo \d+)(?: .*)?$/,
+    'shoal undo, to undo the last change; shoal revision restore NUMBER, to return to an earlier revision; or shoal rollout abort, to roll back the one in progress',
   ],
 ];
 
-const leadingFlags = /^(?:--json |--(?:context|credentials)[ =]\S+ |help )+/;
+const leadingFlags = /^(?:--json |--verbose |--(?:context|credentials)[ =]\S+ |help )+/;
 
 /**
  * Leads from a usual guess to the right command. The most similar name would often be a wrong one.

@@ -155,13 +155,20 @@ test("a usage error is followed by its command's help, except with --json", asyn
 
 test('usual guesses work, or name the right command', async (t) => {
   const none = ['--credentials', '/nonexistent/credentials.json'];
-  const [works, undo] = [/^4: .*No credentials/, /^2: .*shoal revision restore NUMBER.*shoal rollout abort/s];
+  const [works, undo] = [
+    /^4: .*No credentials/,
+    /^2: .*shoal undo.*shoal revision restore NUMBER.*shoal rollout abort/s,
+  ];
   const table: Readonly<Record<string, RegExp>> = {
     'restart app web1': /^2: .*Use: shoal service restart app web1\n$/s,
     'restore 1': /^2: .*Use: shoal revision restore 1\n$/s,
     'cert ls': /^2: .*Use: shoal certificate ls\n$/s,
     rollback: undo,
-    undo,
+    undo: works,
+    'undo 3': undo,
+    restart: /^2: .*Use: shoal service restart\n$/s,
+    cert: /^2: .*Use: shoal certificate\n$/s,
+    'token rm a': /^2: .*Use: shoal token revoke a\n$/s,
     'rollout undo': undo,
     'rollout show 2': works,
     'rollout show two': /^2: .*"two" is not a whole number/,

@@ -1,9 +1,11 @@
 import { version } from '@shoal/common';
 import { Command } from 'commander';
 import { addImageCommands } from './commands/changes/image.js';
+import { addInitCommand } from './commands/changes/init.js';
 import { addRevisionCommands } from './commands/changes/revision.js';
 import { addServiceCommands } from './commands/changes/service.js';
 import { addSpecCommands } from './commands/changes/spec.js';
+import { addUndoCommand } from './commands/changes/undo.js';
 import { addBanCommands } from './commands/edge/ban.js';
 import { addCertificateCommands } from './commands/edge/certificate.js';
 import { addUnderAttackCommands } from './commands/edge/under-attack.js';
@@ -63,6 +65,7 @@ export function createProgram(): Command {
       'Use this credentials file (default: SHOAL_CREDENTIALS, then the usual locations)',
     )
     .option('--json', 'Print JSON instead of text')
+    .option('--verbose', 'Print every step of a rollout (or: SHOAL_VERBOSE=1)')
     .helpOption('-h, --help', 'Show help')
     .showHelpAfterError('(shoal --help lists all commands)')
     .showSuggestionAfterError()
@@ -87,7 +90,9 @@ export function createProgram(): Command {
   addSessionCommands(program);
   addGossipKeyCommands(program);
   addLicenseCommands(program);
+  addInitCommand(program);
   addSpecCommands(program);
+  addUndoCommand(program);
   addSecretCommands(program);
   addBanCommands(program);
   addCertificateCommands(program);

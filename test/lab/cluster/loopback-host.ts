@@ -74,6 +74,7 @@ export class LoopbackHost {
     const env = {
       PATH: process.env['PATH'],
       HOME: this.directory,
+      SHOAL_VERBOSE: '1',
       SHOAL_CREDENTIALS: join(this.dataDir, 'admin-credentials.json'),
     };
     return new Promise((resolve, reject) => {

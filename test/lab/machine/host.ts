@@ -149,7 +149,15 @@ export class Host {
   enter(): string[] {
     const path = 'PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
     const env = ['env', '-i', path, 'HOME=/root', 'LANG=C.UTF-8', 'DEBIAN_FRONTEND=noninteractive'];
-    return ['/usr/bin/nsenter', '--all', `--target=${this.#require().leader}`, '--', ...env];
+    // Tests check the single steps of rollouts, which `shoal` prints only when it is verbose.
+    return [
+      '/usr/bin/nsenter',
+      '--all',
+      `--target=${this.#require().leader}`,
+      '--',
+      ...env,
+      'SHOAL_VERBOSE=1',
+    ];
   }
 
   /**

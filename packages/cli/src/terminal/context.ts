@@ -8,11 +8,14 @@ export interface GlobalFlags {
   readonly credentials?: string;
   readonly context?: string;
   readonly json?: boolean;
+  readonly verbose?: boolean;
 }
 
 /** What a command needs: where and how to print, and a connection to the controller. */
 export interface CommandContext {
   readonly json: boolean;
+  /** Print every step of a rollout, and all columns of a table. */
+  readonly verbose: boolean;
   readonly paint: Palette;
   print(text: string): void;
   /**
@@ -48,6 +51,7 @@ export function contextOf(command: Command): CommandContext {
   let signal: AbortSignal | undefined;
   return {
     json,
+    verbose: flags.verbose === true || process.env['SHOAL_VERBOSE'] === '1',
     paint: palette(process.stdout),
     print,
     note: (text) => writeTo(process.stderr, `${text}\n`),

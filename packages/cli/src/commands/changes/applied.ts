@@ -30,5 +30,8 @@ export async function followApplied(
     return;
   }
   context.progress(() => `revision ${applied.revision} committed\n`);
-  await followRollout(context, client, applied.revision, { wait });
+  await followRollout(context, client, applied.revision, {
+    wait,
+    isBrief: !context.verbose && !context.json,
+  });
 }

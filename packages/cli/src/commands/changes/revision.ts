@@ -6,6 +6,7 @@ import {
   type RolloutStrategy,
 } from '@shoal/common';
 import type { Command } from 'commander';
+import type { ControllerClient } from '../../client/client.js';
 import { action, type CommandContext } from '../../terminal/context.js';
 import { positiveInteger } from '../../terminal/output/arguments.js';
 import { changeLines, diffText, secretLines } from '../../terminal/output/changes.js';
@@ -48,33 +49,51 @@ async function diff(
   context.show(answer, (d) => diffOf(d, context.paint));
 }
 
-interface RestoreFlags {
+/** How to restore a revision. */
+export interface RestoreFlags {
   readonly reason?: string;
   readonly basedOn?: number;
   readonly detach?: boolean;
   readonly strategy?: RolloutStrategy;
 }
 
-async function restore(context: CommandContext, number: string, flags: RestoreFlags): Promise<void> {
-  const revision = positiveInteger(number);
+/** Commits an old revision again, and follows its rollout. */
+export async function restoreRevision(
+  context: CommandContext,
+  client: ControllerClient,
+  revision: number,
+  flags: RestoreFlags,
+): Promise<void> {
   const input = {
     revision,
     ...(flags.reason === undefined ? {} : { reason: flags.reason }),
     ...(flags.basedOn === undefined ? {} : { basedOn: flags.basedOn }),
     ...(flags.strategy === undefined ? {} : { strategy: flags.strategy }),
   };
-  await context.withClient(async (client) => {
-    if (!context.json) {
-      const { spec } = await client.call('revision.get', { number: revision });
-      const { rollout } = parseSpec(spec, `revision ${revision}`);
-      context.progress(() => strategyLine(rollout, revision, flags.strategy));
-    }
-    const applied = await commitOnce(context, client, {
-      send: () => client.call('spec.restore', input),
-      specHash: async () => (await client.call('revision.get', { number: revision })).specHash,
-    });
-    await followApplied(context, client, applied, flags);
+  if (!context.json) {
+    const { spec } = await client.call('revision.get', { number: revision });
+    const { rollout } = parseSpec(spec, `revision ${revision}`);
+    context.progress(() => strategyLine(rollout, revision, flags.strategy));
+  }
+  const applied = await commitOnce(context, client, {
+    send: () => client.call('spec.restore', input),
+    specHash: async () => (await client.call('revision.get', { number: revision })).specHash,
   });
+  await followApplied(context, client, applied, flags);
+}
+
+async function restore(context: CommandContext, number: string, flags: RestoreFlags): Promise<void> {
+  const revision = positiveInteger(number);
+  await context.withClient((client) => restoreRevision(context, client, revision, flags));
+}
+
+/** Adds the flags of `restoreRevision`. */
+export function withRestoreOptions(command: Command): Command {
+  return command
+    .option('--reason <text>', 'The reason, stored with the revision')
+    .option('--based-on <revision>', 'Fail if another revision was committed after this one', positiveInteger)
+    .addOption(strategyOption())
+    .option('--detach', "Don't wait for the rollout to end");
 }
 
 /** `shoal revision ls|show|diff|restore`. */
@@ -117,14 +136,10 @@ export function addRevisionCommands(program: Command): void {
         );
       }),
     );
-  revision
+  const restoring = revision
     .command('restore <number>')
     .description(
       'Commit an old revision again, with the blueprints that it used, and roll it out; exits like apply',
-    )
-    .option('--reason <text>', 'The reason, stored with the revision')
-    .option('--based-on <revision>', 'Fail if another revision was committed after this one', positiveInteger)
-    .addOption(strategyOption())
-    .option('--detach', "Don't wait for the rollout to end")
-    .action(action(restore));
+    );
+  withRestoreOptions(restoring).action(action(restore));
 }

@@ -85,7 +85,7 @@ export function addSpecCommands(program: Command): void {
   program
     .command('apply <file>')
     .description(
-      'Commit a spec as a new revision, roll it out, and wait until the rollout ends (-: standard input). Exits with 7 if the rollout fails, or 5 if it is not confirmed, aborted or superseded.',
+      'Commit a spec as a new revision, roll it out, and wait until the rollout ends (-: standard input). Exits with 7 if the rollout fails, or 5 if it is not confirmed, aborted or superseded. With --verbose, it prints every step on every node.',
     )
     .option('--reason <text>', 'The reason, stored with the revision')
     .option('--based-on <revision>', 'Fail if another revision was committed after this one', positiveInteger)

@@ -38,7 +38,7 @@ const balancer = `  lb:
 `;
 
 t.test(
-  '--use-in changes only the sites whose hosts are all covered, and nothing else in the text',
+  '--use-in changes only the virtual hosts whose names are all covered, and nothing else in the text',
   async (t) => {
     const hosts = ['shop.example', '*.shop.example'];
     const placed = place(balancer, hosts);
@@ -52,7 +52,8 @@ t.test(
     );
     t.equal(place(placed, hosts), placed);
     t.throws(() => place(balancer, ['other.example']), {
-      message: 'Certificate shop is stored, but it covers no site of service lb. It is for other.example',
+      message:
+        'Certificate shop is stored, but it covers no virtual host of service lb. It is for other.example',
     });
   },
 );

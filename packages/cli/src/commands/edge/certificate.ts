@@ -133,7 +133,7 @@ function addChangeCommands(certificate: Command): void {
     )
     .option(
       '--use-in <service>',
-      'Then apply a revision in which this service uses it for the sites that it covers',
+      'Then apply a revision in which this service uses it for the virtual hosts that it covers',
     )
     .action(action(add));
   addAcmeOptions(addWaitOptions(adding));

@@ -29,7 +29,7 @@ export function placesOf({ name, service, blueprint }: SpecService): Certificate
       .map((place) => ({ ...place, path: ['services', name, ...sourceOf(place.path)] })),
   );
   if (places.length > 0) return [...new Map(places.map((one) => [JSON.stringify(one.path), one])).values()];
-  throw new ShoalError('certificate-no-place', `Service ${name} has no site with host names`, {
+  throw new ShoalError('certificate-no-place', `Service ${name} has no virtual host with host names`, {
     hint: 'Apply a spec with one first. Or leave out --use-in, and write { certificate: NAME } into the spec.',
   });
 }
@@ -49,8 +49,8 @@ export function placeCertificate(
     const sites = places.map((place) => place.hosts.join(' and '));
     throw new ShoalError(
       'certificate-no-place',
-      `${stored}, but it covers no site of service ${target.name}. It is for ${listed(hosts, 5)}`,
-      { hint: `It must cover all hosts of a site: ${listed(sites, 5, '; ')}` },
+      `${stored}, but it covers no virtual host of service ${target.name}. It is for ${listed(hosts, 5)}`,
+      { hint: `It must cover all names of a virtual host: ${listed(sites, 5, '; ')}` },
     );
   }
   const paths = covered.filter((place) => place.name !== name).map(({ path }) => path);

@@ -9,8 +9,13 @@ import {
 } from '@shoal/common';
 import type { ControllerClient } from '../../client/client.js';
 import type { CommandContext } from '../../terminal/context.js';
+import {
+  type BriefProgress,
+  briefRolloutText,
+  createBriefProgress,
+} from '../../terminal/output/brief-rollout.js';
 import { createProgress, failuresText, rolloutText, stepLine } from '../../terminal/output/rollout.js';
-import { type Palette, printable } from '../../terminal/output/text.js';
+import { type Palette, palette, printable } from '../../terminal/output/text.js';
 
 /** Delay before an unreachable controller is asked again, in ms. */
 const againMs = 1000;
@@ -43,7 +48,12 @@ export async function findRollout(
 /** Prints new events of a rollout. Each stream repeats earlier events at its start. */
 type Printer = (event: ClusterEvent) => void;
 
-function createPrinter(context: CommandContext, revision: number, asOutput: boolean): Printer {
+function createPrinter(
+  context: CommandContext,
+  revision: number,
+  asOutput: boolean,
+  brief?: BriefProgress,
+): Printer {
   const printed = new Set<string>();
   const isNews = (event: ClusterEvent): boolean => {
     if (event.type === 'rollout') return event.rollout.revision === revision;
@@ -55,7 +65,8 @@ function createPrinter(context: CommandContext, revision: number, asOutput: bool
   const text = createTexts();
   return (event) => {
     if (!isNews(event)) return;
-    if (!asOutput) context.progress((paint) => text(event, paint));
+    if (brief !== undefined) context.progress(() => brief.event(event, performance.now()));
+    else if (!asOutput) context.progress((paint) => text(event, paint));
     else context.showLine(event, () => text(event, context.paint));
   };
 }
@@ -88,6 +99,38 @@ async function watch(
     }
   }
   return hasEnded;
+}
+
+/** Like `watch`, but waits for a controller that is unreachable. @throws ShoalError on interruption */
+async function watchUntilEnd(
+  context: CommandContext,
+  client: ControllerClient,
+  revision: number,
+  print: Printer,
+): Promise<void> {
+  let isAway = false;
+  let hasEnded = false;
+  while (!hasEnded && !context.interrupted.aborted) {
+    try {
+      hasEnded = await watch(context, client, revision, print);
+      isAway = false;
+    } catch (error) {
+      if (!ShoalError.is(error) || error.code !== 'unavailable') throw error;
+      if (!isAway)
+        context.note('The controller is unreachable; nodes continue their work. Waiting for it ...');
+      isAway = true;
+    }
+    if (!hasEnded) await delay(againMs, undefined, { signal: context.interrupted }).catch(() => undefined);
+  }
+  if (!hasEnded) {
+    throw new ShoalError(
+      'watch-interrupted',
+      `Stopped watching; the rollout of revision ${revision} continues`,
+      {
+        hint: `To keep watching: shoal rollout watch --revision ${revision}. To pause the rollout: shoal rollout pause --revision ${revision}`,
+      },
+    );
+  }
 }
 
 /**
@@ -165,6 +208,18 @@ async function afterWatch(
   return rollout;
 }
 
+/** The addresses of the services that a rollout changed. The rollout has succeeded, so an error only leaves one out. */
+async function changedAddresses(
+  client: ControllerClient,
+  { nodes }: RolloutView,
+): Promise<Map<string, readonly string[]>> {
+  const names = new Set(nodes.flatMap(({ evidence = [] }) => evidence.map(({ service }) => service)));
+  const found = new Map<string, readonly string[]>();
+  for (const name of [...names].sort())
+    found.set(name, (await client.call('service.get', { name }).catch(() => undefined))?.addresses ?? []);
+  return found;
+}
+
 /**
  * Follows a rollout until it ends. If the controller becomes unreachable, it waits for it. Events are
  * progress, on standard error, and the end is the output.
@@ -172,6 +227,7 @@ async function afterWatch(
  * @param requested - the end that the user requested, which isn't an error
  * @param asOutput - print events as the output, one per line with `--json`
  * @param wait - also wait for the watch after the end
+ * @param isBrief - print little unless it fails or is slow, and end with addresses and how to undo it
  * @throws ShoalError `step_failed` if the rollout fails, `conflict` if it is aborted or superseded,
  * `unavailable` on interruption
  */
@@ -183,40 +239,24 @@ export async function followRollout(
     requested,
     asOutput = false,
     wait = false,
+    isBrief = false,
   }: {
     readonly requested?: RequestedEnd | undefined;
     readonly asOutput?: boolean;
     readonly wait?: boolean | undefined;
+    readonly isBrief?: boolean;
   } = {},
 ): Promise<void> {
-  const print = createPrinter(context, revision, asOutput);
-  let isAway = false;
-  let hasEnded = false;
-  while (!hasEnded && !context.interrupted.aborted) {
-    try {
-      hasEnded = await watch(context, client, revision, print);
-      isAway = false;
-    } catch (error) {
-      if (!ShoalError.is(error) || error.code !== 'unavailable') throw error;
-      if (!isAway)
-        context.note('The controller is unreachable; nodes continue their work. Waiting for it ...');
-      isAway = true;
-    }
-    if (!hasEnded) await delay(againMs, undefined, { signal: context.interrupted }).catch(() => undefined);
-  }
-  if (!hasEnded) {
-    throw new ShoalError(
-      'watch-interrupted',
-      `Stopped watching; the rollout of revision ${revision} continues`,
-      {
-        hint: `To keep watching: shoal rollout watch --revision ${revision}. To pause the rollout: shoal rollout pause --revision ${revision}`,
-      },
-    );
-  }
+  const brief = isBrief ? createBriefProgress(palette(process.stderr), performance.now()) : undefined;
+  const ticks = brief && setInterval(() => context.progress(() => brief.tick(performance.now())), 1000);
+  const print = createPrinter(context, revision, asOutput, brief);
+  await watchUntilEnd(context, client, revision, print).finally(() => clearInterval(ticks));
   const ended = await findRollout(context, client, { revision });
   const end = wait ? await afterWatch(context, client, ended) : ended;
   const failed = failure(end, context, requested);
   const isShown = context.json ? asOutput : failed !== undefined;
-  if (!isShown) context.show(end, (r) => rolloutText(r, context.paint));
+  if (isBrief && failed === undefined)
+    context.print(briefRolloutText(end, await changedAddresses(client, end), context.paint));
+  else if (!isShown) context.show(end, (r) => rolloutText(r, context.paint));
   if (failed !== undefined) throw failed;
 }

@@ -57,7 +57,7 @@ export function addIssueFlags(command: Command): Command {
     .option('--tier <name>', 'The tier: free, e-commerce, premium, enterprise, or your own name')
     .option(
       '--sites <count>',
-      'The maximum number of sites, or "unlimited" (default: as in the tier)',
+      'The maximum number of locations, or "unlimited" (default: as in the tier)',
       countOrUnlimited('--sites'),
     )
     .option(

@@ -3,9 +3,9 @@ import type { Command } from 'commander';
 import { action, type CommandContext } from '../../terminal/context.js';
 import { failureLines } from '../../terminal/output/failure.js';
 import { leaseText } from '../../terminal/output/license.js';
-import { formatTable } from '../../terminal/output/table.js';
+import { type Column, formatTable } from '../../terminal/output/table.js';
 import type { Palette } from '../../terminal/output/text.js';
-import { ago, localTime, printable, shortHash, warningText } from '../../terminal/output/text.js';
+import { ago, localTime, palette, printable, shortHash, warningText } from '../../terminal/output/text.js';
 import { addDrainCommands } from './drain.js';
 import { driftState } from './drift.js';
 import { addNameCommands } from './node-names.js';
@@ -21,8 +21,23 @@ function drainMark({ draining }: NodeView, service: string): string {
   return draining.includes(service) ? ',draining' : '';
 }
 
-function nodeTable(nodes: readonly NodeView[], paint: Palette): string {
-  const table = formatTable(nodes, [
+/** The width that `shoal node ls` keeps to, unless names and addresses alone are wider. */
+const tableWidth = 100;
+const wideColumns = ['DESIRED', 'FAILED', 'RUNNING', 'LEASE'];
+
+/** A node's services. If they need more than `room` characters, those with problems come first and the rest are counted. */
+function servicesText(n: NodeView, room: number): string {
+  const all = n.services.map(
+    (s) => `${s.service}:${n.connected ? '' : 'was '}${s.health}${drainMark(n, s.service)}`,
+  );
+  if (all.join(' ').length <= room) return all.join(' ') || '-';
+  const sorted = all.toSorted((a, b) => Number(a.endsWith(':healthy')) - Number(b.endsWith(':healthy')));
+  const shorter = sorted.map((_, count) => [...sorted.slice(0, count), `+${all.length - count}`].join(' '));
+  return shorter.findLast((text) => text.length <= room) ?? `+${all.length}`;
+}
+
+function nodeColumns(paint: Palette, room: number): Column<NodeView>[] {
+  return [
     { heading: 'NODE', cell: (n) => n.name },
     { heading: 'STATUS', cell: (n) => paintStatus(n.status, paint) },
     { heading: 'SITE', cell: (n) => n.site },
@@ -35,17 +50,32 @@ function nodeTable(nodes: readonly NodeView[], paint: Palette): string {
     { heading: 'DESIRED', cell: (n) => shortHash(n.desired?.hash) },
     { heading: 'FAILED', cell: (n) => shortHash(n.failed?.hash) },
     { heading: 'RUNNING', cell: (n) => shortHash(n.running?.hash) },
-    {
-      heading: 'SERVICES',
-      cell: (n) =>
-        n.services
-          .map((s) => `${s.service}:${n.connected ? '' : 'was '}${s.health}${drainMark(n, s.service)}`)
-          .join(' ') || '-',
-    },
+    { heading: 'SERVICES', cell: (n) => servicesText(n, room) },
     { heading: 'DRIFT', cell: (n) => (n.drifts.length === 0 ? '-' : String(n.drifts.length)), right: true },
     { heading: 'LEASE', cell: (n) => leaseText(n.lease, paint) },
     { heading: 'SEEN', cell: (n) => (n.connected ? 'now' : ago(n.lastSeenAt)) },
-  ]);
+  ];
+}
+
+function narrowTable(nodes: readonly NodeView[], paint: Palette): string {
+  const table = (room: number, colors: Palette) =>
+    formatTable(
+      nodes,
+      nodeColumns(colors, room).filter(({ heading }) => !wideColumns.includes(heading)),
+    );
+  const least = Math.max(
+    ...table(0, palette({}))
+      .split('\n')
+      .map((line) => line.length),
+  );
+  return table(tableWidth - least + 'SERVICES'.length, paint);
+}
+
+/** The table of `shoal node ls`. */
+export function nodeTable(nodes: readonly NodeView[], paint: Palette, isWide: boolean): string {
+  const table = isWide
+    ? formatTable(nodes, nodeColumns(paint, Number.POSITIVE_INFINITY))
+    : narrowTable(nodes, paint);
   const retrying = nodes.flatMap(({ name, retry }) =>
     retry === undefined ? [] : [`${name} is ${printable(retryText(retry, Date.now()))}\n`],
   );
@@ -113,13 +143,15 @@ export function addNodeCommands(program: Command): void {
   const node = program.command('node').description('Manage the nodes of the cluster');
   node
     .command('ls')
-    .description(
-      'List nodes, their status, and the hashes of their desired, failed and running configuration',
+    .description('List nodes with their status, revision and services')
+    .option(
+      '--wide',
+      'Also show all services, the lease, and the hashes of the desired, failed and running configuration',
     )
     .action(
-      action(async (context: CommandContext) => {
+      action(async (context: CommandContext, { wide = context.verbose }: { wide?: boolean }) => {
         const answer = await context.withClient((client) => client.call('node.list', {}));
-        context.show(answer.nodes, (nodes) => nodeTable(nodes, context.paint));
+        context.show(answer.nodes, (nodes) => nodeTable(nodes, context.paint, wide));
       }),
     );
   node
@@ -135,11 +167,11 @@ export function addNodeCommands(program: Command): void {
   addNameCommands(node);
   node
     .command('approve-move <name> <site>')
-    .description("Let a node move to the site that it reports, and get that site's secrets")
+    .description("Let a node move to the location that it reports, and get that location's secrets")
     .action(
       action(async (context: CommandContext, name: string, site: string) => {
         const moved = await context.withClient((client) => client.call('node.approve-move', { name, site }));
-        context.show(moved, (n) => `moved ${n.name} to site ${n.site}\n`);
+        context.show(moved, (n) => `moved ${n.name} to location ${n.site}\n`);
       }),
     );
   node

@@ -77,7 +77,7 @@ export function addTrafficCommand(program: Command): void {
     .addOption(new Option('--by <what>', 'Divide by this').choices(groupings).default('service'))
     .option('--service <name>', 'Show only this service')
     .option('--node <name>', 'Show only this node')
-    .option('--site <name>', 'Show only nodes of this site')
+    .option('--site <name>', 'Show only nodes at this location')
     .option('--since <time>', 'Start of the period: a duration back (15m, 24h) or a time (default: 15m)')
     .option('-n, --limit <count>', 'Show this many, those with most requests (default: 20)', positiveInteger)
     .option('-w, --watch', 'Update every second until Ctrl-C; shows the last minute by default')

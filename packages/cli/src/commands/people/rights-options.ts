@@ -15,7 +15,7 @@ export interface RightsOptions {
 /** Adds `--site` and `--service`. */
 export function addScopeOptions(command: Command): Command {
   return command
-    .option('--site <names>', 'Limit the role to these sites (repeat, or separate with commas)', collect)
+    .option('--site <names>', 'Limit the role to these locations (repeat, or separate with commas)', collect)
     .option(
       '--service <names>',
       'Limit the role to these services (repeat, or separate with commas)',

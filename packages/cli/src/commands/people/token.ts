@@ -27,7 +27,7 @@ export function addTokenCommands(program: Command): void {
     .description('Create a join token and print it; it is shown only once')
     .option('--ttl <duration>', 'How long the token is valid, e.g. 30m, 24h', '1h')
     .option('--uses <count>', 'How many hosts can join with the token (1 to 1000)', positiveInteger, 1)
-    .option('--site <name>', 'Admit only nodes of this site')
+    .option('--site <name>', 'Admit only nodes at this location')
     .action(
       action(async (context, flags: { ttl: string; uses: number; site?: string }) => {
         const made = await context.withClient((client) => client.call('token.create', flags));

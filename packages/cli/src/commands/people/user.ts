@@ -52,7 +52,9 @@ async function warnAboutScope(
     const names = scope[`${kind}s`] ?? [];
     const known = names.length === 0 ? [] : await namesOf(client, `${kind}s`);
     for (const name of names.filter((name) => name !== '' && !known.includes(name)))
-      context.note(`warning: the cluster has no ${kind} ${printable(name)} yet`);
+      context.note(
+        `warning: the cluster has no ${kind === 'site' ? 'location' : kind} ${printable(name)} yet`,
+      );
   }
 }
 

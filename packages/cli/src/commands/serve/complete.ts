@@ -37,6 +37,7 @@ const flagKinds: Readonly<Record<string, NameKind | 'contexts'>> = {
  * that aren't listed are files.
  */
 const argumentKinds: Readonly<Record<string, readonly (NameKind | 'contexts' | 'nothing')[]>> = {
+  init: ['nothing', 'nothing'],
   login: ['nothing'],
   logs: ['nothing'],
   'context use': ['contexts'],

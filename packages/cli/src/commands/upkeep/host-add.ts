@@ -34,7 +34,7 @@ async function add(context: CommandContext, names: string[], flags: Flags): Prom
   };
   const { addHosts } = await import('@shoal/hosts/add');
   const results = await context.withClient(async (cluster) => {
-    // Missing rights and a wrong site are reported before any question about keys or passwords.
+    // Missing rights and a wrong location are reported before any question about keys or passwords.
     await cluster.call('host.requirements', { hosts: targets.map(({ name, site }) => ({ name, site })) });
     const options = { targets, cluster, controller, ignore, parallel, timeoutMs, onEvent };
     return await withConnections(context, targets, flags, (connect) =>
@@ -50,7 +50,7 @@ async function add(context: CommandContext, names: string[], flags: Flags): Prom
 export function addHostAddCommand(host: Command): void {
   withCheckOptions(withHostOptions(host.command('add')))
     .description('Check hosts, install the agent, and wait until they serve')
-    .option('--site <name>', 'Put the hosts into this site, unless a host has its own')
+    .option('--site <name>', 'Put the hosts at this location, unless a host has its own')
     .option(
       '--parallel <count>',
       'Work on this many hosts at a time (default: 10)',

@@ -23,7 +23,7 @@ async function check(context: CommandContext, names: string[], flags: Flags): Pr
   };
   const checks = await context.withClient(async (client) => {
     const cluster = checkCluster(client);
-    // Missing rights and a wrong site are reported before any question about keys or passwords.
+    // Missing rights and a wrong location are reported before any question about keys or passwords.
     await cluster.requirements({ hosts: targets.map(({ name, site }) => ({ name, site })) });
     return withConnections(context, targets, flags, (connect) =>
       checkHosts({ targets, connect, cluster, controller, ignore, onProgress, signal: context.interrupted }),
@@ -41,7 +41,7 @@ async function check(context: CommandContext, names: string[], flags: Flags): Pr
 export function addHostCheckCommand(host: Command): void {
   withCheckOptions(withHostOptions(host.command('check')))
     .description('Check whether hosts can be added, without changing them')
-    .option('--site <name>', 'Check for this site, unless a host has its own')
+    .option('--site <name>', 'Check for this location, unless a host has its own')
     .option('--all', 'Show every host and finding, also what passed')
     .action(action(check));
 }

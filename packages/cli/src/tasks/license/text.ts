@@ -24,7 +24,7 @@ export function licenseText(license: License, status: LicenseStatus, at?: number
     ['vendor', license.vendor],
     ['cluster', license.cluster],
     ['tier', license.tier],
-    ['sites', limits.sites === null ? 'unlimited' : String(limits.sites)],
+    ['locations', limits.sites === null ? 'unlimited' : String(limits.sites)],
     ['nodes', limits.nodes === null ? 'unlimited' : String(limits.nodes)],
     ['features', limits.features.includes('*') ? 'all' : limits.features.join(', ') || 'none'],
     ['service', service.length === 0 ? 'no limits' : `${service.join(', ')} (per node and service)`],

@@ -61,17 +61,17 @@ test('a license is shown with tier, usage and expiry, in one line or in full', a
   };
   t.match(
     licenseLine(license, plain),
-    /^e-commerce \(L-1, Shop\), until \S+ \S+ \(20 d left\); 1 of 2 sites, 14 nodes \(no limit\); 500 requests\/s per node and service$/,
+    /^e-commerce \(L-1, Shop\), until \S+ \S+ \(20 d left\); 1 of 2 locations, 14 nodes \(no limit\); 500 requests\/s per node and service$/,
   );
   const unlimited = { ...none, limits: { ...none.limits, service: {} } };
-  t.equal(licenseLine(unlimited, plain), 'free, no license; 1 of 1 site, 12 of 10 nodes');
+  t.equal(licenseLine(unlimited, plain), 'free, no license; 1 of 1 location, 12 of 10 nodes');
   t.match(
     licenseLine({ ...license, status: 'grace', expiresAt: now - 1 }, plain),
     /^e-commerce \(L-1, Shop\), expired 1 s ago, in force until/,
   );
   t.match(
     licenseText(license, plain),
-    /^sites {8}1 of 2\nnodes {8}14, no limit\nfeatures {5}none\nper service {2}requestsPerSecond 500 \(on each node\)\nleases last {2}7d$/m,
+    /^locations {4}1 of 2\nnodes {8}14, no limit\nfeatures {5}none\nper service {2}requestsPerSecond 500 \(on each node\)\nleases last {2}7d$/m,
   );
   const unasked = { ...license.limits, service: { requestPerSecond: 100, burst: 2 } };
   t.match(
@@ -105,7 +105,7 @@ test('a license is shown with tier, usage and expiry, in one line or in full', a
   const { features, service } = license.limits;
   const limits = { sites: 5, nodes: null, features, service };
   const followed = { ...license, next: [{ ...next, limits, countsFrom: now }] };
-  t.match(licenseLine(followed, plain), / \(20 d left\), then L-2 \(premium\); 1 of 2 sites/);
+  t.match(licenseLine(followed, plain), / \(20 d left\), then L-2 \(premium\); 1 of 2 locations/);
   t.match(licenseText(followed, plain), /^next {9}L-2, premium, from \S+ \S+ to \S+ \S+$/m);
   const inGrace = { ...license, next: [{ ...next, limits, countsFrom: now + 9 }] };
   t.match(
@@ -127,7 +127,7 @@ test('a license is shown with tier, usage and expiry, in one line or in full', a
       none,
       plain,
     ),
-    /^Nothing was installed\. With this license:\nThe license L-1 \(e-commerce\) counts at once\.\ntier {9}free -> e-commerce\nlicense {6}none -> L-1\n(?:.*\n)+sites {8}1 of 1 -> 1 of 2\n/,
+    /^Nothing was installed\. With this license:\nThe license L-1 \(e-commerce\) counts at once\.\ntier {9}free -> e-commerce\nlicense {6}none -> L-1\n(?:.*\n)+locations {4}1 of 1 -> 1 of 2\n/,
   );
   t.match(
     previewText(
@@ -142,7 +142,7 @@ test('a license is shown with tier, usage and expiry, in one line or in full', a
   t.equal(onlyInstalled(none), 'L-0', "one that isn't in use");
   t.match(
     removedText('L-1', license, alone, plain),
-    /^L-1 removed; the free tier now applies: 1 site, 10 nodes, 100 requests\/s per node and service\.\ntier {9}free\n/,
+    /^L-1 removed; the free tier now applies: 1 location, 10 nodes, 100 requests\/s per node and service\.\ntier {9}free\n/,
   );
   t.match(removedText('L-0', none, alone, plain), /^L-0 removed; the free tier still applies: /);
   const gold = { ...license, licenseId: 'L-2', tier: 'gold' };

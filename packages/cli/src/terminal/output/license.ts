@@ -21,7 +21,7 @@ export function licenseLine(license: LicenseView, paint: Palette): string {
   const then = license.next
     .slice(0, 1)
     .map(({ licenseId, tier }) => `, then ${printable(licenseId)} (${tier})`);
-  return `${paint.bold(license.tier)}${idText(license)}, ${endText(license, paint)}${then.join('')}; ${useText('site', sites, paint)}, ${useText('node', nodes, paint)}${perService}`;
+  return `${paint.bold(license.tier)}${idText(license)}, ${endText(license, paint)}${then.join('')}; ${useText('location', sites, paint)}, ${useText('node', nodes, paint)}${perService}`;
 }
 
 /**
@@ -41,7 +41,7 @@ export function licenseText(license: LicenseView, paint: Palette, before: Licens
     ...(vendor === null ? [] : [['vendor', printable(vendor)]]),
     ['status', endText(license, paint)],
     ...next.map((one) => ['next', nextText(one)]),
-    ['sites', changing(({ limits }) => useText('', limits.sites, paint))],
+    ['locations', changing(({ limits }) => useText('', limits.sites, paint))],
     ['nodes', changing(({ limits }) => useText('', limits.nodes, paint))],
     ['features', changing(({ limits: { features } }) => featuresText(features))],
     ['per service', changing(({ limits }) => perServiceText(limits.service))],
@@ -123,7 +123,7 @@ function nowInForceText(before: LicenseView, after: LicenseView): string {
   const { sites, nodes, service } = limits;
   const { requestsPerSecond: rate } = service;
   const allowed = [
-    ...(sites.limit === null ? [] : [counted(sites.limit, 'site')]),
+    ...(sites.limit === null ? [] : [counted(sites.limit, 'location')]),
     ...(nodes.limit === null ? [] : [counted(nodes.limit, 'node')]),
     ...(rate === undefined ? [] : [`${rate} requests/s per node and service`]),
   ];

@@ -49,7 +49,7 @@ function textOf(part: Partial<AgentStatus> = {}): string {
 test('a healthy node has one line per subject, and no warning', async (t) => {
   const text = textOf();
   for (const line of [
-    /^node {8}gw-1 \(site berlin\)$/m,
+    /^node {8}gw-1 \(location berlin\)$/m,
     /^agent {7}0\.1\.0, up for 3h$/m,
     /^cluster {5}shop \(c1\)$/m,
     /^controller {2}ctl:9898, connected$/m,

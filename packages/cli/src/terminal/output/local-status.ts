@@ -8,7 +8,7 @@ import { lasting, left, localTime, type Palette, printable, shortHash } from './
  */
 export function localStatusText(status: AgentStatus, paint: Palette, now: number = Date.now()): string {
   const lines: (readonly [name: string, text: string])[] = [
-    ['node', `${paint.bold(status.node)} (site ${status.site})`],
+    ['node', `${paint.bold(status.node)} (location ${status.site})`],
     ['agent', `${status.version}, up ${lasting(status.startedAt, now)}`],
     ['cluster', clusterText(status, paint)],
     ...controllerLine(status, paint),

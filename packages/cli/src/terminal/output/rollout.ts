@@ -14,7 +14,8 @@ import { failureLines } from './failure.js';
 import { formatTable } from './table.js';
 import { ago, type Palette, printable } from './text.js';
 
-function seconds({ startedAt, endedAt }: Pick<RolloutNodeView, 'startedAt' | 'endedAt'>): string {
+/** How long a rollout or a node took: `1.5 s`. */
+export function seconds({ startedAt, endedAt }: Pick<RolloutNodeView, 'startedAt' | 'endedAt'>): string {
   return startedAt === null || endedAt === null ? '-' : `${((endedAt - startedAt) / 1000).toFixed(1)} s`;
 }
 
@@ -72,7 +73,8 @@ function evidenceText({ nodes }: RolloutView, paint: Palette): string {
   return lines.length === 0 ? '' : `Evidence:\n${lines.map((line) => `  ${line}\n`).join('')}`;
 }
 
-function watchText(rollout: RolloutView, paint: Palette): string {
+/** The state of the watch after a rollout, and what to do; empty if there is none. */
+export function watchText(rollout: RolloutView, paint: Palette): string {
   const { revision, from, watch } = rollout;
   const words = printable(watchWords(rollout, Date.now(), formatDuration) ?? '');
   if (watch?.status === 'watching')
@@ -97,24 +99,44 @@ export function rolloutTable(rollouts: readonly RolloutView[], paint: Palette): 
 /** Maximum number of lines shown for a step. The plan's dry run and the console show longer diffs in full. */
 const shownLines = 16;
 
-/** An event of a step as text. */
-export function stepLine(e: StepEventView, paint: Palette): string {
-  const [first = '', ...rest] = e.text.trimEnd().split('\n');
+/** The text of a step's event: a sentence, and the lines of a diff or of output. */
+export function stepParts({ text }: StepEventView): { head: string; body: string[]; isCut: boolean } {
+  const [first = '', ...rest] = text.trimEnd().split('\n');
   const [head, body] = first.startsWith('--- ') ? ['', [first, ...rest]] : [first, rest];
-  const cut = body.length > shownLines;
-  const shown = cut ? body.filter((line) => line.startsWith('@@')) : body;
+  return { head, body, isCut: body.length > shownLines };
+}
+
+/** An event of a step as text. `onlyDiff`: without the node and the diff's header; a long diff keeps its changed lines. */
+export function stepLine(
+  e: StepEventView,
+  paint: Palette,
+  { onlyDiff = false }: { onlyDiff?: boolean } = {},
+): string {
+  const { head, body, isCut } = stepParts(e);
+  const all = onlyDiff ? body.slice(body.findIndex((line) => line.startsWith('@@'))) : body;
+  const changed = all.filter((line) => /^[@+-]/.test(line));
+  const short =
+    onlyDiff && changed.length <= shownLines ? changed : all.filter((line) => line.startsWith('@@'));
+  const shown = isCut ? short : all;
   const lines = shown.map((line) => `    ${diffText(line, paint)}\n`).join('');
-  const more = cut ? `    ${paint.dim(`(${body.length} lines)`)}\n` : '';
-  return `${paint.dim(`  ${e.node} ${e.service}/${e.step}`)} ${e.kind}${head === '' ? '' : `: ${printable(head)}`}\n${lines}${more}`;
+  const more = isCut && shown !== changed ? `    ${paint.dim(`(${body.length} lines)`)}\n` : '';
+  const file = body.find((line) => line.startsWith('+++ '))?.slice(4) ?? head;
+  const title = onlyDiff
+    ? `${paint.dim(`  ${e.service}/${e.step}`)} ${printable(file)}`
+    : `${paint.dim(`  ${e.node} ${e.service}/${e.step}`)} ${e.kind}${head === '' ? '' : `: ${printable(head)}`}`;
+  return `${title}\n${lines}${more}`;
 }
 
 const words: Readonly<Record<string, string>> = { offered: 'converging', undoing: 'rolling back' };
 
 /**
  * Returns a function that prints each change of a rollout once: the state of nodes, new batches, and what it
- * waits for.
+ * waits for. `onlyEnds`: not that a node or a batch starts.
  */
-export function createProgress(paint: Palette): (rollout: RolloutView) => string {
+export function createProgress(
+  paint: Palette,
+  { onlyEnds = false }: { onlyEnds?: boolean } = {},
+): (rollout: RolloutView) => string {
   const printed = new Map<string, string>();
   let batch = 0;
   let message = '';
@@ -124,6 +146,7 @@ export function createProgress(paint: Palette): (rollout: RolloutView) => string
       if (printed.get(n.node) === n.status || n.status === 'pending' || n.status === 'untouched') continue;
       // The change doesn't affect this node.
       if (n.batch === 0 && n.status === 'succeeded') continue;
+      if (n.status === 'offered' && onlyEnds) continue;
       if (n.status === 'offered' && n.batch > batch) {
         batch = n.batch;
         if (rollout.batches > 1) lines.push(paint.dim(`batch ${batch} of ${rollout.batches}`));

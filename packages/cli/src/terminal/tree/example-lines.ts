@@ -10,6 +10,10 @@ shoal plan cluster.yaml --on-nodes # Also have the nodes check them
 shoal apply cluster.yaml # Apply a spec, node by node
 shoal apply cluster.yaml --reason 'New port' --yes # In a pipeline
 shoal apply cluster.yaml --strategy canary # Try it on one node first
+shoal undo # Undo the last change
+shoal undo --yes # Without a question
+shoal init https-site host=shop.example root=/var/www/shop
+shoal init api-gateway backend=http://10.0.0.5:8080 path=/users -o api.yaml
 
 shoal service ls # Find the service with errors or missing nodes
 shoal service show gateway # See which of its nodes and backends cause them
@@ -112,6 +116,7 @@ shoal under-attack on --for 2h
 shoal under-attack off
 
 shoal node ls
+shoal node ls --wide # Also show hashes, leases and all services
 shoal node show web-1
 shoal node drain web-1 --wait # Return when it gets no more requests
 shoal node undrain web-1

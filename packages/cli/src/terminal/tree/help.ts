@@ -7,6 +7,7 @@ const groups: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     status: 'Show the state of the cluster and its warnings',
     plan: 'Preview what a spec would change',
     apply: 'Apply a spec, node by node',
+    undo: 'Undo the last change',
     service: 'Show, add, change and restart services',
     logs: 'Search and follow the logs of services',
     node: 'Show, drain and remove nodes',
@@ -15,6 +16,7 @@ const groups: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     demo: 'Run a small cluster on this machine',
     login: 'Log in from this computer',
     host: 'Check, add and remove hosts over SSH',
+    init: 'Write a first spec from a recipe',
   },
   'Changes:': {
     revision: 'Show, compare and restore versions of the spec',

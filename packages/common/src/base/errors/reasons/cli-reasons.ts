@@ -35,6 +35,8 @@ export const cliReasons = {
   /** The address given to `shoal login` isn't a console, or its controller is too old. */
   'console-not-found': 'not_found',
   'local-agent-unreachable': 'unavailable',
+  /** The newest revision isn't the one that runs, or nothing ran before it. */
+  'undo-impossible': 'failed_precondition',
   'rollout-failed': 'step_failed',
   /** found by the watch after the rollout */
   'rollout-went-bad': 'step_failed',

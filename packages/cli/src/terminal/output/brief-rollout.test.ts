@@ -1,0 +1,52 @@
+import type { ClusterEvent, RolloutView } from '@shoal/common';
+import { test } from 'tap';
+import { createBriefProgress } from './brief-rollout.js';
+import { palette } from './text.js';
+
+const step = (node: string, name: string, kind: string, text: string): ClusterEvent => ({
+  type: 'step',
+  event: { node, revision: 2, service: 'web', step: name, kind, text, at: 0 },
+});
+
+const working = (node: string): ClusterEvent => ({
+  type: 'rollout',
+  rollout: {
+    status: 'running',
+    message: '',
+    nodes: [{ node, status: 'offered', batch: 1, failure: null }],
+  } as unknown as RolloutView,
+});
+
+const diff = (node: string, line: string) =>
+  step(node, 'config', 'started', `--- /${node}\n+++ /${node}\n@@ -1 +1 @@\n on ${node}\n+${line}\n`);
+
+test('a diff is printed again only if it changes other lines', async (t) => {
+  const { event } = createBriefProgress(palette({}), 0);
+  t.equal(event(diff('a', 'x'), 0), '  web/config /a\n    @@ -1 +1 @@\n     on a\n    +x\n');
+  t.equal(event(diff('b', 'x'), 0), '');
+  t.match(event(diff('c', 'y'), 0), '+y');
+  const long = step('a', 'site', 'started', `--- /a\n+++ /a\n@@ -1 +1 @@\n${' same\n'.repeat(20)}+z\n`);
+  t.equal(event(long, 0), '  web/site /a\n    @@ -1 +1 @@\n    +z\n', 'a long one loses its context');
+});
+
+test('warnings are printed, and a failure brings the steps of its node and all later ones', async (t) => {
+  const { event } = createBriefProgress(palette({}), 0);
+  t.match(event(step('a', 'config', 'warning', 'edited by hand'), 0), 'edited by hand');
+  t.equal(
+    event(step('a', 'check', 'output', 'fine'), 0) + event(step('b', 'check', 'output', 'bad port'), 0),
+    '',
+  );
+  t.equal(
+    event(step('b', 'check', 'failed', 'exit 1'), 0),
+    '  b web/check output: bad port\n  b web/check failed: exit 1\n',
+  );
+  t.match(event(step('b', 'health', 'output', 'healthy'), 0), 'healthy');
+});
+
+test('a slow step is shown, and later that it still runs', async (t) => {
+  const { event, tick } = createBriefProgress(palette({}), 0);
+  t.equal(event(working('a'), 0) + event(step('a', 'package', 'started', 'installing'), 0) + tick(1000), '');
+  t.equal(tick(6000), '  a web/package started: installing\n');
+  t.equal(tick(12_000), '');
+  t.equal(tick(40_000), '  still waiting for a\n');
+});
