@@ -11,9 +11,9 @@ export function table(head, rows) {
   return [line(head), `|${'---|'.repeat(head.length)}`, ...rows.map(line)].join('\n');
 }
 
-/** Links to the headings with these names, in lines of six. */
+/** Links to the headings with these names, four to a line. */
 export const contents = (names) =>
   names
-    .map((name, index) => `${index % 6 === 0 ? '\n' : ' '}[${name}](#${name.replaceAll(' ', '-')})`)
+    .map((name, index) => `${index % 4 === 0 ? '\n' : ' '}[${name}](#${name.replaceAll(' ', '-')})`)
     .join(',')
     .trim();

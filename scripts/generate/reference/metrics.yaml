@@ -90,7 +90,7 @@
 - heading: "### A silent access log"
   text: |
     If a service's access log counts no requests on a node, Shoal looks for other signs of them. It raises the
-    [alert](docs/guides/operating.md#alerts) `access-log-silent` if it finds one of these twice, 20 seconds apart:
+    [alert](docs/guides/alerts.md) `access-log-silent` if it finds one of these twice, 20 seconds apart:
 
     - The cluster's load balancers got at least 20 answers from it that aren't errors.
     - Its own counter rises faster than health checks explain: by more than 5 requests per second (HAProxy: 2), plus one for
@@ -160,12 +160,12 @@
   metrics:
     shoal_nodes{status}: Nodes by status, as in `shoal node ls`.
     shoal_links: Connected agents.
-    shoal_controller_term: Rises with each [takeover](docs/guides/operating.md#move-the-controller) and each election.
+    shoal_controller_term: Rises with each [takeover](docs/guides/backups.md#move-the-controller) and each election.
     shoal_controller_standby: 1 while another controller manages the cluster.
     shoal_controller_duplicates: Other controllers of this cluster that are running on standby.
     shoal_controller_on_hold: 1 while the controller changes nothing on any node; `shoal status` shows why.
     shoal_sso_failing: 1 while the single sign-on provider can't confirm logins.
-    shoal_backup_last_success_timestamp_seconds: When the last good [backup](docs/guides/operating.md#back-up) was made; 0 if there is none.
+    shoal_backup_last_success_timestamp_seconds: When the last good [backup](docs/guides/backups.md#back-up) was made; 0 if there is none.
     shoal_backup_failing: 1 while scheduled backups fail or are overdue.
     shoal_api_tokens_expiring: "[API tokens](docs/reference/api.md#api-tokens) that expire soon, or expired in the last week."
     shoal_console_certificate_problems: Above 0 while [your own certificate](docs/guides/reverse-proxy.md#your-own-certificate) can't be loaded or needs renewal.
@@ -180,7 +180,7 @@
     shoal_clock_offset_seconds{host}: "How far a connected node's clock is ahead of the controller's; negative: behind."
     shoal_udp_blocked_members{host}: Gossip members that answer a node, or `controller`, over TCP but not over UDP.
     shoal_data_free_bytes{host}: Free space for the data directory of a node, or of `controller`.
-    shoal_alerts{code,severity,kind,name}: "Active [alerts](docs/guides/operating.md#alerts); `kind` and `name`: the node, service or certificate."
+    shoal_alerts{code,severity,kind,name}: "Active [alerts](docs/guides/alerts.md); `kind` and `name`: the node, service or certificate."
     shoal_service_certificate_expires_seconds{service}: When the service's first certificate expires.
     shoal_certificate_expires_seconds{certificate}: When a [certificate](docs/guides/https.md) expires; from the cluster's CA, on the first node.
     shoal_certificate_renews{certificate}: 1 while its automatic renewal is on schedule.
