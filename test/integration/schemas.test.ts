@@ -1,74 +1,18 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { blueprintSchema, compileSchema, specSchema } from '@shoal/common';
-import { Ajv2020, type ValidateFunction } from 'ajv/dist/2020.js';
+import { Ajv2020 } from 'ajv/dist/2020.js';
 import t from 'tap';
 import { parse } from 'yaml';
+import { faults, type SchemaName } from './schema-faults.js';
 
 const root = join(import.meta.dirname, '../../..');
 const names = ['cluster', 'blueprint', 'agent', 'controller'] as const;
-type Name = (typeof names)[number];
 
 const read = (path: string): string => readFileSync(join(root, path), 'utf8');
 
-function compile(name: Name): ValidateFunction {
-  const schema = JSON.parse(read(`docs/schemas/${name}.schema.json`)) as object;
-  const ajv = new Ajv2020({ strict: true, strictTypes: false, strictRequired: false, allErrors: true });
-  if (!ajv.validateSchema(schema)) throw new Error(`${name}: ${ajv.errorsText()}`);
-  return ajv.compile(schema);
-}
-
-const validators: Readonly<Record<Name, ValidateFunction>> = {
-  cluster: compile('cluster'),
-  blueprint: compile('blueprint'),
-  agent: compile('agent'),
-  controller: compile('controller'),
-};
-
-/** Mistakes, one line each: position and keyword. */
-function faults(name: Name, value: unknown): string[] {
-  const validate = validators[name];
-  validate(value);
-  return [
-    ...new Set((validate.errors ?? []).map(({ instancePath, keyword }) => `${instancePath} ${keyword}`)),
-  ];
-}
-
-/** Whole YAML examples in a page. */
-function examplesOf(page: string): unknown[] {
-  return [...read(page).matchAll(/```yaml\n(.*?)```/gs)].flatMap(([, text = '']) => {
-    try {
-      return [parse(text)];
-    } catch {
-      return [];
-    }
-  });
-}
-
-function kindOf(value: unknown, page: string): Name | undefined {
-  if (typeof value !== 'object' || value === null) return undefined;
-  if ('cluster' in value && 'services' in value) return 'cluster';
-  if ('name' in value && 'version' in value && 'steps' in value) return 'blueprint';
-  if (page.endsWith('configuration-agent.md')) return 'agent';
-  return page.endsWith('configuration-controller.md') ? 'controller' : undefined;
-}
-
-t.test('every example fits its schema', async (t) => {
-  const counts = { cluster: 0, blueprint: 0, agent: 0, controller: 0 };
-  const pages = [
-    'README.md',
-    ...readdirSync(join(root, 'docs'), { recursive: true }).map((file) => `docs/${file}`),
-  ];
-  for (const page of pages.filter((path) => path.endsWith('.md'))) {
-    for (const example of examplesOf(page)) {
-      const kind = kindOf(example, page);
-      if (kind === undefined) continue;
-      counts[kind] += 1;
-      t.strictSame(faults(kind, example), [], `${page}: ${JSON.stringify(example).slice(0, 60)}`);
-    }
-  }
-  for (const [kind, least] of Object.entries({ cluster: 2, blueprint: 1, agent: 1, controller: 1 }))
-    t.ok(counts[kind as Name] >= least, `${kind}: ${counts[kind as Name]} examples`);
+// manual-yaml.test.ts checks the examples in the manual.
+t.test('every example file fits its schema', async (t) => {
   for (const file of readdirSync(join(root, 'deploy/examples')))
     if (file.endsWith('.yaml'))
       t.strictSame(faults('cluster', parse(read(`deploy/examples/${file}`))), [], file);
@@ -93,7 +37,7 @@ const blueprint = (more: object) => ({
 });
 
 t.test('invalid keys are reported with their position', async (t) => {
-  const table: readonly (readonly [Name, object, string[]])[] = [
+  const table: readonly (readonly [SchemaName, object, string[]])[] = [
     ['cluster', service({}), []],
     ['cluster', service({ nodes: { site: 'x' }, needs: ['a'], perNode: { n1: { port: 81 } } }), []],
     ['cluster', { services: {} }, [' required']],

@@ -7,7 +7,7 @@ export interface Subject {
   readonly tests: readonly string[];
 }
 
-/** `below('docs/')('a.md b.md')` is `['docs/a.md', 'docs/b.md']`. */
+/** `below('test/')('a.ts b.ts')` is `['test/a.ts', 'test/b.ts']`. */
 const below =
   (folder: string) =>
   (names: string): string[] =>
