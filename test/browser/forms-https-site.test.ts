@@ -120,7 +120,29 @@ test('the recipe HTTPS site on the demo', { skip: needs('chromium', 'nginx', 'ha
     await checkAnswers(t, 'blog', await addSite(page, keyboard(page), 'blog'));
   });
 
-  await t.test('a third site is added in Firefox', { skip: needs('firefox-esr') }, async (t) => {
+  await t.test('a site on the port of a load balancer joins it, and needs a host name', async (t) => {
+    await page.goto(`${url}/catalog?recipe=https-site`);
+    await page.getByLabel('Name', { exact: true }).fill('docs');
+    await page.getByLabel('HTTPS port').fill('8443');
+    await button(page, 'Review…').click();
+    await page.getByText('shop-lb has this HTTPS port already').waitFor();
+    await checkLooks(t, page, 'recipe-joining');
+    await page.locator('[aria-invalid="true"]:focus').fill('shop.example');
+    await page.getByText('Host name "shop.example" is already used').waitFor();
+    await page.getByLabel('Host name').fill('docs.example');
+    await button(page, 'Review…').click();
+    await page.getByText('3 of 3 nodes checked, no problems found').waitFor();
+    await page.getByRole('button', { name: 'Apply', exact: true }).click();
+    await page.getByText('shop-lb is ready at').waitFor({ timeout: 240_000 });
+    t.same(await page.getByRole('link', { name: /^https?:/ }).allTextContents(), [
+      'https://docs.example:8443',
+    ]);
+    const { stdout: ca } = await shoal(cwd, 'certificate', 'ca');
+    for (const name of ['shop', 'docs'])
+      t.equal(await ask(`https://${name}.example:8443`, ca), `200 ${name} is running.`);
+  });
+
+  await t.test('a site is added in Firefox', { skip: needs('firefox-esr') }, async (t) => {
     const other = await openPage(await launchFirefox(t));
     await other.page.goto(url);
     await other.page.getByLabel('User name').fill('admin');

@@ -1,5 +1,5 @@
 import type { EditedSpec } from '@shoal/common';
-import { recipes } from '@shoal/common/recipes';
+import { type Recipe, recipes } from '@shoal/common/recipes';
 import type { Page } from 'playwright-core';
 import type { Test } from 'tap';
 import { checkLooks } from './looks.js';
@@ -11,6 +11,7 @@ runStory(
   'the controller plans what recipes make',
   [
     ['on hosts of their own, all use the ports 80 and 443', ownHosts],
+    ['a second recipe shares the load balancer, unless it has other ports or nodes', second],
     ['a site shows its mistakes at their fields, and takes a stored certificate', site],
     ['an API gateway needs an address and a path', gateway],
     ["an application gets the password that was typed, and doesn't replace a stored one", application],
@@ -61,6 +62,34 @@ async function ownHosts(t: Test, story: Story): Promise<void> {
       ({ service, name, isLocal }) => service === 'new-lb' && name !== 'tcp' && !isLocal,
     );
     t.same(new Set(open.map(({ port }) => port)), new Set([80, 443]), recipe.title);
+  }
+}
+
+async function second(t: Test, story: Story): Promise<void> {
+  const [first] = recipes;
+  const empty = { spec: { services: {} }, secrets: [], certificates: [], isOneMachine: false };
+  const { url } = story.cluster;
+  const texts = {
+    tlsPort: '443',
+    httpPort: '80',
+    backend: url,
+    path: '/users',
+    url,
+    sha256: 'ab'.repeat(32),
+  };
+  const { edits: earlier = [] } = first?.add({ name: 'one', nodes: ['node-1'], texts }, empty) ?? {};
+  const { content: spec } = await post<EditedSpec>(story, '/spec/edit', { edits: earlier });
+  const edited = (recipe: Recipe, more: object, nodes = ['node-1']) => {
+    const answers = { name: 'two', nodes, texts: { ...texts, host: 'two.example', ...more } };
+    const edits = [...earlier, ...recipe.add(answers, { ...empty, spec }).edits];
+    return post<EditedSpec>(story, '/spec/edit', { edits, check: true });
+  };
+  for (const recipe of recipes.slice(0, 3)) {
+    const shared = await edited(recipe, {});
+    t.same(shared.problems, undefined, recipe.title);
+    t.match(shared.content.services['one-lb']?.params, { sites: [{ hosts: ['two.example'] }] });
+    t.same((await edited(recipe, { tlsPort: '444', httpPort: '81' })).problems, undefined, 'other ports');
+    t.ok((await edited(recipe, {}, ['node-2'])).content.services['two-lb'], 'other nodes');
   }
 }
 

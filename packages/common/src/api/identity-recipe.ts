@@ -2,6 +2,7 @@
 
 import {
   type Answers,
+  adminPort,
   balancerQuestions,
   chosenNodes,
   createCertificate,
@@ -205,7 +206,7 @@ function haproxy({ name, nodes, texts, around, create, ports }: Making): SpecEdi
   const db = { service: `${name}-db`, port: 5432, checkPort: 8009, checkPath: '/primary', primaryOnly: true };
   const tcp = [{ listenPort: ports.database, backend: 'db' }];
   const service = (params: object) =>
-    setService(`${name}-lb`, 'haproxy', nodes, { ...params, tcp }, [db.service]);
+    setService(`${name}-lb`, 'haproxy', nodes, { ...params, tcp, ...adminPort(around) }, [db.service]);
   // The blueprint always opens a port for HTTP.
   if (external) return service({ listenPort: freePort(8880, around), backends: { db } });
   const clientCertificate = create.certificate('-lb', `${name}-lb.internal`);

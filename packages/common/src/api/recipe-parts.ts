@@ -1,6 +1,6 @@
 /** What recipes consist of. This module works in browsers. */
 
-import type { NodeSelector, Spec } from '../model/spec/spec.js';
+import type { NodeSelector, ServiceSpec, Spec } from '../model/spec/spec.js';
 import type { ChangeOperations } from './operations/change-operations.js';
 
 /** One change of the spec. */
@@ -140,7 +140,7 @@ export const hostQuestion: Question = {
   key: 'host',
   label: 'Host name',
   hint: 'Such as shop.example. Point it to the nodes in your DNS. Empty: use the addresses of the nodes.',
-  at: /\/sites\/0\/hosts|^\/create\/certificates\/.*\/hosts/,
+  at: /\/sites\/\d+\/hosts|^\/create\/certificates\/.*\/hosts/,
 };
 
 /** The certificate and the ports of the load balancer. */
@@ -173,15 +173,55 @@ export function balancerQuestions(around: Surroundings): Question[] {
   ];
 }
 
-/** HAProxy with HTTPS, in front of the main service's `port`. */
-export function balancer(
-  { name, nodes, texts }: Answers,
-  around: Surroundings,
-  port: number | string,
-): SpecEdit[] {
+/** Pinned versions are left out: they may not know sites. */
+function balancers({ spec }: Surroundings): [name: string, service: ServiceSpec][] {
+  return Object.entries(spec.services).filter(([, { blueprint }]) => /^(haproxy|nginx-lb)$/.test(blueprint));
+}
+
+/** The parameter `adminPort` for a new load balancer, if its default may be taken. */
+export function adminPort(around: Surroundings): { adminPort?: number } {
+  return around.isOneMachine || balancers(around).length > 0 ? { adminPort: freePort(9181, around) } : {};
+}
+
+function mayOverlap(a: NodeSelector, b: NodeSelector): boolean {
+  if (Array.isArray(a) && Array.isArray(b)) return a.some((node) => b.includes(node));
+  const [first, second] = [a, b].map((one) =>
+    typeof one === 'object' && 'site' in one ? one.site : undefined,
+  );
+  return first === undefined || second === undefined || first === second;
+}
+
+/** The load balancer that serves HTTPS on the chosen port and nodes already. */
+function balancerOnPort({ nodes, texts }: Answers, around: Surroundings): [string, ServiceSpec] | undefined {
+  return balancers(around).find(([, service]) => {
+    const { tlsPort = 443, tlsCertificate, sites } = service.params ?? {};
+    const hasHttps = Boolean(tlsCertificate) || (Array.isArray(sites) && sites.some(({ tls }) => tls));
+    return hasHttps && tlsPort === toPort(texts['tlsPort']) && mayOverlap(nodes, service.nodes);
+  });
+}
+
+/** The existing load balancer to which a recipe's edits add a site. Undefined: none. */
+export function joinedBalancer(edits: readonly SpecEdit[]): string | undefined {
+  return edits.find(({ op, path }) => op === 'append' && path.at(-1) === 'sites')?.path[1];
+}
+
+/** HTTPS in front of the main service's `port`: a site of the load balancer that has the port, or a new HAProxy. */
+export function balancer(answers: Answers, around: Surroundings, port: number | string): SpecEdit[] {
+  const { name, nodes, texts } = answers;
   const { host, certificate: stored, tlsPort, httpPort } = texts;
   const hosts = host ? [host] : [];
   const certificate = stored || freeName(name, around.certificates);
+  const created = stored ? [] : [createCertificate(certificate, hosts)];
+  const [shared, service] = balancerOnPort(answers, around) ?? [];
+  if (shared !== undefined) {
+    const params = ['services', shared, 'params'];
+    const backend = freeName(name, Object.keys(service?.params?.['backends'] ?? {}));
+    return [
+      { op: 'set', path: [...params, 'backends', backend], value: { service: name, port } },
+      { op: 'append', path: [...params, 'sites'], value: { hosts, tls: { certificate }, backend } },
+      ...created,
+    ];
+  }
   return [
     setService(`${name}-lb`, 'haproxy', nodes, {
       service: name,
@@ -189,13 +229,14 @@ export function balancer(
       listenPort: toPort(httpPort),
       tlsPort: toPort(tlsPort),
       tlsCertificate: { certificate },
-      ...(around.isOneMachine && { listenOn: 'node', adminPort: freePort(9181, around) }),
+      ...(around.isOneMachine && { listenOn: 'node' }),
+      ...adminPort(around),
       // A site makes the name one of the addresses, and has the certificate checked against it.
       ...(host && {
         backends: { [name]: { service: name, port } },
         sites: [{ hosts, tls: { certificate }, backend: name }],
       }),
     }),
-    ...(stored ? [] : [createCertificate(certificate, hosts)]),
+    ...created,
   ];
 }

@@ -17,6 +17,7 @@ import {
 export {
   type Answers,
   chosenNodes,
+  joinedBalancer,
   type Question,
   type Recipe,
   recipeNameMistake,

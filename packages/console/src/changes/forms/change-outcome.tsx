@@ -14,12 +14,14 @@ import { StepPanel } from './step-panel.js';
 
 interface ChangeOutcomeProps {
   readonly service: string;
+  /** Show only the addresses with this name, because the others lead to other sites. Default: all. */
+  readonly host?: string | undefined;
   readonly revision: number;
   readonly onBack: () => void;
 }
 
 /** Follows the rollout of a form. It ends with the service's addresses, or with the way back to the form. */
-export function ChangeOutcome({ service, revision, onBack }: ChangeOutcomeProps): JSX.Element {
+export function ChangeOutcome({ service, host, revision, onBack }: ChangeOutcomeProps): JSX.Element {
   const live = useStore(cluster, (state) => state.rollouts.get(revision));
   const { data, error } = useQuery((signal) => call('rollout.get', { revision }, signal), [revision]);
   const rollout = live ?? data;
@@ -44,7 +46,7 @@ export function ChangeOutcome({ service, revision, onBack }: ChangeOutcomeProps)
           previous={failed.previous}
         />
       )}
-      {rollout?.status === 'succeeded' && <Addresses service={service} />}
+      {rollout?.status === 'succeeded' && <Addresses service={service} host={host} />}
       <div class="actions">
         {rollout?.status === 'succeeded' ? (
           <Link to={servicePath(service)} class="button primary">
@@ -65,9 +67,10 @@ export function ChangeOutcome({ service, revision, onBack }: ChangeOutcomeProps)
   );
 }
 
-function Addresses({ service }: { service: string }): JSX.Element {
-  const { addresses = [] } =
+function Addresses({ service, host }: Pick<ChangeOutcomeProps, 'service' | 'host'>): JSX.Element {
+  const { addresses: all = [] } =
     usePoll((signal) => call('service.get', { name: service }, signal), 3000, [service]).data ?? {};
+  const addresses = all.filter((address) => !host || `${address}:`.includes(`//${host}:`));
   return (
     <Notice
       tone="good"

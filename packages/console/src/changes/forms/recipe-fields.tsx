@@ -16,6 +16,7 @@ export function sortRecipeProblems(
   problems: readonly Problem[],
   questions: readonly Question[],
   { texts }: Answers,
+  joined: string | undefined,
 ): Mistakes {
   const sorted = new Map<string, string[]>();
   for (const { path = '', message } of problems) {
@@ -31,6 +32,10 @@ export function sortRecipeProblems(
     const text = isRequired && !texts[key] ? 'This is required' : mistake?.(texts[key] ?? '');
     if (text !== undefined) sorted.set(key, [text]);
   }
+  if (joined !== undefined && !texts['host'])
+    sorted.set('host', [
+      `${joined} has this HTTPS port already. Enter a host name to share it, or choose other ports`,
+    ]);
   return sorted;
 }
 
@@ -38,6 +43,8 @@ interface RecipeFieldsProps {
   readonly recipe: Recipe;
   /** The names of those that the answers add. */
   readonly services: readonly string[];
+  /** The existing load balancer that gets the site. */
+  readonly joined: string | undefined;
   readonly questions: readonly Question[];
   readonly answers: Answers;
   readonly certificates: readonly string[];
@@ -48,10 +55,20 @@ interface RecipeFieldsProps {
 
 /** A recipe's name, nodes and questions. */
 export function RecipeFields(props: RecipeFieldsProps): JSX.Element {
-  const { recipe, services, questions, answers, certificates, nameError, mistakes, onChange } = props;
+  const { recipe, services, joined, questions, answers, certificates, nameError, mistakes, onChange } = props;
   const field = ({ key, label, hint, kind }: Question) => {
+    if (joined !== undefined && key === 'httpPort') return null;
     const onInput = (text: string) => onChange({ ...answers, texts: { ...answers.texts, [key]: text } });
-    const own = { label, hint, value: answers.texts[key] ?? '', error: mistakes.get(key)?.[0] };
+    const shared =
+      joined &&
+      key === 'tlsPort' &&
+      `${joined} has this port, so it gets another site. With a free port, you get a new load balancer.`;
+    const own = {
+      label,
+      hint: shared || hint,
+      value: answers.texts[key] ?? '',
+      error: mistakes.get(key)?.[0],
+    };
     if (kind === 'flag')
       return (
         <div key={key}>
@@ -86,7 +103,7 @@ export function RecipeFields(props: RecipeFieldsProps): JSX.Element {
         label="Name"
         value={answers.name}
         onInput={(name) => onChange({ ...answers, name })}
-        hint={`Adds the services ${services.toSorted().join(', ')}.`}
+        hint={`Adds the service${services.length === 1 ? '' : 's'} ${services.toSorted().join(', ')}.`}
         error={nameError}
         autocomplete="off"
       />

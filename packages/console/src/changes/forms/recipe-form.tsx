@@ -1,6 +1,7 @@
 import type { EditedSpec, NodeSelector, Problem } from '@shoal/common';
 import {
   type Answers,
+  joinedBalancer,
   type Question,
   type Recipe,
   recipeNameMistake,
@@ -84,10 +85,12 @@ function Steps({ recipe, reload, ...loaded }: Loaded & { recipe: Recipe; reload:
     setRevision(undefined);
     reload();
   };
+  const [joined, setJoined] = useState<string>();
   if (revision !== undefined)
     return (
       <ChangeOutcome
-        service={answers.name + (recipe.entrance ?? '-lb')}
+        service={joined ?? answers.name + (recipe.entrance ?? '-lb')}
+        host={joined && answers.texts['host']?.trim()}
         revision={revision}
         onBack={startAgain}
       />
@@ -97,7 +100,10 @@ function Steps({ recipe, reload, ...loaded }: Loaded & { recipe: Recipe; reload:
       <Asking
         {...{ recipe, base, around, answers, tried, reload }}
         onChange={setAnswers}
-        onReview={setReviewed}
+        onReview={(edited, balancer) => {
+          setReviewed(edited);
+          setJoined(balancer);
+        }}
       />
     );
   return (
@@ -121,7 +127,7 @@ interface AskingProps {
   readonly tried: readonly string[];
   readonly reload: () => void;
   readonly onChange: (answers: Answers) => void;
-  readonly onReview: (edited: EditedSpec) => void;
+  readonly onReview: (edited: EditedSpec, joined: string | undefined) => void;
 }
 
 /** Spaces around an answer come from pasting, except in a password. */
@@ -148,7 +154,10 @@ function Asking({
   const given = trimmed(answers, questions);
   const nameError = recipeNameMistake(recipe, answers.name, around);
   const { edits, passwords = {} } = recipe.add(given, { ...around, certificates });
-  const services = edits.flatMap(({ path: [root, name] }) => (root === 'services' ? [`${name}`] : []));
+  const joined = joinedBalancer(edits);
+  const services = edits.flatMap(({ path: [root, name] }) =>
+    root === 'services' && name !== joined ? [`${name}`] : [],
+  );
   const removals = tried.map((name) => ({ op: 'remove', path: ['services', name] }) as const);
   const edit = (signal?: AbortSignal) =>
     call('spec.edit', { edits: [...removals, ...edits], basedOn: base.basedOn, check: true }, signal);
@@ -159,7 +168,7 @@ function Asking({
     },
     [JSON.stringify(edits), base],
   );
-  const sort = (problems: readonly Problem[] = []) => sortRecipeProblems(problems, questions, given);
+  const sort = (problems: readonly Problem[] = []) => sortRecipeProblems(problems, questions, given, joined);
   const request = useRequest();
   const [attempts, setAttempts] = useState(0);
   const submit = (event: Event) => {
@@ -169,7 +178,7 @@ function Asking({
       if (edited !== undefined && sort(edited.problems).size === 0) {
         for (const [name, value] of Object.entries(passwords)) await call('secret.set', { name, value });
         if (edited.problems?.length) edited = await edit();
-        if (!edited.problems?.length) return onReview(edited);
+        if (!edited.problems?.length) return onReview(edited, joined);
       }
       setAttempts(attempts + 1);
       preview.reload();
@@ -184,7 +193,7 @@ function Asking({
       <form ref={form} class="panel fields" aria-label="Settings" noValidate onSubmit={submit}>
         <PlanWarnings warnings={base.warnings} />
         <RecipeFields
-          {...{ recipe, services, questions, answers, certificates, nameError, mistakes, onChange }}
+          {...{ recipe, services, joined, questions, answers, certificates, nameError, mistakes, onChange }}
         />
         {preview.error !== undefined && <EditError error={preview.error} reload={reload} />}
         {request.error !== undefined && <ErrorNotice error={request.error} />}
