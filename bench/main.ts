@@ -1,5 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { typedApi } from './api/api.js';
+import { consoleClicks } from './api/console.js';
 import { compareBalancers } from './balancers/balancers.js';
 import { compareChange } from './change/change.js';
 import { demoChange } from './change/demo-change.js';
@@ -72,6 +73,12 @@ const benchmarks: Readonly<Record<string, Benchmark>> = {
     // It installs the lab's packages itself.
     needs: () => [rootUser, debian, networkNamespaces],
     run: compareChange,
+  },
+  console: {
+    summary: 'how soon clicks are answered with 500 nodes and 100 services (2 minutes; --trials N tours)',
+    options: ['trials'],
+    needs: () => [program('chromium')],
+    run: consoleClicks,
   },
   'demo-change': {
     summary:
