@@ -17,7 +17,7 @@ const link = (name: string) => (page: Page) =>
   page.locator('main').getByRole('link', { name, exact: true }).first();
 const section = (name: string) => (page: Page) =>
   page.getByRole('banner').getByRole('link', { name, exact: true });
-const services = { on: section('Services'), shows: 'main a[href="/services/web-99"]' };
+const services = { on: section('Services'), shows: 'main a[href="/services/web-1"]' };
 const catalog = { on: link('Add a service'), shows: '[aria-label="Blueprints"] li' };
 
 /** A tour that ends where it starts. Clicks without a name only lead to the next one. */

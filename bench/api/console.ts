@@ -34,6 +34,7 @@ export async function consoleClicks({ trials = 5, version, progress }: BenchOpti
       progress(`Tour ${trial} of ${trials}`);
       // The console then knows no more than after a login.
       await page.reload();
+      await page.locator('#services').waitFor();
       for (const [click, delays] of measured) {
         await pause(lookMs);
         delays.push(await measureClick(page, click));

@@ -1,9 +1,11 @@
+import type { ServiceView } from '@shoal/common';
 import { needs } from '@shoal/common/testing/needs';
 import { until } from '@shoal/common/testing/until';
 import type { Page } from 'playwright-core';
 import { test } from 'tap';
 import { madeUpCluster, withNodes } from './made-up-cluster.js';
 import { madeUpNode } from './made-up-nodes.js';
+import { servicesOf } from './made-up-services.js';
 import { goTo } from './story.js';
 import { region, table, visit } from './visit.js';
 
@@ -37,6 +39,21 @@ const watchDelays = `
     for (const { name, duration } of list.getEntries()) window.delays.push([name, duration]);
   }).observe({ type: 'event', durationThreshold: 16, buffered: true });
 `;
+
+test('100 services can be searched, and appear as the user scrolls', options, async (t) => {
+  const [first] = servicesOf('none');
+  const services = Array.from({ length: 100 }, (_, index) => ({ ...first, name: `web-${index}` }) as ServiceView);
+  const { page } = await visit(t, { ...madeUpCluster('none'), 'service.list': () => ({ services }) }, '/services');
+  const rows = table(page, /^Services/).getByRole('link');
+  await page.getByLabel('Find a service').fill('web-77');
+  await rows.getByText('web-77').waitFor();
+  t.equal(await rows.count(), 1);
+  await page.getByLabel('Find a service').fill('');
+  await until('all services after scrolling', async () => {
+    await page.evaluate('window.scrollTo(0, document.documentElement.scrollHeight)');
+    return (await rows.count()) === 100;
+  });
+});
 
 test('500 nodes can be searched, filtered and grouped', options, async (t) => {
   const sites = ['berlin', 'lisbon', 'oslo', 'porto', 'rome'];

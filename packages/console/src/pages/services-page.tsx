@@ -1,17 +1,25 @@
 import type { JSX } from 'preact';
+import { useState } from 'preact/hooks';
 import { may } from '../data/state/roles.js';
 import type { PageProps } from '../data/state/session.js';
 import { ServiceTable } from '../observe/services/service-table.js';
 import { useServices } from '../observe/services/use-services.js';
 import { DataBackupLines } from '../ui/backup-line.js';
+import { Field } from '../ui/field.js';
 import { Link } from '../ui/link.js';
 import { ErrorNotice } from '../ui/notice.js';
 import { Loading, Page } from '../ui/page.js';
 import { UnlessScoped } from '../ui/unless-scoped.js';
 
+/** With more, not all rows are in the page, so the browser's own search may miss one. */
+const mostWithoutSearch = 25;
+
 /** All services with their traffic and problems, live. */
 export function ServicesPage({ user }: PageProps): JSX.Element {
   const { data: services, error } = useServices();
+  const [search, setSearch] = useState('');
+  const found =
+    services?.filter(({ name }) => name.toLowerCase().includes(search.trim().toLowerCase())) ?? [];
   const add = (
     <Link to="/catalog" class="button primary">
       Add a service
@@ -26,7 +34,11 @@ export function ServicesPage({ user }: PageProps): JSX.Element {
           <p class="empty">No services yet.</p>
         </UnlessScoped>
       )}
-      {services !== undefined && services.length > 0 && <ServiceTable services={services} withNotices />}
+      {((services?.length ?? 0) > mostWithoutSearch || search !== '') && (
+        <Field label="Find a service" value={search} onInput={setSearch} autocomplete="off" />
+      )}
+      {found.length > 0 && <ServiceTable services={found} withNotices />}
+      {found.length === 0 && search !== '' && <p class="empty">No such services.</p>}
       <DataBackupLines />
     </Page>
   );

@@ -1,5 +1,6 @@
 import type { ComponentChildren, JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
+import { useScrolledRows } from '../data/lib/use-scrolled-rows.js';
 
 /** A column of a table. */
 export interface Column<Row> {
@@ -34,6 +35,17 @@ interface TableProps<Row> {
 /** A table, or one card per row on narrow screens. */
 export function Table<Row>({ rows, ...props }: TableProps<Row> & { rows: readonly Row[] }): JSX.Element {
   return <GroupedTable {...props} groups={[{ rows }]} />;
+}
+
+/** A table that may have hundreds of rows. They are added as the user scrolls to them. */
+export function LongTable<Row>({ rows, ...props }: TableProps<Row> & { rows: readonly Row[] }): JSX.Element {
+  const { shown, rest } = useScrolledRows(rows.length, props.caption);
+  return (
+    <>
+      <Table {...props} rows={rows.slice(0, shown)} />
+      {shown < rows.length && <div ref={rest} class="rows-below" style={{ '--rows': rows.length - shown }} />}
+    </>
+  );
 }
 
 /** A table whose rows are in groups. */

@@ -24,13 +24,23 @@ export async function loadBlueprints(directories: readonly string[]): Promise<Bl
   return createBlueprintSet(blueprints);
 }
 
-/** The same, but returns valid blueprints and problems side by side. `parse`: default `parseFolder`. */
+/** Valid blueprints, and the problems of the others. */
+export interface ScannedBlueprints {
+  readonly blueprints: readonly LoadedBlueprint[];
+  readonly problems: readonly Problem[];
+}
+
+/**
+ * Like `loadBlueprints`, but it returns the problems. `parse`: default `parseFolder`. `earlier`: the result for
+ * directories that precede these; default: none.
+ */
 export async function scanBlueprints(
   directories: readonly string[],
   parse: Parse = parseFolder,
-): Promise<{ readonly blueprints: readonly LoadedBlueprint[]; readonly problems: readonly Problem[] }> {
-  const problems: Problem[] = [];
-  const loaded: LoadedBlueprint[] = [];
+  earlier: ScannedBlueprints = { blueprints: [], problems: [] },
+): Promise<ScannedBlueprints> {
+  const problems = [...earlier.problems];
+  const loaded = [...earlier.blueprints];
   for (const path of await placesOf(directories)) {
     try {
       loaded.push(await loadBlueprint(path, parse));

@@ -24,27 +24,29 @@ export function Catalog(): JSX.Element {
           );
         return (
           <>
+            <h2>Recipes: several services that work together</h2>
             <ul class="catalog" aria-label="Recipes">
               {recipes.map(({ id, title, description }) => (
                 <li key={id} class="panel">
-                  <h2>
-                    <Link to={`/catalog?recipe=${id}`}>{title}</Link> <span class="hint">recipe</span>
-                  </h2>
+                  <h3>
+                    <Link to={`/catalog?recipe=${id}`}>{title}</Link>
+                  </h3>
                   <p>{description}</p>
                 </li>
               ))}
             </ul>
+            <h2>Blueprints: one service</h2>
             <Field label="Find a blueprint" value={search} onInput={setSearch} autocomplete="off" />
             <ul class="catalog" aria-label="Blueprints">
               {found.map(({ name, version, description, source }) => (
                 <li key={name} class="panel">
-                  <h2>
+                  <h3>
                     <Link to={`/catalog?blueprint=${encodeURIComponent(name)}`}>{name}</Link>{' '}
                     <span class="hint">
                       {version}
                       {source !== 'built-in' && ', your own'}
                     </span>
-                  </h2>
+                  </h3>
                   <p>{description}</p>
                 </li>
               ))}

@@ -5,7 +5,7 @@ import { formatNumber, formatPercent, withFullStop } from '../../data/lib/format
 import { compareNames } from '../../data/lib/names.js';
 import { logsPath, nodePath } from '../../data/state/router.js';
 import { Link } from '../../ui/link.js';
-import { type Column, Table } from '../../ui/table.js';
+import { type Column, LongTable } from '../../ui/table.js';
 import { Lasting } from '../../ui/text.js';
 import { isFailing } from '../traffic/failing.js';
 import { trafficColumns } from '../traffic/traffic-table.js';
@@ -95,7 +95,7 @@ export function MemberTable({ service }: { service: ServiceView }): JSX.Element 
     },
   ];
   return (
-    <Table
+    <LongTable
       caption={`Nodes of ${service.name}`}
       columns={columns}
       rows={sorted(service.nodes)}

@@ -4,7 +4,7 @@ import type { JSX } from 'preact';
 import { servicePath } from '../../data/state/router.js';
 import { Link } from '../../ui/link.js';
 import { NoticeText } from '../../ui/notice-text.js';
-import { type Column, Table } from '../../ui/table.js';
+import { type Column, LongTable } from '../../ui/table.js';
 import { trafficColumns } from '../traffic/traffic-table.js';
 import { ServiceBadge } from './badges.js';
 import { memberWords, sortServices } from './service-state.js';
@@ -55,7 +55,7 @@ interface ServiceTableProps {
 export function ServiceTable({ services, withNotices = false }: ServiceTableProps): JSX.Element {
   return (
     <>
-      <Table
+      <LongTable
         caption="Services, with their traffic in the last minute"
         columns={withNotices ? withProblems : columns}
         rows={sortServices(services)}

@@ -25,17 +25,20 @@ function libraryOf(t: Test) {
     own: { web: { 'blueprint.yaml': definition('1.2.0') } },
   });
   let used: Record<string, string> = {};
-  const library = new BlueprintLibrary({
-    store: new MemoryStore(),
-    builtin: join(dir, 'builtin'),
-    directories: [join(dir, 'own')],
-    used: async () => used,
-    queue: new SerialQueue(),
-    now: () => 7,
-  });
+  const store = new MemoryStore();
+  const start = () =>
+    new BlueprintLibrary({
+      store,
+      builtin: join(dir, 'builtin'),
+      directories: [join(dir, 'own')],
+      used: async () => used,
+      queue: new SerialQueue(),
+      now: () => 7,
+    });
   return {
     dir,
-    library,
+    library: start(),
+    start,
     use: (hashes: Record<string, string>) => {
       used = hashes;
     },
@@ -93,7 +96,7 @@ t.test(
 );
 
 t.test('a version never changes', async (t) => {
-  const { library, dir } = libraryOf(t);
+  const { library, dir, start } = libraryOf(t);
   await t.rejects(library.add(upload('1.0.0', 'Another'), actor), {
     code: 'already_exists',
     message: 'web@1.0.0 already exists (built-in) with different content',
@@ -109,12 +112,13 @@ t.test('a version never changes', async (t) => {
   // A newer version of Shoal includes a blueprint that was uploaded before.
   await mkdir(join(dir, 'builtin', 'web2'));
   await writeFile(join(dir, 'builtin', 'web2', 'blueprint.yaml'), definition('2.0.0', 'From Shoal'));
-  t.match(await library.get('web@2.0.0'), {
+  const updated = start();
+  t.match(await updated.get('web@2.0.0'), {
     source: 'uploaded',
     description: 'A web server',
     note: 'used instead of the built-in web@2.0.0, which has different content',
   });
-  t.equal((await library.current()).get('web')?.description, 'A web server');
+  t.equal((await updated.current()).get('web')?.description, 'A web server');
 });
 
 t.test('an upload is removed unless the newest revision uses it', async (t) => {

@@ -15,6 +15,7 @@ import {
   parseBlueprint,
   problemsError,
   rememberBlueprints,
+  type ScannedBlueprints,
   type SerialQueue,
   ShoalError,
   scanBlueprints,
@@ -78,6 +79,8 @@ export async function preloadBlueprints(directories: readonly string[]): Promise
  */
 export class BlueprintLibrary {
   readonly #parts: LibraryComponents;
+  /** They only change with the program, and reading them takes over 100 ms. */
+  #builtin: ScannedBlueprints | undefined;
 
   constructor(parts: LibraryComponents) {
     this.#parts = parts;
@@ -168,7 +171,8 @@ export class BlueprintLibrary {
 
   async #shelf(): Promise<Shelf> {
     const { builtin, directories } = this.#parts;
-    const { blueprints, problems } = await scanBlueprints([builtin, ...directories], parse);
+    this.#builtin ??= await scanBlueprints([builtin], parse);
+    const { blueprints, problems } = await scanBlueprints(directories, parse, this.#builtin);
     const entries = new Map<string, Shelved>();
     const uploads = await this.#uploads();
     for (const loaded of blueprints) {

@@ -131,13 +131,20 @@ function stateOf(
   return requests > errors ? 'up' : 'unknown';
 }
 
+/** Each question about a service needs the targets of all. */
+const knownTargets = new WeakMap<ServiceSpec, { readonly blueprint: object; readonly targets: Target[] }>();
+
 function targetsOf(service: ServiceSpec, blueprints: BlueprintSet): Target[] {
   const blueprint = blueprints.get(service.blueprint);
   if (blueprint === undefined) return [];
-  return serviceReferences(blueprint, service).map(({ path, service: name }) => ({
+  const known = knownTargets.get(service);
+  if (known?.blueprint === blueprint) return known.targets;
+  const targets = serviceReferences(blueprint, service).map(({ path, service: name }) => ({
     service: name,
     port: portBeside(service, path.slice(0, -1)),
   }));
+  knownTargets.set(service, { blueprint, targets });
+  return targets;
 }
 
 /** The parameter `backendPort` or `port` in the same place as the name of the service. */
