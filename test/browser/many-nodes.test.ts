@@ -42,8 +42,15 @@ const watchDelays = `
 
 test('100 services can be searched, and appear as the user scrolls', options, async (t) => {
   const [first] = servicesOf('none');
-  const services = Array.from({ length: 100 }, (_, index) => ({ ...first, name: `web-${index}` }) as ServiceView);
-  const { page } = await visit(t, { ...madeUpCluster('none'), 'service.list': () => ({ services }) }, '/services');
+  const services = Array.from(
+    { length: 100 },
+    (_, index) => ({ ...first, name: `web-${index}` }) as ServiceView,
+  );
+  const { page } = await visit(
+    t,
+    { ...madeUpCluster('none'), 'service.list': () => ({ services }) },
+    '/services',
+  );
   const rows = table(page, /^Services/).getByRole('link');
   await page.getByLabel('Find a service').fill('web-77');
   await rows.getByText('web-77').waitFor();
