@@ -41,7 +41,8 @@ const slowParts = {
   'truth-': async () => (await lab('subjects/truth/truth-scene.js')).ensureCaddyLayer(),
   'containers-|truth-|outside-debian': async () =>
     (await lab('subjects/containers/containers-images.js')).buildImage({ version: '1' }),
-  'alone/identity-|people-sso|outside-debian|apps-actions': () =>
+  'forms-identity': async () => (await lab('machine/repository-layer.js')).ensureIdentityLayer(),
+  'alone/identity-|forms-identity|people-sso|outside-debian|apps-actions': () =>
     script('programs/keycloak.mjs', '--install'),
   'outside-debian': async () => {
     const before = process.env.SHOAL_LAB_SUITE ?? 'bookworm';

@@ -10,10 +10,10 @@ export interface Watched {
   readonly problems: string[];
 }
 
-/** Starts a headless browser without background traffic. */
-export async function launchBrowser(t: Test): Promise<Browser> {
+/** Starts a headless browser without background traffic. `program` can be a script that runs Chromium. */
+export async function launchBrowser(t: Test, program: string = executablePath): Promise<Browser> {
   const browser = await chromium.launch({
-    executablePath,
+    executablePath: program,
     args: [
       '--headless',
       '--no-sandbox',

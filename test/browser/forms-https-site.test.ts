@@ -9,31 +9,12 @@ import { type Test, test } from 'tap';
 import { shoal, startDemo, temporaryDirectory } from '../demo.js';
 import { launchBrowser, openPage } from './browser.js';
 import { launchFirefox } from './firefox.js';
+import { type Hands, mouse } from './hands.js';
 import { checkLooks } from './looks.js';
 import { button, password, section } from './story.js';
 
 const network = await ownNetwork('127.176');
 const url = `http://${network}.1:9897`;
-
-/** How a person operates the page. */
-interface Hands {
-  press(control: Locator): Promise<void>;
-  type(field: Locator, value: string): Promise<void>;
-}
-
-function mouse(count = { clicks: 0, fields: 0 }): Hands {
-  return {
-    async press(control) {
-      count.clicks += 1;
-      await control.click();
-    },
-    async type(field, value) {
-      count.fields += 1;
-      await this.press(field);
-      await field.fill(value);
-    },
-  };
-}
 
 function keyboard(page: Page): Hands {
   const reach = async (control: Locator) => {

@@ -155,10 +155,19 @@ export const subjects: readonly Subject[] = [
     [cli('commands/changes/service-edit.'), controller('changes/spec-editor.')],
     [integration('forms-commands.')],
   ),
-  subject([common('api/recipes.')], [['test/browser/forms-https-site.', 'test/browser/forms-recipes.']]),
+  subject(
+    [common('api/recipes. api/recipe-parts. api/identity-recipe.')],
+    [
+      ['test/browser/forms-https-site.', 'test/browser/forms-recipes.'],
+      lab('identity/alone/forms-identity.'),
+    ],
+  ),
   subject(
     [['packages/console/']],
-    [['test/browser/'], lab('hosts/hosts-console. people/people-sso. people/people-proxy.')],
+    [
+      ['test/browser/'],
+      lab('hosts/hosts-console. people/people-sso. people/people-proxy. identity/alone/forms-'),
+    ],
   ),
 
   subject(
@@ -309,7 +318,7 @@ export const subjects: readonly Subject[] = [
     [blueprints('openldap shared/python/'), ['blueprint-kit/']],
     [
       lab('directory/directory-openldap. directory/directory-cluster. safety/safety-directory.'),
-      lab('apps/apps-actions.'),
+      lab('apps/apps-actions. identity/alone/forms-'),
       integration('openldap. openldap-servers. python.'),
     ],
   ),

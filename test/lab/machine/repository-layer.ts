@@ -37,6 +37,11 @@ export function ensureDatabaseLayer(suite: Suite = defaultSuite()): Promise<stri
   return ensureRepositoryLayer('database', [...databasePackages, ...former], suite);
 }
 
+/** The repository also has what the blueprint `openldap` installs. */
+export function ensureIdentityLayer(): Promise<string> {
+  return ensureRepositoryLayer('identity', [...databasePackages, 'slapd', 'ldap-utils', 'python3-ldap']);
+}
+
 /**
  * The layer `repository`, and above it one in which these packages are installed and Debian's own `units` are
  * disabled. That saves each host up to half a minute of processor time.
