@@ -1,5 +1,6 @@
 // Makes the packages: `npm run package` -> out/*.deb, and out/*.rpm if rpmbuild is installed.
 //
+//   --own-license  trust a key of your own, and write a license without limits to out/shoal.license
 //   --if-stale   do nothing when no input has changed since the last run
 //   --no-build   take packages/*/dist as it is
 //   --no-rpm     only make the Debian packages
@@ -14,12 +15,13 @@ import { parseArgs } from 'node:util';
 import { buildDeb, debianVersion } from './package/deb.mjs';
 import { inputsDigest } from './package/inputs.mjs';
 import { licenseKeysFile, readLicenseKeys, UnusableLicenseKeys } from './package/license-keys.mjs';
+import { ownLicense } from './package/own-license.mjs';
 import { root, sourceDate } from './package/repository.mjs';
 import { buildRpm, hasRpmbuild } from './package/rpm.mjs';
-import { stageAgent, stageCommand, stageController } from './package/stages.mjs';
 
 const { values: flags } = parseArgs({
   options: {
+    'own-license': { type: 'boolean' },
     'if-stale': { type: 'boolean' },
     'no-build': { type: 'boolean' },
     'no-rpm': { type: 'boolean' },
@@ -40,17 +42,40 @@ const withRpm = !flags['no-rpm'] && hasRpmbuild();
 if (!flags['no-rpm'] && !withRpm) console.warn('warning: no .rpm packages: install "rpm" for its rpmbuild');
 
 try {
+  // It also installs the npm packages in a fresh clone.
+  if (!flags['no-build'])
+    execFileSync(process.execPath, ['scripts/setup.mjs'], {
+      cwd: root,
+      stdio: 'inherit',
+      env: { ...process.env, SHOAL_LICENSE_KEYS: '' },
+    });
+  const own = flags['own-license'] ? trustOwnKey() : undefined;
   const digest = inputsDigest(`${version} ${withRpm}`, readFileSync(licenseKeysFile(), 'utf8'));
   if (flags['if-stale'] && existsSync(stamp) && readFileSync(stamp, 'utf8') === digest) {
     console.log(`Packages in ${out} are up to date (${version}).`);
   } else {
     await make(digest);
   }
+  if (own !== undefined) {
+    writeFileSync(join(out, 'shoal.license'), own.text);
+    console.log(`${join(out, 'shoal.license')}: on the controller, run shoal license install shoal.license`);
+    console.log(`Keep a copy of ${own.key}: a build with another key refuses this license.`);
+  }
   if (flags.sign !== undefined) sign(flags.sign);
 } catch (error) {
   if (!(error instanceof UnusableLicenseKeys)) throw error;
   console.error(error.message);
   process.exitCode = 1;
+}
+
+function trustOwnKey() {
+  if (process.env.SHOAL_LICENSE_KEYS)
+    throw new UnusableLicenseKeys(
+      'Use either --own-license or SHOAL_LICENSE_KEYS: a build has one list of keys.',
+    );
+  const own = ownLicense();
+  process.env.SHOAL_LICENSE_KEYS = own.trust;
+  return own;
 }
 
 function sign(keys) {
@@ -62,8 +87,10 @@ function sign(keys) {
 }
 
 async function make(digest) {
-  if (!flags['no-build']) execFileSync('npm', ['run', '--silent', 'build'], { cwd: root, stdio: 'inherit' });
-  else execFileSync(process.execPath, ['scripts/generate/blueprints.mjs'], { cwd: root, stdio: 'inherit' });
+  if (flags['no-build'])
+    execFileSync(process.execPath, ['scripts/generate/blueprints.mjs'], { cwd: root, stdio: 'inherit' });
+  // It needs the npm packages, which a fresh clone gets only above.
+  const { stageAgent, stageCommand, stageController } = await import('./package/stages.mjs');
   const licenseKeys = await readLicenseKeys();
   console.log(licenseKeys.summary);
   const staging = join(out, 'staging');

@@ -18,17 +18,21 @@ async function makeProgram(directory) {
     stdio: ['ignore', 'inherit', 'inherit'],
   });
   if (status !== 0) process.exit(status ?? 1);
-  const [{ bundleProgram, sharedDirectories }, { readLicenseKeys }, { notices }, { copyPublicProto }] =
-    await Promise.all([
-      import('./package/program.mjs'),
-      import('./package/license-keys.mjs'),
-      import('./package/notices.mjs'),
-      import('./package/proto.mjs'),
-    ]);
+  const [
+    { bundleProgram, sharedDirectories },
+    { readLicenseKeys },
+    { consoleLibraries, notices },
+    { copyPublicProto },
+  ] = await Promise.all([
+    import('./package/program.mjs'),
+    import('./package/license-keys.mjs'),
+    import('./package/notices.mjs'),
+    import('./package/proto.mjs'),
+  ]);
   rmSync(directory, { recursive: true, force: true });
   mkdirSync(directory);
   const inside = await bundleProgram(directory);
-  writeFileSync(join(directory, 'LICENSES'), notices(inside));
+  writeFileSync(join(directory, 'LICENSES'), notices([...inside, ...consoleLibraries()]));
   writeFileSync(join(directory, 'trusted-license-keys.json'), (await readLicenseKeys()).text);
   for (const [name, path] of Object.entries(sharedDirectories)) {
     cpSync(join(root, path), join(directory, 'share', name), { recursive: true, dereference: true });

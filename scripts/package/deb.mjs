@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import {
   chmodSync,
+  cpSync,
   existsSync,
   lutimesSync,
   mkdirSync,
@@ -26,12 +27,14 @@ export function debianVersion(version) {
 export function buildDeb({ name, tree, version, date, out }) {
   const architecture = architectures[process.arch];
   if (architecture === undefined) throw new Error(`no Debian architecture known for "${process.arch}"`);
+  const overrides = join(root, 'deploy/debian', name, 'lintian-overrides');
+  if (existsSync(overrides)) cpSync(overrides, join(tree, 'usr/share/lintian/overrides', name));
   const files = filesBelow(tree, '');
   writeControl({ name, tree, version, architecture, files });
   settle(tree, date);
   const deb = join(out, `${name}_${version}_${architecture}.deb`);
-  // Level 9 takes 3 s for a Node runtime; the highest saves an eighth and takes 40.
-  execFileSync('dpkg-deb', ['--root-owner-group', '-Zzstd', '-z9', '--build', tree, deb], {
+  // Debian's policy allows gzip and xz. With xz, each host would take seconds longer to unpack Node.js.
+  execFileSync('dpkg-deb', ['--root-owner-group', '-Zgzip', '-z6', '--build', tree, deb], {
     stdio: ['ignore', 'ignore', 'inherit'],
     env: { ...process.env, SOURCE_DATE_EPOCH: String(date) },
   });

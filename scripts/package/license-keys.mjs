@@ -48,7 +48,7 @@ export async function readLicenseKeys() {
 function summaryOf(vendors, revoked, file) {
   if (vendors.length > 0) return `License keys trusted: ${vendors.join(', ')}; revoked: ${revoked}.`;
   if (revoked === 0) {
-    return 'No license key is trusted: these packages take no license (SHOAL_LICENSE_KEYS=FILE names a list).';
+    return 'No license key is trusted: these packages take no license (--own-license makes one; SHOAL_LICENSE_KEYS=FILE names a list).';
   }
   return `warning: ${file} trusts no key that it doesn't revoke (revoked: ${revoked}): this build takes no license; shoal license keygen or trust adds a key.`;
 }

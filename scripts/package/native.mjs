@@ -1,12 +1,22 @@
-import { cpSync, existsSync, readFileSync, realpathSync } from 'node:fs';
+import { chmodSync, cpSync, existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join, relative } from 'node:path';
+import { stripSymbols } from './node-runtime.mjs';
 import { root } from './repository.mjs';
 
-// What a module brings for building or reading it, for other platforms, and for one version of Node.js alone (abi):
+// What a module brings for installing, building or reading it, for other platforms, and for one version of Node.js alone (abi):
 // its Node-API build loads in every version.
-const unwanted = /\.(map|ts|cts|mts|c|cc|cpp|h|gyp|md)$|\.musl\.node$|\.abi\d+\./;
-const unwantedDirectories = new Set(['dependencies', 'src', 'test', 'tests', 'node_modules', 'benchmarks']);
+const unwanted =
+  /\.(map|ts|cts|mts|c|cc|cpp|h|gyp|md)$|\.musl\.node$|\.abi\d+\.|\/(bin|build-test|optional)\.js$/;
+const unwantedDirectories = new Set([
+  'bin',
+  'dependencies',
+  'src',
+  'test',
+  'tests',
+  'node_modules',
+  'benchmarks',
+]);
 
 /**
  * Copies an installed npm module and all that it needs at run time to `target/node_modules`: for modules with
@@ -21,6 +31,11 @@ export function copyModule(name, target) {
       recursive: true,
       filter: (path) => wanted(path, from),
     });
+  }
+  const modules = join(target, 'node_modules');
+  for (const file of readdirSync(modules, { recursive: true }).filter((path) => path.endsWith('.node'))) {
+    stripSymbols(join(modules, file));
+    chmodSync(join(modules, file), 0o644);
   }
   return [...copied.values()].map((path) => relative(root, path));
 }

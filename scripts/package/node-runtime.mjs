@@ -1,7 +1,7 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import process from 'node:process';
 import { root } from './repository.mjs';
 
@@ -26,7 +26,7 @@ export function packagedNode() {
 export function stripSymbols(program) {
   if (spawnSync('strip', [program]).status === 0) return;
   console.warn(
-    `warning: Node.js keeps its debug symbols: for smaller packages, install "binutils" for ${process.arch}`,
+    `warning: ${basename(program)} keeps its debug symbols: for smaller packages, install "binutils" for ${process.arch}`,
   );
 }
 

@@ -3,11 +3,17 @@ import { join } from 'node:path';
 import { packagedVersion } from './node-runtime.mjs';
 import { root } from './repository.mjs';
 
-/** The `copyright` file of a package: Shoal's license, then those of the npm packages (by directory) inside it. */
+/** Shoal's license, then those of the npm packages (by directory) inside a program. */
 export function notices(directories) {
   const own = readFileSync(join(root, 'LICENSE'), 'utf8');
   const others = [...new Set(directories)].sort().map(notice);
   return [own, ...others].join(`\n${'-'.repeat(78)}\n\n`);
+}
+
+/** The directories of the npm packages in the console's files. None has dependencies of its own. */
+export function consoleLibraries() {
+  const { dependencies } = JSON.parse(readFileSync(join(root, 'packages/console/package.json'), 'utf8'));
+  return Object.keys(dependencies).map((name) => `node_modules/${name}`);
 }
 
 /** The license of the Node.js runtime in a directory of node-runtime.mjs. */

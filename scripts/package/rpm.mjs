@@ -7,7 +7,12 @@ import { debianFile, purgeScript, scriptlets } from './rpm-scripts.mjs';
 const architectures = { x64: 'x86_64', arm64: 'aarch64' };
 
 /** `shoal upgrade` needs dpkg. Without these files, agent and controller don't offer it. */
-const debianOnly = ['DEBIAN', 'usr/lib/shoal/upgrade.sh', 'usr/lib/shoal/keep-package.sh'];
+const debianOnly = [
+  'DEBIAN',
+  'usr/share/lintian',
+  'usr/lib/shoal/upgrade.sh',
+  'usr/lib/shoal/keep-package.sh',
+];
 
 /** Whether this machine can make .rpm packages. */
 export function hasRpmbuild() {

@@ -2,19 +2,22 @@
 import { spawnSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { gzipSync } from 'node:zlib';
 import { bundle } from './bundle.mjs';
+import { manPages } from './man-pages.mjs';
 import { copyModule } from './native.mjs';
-import { packagedNode, stripSymbols } from './node-runtime.mjs';
-import { nodeNotice, notices } from './notices.mjs';
+import { packagedNode, packagedVersion, stripSymbols } from './node-runtime.mjs';
+import { consoleLibraries, nodeNotice, notices } from './notices.mjs';
 import { controllerHelpers } from './program.mjs';
 import { copyPublicProto } from './proto.mjs';
-import { root } from './repository.mjs';
+import { root, sourceDate } from './repository.mjs';
+import { sbom } from './sbom.mjs';
 
 const library = 'usr/lib/shoal';
 
 /** `shoal`: the command, the Node.js runtime for all of Shoal, the list of trusted license keys, the built-in blueprints. */
 export async function stageCommand({ directory, version, licenseKeys }) {
-  const { tree, put, copy } = emptyTree(directory, 'shoal', version);
+  const { tree, put, copy, describe } = emptyTree(directory, 'shoal', version);
   const runtime = packagedNode();
   const node = join(runtime, 'bin/node');
   copy(node, `${library}/node`, 0o755);
@@ -39,8 +42,12 @@ export async function stageCommand({ directory, version, licenseKeys }) {
   copyPublicProto(join(tree, 'usr/share/shoal/proto'));
   const completion = bashCompletion(node, join(tree, library, 'shoal.cjs'));
   if (completion !== undefined) put('usr/share/bash-completion/completions/shoal', completion);
-  put('usr/share/doc/shoal/copyright', `${notices(inside)}\n${'-'.repeat(78)}\n\n${nodeNotice(runtime)}`);
+  describe(inside, runtime);
+  for (const [file, page] of Object.entries(manPages(version)))
+    put(`usr/share/man/man1/${file}.gz`, compressed(page));
   cpSync(join(root, 'docs'), join(tree, 'usr/share/doc/shoal/docs'), { recursive: true });
+  for (const file of ['README.md', 'CHANGELOG.md', 'SECURITY.md'])
+    copy(join(root, file), `usr/share/doc/shoal/${file}`);
   put('usr/share/doc/shoal/examples/cluster.yaml', readFileSync(join(root, 'deploy/examples/cluster.yaml')));
   for (const example of ['examples/identity-cluster', 'examples/miniflux'])
     cpSync(join(root, example), join(tree, 'usr/share/doc/shoal', example), { recursive: true });
@@ -49,7 +56,7 @@ export async function stageCommand({ directory, version, licenseKeys }) {
 
 /** `shoal-agent`: the agent's bundle and unit; the state directory holds the node's identity. */
 export async function stageAgent({ directory, version }) {
-  const { tree, put, unit, stateDirectory } = emptyTree(directory, 'shoal-agent', version);
+  const { tree, put, describe, unit, stateDirectory } = emptyTree(directory, 'shoal-agent', version);
   const inside = await bundle({
     entry: 'packages/cli/dist/agent-main.js',
     version,
@@ -59,7 +66,7 @@ export async function stageAgent({ directory, version }) {
   // Holds a join token, once the operator has put one in.
   put('etc/shoal/agent.yaml', readFileSync(join(root, 'deploy/config/agent.yaml')), 0o600);
   stateDirectory('var/lib/shoal/agent');
-  put('usr/share/doc/shoal-agent/copyright', notices(inside));
+  describe(inside);
   return { name: 'shoal-agent', tree };
 }
 
@@ -69,7 +76,7 @@ export async function stageAgent({ directory, version }) {
  * `built`, for new hosts.
  */
 export async function stageController({ directory, version, built }) {
-  const { tree, put, copy, unit } = emptyTree(directory, 'shoal-controller', version);
+  const { tree, put, copy, describe, unit } = emptyTree(directory, 'shoal-controller', version);
   const inside = await bundle({
     entry: 'packages/controller/dist/index.js',
     version,
@@ -93,7 +100,7 @@ export async function stageController({ directory, version, built }) {
   const examples = join(tree, 'usr/share/doc/shoal-controller/examples');
   for (const name of ['prometheus', 'grafana'])
     cpSync(join(root, 'deploy', name), join(examples, name), { recursive: true });
-  put('usr/share/doc/shoal-controller/copyright', notices([...new Set(inside), ...native]));
+  describe([...inside, ...native, ...consoleLibraries()]);
   return { name: 'shoal-controller', tree };
 }
 
@@ -110,11 +117,26 @@ function emptyTree(directory, name, version) {
     make(dirname(path));
     make(path, 0o700);
   };
-  put(
-    `usr/share/doc/${name}/changelog`,
-    `${name} (${version}) unstable; urgency=medium\n\n  * See the project's CHANGELOG.md.\n`,
-  );
-  return { tree, put, copy, unit, stateDirectory };
+  /** Writes what the package says about itself. `directories`: of its npm packages. `runtime`: of its Node.js. */
+  const describe = (directories, runtime) => {
+    const doc = `usr/share/doc/${name}`;
+    copy(join(root, 'deploy/debian/copyright'), `${doc}/copyright`);
+    put(
+      `${doc}/LICENSES`,
+      notices(directories) + (runtime ? `\n${'-'.repeat(78)}\n\n${nodeNotice(runtime)}` : ''),
+    );
+    put(`${doc}/sbom.cdx.json`, sbom({ name, version, directories, node: runtime && packagedVersion }));
+    put(`${doc}/changelog.gz`, compressed(changelog(name, version)));
+  };
+  return { tree, put, copy, describe, unit, stateDirectory };
+}
+
+const compressed = (text) => gzipSync(text, { level: 9 });
+
+function changelog(name, version) {
+  const date = new Date(sourceDate() * 1000).toUTCString().replace('GMT', '+0000');
+  const entry = '  * See /usr/share/doc/shoal/CHANGELOG.md.';
+  return `${name} (${version}) unstable; urgency=medium\n\n${entry}\n\n -- Shoal maintainers <maintainers@shoal.invalid>  ${date}\n`;
 }
 
 /** Keeps the command's compiled code beside it: a start by this very Node.js doesn't compile it again. */

@@ -42,6 +42,7 @@ export type NeedName =
   | 'iproute2'
   | 'jq'
   | 'knot'
+  | 'lintian'
   | 'logrotate'
   | 'nftables'
   | 'nginx'
@@ -156,6 +157,7 @@ export const knownNeeds: Readonly<Record<NeedName, Need>> = {
   iproute2: debian('iproute2', 'ip', 'ss'),
   jq: debian('jq', 'jq'),
   knot: debian('knot python3-dnspython', '/usr/sbin/knotd', pythonModule('dns')),
+  lintian: debian('lintian man-db', 'lintian', 'man'),
   logrotate: debian('logrotate', 'logrotate'),
   nftables: debian('nftables', 'nft'),
   nginx: debian('nginx', 'nginx'),
