@@ -129,6 +129,7 @@ export const subjects: readonly Subject[] = [
     ],
     [lab('hosts/ membership/addresses.'), integration('node-')],
   ),
+  subject([docs('start/tutorial.md')], [lab('hosts/manual-tutorial.')]),
   subject(
     [
       controller('people/access/ changes/scopes/ people/sso/ people/second-factor/ people/cli-login/'),
@@ -228,7 +229,7 @@ export const subjects: readonly Subject[] = [
     [
       lab('operate/packages. hosts/hosts-rpm. operate/operate-upgrade- operate/operate-remove.'),
       lab('operate/alone/operate-upgrade.'),
-      integration('packaging. install. scripts.'),
+      integration('packaging. install. scripts. manual-packages.'),
     ],
   ),
   subject(

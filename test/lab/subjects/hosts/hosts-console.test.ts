@@ -1,15 +1,12 @@
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { type AddressInfo, createServer } from 'node:net';
-import { pipeline } from 'node:stream';
 import { needs } from '@shoal/common/testing/needs';
 import type { Page } from 'playwright-core';
 import { type Test, t } from 'tap';
 import { launchBrowser, openPage } from '../../../browser/browser.js';
 import { checkLooks } from '../../../browser/looks.js';
-import { button, password, row, section } from '../../../browser/story.js';
+import { button, row, section } from '../../../browser/story.js';
 import { region } from '../../../browser/visit.js';
 import { type Cluster, createCluster } from '../../cluster/cluster.js';
+import { createAdministrator } from '../../cluster/first-run.js';
 import type { Host } from '../../machine/host.js';
 import { createOperator, enableSsh, fingerprintOf } from '../../machine/ssh.js';
 
@@ -20,31 +17,6 @@ services:
   web: { blueprint: nginx, nodes: all, params: { port: 8080, body: hello } }
 `;
 const slow = { timeout: 600_000 };
-
-/** A loopback address for the console, because the browser is outside of the lab's network. */
-async function tunnel(t: Test, controller: Host): Promise<string> {
-  const [command = '', ...enter] = controller.enter();
-  const server = createServer((socket) => {
-    const socat = spawn(command, [...enter, 'socat', '-', 'TCP:127.0.0.1:9897'], {
-      stdio: ['pipe', 'pipe', 'ignore'],
-    });
-    pipeline(socket, socat.stdin, () => {});
-    pipeline(socat.stdout, socket, () => {});
-  }).listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  t.teardown(() => void server.close());
-  return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-}
-
-async function logIn(t: Test, page: Page, controller: Host): Promise<void> {
-  const [link] =
-    /first-run\?token=[\w-]+/.exec((await controller.exec('journalctl -u shoal-controller -o cat')).stdout) ??
-    [];
-  await page.goto(`${await tunnel(t, controller)}/${link}`);
-  await page.getByLabel('Password', { exact: true }).fill(password);
-  await page.getByLabel('Repeat password').fill(password);
-  await button(page, 'Create administrator').click();
-}
 
 /** From the empty cluster to the check's result. The controller has no SSH client at first. */
 async function check(page: Page, controller: Host, hosts: readonly Host[]): Promise<void> {
@@ -80,7 +52,7 @@ async function addHosts(t: Test, page: Page, cluster: Cluster): Promise<void> {
   await bad.install('socat');
   await bad.exec('systemd-run socat TCP-LISTEN:8080,fork /dev/null');
   await cluster.apply(spec, 'before any host');
-  await logIn(t, page, controller);
+  await createAdministrator(t, page, controller);
   await check(page, controller, hosts);
 
   await button(page, `Install on ${good.length} hosts`).click();
