@@ -9,6 +9,7 @@ import type { Host } from '../machine/host.js';
 
 /** A loopback address for the console, because the browser is outside of the lab's network. */
 async function tunnel(t: Test, controller: Host): Promise<string> {
+  await controller.install('socat');
   const [command = '', ...enter] = controller.enter();
   const server = createServer((socket) => {
     const socat = spawn(command, [...enter, 'socat', '-', 'TCP:127.0.0.1:9897'], {

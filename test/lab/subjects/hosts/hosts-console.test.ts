@@ -48,7 +48,7 @@ async function addHosts(t: Test, page: Page, cluster: Cluster): Promise<void> {
   const hosts = names.map((name) => lab.host(name));
   const [bad, good] = [lab.host('web-1'), hosts.slice(1)];
   const keysOf = (host: Host) => host.read('/home/ops/.ssh/authorized_keys');
-  await Promise.all([enableSsh(good), enableSsh([bad], { sudoPassword }), controller.install('socat')]);
+  await Promise.all([enableSsh(good), enableSsh([bad], { sudoPassword })]);
   await bad.install('socat');
   await bad.exec('systemd-run socat TCP-LISTEN:8080,fork /dev/null');
   await cluster.apply(spec, 'before any host');
