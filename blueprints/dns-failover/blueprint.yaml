@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../docs/schemas/blueprint.schema.json
 name: dns-failover
 version: 1.1.0
-description: Moves the A and AAAA records of names away from sites that fail or are drained
+description: Moves the A and AAAA records of names away from locations that fail or are drained
 checks: checks.liquid
 
 parameters:
@@ -35,17 +35,17 @@ parameters:
         expected: an IP address such as 192.0.2.10
     default: {}
     description: >-
-      Public addresses by site. An empty list stands for the gossip addresses of the site's balancers. Default: those of all balancers
+      Public addresses by location. An empty list stands for the gossip addresses of the location's balancers. Default: those of all balancers
   standby:
     type: array
     items: { type: string, minLength: 1 }
     uniqueItems: true
     default: []
-    description: Sites that are only published while no other site serves
+    description: Locations that are only published while no other location serves
   ttl:
     type: string
     pattern: "^(([5-9]|[1-9][0-9]|[1-5][0-9]{2}|600)s|([1-9]|10)m)$"
-    expected: a time from 5s to 10m, because clients keep using a failed site for this long
+    expected: a time from 5s to 10m, because clients keep using a failed location for this long
     default: 30s
     description: Time to live of the records
   recoverAfter:
@@ -243,5 +243,5 @@ logs:
 
 reports:
   - name: sites
-    description: Each site's addresses as each node sees them, and whether they are published
+    description: Each location's addresses as each node sees them, and whether they are published
     command: ["{{ command }}", status, --json]

@@ -1,6 +1,6 @@
 name: haproxy
 version: 1.5.0
-description: HAProxy as load balancer for sites and TCP services; nodes and certificates change without a reload
+description: HAProxy as load balancer for virtual hosts and TCP services; nodes and certificates change without a reload
 
 parameters:
   #include shared/balancers/service-parameters.yaml

@@ -1,6 +1,6 @@
 name: nginx-lb
 version: 1.5.0
-description: nginx as load balancer for sites and TCP services
+description: nginx as load balancer for virtual hosts and TCP services
 
 parameters:
   #include shared/balancers/service-parameters.yaml
@@ -282,7 +282,7 @@ ports:
 replaces:
   - { path: /etc/nginx/nginx.conf, when: supervisor == 'systemd' }
   - path: /etc/nginx/conf.d/*.conf
-    keep: &sites To keep these sites, use the blueprint haproxy, or another host.
+    keep: &sites To keep these virtual hosts, use the blueprint haproxy, or another host.
     when: supervisor == 'systemd'
   - { path: /etc/nginx/sites-enabled/*, keep: *sites, when: supervisor == 'systemd' }
 

@@ -78,7 +78,7 @@ parameters:
     type: boolean
     default: false
     description: >-
-      Under systemd, keep serving the sites that this host's nginx has in /etc/nginx/sites-enabled and /etc/nginx/conf.d. On a shared port they get
+      Under systemd, keep serving the virtual hosts that this host's nginx has in /etc/nginx/sites-enabled and /etc/nginx/conf.d. On a shared port they get
       the requests for their own server names, and this service gets all others, or only those for its serverName if that is set
   extraConfig:
     type: string
@@ -173,7 +173,7 @@ ports:
 replaces:
   - { path: /etc/nginx/nginx.conf, when: supervisor == 'systemd' }
   - path: /etc/nginx/conf.d/*.conf
-    keep: &sites "To keep these sites, set the parameter keepExistingSites: true."
+    keep: &sites "To keep these virtual hosts, set the parameter keepExistingSites: true."
     when: &dropsSites supervisor == 'systemd' and params.keepExistingSites == false
   - { path: /etc/nginx/sites-enabled/*, keep: *sites, when: *dropsSites }
 

@@ -8,12 +8,12 @@ cluster: shoal
 services:
   web:
     blueprint: nginx
-    # Or names: [web-1, web-2]; or a site: {site: frankfurt}.
+    # Or names: [web-1, web-2]; or a location: {site: frankfurt}.
     nodes: all
     params:
       listenPort: 8080
       body: "hello\n"
-    # Other values on the nodes of one site, or on one node:
+    # Other values on the nodes of one location, or on one node:
     # perSite:
     #   frankfurt: {listenPort: 8081}
     # perNode:

@@ -28,7 +28,7 @@ async function fillForm(t: Test, story: Story): Promise<void> {
   await button(page, 'Add a row').press('Enter');
   await page.keyboard.type('web-2');
   t.same(
-    [await field(story, 2, 'Name').inputValue(), await field(story, 2, 'Site').inputValue()],
+    [await field(story, 2, 'Name').inputValue(), await field(story, 2, 'Location').inputValue()],
     ['web-2', 'berlin'],
   );
 

@@ -49,7 +49,7 @@ test('a license is described, and compared with another one', async (t) => {
       ['Tier', 'free', 'premium'],
       ['Customer', '–', 'Harbor'],
       ['Expires', '–', '2027-01-02, 24 h left'],
-      ['Sites', '1 of 1', '1 of 5'],
+      ['Locations', '1 of 1', '1 of 5'],
     ],
   );
   const node = (name: string, state: string) => ({ name, lease: { tier: 'free', state, expiresAt: 1 } });

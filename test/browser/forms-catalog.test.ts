@@ -120,7 +120,7 @@ async function balancer(t: Test, { page, cluster }: Story): Promise<void> {
     /^TLS port.*Expected/s,
   ]);
   await field(page, 'TLS certificate').selectOption('shop');
-  await button(page, 'Add to Sites').click();
+  await button(page, 'Add to Virtual hosts').click();
   await button(page, 'Add to Hosts').click();
   await field(page, 'Hosts 1').fill('new.example');
   await field(page, 'TLS').selectOption('New certificate from the cluster’s CA');

@@ -44,9 +44,9 @@ async function freeTier(t: Test, { page }: Story): Promise<void> {
   await page.getByRole('link', { name: 'License: free' }).click();
   await heading(page, 'License no license').waitFor();
   await page.getByText('No license is installed, so the free tier applies.').waitFor();
-  t.equal(await meter(page, 'Sites').getAttribute('aria-valuetext'), '1 of 1');
+  t.equal(await meter(page, 'Locations').getAttribute('aria-valuetext'), '1 of 1');
   t.equal(await meter(page, 'Nodes').getAttribute('aria-valuetext'), '2 of 10');
-  await page.getByText('Limit reached: nodes from other sites can’t join.').waitFor();
+  await page.getByText('Limit reached: nodes from other locations can’t join.').waitFor();
   await page.getByText('100 per node and service').waitFor();
   await checkLooks(t, page, 'license-free');
 }
@@ -73,7 +73,7 @@ async function install(t: Test, { page }: Story): Promise<void> {
   await heading(page, 'License active').waitFor();
   await page.getByText('Harbor & Sons').waitFor();
   await page.getByRole('link', { name: 'License: e-commerce' }).waitFor();
-  t.equal(await meter(page, 'Sites').getAttribute('aria-valuetext'), '1 of 2');
+  t.equal(await meter(page, 'Locations').getAttribute('aria-valuetext'), '1 of 2');
   await checkLooks(t, page, 'license');
 }
 
@@ -101,7 +101,7 @@ async function laterAndNever(t: Test, { page }: Story): Promise<void> {
   await preview({ ...later, notBefore: begin, expiresAt: begin + 300 * dayMs });
   await dialog.getByText(/^The license harbor-next \(premium\) takes effect at \d{4}-\d\d-\d\d/).waitFor();
   await dialog.getByRole('row', { name: 'Tier e-commerce premium' }).waitFor();
-  await dialog.getByRole('row', { name: 'Sites 1 of 2 1 of 5' }).waitFor();
+  await dialog.getByRole('row', { name: 'Locations 1 of 2 1 of 5' }).waitFor();
   await checkLooks(t, page, 'license-later');
   await dialog.getByRole('button', { name: 'Install' }).click();
   const next = page.getByRole('region', { name: 'Next licenses' });
@@ -189,9 +189,9 @@ async function over(t: Test, story: Story): Promise<void> {
   await checkLooks(t, page, 'nodes-license-over');
   await openPage(page);
   await heading(page, 'License expired').waitFor();
-  t.equal(await meter(page, 'Sites').getAttribute('aria-valuetext'), '2 of 1');
+  t.equal(await meter(page, 'Locations').getAttribute('aria-valuetext'), '2 of 1');
   await page
-    .getByText('Over the limit: everything keeps running, but nodes from other sites can’t join.')
+    .getByText('Over the limit: everything keeps running, but nodes from other locations can’t join.')
     .waitFor();
   t.equal(
     await page.getByRole('heading', { name: 'Licenses not in use' }).count(),

@@ -84,9 +84,9 @@ test('500 nodes can be searched, filtered and grouped', options, async (t) => {
   t.equal(await rows.count(), 11);
   await search.fill('');
   await listed(500);
-  await page.getByLabel('Site').selectOption('oslo');
+  await page.getByLabel('Location').selectOption('oslo');
   await listed(100);
-  await page.getByLabel('Site').selectOption('');
+  await page.getByLabel('Location').selectOption('');
   await listed(500);
   await page.getByRole('button', { name: /^unhealthy/ }).click();
   await rows.nth(5).waitFor({ state: 'detached' });

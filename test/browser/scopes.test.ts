@@ -49,7 +49,7 @@ test('the console for a user with a scope', { skip: needs('chromium') }, async (
       t.notMatch(await main.textContent(), /from_db|from_web_p1/, path);
     }
     await button(page, 'wim').click();
-    await page.getByText('Scope: site berlin; service web').waitFor();
+    await page.getByText('Scope: location berlin; service web').waitFor();
     await checkLooks(t, page, 'scoped-node');
     await page.keyboard.press('Escape');
   });

@@ -27,12 +27,12 @@ async function invite(t: Test, { page, context, cluster }: Story): Promise<void>
   await button(page, 'Invite user').click();
   await page.getByLabel('User name').fill(name);
   await dialog(page).getByLabel('Role').selectOption('operator');
-  await page.getByLabel('Sites').fill('lisbon, porto');
+  await page.getByLabel('Locations').fill('lisbon, porto');
   await checkLooks(t, page, 'user-invite');
   await submit(page);
   const link = (await page.getByLabel('One-time link').textContent()) ?? '';
   await button(page, 'Done').click();
-  await userRow(page).getByText('sites lisbon, porto').waitFor();
+  await userRow(page).getByText('locations lisbon, porto').waitFor();
   await checkLooks(t, page, 'users');
 
   const browser = context.browser();
@@ -101,7 +101,7 @@ async function manage(t: Test, { page, cluster }: Story): Promise<void> {
   await checkLooks(t, page, 'user-manage');
   await button(page, 'Cancel').click();
   await button(page, `Change role of ${name}`).click();
-  await page.getByLabel('Sites').fill('');
+  await page.getByLabel('Locations').fill('');
   await submit(page);
   await userRow(page).getByText('whole cluster').waitFor();
   await choose(name, /^Reset password/);

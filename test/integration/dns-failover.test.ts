@@ -24,7 +24,7 @@ t.test('mistakes in the spec are refused', async (t) => {
   await t.resolves(check({ addresses, standby: ['west'] }));
   await t.resolves(check({ ...bind, names: ['shop.test', '*.shop.test'] }));
   const mistakes: [object, RegExp][] = [
-    [{ ttl: '1h' }, /from 5s to 10m, because clients keep using a failed site/],
+    [{ ttl: '1h' }, /from 5s to 10m, because clients keep using a failed location/],
     [{ ttl: '0s' }, /from 5s to 10m/],
     [{ service: 'dsn' }, /unknown service "dsn"/],
     [{ command: '' }, /exactly one of servers/],
@@ -39,7 +39,7 @@ t.test('mistakes in the spec are refused', async (t) => {
     [{ addresses, standby: ['east', 'west'] }, /must not be a standby/],
     [
       { addresses: { east: ['2001:db8::1'], west: ['192.0.2.1'] }, standby: ['east'] },
-      /only standby sites have IPv6/,
+      /only standby locations have IPv6/,
     ],
   ];
   for (const [params, message] of mistakes) await t.rejects(check(params), message);

@@ -32,7 +32,7 @@ t.test('users and their sessions are managed on the command line', async (t) => 
   const invitation = { token: new URL(added.stdout).hash.slice(1), password };
   t.same([await post('invitation', invitation), await post('invitation', invitation)], [200, 403]);
   t.equal(await post('login', { name: 'zoë', password }), 200);
-  t.match((await shoal('user ls')).stdout, /Zoë +operator +sites berlin, paris; service web +active/);
+  t.match((await shoal('user ls')).stdout, /Zoë +operator +locations berlin, paris; service web +active/);
   t.match((await shoal('session ls --all')).stdout, /Zoë +browser +node +127.0.0.1/);
 
   const own = `${controller.credentialsFile}.own`;
@@ -50,7 +50,10 @@ t.test('users and their sessions are managed on the command line', async (t) => 
 
   t.match(await shoal('session end'), { code: 2, stderr: 'exactly one of' });
   t.equal((await shoal('session end --user zoë')).stdout, 'ended 1 session\n');
-  t.match(await shoal('user set-role zoë operator --site='), { code: 2, stderr: 'empty or invalid site' });
+  t.match(await shoal('user set-role zoë operator --site='), {
+    code: 2,
+    stderr: 'empty or invalid location',
+  });
   t.match((await shoal('user disable zoë')).stdout, 'disabled Zoë');
   t.match((await shoal('user enable zoë')).stdout, 'enabled Zoë');
   t.match((await shoal('user set-role zoë admin')).stdout, 'Zoë is now admin');

@@ -104,7 +104,7 @@ backends:
         description: Only nginx-lb. Send copies of requests to another backend, and discard its answers
     additionalProperties: false
   default: {}
-  description: Named groups of servers that sites and tcp send traffic to
+  description: Named groups of servers that virtual hosts and TCP services send traffic to
 sites:
   type: array
   basic: true
@@ -128,7 +128,7 @@ sites:
         expected: *certificate
         certificateFor: hosts
         description: "The certificate for these names. Default: tlsCertificate"
-      tlsRedirect: { type: boolean, description: Replaces the parameter tlsRedirect for this site }
+      tlsRedirect: { type: boolean, description: Replaces the parameter tlsRedirect for this virtual host }
       backend: &backend { type: string, description: Send the traffic to this backend }
       split: &split
         type: object
@@ -185,11 +185,11 @@ sites:
             redirectStatus: *redirectStatus
             keepPath: *keepPath
           additionalProperties: false
-        description: The first route that matches is used. If none does, the site's own backend, split or redirect
+        description: The first route that matches is used. If none does, the virtual host's own backend, split or redirect
     required: [hosts]
     additionalProperties: false
   default: []
-  description: What to do with HTTP and HTTPS requests, by host name
+  description: Virtual hosts, which decide by host name what happens to HTTP and HTTPS requests
 tcp:
   type: array
   maxItems: 100

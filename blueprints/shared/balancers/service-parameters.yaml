@@ -6,7 +6,7 @@ service:
   expected: a service's name, as in the spec
   refersTo: service
   default: ""
-  description: Service of the spec that gets all requests that belong to no site; without it they get a 404
+  description: Service of the spec that gets all requests that belong to no virtual host; without it they get a 404
 backendPort:
   type: integer
   minimum: 0

@@ -14,7 +14,7 @@ services.*.placement.memory:
   description: What each instance reserves of its node's memory. It isn't a limit.
   examples: [512MiB]
 services.*.placement.spread:
-  description: With site, all sites get equally many instances, as far as they have free nodes.
+  description: With site, all locations get equally many instances, as far as they have free nodes.
   default: node
 services.*.placement.moveAfter:
   description: How long a node must be down before its instance is replaced.
@@ -23,7 +23,7 @@ services.*.placement.moveAfter:
 services.*.nodes:
   description: Which nodes run it. With count, the nodes to choose from; by default all.
   examples: [all, [web-1, web-2], { site: berlin }]
-services.*.nodes.site: { description: The nodes of this site., examples: [berlin] }
+services.*.nodes.site: { description: The nodes of this location., examples: [berlin] }
 services.*.needs:
   description: Services that come before it, on its nodes and in a rollout.
   examples: [[auth]]
@@ -43,7 +43,7 @@ services.*.tasks.*.timeZone: { description: The time zone of the schedule., defa
 services.*.tasks.*.nodes: { description: On how many of the service's nodes it runs., default: one }
 services.*.tasks.*.timeout: "Time limit of a run. Default: 4m with beforeRollout, otherwise 1h."
 services.*.params: "Values for the blueprint's parameters, on every node. { secret: NAME } stands for a secret's value."
-services.*.perSite: Values that replace those of params on the nodes of one site; by site.
+services.*.perSite: Values that replace those of params on the nodes of one location; by location.
 services.*.perNode: Values that replace those of params and perSite on one node; by node.
 hostsFile: { description: List all nodes in /etc/hosts on every node., default: false }
 signingKeys: "Sets of keys that sign tokens, by name. Parameters refer to them as { signingKey: NAME }."
@@ -68,7 +68,7 @@ rollout.canary.promote:
   examples: [manual, 10m]
 rollout.maxUnavailable:
   { description: "Most nodes under way or away at once. Default: the batch.", examples: [1, 25%] }
-rollout.order: { description: "Sites in this order, the others after them.", examples: [[berlin, paris]] }
+rollout.order: { description: "Locations in this order, the others after them.", examples: [[berlin, paris]] }
 rollout.nodeDeadline: { description: How long a node may take from the offer to healthy., default: 5m }
 rollout.deadline:
   {

@@ -23,9 +23,11 @@ export function scopeListHas(list: readonly string[] | undefined, name: string |
   return list === undefined || (name !== undefined && list.includes(name));
 }
 
-/** `sites berlin, paris; service web`, or `whole cluster`. */
+/** `locations berlin, paris; service web`, or `whole cluster`. */
 export function scopeText(scope: Scope | undefined): string {
   const part = (word: string, names: readonly string[] | undefined): string[] =>
     names === undefined ? [] : [`${word}${names.length === 1 ? '' : 's'} ${names.join(', ')}`];
-  return [...part('site', scope?.sites), ...part('service', scope?.services)].join('; ') || 'whole cluster';
+  return (
+    [...part('location', scope?.sites), ...part('service', scope?.services)].join('; ') || 'whole cluster'
+  );
 }

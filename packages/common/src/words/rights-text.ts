@@ -2,7 +2,7 @@ import { scopeText } from '../api/scope.js';
 import type { Rights } from '../api/views/operation-views.js';
 import type { UserView } from '../api/views/user-views.js';
 
-/** `admin`, or `operator (site berlin; services api, web)`. */
+/** `admin`, or `operator (location berlin; services api, web)`. */
 export function rightsText({ role, scope }: Rights): string {
   return scope === undefined ? role : `${role} (${scopeText(scope)})`;
 }

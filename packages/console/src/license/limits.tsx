@@ -8,7 +8,7 @@ export function Limits({ limits }: { limits: LicenseView['limits'] }): JSX.Eleme
   const service = Object.entries(limits.service);
   return (
     <div class="limits">
-      <Usage name="Sites" use={limits.sites} effect="nodes from other sites can’t join" />
+      <Usage name="Locations" use={limits.sites} effect="nodes from other locations can’t join" />
       <Usage name="Nodes" use={limits.nodes} effect="no more nodes can join" />
       <dl class="facts">
         <div>

@@ -35,7 +35,7 @@ export function NextLicenses({ next, onRemove }: NextLicensesProps): JSX.Element
             </div>
             <p>{sentence(message)}</p>
             <p class="muted">
-              {tier}, for {customer}, until {dayOf(expiresAt)}: {allowed(limits.sites, 'site')},{' '}
+              {tier}, for {customer}, until {dayOf(expiresAt)}: {allowed(limits.sites, 'location')},{' '}
               {allowed(limits.nodes, 'node')}; features: {featureWords(limits.features)}; per service and
               node: {serviceLimitWords(limits.service)}
             </p>

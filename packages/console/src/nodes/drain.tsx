@@ -81,7 +81,7 @@ export function DrainDialog({ node, service, onClose }: DrainDialogProps): JSX.E
         >
           <p>
             Load balancers never empty a pool, so they will keep sending requests to this node
-            {seesAllSites ? '' : ' unless another site serves them'}.
+            {seesAllSites ? '' : ' unless another location serves them'}.
           </p>
         </Notice>
       )}

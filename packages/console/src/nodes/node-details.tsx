@@ -126,7 +126,7 @@ const byteFacts = /(memory|bytes)/i;
 /** Facts that the agent reports about its host, and what the controller knows about the agent. */
 export function Facts({ node }: { node: NodeView }): JSX.Element {
   const facts: readonly Fact[] = [
-    ['site', node.site],
+    ['location', node.site],
     ['gossip address', node.address === '' ? '–' : <code>{node.address}</code>],
     ...(node.chosenAddress === undefined ? [] : [['chosen address', node.chosenAddress] as const]),
     ...(node.formerNames === undefined ? [] : [['former names', node.formerNames.join(', ')] as const]),

@@ -24,7 +24,7 @@ const first: readonly Column<NodeView>[] = [
   },
   { heading: 'Node', kind: 'name', cell: ({ name }) => <Link to={nodePath(name)}>{name}</Link> },
   { heading: 'Address', cell: ({ address }) => address.replace(/^\[|\]?:\d+$/g, '') || '–' },
-  { heading: 'Site', cell: ({ site }) => site },
+  { heading: 'Location', cell: ({ site }) => site },
   { heading: 'Revision', cell: (node) => <RevisionCell node={node} /> },
   {
     heading: 'Services',

@@ -89,7 +89,7 @@ function Certificates({ certificates }: { certificates: readonly CertificateView
             (such as from Let’s Encrypt), or let the cluster’s CA issue one for internal TLS.
           </li>
           <li>
-            Use it in the spec, for example in a site of a load balancer:{' '}
+            Use it in the spec, for example in a virtual host of a load balancer:{' '}
             <code>{'tls: { certificate: NAME }'}</code>
           </li>
         </ol>

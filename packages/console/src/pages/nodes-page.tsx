@@ -62,21 +62,21 @@ function NodeList({ nodes }: { nodes: readonly NodeView[] }): JSX.Element {
   return (
     <>
       <p role="status" class="muted">
-        {ok} of {count(nodes.length, 'node')} healthy, {count(sites.length, 'site')}
+        {ok} of {count(nodes.length, 'node')} healthy, {count(sites.length, 'location')}
       </p>
       <search class="filters">
         <input
           type="search"
           class="grow"
           aria-label="Search nodes"
-          placeholder="name, address, site or service"
+          placeholder="name, address, location or service"
           spellcheck={false}
           autocomplete="off"
           value={search}
           onInput={(event) => setSearch(event.currentTarget.value)}
         />
         {(sites.length > 1 || site !== '') && (
-          <SelectFilter label="Site" all="all sites" value={site} values={sites} onChange={setSite} />
+          <SelectFilter label="Location" all="all locations" value={site} values={sites} onChange={setSite} />
         )}
         {(services.length > 1 || service !== '') && (
           <SelectFilter

@@ -68,10 +68,10 @@ export function RightsField({ value: { role, scope }, onChange }: RightsFieldPro
       {typed.role !== 'admin' && (
         <>
           <Field
-            label="Sites"
+            label="Locations"
             value={typed.sites}
             onInput={(sites) => change({ sites })}
-            hint="Separate names with commas. Leave empty for all sites."
+            hint="Separate names with commas. Leave empty for all locations."
           />
           <Field
             label="Services"

@@ -127,11 +127,11 @@ t.test('a spec is judged by its effect', async (t) => {
     [
       berlin,
       ({ services }) => set(services.web, { params: { body: 'x' } }),
-      /bea \(site berlin\).*service web on node p1 \(site paris\)/,
+      /bea \(location berlin\).*service web on node p1 \(location paris\)/,
     ],
     [berlin, ({ services }) => set(services.web, { drift: 'repair' }), /web on node p1/],
-    [berlin, ({ services }) => set(services.web, { nodes: 'all' }), /web at site paris/],
-    [everySite, ({ services }) => set(services, cache('all')), /cache at sites that are added later/],
+    [berlin, ({ services }) => set(services.web, { nodes: 'all' }), /web at location paris/],
+    [everySite, ({ services }) => set(services, cache('all')), /cache at locations that are added later/],
     [
       berlin,
       ({ services }) =>

@@ -67,7 +67,7 @@ t.test('wrong counts are refused with their cause', async (t) => {
     'nodes: all, placement: { spread: site }': /"spread" only applies to a service with a count/,
     'count: 1, placement: { memory: 512 }': /a size such as 512MiB/,
     'count: 1, placement: { moveAfter: soon }': /or never/,
-    'count: 1, nodes: { site: mars }': /unknown site "mars"/,
+    'count: 1, nodes: { site: mars }': /unknown location "mars"/,
   };
   for (const [keys, message] of Object.entries(mistakes))
     await t.rejects(apply(controller, specWith({ api: keys })), { code: 'invalid_input', message }, keys);

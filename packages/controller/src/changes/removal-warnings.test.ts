@@ -17,5 +17,7 @@ t.test('removing a node that the spec names gives a warning, and the next change
   await t.rejects(apply(controller, spec), {
     message: /node "a" was removed from the cluster; remove it here/,
   });
-  t.match(await planner.removalWarnings('b'), ['site default, which has no other node, in rollout.order']);
+  t.match(await planner.removalWarnings('b'), [
+    'location default, which has no other node, in rollout.order',
+  ]);
 });

@@ -19,7 +19,9 @@ export function removalWarnings(
   }
   return [
     ...warning(name, byName, 'with that name'),
-    ...(isLastOfSite ? warning(`site ${site}, which has no other node,`, bySite, 'in that site') : []),
+    ...(isLastOfSite
+      ? warning(`location ${site}, which has no other node,`, bySite, 'in that location')
+      : []),
   ];
 }
 

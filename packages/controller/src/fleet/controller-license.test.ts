@@ -43,7 +43,7 @@ t.test('nodes at too many sites are refused, and accepted with a larger license'
   await join('b1', 'berlin');
   await t.rejects(join('p1', 'paris'), {
     code: 'resource_exhausted',
-    message: 'Node "p1" at site "paris" can\'t join: the free tier allows 1 site, in use: berlin',
+    message: 'Node "p1" at location "paris" can\'t join: the free tier allows 1 location, in use: berlin',
     hint: /shoal license install FILE/,
   });
   await parts.license.install(await vendor.issue({ id: 'L-1', tier: 'e-commerce' }), admin);
@@ -51,7 +51,7 @@ t.test('nodes at too many sites are refused, and accepted with a larger license'
   await t.rejects(join('r1', 'rome'), {
     code: 'resource_exhausted',
     message:
-      'Node "r1" at site "rome" can\'t join: the license L-1 (e-commerce) allows 2 sites, in use: berlin, paris',
+      'Node "r1" at location "rome" can\'t join: the license L-1 (e-commerce) allows 2 locations, in use: berlin, paris',
   });
   await join('b2', 'berlin');
   const larger = await vendor.issue({ id: 'L-2', tier: 'premium' });
@@ -80,7 +80,7 @@ t.test('nodes at too many sites are refused, and accepted with a larger license'
   await parts.license.remove('L-1', admin);
   await parts.license.remove('L-2', admin);
   t.match((await parts.status.view()).warnings, [
-    'Nodes are at 3 sites, but the free tier allows 1. They keep running; no other site can be added',
+    'Nodes are at 3 locations, but the free tier allows 1. They keep running; no other location can be added',
   ]);
   await t.rejects(join('o1', 'oslo'), { code: 'resource_exhausted' });
   await join('r2', 'rome');
@@ -135,7 +135,7 @@ t.test("a node can't move to a site beyond the limit until the license allows it
   await moved.connect('rome');
   await until('the warning', async () => (await controller.parts.status.view()).warnings.length > 0);
   t.match((await controller.parts.status.view()).warnings, [
-    'Node "a" at site "rome" can\'t move: the free tier allows 1 site, in use: default. It stays at site "default" until there is room',
+    'Node "a" at location "rome" can\'t move: the free tier allows 1 location, in use: default. It stays at location "default" until there is room',
   ]);
   t.equal(site(), 'default');
   await controller.parts.license.install(await vendor.issue({ tier: 'premium' }), admin);

@@ -102,7 +102,7 @@ export class Join {
     await job.run(writeConfigScript, { args: [text] });
     // The agent would otherwise return with the identity of a node that was removed.
     if (!isEnrolled && identities.includes(clusterId)) await job.run('shoal agent reset');
-    job.report('configure', 'done', `${configPath}: controller ${controller}, site ${site}`);
+    job.report('configure', 'done', `${configPath}: controller ${controller}, location ${site}`);
   }
 
   async #createToken(): Promise<string> {

@@ -95,8 +95,9 @@ export function judgeLicense(
   const findings = about('license');
   if (exceeds === null) return findings.ok(`It is within the limits of ${license.name}`);
   const limit = license[exceeds];
+  const unit = exceeds === 'nodes' ? 'node' : 'location';
   return findings.problem(
-    `It would exceed the limit of ${license.name}: ${limit} ${limit === 1 ? exceeds.slice(0, -1) : exceeds}`,
-    `${exceeds === 'nodes' ? 'Add fewer hosts' : 'Choose a site that is in use'}, or install a license for more ${exceeds}: shoal license install FILE`,
+    `It would exceed the limit of ${license.name}: ${limit} ${unit}${limit === 1 ? '' : 's'}`,
+    `${exceeds === 'nodes' ? 'Add fewer hosts' : 'Choose a location that is in use'}, or install a license for more ${unit}s: shoal license install FILE`,
   );
 }

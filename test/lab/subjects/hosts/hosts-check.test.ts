@@ -125,7 +125,7 @@ t.test('another cluster, a copied identity, a taken name and a second site are r
   t.match(stdout, 'web-4: It belongs to another cluster, "other"');
   t.match(stdout, 'web-5: It already has the identity of node node1');
   t.match(stdout, `node1: The name is taken by another machine, at ${node.address}`);
-  t.match(stdout, 'web-4, web-5: It would exceed the limit of the free tier: 1 site');
+  t.match(stdout, 'web-4, web-5: It would exceed the limit of the free tier: 1 location');
 });
 
 t.test('faults of hosts are shown with their remedies', async (t) => {

@@ -196,7 +196,7 @@ t.test('a license limits sites, and a larger one allows more', async (t) => {
   const journal = async (): Promise<string> =>
     (await third.exec('journalctl -u shoal-agent -n 20 -o cat --no-pager')).stdout;
   const refusal = await cluster.lab.waitFor(
-    async () => /[^:]* allows 2 sites, in use: [a-z, ]*/.exec(await journal())?.[0],
+    async () => /[^:]* allows 2 locations, in use: [a-z, ]*/.exec(await journal())?.[0],
     { what: 'the refusal', timeoutMs: 60_000 },
   );
   t.comment(`the third site: ${refusal}`);

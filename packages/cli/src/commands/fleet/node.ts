@@ -40,7 +40,7 @@ function nodeColumns(paint: Palette, room: number): Column<NodeView>[] {
   return [
     { heading: 'NODE', cell: (n) => n.name },
     { heading: 'STATUS', cell: (n) => paintStatus(n.status, paint) },
-    { heading: 'SITE', cell: (n) => n.site },
+    { heading: 'LOCATION', cell: (n) => n.site },
     { heading: 'ADDRESS', cell: (n) => n.address || '-' },
     {
       heading: 'REVISION',
@@ -105,7 +105,7 @@ function nodeDetail(n: NodeView, paint: Palette): string {
       'status',
       `${paintStatus(n.status, paint)} (link ${n.connected ? 'up' : 'down'}, gossip ${n.member ?? 'unknown'})`,
     ],
-    ['site', n.pendingSite ? `${n.site} (its move to ${n.pendingSite} needs approval)` : n.site],
+    ['location', n.pendingSite ? `${n.site} (its move to ${n.pendingSite} needs approval)` : n.site],
     ['address', n.address || '-'],
     ...(n.chosenAddress === undefined ? [] : [['chosen address', printable(n.chosenAddress)]]),
     ...(n.formerNames === undefined ? [] : [['former names', n.formerNames.join(', ')]]),

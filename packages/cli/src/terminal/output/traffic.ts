@@ -121,7 +121,7 @@ export function serviceText(service: ServiceView, paint: Palette): string {
   const about = `${count}${hasTraffic ? '' : ', no requests in its logs'}`;
   const members = formatTable(nodes, [
     { heading: 'NODE', cell: ({ node }) => node },
-    { heading: 'SITE', cell: ({ site }) => printable(site) },
+    { heading: 'LOCATION', cell: ({ site }) => printable(site) },
     { heading: 'STATE', cell: ({ state }) => paintState(state, paint) },
     ...(nodes.some((one) => replicationText(one) !== '')
       ? [{ heading: 'REPLICATION', cell: replicationText }]

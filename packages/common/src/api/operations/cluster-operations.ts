@@ -24,7 +24,7 @@ export interface ClusterOperations {
       ttl?: DurationText;
       /** How many nodes can join with it. @minimum 1 @maximum 1000 @default 1 */
       uses?: Integer;
-      /** The only site at which nodes can join with it. Default: any. */
+      /** The only location at which nodes can join with it. Default: any. */
       site?: Name;
     };
     output: NewTokenView;
@@ -58,7 +58,7 @@ export interface ClusterOperations {
       warnings?: readonly string[];
     };
   };
-  /** A node that reports another site keeps its old one until this is called, if the move gives it secrets. */
+  /** A node that reports another location keeps its old one until this is called, if the move gives it secrets. */
   'node.approve-move': {
     input: {
       name: Name;

@@ -13,7 +13,7 @@ export interface TrafficOperations {
       service?: Name;
       /** Only this node. */
       node?: Name;
-      /** Only nodes of this site. */
+      /** Only nodes of this location. */
       site?: Name;
       /** Default: 15 minutes before `until`. */
       since?: Timestamp;

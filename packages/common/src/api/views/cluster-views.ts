@@ -22,7 +22,7 @@ export interface TokenView {
   readonly state: 'active' | 'expired' | 'used' | 'revoked';
   /** Absent: it is for nodes. */
   readonly for?: 'controller';
-  /** The only site at which nodes can join with it. Absent: any. */
+  /** The only location at which nodes can join with it. Absent: any. */
   readonly site?: string;
 }
 

@@ -73,7 +73,7 @@ export interface CheckPartnerView {
   readonly ping: Base64;
 }
 
-/** What the cluster plans for a host with this name and site. */
+/** What the cluster plans for a host with this name and location. */
 export interface PlannedHostView {
   readonly name: string;
   /** The node that already has this name. Its address is empty if it never connected. */
@@ -95,7 +95,7 @@ export interface HostRequirementsView {
   readonly now: Timestamp;
   /** The gRPC addresses of each controller, the preferred one first. The leader is first. */
   readonly controllers: readonly (readonly string[])[];
-  /** The controller, and a few connected nodes of each site. */
+  /** The controller, and a few connected nodes of each location. */
   readonly partners: readonly CheckPartnerView[];
   /** The kinds of Shoal's packages. `missing`: the controller doesn't have this one. */
   readonly packages: readonly {

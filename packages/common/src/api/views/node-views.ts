@@ -138,7 +138,7 @@ export interface NodeView {
   readonly drifts: readonly DriftView[];
   /** Null if the agent doesn't report it or has never connected. */
   readonly lease: NodeLeaseView | null;
-  /** The site that its agent reports, if moving there needs `node.approve-move`. */
+  /** The location that its agent reports, if moving there needs `node.approve-move`. */
   readonly pendingSite?: string;
   /** Absent if nothing is retried. */
   readonly retry?: RetryView;

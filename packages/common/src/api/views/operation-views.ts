@@ -1,7 +1,7 @@
 /** The role of a user. Each role includes those before it. */
 export type Role = 'viewer' | 'operator' | 'admin';
 
-/** A part of the cluster. With both lists: these services at these sites. */
+/** A part of the cluster. With both lists: these services at these locations. */
 export type Scope = {
   /**
    * @minItems 1

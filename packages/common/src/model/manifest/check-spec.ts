@@ -169,7 +169,7 @@ function checkRollout({ rollout }: Spec, { nodes, ...former }: SpecSurroundings,
   const sites = [...new Set(nodes.map(({ site }) => site))];
   for (const [index, site] of (rollout?.order ?? []).entries()) {
     if (sites.includes(site)) continue;
-    report(['rollout', 'order', index], `unknown site "${site}"${meantOrKnown(site, sites)}`);
+    report(['rollout', 'order', index], `unknown location "${site}"${meantOrKnown(site, sites)}`);
   }
   const canary = rollout?.canary?.nodes;
   for (const [index, name] of (Array.isArray(canary) ? canary : []).entries()) {
@@ -245,10 +245,10 @@ function checkNodes(
     for (const [i, name] of service.nodes.entries())
       check('node', name, names, [...path, 'nodes', i], 'value');
   } else if (typeof service.nodes === 'object' && 'site' in service.nodes) {
-    check('site', service.nodes.site, sites, [...path, 'nodes', 'site'], 'value');
+    check('location', service.nodes.site, sites, [...path, 'nodes', 'site'], 'value');
   }
   for (const site of Object.keys(service.perSite ?? {}))
-    check('site', site, sites, [...path, 'perSite', site], 'key');
+    check('location', site, sites, [...path, 'perSite', site], 'key');
   for (const name of Object.keys(service.perNode ?? {}))
     check('node', name, names, [...path, 'perNode', name], 'key');
 }

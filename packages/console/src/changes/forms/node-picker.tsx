@@ -44,7 +44,7 @@ export function NodePicker({
           label="Runs on"
           options={[
             ['all', 'All nodes'],
-            ...[...sites].map((name) => [`site ${name}`, `The nodes of site ${name}`] as const),
+            ...[...sites].map((name) => [`site ${name}`, `The nodes of location ${name}`] as const),
             ['chosen', 'Chosen nodes…'],
           ]}
           value={chosen ? 'chosen' : site === undefined ? 'all' : `site ${site}`}

@@ -62,7 +62,7 @@ export function RecipeFields(props: RecipeFieldsProps): JSX.Element {
     const shared =
       joined &&
       key === 'tlsPort' &&
-      `${joined} has this port, so it gets another site. With a free port, you get a new load balancer.`;
+      `${joined} has this port, so it gets another virtual host. With a free port, you get a new load balancer.`;
     const own = {
       label,
       hint: shared || hint,

@@ -60,7 +60,7 @@ export function ServiceFields({
       )}
       {(service?.perSite ?? service?.perNode) !== undefined && (
         <p class="muted">
-          Some sites or nodes have values of their own, which win. You can change those{' '}
+          Some locations or nodes have values of their own, which win. You can change those{' '}
           <Link to="/apply">in the spec</Link>.
         </p>
       )}

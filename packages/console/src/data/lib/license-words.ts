@@ -77,7 +77,7 @@ export function licenseDifferences(
       'Expires',
       ({ expiresAt }) => (expiresAt === null ? '–' : `${dayOf(expiresAt)}, ${timeLeft(expiresAt, now)}`),
     ],
-    ['Sites', ({ limits }) => usageWords(limits.sites)],
+    ['Locations', ({ limits }) => usageWords(limits.sites)],
     ['Nodes', ({ limits }) => usageWords(limits.nodes)],
     ['Features', ({ limits }) => featureWords(limits.features)],
     ['Per service and node', ({ limits }) => serviceLimitWords(limits.service)],

@@ -21,7 +21,7 @@ const columns: readonly Column<AdditionHostView>[] = [
     heading: 'SSH',
     cell: ({ target: { user, host, port = 22 } }) => `${user}@${host}${port === 22 ? '' : `, port ${port}`}`,
   },
-  { heading: 'Site', cell: ({ target, check }) => check?.site ?? target.site ?? 'default' },
+  { heading: 'Location', cell: ({ target, check }) => check?.site ?? target.site ?? 'default' },
   {
     heading: 'System',
     cell: ({ check }) => (check?.system ? `${check.system.name}, ${check.system.architecture}` : '–'),

@@ -12,7 +12,7 @@ const fields = [
   ['host', 'Address', { placeholder: 'same as the name' }],
   ['user', 'SSH user', { placeholder: 'root' }],
   ['port', 'Port', { placeholder: '22', inputMode: 'numeric', pattern: '[0-9]{1,5}' }],
-  ['site', 'Site', { placeholder: 'default' }],
+  ['site', 'Location', { placeholder: 'default' }],
 ] as const;
 
 /** Asks for the hosts, and starts an addition. */

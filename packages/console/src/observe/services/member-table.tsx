@@ -62,7 +62,7 @@ export function MemberTable({ service }: { service: ServiceView }): JSX.Element 
       cell: ({ state }) => <MemberBadge state={state} />,
     },
     { heading: 'Node', kind: 'name', cell: ({ node }) => <Link to={nodePath(node)}>{node}</Link> },
-    ...(hasSites ? [{ heading: 'Site', cell: ({ site }: ServiceMember) => site }] : []),
+    ...(hasSites ? [{ heading: 'Location', cell: ({ site }: ServiceMember) => site }] : []),
     ...(service.nodes.some((member) => replicationText(member) !== '') ? [replication] : []),
     ...(service.nodes.some(({ state }) => state !== 'serving') ? [reason] : []),
     {

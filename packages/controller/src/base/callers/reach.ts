@@ -54,10 +54,11 @@ export class Reach {
     if (service !== undefined && !scopeListHas(this.scope.services, service))
       throw outsideScope(this.caller, `service ${service}`);
     if (site !== undefined && !scopeListHas(this.scope.sites, site))
-      throw outsideScope(this.caller, `site ${site}`);
+      throw outsideScope(this.caller, `location ${site}`);
     if (node === undefined) return;
     const at = this.#layout.siteOf(node);
-    if (at !== undefined && !this.touches(node)) throw outsideScope(this.caller, `node ${node} (site ${at})`);
+    if (at !== undefined && !this.touches(node))
+      throw outsideScope(this.caller, `node ${node} (location ${at})`);
   }
 
   /**

@@ -6,7 +6,7 @@ const named = 3;
 
 const chosenBy: Readonly<Record<Criterion, string>> = {
   only: 'the last free node',
-  site: 'its site has the fewest instances',
+  site: 'its location has the fewest instances',
   uptime: 'other free nodes have only just come online',
   services: 'it runs the fewest services',
   memory: 'it has the most unreserved memory',
@@ -20,7 +20,7 @@ function whyNot(why: Stop['why'], { memoryBytes, moveAfterMs }: Demand): string 
     case 'gone':
       return `down for more than ${formatDuration(moveAfterMs)}`;
     case 'spread':
-      return 'its site has too many instances';
+      return 'its location has too many instances';
     case 'not-allowed':
       return 'not among `nodes`';
     case 'port':

@@ -276,7 +276,7 @@ export class Scopes {
       return `If that is part of revision ${latest}, wait for its rollout to end: shoal rollout watch`;
     if (active !== latest && newest?.undone === false)
       return `If that is part of revision ${latest}, ask its author to retry or undo it first.`;
-    const how = sites === undefined ? '' : ' For a service that also runs at other sites, use perSite.';
+    const how = sites === undefined ? '' : ' For a service that also runs at other locations, use perSite.';
     const start = active === 0 ? '' : `Start from the running spec (shoal revision show ${active}). `;
     return `${start}Change only what is in your scope.${how}`;
   }

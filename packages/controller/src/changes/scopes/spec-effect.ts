@@ -173,8 +173,8 @@ function runsAt(content: RevisionContent, name: string, place: NodePlace): boole
 }
 
 function placeText({ name, site }: NodePlace): string {
-  if (name !== '') return `on node ${name} (site ${site})`;
-  return site === '' ? 'at sites that are added later (nodes: all)' : `at site ${site}`;
+  if (name !== '') return `on node ${name} (location ${site})`;
+  return site === '' ? 'at locations that are added later (nodes: all)' : `at location ${site}`;
 }
 
 function namesOf(...contents: readonly RevisionContent[]): string[] {

@@ -39,7 +39,7 @@ t.test('the limit on nodes is checked before the limit on sites', async (t) => {
   t.equal(at('paris', { sites: 1 }), 'fine', "a site in use doesn't count as growth");
   t.equal(
     at('rome', { sites: 2 }),
-    `Node "d" at site "rome" can't join: the license L-1 (premium) allows 2 sites, in use: berlin, paris`,
+    `Node "d" at location "rome" can't join: the license L-1 (premium) allows 2 locations, in use: berlin, paris`,
   );
 });
 
@@ -50,6 +50,6 @@ t.test('a node can move within the limits, and the last node of a site frees tha
   t.equal(move('b', 'berlin'), 'fine');
   t.equal(
     move('b', 'rome'),
-    `Node "b" at site "rome" can't move: the license L-1 (premium) allows 2 sites, in use: berlin, paris`,
+    `Node "b" at location "rome" can't move: the license L-1 (premium) allows 2 locations, in use: berlin, paris`,
   );
 });

@@ -52,9 +52,9 @@ function checkSite(node: NodePlace, places: readonly NodePlace[], limits: Growth
   if (used.length < sites) return;
   throw new ShoalError(
     'license-site-limit',
-    `Node "${node.name}" at site "${node.site}" ${what}: ${name} allows ${counted(sites, 'site')}, in use: ${listed(used, named)}`,
+    `Node "${node.name}" at location "${node.site}" ${what}: ${name} allows ${counted(sites, 'location')}, in use: ${listed(used, named)}`,
     {
-      hint: 'On the controller, install a license for more sites (shoal license install FILE), or set node.site in agent.yaml to a site that is in use. The host then joins automatically.',
+      hint: 'On the controller, install a license for more locations (shoal license install FILE), or set node.site in agent.yaml to a location that is in use. The host then joins automatically.',
     },
   );
 }

@@ -194,7 +194,7 @@ t.test(
     t.match(await at(55), [
       /^The license L-1 expired .*, and its grace period .*within the limits of the free tier/,
       '16 nodes are enrolled, but the free tier allows 10. They keep running; no other node can join',
-      'Nodes are at 2 sites, but the free tier allows 1. They keep running; no other site can be added',
+      'Nodes are at 2 locations, but the free tier allows 1. They keep running; no other location can be added',
     ]);
     t.match(keeper.view(), {
       tier: 'free',

@@ -58,10 +58,10 @@ export function addLicenseMetrics(
     });
   addUse(
     'shoal_license_limit',
-    'Number of sites and nodes that the license allows; +Inf: no limit.',
+    'Number of locations and nodes that the license allows; +Inf: no limit.',
     'limit',
   );
-  addUse('shoal_license_used', 'Number of sites and nodes in the cluster.', 'used');
+  addUse('shoal_license_used', 'Number of locations and nodes in the cluster.', 'used');
   addGauge(
     registry,
     'shoal_license_problems',

@@ -176,7 +176,7 @@ function overLimits({ effective, nodes, sites }: LicenseSituation): Draft[] {
   if (limits.sites !== null && sites.length > limits.sites)
     drafts.push({
       code: 'license-sites-exceeded',
-      text: `Nodes are at ${sites.length} sites, but ${name} allows ${limits.sites}. They keep running; no other site can be added`,
+      text: `Nodes are at ${sites.length} locations, but ${name} allows ${limits.sites}. They keep running; no other location can be added`,
     });
   return drafts;
 }

@@ -21,7 +21,7 @@ t.test(
     await t.rejects(team.accept(link), invalid);
     t.same(await team.sessions.list(), []);
     t.has(await team.checkLogin('BO', otherPassword, address), bo);
-    t.same(team.events, ['admin invited bo as operator (sites a, b)']);
+    t.same(team.events, ['admin invited bo as operator (locations a, b)']);
   },
 );
 

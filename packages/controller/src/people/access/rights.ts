@@ -11,12 +11,12 @@ const longestName = 253;
  */
 export function checkRights({ role, scope = {} }: Rights): Rights {
   const checked: Scope = {
-    ...(scope.sites === undefined ? {} : { sites: checkNames(scope.sites, 'site') }),
+    ...(scope.sites === undefined ? {} : { sites: checkNames(scope.sites, 'location') }),
     ...(scope.services === undefined ? {} : { services: checkNames(scope.services, 'service') }),
   };
   if (Object.keys(checked).length === 0) return { role };
   if (role === 'admin')
-    throw invalid("An admin can't be limited to sites or services", 'Use the role operator or viewer.');
+    throw invalid("An admin can't be limited to locations or services", 'Use the role operator or viewer.');
   return { role, scope: checked };
 }
 

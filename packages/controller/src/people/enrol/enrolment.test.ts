@@ -171,7 +171,7 @@ t.test("simultaneous enrollments don't exceed the license's limit on sites", asy
   t.match(refused?.reason, {
     code: 'resource_exhausted',
     message:
-      /^Node "n\d+" at site "\w+" can't join: the license L-1 \(e-commerce\) allows 2 sites, in use: berlin, \w+$/,
+      /^Node "n\d+" at location "\w+" can't join: the license L-1 \(e-commerce\) allows 2 locations, in use: berlin, \w+$/,
     hint: /shoal license install FILE/,
   });
 });

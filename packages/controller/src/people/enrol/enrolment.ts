@@ -172,7 +172,7 @@ function checkTokenSite({ id, site: bound }: TokenRecord, site: string): void {
   if (bound === undefined || bound === site) return;
   throw new ShoalError(
     'join-token-other-site',
-    `The join token ${id} is for site "${bound}", but this node has site "${site}"`,
+    `The join token ${id} is for location "${bound}", but this node is at location "${site}"`,
     {
       hint: `Set node.site in agent.yaml, or create another token: shoal token create --site ${site}`,
     },

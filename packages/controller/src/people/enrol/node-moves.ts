@@ -69,10 +69,10 @@ export class NodeMoves {
     return this.#queue.run(async () => {
       const { site: from, pendingSite } = this.#parts.nodes.view(node);
       if (pendingSite !== site) {
-        const found = pendingSite ? `waits to move to "${pendingSite}"` : `is at site "${from}"`;
+        const found = pendingSite ? `waits to move to "${pendingSite}"` : `is at location "${from}"`;
         throw new ShoalError(
           'node-move-not-pending',
-          `Node ${node} hasn't asked for site "${site}": it ${found}`,
+          `Node ${node} hasn't asked for location "${site}": it ${found}`,
           {
             hint: 'Set node.site in its agent.yaml, restart its agent, and approve again.',
           },
@@ -116,7 +116,7 @@ export class NodeMoves {
       input,
       outcome,
     });
-    logger.warn(input, 'move to another site needs approval');
+    logger.warn(input, 'move to another location needs approval');
   }
 
   async #move(input: { name: string; from: string; to: string; approvedBy?: string }): Promise<void> {
@@ -130,7 +130,7 @@ export class NodeMoves {
       outcome: 'ok',
     });
     await growth.move({ name, site }, () => this.#update(name, { site }, [audit]));
-    logger.info({ node: name, site }, 'node moved to another site');
+    logger.info({ node: name, site }, 'node moved to another location');
     // Its old site may be free now, so that other nodes can move.
     this.#tryAgain();
   }
@@ -152,11 +152,11 @@ export class NodeMoves {
     const { nodes, license, logger } = this.#parts;
     const { code, message, hint } = ShoalError.from(error);
     if (code !== 'resource_exhausted') {
-      logger.error({ err: error, node }, 'site change not stored');
+      logger.error({ err: error, node }, 'location change not stored');
       return;
     }
     const stays = nodes.record(node)?.site;
-    license.moveRefused(node, `${message}. It stays at site "${stays}" until there is room`);
+    license.moveRefused(node, `${message}. It stays at location "${stays}" until there is room`);
     logger.warn({ node, site, stays, hint }, message);
   }
 

@@ -19,7 +19,7 @@ t.test("settings that can't work are refused", async (t) => {
     [{ register: true }, /found both/],
     [{ registrationTokenFile: '/a' }, /only used with register/],
     [{ defaultRole: undefined }, /nobody can log in/],
-    [{ roles: [{ value: 'a', role: 'admin', sites: ['b'] }] }, /can't have sites/],
+    [{ roles: [{ value: 'a', role: 'admin', sites: ['b'] }] }, /can't be limited to locations/],
     [{ gracePeriod: '1s' }, /at least 30s/],
     [{ checkEvery: '1s' }, /checkEvery: expected at least 10s/],
     [{ checkEvery: '1h' }, /checkEvery: expected less than gracePeriod \(1h\)/],

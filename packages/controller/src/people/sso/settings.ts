@@ -110,7 +110,10 @@ function mistakeIn(file: SsoFile): string | undefined {
   const own = Object.keys(file.loginParameters ?? {}).find((name) => ownParameters.test(name));
   if (own !== undefined) return `sso.loginParameters: Shoal sets ${own} itself; remove it`;
   const scoped = roles.find((rule) => rule.role === 'admin' && (rule.sites ?? rule.services) !== undefined);
-  return scoped && `sso.roles: "${scoped.value}" gives the role admin, which can't have sites or services`;
+  return (
+    scoped &&
+    `sso.roles: "${scoped.value}" gives the role admin, which can't be limited to locations or services`
+  );
 }
 
 /** @throws ShoalError `invalid_input` for settings that contradict each other, or let nobody in */

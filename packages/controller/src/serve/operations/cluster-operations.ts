@@ -105,7 +105,7 @@ export const clusterOperations: Rows<ClusterOperations, OperationParts> = {
     }),
   },
   'node.approve-move': {
-    summary: "Let a node move to the site that it reports, and get that site's secrets",
+    summary: "Let a node move to the location that it reports, and get that location's secrets",
     role: 'admin',
     http: { method: 'POST', path: '/nodes/:name/approve-move' },
     audit: { input: ({ name, site }) => ({ name, site }) },

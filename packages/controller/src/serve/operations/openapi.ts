@@ -9,7 +9,7 @@ const scopeTexts: Readonly<Record<ScopeRule, string>> = {
   open: "A scope doesn't limit it.",
   filtered: "Returns only what is in the caller's scope.",
   checked: "Refused if it would affect anything outside the caller's scope.",
-  sites: "Limited to the sites of the caller's scope, and refused if the scope names services.",
+  sites: "Limited to the locations of the caller's scope, and refused if the scope names services.",
   personal: 'Only for people, with any scope.',
   refused: 'Refused to callers with a scope.',
 };

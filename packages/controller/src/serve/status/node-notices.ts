@@ -95,7 +95,7 @@ function driftDraft({ name, drifts, connected }: NodeView): Draft[] {
 
 function moveDraft({ name, site, pendingSite }: NodeView): Draft[] {
   if (pendingSite === undefined) return [];
-  const text = `Node ${name} reports site ${pendingSite}, where it would get new secrets. It stays at site ${site} until an administrator approves the move`;
+  const text = `Node ${name} reports location ${pendingSite}, where it would get new secrets. It stays at location ${site} until an administrator approves the move`;
   const command = `shoal node approve-move ${name} ${pendingSite}`;
   const actions = [{ code: 'approve-move', text: 'If you moved it, approve', command, link: null }];
   return [{ code: 'node-move-pending', text, actions }];

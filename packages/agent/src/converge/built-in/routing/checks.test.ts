@@ -65,7 +65,7 @@ const refused: readonly (readonly [Params, string | RegExp])[] = [
   [backend({ servers: [{ address: 'http://a' }] }), 'expected host:port'],
   [backend({ servers: [{ address: 'a:65536' }] }), 'expected host:port'],
   [backend({ ...web, tls: { serverName: 'a', ca: 'cluster' } }), 'also set clientCertificate'],
-  [site({}), 'sites[0]: a site needs backend, split, redirect or routes'],
+  [site({}), 'sites[0]: a virtual host needs backend, split, redirect or routes'],
   [site({ backend: 'wbe' }), 'sites[0].backend: unknown backend "wbe"; did you mean "web"?'],
   [{ sites: [{ hosts: ['a'], backend: 'web' }] }, 'add it to backends: web: { service: web, port: PORT }'],
   [site({ backend: 'web', redirect: '/' }), 'expected only one of backend, split and redirect'],
@@ -94,7 +94,7 @@ const refused: readonly (readonly [Params, string | RegExp])[] = [
       backends: { web },
       sites: [1, 2, 3, 4, 5, 6].map((n) => ({ hosts: [`h${n}`], routes: Array(100).fill({}) })),
     },
-    'sites: expected at most 500 routes in all sites together, found 600',
+    'sites: expected at most 500 routes in all virtual hosts together, found 600',
   ],
   [tcp({ listenPort: 5000 }), 'tcp[0]: a TCP service needs backend or routes'],
   [tcp({ listenPort: 5000, backend: 'db' }), 'tcp[0].backend: unknown backend "db"'],
@@ -106,7 +106,7 @@ const refused: readonly (readonly [Params, string | RegExp])[] = [
   ],
   [
     { ...tcp({ listenPort: 5000, backend: 'web' }), backends: { web: { ...web, sticky: 'cookie' } } },
-    'has settings that only work for sites',
+    'has settings that only work for virtual hosts',
   ],
 ];
 
@@ -127,7 +127,7 @@ services:
 `;
     t.same(await problemsOfSpec(spec), [
       '9:26 services.lb.params.backends.shop.service: unknown service "webs"; did you mean "web"?',
-      '12:34 services.lb.params.sites[1].hosts[1]: host name "Shop.example" is already used by sites[0]; list each name once, and use routes to divide a site',
+      '12:34 services.lb.params.sites[1].hosts[1]: host name "Shop.example" is already used by sites[0]; list each name once, and use routes to divide a virtual host',
     ]);
   });
 

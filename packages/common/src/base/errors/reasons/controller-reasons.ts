@@ -191,7 +191,7 @@ export const controllerReasons = {
   'node-name-taken': 'already_exists',
   /** for the controller */
   'node-name-reserved': 'already_exists',
-  /** the node doesn't wait to move to that site */
+  /** the node doesn't wait to move to that location */
   'node-move-not-pending': 'failed_precondition',
   /** The certificate has a former name. The agent renews it by itself. */
   'node-renamed': 'failed_precondition',

@@ -2,7 +2,7 @@ import { replacesAfter } from './check-constraints.js';
 import { allows, atSite, portOf, type Truth, unreserved } from './truth.js';
 import type { SimNode, SimService } from './world.js';
 
-const spreadWords = 'its site has too many instances';
+const spreadWords = 'its location has too many instances';
 
 /** The sentences of an answer that aren't true. An unknown sentence is false. */
 export function* falseReasons(truth: Truth): Generator<string> {
@@ -89,7 +89,7 @@ function isWhyItStarts(truth: Truth, node: SimNode, reason: string): boolean {
   switch (reason) {
     case 'the last free node':
       return rivals.length === 0;
-    case 'its site has the fewest instances':
+    case 'its location has the fewest instances':
       return service.spreads && rivals.every((rival) => bySite(rival) <= 0);
     case 'other free nodes have only just come online':
       return truth.isSettled(node) && truth.free([node], always).some((other) => !truth.isSettled(other));

@@ -938,7 +938,10 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       uses: { type: 'integer' },
       state: { type: 'string', enum: ['active', 'expired', 'used', 'revoked'] },
       for: { const: 'controller', description: 'Absent: it is for nodes.' },
-      site: { type: 'string', description: 'The only site at which nodes can join with it. Absent: any.' },
+      site: {
+        type: 'string',
+        description: 'The only location at which nodes can join with it. Absent: any.',
+      },
       token: { type: 'string', description: 'The token itself. No other response contains it.' },
     },
     required: ['id', 'createdAt', 'createdBy', 'expiresAt', 'usesLeft', 'uses', 'state', 'token'],
@@ -966,7 +969,10 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       uses: { type: 'integer' },
       state: { type: 'string', enum: ['active', 'expired', 'used', 'revoked'] },
       for: { const: 'controller', description: 'Absent: it is for nodes.' },
-      site: { type: 'string', description: 'The only site at which nodes can join with it. Absent: any.' },
+      site: {
+        type: 'string',
+        description: 'The only location at which nodes can join with it. Absent: any.',
+      },
     },
     required: ['id', 'createdAt', 'createdBy', 'expiresAt', 'usesLeft', 'uses', 'state'],
     additionalProperties: false,
@@ -1060,7 +1066,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       },
       pendingSite: {
         type: 'string',
-        description: 'The site that its agent reports, if moving there needs `node.approve-move`.',
+        description: 'The location that its agent reports, if moving there needs `node.approve-move`.',
       },
       retry: { $ref: '#/components/schemas/Retry', description: 'Absent if nothing is retried.' },
       updates: {
@@ -1933,7 +1939,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       partners: {
         type: 'array',
         items: { $ref: '#/components/schemas/CheckPartner' },
-        description: 'The controller, and a few connected nodes of each site.',
+        description: 'The controller, and a few connected nodes of each location.',
       },
       packages: {
         type: 'array',
@@ -1991,7 +1997,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     additionalProperties: false,
   },
   PlannedHost: {
-    description: 'What the cluster plans for a host with this name and site.',
+    description: 'What the cluster plans for a host with this name and location.',
     type: 'object',
     properties: {
       name: { type: 'string' },
@@ -2302,7 +2308,10 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       uses: { type: 'integer' },
       state: { type: 'string', enum: ['active', 'expired', 'used', 'revoked'] },
       for: { const: 'controller', description: 'Absent: it is for nodes.' },
-      site: { type: 'string', description: 'The only site at which nodes can join with it. Absent: any.' },
+      site: {
+        type: 'string',
+        description: 'The only location at which nodes can join with it. Absent: any.',
+      },
       token: { type: 'string', description: 'The token itself. No other response contains it.' },
       addresses: {
         type: 'array',
@@ -5174,7 +5183,7 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
           type: 'string',
           minLength: 1,
           maxLength: 200,
-          description: 'The only site at which nodes can join with it. Default: any.',
+          description: 'The only location at which nodes can join with it. Default: any.',
         },
       },
       additionalProperties: false,
@@ -5308,7 +5317,7 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
   },
   'node.approve-move': {
     description:
-      'A node that reports another site keeps its old one until this is called, if the move gives it secrets.',
+      'A node that reports another location keeps its old one until this is called, if the move gives it secrets.',
     input: {
       type: 'object',
       properties: {
@@ -6796,7 +6805,7 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
             services: { type: 'array', items: { type: 'string' }, minItems: 1, maxItems: 100 },
           },
           additionalProperties: false,
-          description: 'A part of the cluster. With both lists: these services at these sites.',
+          description: 'A part of the cluster. With both lists: these services at these locations.',
         },
         ttl: {
           type: 'string',
@@ -7759,7 +7768,7 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
         },
         service: { type: 'string', minLength: 1, maxLength: 200, description: 'Only this service.' },
         node: { type: 'string', minLength: 1, maxLength: 200, description: 'Only this node.' },
-        site: { type: 'string', minLength: 1, maxLength: 200, description: 'Only nodes of this site.' },
+        site: { type: 'string', minLength: 1, maxLength: 200, description: 'Only nodes of this location.' },
         since: {
           type: 'integer',
           description: 'Default: 15 minutes before `until`.',
