@@ -128,6 +128,6 @@ export async function findCredentials(
     if (text !== undefined) return { ...preferLocal(parseCredentials(text, file), file), file };
   }
   throw new ShoalError('credentials-not-found', `No credentials found (looked at ${candidates.join(', ')})`, {
-    hint: "Log in with the console's address: shoal login URL\nPrograms set SHOAL_TOKEN and SHOAL_SERVER, or name a file with --credentials. On a node, `shoal status --local` works without credentials.",
+    hint: "Log in with the console's address: shoal login URL\nOn the controller's host, start it and wait a few seconds: systemctl start shoal-controller\nPrograms set SHOAL_TOKEN and SHOAL_SERVER, or name a file with --credentials. On a node, `shoal status --local` works without credentials.",
   });
 }

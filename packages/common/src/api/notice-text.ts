@@ -5,7 +5,9 @@ import type { Notice, NoticeAction } from '../base/errors/notice.js';
  * `The license lic-7 has expired. Install a new license: shoal license install FILE`.
  */
 export function noticeText({ text, actions }: Pick<Notice, 'text' | 'actions'>): string {
-  return [...(text === '' ? [] : [text]), ...actions.map(actionText)].join('. ');
+  // A text that quotes an error may end with a full stop.
+  const first = actions.length === 0 ? text : text.replace(/(?<!\.)\.$/, '');
+  return [...(text === '' ? [] : [first]), ...actions.map(actionText)].join('. ');
 }
 
 function actionText({ text, command }: NoticeAction): string {
