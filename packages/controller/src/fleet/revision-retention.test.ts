@@ -18,6 +18,11 @@ async function commitRevisions(t: Test, controller: RunningController, last: num
   const [, b] = await agents(t, controller, ['a', 'b']);
   for (const revision of range(1, last)) {
     await controller.parts.secrets.set('key', `the value of ${revision}`, admin);
+    // This commit removes revision 3, if there is a retention. Such an event isn't written yet.
+    if (revision === 13) {
+      const { stepEvents } = stateOf(controller);
+      for (const event of await stepEvents.list(3)) stepEvents.append(event);
+    }
     await apply(controller, specAt(revision));
     await controller.parts.secrets.list();
     await until('a runs it', () => controller.parts.nodes.view('a').running?.revision === revision);
@@ -54,6 +59,7 @@ async function checkRemoved(t: Test, controller: RunningController): Promise<voi
   );
   t.match(plan.losses, [{ text: /changed in revision 6/ }]);
   const left: string[] = [];
+  await stateOf(controller).stepEvents.flush();
   for await (const { key } of stateOf(controller).store.snapshot())
     if (/^(revisions|rollout|secret-uses)/.test(key) && key.includes(numberKey(3))) left.push(key);
   t.same(left, [], 'a backup has no part of it');

@@ -13,6 +13,7 @@ import type { Nodes } from '../nodes/nodes.js';
 import type { Targets } from '../nodes/targets.js';
 import { expiredRevisions, neededRevisions } from './revision-retention.js';
 import type { Rollouts } from './rollouts.js';
+import type { StepEvents } from './step-events.js';
 import type { Header } from './stored.js';
 
 const everyMs = 600_000;
@@ -23,6 +24,7 @@ export interface RevisionKeeperComponents {
   readonly rollouts: Pick<Rollouts, 'head' | 'newest' | 'onCommit'>;
   readonly nodes: Pick<Nodes, 'places' | 'measured'>;
   readonly targets: Pick<Targets, 'get'>;
+  readonly stepEvents: Pick<StepEvents, 'flush'>;
   readonly secretHistory: Pick<SecretHistory, 'read' | 'forget'>;
   /** Shared with commits and rollouts, so that nothing starts to need a revision while it is removed. */
   readonly queue: SerialQueue;
@@ -83,12 +85,14 @@ export class RevisionKeeper {
 
   /** In one transaction, so that a backup or the next leader has all of a revision or nothing. */
   async #remove(revision: number): Promise<void> {
-    const { store, manifests, secretHistory, isPaused, now } = this.#parts;
+    const { store, manifests, secretHistory, stepEvents, isPaused, now } = this.#parts;
     if (isPaused() || this.#needed().has(revision)) return;
     const record = await getJson<RevisionRecord>(store, keys.revision(revision));
     if (record === undefined) return;
     // Otherwise a request that is still reading the revision could add it after it is forgotten.
     await secretHistory.read();
+    // Its last events may still wait to be written.
+    await stepEvents.flush();
     const { secrets = {}, specHash } = record.value;
     const gone = [keys.revision(revision), keys.rollout(revision)];
     for (const name of Object.keys(secrets)) gone.push(keys.secretUse(name, revision));
