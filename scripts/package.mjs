@@ -1,11 +1,11 @@
 // Makes the packages: `npm run package` -> out/*.deb, and out/*.rpm if rpmbuild is installed.
 //
-//   --own-license  trust a key of your own, and write a license without limits to out/shoal.license
 //   --if-stale   do nothing when no input has changed since the last run
 //   --no-build   take packages/*/dist as it is
 //   --no-rpm     only make the Debian packages
 //   --sign KEY   sign the .deb files with a key from `shoal upgrade key create`; can be repeated
 //   --out DIR    write there instead of out/
+//   --own-license                 trust a key of your own, and write a license without limits to out/shoal.license
 //   SHOAL_PACKAGE_VERSION=1.2.3   another version than package.json's, for trying upgrades
 //   SHOAL_LICENSE_KEYS=FILE       whose licenses count in this build: a list that `shoal license keygen --trust FILE` made
 import { execFileSync, spawnSync } from 'node:child_process';
