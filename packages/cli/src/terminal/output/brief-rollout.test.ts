@@ -25,6 +25,8 @@ test('a diff is printed again only if it changes other lines', async (t) => {
   t.equal(event(diff('a', 'x'), 0), '  web/config /a\n    @@ -1 +1 @@\n     on a\n    +x\n');
   t.equal(event(diff('b', 'x'), 0), '');
   t.match(event(diff('c', 'y'), 0), '+y');
+  t.match(event(diff('a', 'z 0123456789ab'), 0), '+z');
+  t.equal(event(diff('b', 'z ba9876543210'), 0), '', 'each node has its own digest');
   const long = step('a', 'site', 'started', `--- /a\n+++ /a\n@@ -1 +1 @@\n${' same\n'.repeat(20)}+z\n`);
   t.equal(event(long, 0), '  web/site /a\n    @@ -1 +1 @@\n    +z\n', 'a long one loses its context');
 });

@@ -52,8 +52,10 @@ export function createBriefProgress(paint: Palette, startedAt: number): BriefPro
     leftOut.set(node, (leftOut.get(node) ?? '') + line);
     const { body, isCut } = stepParts(event);
     if (kind !== 'started' || !body.some((text) => text.startsWith('@@'))) return '';
-    // The file's path and the lines around a change can differ between nodes.
-    const changed = body.filter((text) => /^[+-]/.test(text) && !/^(---|\+\+\+) /.test(text));
+    // The file's path, the lines around a change, and digests of the content can differ between nodes.
+    const changed = body
+      .filter((text) => /^[+-]/.test(text) && !/^(---|\+\+\+) /.test(text))
+      .map((text) => text.replaceAll(/\b[0-9a-f]{12,}\b/g, ''));
     const id = JSON.stringify([service, step, isCut || changed]);
     if (diffs.has(id)) return '';
     diffs.add(id);
