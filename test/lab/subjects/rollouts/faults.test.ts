@@ -85,7 +85,9 @@ t.test('tokens from another cluster and identities from another CA are refused',
   await installShoal(second, 'shoal-controller');
   const own = 'cluster: { name: other }\ngossip: { listen: "0.0.0.0:9906" }\n';
   await second.write('/etc/shoal/controller.yaml', own);
-  await second.exec('systemctl restart shoal-controller');
+  // The installation has created a cluster with the default name.
+  await second.exec('systemctl stop shoal-controller; find /var/lib/shoal/controller -mindepth 1 -delete');
+  await second.exec('systemctl start shoal-controller');
   const up = async (): Promise<boolean> => (await second.exec('shoal status', { check: false })).code === 0;
   await cluster.lab.waitFor(up, { what: 'the other cluster’s controller' });
   const token = (await second.exec('shoal token create --uses 1')).stdout.trim();
