@@ -151,6 +151,12 @@ sites:
       keepPath: &keepPath
         type: boolean
         description: Append the request's path and query to the redirect
+      clientCa:
+        type: string
+        pattern: *pem
+        expected: the path of a PEM file
+        description: Replaces the parameter clientCa for this virtual host
+      #include shared/balancers/rule-parameters.yaml
       routes:
         type: array
         maxItems: 100
@@ -184,12 +190,34 @@ sites:
             redirect: *redirect
             redirectStatus: *redirectStatus
             keepPath: *keepPath
+            public: { type: boolean, description: "Leave out the virtual host's access rules, except deny" }
+            allow: *allow
+            deny: *deny
+            passwords: *passwords
+            clientCertificates: *clientCertificates
+            login: *login
+            forwardAuth: *forwardAuth
+            requestHeaders: *requestHeaders
+            responseHeaders: *responseHeaders
+            hsts: *hsts
+            cors: *cors
+            compress: *compress
+            maxBodySize: *maxBodySize
+            readTimeout: *readTimeout
+            stream: *stream
+            maintenance: *maintenance
           additionalProperties: false
         description: The first route that matches is used. If none does, the virtual host's own backend, split or redirect
     required: [hosts]
     additionalProperties: false
   default: []
   description: Virtual hosts, which decide by host name what happens to HTTP and HTTPS requests
+clientCa:
+  type: string
+  pattern: "^(|/[A-Za-z0-9/._@+-]+|[\\s\\S]*-----BEGIN CERTIFICATE[\\s\\S]+)$"
+  expected: certificates in PEM, or the path of a PEM file
+  default: ""
+  description: The authorities that sign clients' certificates, for the rule clientCertificates
 tcp:
   type: array
   maxItems: 100
