@@ -144,7 +144,21 @@ variables:
   linked: |-
     {% if certificates %}{% for pair in certificates %}{{ pair[1].name }}.pem {{ pair[0] }}
     {% endfor %}{% endif %}
+  defaultCertificate: "{% if certificates[certificatePath] %}{{ links }}/{{ certificates[certificatePath].name }}.pem{% else %}{{ certificatePath }}{% endif %}"
+  # Its own names would win over those of a virtual host that asks for clients' certificates. The list can't name a directory.
+  listsDefault: "{% assign file = defaultCertificate | split: '/' | last %}{% if ruleKinds contains 'clientCertificates' and file contains '.' %}yes{% endif %}"
+  ownClientCa: "{{ directory }}/shoal-client-ca.pem"
   routeMap: "{{ directory }}/shoal-routes.map"
+  privateMap: "{{ directory }}/shoal-private.map"
+  checkScript: "{{ directory }}/shoal-check.lua"
+  # The backends of logins and forward authentication.
+  checkers: >-
+    {%- capture all %}
+    {%- for site in params.sites %}{% assign routes = site.routes | default: nil | push: site %}
+    {%- assign logins = routes | map: "login" %} {{ routes | map: "forwardAuth" | concat: logins | compact | map: "backend" | join: " " }}
+    {%- endfor %}
+    {%- endcapture %}
+    {{- all | normalize_whitespace | strip | split: " " | uniq | join: " " }}
   # The key of each site in that map: ":0 :1s". No host name has a colon.
   siteKeys: >-
     {%- for site in params.sites %}{% unless forloop.first %} {% endunless %}:{{ forloop.index0 }}
@@ -159,14 +173,15 @@ variables:
     {{- all | split: "," | uniq | join: "," }}
     {%- endif %}
   # The pools made of `backends`, as pool/backend/index in `tcp`: "shop_pool/shop db_tcp5432/db/0".
-  # The prefix "primary." lets the agent know that servers which fail their check aren't down.
+  # The prefix "primary." lets the agent know that servers which fail their check aren't down. With "gzip.", it compresses.
   groups: >-
     {%- capture all %}
     {%- for site in params.sites %}{% assign routes = site.routes | default: nil | push: site %}
-    {%- for route in routes %}
-    {%- if route.backend %} {{ route.backend }}_pool/{{ route.backend }}{% endif %}
-    {%- if route.split %}{% for share in route.split %} {{ share[0] }}_pool/{{ share[0] }}{% endfor %}{% endif %}
+    {%- for route in routes %}{% assign kind = "" %}{% if site.compress and route.compress != false %}{% assign kind = "gzip." %}{% elsif route.compress %}{% assign kind = "gzip." %}{% endif %}
+    {%- if route.backend %} {{ kind }}{{ route.backend }}_pool/{{ route.backend }}{% endif %}
+    {%- if route.split %}{% for share in route.split %} {{ kind }}{{ share[0] }}_pool/{{ share[0] }}{% endfor %}{% endif %}
     {%- endfor %}{% endfor %}
+    {%- assign names = checkers | split: " " %}{% for name in names %} {{ name }}_pool/{{ name }}{% endfor %}
     {%- for entry in params.tcp %}{% assign index = forloop.index0 %}{% assign routes = entry.routes | default: nil | push: entry %}
     {%- for route in routes %}{% if route.backend %} {% if params.backends[route.backend].primaryOnly %}primary.{% endif %}{{ route.backend }}_tcp{{ entry.listenPort }}/{{ route.backend }}/{{ index }}{% endif %}{% endfor %}
     {%- endfor %}
@@ -282,6 +297,8 @@ steps:
     content: "{{ params.tlsCertificate }}\n{{ params.tlsKey }}\n"
     notify: reload
     when: params.tlsCertificate contains '-----BEGIN'
+  #include shared/balancers/rule-steps.yaml template="private.map.liquid"
+  - { id: script, type: file, path: "{{ checkScript }}", template: check.lua, notify: reload, when: checkers != '' }
   - id: tell-script
     type: file
     path: "{{ service.directory }}/tell-members.sh"
@@ -327,16 +344,20 @@ steps:
       - -c
       - |
         command -v haproxy > /dev/null || exit 0
-        config=$1 members=$2 list=$3 stagedList=$4 own=$5 stagedOwn=$6 links=$7 versions=$8 map=$9 stagedMap=${10}
+        config=$1 members=$2 list=$3 stagedList=$4 links=$5 versions=$6
+        shift 6
         [ -f "$config" ] && [ -f "$members" ] || exit 0
         trap 'rm -f "$config.judged" "$config.list" "$config.sed"' EXIT
         {
           echo "s|crt-list '$list'|crt-list '$config.list'|"
-          echo "s|('$map')|('$stagedMap')|"
-          [ "$own" = "$stagedOwn" ] || echo "s|crt '$own'|crt '$stagedOwn'|"
+          while [ $# -gt 0 ]; do [ -z "$1" ] || [ -z "$2" ] || printf 's|%s\\([ "\047]\\)|%s\\1|\n' "$1" "$2"; shift 2; done
           [ ! -f "$versions" ] || awk -v links="$links" 'NF { print "s|" links "/" $1 "\\([ \047]\\)|" $2 "\\1|" }' "$versions"
         } > "$config.sed"
         [ ! -f "$stagedList" ] || sed -f "$config.sed" "$stagedList" > "$config.list"
+        # haproxy 2.6 hangs if it can't read one of these.
+        [ ! -f "$config.list" ] || for ca in $(sed -n 's/.*\[ca-file \([^ ]*\) .*/\1/p' "$config.list"); do
+          grep -qs 'BEGIN CERTIFICATE' "$ca" || { echo "clientCa: $ca is missing, or has no certificate in PEM"; exit 1; }
+        done
         sed -f "$config.sed" "$config" > "$config.judged"
         haproxy -c -f "$config.judged" -f "$members"
       - haproxy
@@ -344,12 +365,18 @@ steps:
       - "{{ files.members.staged }}"
       - "{{ links }}.list"
       - "{{ files.names.staged | default: '' }}"
-      - "{{ certificatePath }}"
-      - "{{ files.certificate.staged | default: certificatePath }}"
       - "{{ links }}"
       - "{{ files.versions.staged | default: '' }}"
       - "{{ routeMap }}"
       - "{{ files.routes.staged | default: '' }}"
+      - "{{ certificatePath }}"
+      - "{{ files.certificate.staged | default: '' }}"
+      - "{{ ownClientCa }}"
+      - "{{ files.authority.staged | default: '' }}"
+      - "{{ privateMap }}"
+      - "{{ files.private.staged | default: '' }}"
+      - "{{ checkScript }}"
+      - "{{ files.script.staged | default: '' }}"
     when: *linking
   - id: names
     type: file
@@ -421,6 +448,7 @@ follows:
     {% assign all = params.sites | concat: params.tcp | map: "tls" | compact %}
     {% for path in all %}{% unless certificates[path] %}{{ path }}{% endunless %}
     {% endfor %}{{ backendFiles }}
+    {{ clientCaFiles }}
   hosts: "{{ backendHosts }}"
 
 health:

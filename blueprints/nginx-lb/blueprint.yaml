@@ -173,6 +173,8 @@ variables:
     {% assign all = params.sites | concat: params.tcp | map: "tls" | compact | uniq -%}
     {% for path in all %}{{ path }}
     {% endfor %}
+  ownClientCa: "{{ service.directory }}/client-ca.pem"
+  privateMap: "{{ service.directory }}/private.conf"
   #include shared/balancers/backend-variables.yaml
   # Limits in extraConfig can't work together with these. Even a dry run overwrites the numbered captures of serverName.
   protectionMode: >-
@@ -226,34 +228,41 @@ steps:
     content: "{{ params.tlsKey }}\n"
     notify: reload
     when: params.tlsKey contains '-----BEGIN'
+  #include shared/balancers/rule-steps.yaml template="private.conf.liquid"
   #include shared/nginx/listener-step.yaml agent="" ports="{{ params.listenPort }} {{ params.tlsPort }} {{ params.healthPort }} {{ params.tcp | map: 'listenPort' | join: ' ' }}"
   - id: config
     type: file
     path: "{{ config }}"
     template: nginx.conf.liquid
     validate:
-      # A certificate that comes with this change isn't in its place yet: the configuration is judged with the staged one.
+      # Files that come with this change aren't in their places yet: a copy of the configuration names the staged ones.
       - sh
       - -c
       - |
         command -v nginx > /dev/null || exit 0
         # The module is yet to be installed: the last step validates the file.
-        [ -z "$7" ] || [ -f "$7" ] || exit 0
-        config=$1
-        if [ "$3$5" != "$4$6" ]; then
-          config=$1.judged
+        [ -z "$3" ] || [ -f "$3" ] || exit 0
+        staged=$1 config=$1 prefix=$2 script=
+        shift 3
+        while [ $# -gt 0 ]; do [ -z "$2" ] || [ "$1" = "$2" ] || script="${script}s|\"$1\";|\"$2\";|;"; shift 2; done
+        if [ -n "$script" ]; then
+          config=$staged.judged
           trap 'rm -f "$config"' EXIT
-          sed -e "s|ssl_certificate \"$3\";|ssl_certificate \"$4\";|" -e "s|ssl_certificate_key \"$5\";|ssl_certificate_key \"$6\";|" "$1" > "$config"
+          sed -e "$script" "$staged" > "$config"
         fi
-        nginx -t -q -p "$2" -c "$config"
+        nginx -t -q -p "$prefix" -c "$config"
       - nginx
       - "{{ staged }}"
       - "{{ prefix }}"
-      - "{{ certificatePath }}"
-      - "{% if params.tlsCertificate contains '-----BEGIN' %}{{ files.certificate.staged }}{% else %}{{ certificatePath }}{% endif %}"
-      - "{{ keyPath }}"
-      - "{% if params.tlsKey contains '-----BEGIN' %}{{ files.key.staged }}{% elsif params.tlsKey == '' %}{{ files.certificate.staged | default: keyPath }}{% else %}{{ keyPath }}{% endif %}"
       - "{% if supervisor == 'systemd' and params.tcp.size > 0 %}{{ streamModule }}{% endif %}"
+      - "{{ certificatePath }}"
+      - "{{ files.certificate.staged | default: '' }}"
+      - "{{ keyPath }}"
+      - "{{ files.key.staged | default: '' }}"
+      - "{{ ownClientCa }}"
+      - "{{ files.authority.staged | default: '' }}"
+      - "{{ privateMap }}"
+      - "{{ files.private.staged | default: '' }}"
     notify: reload
   - id: report-script
     type: file
@@ -294,6 +303,7 @@ follows:
     {{ other.key }}
     {% endfor %}{{ certificateFiles }}
     {{ backendFiles }}
+    {{ clientCaFiles }}
   hosts: "{{ backendHosts }}"
 
 health:

@@ -1,6 +1,6 @@
-import type { Agent, IncomingMessage, Server } from 'node:http';
+import type { IncomingMessage, Server } from 'node:http';
 import { createServer, request } from 'node:http';
-import { request as httpsRequest } from 'node:https';
+import { request as httpsRequest, type RequestOptions } from 'node:https';
 import type { Socket } from 'node:net';
 
 /** A backend that says who it is and what it was asked for; it can be stopped as by kill -9, and started again. */
@@ -52,7 +52,7 @@ export interface Reply {
 /** One request on a connection of its own. */
 export function ask(
   url: string,
-  options: { method?: string; headers?: Record<string, string>; body?: string; agent?: Agent } = {},
+  options: Omit<RequestOptions, 'headers'> & { headers?: Record<string, string>; body?: string } = {},
 ): Promise<Reply> {
   return new Promise((resolve, reject) => {
     const send = url.startsWith('https') ? httpsRequest : request;

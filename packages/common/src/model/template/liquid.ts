@@ -2,6 +2,7 @@ import type { Context, Emitter, Liquid, Template } from 'liquidjs';
 import { isMapping } from '../../base/config/is-mapping.js';
 import { meantOrKnown } from '../../base/config/nearest.js';
 import { inTurns } from '../../base/time/steps.js';
+import { withinNetworksFilter } from './networks-filter.js';
 import { runInSlices } from './run-in-slices.js';
 import { servingFilter } from './serving-filter.js';
 import { textsFilter } from './texts-filter.js';
@@ -59,6 +60,7 @@ async function load(): Promise<LiquidEngine> {
   engine.registerFilter('serving', servingFilter);
   engine.registerFilter('did_you_mean', didYouMeanFilter);
   engine.registerFilter('texts', textsFilter);
+  engine.registerFilter('within_networks', withinNetworksFilter);
   return { module, engine };
 }
 

@@ -5,6 +5,7 @@ import { connect, type Server, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import type { MemberView, Params } from '@shoal/common';
+import { until } from '@shoal/common/testing/until';
 import { ask, type Reply } from '../../testing/backend.test.support.js';
 import { member, startHost, type TestCase, type TestHost } from '../../testing/harness.test.support.js';
 import { type Balancer, certificate, dataDirectory, fewer, manifest } from '../balancers.test.support.js';
@@ -115,11 +116,21 @@ export class Edge {
     if (failedHash !== '') throw new Error(`${failure?.message}\n${failure?.output}`);
   }
 
-  /** Sends a request to this load balancer, whatever the URL's host is. */
+  /** Sends a request to this load balancer, whatever the URL's host is. The path stays as it is written. */
   ask(url: string, options: Parameters<typeof ask>[1] = {}): Promise<Reply> {
     const [, scheme, host = '', path = '/'] = /^(https?):\/\/([^/]+)(\/.*)?$/.exec(url) ?? [];
-    const target = `${scheme}://${this.address}:${scheme === 'https' ? 8443 : 8080}${path}`;
-    return ask(target, { ...options, headers: { host, ...options.headers } });
+    const target = `${scheme}://${this.address}:${scheme === 'https' ? 8443 : 8080}`;
+    return ask(target, { path, ...options, headers: { host, ...options.headers } });
+  }
+
+  /** Waits until a request gets this status: after a reload, old workers may still answer. */
+  async answers(status: number, url: string, options: Parameters<typeof ask>[1] = {}): Promise<void> {
+    await until(`${status} from ${url}`, async () => (await this.ask(url, options)).status === status);
+  }
+
+  /** Sends text to the port for HTTP, and returns all that arrives until the connection closes. */
+  exchange(sent: string): Promise<string> {
+    return exchange(this.connect(8080), sent, /(?!)/);
   }
 
   /** What the application received. Throws if none answered. */

@@ -1,0 +1,14 @@
+#note The files of rules. <<template>> renders the private one.
+- id: authority
+  type: file
+  path: "{{ ownClientCa }}"
+  content: "{{ params.clientCa }}\n"
+  notify: reload
+  when: params.clientCa contains '-----BEGIN'
+- id: private
+  type: file
+  path: "{{ privateMap }}"
+  mode: "0600"
+  template: <<template>>
+  notify: reload
+  when: ruleKinds contains 'passwords' or ruleKinds contains 'requestHeaders'
