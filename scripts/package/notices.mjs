@@ -3,11 +3,11 @@ import { join } from 'node:path';
 import { packagedVersion } from './node-runtime.mjs';
 import { root } from './repository.mjs';
 
-/** Shoal's license, then those of the npm packages (by directory) inside a program. */
-export function notices(directories) {
+/** Shoal's license, then those of the npm packages (by directory) inside a program, and that of its Node.js `runtime`, if any. */
+export function notices(directories, runtime) {
   const own = readFileSync(join(root, 'LICENSE'), 'utf8');
   const others = [...new Set(directories)].sort().map(notice);
-  return [own, ...others].join(`\n${'-'.repeat(78)}\n\n`);
+  return [own, ...others, ...(runtime ? [nodeNotice(runtime)] : [])].join(`\n${'-'.repeat(78)}\n\n`);
 }
 
 /** The directories of the npm packages in the console's files. None has dependencies of its own. */
@@ -17,7 +17,7 @@ export function consoleLibraries() {
 }
 
 /** The license of the Node.js runtime in a directory of node-runtime.mjs. */
-export function nodeNotice(runtime) {
+function nodeNotice(runtime) {
   return `Node.js ${packagedVersion}\n\n${readFileSync(join(runtime, 'LICENSE'), 'utf8')}`;
 }
 

@@ -7,7 +7,7 @@ import { bundle } from './bundle.mjs';
 import { manPages } from './man-pages.mjs';
 import { copyModule } from './native.mjs';
 import { packagedNode, packagedVersion, stripSymbols } from './node-runtime.mjs';
-import { consoleLibraries, nodeNotice, notices } from './notices.mjs';
+import { consoleLibraries, notices } from './notices.mjs';
 import { controllerHelpers } from './program.mjs';
 import { copyPublicProto } from './proto.mjs';
 import { root, sourceDate } from './repository.mjs';
@@ -121,10 +121,7 @@ function emptyTree(directory, name, version) {
   const describe = (directories, runtime) => {
     const doc = `usr/share/doc/${name}`;
     copy(join(root, 'deploy/debian/copyright'), `${doc}/copyright`);
-    put(
-      `${doc}/LICENSES`,
-      notices(directories) + (runtime ? `\n${'-'.repeat(78)}\n\n${nodeNotice(runtime)}` : ''),
-    );
+    put(`${doc}/LICENSES`, notices(directories, runtime));
     put(`${doc}/sbom.cdx.json`, sbom({ name, version, directories, node: runtime && packagedVersion }));
     put(`${doc}/changelog.gz`, compressed(changelog(name, version)));
   };

@@ -18,6 +18,19 @@ export interface Surroundings {
   readonly consoleUrl?: string | undefined;
 }
 
+/** `isOneMachine` for the nodes of a cluster. */
+export function shareOneMachine(nodes: readonly { readonly address: string }[]): boolean {
+  return nodes.length > 0 && nodes.every(({ address }) => address.startsWith('127.'));
+}
+
+/** Where a recipe runs unless the user chooses. A database needs a majority, so it starts with three nodes or one. */
+export function suggestedNodes(
+  { needsNames }: Recipe,
+  nodes: readonly { readonly name: string }[],
+): 'all' | string[] {
+  return needsNames ? nodes.slice(0, nodes.length < 3 ? 1 : 3).map(({ name }) => name) : 'all';
+}
+
 /** One thing that a recipe asks for. */
 export interface Question {
   readonly key: string;

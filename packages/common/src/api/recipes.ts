@@ -22,6 +22,8 @@ export {
   type Recipe,
   recipeNameMistake,
   type Surroundings,
+  shareOneMachine,
+  suggestedNodes,
 } from './recipe-parts.js';
 
 const httpsSite: Recipe = {

@@ -5,6 +5,8 @@ import {
   recipeNameMistake,
   recipes,
   type Surroundings,
+  shareOneMachine,
+  suggestedNodes,
 } from '@shoal/common/recipes';
 import { Argument, type Command, InvalidArgumentError } from 'commander';
 import { stringify } from 'yaml';
@@ -50,7 +52,7 @@ function clusterStart(context: CommandContext): Promise<Start> {
       spec,
       secrets: secrets.map(({ name }) => name),
       certificates: certificates.map(({ name }) => name),
-      isOneMachine: nodes.length > 0 && nodes.every(({ address }) => address.startsWith('127.')),
+      isOneMachine: shareOneMachine(nodes),
     };
     return { text, around, nodes };
   });
@@ -109,8 +111,7 @@ function completeAnswers(recipe: Recipe, around: Surroundings, given: Texts): Te
 
 function chooseNodes(recipe: Recipe, { nodes }: Start, given: Flags['nodes']): 'all' | readonly string[] {
   if (given !== undefined) return given.join() === 'all' ? 'all' : given;
-  if (!recipe.needsNames) return 'all';
-  if (nodes.length > 0) return nodes.slice(0, nodes.length < 3 ? 1 : 3).map(({ name }) => name);
+  if (!recipe.needsNames || nodes.length > 0) return suggestedNodes(recipe, nodes);
   throw new ShoalError('argument-missing', `${recipe.id} needs the names of one or three nodes`, {
     hint: 'Add them, such as --nodes db-1,db-2,db-3',
   });

@@ -214,10 +214,9 @@ async function changedAddresses(
   { nodes }: RolloutView,
 ): Promise<Map<string, readonly string[]>> {
   const names = new Set(nodes.flatMap(({ evidence = [] }) => evidence.map(({ service }) => service)));
-  const found = new Map<string, readonly string[]>();
-  for (const name of [...names].sort())
-    found.set(name, (await client.call('service.get', { name }).catch(() => undefined))?.addresses ?? []);
-  return found;
+  const entry = async (name: string) =>
+    [name, (await client.call('service.get', { name }).catch(() => undefined))?.addresses ?? []] as const;
+  return new Map(await Promise.all([...names].sort().map(entry)));
 }
 
 /**

@@ -3,9 +3,9 @@ import type { Command } from 'commander';
 import { action, type CommandContext } from '../../terminal/context.js';
 import { failureLines } from '../../terminal/output/failure.js';
 import { leaseText } from '../../terminal/output/license.js';
-import { type Column, formatTable } from '../../terminal/output/table.js';
+import { type Column, formatTable, tableWidth } from '../../terminal/output/table.js';
 import type { Palette } from '../../terminal/output/text.js';
-import { ago, localTime, palette, printable, shortHash, warningText } from '../../terminal/output/text.js';
+import { ago, localTime, printable, shortHash, warningText } from '../../terminal/output/text.js';
 import { addDrainCommands } from './drain.js';
 import { driftState } from './drift.js';
 import { addNameCommands } from './node-names.js';
@@ -22,7 +22,7 @@ function drainMark({ draining }: NodeView, service: string): string {
 }
 
 /** The width that `shoal node ls` keeps to, unless names and addresses alone are wider. */
-const tableWidth = 100;
+const mostWidth = 100;
 const wideColumns = ['DESIRED', 'FAILED', 'RUNNING', 'LEASE'];
 
 /** A node's services. If they need more than `room` characters, those with problems come first and the rest are counted. */
@@ -58,17 +58,9 @@ function nodeColumns(paint: Palette, room: number): Column<NodeView>[] {
 }
 
 function narrowTable(nodes: readonly NodeView[], paint: Palette): string {
-  const table = (room: number, colors: Palette) =>
-    formatTable(
-      nodes,
-      nodeColumns(colors, room).filter(({ heading }) => !wideColumns.includes(heading)),
-    );
-  const least = Math.max(
-    ...table(0, palette({}))
-      .split('\n')
-      .map((line) => line.length),
-  );
-  return table(tableWidth - least + 'SERVICES'.length, paint);
+  const columns = (room: number) =>
+    nodeColumns(paint, room).filter(({ heading }) => !wideColumns.includes(heading));
+  return formatTable(nodes, columns(mostWidth - tableWidth(nodes, columns(0)) + 'SERVICES'.length));
 }
 
 /** The table of `shoal node ls`. */

@@ -7,12 +7,19 @@ export interface Column<Row> {
   readonly right?: boolean;
 }
 
+const gap = '  ';
 const escapeSequence = new RegExp(`${String.fromCharCode(27)}\\[[0-9;]*m`, 'g');
 
 /** The width of a text in a terminal, where color codes and accents take no space, and Chinese characters two. */
 function width(text: string): number {
   const visible = text.replace(escapeSequence, '').replace(/\p{Mn}/gu, '');
   return [...visible].reduce((sum, character) => sum + eastAsianWidth(character.codePointAt(0) ?? 0), 0);
+}
+
+/** The width of the table that `formatTable` makes. */
+export function tableWidth<Row>(rows: readonly Row[], columns: readonly Column<Row>[]): number {
+  const widths = columns.map((c) => Math.max(width(c.heading), ...rows.map((row) => width(c.cell(row)))));
+  return widths.reduce((sum, one) => sum + one + gap.length, -gap.length);
 }
 
 /** Formats rows as aligned columns with headings and a final line end; `(none)` if there are no rows. */
@@ -27,7 +34,7 @@ export function formatTable<Row>(rows: readonly Row[], columns: readonly Column<
           const padding = ' '.repeat((widths[i] ?? 0) - width(text));
           return columns[i]?.right === true ? padding + text : text + padding;
         })
-        .join('  ')
+        .join(gap)
         .trimEnd(),
     )
     .map((line) => `${line}\n`)

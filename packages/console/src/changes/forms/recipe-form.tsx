@@ -1,4 +1,4 @@
-import type { EditedSpec, NodeSelector, Problem } from '@shoal/common';
+import type { EditedSpec, Problem } from '@shoal/common';
 import {
   type Answers,
   joinedBalancer,
@@ -6,6 +6,8 @@ import {
   type Recipe,
   recipeNameMistake,
   type Surroundings,
+  shareOneMachine,
+  suggestedNodes,
 } from '@shoal/common/recipes';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
@@ -54,11 +56,6 @@ export function RecipeForm({ recipe }: { recipe: Recipe }): JSX.Element {
   );
 }
 
-/** A database needs a majority, so it starts with three nodes or one. */
-function firstNodes({ needsNames }: Recipe, nodes: Loaded['nodes']): NodeSelector {
-  return needsNames ? nodes.slice(0, nodes.length < 3 ? 1 : 3).map(({ name }) => name) : 'all';
-}
-
 function Steps({ recipe, reload, ...loaded }: Loaded & { recipe: Recipe; reload: () => void }): JSX.Element {
   const { base, nodes, consoleUrl } = loaded;
   // Those from before this form: another attempt uses the secrets of the first one again.
@@ -71,11 +68,11 @@ function Steps({ recipe, reload, ...loaded }: Loaded & { recipe: Recipe; reload:
     secrets,
     consoleUrl,
     certificates: [],
-    isOneMachine: nodes.length > 0 && nodes.every(({ address }) => address.startsWith('127.')),
+    isOneMachine: shareOneMachine(nodes),
   };
   const [answers, setAnswers] = useState<Answers>(() => ({
     name: recipe.name,
-    nodes: firstNodes(recipe, nodes),
+    nodes: suggestedNodes(recipe, nodes),
     texts: Object.fromEntries(recipe.questions(around).map(({ key, suggested = '' }) => [key, suggested])),
   }));
   const [reviewed, setReviewed] = useState<EditedSpec>();
