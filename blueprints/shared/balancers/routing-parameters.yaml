@@ -91,7 +91,7 @@ backends:
       mirror:
         type: object
         properties:
-          backend: { type: string, description: The backend that gets the copies }
+          backend: { type: string, keyOf: backends, description: The backend that gets the copies }
           percent: { type: integer, minimum: 1, maximum: 100, description: "Default: 100" }
           methods:
             type: array
@@ -127,9 +127,11 @@ sites:
         pattern: *pem
         expected: *certificate
         certificateFor: hosts
+        fallback: tlsCertificate
+        basic: true
         description: "The certificate for these names. Default: tlsCertificate"
       tlsRedirect: { type: boolean, description: Replaces the parameter tlsRedirect for this virtual host }
-      backend: &backend { type: string, description: Send the traffic to this backend }
+      backend: &backend { type: string, basic: true, keyOf: backends, description: Send the traffic to this backend }
       split: &split
         type: object
         minProperties: 1
@@ -159,12 +161,14 @@ sites:
       #include shared/balancers/rule-parameters.yaml
       routes:
         type: array
+        basic: true
         maxItems: 100
         items:
           type: object
           properties:
             path:
               type: string
+              basic: true
               pattern: "^(/|(/[A-Za-z0-9._~-]+)+/?)$"
               expected: a path such as /api
               description: "Matches this path and all below it. Default: /"
@@ -190,7 +194,10 @@ sites:
             redirect: *redirect
             redirectStatus: *redirectStatus
             keepPath: *keepPath
-            public: { type: boolean, description: "Leave out the virtual host's access rules, except deny" }
+            public:
+              type: boolean
+              group: rule
+              description: "Leave out the virtual host's access rules, except deny"
             allow: *allow
             deny: *deny
             passwords: *passwords
@@ -230,6 +237,7 @@ tcp:
         type: string
         pattern: *pem
         expected: *certificate
+        basic: true
         description: End TLS here with this certificate. Without it, all bytes pass through, also TLS
       routes:
         type: array

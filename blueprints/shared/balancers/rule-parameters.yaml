@@ -1,6 +1,7 @@
 #note The rules of a virtual host. Its routes have them by these anchors.
 allow: &allow
   type: array
+  group: rule
   minItems: 1
   maxItems: 1000
   uniqueItems: true
@@ -11,6 +12,7 @@ allow: &allow
   description: Only clients from these addresses and networks get in
 deny: &deny
   type: array
+  group: rule
   minItems: 1
   maxItems: 1000
   uniqueItems: true
@@ -18,6 +20,7 @@ deny: &deny
   description: Clients from these addresses and networks get a 403
 passwords: &passwords
   type: object
+  group: rule
   minProperties: 1
   maxProperties: 100
   propertyNames:
@@ -27,6 +30,7 @@ passwords: &passwords
   description: Ask for one of these user names and its password
 clientCertificates: &clientCertificates
   type: array
+  group: rule
   minItems: 1
   maxItems: 100
   uniqueItems: true
@@ -37,8 +41,9 @@ clientCertificates: &clientCertificates
   description: Require a certificate from clientCa with one of these common names; "*" for any
 login: &login
   type: object
+  group: rule
   properties:
-    backend: { type: string, description: A backend that runs oauth2-proxy }
+    backend: { type: string, keyOf: backends, description: A backend that runs oauth2-proxy }
     groups:
       type: array
       minItems: 1
@@ -54,8 +59,9 @@ login: &login
   description: Require a login by OpenID Connect
 forwardAuth: &forwardAuth
   type: object
+  group: rule
   properties:
-    backend: { type: string, description: The backend that decides }
+    backend: { type: string, keyOf: backends, description: The backend that decides }
     path:
       type: string
       pattern: "^/[A-Za-z0-9/._~?&=%:,-]{0,500}$"
@@ -73,6 +79,7 @@ forwardAuth: &forwardAuth
   description: Ask another server whether each request may pass
 requestHeaders: &requestHeaders
   type: object
+  group: rule
   minProperties: 1
   maxProperties: 32
   propertyNames: &headerName { pattern: "^[A-Za-z][A-Za-z0-9-]{0,62}$", expected: a header's name }
@@ -84,6 +91,7 @@ requestHeaders: &requestHeaders
   description: Headers to set in requests to the backend. An empty value removes one
 responseHeaders: &responseHeaders
   type: object
+  group: rule
   minProperties: 1
   maxProperties: 32
   propertyNames: *headerName
@@ -91,6 +99,7 @@ responseHeaders: &responseHeaders
   description: Headers to set in answers. An empty value removes one
 hsts: &hsts
   type: object
+  group: rule
   properties:
     days: { type: integer, minimum: 0, maximum: 3650, description: How long browsers remember it; 0 makes them forget }
     subdomains: { type: boolean, description: Also for all names below this one }
@@ -100,6 +109,7 @@ hsts: &hsts
   description: Make browsers use only HTTPS for this host name
 cors: &cors
   type: object
+  group: rule
   properties:
     origins:
       type: array
@@ -133,22 +143,26 @@ cors: &cors
   required: [origins]
   additionalProperties: false
   description: Allow requests from the scripts of other sites
-compress: &compress { type: boolean, description: Compress text answers with gzip }
+compress: &compress { type: boolean, group: rule, description: Compress text answers with gzip }
 maxBodySize: &maxBodySize
   type: string
+  group: rule
   pattern: "^[0-9]{1,9}[kKmMgG]?$"
   expected: a size such as 512k or 10m
   description: Largest request body; "0" for any
 readTimeout: &readTimeout
   type: string
+  group: rule
   pattern: "^[1-9][0-9]{0,3}(ms|s|m)$"
   expected: a time such as 30s
   description: How long the backend can be silent
 stream: &stream
   type: boolean
+  group: rule
   description: Pass answers on without buffering, and let them be silent for an hour
 maintenance: &maintenance
   type: object
+  group: rule
   properties:
     enabled: { type: boolean, description: Show the page }
     message:

@@ -15,6 +15,9 @@ parameters.*.secret: "Its value is to be kept secret: a plan warns when it is gi
 parameters.*.refersTo: "`service`: the value names a service of the spec that requests go to. `certificate`: forms offer the stored certificates."
 parameters.*.basic: Forms show it from the start. If no parameter has it, they show the first five.
 parameters.*.certificateFor: The sibling that lists the host names which a certificate in this place must cover.
+parameters.*.fallback: With certificateFor, the parameter whose certificate is used if this place isn't set.
+parameters.*.keyOf: The value is a key of this other parameter. Forms offer those keys.
+parameters.*.group: 'A noun such as `rule`. Until it is set, forms show it only under "Add a rule".'
 parameters.*.formerName: Another name by which specs can set the parameter. Templates see only the present name.
 parameters.*.default: Value where the spec gives none; without it the parameter is required.
 parameters.*.examples: Values for people, and for shoal blueprint lint to try the templates with.

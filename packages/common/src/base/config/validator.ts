@@ -25,6 +25,9 @@ export const ownKeywords = {
   refersTo: { schemaType: 'string', metaSchema: { enum: ['service', 'certificate'] } },
   basic: { schemaType: 'boolean' },
   certificateFor: { schemaType: 'string' },
+  fallback: { schemaType: 'string' },
+  keyOf: { schemaType: 'string' },
+  group: { schemaType: 'string' },
   formerName: { schemaType: 'string' },
 } as const;
 

@@ -24,6 +24,12 @@ export interface ParameterSchema {
    * schemas of properties.
    */
   readonly certificateFor?: string;
+  /** With `certificateFor`: the parameter whose certificate is used if this place isn't set. */
+  readonly fallback?: string;
+  /** The value is a key of this other parameter, so forms offer those. Also allowed in schemas of properties. */
+  readonly keyOf?: string;
+  /** A noun such as `rule`. Until it is set, forms show it only under "Add a rule". Also for properties. */
+  readonly group?: string;
   /** Another name by which specs can set the parameter. Templates see only the present name. */
   readonly formerName?: string;
   readonly [keyword: string]: unknown;

@@ -5,14 +5,14 @@ import type { Mistake } from '../../base/config/schema-mistakes.js';
 import type { DocumentPath } from '../../base/config/yaml-document.js';
 import type { Blueprint } from './blueprint.js';
 
-/** Finds uses of `formerName` and `certificateFor` that can't work. Paths are within `blueprint.yaml`. */
+/** Finds uses of `formerName`, `certificateFor`, `fallback` and `keyOf` that can't work. Paths are within `blueprint.yaml`. */
 export function keywordMistakes({ parameters }: Pick<Blueprint, 'parameters'>): Mistake[] {
   const names = Object.keys(parameters);
   const taken = new Set(names);
   return Object.entries(parameters).flatMap(([name, schema]) => {
     const path = ['parameters', name];
     const { formerName, ...rest } = schema;
-    const found = mistakesIn(rest, path, names);
+    const found = mistakesIn(rest, path, names, names);
     if (formerName === undefined) return found;
     if (taken.has(formerName))
       found.push(mistake([...path, 'formerName'], `"${formerName}" is already the name of a parameter`));
@@ -21,7 +21,12 @@ export function keywordMistakes({ parameters }: Pick<Blueprint, 'parameters'>): 
   });
 }
 
-function mistakesIn(schema: unknown, path: DocumentPath, siblings: readonly string[]): Mistake[] {
+function mistakesIn(
+  schema: unknown,
+  path: DocumentPath,
+  siblings: readonly string[],
+  parameters: readonly string[],
+): Mistake[] {
   if (!isMapping(schema)) return [];
   const found: Mistake[] = [];
   const { formerName, certificateFor, type, properties } = schema;
@@ -37,12 +42,19 @@ function mistakesIn(schema: unknown, path: DocumentPath, siblings: readonly stri
         mistake(place, `unknown sibling "${certificateFor}"${meantOrKnown(certificateFor, siblings)}`),
       );
   }
+  for (const keyword of ['fallback', 'keyOf']) {
+    const name = schema[keyword];
+    if (typeof name === 'string' && !parameters.includes(name))
+      found.push(mistake([...path, keyword], `unknown parameter "${name}"${meantOrKnown(name, parameters)}`));
+  }
   const members = isMapping(properties) ? properties : {};
   return [
     ...found,
-    ...['items', 'additionalProperties'].flatMap((key) => mistakesIn(schema[key], [...path, key], [])),
+    ...['items', 'additionalProperties'].flatMap((key) =>
+      mistakesIn(schema[key], [...path, key], [], parameters),
+    ),
     ...Object.entries(members).flatMap(([key, member]) =>
-      mistakesIn(member, [...path, 'properties', key], Object.keys(members)),
+      mistakesIn(member, [...path, 'properties', key], Object.keys(members), parameters),
     ),
   ];
 }

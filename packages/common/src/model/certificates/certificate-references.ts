@@ -34,6 +34,8 @@ export interface CertificatePlace {
   readonly hosts: readonly string[];
   /** Undefined if the place isn't set, or holds plain text. */
   readonly name: string | undefined;
+  /** If the place isn't set: the stored certificate that serves its hosts instead, and the parameter that names it. */
+  readonly fallback?: { readonly parameter: string; readonly name: string };
 }
 
 /** All places for certificates of given hosts in resolved parameters, whether they are set or not. */
@@ -46,7 +48,15 @@ export function certificatePlaces(
     if (typeof sibling !== 'string') return [];
     const hosts = [place.siblings[sibling]].flat().filter((host) => typeof host === 'string');
     const name = referencesAmong([place])[0]?.name;
-    return [{ path: place.path, hosts: hosts.filter((host) => host !== ''), name }];
+    const parameter = place.schema['fallback'];
+    const instead = typeof parameter === 'string' && !place.value ? params[parameter] : undefined;
+    const fallback = isCertificateReference(instead) && {
+      parameter: `${parameter}`,
+      name: instead.certificate,
+    };
+    return [
+      { path: place.path, hosts: hosts.filter((host) => host !== ''), name, ...(fallback && { fallback }) },
+    ];
   });
 }
 

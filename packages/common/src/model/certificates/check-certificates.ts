@@ -38,7 +38,7 @@ export interface CertificateFinding {
   /** The path within the service. */
   readonly path: DocumentPath;
   readonly message: string;
-  /** The running revision has the same problem, so it must not block another change. */
+  /** It must not block a change: the running revision has the same problem, or it is about a `fallback`. */
   readonly isWarning: boolean;
 }
 
@@ -60,25 +60,27 @@ export function certificateFindings(
 ): CertificateFinding[] {
   const running = certificates?.running.filter((use) => use.service === serviceName) ?? [];
   const findings = new Map<string, CertificateFinding>();
-  const add = (place: DocumentPath, message: string | undefined, isWarning: boolean) => {
-    const path = [...place, 'certificate'];
+  const add = (path: DocumentPath, message: string | undefined, isWarning: boolean) => {
     if (message !== undefined) findings.set(JSON.stringify([path, message]), { path, message, isWarning });
   };
   const known = (name: string | undefined) => certificates?.known.find((one) => one.name === name);
   for (const { params, sourceOf } of resolveEachLayer(blueprint, service)) {
     for (const { path, name } of certificateReferences(blueprint, params)) {
       const isRunning = known(name) !== undefined && running.some((use) => use.name === name);
-      add(sourceOf(path), unusable(name, certificates), isRunning);
+      add([...sourceOf(path), 'certificate'], unusable(name, certificates), isRunning);
     }
   }
   for (const { params, sourceOf } of resolveOnNodes(blueprint, service, nodes)) {
-    for (const { path, name, hosts } of certificatePlaces(blueprint, params)) {
-      const certificate = known(name);
+    for (const { path, name, hosts, fallback } of certificatePlaces(blueprint, params)) {
+      const certificate = known(name ?? fallback?.name);
       if (certificate === undefined || certificates?.hidden?.has(certificate.name)) continue;
       const missing = hosts.filter((host) => !coversHost(certificate.hosts, host));
+      if (missing.length === 0) continue;
       const before = running.flatMap((use) => (use.name === name ? use.hosts : []));
       const isRunning = missing.every((host) => before.includes(host));
-      if (missing.length > 0) add(sourceOf(path), forOtherHosts(certificate, missing), isRunning);
+      const message = forOtherHosts(certificate, missing, fallback?.parameter);
+      if (fallback === undefined) add([...sourceOf(path), 'certificate'], message, isRunning);
+      else add(sourceOf(path), message, true);
     }
   }
   return [...findings.values()];
@@ -105,6 +107,10 @@ function unusable(name: string, certificates: CertificateSurroundings | undefine
   return `certificate "${name}" expired on ${utcTime(certificate.notAfter)}; ${advice}`;
 }
 
-function forOtherHosts({ name, hosts }: KnownCertificate, missing: readonly string[]): string {
-  return `certificate "${name}" is for ${listed(hosts, 5)}, not for ${listed(missing, 5)}; use a certificate that covers every host`;
+function forOtherHosts(
+  { name, hosts }: KnownCertificate,
+  missing: readonly string[],
+  parameter?: string,
+): string {
+  return `certificate "${name}"${parameter === undefined ? '' : ` of ${parameter}`} is for ${listed(hosts, 5)}, not for ${listed(missing, 5)}; use a certificate that covers every host`;
 }
