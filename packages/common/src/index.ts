@@ -130,6 +130,7 @@ export { mainPort } from './model/manifest/backend-ports.js';
 export * from './model/manifest/blueprint-checks.js';
 export * from './model/manifest/change-ranks.js';
 export * from './model/manifest/check-spec.js';
+export * from './model/manifest/check-units.js';
 export * from './model/manifest/compile-manifest.js';
 export * from './model/manifest/compressed-content.js';
 export * from './model/manifest/dormant-services.js';

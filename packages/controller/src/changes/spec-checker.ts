@@ -5,6 +5,7 @@ import {
   checkFeatures,
   checkPorts,
   checkSpec,
+  checkUnits,
   type EditedSpec,
   featuresOf,
   formatProblem,
@@ -55,7 +56,7 @@ export interface CheckedSpec {
 export interface SpecCheckerComponents {
   readonly clusterName: string;
   readonly manifests: Pick<Manifests, 'content'>;
-  readonly nodes: Pick<Nodes, 'has' | 'places' | 'addressedPlaces' | 'certificates'>;
+  readonly nodes: Pick<Nodes, 'has' | 'places' | 'addressedPlaces' | 'certificates' | 'facts'>;
   readonly rollouts: Pick<Rollouts, 'head' | 'newest'>;
   readonly vault: Pick<Vault, 'names'>;
   readonly certificateStore: Pick<CertificateStore, 'list' | 'get'>;
@@ -98,6 +99,8 @@ export class SpecChecker {
     const running = await this.#running();
     const warnings = checkSpec(spec, blueprints, this.#surroundings(running, hidden), document);
     await runBlueprintChecks(spec, blueprints, nodes.places(), document);
+    const withSystemd = nodes.places().filter(({ name }) => nodes.facts(name)['supervisor'] === 'systemd');
+    checkUnits({ spec, blueprints }, running, withSystemd, document);
     await checkPorts(spec, blueprints, nodes.addressedPlaces(), document);
     await this.#checkFeatures({ spec, blueprints }, document);
     const texts = [...document.oddTexts(), ...warnings].map(formatProblem);
