@@ -11,6 +11,7 @@ import {
   type Spec,
   setInYaml,
 } from '@shoal/common';
+import { schemaAt } from '@shoal/common/words';
 import t from 'tap';
 import { stringify } from 'yaml';
 import { loadLogic } from './console-logic.js';
@@ -77,7 +78,9 @@ function generator(seed: number) {
   return { below, pick, value };
 }
 
-for (const blueprint of (await loadBlueprints([builtinBlueprintsDir()])).list()) {
+const blueprints = await loadBlueprints([builtinBlueprintsDir()]);
+
+for (const blueprint of blueprints.list()) {
   const reference = `${blueprint.name}@${blueprint.version}`;
   t.test(
     `${reference}: a spec passes the form unchanged, and an edit changes only its own lines`,
@@ -139,3 +142,29 @@ for (const blueprint of (await loadBlueprints([builtinBlueprintsDir()])).list())
     },
   );
 }
+
+t.test('each rule of a virtual host and of a route passes the form unchanged', async (t) => {
+  const rules =
+    'allow deny passwords clientCertificates login forwardAuth requestHeaders responseHeaders hsts cors compress maxBodySize readTimeout stream maintenance';
+  const off = {
+    requestHeaders: { Cookie: '' },
+    maintenance: { enabled: false },
+    hsts: { days: 0 },
+    compress: false,
+  };
+  for (const reference of ['haproxy', 'nginx-lb']) {
+    const blueprint = blueprints.get(reference) as Blueprint;
+    const schema = blueprint.parameters['sites'] as JsonSchema;
+    const generated = Array.from({ length: 100 }, (_, seed) => {
+      const { value } = generator(seed);
+      const all = (path: (string | number)[], names: string) =>
+        Object.fromEntries(names.split(' ').map((name) => [name, value(schemaAt(schema, [...path, name]))]));
+      return { ...all([0], rules), routes: [all([0, 'routes', 0], `public ${rules}`)] };
+    });
+    const sites = [{ ...off, routes: [off] }, ...generated];
+    const subject = { reference, blueprint, service: { blueprint: reference, nodes: 'all' as const } };
+    t.strictSame(serviceEdits(subject, { name: 'lb', params: [['sites', toInput(schema, sites)]] }), [
+      { op: 'set', path: ['services', 'lb', 'params', 'sites'], value: sites },
+    ]);
+  }
+});

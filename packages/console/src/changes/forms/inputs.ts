@@ -108,7 +108,7 @@ export function toValue(
             key,
             toValue(
               partSchema(schema, key),
-              member,
+              member ?? withoutValue(schema, key),
               create,
               [...path, key],
               hostsFor(schema, input.members, key),
@@ -117,6 +117,12 @@ export function toValue(
           .filter(([, value]) => value !== undefined),
       );
   }
+}
+
+/** An entry that the user has named has the empty text, which can mean something: it removes a header. */
+function withoutValue(schema: JsonSchema, key: string): Input | undefined {
+  const isNamed = key !== '' && !Object.hasOwn(properties(schema), key);
+  return isNamed && inputKind(partSchema(schema, key)) === 'text' ? { kind: 'text', text: '' } : undefined;
 }
 
 function parsed(text: string): unknown {
@@ -166,6 +172,23 @@ export function firstMembers(schema: JsonSchema): Member[] {
   });
 }
 
+/** What a key of a `group` holds when the user adds it: it is switched on, or has a first entry to fill in. */
+export function addedInput(schema: JsonSchema): Input {
+  const kind = inputKind(schema);
+  if (kind === 'list') return { kind, items: [undefined] };
+  if (kind !== 'mapping') return { kind, text: schema['type'] === 'boolean' ? 'true' : '' };
+  if (isMapping(schema['additionalProperties'])) return { kind, members: [['', undefined]] };
+  return { kind, members: requiredKeys(schema).map((key) => [key, addedInput(partSchema(schema, key))]) };
+}
+
+/** The keys of a mapping that have a `group`, by its name. */
+export function groupedKeys(schema: JsonSchema): Map<string, string[]> {
+  const groups = new Map<string, string[]>();
+  for (const [key, { group }] of Object.entries(properties(schema)))
+    if (typeof group === 'string') groups.set(group, [...(groups.get(group) ?? []), key]);
+  return groups;
+}
+
 export function requiredKeys({ required }: JsonSchema): readonly string[] {
   return Array.isArray(required) ? required : [];
 }
@@ -173,9 +196,11 @@ export function requiredKeys({ required }: JsonSchema): readonly string[] {
 /** How many keys are basic if the blueprint marks none. */
 const basicByDefault = 5;
 
-/** The keys of a mapping that its form shows at first: the required and basic ones, and those that are `set`. */
+/** The keys of a mapping that its form shows at first: the required and basic ones, and those that are `set`. None has a `group`. */
 export function basicKeys(schema: JsonSchema, set: readonly string[]): string[] {
-  const keys = Object.keys(properties(schema));
+  const keys = Object.keys(properties(schema)).filter(
+    (key) => partSchema(schema, key)['group'] === undefined,
+  );
   const marked = keys.filter((key) => partSchema(schema, key)['basic'] === true);
   const basic = marked.length > 0 ? marked : keys.slice(0, basicByDefault);
   const shown = new Set([...requiredKeys(schema), ...basic, ...set]);

@@ -5,11 +5,24 @@ import { capitalized } from '@shoal/common/words';
 export interface Mistake {
   readonly path: readonly string[];
   readonly text: string;
+  /** It is about the last key of the path, not about its value. */
+  readonly isOfKey?: boolean;
 }
 
 /** A problem's message for its field, which needs no path in front. */
 export function fieldText(message: string): string {
   return capitalized(message.replace(/^(services|create)[.[]\S*: /, ''));
+}
+
+/** A missing key is reported at its mapping, but belongs to its own field. */
+function placed(path: readonly string[], message: string): Mistake {
+  const [, key] = /^missing key "([^"]+)" in \S+$/.exec(message) ?? [];
+  if (key !== undefined) return { path: [...path, key], text: 'This is required' };
+  if (message.includes(': expected at least 1 character')) return { path, text: 'This is required' };
+  const [, expected] = /^bad key ".*" in \S+: (expected .*)$/s.exec(message) ?? [];
+  return expected === undefined
+    ? { path, text: fieldText(message) }
+    : { path, text: capitalized(expected), isOfKey: true };
 }
 
 /** Sorts the controller's problems into those of a service, and the texts of all others. */
@@ -24,7 +37,7 @@ export function sortProblems(
       .map((key) => key.replaceAll('~1', '/').replaceAll('~0', '~'));
     if (root !== 'services' || name !== service) others.push(message);
     else if (missing !== undefined) own.push({ path: ['params', missing], text: 'This is required' });
-    else own.push({ path, text: fieldText(message) });
+    else own.push(placed(path, message));
   }
   return { own, others };
 }
@@ -33,7 +46,7 @@ export function sortProblems(
 export function mistakesAt(mistakes: readonly Mistake[], key: string): Mistake[] {
   return mistakes
     .filter(({ path }) => path[0] === key)
-    .map(({ path, text }) => ({ path: path.slice(1), text }));
+    .map((mistake) => ({ ...mistake, path: mistake.path.slice(1) }));
 }
 
 /** The text for a field, without the mistakes that the fields at these keys show. Undefined: there are none. */

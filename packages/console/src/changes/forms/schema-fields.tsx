@@ -1,11 +1,13 @@
 import type { JsonSchema } from '@shoal/common';
 import { capitalized, isMapping } from '@shoal/common/words';
 import type { ComponentChildren, JSX } from 'preact';
-import { useState } from 'preact/hooks';
+import { useEffect, useRef, useState } from 'preact/hooks';
 import { Field } from '../../ui/field.js';
 import {
+  addedInput,
   basicKeys,
   firstMembers,
+  groupedKeys,
   type Input,
   inputKind,
   type Member,
@@ -43,12 +45,14 @@ function labelFor(key: string): string {
   const words = key.replace(/([a-z0-9])([A-Z])/g, '$1 $2').toLowerCase();
   return capitalized(
     words
-      .replace(/\b(tls|tcp|url|ca|id|ttl|sha256)\b/g, (word) => word.toUpperCase())
+      .replace(/\b(tls|tcp|hsts|cors|url|ca|id|ttl|sha256)\b/g, (word) => word.toUpperCase())
       .replace('ipv6', 'IPv6'),
   );
 }
 
 interface PropertyFieldsProps {
+  /** The mapping's name. */
+  readonly label: string;
   readonly schema: JsonSchema;
   readonly members: readonly Member[];
   readonly mistakes: readonly Mistake[];
@@ -56,7 +60,8 @@ interface PropertyFieldsProps {
 }
 
 /** The fields for the fixed keys of a mapping: first the basic ones, and the others on request. */
-export function PropertyFields({ schema, members, mistakes, onChange }: PropertyFieldsProps): JSX.Element {
+export function PropertyFields(props: PropertyFieldsProps): JSX.Element {
+  const { schema, members, mistakes, onChange } = props;
   const [basic] = useState(() =>
     basicKeys(
       schema,
@@ -64,7 +69,13 @@ export function PropertyFields({ schema, members, mistakes, onChange }: Property
     ),
   );
   const [isOpen, setIsOpen] = useState(false);
-  const more = Object.keys(properties(schema)).filter((key) => !basic.includes(key));
+  const keys = Object.keys(properties(schema));
+  const groups = [...groupedKeys(schema)];
+  const grouped = groups.flatMap(([, own]) => own);
+  const more = keys.filter((key) => !basic.includes(key) && !grouped.includes(key));
+  // What follows the groups in the schema stays below them, so that a virtual host's rules aren't below its routes.
+  const isLate = (key: string) =>
+    grouped.length > 0 && grouped.every((one) => keys.indexOf(one) < keys.indexOf(key));
   const inputs = new Map(members);
   const field = (key: string) => (
     <SchemaField
@@ -81,14 +92,87 @@ export function PropertyFields({ schema, members, mistakes, onChange }: Property
   const isShown = (key: string) => isOpen || inputs.has(key) || mistakesAt(mistakes, key).length > 0;
   return (
     <>
-      {basic.map(field)}
+      {basic.filter((key) => !isLate(key)).map(field)}
       {more.length > 0 && (
         <button type="button" class="button small" aria-expanded={isOpen} onClick={() => setIsOpen(!isOpen)}>
           {isOpen ? 'Fewer settings' : `More settings (${more.length})`}
         </button>
       )}
       {more.filter(isShown).map(field)}
+      {groups.map(([noun, own]) => (
+        <AddedFields key={noun} {...props} noun={noun} keys={own} />
+      ))}
+      {basic.filter(isLate).map(field)}
     </>
+  );
+}
+
+/** The keys of one `group`: the fields of those that are set, and a button that offers the others. */
+function AddedFields(props: PropertyFieldsProps & { noun: string; keys: readonly string[] }): JSX.Element {
+  const { label, schema, members, mistakes, onChange, noun, keys } = props;
+  const [isOpen, setIsOpen] = useState(false);
+  const inputs = new Map(members);
+  const shown = keys.filter((key) => inputs.get(key) !== undefined || mistakesAt(mistakes, key).length > 0);
+  const root = useRef<HTMLDivElement>(null);
+  // The pressed button disappears, so the focus moves to the new field, or back to the button that adds.
+  const [focus, setFocus] = useState<{ readonly selector: string }>();
+  useEffect(() => focus && root.current?.querySelector<HTMLElement>(focus.selector)?.focus(), [focus]);
+  const add = (key: string) => {
+    setIsOpen(false);
+    onChange(key, addedInput(partSchema(schema, key)));
+    setFocus({ selector: `:scope > [data-key="${CSS.escape(key)}"] :is(input, select, textarea)` });
+  };
+  const remove = (key: string) => {
+    onChange(key, undefined);
+    setFocus({ selector: ':scope > button' });
+  };
+  // A field must not disappear while the user replaces its text.
+  const emptied = (key: string) => {
+    const input = inputs.get(key);
+    if (input?.kind === 'text' || input?.kind === 'number') return onChange(key, { ...input, text: '' });
+    const hasFixedKeys = input?.kind === 'mapping' && partSchema(schema, key)['properties'] !== undefined;
+    return hasFixedKeys ? onChange(key, { ...input, members: [] }) : remove(key);
+  };
+  const adding = `Add ${/^[aeiou]/.test(noun) ? 'an' : 'a'} ${noun}`;
+  return (
+    <div ref={root} class="fields">
+      {shown.map((key) => (
+        <Entry key={key} name={key} label={labelFor(key)} onRemove={() => remove(key)}>
+          <SchemaField
+            name={key}
+            label={labelFor(key)}
+            schema={partSchema(schema, key)}
+            input={inputs.get(key)}
+            isRequired
+            mistakes={mistakesAt(mistakes, key)}
+            onChange={(input) => (input === undefined ? emptied(key) : onChange(key, input))}
+          />
+        </Entry>
+      ))}
+      <button
+        type="button"
+        class="button small"
+        aria-label={`${adding} to ${label}`}
+        aria-expanded={isOpen}
+        onClick={() => setIsOpen(!isOpen)}
+      >
+        {adding}
+      </button>
+      {isOpen && (
+        <ul class="field-offers">
+          {keys
+            .filter((key) => !shown.includes(key))
+            .map((key) => (
+              <li key={key}>
+                <button type="button" class="button small" onClick={() => add(key)}>
+                  {labelFor(key)}
+                </button>
+                <span class="hint">{hintFor(partSchema(schema, key))}</span>
+              </li>
+            ))}
+        </ul>
+      )}
+    </div>
   );
 }
 
@@ -110,16 +194,18 @@ export function Group(props: {
 }
 
 function Entry({
+  name,
   label,
   onRemove,
   children,
 }: {
+  name?: string;
   label: string;
   onRemove: () => void;
   children: ComponentChildren;
 }): JSX.Element {
   return (
-    <div class="field-entry">
+    <div class="field-entry" data-key={name}>
       <div class="fields">{children}</div>
       <button type="button" class="button small" aria-label={`Remove ${label}`} onClick={onRemove}>
         Remove
@@ -190,6 +276,7 @@ function MappingField(props: FieldProps & { members: readonly Member[] }): JSX.E
         <NamedEntries {...props} change={change} />
       ) : (
         <PropertyFields
+          label={label}
           schema={schema}
           members={members}
           mistakes={mistakes}
@@ -211,6 +298,7 @@ function NamedEntries({
   change,
 }: FieldProps & { members: readonly Member[]; change: (members: readonly Member[]) => void }): JSX.Element {
   const [removals, countRemoval] = useRemovals();
+  const isOfName = ({ path, isOfKey }: Mistake) => isOfKey === true && path.length === 0;
   const replace = (index: number, member: Member) =>
     change(members.map((one, at) => (at === index ? member : one)));
   const remove = (index: number) => {
@@ -228,7 +316,7 @@ function NamedEntries({
             error={
               members.slice(index + 1).some(([other]) => other === key)
                 ? 'An entry below has the same name, and replaces this one'
-                : undefined
+                : mistakeText(mistakesAt(mistakes, key).filter(isOfName))
             }
           />
           <SchemaField
@@ -237,7 +325,7 @@ function NamedEntries({
             schema={partSchema(schema, key)}
             input={input}
             isRequired={false}
-            mistakes={mistakesAt(mistakes, key)}
+            mistakes={mistakesAt(mistakes, key).filter((mistake) => !isOfName(mistake))}
             onChange={(typed) => replace(index, [key, typed])}
           />
         </Entry>

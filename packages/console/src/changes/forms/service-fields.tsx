@@ -6,6 +6,7 @@ import { type Mistake, mistakesAt, mistakeText } from './mistakes.js';
 import { NodePicker } from './node-picker.js';
 import { PropertyFields } from './schema-fields.js';
 import { type Entered, paramsInput, paramsSchema, type Subject } from './service-edits.js';
+import { FormParams } from './single-field.js';
 
 interface ServiceFieldsProps {
   readonly subject: Subject;
@@ -26,6 +27,7 @@ export function ServiceFields({
 }: ServiceFieldsProps): JSX.Element {
   const { service, blueprint } = subject;
   const schema = paramsSchema(subject);
+  const { members } = paramsInput(subject, entered);
   const inParams = mistakesAt(mistakes, 'params');
   const placed = ['nodes', 'params', ...(blueprint.peers ? [] : ['count'])];
   const others = [
@@ -64,12 +66,15 @@ export function ServiceFields({
           <Link to="/apply">in the spec</Link>.
         </p>
       )}
-      <PropertyFields
-        schema={schema}
-        members={paramsInput(subject, entered).members}
-        mistakes={inParams}
-        onChange={(key, input) => onChange({ ...entered, params: withMember(entered.params, key, input) })}
-      />
+      <FormParams.Provider value={members}>
+        <PropertyFields
+          label="the service"
+          schema={schema}
+          members={members}
+          mistakes={inParams}
+          onChange={(key, input) => onChange({ ...entered, params: withMember(entered.params, key, input) })}
+        />
+      </FormParams.Provider>
       {others.length > 0 && <p class="hint error">{others.join('. ')}</p>}
     </>
   );

@@ -5,13 +5,16 @@ import { formatValue, sentence } from '../../data/lib/format.js';
 import { Field } from '../../ui/field.js';
 import { LinesField } from '../../ui/lines-field.js';
 import { SelectField } from '../../ui/select-field.js';
-import { type Input, inputKind, pickerFor, type Reference, toInput } from './inputs.js';
+import { type Input, inputKind, type Member, pickerFor, type Reference, toInput } from './inputs.js';
 import { type Mistake, mistakeText } from './mistakes.js';
 
 /** The names that pickers offer. */
 export type Choices = Readonly<Record<Reference['kind'] | 'service', readonly string[]>>;
 
 export const FormChoices = createContext<Choices>({ service: [], secret: [], certificate: [] });
+
+/** The inputs of the service's parameters, for `keyOf`. */
+export const FormParams = createContext<readonly Member[]>([]);
 
 /** The controls for one place of a schema. */
 export interface FieldProps {
@@ -38,6 +41,8 @@ export function SingleField(props: FieldProps): JSX.Element {
   const picker =
     input?.kind === 'secret' || input?.kind === 'certificate' ? input.kind : pickerFor(schema, name);
   if (Array.isArray(options)) return <OptionField {...props} options={options} />;
+  if (typeof schema['keyOf'] === 'string' && (input?.kind ?? 'text') === 'text')
+    return <KeyField {...props} />;
   if (picker === undefined || input?.kind === 'json') return <TextField {...props} />;
   return picker === 'service' ? <ServiceField {...props} /> : <ReferenceField {...props} kind={picker} />;
 }
@@ -95,9 +100,21 @@ function unsetWords(isRequired: boolean): string {
   return isRequired ? 'Choose…' : 'Not set';
 }
 
-function ServiceField({ label, schema, input, isRequired, mistakes, onChange }: FieldProps): JSX.Element {
+function ServiceField(props: FieldProps): JSX.Element {
+  return <NameField {...props} offered={useContext(FormChoices).service} />;
+}
+
+function KeyField(props: FieldProps): JSX.Element {
+  const [, other] = useContext(FormParams).find(([key]) => key === props.schema['keyOf']) ?? [];
+  return (
+    <NameField {...props} offered={other?.kind === 'mapping' ? other.members.map(([key]) => key) : []} />
+  );
+}
+
+function NameField(props: FieldProps & { offered: readonly string[] }): JSX.Element {
+  const { label, schema, input, isRequired, mistakes, onChange, offered } = props;
   const value = input?.kind === 'text' ? input.text : '';
-  const names = new Set([...useContext(FormChoices).service, value].filter((name) => name !== ''));
+  const names = new Set([...offered, value].filter((name) => name !== ''));
   return (
     <SelectField
       label={label}
