@@ -1,19 +1,39 @@
 import { code, escaped, table } from './markdown.mjs';
 
-/** A table of the keys of a JSON Schema, with those inside of them: `a.b`, `list[].b`, and `map.NAME.b`. */
-export function keyTable(schema) {
-  return table(['key', 'type', 'default', 'description'], rowsInside(schema, ''));
+/**
+ * A table of the keys of a JSON Schema, with those inside of them: `a.b`, `list[].b`, and `map.NAME.b`.
+ * Keys of a `group` are described once. `seen` holds their places by their schemas, and can be shared by tables.
+ */
+export function keyTable(schema, heading = '', seen = new Map()) {
+  return table(['key', 'type', 'default', 'description'], rowsInside(schema, '', { heading, seen }));
 }
 
-function rowsInside({ properties = {}, required = [], items, additionalProperties }, path) {
+function rowsInside({ properties = {}, required = [], items, additionalProperties }, path, known) {
   const prefix = path === '' ? '' : `${path}.`;
+  const repeated = new Map();
+  const first = Object.entries(properties).filter(([name, key]) => {
+    if (key.group === undefined) return true;
+    const id = JSON.stringify([name, key]);
+    const place = known.seen.get(id);
+    if (place === undefined) known.seen.set(id, `${code(path)} of [${known.heading}](#${known.heading})`);
+    else repeated.set(place, [...(repeated.get(place) ?? []), code(name)]);
+    return place === undefined;
+  });
   return [
-    ...Object.entries(properties).flatMap(([name, key]) => [
+    ...first.flatMap(([name, key]) => [
       [code(prefix + name), typeText(key), defaultText(key, required.includes(name)), description(key)],
-      ...rowsInside(key, prefix + name),
+      ...rowsInside(key, prefix + name, known),
     ]),
-    ...(items === undefined ? [] : rowsInside(items, `${path}[]`)),
-    ...(typeof additionalProperties === 'object' ? rowsInside(additionalProperties, `${prefix}NAME`) : []),
+    ...[...repeated].map(([place, names]) => [
+      code(`${prefix}*`),
+      '',
+      '',
+      `As in ${place}: ${names.join(', ')}.`,
+    ]),
+    ...(items === undefined ? [] : rowsInside(items, `${path}[]`, known)),
+    ...(typeof additionalProperties === 'object'
+      ? rowsInside(additionalProperties, `${prefix}NAME`, known)
+      : []),
   ];
 }
 

@@ -6,6 +6,7 @@ import { root } from './sources.mjs';
 
 const blueprints = await loadBlueprints([join(root, '.blueprints')]);
 const names = [...new Set(blueprints.list().map(({ name }) => name))].sort();
+const seen = new Map();
 
 export const title = 'Parameters of the built-in blueprints';
 export const source = 'the sources in `blueprints/`';
@@ -19,7 +20,7 @@ For an older one, run \`shoal blueprint show NAME@VERSION\`.`,
     return [
       `## ${name}`,
       `${escaped(description)}. Version ${version}.`,
-      keyTable({ properties: parameters, required }),
+      keyTable({ properties: parameters, required }, name, seen),
     ];
   }),
 ];
