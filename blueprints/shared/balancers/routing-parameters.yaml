@@ -131,7 +131,11 @@ sites:
         basic: true
         description: "The certificate for these names. Default: tlsCertificate"
       tlsRedirect: { type: boolean, description: Replaces the parameter tlsRedirect for this virtual host }
-      backend: &backend { type: string, basic: true, keyOf: backends, description: Send the traffic to this backend }
+      backend: &backend
+        type: string
+        basic: true
+        keyOf: backends
+        description: Send the traffic to this backend
       split: &split
         type: object
         minProperties: 1

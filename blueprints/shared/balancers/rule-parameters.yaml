@@ -101,7 +101,13 @@ hsts: &hsts
   type: object
   group: rule
   properties:
-    days: { type: integer, minimum: 0, maximum: 3650, description: How long browsers remember it; 0 makes them forget }
+    days:
+      {
+        type: integer,
+        minimum: 0,
+        maximum: 3650,
+        description: How long browsers remember it; 0 makes them forget,
+      }
     subdomains: { type: boolean, description: Also for all names below this one }
     preload: { type: boolean, description: Agree to be on browsers' preload list }
   required: [days]
