@@ -298,7 +298,14 @@ steps:
     notify: reload
     when: params.tlsCertificate contains '-----BEGIN'
   #include shared/balancers/rule-steps.yaml template="private.map.liquid"
-  - { id: script, type: file, path: "{{ checkScript }}", template: check.lua, notify: reload, when: checkers != '' }
+  - {
+      id: script,
+      type: file,
+      path: "{{ checkScript }}",
+      template: check.lua,
+      notify: reload,
+      when: checkers != '',
+    }
   - id: tell-script
     type: file
     path: "{{ service.directory }}/tell-members.sh"
