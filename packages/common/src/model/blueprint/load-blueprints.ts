@@ -63,7 +63,7 @@ export async function scanBlueprints(
 
 /** Whether a built-in blueprint is hidden by any other with its name. Users had that name before it existed. */
 export function givesWay({ name, directory }: LoadedBlueprint): boolean {
-  return name === 'app' && directory.startsWith(`${builtinBlueprintsDir()}/`);
+  return ['app', 'oauth2-proxy'].includes(name) && directory.startsWith(`${builtinBlueprintsDir()}/`);
 }
 
 /** Folders and archives of these directories. */

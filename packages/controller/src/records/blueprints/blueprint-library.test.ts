@@ -188,30 +188,31 @@ t.test('a plan names services whose blueprint has changed', async (t) => {
   t.strictSame(blueprintChanges(undefined, before), []);
 });
 
-t.test("a user's own blueprint app hides the built-in one, whatever its version", async (t) => {
-  const own = (version: string) =>
-    blueprintFilesOf({ 'blueprint.yaml': definition(version, 'Mine').replace('web', 'app') }, 'upload');
-  const libraryOn = (store: MemoryStore, builtin: string) =>
-    new BlueprintLibrary({
-      store,
-      builtin,
-      directories: [],
-      used: async () => ({}),
-      queue: new SerialQueue(),
-      now: () => 7,
-    });
-  const withoutApp = t.testdir({});
-  for (const version of ['0.1.0', '1.0.0']) {
-    for (const builtin of [withoutApp, builtinBlueprintsDir()]) {
-      const store = new MemoryStore();
-      await libraryOn(store, builtin).add(own(version), actor);
-      const library = libraryOn(store, builtinBlueprintsDir());
-      const { blueprints, problems } = await library.list();
-      const apps = blueprints.flatMap((one) => (one.name === 'app' ? `${one.version} ${one.source}` : []));
-      t.strictSame([apps, problems], [[`${version} uploaded`], []]);
-      t.equal((await library.current()).get('app')?.description, 'Mine');
-      await library.remove(`app@${version}`);
-      t.equal((await library.get('app')).source, 'built-in');
+for (const name of ['app', 'oauth2-proxy'])
+  t.test(`a user's own blueprint ${name} hides the built-in one, whatever its version`, async (t) => {
+    const own = (version: string) =>
+      blueprintFilesOf({ 'blueprint.yaml': definition(version, 'Mine').replace('web', name) }, 'upload');
+    const libraryOn = (store: MemoryStore, builtin: string) =>
+      new BlueprintLibrary({
+        store,
+        builtin,
+        directories: [],
+        used: async () => ({}),
+        queue: new SerialQueue(),
+        now: () => 7,
+      });
+    const withoutApp = t.testdir({});
+    for (const version of ['0.1.0', '1.0.0']) {
+      for (const builtin of [withoutApp, builtinBlueprintsDir()]) {
+        const store = new MemoryStore();
+        await libraryOn(store, builtin).add(own(version), actor);
+        const library = libraryOn(store, builtinBlueprintsDir());
+        const { blueprints, problems } = await library.list();
+        const apps = blueprints.flatMap((one) => (one.name === name ? `${one.version} ${one.source}` : []));
+        t.strictSame([apps, problems], [[`${version} uploaded`], []]);
+        t.equal((await library.current()).get(name)?.description, 'Mine');
+        await library.remove(`${name}@${version}`);
+        t.equal((await library.get(name)).source, 'built-in');
+      }
     }
-  }
-});
+  });
