@@ -70,7 +70,7 @@ parameters:
     type: object
     maxProperties: 100
     propertyNames:
-      pattern: "^[A-Za-z0-9][A-Za-z0-9_.-]{0,62}$"
+      pattern: &realm "^[A-Za-z0-9][A-Za-z0-9_.-]{0,62}$"
       expected: a name of up to 63 letters, digits, '_', '.' and '-'
     additionalProperties:
       type: object
@@ -106,6 +106,19 @@ parameters:
     default: {}
     examples: [{ shop: { definition: { displayName: Shop } } }]
     description: Realms by name. Removing one here keeps it in Keycloak
+  logins:
+    type: array
+    items:
+      type: object
+      properties:
+        realm: { type: string, pattern: *realm, expected: a realm's name, description: The client's realm }
+        clientId: { type: string, minLength: 1, description: Its ID }
+        secret: { type: string, minLength: 1, secret: true, description: Its secret }
+        redirectUris: { type: array, items: { type: string }, description: Its callbacks }
+      required: [realm, clientId, secret, redirectUris]
+      additionalProperties: false
+    default: []
+    description: Clients for oauth2-proxy. Shoal adds one for each service that names this one in keycloak
   version:
     type: string
     pattern: "^26\\.([7-9]|[1-9][0-9])\\.[0-9]+$"
@@ -267,7 +280,7 @@ steps:
       e {{ logDirectory }} - - - 14d
       x {{ logDirectory }}/access.log
   #program admin.py adopt.py commands.py compare.py definition.py database.py directories.py host.py
-  #program judge.py keys.py main.py monitor.py peers.py provide.py realms.py serve.py server.py upgrade.py
+  #program judge.py keys.py logins.py main.py monitor.py peers.py provide.py realms.py serve.py server.py upgrade.py
   - { id: command, type: file, path: "{{ command }}", template: command.sh.liquid, mode: "0755" }
 
   # Keycloak reads it again each minute.

@@ -7,6 +7,7 @@ import definition
 import directories
 import host
 import keys
+import logins
 import realms
 from judge import Refused, digest
 
@@ -85,6 +86,14 @@ def provide(settings: dict[str, Any], wanted: dict[str, Any], reset: bool = Fals
                 note(f"keys {name}", None if due[-1] else digest(own))
         except Refused as refusal:
             refusals.append(str(refusal))
+    clients = wanted.get("logins", [])
+    if reset or applied.get("logins", digest([])) != digest(clients):
+        try:
+            note("logins", "in progress")
+            logins.apply(api, clients)
+            note("logins", digest(clients))
+        except Refused as refusal:
+            refusals.append(str(refusal))
     if refusals:
         raise Refused("; ".join(refusals))
     return min(filter(None, due), default=0)
@@ -107,4 +116,7 @@ def problems(settings: dict[str, Any], wanted: dict[str, Any], api: admin.Admin)
         source = wanted["realms"][name].get("directory")
         if problem := source and directories.problem(api, name, source, servers(name)):
             found.append(problem)
+    for login in wanted.get("logins", []):
+        if logins.differs(api, login):
+            found.append(f"realm {login['realm']}: the client {login['clientId']} is missing or was changed in Keycloak. To restore it, {reset}")
     return found

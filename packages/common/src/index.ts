@@ -135,6 +135,7 @@ export * from './model/manifest/compile-manifest.js';
 export * from './model/manifest/compressed-content.js';
 export * from './model/manifest/dormant-services.js';
 export type * from './model/manifest/host-task.js';
+export { withLogins } from './model/manifest/logins.js';
 export type * from './model/manifest/manifest.js';
 export * from './model/manifest/manifest-content.js';
 export * from './model/manifest/manifest-delta.js';

@@ -172,6 +172,32 @@ class Realms(unittest.TestCase):
                 api.call("PUT", f"/{other}/clients/{client['id']}", client)
         self.assert_same(contents(self.name), contents(other))
 
+    def test_a_login_has_a_client_until_it_is_removed(self):
+        def apply(*hosts, client="shoal-login-sso"):
+            login = {"realm": self.name, "clientId": client, "secret": "s", "redirectUris": list(hosts)}
+            wanted = self.wanted(FIRST) | {"logins": [login] if hosts else []}
+            provide.provide(SETTINGS, wanted)
+            api.log_in()
+            self.assertEqual(provide.problems(SETTINGS, wanted, api), [])
+            return wanted, self.live(f"/clients?clientId={client}")[0]
+
+        provide.APPLIED.unlink(missing_ok=True)
+        wanted, first = apply("https://a.example/cb")
+        self.assertEqual((first["enabled"], first["defaultClientScopes"]), (True, []))
+        by_hand = {"name": "Wiki", "redirectUris": ["*"]}
+        api.call("PUT", f"/{self.name}/clients/{first['id']}", first | by_hand)
+        self.assertRegex(
+            provide.problems(SETTINGS, wanted, api)[0], "shoal-login-sso is missing or was changed"
+        )
+        removed = apply()[1]
+        self.assertEqual((removed["enabled"], removed["redirectUris"]), (False, []))
+        self.assertTrue(self.live("/clients?clientId=app")[0]["enabled"])
+        back = apply("https://b.example/cb")[1]
+        self.assertEqual([back[key] for key in ("enabled", "name")], [True, "Wiki"])
+        self.assertEqual(back["redirectUris"], ["https://b.example/cb"])
+        with self.assertRaisesRegex(Refused, "Shoal didn't create the client app"):
+            apply("https://a.example/cb", client="app")
+
     def test_a_group_is_added(self):
         self.apply({"groups": [{"name": "first"}]})
         self.apply({"groups": [{"name": "first"}, {"name": "second"}]})

@@ -10,6 +10,7 @@ import {
   type RolloutStrategy,
   ShoalError,
   type Spec,
+  withLogins,
 } from '@shoal/common';
 import type { Actor } from '../base/callers/actor.js';
 import { putJson } from '../base/store/json.js';
@@ -101,8 +102,9 @@ export class Commits {
     const { latest, active } = head.value;
     await this.checkBase(input.basedOn, latest);
     const snapshot = snapshotBlueprints(spec, blueprints);
-    const creation = creations.prepare(input.createsNothing ? {} : spec, actor.name);
-    const content = { spec, blueprints, secrets: input.secrets ?? newestSecrets(spec, creation) };
+    const complete = withLogins(spec, blueprints);
+    const creation = creations.prepare(input.createsNothing ? {} : complete, actor.name);
+    const content = { spec, blueprints, secrets: input.secrets ?? newestSecrets(complete, creation) };
     const versions = await this.#parts.scopes.admit(content, actor, {
       isRestore: input.secrets !== undefined,
       created: creation.missing,

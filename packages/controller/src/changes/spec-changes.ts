@@ -10,6 +10,7 @@ import {
   type SerialQueue,
   ShoalError,
   type Spec,
+  withLogins,
 } from '@shoal/common';
 import { type Actor, byController } from '../base/callers/actor.js';
 import { outsideScope } from '../base/callers/outside-scope.js';
@@ -222,8 +223,9 @@ export class SpecChanges {
   async #pin(text: SpecText, spec: Spec, blueprints: BlueprintSet, actor: Actor): Promise<Pins> {
     const { resolver, scopes, creations } = this.#parts;
     if (!hasContainers(spec, blueprints)) return { warnings: [] };
-    const creation = creations.prepare(spec, actor.name);
-    const wanted = { spec, blueprints, secrets: newestSecrets(spec, creation) };
+    const complete = withLogins(spec, blueprints);
+    const creation = creations.prepare(complete, actor.name);
+    const wanted = { spec, blueprints, secrets: newestSecrets(complete, creation) };
     const secrets = await scopes.admit(wanted, actor, { created: creation.missing });
     return resolver.pin({ content: { ...wanted, secrets }, text, scope: actor.scope }, actor);
   }

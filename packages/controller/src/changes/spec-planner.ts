@@ -9,6 +9,7 @@ import {
   ShoalError,
   type Spec,
   unknownServiceWarnings,
+  withLogins,
 } from '@shoal/common';
 import type { Actor } from '../base/callers/actor.js';
 import type { CertificateDelivery } from '../fleet/certificate-delivery/certificate-delivery.js';
@@ -98,8 +99,9 @@ export class SpecPlanner {
     // Throws for unknown nodes.
     for (const name of input.nodes ?? []) nodes.view(name);
     const isAsked = (name: string): boolean => input.onNodes && (input.nodes?.includes(name) ?? true);
-    const creation = creations.prepare(spec, actor.name);
-    const wanted = { spec, blueprints, secrets: newestSecrets(spec, creation) };
+    const complete = withLogins(spec, blueprints);
+    const creation = creations.prepare(complete, actor.name);
+    const wanted = { spec, blueprints, secrets: newestSecrets(complete, creation) };
     const secrets = (await input.admit?.(wanted, creation.missing)) ?? wanted.secrets;
     const open = { content: { ...wanted, secrets }, text: input, scope: actor.scope };
     const pins = await this.#parts.resolver.pin(open, actor);
@@ -117,7 +119,7 @@ export class SpecPlanner {
     );
     const losses = await this.#parts.losses.of(content, actor.name);
     const forSecrets = planSecrets(
-      spec,
+      complete,
       blueprints,
       { newest: (name) => secrets[name] },
       before?.secrets ?? {},

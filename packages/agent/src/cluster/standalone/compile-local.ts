@@ -14,6 +14,7 @@ import {
   runBlueprintChecks,
   ShoalError,
   withImpliedNeeds,
+  withLogins,
 } from '@shoal/common';
 import type { SecretValue } from '../../trust/secrets/secret-store.js';
 
@@ -68,7 +69,7 @@ export async function compileLocal(sources: LocalSources): Promise<Manifest> {
   checkFeatures({ spec, blueprints }, standaloneLimits, used, document);
   const versions = Object.fromEntries(secrets.values.map(({ name, version }) => [name, version]));
   return compileManifest({
-    spec: withImpliedNeeds(spec, blueprints),
+    spec: withImpliedNeeds(withLogins(spec, blueprints), blueprints),
     blueprints,
     secrets: versions,
     clusterId: standaloneClusterId,

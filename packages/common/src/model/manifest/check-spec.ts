@@ -20,6 +20,7 @@ import { needsCycle } from '../spec/service-order.js';
 import type { CreateSpec, ServiceSpec, Spec } from '../spec/spec.js';
 import { mostServicesOnNode } from '../template/service-tags.js';
 import { createFindings, withCreated } from './check-create.js';
+import { loginMistakes } from './check-logins.js';
 import { type NodePlace, type ParamLayer, paramLayers, resolveParams, runsOn } from './resolve-params.js';
 import { taskMistakes } from './tasks.js';
 
@@ -113,6 +114,8 @@ export function checkSpec(
       reportTo(isWarning ? warnings : problems)(['services', name, ...path], message);
   }
   for (const { path, message } of signingKeyFindings(spec, blueprints, hasController)) report(path, message);
+  for (const { path, message } of loginMistakes(spec, blueprints, hasController))
+    report(path, `${formatPath(path)}: ${message}`);
   checkCycle(withImpliedNeeds(spec, blueprints), report);
   checkServicesOnNodes(spec, surroundings.nodes, report);
   checkRollout(spec, surroundings, report);

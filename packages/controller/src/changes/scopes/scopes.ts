@@ -8,6 +8,7 @@ import {
   runsOn,
   type Scope,
   type SecretView,
+  withLogins,
 } from '@shoal/common';
 import { type Caller, outsideScope } from '../../base/callers/outside-scope.js';
 import { Reach } from '../../base/callers/reach.js';
@@ -87,7 +88,7 @@ export class Scopes {
         users.outside.has(name) &&
         vault.value(name, version) !== undefined,
     );
-    const content = { ...wanted, secrets: { ...wanted.secrets, ...Object.fromEntries(kept) } };
+    const content = { ...completed(wanted), secrets: { ...wanted.secrets, ...Object.fromEntries(kept) } };
     const outside = await this.#outside(scope, content, current, this.#targets());
     if (outside.length > 0)
       throw outsideScope(caller, `the change affects ${listed(outside, named)}`, this.#advice(scope));
@@ -305,8 +306,13 @@ export class Scopes {
 
   /** A service with a count belongs to every node that it may move to. */
   async #content(revision: number): Promise<RevisionContent> {
-    return revision === 0 ? noContent : asWritten(await this.#parts.manifests.content(revision));
+    return revision === 0 ? noContent : completed(asWritten(await this.#parts.manifests.content(revision)));
   }
+}
+
+/** A login also changes its provider, and uses secrets that the spec doesn't name. */
+function completed(content: RevisionContent): RevisionContent {
+  return { ...content, spec: withLogins(content.spec, content.blueprints) };
 }
 
 interface Admission {

@@ -17,6 +17,7 @@ import {
   signDocument,
   signPayload,
   withImpliedNeeds,
+  withLogins,
   withPlacement,
 } from '@shoal/common';
 import { getJson, putJson } from '../../base/store/json.js';
@@ -35,7 +36,7 @@ export type SecretVersions = Readonly<Record<string, string>>;
 
 /** A revision's spec and blueprints as committed. */
 export interface RevisionContent {
-  /** With the chosen nodes of `placement`, and the `needs` that addresses imply. */
+  /** With the chosen nodes of `placement`, and what logins and addresses imply. */
   readonly spec: Spec;
   /** The spec as it was written, if that differs. */
   readonly written?: Spec;
@@ -51,8 +52,8 @@ export function withDecisions(
   content: RevisionContent,
   { placement, images, dormant }: Pick<RevisionContent, 'placement' | 'images' | 'dormant'>,
 ): RevisionContent {
-  const written = content.spec;
-  const spec = withImpliedNeeds(withPlacement(written, placement), content.blueprints);
+  const { spec: written, blueprints } = content;
+  const spec = withImpliedNeeds(withLogins(withPlacement(written, placement), blueprints), blueprints);
   return {
     ...content,
     ...(spec !== written && { spec, written }),
