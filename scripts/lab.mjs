@@ -41,8 +41,12 @@ const slowParts = {
   'truth-': async () => (await lab('subjects/truth/truth-scene.js')).ensureCaddyLayer(),
   'containers-|truth-|outside-debian': async () =>
     (await lab('subjects/containers/containers-images.js')).buildImage({ version: '1' }),
-  'forms-identity': async () => (await lab('machine/repository-layer.js')).ensureIdentityLayer(),
-  'alone/identity-|forms-identity|people-sso|outside-debian|apps-actions': () =>
+  'routes-login': async () => {
+    script('programs/oauth2-proxy.mjs', '--install');
+    await (await lab('machine/repository-layer.js')).ensureLoginLayer();
+  },
+  'forms-identity|routes-login': async () => (await lab('machine/repository-layer.js')).ensureIdentityLayer(),
+  'alone/identity-|forms-identity|routes-login|people-sso|outside-debian|apps-actions': () =>
     script('programs/keycloak.mjs', '--install'),
   'outside-debian': async () => {
     const before = process.env.SHOAL_LAB_SUITE ?? 'bookworm';

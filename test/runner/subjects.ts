@@ -301,6 +301,13 @@ export const subjects: readonly Subject[] = [
     ],
   ),
   subject(
+    [
+      blueprints('oauth2-proxy/ shared/systemd/ shared/balancers/ haproxy/ nginx-lb/'),
+      ['scripts/programs/oauth2-proxy.mjs'],
+    ],
+    [lab('identity/alone/routes-login.'), controller('changes/logins.'), common('model/manifest/logins.')],
+  ),
+  subject(
     [blueprints('postgresql/ shared/python/')],
     [
       lab('identity/ safety/safety-postgresql. apps/apps-actions. apps/apps-miniflux.'),
@@ -336,7 +343,7 @@ export const subjects: readonly Subject[] = [
   ),
   subject(
     [
-      blueprints('app/'),
+      blueprints('app/ shared/systemd/'),
       agent('converge/commands/ converge/tasks/'),
       controller('upkeep/service-control/ upkeep/tasks/ fleet/tasks/'),
     ],

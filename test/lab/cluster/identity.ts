@@ -32,13 +32,18 @@ export const user: object = {
 const example = join(import.meta.dirname, '../../../../examples/identity-cluster/cluster.yaml');
 const program = join(import.meta.dirname, '../../load/logins/program.js');
 const mirrorServer = `require('http').createServer(({ url }, answer) => {
-  require('fs').createReadStream('/mnt/mirror' + url).on('error', () => answer.writeHead(404).end()).pipe(answer);
-}).listen(8000)`;
+  require('fs').createReadStream(process.argv[1] + url).on('error', () => answer.writeHead(404).end()).pipe(answer);
+}).listen(process.argv[2])`;
+
+/** Serves a folder of a host by HTTP. Returns its URL. */
+export async function serveFolder(host: Host, folder: string, port: number): Promise<string> {
+  await host.exec(['systemd-run', '/usr/lib/shoal/node', '-e', mirrorServer, folder, String(port)]);
+  return `http://${host.address}:${port}`;
+}
 
 /** Serves Keycloak's archives from /mnt/mirror on the controller's host. Returns the value for `downloadFrom`. */
-export async function serveKeycloak({ controller }: Cluster): Promise<string> {
-  await controller.exec(['systemd-run', '/usr/lib/shoal/node', '-e', mirrorServer]);
-  return `http://${controller.address}:8000`;
+export function serveKeycloak({ controller }: Cluster): Promise<string> {
+  return serveFolder(controller, '/mnt/mirror', 8000);
 }
 
 /** Values by their dotted paths in the spec; `undefined` removes one. */

@@ -42,6 +42,11 @@ export function ensureIdentityLayer(): Promise<string> {
   return ensureRepositoryLayer('identity', [...databasePackages, 'slapd', 'ldap-utils', 'python3-ldap']);
 }
 
+/** The repository has what the blueprint `oauth2-proxy` installs. */
+export function ensureLoginLayer(): Promise<string> {
+  return ensureRepositoryLayer('login', ['unzip', 'zstd']);
+}
+
 /**
  * The layer `repository`, and above it one in which these packages are installed and Debian's own `units` are
  * disabled. That saves each host up to half a minute of processor time.

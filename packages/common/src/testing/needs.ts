@@ -14,6 +14,7 @@ export type ScriptedName =
   | 'memberlist-peer'
   | 'oldest-python'
   | 'packaged-node'
+  | 'oauth2-proxy'
   | 'pebble'
   | 'python-clients'
   | 'python-tools'
@@ -129,6 +130,7 @@ const scripted = {
   'memberlist-peer': installedBy('scripts/programs/memberlist-peer.mjs'),
   'oldest-python': installedBy('scripts/programs/oldest-python.mjs'),
   'packaged-node': installedBy('scripts/package/packaged-node.mjs'),
+  'oauth2-proxy': installedBy('scripts/programs/oauth2-proxy.mjs'),
   pebble: installedBy('scripts/programs/pebble.mjs'),
   'python-clients': installedBy('scripts/programs/python-clients.mjs'),
   'python-tools': installedBy('scripts/programs/python-tools.mjs'),
