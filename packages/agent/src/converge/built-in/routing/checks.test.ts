@@ -1,45 +1,8 @@
-import {
-  builtinBlueprintsDir,
-  checkSpec,
-  loadBlueprints,
-  type Params,
-  parseSpec,
-  parseYaml,
-  runBlueprintChecks,
-  ShoalError,
-} from '@shoal/common';
+import type { Params } from '@shoal/common';
 import { t } from 'tap';
 import { type Balancer, balancers } from '../balancers.test.support.js';
+import { blueprints, problems, problemsOfSpec, routes, site, web } from './checks.test.support.js';
 
-const blueprints = await loadBlueprints([builtinBlueprintsDir()]);
-const nodes = [{ name: 'lb', site: 'here' }];
-
-/** The problems of a spec, as `line:column message`. */
-async function problemsOfSpec(text: string): Promise<string[]> {
-  const [spec, source] = [parseSpec(text, 'cluster.yaml'), parseYaml(text, 'cluster.yaml')];
-  try {
-    checkSpec(spec, blueprints, { nodes }, source);
-    await runBlueprintChecks(spec, blueprints, nodes, source);
-    return [];
-  } catch (thrown) {
-    const { problems } = ShoalError.from(thrown);
-    return problems.map(({ position, message }) => `${position?.line}:${position?.column} ${message}`);
-  }
-}
-
-async function problems(blueprint: string, params: Params): Promise<string[]> {
-  const services = {
-    web: { blueprint: 'nginx', nodes: [] },
-    portless: { blueprint: 'blocklist', nodes: [] },
-    lb: { blueprint, nodes: 'all', params },
-  };
-  const found = await problemsOfSpec(JSON.stringify({ cluster: 'test', services }));
-  return found.map((problem) => problem.replace(/^\S+ services\.lb\.params\./, ''));
-}
-
-const web = { service: 'web', port: 8080 };
-const site = (more: Params): Params => ({ backends: { web }, sites: [{ hosts: ['a.example'], ...more }] });
-const routes = (...list: Params[]): Params => site({ routes: list });
 const backend = (own: Params): Params => ({ ...site({ backend: 'web' }), backends: { web: own } });
 const tcp = (...list: Params[]): Params => ({ backends: { web }, tcp: list });
 

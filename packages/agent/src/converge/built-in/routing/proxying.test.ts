@@ -133,7 +133,7 @@ for (const [index, balancer] of balancers.entries()) {
       ];
       await apply(routes, { readTimeout: '500ms' });
       const events = async (path: string, accept = '*/*') => {
-        const sent = `POST ${path} HTTP/1.0\r\nHost: a.example\r\nAccept: ${accept}\r\nContent-Length: 2\r\n\r\n{}`;
+        const sent = `POST ${path} HTTP/1.1\r\nHost: a.example\r\nConnection: close\r\nAccept: ${accept}\r\nContent-Length: 2\r\n\r\n{}`;
         return (await edge.exchange(sent)).match(/first|second/g) ?? [];
       };
       const [chat, slow, asked, plain] = await Promise.all([
