@@ -224,6 +224,8 @@ for (const [index, balancer] of balancers.entries()) {
       t.equal(await status('https://b.example/', { ...ann, servername: 'a.example' }), 421);
       t.equal(await status('https://b.example/', { ...ann, servername: '' }), 403);
       t.equal(await status('http://a.example/'), 403);
+      const missing = join(dataDirectory(t), 'missing.pem');
+      await t.rejects(edge.apply({ backends, sites, clientCa: missing, tlsCertificate }), /missing\.pem/);
     });
   });
 }

@@ -18,7 +18,7 @@ const nodes = [{ name: 'lb', site: 'here' }];
 export async function problemsOfSpec(text: string): Promise<string[]> {
   const [spec, source] = [parseSpec(text, 'cluster.yaml'), parseYaml(text, 'cluster.yaml')];
   try {
-    checkSpec(spec, blueprints, { nodes, secrets: { names: ['key'], hint: () => '' } }, source);
+    checkSpec(spec, blueprints, { nodes, secrets: { names: ['key'], howToSet: () => '' } }, source);
     await runBlueprintChecks(spec, blueprints, nodes, source);
     return [];
   } catch (thrown) {

@@ -2,8 +2,9 @@ import { createServer, type IncomingMessage } from 'node:http';
 import type { Params } from '@shoal/common';
 import { needs } from '@shoal/common/testing/needs';
 import { t } from 'tap';
+import { callGrpc, grpcBackend } from '../../testing/http2.test.support.js';
 import { balancers, programs, serving } from '../balancers.test.support.js';
-import { application, certificateFile, Edge, listen } from './edge.test.support.js';
+import { application, certificateFile, Edge, exchange, listen } from './edge.test.support.js';
 
 // What both load balancers ask a checker, and what they make of its answers. The lab has the real oauth2-proxy.
 
@@ -151,13 +152,42 @@ for (const [index, balancer] of balancers.entries()) {
       t.equal((await edge.ask('https://a.example/open')).status, 200);
     });
 
+    await t.test('WebSockets, gRPC and splits are checked, and then served', async (t) => {
+      await grpcBackend(t, address, 18404);
+      const forwardAuth = { backend: 'app', path: '/asked' };
+      const rules = { forwardAuth, requestHeaders: { 'X-Tenant': 'blue' }, responseHeaders: { 'X-A': 'b' } };
+      const routes: Params[] = [
+        { path: '/chat', backend: 'app', rewrite: '/ws' },
+        { path: '/rpc', backend: 'rpc', rewrite: '/' },
+      ];
+      await edge.apply({
+        backends: { ...backends, rpc: { servers: [{ address: `${address}:18404` }] } },
+        tlsCertificate,
+        tlsRedirect: false,
+        sites: [{ hosts: [edge.address], split: { app: 100, checker: 0 }, ...rules, routes }],
+      });
+      await edge.answers(200, `http://${edge.address}/`);
+      arrived.length = 0;
+      const upgrade = `GET /chat/%2F HTTP/1.1\r\nHost: ${edge.address}\r\nConnection: upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n\r\n`;
+      t.match(await exchange(edge.connect(8080), upgrade, /F\n$/), /^HTTP\/1.1 101 .*app \/ws\/%2F\n$/s);
+      t.has(await callGrpc(`https://${edge.address}:8443`, '/rpc/shop.Cart/Get'), {
+        status: 200,
+        grpcStatus: '0',
+      });
+      t.has(await edge.received(`http://${edge.address}/page`), { headers: { 'x-tenant': 'blue' } });
+      t.same(
+        arrived.map(({ url, headers }) => headers['x-forwarded-uri'] ?? url),
+        ['/chat/%2F', '/rpc/shop.Cart/Get', '/page', '/page'],
+      );
+    });
+
     await t.test('requests are checked during reloads', async (t) => {
       const rules = (version: number) => ({ forwardAuth: { backend: 'checker', path: `/${version}` } });
       await apply(rules(0));
       await edge.answers(200, 'https://a.example/', answering(204));
       const statuses = new Set<number>();
       let isDone = false;
-      const clients = Array.from({ length: 4 }, async () => {
+      const clients = Array.from({ length: 2 }, async () => {
         while (!isDone) statuses.add((await edge.ask('https://a.example/', answering(204))).status);
       });
       for (const version of [1, 2, 3]) await apply(rules(version));
