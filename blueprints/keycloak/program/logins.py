@@ -79,7 +79,7 @@ def put(admin: Admin, login: Login) -> None:
     if live is None:
         # Another node may be faster.
         admin.call("POST", f"/{realm}/clients", own, allowed=409)
-    elif OWN in live["attributes"]:
+    elif OWN in live.get("attributes", {}):
         attributes = live["attributes"] | own["attributes"]
         admin.call("PUT", f"/{realm}/clients/{live['id']}", live | own | {"attributes": attributes})
     else:
@@ -92,8 +92,12 @@ def apply(admin: Admin, logins: list[Login]) -> None:
     kept = {(login["realm"], login["clientId"]) for login in logins}
     for realm in realms.names(admin):
         path = f"/{quote(realm, safe='')}/clients"
-        for live in admin.call("GET", f"{path}?q={OWN}:true"):
-            if live["enabled"] and OWN in live["attributes"] and (realm, live["clientId"]) not in kept:
+        for live in admin.all(path):
+            if (
+                live["enabled"]
+                and OWN in live.get("attributes", {})
+                and (realm, live["clientId"]) not in kept
+            ):
                 admin.call("PUT", f"{path}/{live['id']}", live | {"enabled": False, "redirectUris": []})
                 print(f"realm {realm}: client {live['clientId']} is disabled")
     for login in logins:
