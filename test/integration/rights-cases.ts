@@ -104,6 +104,10 @@ export const cases: Readonly<Record<string, Case>> = {
 
   ...each('node.drain node.undrain', { aim: ({ node, service }) => ({ name: node, service }) }),
   'drift.repair': byBoth,
+  'route.test': {
+    aim: ({ node, service }) => ({ url: 'http://shop.example/', node, service }),
+    fails: /^route-balancer-missing$/,
+  },
   'ban.list': plain,
   'ban.add': { input: { networks: ['192.0.2.7'] } },
   'ban.remove': failing(/^ban-unknown$/, { networks: ['192.0.2.8'] }),

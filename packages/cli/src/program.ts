@@ -3,6 +3,7 @@ import { Command } from 'commander';
 import { addImageCommands } from './commands/changes/image.js';
 import { addInitCommand } from './commands/changes/init.js';
 import { addRevisionCommands } from './commands/changes/revision.js';
+import { addRouteCommands } from './commands/changes/route.js';
 import { addServiceCommands } from './commands/changes/service.js';
 import { addSpecCommands } from './commands/changes/spec.js';
 import { addUndoCommand } from './commands/changes/undo.js';
@@ -94,6 +95,7 @@ export function createProgram(): Command {
   addSpecCommands(program);
   addUndoCommand(program);
   addSecretCommands(program);
+  addRouteCommands(program);
   addBanCommands(program);
   addCertificateCommands(program);
   addSigningKeyCommands(program);

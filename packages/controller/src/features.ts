@@ -1,5 +1,6 @@
 import { counts } from './changes/counts/feature.js';
 import { images } from './changes/images/feature.js';
+import { routes } from './changes/routes/feature.js';
 import { acme } from './edge/acme/feature.js';
 import { bans } from './edge/bans/feature.js';
 import { certificates } from './edge/certificates/feature.js';
@@ -72,6 +73,7 @@ export const features = new FeatureList<Given>()
   .add(signingKeys)
   .add(underAttack)
   .add(bans)
+  .add(routes)
   .add(additions)
   .add(hostChecks)
   .add(adoptions)

@@ -111,6 +111,7 @@ export interface ControllerState {
   readonly watcher: Watcher;
   readonly maintenance: Maintenance;
   readonly placer: Placer;
+  readonly checker: SpecChecker;
   readonly planner: SpecPlanner;
   readonly specChanges: SpecChanges;
   readonly nodeChanges: NodeChanges;
@@ -367,6 +368,7 @@ export async function openState(parts: StateComponents, stops: Parts): Promise<C
     watcher,
     maintenance,
     placer,
+    checker,
     planner,
     specChanges,
     nodeChanges,

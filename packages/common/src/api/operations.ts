@@ -23,6 +23,7 @@ import type { NameOperations } from './operations/name-operations.js';
 import type { PackageOperations } from './operations/package-operations.js';
 import type { RecoveryOperations } from './operations/recovery-operations.js';
 import type { RolloutOperations } from './operations/rollout-operations.js';
+import type { RouteOperations } from './operations/route-operations.js';
 import type {
   FactorProof,
   IdentityProof,
@@ -71,6 +72,7 @@ export type {
   PackageOperations,
   RecoveryOperations,
   RolloutOperations,
+  RouteOperations,
   SecondFactorOperations,
   SecretOperations,
   ServiceControlOperations,
@@ -108,6 +110,7 @@ export interface OperationTypes
     CliLoginOperations,
     ChangeOperations,
     BanOperations,
+    RouteOperations,
     SecretOperations,
     CertificateOperations,
     SigningKeyOperations,

@@ -12,6 +12,7 @@ export type * from '../model/blueprint/report-views.js';
 export type * from '../model/certificates/acme-views.js';
 export type * from '../model/certificates/certificate-views.js';
 export type * from '../model/ports/probe-view.js';
+export type * from '../model/routing/route-views.js';
 export type * from '../model/template/member-view.js';
 export type * from '../wire/identity/gossip-key-state.js';
 export type * from './views/add-host-views.js';

@@ -2,10 +2,10 @@ import type { OperationInput, OperationOutput } from '../api/operations.js';
 import type { Ban } from '../api/views/ban-views.js';
 import { parseDuration } from '../base/config/duration.js';
 import { ShoalError } from '../base/errors/shoal-error.js';
+import { type Network, overlaps } from '../base/network.js';
 import { banOf } from './ban-list.js';
 import { banLimits, checkBan, checkOwnAddress, needNetwork } from './ban-rules.js';
 import type { BanStore } from './ban-store.js';
-import { type Network, overlaps } from './network.js';
 import { type BanSurroundings, enforcesBans, ProtectedNetworks } from './protected-networks.js';
 
 /** Who adds or removes a ban, and from which IP address. */

@@ -1,6 +1,6 @@
 import { formatDuration } from '../base/config/duration.js';
 import { ShoalError } from '../base/errors/shoal-error.js';
-import { type Network, overlaps, readNetwork } from './network.js';
+import { type Network, overlaps, readNetwork } from '../base/network.js';
 import type { ProtectedNetworks } from './protected-networks.js';
 
 /** Limits of bans. `all` includes removed ones until they would have expired. */

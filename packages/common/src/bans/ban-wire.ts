@@ -1,8 +1,8 @@
 import { sha256 } from '../base/files/sha256.js';
+import { readNetwork } from '../base/network.js';
 import { jsonObject } from '../base/text/json-object.js';
 import type { BanRecord } from './ban-list.js';
 import { banLimits, isBannable } from './ban-rules.js';
-import { readNetwork } from './network.js';
 
 /** Records, or a member's summary of its list. */
 export type BanMessage =

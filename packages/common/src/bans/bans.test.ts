@@ -2,13 +2,13 @@ import { Gossip } from '@shoal/gossip';
 import { seededRandom } from '@shoal/gossip/sim';
 import t, { type Test } from 'tap';
 import { createLogger } from '../base/log/logger.js';
+import { readNetwork } from '../base/network.js';
 import { until } from '../testing/until.js';
 import { BanGossip } from './ban-gossip.js';
 import { BanKeeper } from './ban-keeper.js';
 import { BanList, type BanRecord } from './ban-list.js';
 import { BanStore } from './ban-store.js';
 import { decodeBanMessage, digestOfBans, encodeBanMessage } from './ban-wire.js';
-import { readNetwork } from './network.js';
 import type { BanSurroundings } from './protected-networks.js';
 
 const logger = createLogger({ name: 'test', level: 'silent' });

@@ -1,8 +1,8 @@
 import { isMapping } from '../base/config/is-mapping.js';
+import { type Network, overlaps, readNetwork } from '../base/network.js';
 import type { Params } from '../model/spec/spec.js';
 import type { MemberView } from '../model/template/member-view.js';
 import { parseAddress } from '../wire/rpc/address.js';
-import { type Network, overlaps, readNetwork } from './network.js';
 
 /** A network that is never banned. `why` continues the sentence "It covers ...". */
 export interface ProtectedNetwork {

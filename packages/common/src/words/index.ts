@@ -14,6 +14,7 @@ export * from './drained-words.js';
 export * from './escape-invisible.js';
 export * from './failure-reason.js';
 export * from './history-words.js';
+export * from './intended-words.js';
 export * from './latency-text.js';
 export * from './log-words.js';
 export * from './long-text.js';

@@ -1,5 +1,6 @@
 import type { EvidenceView, PlanGate, PlanRollout, RolloutNodeView, RolloutView } from '../api/views.js';
 import type { RolloutStrategy } from '../model/spec/spec.js';
+import { intendedWords } from './intended-words.js';
 
 /**
  * Whether changes were made and rolled back. A node that refused before changing anything has nothing to roll
@@ -133,11 +134,17 @@ export function unwatchedWords(
 
 /** What else a plan does to judge the change, as sentences without a full stop. `list` formats paths. */
 export function checkWords(
-  { rehearsed = [], watchMs = 0, tasks = [] }: Pick<PlanRollout, 'rehearsed' | 'watchMs' | 'tasks'>,
+  {
+    rehearsed = [],
+    watchMs = 0,
+    tasks = [],
+    intended,
+  }: Pick<PlanRollout, 'rehearsed' | 'watchMs' | 'tasks' | 'intended'>,
   list: (paths: readonly string[]) => string,
   duration: DurationWords,
 ): string[] {
   return [
+    ...intendedWords(intended),
     ...tasks.map(
       ({ service, task }) => `the task ${task} runs once, before ${service} starts with this version`,
     ),

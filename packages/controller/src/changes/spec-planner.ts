@@ -1,8 +1,10 @@
 import { setImmediate } from 'node:timers/promises';
 import {
+  changedBalancers,
   drainedWords,
   type FailureView,
   type HiddenNames,
+  intendedChanges,
   type Plan,
   type PlanCreate,
   type PlanNode,
@@ -126,6 +128,7 @@ export class SpecPlanner {
     );
     const changed = new Set(planned.flatMap(({ services }) => services));
     const rehearsals = await this.#parts.watcher.rehearsals(rollouts.head.active, content, changed);
+    const running = active === 0 ? undefined : await manifests.content(active);
     return {
       basedOn: latest,
       against:
@@ -163,11 +166,8 @@ export class SpecPlanner {
           dormant: manifests.dormant(active),
           blueprints,
           rehearsals,
-          tasks: plannedTasks(
-            active === 0 ? undefined : await manifests.content(active),
-            content,
-            this.#parts.taskRuns,
-          ),
+          intended: running ? intendedChanges(changedBalancers(running, content, nodes.places())) : [],
+          tasks: plannedTasks(running, content, this.#parts.taskRuns),
           changed: () =>
             touchedServices(next.map(([place, manifest]) => [manifests.at(place, active), manifest])),
         },

@@ -75,7 +75,7 @@ export function refuseWorse(
   const before = attempt.journal.trafficBefore(name);
   if (before === undefined || attempt.drains.has(name)) return;
   // It may still be starting, so its latency has a wide limit.
-  const rules = { ...gateRules(attempt.journal.begin.gate), comparesLatency: false };
+  const rules = { ...gateRules(attempt.journal.begin.gate, false, name), comparesLatency: false };
   const judgment = judgeSince(since, name, before, attempt, rules);
   if (judgment.verdict === 'fail') throw new StepFailed(name, gateStep, new StepError(judgment.reason));
 }
@@ -128,7 +128,7 @@ export async function observe(
   const { journal, host, signals, progress, drains, observed, watcher } = attempt;
   const { clock, supervisor } = host;
   const { name } = service;
-  const rules = gateRules(journal.begin.gate, isRestarted);
+  const rules = gateRules(journal.begin.gate, isRestarted, name);
   const before = journal.trafficBefore(name);
   if (rules.observeMs === 0 || before === undefined || drains.has(name)) return undefined;
   if (isRehearsed && rules.adapts) return { text: 'too few requests to compare', isEnough: false };

@@ -68,7 +68,7 @@ export async function rehearse(service: RenderedService, attempt: Parts): Promis
   const { name } = service;
   const old = journal.oldAnswers(name);
   if (old === undefined || old.requests.length === 0) return {};
-  const rules = gateRules(journal.begin.gate);
+  const rules = gateRules(journal.begin.gate, false, name);
   const isChecked = old.requests.every(({ isPending }) => !isPending);
   const closed = await closedPort(service, attempt);
   const result = judgeRehearsal(await compare(old.requests, name, attempt), rules);
@@ -83,7 +83,7 @@ export async function rehearse(service: RenderedService, attempt: Parts): Promis
 
 async function compare(requests: readonly Rehearsed[], service: string, attempt: Parts): Promise<Compared[]> {
   const { journal, host, signals, drains } = attempt;
-  const rules = gateRules(journal.begin.gate);
+  const rules = gateRules(journal.begin.gate, false, service);
   const end = host.clock.elapsed() + patienceMs[drains.has(service) ? 'drained' : 'usual'];
   return inTurns(requests, attempt, async (request) => {
     for (let tries = 1; ; tries += 1) {

@@ -57,6 +57,25 @@ t.test('other answers can be accepted, errors can not', (t) => {
   t.end();
 });
 
+t.test(
+  'a new access rule explains refusals on its own virtual host, and a maintenance page is no error',
+  (t) => {
+    const intended = [{ sites: [{ hosts: ['wiki.example'], paths: [{ path: '/a', refuses: true }] }] }];
+    const result = (host: string, status: number) => {
+      const one = compared(200, status, { question: { origin: 'http://10.0.0.1:80', host, path: '/a' } });
+      return Object.keys(judgeRehearsal([one], { ...rules, intended })).join();
+    };
+    t.same(
+      [302, 401, 403, 404, 503].map((status) => result('wiki.example', status)),
+      ['found', 'found', 'found', 'problem', 'problem'],
+    );
+    t.equal(result('shop.example', 401), 'problem');
+    const page = compared(200, 503, { after: { status: 503, ms: 1, isMaintenance: true } });
+    t.strictSame(judgeRehearsal([page], rules), { found: 'rehearsal: GET /a maintenance page' });
+    t.end();
+  },
+);
+
 t.test('older clusters, and routes whose backends change later, get a warning and no evidence', (t) => {
   const keys = (one: Compared, policy: object) => Object.keys(judgeRehearsal([one], gateRules(policy)));
   t.same(keys(compared(200, 404), {}), ['gap', 'warning']);

@@ -1,4 +1,12 @@
-import { acceptWords, farSlower, type GateRules, isBelowAny, listed, outcomeOf } from '@shoal/common';
+import {
+  acceptWords,
+  farSlower,
+  type GateRules,
+  isBelowAny,
+  isIntended,
+  listed,
+  outcomeOf,
+} from '@shoal/common';
 import type { Question, Reply } from './send.js';
 
 /** A request of a rehearsal, with the old version's reply. */
@@ -27,6 +35,7 @@ export interface RehearsalResult {
 
 /** `broken`: it fails or is slow now. `changed`: it is redirected or refused now. Undefined: it is no worse. */
 export function differenceOf({ before, after }: Compared): 'broken' | 'changed' | undefined {
+  if (after.isMaintenance) return undefined;
   const [had, has] = [outcomeOf(before.status || 500), outcomeOf(after.status || 500)];
   if (had === 'failed' || had === undefined || has === undefined) return undefined;
   if (has === 'failed' || after.ms / 1000 > farSlower(before.ms / 1000)) return 'broken';
@@ -35,10 +44,16 @@ export function differenceOf({ before, after }: Compared): 'broken' | 'changed' 
 }
 
 /** Whether this difference fails the change. */
-export function isRefused(one: Compared, { accepted, changedAnswers }: GateRules): boolean {
+export function isRefused(one: Compared, rules: GateRules): boolean {
   const difference = one.isPending ? undefined : differenceOf(one);
   if (difference !== 'changed') return difference === 'broken';
-  return changedAnswers === 'stop' && !isBelowAny(accepted, one.question.path);
+  return rules.changedAnswers === 'stop' && !mayChange(one, rules);
+}
+
+/** An access rule explains a redirect, a 401 or a 403, but no 404. */
+function mayChange({ question: { host, path }, after: { status } }: Compared, rules: GateRules): boolean {
+  const isRefusal = status < 400 || status === 401 || status === 403;
+  return isBelowAny(rules.accepted, path) || (isRefusal && isIntended(rules.intended, host, path));
 }
 
 /** Judges the replies of the new version. */
@@ -46,7 +61,7 @@ export function judgeRehearsal(all: readonly Compared[], rules: GateRules): Rehe
   const refused = all.filter((one) => isRefused(one, rules));
   if (refused.length > 0) return { problem: differences(refused) };
   const isAccepted = (one: Compared): boolean =>
-    differenceOf(one) === 'changed' && isBelowAny(rules.accepted, one.question.path);
+    one.after.isMaintenance ?? (differenceOf(one) === 'changed' && mayChange(one, rules));
   const worse = all.filter((one) => differenceOf(one) !== undefined && !isAccepted(one));
   const warning = worse.length === 0 ? {} : { warning: differences(worse) };
   const good = all.filter((one) => isAccepted(one) || (!worse.includes(one) && isAnswered(one.after)));
@@ -59,7 +74,14 @@ function isAnswered({ status }: Reply): boolean {
 }
 
 function replies(all: readonly Compared[]): string[] {
-  return [...new Set(all.map(({ question, after }) => `${nameOf(question)} ${after.error ?? after.status}`))];
+  return [
+    ...new Set(
+      all.map(
+        ({ question, after }) =>
+          `${nameOf(question)} ${after.isMaintenance ? 'maintenance page' : (after.error ?? after.status)}`,
+      ),
+    ),
+  ];
 }
 
 function nameOf({ host, path }: Question): string {

@@ -20,6 +20,8 @@ export interface Reply {
   readonly ms: number;
   /** Why there was none. */
   readonly error?: string;
+  /** It is a load balancer's maintenance page. */
+  readonly isMaintenance?: true;
 }
 
 const answerMs = 5000;
@@ -70,7 +72,8 @@ function get(
       }),
     );
     request.on('response', (response) => {
-      end({ status: response.statusCode ?? 0 });
+      const isMaintenance = response.statusCode === 503 && response.headers['shoal-maintenance'] === 'on';
+      end({ status: response.statusCode ?? 0, ...(isMaintenance && { isMaintenance }) });
       limit(readMs);
       response.on('error', () => {}).resume();
     });

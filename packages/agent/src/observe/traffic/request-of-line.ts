@@ -8,6 +8,8 @@ export interface LoggedRequest {
   readonly seconds?: number | undefined;
   /** It was rejected because of the lease's limit. */
   readonly isRefused: boolean;
+  /** It got a load balancer's maintenance page. */
+  readonly isMaintenance?: boolean;
   readonly method?: string | undefined;
   readonly host?: string | undefined;
   readonly path?: string | undefined;
@@ -69,6 +71,7 @@ function request(
     status: code,
     seconds: took === undefined || took < 0 ? undefined : took,
     isRefused: refused !== undefined && member(refused) === refusedWord,
+    isMaintenance: refused !== undefined && member(refused) === 'maintenance',
     method: textOf(member('method')),
     host: textOf(member('host')),
     path: textOf(member(fields.path ?? 'path')),

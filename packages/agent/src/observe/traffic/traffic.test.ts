@@ -42,6 +42,17 @@ function lineAt(ms: number, status: number, took?: number): string {
   return JSON.stringify({ time: new Date(ms).toISOString(), status, took });
 }
 
+t.test('a maintenance page is a request, but no error', (t) => {
+  const now = Date.UTC(2026, 10, 21);
+  const traffic = new Traffic(() => now);
+  const log = { ...source, traffic: { status: 'status', refused: 'refused' } };
+  traffic.follow([{ service: 'edge', logs: [log], metrics: [] }]);
+  for (const refused of ['maintenance', 'maintenance', ''])
+    traffic.line('edge', log, JSON.stringify({ status: 503, refused }));
+  t.match(traffic.window('edge', now, now + 1000), { requests: 3, errors: 1, refused: 0 });
+  t.end();
+});
+
 t.test('requests are counted per second for five minutes', (t) => {
   const start = Date.UTC(2026, 10, 21);
   let now = start;

@@ -81,14 +81,17 @@ export class Traffic implements TrafficReader {
     const observed = this.#services.get(service);
     if (observed === undefined || traffic === undefined) return;
     const now = this.#now();
-    const request = requestOfLine(parser, text, traffic, now);
-    if (request === undefined || request.client?.endsWith(rehearsalAddress)) return;
+    const logged = requestOfLine(parser, text, traffic, now);
+    if (logged === undefined || logged.client?.endsWith(rehearsalAddress)) return;
+    // Like a 429, a maintenance page is neither good nor bad. It still counts, or the share of other errors would rise.
+    const request = logged.isMaintenance ? { ...logged, status: 429 } : logged;
     const at = request.at ?? writtenAt ?? now;
     observed.recent.count(request, now, at);
     observed.answers.add(request, Math.min(at, now));
     observed.paths.count(request, now);
     this.#tallies.get(service)?.count(request, writtenAfter ?? writtenAt ?? now);
-    this.unsent.count(service, request, at, now, observed.groups);
+    // Stored figures only know classes of statuses, and alerts would take either class for a fault.
+    if (!request.isMaintenance) this.unsent.count(service, request, at, now, observed.groups);
     if (request.isRefused) this.#refused += 1;
   }
 

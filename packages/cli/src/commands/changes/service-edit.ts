@@ -1,10 +1,7 @@
 import {
-  contentHash,
   meantOrKnown,
-  type OperationInput,
   type ParameterSchema,
   parseYaml,
-  type RolloutStrategy,
   type ServiceSpec,
   ShoalError,
   schemaAt,
@@ -13,26 +10,20 @@ import { type Command, InvalidArgumentError } from 'commander';
 import type { ControllerClient } from '../../client/client.js';
 import { action, type CommandContext } from '../../terminal/context.js';
 import { nonNegativeInteger } from '../../terminal/output/arguments.js';
-import { strategyOption } from '../../terminal/output/strategy.js';
-import { warningText } from '../../terminal/output/text.js';
-import { followApplied } from './applied.js';
-import { commitOnce } from './commit-once.js';
-import { reviewChange } from './review-change.js';
-import { showPlan } from './spec.js';
+import {
+  type CommitFlags,
+  changeSpec,
+  type Services,
+  type SpecEdit,
+  withCommitOptions,
+} from './change-spec.js';
 
-interface Flags {
+interface Flags extends CommitFlags {
   readonly nodes?: readonly string[];
   readonly count?: number;
   readonly unset?: readonly string[];
-  readonly plan?: boolean;
-  readonly reason?: string;
-  readonly basedOn?: number;
-  readonly strategy?: RolloutStrategy;
-  readonly yes?: boolean;
-  readonly detach?: boolean;
 }
 
-type SpecEdit = OperationInput<'spec.edit'>['edits'][number];
 type Assignment = readonly [path: readonly string[], text: string];
 
 const note = `
@@ -55,7 +46,7 @@ export function addServiceEditCommands(service: Command): void {
   const remove = service
     .command('rm')
     .description('Remove a service from the spec, and stop it on its nodes');
-  withCommitOptions(remove.argument('<name>')).action(action(removeService));
+  withStopOptions(remove.argument('<name>')).action(action(removeService));
 }
 
 function withSettings(command: Command): Command {
@@ -70,21 +61,11 @@ function withSettings(command: Command): Command {
     )
     .option('--count <number>', 'On how many of these nodes it runs', nonNegativeInteger)
     .addHelpText('after', note);
-  return withCommitOptions(command);
+  return withStopOptions(command);
 }
 
-function withCommitOptions(command: Command): Command {
-  return command
-    .option('--plan', 'Only show the plan, with a check on the nodes')
-    .option('--reason <text>', 'The reason, stored with the revision')
-    .option(
-      '--based-on <revision>',
-      'Fail if another revision was committed after this one',
-      nonNegativeInteger,
-    )
-    .option('-y, --yes', 'Apply even if it stops the service on nodes')
-    .addOption(strategyOption())
-    .option('--detach', "Don't wait for the rollout to end");
+function withStopOptions(command: Command): Command {
+  return withCommitOptions(command).option('-y, --yes', 'Apply even if it stops the service on nodes');
 }
 
 function assignments(text: string, earlier: readonly Assignment[] = []): Assignment[] {
@@ -100,7 +81,7 @@ function addService(
   given: readonly Assignment[],
   flags: Flags,
 ): Promise<void> {
-  return change(context, `adds ${name}`, flags, async (services, client) => {
+  return changeSpec(context, `adds ${name}`, flags, async (services, client) => {
     if (Object.hasOwn(services, name)) {
       const hint = `Choose another name, or change it: shoal service set ${name} PARAMETER=VALUE`;
       throw new ShoalError('service-exists', `Service ${name} already exists`, { hint });
@@ -116,19 +97,17 @@ function setService(
   given: readonly Assignment[],
   flags: Flags,
 ): Promise<void> {
-  return change(context, `changes ${name}`, flags, (services, client) =>
+  return changeSpec(context, `changes ${name}`, flags, (services, client) =>
     settingEdits(client, name, find(services, name).blueprint, given, flags),
   );
 }
 
 function removeService(context: CommandContext, name: string, flags: Flags): Promise<void> {
-  return change(context, `removes ${name}`, flags, async (services) => {
+  return changeSpec(context, `removes ${name}`, flags, async (services) => {
     find(services, name);
     return [{ op: 'remove', path: ['services', name] }];
   });
 }
-
-type Services = Readonly<Record<string, ServiceSpec>>;
 
 function find(services: Services, name: string): ServiceSpec {
   if (Object.hasOwn(services, name)) return services[name] as ServiceSpec;
@@ -174,31 +153,4 @@ async function settingEdits(
 function readValue([path, text]: Assignment, parameters: Readonly<Record<string, ParameterSchema>>): unknown {
   const isText = schemaAt({ properties: parameters }, path)?.['type'] === 'string' && !/^[{"']/.test(text);
   return isText || text === '' ? text : parseYaml(text, path.join('.')).value;
-}
-
-/** Edits the spec, and plans or commits the result. A revision that someone commits meanwhile makes it fail. */
-function change(
-  context: CommandContext,
-  defaultReason: string,
-  flags: Flags,
-  editsFor: (services: Services, client: ControllerClient) => Promise<readonly SpecEdit[]>,
-): Promise<void> {
-  const { reason = defaultReason, strategy } = flags;
-  return context.withClient(async (client) => {
-    const present = await client.call('spec.edit', { edits: [] });
-    const basedOn = flags.basedOn ?? present.basedOn;
-    const edits = await editsFor(present.content.services, client);
-    const { spec, warnings } = await client.call('spec.edit', { edits, basedOn });
-    for (const warning of context.json ? [] : warnings) context.note(warningText(warning, context.paint));
-    if (flags.plan) return showPlan(context, { spec, onNodes: true });
-    const input: OperationInput<'spec.apply'> = { spec, reason, basedOn, ...(strategy && { strategy }) };
-    const reviewed = await reviewChange(context, client, input, flags.yes === true);
-    const applied = await commitOnce(context, client, {
-      send: () => client.call('spec.apply', reviewed),
-      specHash: async () => contentHash(spec),
-    });
-    await followApplied(context, client, applied, flags);
-    if (applied.changed)
-      context.progress(() => 'Update your copy of the spec: shoal revision show > cluster.yaml\n');
-  });
 }

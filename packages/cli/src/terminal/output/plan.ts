@@ -1,4 +1,4 @@
-import { isLongText, listed, type Plan } from '@shoal/common';
+import { intendedWords, isLongText, listed, type Plan } from '@shoal/common';
 import { blueprintLines, changeLines, diffText } from './changes.js';
 import { creationLines } from './planned-creations.js';
 import { plannedNodesText } from './planned-nodes.js';
@@ -28,6 +28,7 @@ export function planSummary(plan: Plan, paint: Palette): string {
     creationLines(plan, paint),
     blueprintLines(plan.blueprints, paint),
     ...plan.secrets.map((secret) => secretLine(secret, paint)),
+    ...intendedWords(plan.rollout.intended).map((words) => `${printable(words)}\n`),
   ].join('');
   const touched = plan.nodes.filter(({ action }) => action !== 'same').length;
   return lines === '' ? '' : `This change affects ${touched} of ${plan.nodes.length} nodes:\n${lines}`;

@@ -108,6 +108,11 @@ shoal key show login --jwks # Print the public keys
 shoal key rotate login # Replace the key; no valid token is refused
 shoal key rotate login --now # Replace a leaked key at once
 shoal key rm login
+shoal route test https://shop.example/admin --client 10.0.0.7 # See its route, rules and backend
+shoal route test https://shop.example/ -H 'X-Canary: 1' --spec cluster.yaml # Before you apply it
+shoal route maintenance on shop.example --message 'Back at 14:00' --except 10.0.0.0/8
+shoal route maintenance on shop.example/cart # Only for this route
+shoal route maintenance off shop.example
 shoal ban ls 192.0.2.7 # See whether a client is blocked, and why
 shoal ban add 192.0.2.7 --for 1d --reason scanner # Block a client on all load balancers
 shoal ban rm 192.0.2.7 --local # Let it in again, without the controller

@@ -36,6 +36,7 @@ const groups: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
   'Certificates and protection:': {
     certificate: 'Manage TLS certificates',
+    route: 'Test a URL, or show a maintenance page',
     key: 'Show and rotate the keys that sign tokens',
     ban: 'Block clients on all load balancers',
     'under-attack': 'Ask protection services for help in a flood',

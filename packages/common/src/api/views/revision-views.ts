@@ -1,5 +1,6 @@
 import type { Problem } from '../../base/errors/shoal-error.js';
 import type { Integer, Timestamp } from '../../base/numbers.js';
+import type { IntendedChange } from '../../model/routing/route-views.js';
 import type { RolloutStrategy, Spec } from '../../model/spec/spec.js';
 
 export type RevisionStatus = 'pending' | 'rolling-out' | 'active' | 'failed' | 'aborted' | 'superseded';
@@ -199,6 +200,8 @@ export interface PlanRollout {
   readonly watchMs?: Integer;
   /** The tasks that run first. Absent: none. */
   readonly tasks?: readonly PlannedTask[];
+  /** Where access rules and maintenance pages change. The gate accepts their answers. Absent: nowhere. */
+  readonly intended?: readonly IntendedChange[];
 }
 
 /** A task that runs before a service gets a new version. */

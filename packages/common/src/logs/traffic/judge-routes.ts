@@ -1,5 +1,7 @@
+import type { IntendedAnswers } from '../../wire/proto/index.js';
 import { acceptWords, isBelowAny } from './accept.js';
 import { riseOf } from './chance.js';
+import { isIntended } from './intended.js';
 import { type RouteAnswers, sumOfRoutes, type TrafficWindow } from './window.js';
 
 /** A route's requests before and after a change. */
@@ -31,9 +33,14 @@ export function failedRoute(before: TrafficWindow | undefined, after: TrafficWin
 export function changedAnswers(
   before: TrafficWindow | undefined,
   after: TrafficWindow,
-  accepted: readonly string[],
+  {
+    accepted,
+    intended,
+  }: { readonly accepted: readonly string[]; readonly intended: readonly IntendedAnswers[] },
 ): string | undefined {
-  const pairs = pairsOf(before, after).filter((pair) => !isBelowAny(accepted, pathOf(pair)));
+  const pairs = pairsOf(before, after).filter(
+    (pair) => !isBelowAny(accepted, pathOf(pair)) && !isIntended(intended, hostOf(pair), pathOf(pair)),
+  );
   const byTime = after.ms / Math.max(1, before?.ms ?? 0);
   const all = together('', pairs);
   const moved = pairs.filter((pair) => {
@@ -97,6 +104,10 @@ function together(name: string, pairs: readonly Pair[]): Pair {
 /** It stands for one path, so nobody can guess wrong ones. */
 function isExact({ before }: Pair): boolean {
   return !before.name.includes('{');
+}
+
+function hostOf({ before: { name } }: Pair): string {
+  return name.replace(/\/.*/, '').replace(/^.* /, '');
 }
 
 function pathOf({ before: { name } }: Pair): string {

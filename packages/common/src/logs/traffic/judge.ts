@@ -1,6 +1,6 @@
 import { formatDuration } from '../../base/config/duration.js';
 import { gateDefaults } from '../../model/spec/gate-defaults.js';
-import type { GatePolicy } from '../../wire/proto/index.js';
+import type { GatePolicy, IntendedAnswers } from '../../wire/proto/index.js';
 import { riseOf } from './chance.js';
 import { changedAnswers, failedRoute } from './judge-routes.js';
 import { above, quantile, total } from './latency-buckets.js';
@@ -24,23 +24,33 @@ export interface GateRules {
   readonly changedAnswers: 'stop' | 'warn';
   /** Paths at and below which that is intended. */
   readonly accepted: readonly string[];
+  /** The service's changed access rules and maintenance pages. */
+  readonly intended: readonly IntendedAnswers[];
 }
 
 /**
  * The rules of an offer with defaults filled in. `isRestarted`: the change restarted the process. Many programs
- * are slow at first, so their latency has a wide limit unless somebody has chosen one.
+ * are slow at first, so their latency has a wide limit unless somebody has chosen one. So has that of a `service` with
+ * changed access rules, which take time and change the mix of requests.
  */
-export function gateRules(policy: GatePolicy | null | undefined, isRestarted: boolean = false): GateRules {
+export function gateRules(
+  policy: GatePolicy | null | undefined,
+  isRestarted: boolean = false,
+  service?: string,
+): GateRules {
+  const intended = policy?.intended?.filter((one) => one.service === service) ?? [];
   const adapts = policy?.observeMs === undefined || policy.adapts === true;
+  const isSlower = (isRestarted && adapts) || intended.length > 0;
   return {
     observeMs: policy?.observeMs ?? gateDefaults.laterObserveMs,
     adapts,
-    comparesLatency: !(isRestarted && adapts && policy?.maxLatencyIncrease === undefined),
+    comparesLatency: !(isSlower && policy?.maxLatencyIncrease === undefined),
     maxErrorRateIncrease: Number(policy?.maxErrorRateIncrease ?? gateDefaults.maxErrorRateIncrease),
     maxLatencyIncrease: Number(policy?.maxLatencyIncrease ?? gateDefaults.maxLatencyIncrease),
     minRequests: policy?.minRequests ?? gateDefaults.minRequests,
     changedAnswers: policy?.changedAnswers === 'stop' ? 'stop' : 'warn',
     accepted: policy?.accepted ?? [],
+    intended,
   };
 }
 
@@ -77,7 +87,7 @@ export function judge(before: TrafficWindow | undefined, after: TrafficWindow, r
     // An operator who allows that many errors doesn't expect single routes to be held to less.
     (rules.maxErrorRateIncrease < 0.2 ? failedRoute(before, after) : undefined);
   if (problem !== undefined) return { verdict: 'fail', reason: problem };
-  const warning = changedAnswers(before, after, rules.accepted);
+  const warning = changedAnswers(before, after, rules);
   if (warning !== undefined && rules.changedAnswers === 'stop') return { verdict: 'fail', reason: warning };
   if (after.ms < timeFor(before, after, rules)) return { verdict: 'watch', ...(warning && { warning }) };
   return { verdict: 'pass', reason: described(before, after, rules), ...(warning && { warning }) };
@@ -113,6 +123,7 @@ export function allowedErrorRate(before: TrafficWindow | undefined, rules: GateR
 /** The limit for the latency after a change, seconds; undefined if it isn't compared. */
 export function allowedLatency(before: TrafficWindow | undefined, rules: GateRules): number | undefined {
   if (before === undefined || errorRate(before) > mostFailing) return undefined;
+  if (rules.intended.some(({ opens }) => opens)) return undefined;
   const usual = quantile(before.latency, 0.95);
   if (usual === undefined || total(before.latency) < rules.minRequests) return undefined;
   const limit = usual * (1 + rules.maxLatencyIncrease) + latencyFloor;

@@ -3,6 +3,7 @@ import {
   changeRanks,
   type DormantServices,
   holdersFirst,
+  type IntendedChange,
   type PlannedTask,
   type PlanRollout,
   type Rehearsal__Output,
@@ -42,6 +43,7 @@ export function planRollout(
     changed: changedServices,
     rehearsals = [],
     tasks = [],
+    intended = [],
   }: {
     readonly before?: Spec['services'] | undefined;
     readonly dormant?: DormantServices | undefined;
@@ -49,6 +51,7 @@ export function planRollout(
     readonly blueprints: BlueprintSet;
     readonly rehearsals?: readonly Rehearsal__Output[];
     readonly tasks?: readonly PlannedTask[];
+    readonly intended?: readonly IntendedChange[];
   },
 ): PlanRollout {
   const policy = policyOf(spec.rollout);
@@ -87,6 +90,7 @@ export function planRollout(
     rehearsed,
     watchMs,
     ...(tasks.length > 0 && { tasks }),
+    ...(intended.length > 0 && { intended }),
   };
 }
 

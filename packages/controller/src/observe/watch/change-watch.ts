@@ -1,8 +1,10 @@
 import {
+  type ChangedBalancer,
   type EvidenceView,
   type FailureView,
   type GatePolicy,
   gateRules,
+  intendedAnswers,
   isRolloutEnded,
   type ManifestService,
   type Rehearsal__Output,
@@ -34,6 +36,8 @@ export interface ChangeWatchComponents {
   /** The services that the rollout changes on some node. */
   readonly changed: ReadonlySet<string>;
   readonly rehearsals: readonly Rehearsal__Output[];
+  /** Where access rules and maintenance pages differ from those in the traffic that is compared with. */
+  readonly intended: readonly ChangedBalancer[];
   /** The controller's setting `apply.changedAnswers`. */
   readonly changedAnswers: 'stop' | 'warn';
   /** When nodes last ran a good revision, if that was before their turn. */
@@ -59,9 +63,19 @@ export class ChangeWatch {
   }
 
   /** The gate for the offer to a node that runs these services. */
-  gate({ policy }: RolloutState, batch: number | undefined, services: readonly string[] = []): GatePolicy {
+  gate(
+    { policy }: RolloutState,
+    node: string,
+    batch: number | undefined,
+    services: readonly string[] = [],
+  ): GatePolicy {
     if (policy.isUndo) return { observeMs: 0 };
     const { topology, rehearsals, changedAnswers } = this.#parts;
+    const intended = this.#parts.intended.filter(({ nodes }) => nodes.includes(node));
+    // Agents of version 0.1 count the answers of a maintenance page as errors.
+    const isOld = this.#parts.nodes.connection(node)?.can('givesEvidence') === false;
+    const paths = intended.flatMap(({ sites }) => sites.flatMap((site) => site.paths));
+    if (isOld && paths.some(({ added }) => added.includes('maintenance'))) return { observeMs: 0 };
     const rollout = topology.content.spec.rollout ?? {};
     const gate = gateOf(rollout, batch);
     const mayDrain = gate.observeMs !== 0 && policy.strategy !== 'all-at-once';
@@ -69,6 +83,7 @@ export class ChangeWatch {
       ...gate,
       changedAnswers,
       accepted: [...(rollout.gate?.accept ?? []), ...(policy.accept ?? [])],
+      intended: intended.map(intendedAnswers),
       rehearsals: rehearsals
         .filter(({ service }) => services.includes(service))
         .map((one) => ({ ...one, drains: one.drains && mayDrain })),
@@ -203,7 +218,7 @@ export class ChangeWatch {
         node,
         service,
         own,
-        rules: gateRules(this.gate(state, batch), own?.restarted ?? true),
+        rules: gateRules(this.gate(state, node, batch), own?.restarted ?? true, service),
         goodUntil: goodUntil.get(node) ?? startedAt ?? changedAt,
         startedAt: startedAt ?? changedAt,
         changedAt,

@@ -1,4 +1,5 @@
 import {
+  changedBalancers,
   type GatePolicy,
   isRolloutEnded,
   type Logger,
@@ -52,6 +53,8 @@ export class Watcher {
   #watch: ChangeWatch | undefined;
   #goodUntil = new Map<string, number>();
   #undoneAt = 0;
+  /** Revisions that were replaced lately, and until when they may have answered. */
+  readonly #replaced = new Map<number, { readonly content: Topology['content']; until: number }>();
   /** The revision at which it has looked. */
   #lookedAt = 0;
   #isPaused: () => boolean = () => true;
@@ -108,6 +111,8 @@ export class Watcher {
     const { revision, from } = state;
     if (state.status === 'undoing') this.#noteBad(state);
     if (state.policy.isUndo && !isRolloutEnded(state.status)) this.#undoneAt = now();
+    const replaced = this.#replaced.get(from);
+    if (replaced !== undefined) replaced.until = state.endedAt ?? now();
     if (this.#watch?.revision === revision) return this.#watch;
     const [topology, old] = [new Topology(await manifests.content(revision)), await this.#topology(from)];
     const changed = touchedServices(
@@ -116,16 +121,23 @@ export class Watcher {
     const rehearsals = await this.#rehearsals(old, topology, changed);
     if (now() - this.#undoneAt > taintedMs) this.#goodUntil = new Map();
     const own = { questions: this.#questions, old, topology, goodUntil: new Map(this.#goodUntil) };
-    this.#watch = new ChangeWatch(revision, { ...this.#parts, ...own, changed, rehearsals });
+    if (old !== undefined) this.#replaced.set(from, { content: old.content, until: now() });
+    // The minute before this change can have requests from before the previous one.
+    for (const [number, { until }] of this.#replaced)
+      if (now() - until > taintedMs) this.#replaced.delete(number);
+    const intended = [...this.#replaced.values()].flatMap(({ content }) =>
+      changedBalancers(content, topology.content, nodes.places()),
+    );
+    this.#watch = new ChangeWatch(revision, { ...this.#parts, ...own, changed, rehearsals, intended });
     return this.#watch;
   }
 
   /** The gate for an offer; undefined if it isn't part of the newest rollout. */
-  gate({ revision, batch }: Target, { services }: Manifest): GatePolicy | undefined {
+  gate({ node, revision, batch }: Target, { services }: Manifest): GatePolicy | undefined {
     const { newest } = this.#parts.rollouts;
     if (newest?.revision !== revision || this.#watch?.revision !== revision) return undefined;
     const names = services.map(({ name }) => name);
-    return this.#watch.gate(newest, batch, names);
+    return this.#watch.gate(newest, node, batch, names);
   }
 
   async #topology(revision: number): Promise<Topology | undefined> {

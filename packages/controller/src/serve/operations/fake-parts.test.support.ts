@@ -414,6 +414,7 @@ export function createFakeParts(store: Store = new MemoryStore()): FakeParts {
       add: async () => ({ bans: [], enforcedBy: [] }),
       remove: async ({ networks }) => ({ removed: networks, remaining: [] }),
     },
+    routes: { test: async () => ({ revision: 1, balancers: [] }) },
     certificates: fakeCertificates,
     signingKeys: fakeSigningKeys,
     certificateDelivery: {

@@ -46,6 +46,7 @@ const inputs: Readonly<Record<string, Record<string, unknown>>> = {
   'account.cli-login.approve': { code: 'BCDF-GHJK' },
   'account.cli-login.deny': { code: 'BCDF-GHJK' },
   'member.list': { node: 'web1' },
+  'route.test': { url: 'http://shop.example/' },
   'ban.list': { network: '192.0.2.7' },
   'ban.add': { networks: ['192.0.2.7'] },
   'ban.remove': { networks: ['192.0.2.7'] },

@@ -27,6 +27,7 @@ export const serviceComments: Readonly<Record<string, string>> = {
   Recovery: 'Decides what the nodes should run after a controller was restored.',
   Revisions: 'The numbered versions of the spec.',
   Rollouts: 'Moves nodes from one revision to another.',
+  Routes: 'What load balancers do with requests.',
   Secrets: 'Secret values that the spec refers to. No method returns a value.',
   Services: 'The services of the spec, and their instances on nodes.',
   Settings: 'Settings of alerts, backups and single sign-on that apply without a restart.',

@@ -37,6 +37,8 @@ export const cliReasons = {
   'local-agent-unreachable': 'unavailable',
   /** The newest revision isn't the one that runs, or nothing ran before it. */
   'undo-impossible': 'failed_precondition',
+  /** no such virtual host or route */
+  'route-not-in-spec': 'not_found',
   'rollout-failed': 'step_failed',
   /** found by the watch after the rollout */
   'rollout-went-bad': 'step_failed',

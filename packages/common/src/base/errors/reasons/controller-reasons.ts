@@ -293,6 +293,10 @@ export const controllerReasons = {
   'recovery-not-needed': 'failed_precondition',
   /** no connected node has a usable copy of the newer state */
   'recovery-copy-missing': 'failed_precondition',
+  /** the URL, a header or the client's address */
+  'route-request-invalid': 'invalid_input',
+  /** none has that name, or serves the URL's scheme and port */
+  'route-balancer-missing': 'not_found',
   'rollout-none': 'not_found',
   /** the revision has none */
   'rollout-unknown': 'not_found',

@@ -35,6 +35,9 @@ import type { Hello as _shoal_v1_Hello, Hello__Output as _shoal_v1_Hello__Output
 import type { HostNames as _shoal_v1_HostNames, HostNames__Output as _shoal_v1_HostNames__Output } from './shoal/v1/HostNames.js';
 import type { HostState as _shoal_v1_HostState, HostState__Output as _shoal_v1_HostState__Output } from './shoal/v1/HostState.js';
 import type { Identity as _shoal_v1_Identity, Identity__Output as _shoal_v1_Identity__Output } from './shoal/v1/Identity.js';
+import type { IntendedAnswers as _shoal_v1_IntendedAnswers, IntendedAnswers__Output as _shoal_v1_IntendedAnswers__Output } from './shoal/v1/IntendedAnswers.js';
+import type { IntendedPath as _shoal_v1_IntendedPath, IntendedPath__Output as _shoal_v1_IntendedPath__Output } from './shoal/v1/IntendedPath.js';
+import type { IntendedSite as _shoal_v1_IntendedSite, IntendedSite__Output as _shoal_v1_IntendedSite__Output } from './shoal/v1/IntendedSite.js';
 import type { KeptCheckpoint as _shoal_v1_KeptCheckpoint, KeptCheckpoint__Output as _shoal_v1_KeptCheckpoint__Output } from './shoal/v1/KeptCheckpoint.js';
 import type { KeySetInUse as _shoal_v1_KeySetInUse, KeySetInUse__Output as _shoal_v1_KeySetInUse__Output } from './shoal/v1/KeySetInUse.js';
 import type { LeaseStatus as _shoal_v1_LeaseStatus, LeaseStatus__Output as _shoal_v1_LeaseStatus__Output } from './shoal/v1/LeaseStatus.js';
@@ -149,6 +152,9 @@ export interface ProtoGrpcType {
       HostNames: MessageTypeDefinition<_shoal_v1_HostNames, _shoal_v1_HostNames__Output>
       HostState: MessageTypeDefinition<_shoal_v1_HostState, _shoal_v1_HostState__Output>
       Identity: MessageTypeDefinition<_shoal_v1_Identity, _shoal_v1_Identity__Output>
+      IntendedAnswers: MessageTypeDefinition<_shoal_v1_IntendedAnswers, _shoal_v1_IntendedAnswers__Output>
+      IntendedPath: MessageTypeDefinition<_shoal_v1_IntendedPath, _shoal_v1_IntendedPath__Output>
+      IntendedSite: MessageTypeDefinition<_shoal_v1_IntendedSite, _shoal_v1_IntendedSite__Output>
       KeptCheckpoint: MessageTypeDefinition<_shoal_v1_KeptCheckpoint, _shoal_v1_KeptCheckpoint__Output>
       KeySetInUse: MessageTypeDefinition<_shoal_v1_KeySetInUse, _shoal_v1_KeySetInUse__Output>
       LeaseStatus: MessageTypeDefinition<_shoal_v1_LeaseStatus, _shoal_v1_LeaseStatus__Output>

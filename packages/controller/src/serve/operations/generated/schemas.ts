@@ -2592,6 +2592,12 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         items: { $ref: '#/components/schemas/PlannedTask' },
         description: 'The tasks that run first. Absent: none.',
       },
+      intended: {
+        type: 'array',
+        items: { $ref: '#/components/schemas/IntendedChange' },
+        description:
+          'Where access rules and maintenance pages change. The gate accepts their answers. Absent: nowhere.',
+      },
     },
     required: ['strategy', 'batches', 'atOnce', 'promoteAfterMs', 'onFailure', 'gate', 'unwatched'],
     additionalProperties: false,
@@ -2673,6 +2679,30 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       },
     },
     required: ['service', 'task', 'preventsUndo'],
+    additionalProperties: false,
+  },
+  IntendedChange: {
+    description: 'A part of a virtual host whose answers a change is meant to alter.',
+    type: 'object',
+    properties: {
+      service: { type: 'string' },
+      hosts: { type: 'array', items: { type: 'string' } },
+      path: { type: 'string' },
+      exact: { type: 'boolean', description: 'Only the path itself, not those below it.' },
+      except: {
+        type: 'array',
+        items: { type: 'string' },
+        description: "Paths below it to which this doesn't apply.",
+      },
+      added: {
+        type: 'array',
+        items: { type: 'string' },
+        description: 'The keys of access rules, and `maintenance`.',
+      },
+      changed: { type: 'array', items: { type: 'string' } },
+      removed: { type: 'array', items: { type: 'string' } },
+    },
+    required: ['service', 'hosts', 'path', 'exact', 'except', 'added', 'changed', 'removed'],
     additionalProperties: false,
   },
   PlanCreate: {
@@ -2805,6 +2835,98 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       isAutomatic: { type: 'boolean', description: 'A program decided it, not a person.' },
     },
     required: ['network', 'decidedAt', 'until', 'by', 'reason', 'isAutomatic'],
+    additionalProperties: false,
+  },
+  TestedRoute: {
+    description: 'The result of `route.test` for one load balancer, on those of its nodes that agree.',
+    type: 'object',
+    properties: {
+      virtualHost: {
+        type: 'string',
+        description: 'The name or wildcard that matches. Absent: none does, or the answer comes before that.',
+      },
+      route: {
+        type: 'object',
+        properties: {
+          at: {
+            type: 'string',
+            description: 'Where it is in the parameters: `sites.0.routes.2`, `sites.0.login` or `paths.1`.',
+          },
+          path: { type: 'string' },
+          exact: { type: 'boolean' },
+          headers: {
+            type: 'array',
+            items: { type: 'string' },
+            description: 'The names of the headers that it requires.',
+          },
+        },
+        required: ['at', 'path', 'exact', 'headers'],
+        additionalProperties: false,
+        description: 'Absent: none matches, or the answer comes before that.',
+      },
+      rules: {
+        type: 'array',
+        items: { $ref: '#/components/schemas/TracedRule' },
+        description: 'In the order in which they are checked, up to the one that refuses.',
+      },
+      answer: {
+        type: 'object',
+        properties: { status: { type: 'integer' }, reason: { type: 'string' }, location: { type: 'string' } },
+        required: ['status', 'reason'],
+        additionalProperties: false,
+        description: "The load balancer's own answer. Absent: a backend gets the request.",
+      },
+      backends: {
+        type: 'array',
+        items: { $ref: '#/components/schemas/TracedBackend' },
+        description: 'Empty with `answer`.',
+      },
+      path: {
+        type: 'string',
+        description: 'The path and query that the backend gets. Absent with `answer`.',
+      },
+      service: { type: 'string' },
+      blueprint: { type: 'string', description: '`name@version`.' },
+      nodes: { type: 'array', items: { type: 'string' } },
+      notes: { type: 'array', items: { type: 'string' }, description: 'Why the real answer may differ.' },
+    },
+    required: ['rules', 'backends', 'service', 'blueprint', 'nodes', 'notes'],
+    additionalProperties: false,
+  },
+  TracedRule: {
+    description: 'A rule that a request meets.',
+    type: 'object',
+    properties: {
+      rule: { type: 'string', description: 'Its key in the spec, such as `allow` or `login`.' },
+      text: {
+        type: 'string',
+        description:
+          'For people: what it requires or does. It never has a password or the value of a header.',
+      },
+      result: {
+        type: 'string',
+        enum: ['passes', 'refuses', 'depends', 'applies'],
+        description:
+          "`depends`: on credentials, another server, or a client address that wasn't given. `applies`: it changes the request or the answer.",
+      },
+      status: { type: 'integer', description: 'For `depends` and `refuses`: the status of a refusal.' },
+    },
+    required: ['rule', 'text', 'result'],
+    additionalProperties: false,
+  },
+  TracedBackend: {
+    description: 'A backend that may get a request.',
+    type: 'object',
+    properties: {
+      name: {
+        type: 'string',
+        description:
+          "Its name in `backends`, or the service's name for the parameters `service` and `paths`.",
+      },
+      percent: { type: 'integer', description: 'Its share of a split, or 100.' },
+      servers: { type: 'string', description: 'For people: its service and port, or its servers.' },
+    },
+    required: ['name', 'percent', 'servers'],
     additionalProperties: false,
   },
   Secret: {
@@ -6480,6 +6602,59 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
         },
       },
       required: ['removed', 'remaining'],
+      additionalProperties: false,
+    },
+  },
+  'route.test': {
+    description:
+      'Reads the revision that runs or is being rolled out. It sends no request, and checks no credentials.',
+    input: {
+      type: 'object',
+      properties: {
+        url: {
+          type: 'string',
+          description: "As a client would send it: it isn't normalized.",
+          minLength: 1,
+          maxLength: 8192,
+        },
+        method: { type: 'string', pattern: '^[A-Za-z-]{1,30}$', default: 'GET' },
+        headers: {
+          type: 'array',
+          items: { type: 'string', description: '`Name: value`.', maxLength: 8192 },
+          description: "`Host` replaces the URL's host.",
+          maxItems: 100,
+        },
+        client: { type: 'string', description: "The client's IP address. Default: unknown.", maxLength: 100 },
+        service: { type: 'string', minLength: 1, maxLength: 200, description: 'Only this load balancer.' },
+        node: {
+          type: 'string',
+          minLength: 1,
+          maxLength: 200,
+          description: 'Only the load balancers on this node.',
+        },
+        spec: { type: 'string', description: 'Read this spec (YAML) instead.', maxLength: 900000 },
+        file: {
+          type: 'string',
+          description: "Name of the spec's file, for error messages.",
+          maxLength: 500,
+          default: 'cluster.yaml',
+        },
+      },
+      required: ['url'],
+      additionalProperties: false,
+    },
+    output: {
+      type: 'object',
+      properties: {
+        revision: { type: 'integer', description: 'The revision that was read; 0 with `spec`.' },
+        balancers: {
+          type: 'array',
+          items: { $ref: '#/components/schemas/TestedRoute' },
+          description:
+            "The load balancers on the URL's port. If some have a virtual host for it, only those.",
+        },
+      },
+      required: ['revision', 'balancers'],
       additionalProperties: false,
     },
   },

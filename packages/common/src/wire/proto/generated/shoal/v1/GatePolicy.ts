@@ -1,6 +1,7 @@
 // Original file: shoal/v1/link.proto
 
 import type { Rehearsal as _shoal_v1_Rehearsal, Rehearsal__Output as _shoal_v1_Rehearsal__Output } from '../../shoal/v1/Rehearsal.js';
+import type { IntendedAnswers as _shoal_v1_IntendedAnswers, IntendedAnswers__Output as _shoal_v1_IntendedAnswers__Output } from '../../shoal/v1/IntendedAnswers.js';
 
 /**
  * What the traffic of a changed service may look like, compared with that before the change.
@@ -39,6 +40,10 @@ export interface GatePolicy {
    * Services without an entry aren't rehearsed.
    */
   'rehearsals'?: (_shoal_v1_Rehearsal)[];
+  /**
+   * Changes of load balancers' access rules and maintenance pages. A service can have several entries; each one counts.
+   */
+  'intended'?: (_shoal_v1_IntendedAnswers)[];
   /**
    * For a rollback: services whose task has run. They stay stopped instead of returning to another version.
    */
@@ -86,6 +91,10 @@ export interface GatePolicy__Output {
    * Services without an entry aren't rehearsed.
    */
   'rehearsals': (_shoal_v1_Rehearsal__Output)[];
+  /**
+   * Changes of load balancers' access rules and maintenance pages. A service can have several entries; each one counts.
+   */
+  'intended': (_shoal_v1_IntendedAnswers__Output)[];
   /**
    * For a rollback: services whose task has run. They stay stopped instead of returning to another version.
    */

@@ -1,0 +1,65 @@
+import { contentHash, type OperationInput, type RolloutStrategy, type ServiceSpec } from '@shoal/common';
+import type { Command } from 'commander';
+import type { ControllerClient } from '../../client/client.js';
+import type { CommandContext } from '../../terminal/context.js';
+import { nonNegativeInteger } from '../../terminal/output/arguments.js';
+import { strategyOption } from '../../terminal/output/strategy.js';
+import { warningText } from '../../terminal/output/text.js';
+import { followApplied } from './applied.js';
+import { commitOnce } from './commit-once.js';
+import { reviewChange } from './review-change.js';
+import { showPlan } from './spec.js';
+
+/** The flags of `withCommitOptions`, and `--yes` of commands that can stop a service. */
+export interface CommitFlags {
+  readonly plan?: boolean;
+  readonly reason?: string;
+  readonly basedOn?: number;
+  readonly strategy?: RolloutStrategy;
+  readonly yes?: boolean;
+  readonly detach?: boolean;
+}
+
+export type SpecEdit = OperationInput<'spec.edit'>['edits'][number];
+export type Services = Readonly<Record<string, ServiceSpec>>;
+
+/** Adds the options of a command that edits the spec. */
+export function withCommitOptions(command: Command): Command {
+  return command
+    .option('--plan', 'Only show the plan, with a check on the nodes')
+    .option('--reason <text>', 'The reason, stored with the revision')
+    .option(
+      '--based-on <revision>',
+      'Fail if another revision was committed after this one',
+      nonNegativeInteger,
+    )
+    .addOption(strategyOption())
+    .option('--detach', "Don't wait for the rollout to end");
+}
+
+/** Edits the spec, and plans or commits the result. A revision that someone commits meanwhile makes it fail. */
+export function changeSpec(
+  context: CommandContext,
+  defaultReason: string,
+  flags: CommitFlags,
+  editsFor: (services: Services, client: ControllerClient) => Promise<readonly SpecEdit[]>,
+): Promise<void> {
+  const { reason = defaultReason, strategy } = flags;
+  return context.withClient(async (client) => {
+    const present = await client.call('spec.edit', { edits: [] });
+    const basedOn = flags.basedOn ?? present.basedOn;
+    const edits = await editsFor(present.content.services, client);
+    const { spec, warnings } = await client.call('spec.edit', { edits, basedOn });
+    for (const warning of context.json ? [] : warnings) context.note(warningText(warning, context.paint));
+    if (flags.plan) return showPlan(context, { spec, onNodes: true });
+    const input: OperationInput<'spec.apply'> = { spec, reason, basedOn, ...(strategy && { strategy }) };
+    const reviewed = await reviewChange(context, client, input, flags.yes === true);
+    const applied = await commitOnce(context, client, {
+      send: () => client.call('spec.apply', reviewed),
+      specHash: async () => contentHash(spec),
+    });
+    await followApplied(context, client, applied, flags);
+    if (applied.changed)
+      context.progress(() => 'Update your copy of the spec: shoal revision show > cluster.yaml\n');
+  });
+}

@@ -1,0 +1,165 @@
+/*
+ * The parameters of the built-in load balancers that decide about a request, as in blueprints/shared/balancers.
+ * Values that can be secrets or certificates are `unknown`.
+ */
+
+type Names<Value> = Readonly<Record<string, Value>>;
+
+/** A maintenance page. */
+export interface MaintenancePage {
+  readonly enabled: boolean;
+  readonly message?: string;
+  readonly except?: readonly string[];
+}
+
+/** The rules of a virtual host or a route. */
+export interface Rules {
+  readonly allow?: readonly string[];
+  readonly deny?: readonly string[];
+  readonly passwords?: Names<unknown>;
+  readonly clientCertificates?: readonly string[];
+  readonly login?: { readonly backend: string; readonly groups?: readonly string[] };
+  readonly forwardAuth?: { readonly backend: string; readonly path?: string };
+  readonly requestHeaders?: Names<unknown>;
+  readonly responseHeaders?: Names<unknown>;
+  readonly hsts?: { readonly days: number };
+  readonly cors?: { readonly origins: readonly string[] };
+  readonly compress?: boolean;
+  readonly maxBodySize?: string;
+  readonly readTimeout?: string;
+  readonly stream?: boolean;
+  readonly maintenance?: MaintenancePage;
+}
+
+/** Which requests a route is for. */
+export interface RouteMatch {
+  /** Default `/`. */
+  readonly path?: string | undefined;
+  readonly exact?: boolean | undefined;
+  readonly headers?: Names<string>;
+}
+
+/** Where requests go. */
+export interface Destination {
+  readonly backend?: string;
+  readonly split?: Names<number>;
+  readonly redirect?: string;
+  readonly redirectStatus?: number;
+  readonly keepPath?: boolean;
+}
+
+/** A route of a virtual host. */
+export interface SiteRoute extends RouteMatch, Destination, Rules {
+  readonly rewrite?: string;
+  readonly public?: boolean;
+}
+
+/** A virtual host: an entry of the parameter `sites`. */
+export interface VirtualHost extends Destination, Rules {
+  readonly hosts: readonly string[];
+  readonly tls?: unknown;
+  readonly tlsRedirect?: boolean;
+  readonly clientCa?: unknown;
+  readonly routes?: readonly SiteRoute[];
+}
+
+/** Older versions of the blueprints lack some of these. */
+export type BalancerParams = Partial<{
+  readonly listenPort: number;
+  readonly tlsPort: number;
+  readonly tlsCertificate: unknown;
+  readonly tlsCertificates: readonly unknown[];
+  readonly tlsRedirect: boolean;
+  readonly clientCa: unknown;
+  readonly healthPath: string;
+  readonly readyPath: string;
+  readonly maxBodySize: string;
+  readonly extraConfig: unknown;
+  readonly service: string;
+  readonly backendPort: number;
+  readonly port: number;
+  readonly paths: readonly { path: string; service: string; port: number; rewrite?: string }[];
+  readonly backends: Names<{ service?: string; port?: number; servers?: readonly { address: unknown }[] }>;
+  readonly sites: readonly VirtualHost[];
+}>;
+
+/** The rules that decide who gets in, in the order in which they are checked. */
+export const accessRules = [
+  'deny',
+  'allow',
+  'clientCertificates',
+  'passwords',
+  'login',
+  'forwardAuth',
+] as const;
+
+/** Whether it sets an access rule itself. */
+export function hasAccessRule(rules: Rules): boolean {
+  return accessRules.some((name) => rules[name] !== undefined);
+}
+
+/** The name in a Host header: in lower case, without port and final dot. */
+export function hostName(header: string): string {
+  return header.toLowerCase().replace(/:\d*$/, '').replace(/\.$/, '');
+}
+
+/** The virtual host for a result of `hostName`, and its name that matches: an exact one, or the longest wildcard. */
+export function siteFor<Site extends Pick<VirtualHost, 'hosts'>>(
+  sites: readonly Site[],
+  name: string,
+): { readonly site: Site; readonly host: string } | undefined {
+  let best: { site: Site; host: string } | undefined;
+  for (const site of sites) {
+    for (const host of site.hosts) {
+      const lower = host.toLowerCase();
+      if (lower === name) return { site, host };
+      const isBelow = lower.startsWith('*.') && name.endsWith(lower.slice(1));
+      if (isBelow && host.length > (best?.host.length ?? 0)) best = { site, host };
+    }
+  }
+  return best;
+}
+
+/** Whether a route is for this decoded and normalized path. */
+export function coversPath({ path = '/', exact }: RouteMatch, read: string): boolean {
+  return read === path || (exact !== true && read.startsWith(path.endsWith('/') ? path : `${path}/`));
+}
+
+/** The first route that matches. `headers`: by names in lower case. */
+export function routeFor(
+  routes: readonly SiteRoute[],
+  read: string,
+  headers: ReadonlyMap<string, string>,
+): SiteRoute | undefined {
+  return routes.find(
+    (route) =>
+      coversPath(route, read) &&
+      Object.entries(route.headers ?? {}).every(([name, value]) => headers.get(name.toLowerCase()) === value),
+  );
+}
+
+/** The rules in force on a route, or without one on the rest of the virtual host. */
+export function rulesInForce(site: Rules, route: SiteRoute = {}): Rules {
+  const { allow, passwords, clientCertificates, login, forwardAuth, ...others } = site;
+  const asksOthers = route.login !== undefined || route.forwardAuth !== undefined;
+  const inherited = {
+    ...(allow && { allow }),
+    ...(passwords && { passwords }),
+    ...(clientCertificates && { clientCertificates }),
+    ...(login && !asksOthers && { login }),
+    ...(forwardAuth && !asksOthers && { forwardAuth }),
+  };
+  const merged = (key: 'requestHeaders' | 'responseHeaders'): Rules => {
+    const all = [...Object.entries(site[key] ?? {}), ...Object.entries(route[key] ?? {})];
+    const byName = new Map(all.map((header) => [header[0].toLowerCase(), header]));
+    return all.length === 0 ? {} : { [key]: Object.fromEntries(byName.values()) };
+  };
+  return {
+    ...others,
+    ...(route.public !== true && inherited),
+    ...route,
+    ...(site.deny && route.deny && { deny: [...site.deny, ...route.deny] }),
+    ...merged('requestHeaders'),
+    ...merged('responseHeaders'),
+  };
+}

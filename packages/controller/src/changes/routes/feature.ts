@@ -1,0 +1,39 @@
+import type { RouteOperations } from '@shoal/common';
+import { feature } from '../../records/feature/feature.js';
+import type { Rows } from '../../records/feature/rows.js';
+import { Routes, type RoutesComponents } from './routes.js';
+
+export interface Used {
+  readonly routes: Pick<Routes, 'test'>;
+}
+
+const operations: Rows<RouteOperations, Used> = {
+  'route.test': {
+    summary: 'Show the route, rules and backend for a request, without sending it',
+    role: 'viewer',
+    scope: 'filtered',
+    http: { method: 'POST', path: '/routes/test' },
+    run: (input, { parts, actor }) => parts.routes.test(input, actor),
+  },
+};
+
+/** What load balancers do with requests. */
+export const routes = feature({
+  name: 'routes',
+  operations,
+  open(needs: RoutesComponents) {
+    const routes = new Routes(needs);
+    return {
+      parts: { routes },
+      notices: () => routes.notices(),
+      scopedNotices: (nodes) =>
+        routes.notices((node, service) =>
+          nodes.some(
+            ({ name, services }) => name === node && services.some((one) => one.service === service),
+          ),
+        ),
+    };
+  },
+  // `test` limits itself to the actor's scope.
+  scoped: ({ routes }) => ({ routes }),
+});

@@ -1,0 +1,100 @@
+import {
+  type Balancer,
+  balancersOf,
+  createNotice,
+  listed,
+  meantOrKnown,
+  type Notice,
+  type OperationInput,
+  type OperationOutput,
+  ShoalError,
+  testRoute,
+} from '@shoal/common';
+import type { Actor } from '../../base/callers/actor.js';
+import type { Nodes } from '../../fleet/nodes/nodes.js';
+import type { Rollouts } from '../../fleet/rollout/rollouts.js';
+import { wantedRevision } from '../../fleet/rollout/wanted-revision.js';
+import type { Manifests } from '../../records/manifests/manifests.js';
+import type { Scopes } from '../scopes/scopes.js';
+import type { SpecChecker } from '../spec-checker.js';
+
+export interface RoutesComponents {
+  readonly nodes: Pick<Nodes, 'places' | 'view'>;
+  readonly rollouts: Pick<Rollouts, 'head' | 'newest'>;
+  readonly manifests: Pick<Manifests, 'content'>;
+  readonly scopes: Pick<Scopes, 'reach' | 'hiddenNames'>;
+  readonly checker: Pick<SpecChecker, 'check'>;
+}
+
+/** Reads the routes of the load balancers from the spec. */
+export class Routes {
+  readonly #parts: RoutesComponents;
+
+  constructor(parts: RoutesComponents) {
+    this.#parts = parts;
+  }
+
+  /**
+   * Only load balancers in the caller's scope are considered.
+   * @throws ShoalError like `testRoute` and `SpecChecker.check`, `permission_denied`, `not_found`
+   */
+  async test(input: OperationInput<'route.test'>, actor: Actor): Promise<OperationOutput<'route.test'>> {
+    const { nodes, rollouts, scopes, checker } = this.#parts;
+    const { service, node, spec, file = 'cluster.yaml' } = input;
+    const reach = scopes.reach(actor);
+    reach.check({ service, node });
+    // Throws for an unknown node.
+    if (node !== undefined) nodes.view(node);
+    const revision = spec === undefined ? wantedRevision(rollouts) : 0;
+    const all =
+      spec === undefined
+        ? await this.#balancers(revision)
+        : balancersOf(await checker.check({ spec, file }, await scopes.hiddenNames(actor)), nodes.places());
+    const visible = all
+      .map((one) => ({
+        ...one,
+        nodes: one.nodes.filter((name) => (node ?? name) === name && reach.has(name, one.service)),
+      }))
+      .filter((one) => one.nodes.length > 0);
+    const chosen = visible.filter((one) => (service ?? one.service) === one.service);
+    if (chosen.length === 0 && (service ?? node) !== undefined) {
+      const known =
+        service === undefined ? '' : meantOrKnown(service, [...new Set(visible.map((one) => one.service))]);
+      const what = `${service === undefined ? '' : ` "${service}"`}${node === undefined ? '' : ` on ${node}`}`;
+      throw new ShoalError('route-balancer-missing', `There is no load balancer${what}${known}`);
+    }
+    return { revision, balancers: testRoute(chosen, input) };
+  }
+
+  /** One for each virtual host or route whose maintenance page is on. `isShown`: by node and service. */
+  async notices(isShown: (node: string, service: string) => boolean = () => true): Promise<Notice[]> {
+    const pages = new Map<string, Set<string>>();
+    for (const { service, nodes, params } of await this.#balancers(wantedRevision(this.#parts.rollouts))) {
+      if (!nodes.some((node) => isShown(node, service))) continue;
+      for (const site of params.sites ?? []) {
+        const paths = (site.routes ?? [])
+          .filter(({ maintenance }) => maintenance?.enabled)
+          .map(({ path = '' }) => path);
+        for (const path of [...(site.maintenance?.enabled ? [''] : []), ...paths]) {
+          const place = site.hosts[0] + path;
+          pages.set(place, (pages.get(place) ?? new Set<string>()).add(service));
+        }
+      }
+    }
+    return [...pages].map(([place, services]) => {
+      const [name = ''] = services;
+      const command = `shoal route maintenance off ${place.includes('*') ? `'${place}'` : place}`;
+      return createNotice({
+        code: 'maintenance-page-on',
+        subject: { kind: 'service', name },
+        text: `${place} shows a maintenance page on ${listed([...services], 3)}`,
+        actions: [{ code: 'end-maintenance-page', text: 'Turn it off', command, link: null }],
+      });
+    });
+  }
+
+  async #balancers(revision: number): Promise<Balancer[]> {
+    const { manifests, nodes } = this.#parts;
+    return revision === 0 ? [] : balancersOf(await manifests.content(revision), nodes.places());
+  }
+}
