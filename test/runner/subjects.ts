@@ -263,6 +263,10 @@ export const subjects: readonly Subject[] = [
     ],
   ),
   subject(
+    [controller('changes/routes/'), ['packages/common/src/model/routing/', 'packages/cli/src/tasks/routes/']],
+    [lab('edge/routes-'), integration('api-rights.')],
+  ),
+  subject(
     [blueprints('krakend'), ['test/interop/krakend-stand-in/', 'scripts/programs/krakend.mjs']],
     [
       lab('rollouts/alone/rolling-change. hosts/hosts-adopt.'),
