@@ -83,7 +83,7 @@ for (const [index, balancer] of balancers.entries()) {
           { path: '/ops', passwords: { ops: 'second' } },
           { path: '/open', public: true },
         ),
-        site('b.example', {}),
+        site('b.example', {}, { path: '/app', rewrite: '/' }),
       ];
       await edge.apply({ backends, sites });
       t.match(await edge.ask('http://a.example/'), {
@@ -107,7 +107,7 @@ for (const [index, balancer] of balancers.entries()) {
       ]);
       t.same(await named('http://a.example/ops', basic('ops', 'second')), [['x-forwarded-user', 'ops']]);
       t.same(await named('http://a.example/open'), []);
-      t.same(await named('http://b.example/'), []);
+      t.same(await named('http://b.example/app'), []);
       const token = basic('ann', 'first').authorization.slice(6);
       t.equal(await status('http://a.example/', { headers: { authorization: `basic  ${token}` } }), 200);
       for (const authorization of [
@@ -151,7 +151,7 @@ for (const [index, balancer] of balancers.entries()) {
       arrived.length = 0;
       const spellings = String.raw`/Admin/V1.0 //admin/v1.0 /admin//v1.0/x /%61dmin/v1.0 /%2561dmin/v1.0 /admin%2fv1.0 /admin%252Fv1.0
         /admin\v1.0 /admin;a/v1.0;b/x /admin./v1.0%20 /;a/admin/v1.0 /admin/v1.0%3f /x/../admin/v1.0 /x/..;/admin/v1.0 /x\..\admin\v1.0
-        /x/%252e%252e/admin/v1.0 /admin/v1.0/../../x /admin/v1.0#x /metrics/ /metrics;a /METRICS`;
+        /x/%252e%252e/admin/v1.0 /admin/v1.0/../../x /admin/v1.0#x //x/admin/v1.0 /%252fadmin/%252f%255cv1.0 /metrics/ /metrics;a /METRICS`;
       for (const path of spellings.split(/\s+/)) t.equal(await status(`http://a.example${path}`), 400, path);
       for (const path of ['/open/../x', '/open/%2e%2e;/x', '/%6fpen', '/open%2fx', '//open', '//'])
         t.equal(await status(`http://b.example${path}`), 400, path);

@@ -47,6 +47,7 @@ for (const [index, balancer] of balancers.entries()) {
         ['a.example//%61pp/x', '/x'],
         ['a.example/a//b/c%2Fd', '/v2/c%2Fd'],
         ['a.example/%6fne?x=1', '/only?x=1'],
+        ['else.example//%6fld/x', '/x'],
         ['else.example/old/queues/%2F/q', '/queues/%2F/q'],
       ] as const)
         t.has(await edge.received(`http://${sent}`), { by: 'api', url: arrived }, sent);
@@ -84,6 +85,13 @@ for (const [index, balancer] of balancers.entries()) {
         t.has(await edge.received(`http://a.example${path}`), { by: 'echo', url: path }, path);
       for (const path of ['/..', '/a/../../b', '/100%', '/%zz', '/a%00'])
         t.equal((await edge.ask(`http://a.example${path}`)).status, 400, path);
+    });
+
+    await t.test('a route can ask for eight headers', async (t) => {
+      const headers = Object.fromEntries([...'abcdefgh'].map((name) => [name, '1']));
+      await apply([{ path: '/api', headers, backend: 'api' }]);
+      t.equal((await edge.received('http://a.example/api', { headers })).by, 'api');
+      t.equal((await edge.received('http://a.example/api', { headers: { ...headers, h: '2' } })).by, 'echo');
     });
 
     await t.test("a backend's redirect leads to where the client can follow", async (t) => {
