@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { typedApi } from './api/api.js';
 import { consoleClicks } from './api/console.js';
@@ -13,6 +14,7 @@ import { operations } from './operations/operations.js';
 import { propagation, sizesOf } from './propagation/propagation.js';
 import { streamModule } from './routing/nginx-by-hand.js';
 import { compareRouting } from './routing/routing.js';
+import { oauth2Proxy } from './routing/rule-servers.js';
 import { type BenchFlags, type BenchOptions, readArguments, UsageError } from './shared/arguments.js';
 import {
   checkNeeds,
@@ -135,13 +137,19 @@ const benchmarks: Readonly<Record<string, Benchmark>> = {
   },
   routing: {
     summary:
-      'requests/s of the generated load balancer configurations beside hand-written ones (5 minutes; --trials N rounds, --seconds N each)',
+      'the load balancers beside earlier and hand-written configurations, and the cost of each rule (6 minutes; --trials N rounds, --seconds N each)',
     options: ['trials', 'seconds'],
     needs: () => [
       ...balancerNeeds,
       program('wrk'),
       program('taskset', 'util-linux'),
       file(streamModule, 'libnginx-mod-stream'),
+      program('openssl'),
+      {
+        what: 'oauth2-proxy',
+        remedy: 'Install it: node scripts/programs/oauth2-proxy.mjs --install',
+        isMet: () => existsSync(oauth2Proxy),
+      },
     ],
     run: compareRouting,
   },

@@ -5,9 +5,9 @@ import { get, type IncomingMessage } from 'node:http';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { promisify } from 'node:util';
-import type { Manifest } from '@shoal/common';
-import type { HostUnderTrial } from '../shared/host-under-trial.js';
-import { childrenOf, sampleProcess } from '../shared/processes.js';
+import type { Manifest, Params } from '@shoal/common';
+import { type HostUnderTrial, manifestOf } from '../shared/host-under-trial.js';
+import { childrenOf, exactProcessorSeconds } from '../shared/processes.js';
 import { listenPort, type Probe } from './sites.js';
 
 const run = promisify(execFile);
@@ -28,6 +28,20 @@ export interface Cores {
   readonly others: string;
 }
 
+/** How long and where to measure. */
+export interface Plan {
+  readonly rounds: number;
+  /** Of each round. */
+  readonly seconds: number;
+  readonly cores: Cores;
+}
+
+/** The manifest of a load balancer with one worker. `blueprint`: its name, with or without a version. */
+export function generated(blueprint: string, params: Params): Promise<Manifest> {
+  const single = blueprint.startsWith('haproxy') ? { threads: 1 } : { workerProcesses: '1' };
+  return manifestOf(blueprint, { ...params, ...single });
+}
+
 /**
  * The manifest with its service kept on one processor. Its output goes straight to `access.log` in its
  * directory, as under systemd, so that the agent doesn't compete for a processor by reading it.
@@ -43,11 +57,18 @@ export function confined(manifest: Manifest, core: string): Manifest {
 
 /** Throws unless the load balancer answers each request as expected. */
 export async function checkAnswers({ address }: HostUnderTrial, probes: readonly Probe[]): Promise<void> {
-  for (const { host, path, expect } of probes) {
-    const request = get({ host: address, port: listenPort, path, headers: { host }, agent: false });
+  for (const { host, path, expect, headers, port = listenPort, from } of probes) {
+    const request = get({
+      host: address,
+      port,
+      path,
+      headers: { host, ...headers },
+      localAddress: from,
+      agent: false,
+    });
     const [response] = (await once(request, 'response')) as [IncomingMessage];
     const body = await text(response);
-    const content = response.headers.location ?? body;
+    const content = `${response.statusCode} ${JSON.stringify(response.headers)}\n${response.headers.location ?? body}`;
     if (!expect.test(content))
       throw new Error(`${address}: ${host}${path} answers "${content}", expected ${expect}`);
   }
@@ -63,19 +84,22 @@ export async function measure(
   const script = join(host.directory, 'requests.lua');
   const log = join(host.directory, 'services/lb/access.log');
   writeFileSync(script, wrkScript(probes));
-  const url = `http://${host.address}:${listenPort}`;
+  const url = `http://${host.address}:${probes[0]?.port ?? listenPort}`;
   const before = processorSeconds(host);
   const wrk = [
     'wrk',
     '-t1',
     `-c${connections}`,
-    `-d${Math.ceil(seconds)}s`,
+    `-d${Math.ceil(seconds) + 30}s`,
     '--timeout=30s',
     '-s',
     script,
     url,
   ];
-  const { stdout } = await run('taskset', ['-c', core, ...wrk]);
+  const running = run('taskset', ['-c', core, ...wrk]);
+  // wrk's own limit is in whole seconds. Shorter rounds follow the changes of a machine's speed more closely.
+  running.child.stderr?.once('data', () => setTimeout(() => running.child.kill('SIGINT'), seconds * 1000));
+  const { stdout } = await running;
   const used = processorSeconds(host) - before;
   const requests = Number(/(\d+) requests in/.exec(stdout)?.[1]);
   if (!(requests > 0) || /Socket errors|Non-2xx/.test(stdout)) throw new Error(`requests failed:\n${stdout}`);
@@ -92,19 +116,22 @@ function processorSeconds({ directory }: HostUnderTrial): number {
   return childrenOf(process.pid)
     .filter(({ command }) => command.join(' ').includes(directory))
     .flatMap((master) => [master, ...childrenOf(master.pid)])
-    .reduce((sum, { pid }) => sum + sampleProcess(pid).cpuSeconds, 0);
+    .reduce((sum, { pid }) => sum + exactProcessorSeconds(pid), 0);
 }
 
+/** It writes to standard error when the first answers have arrived, which starts the round's time. */
 function wrkScript(probes: readonly Probe[]): string {
   const headers =
     'User-Agent: Mozilla/5.0 (X11; Linux x86_64; rv:128.0) Gecko/20100101 Firefox/128.0\r\nAccept: */*';
-  const requests = probes.map(({ host, path }) =>
-    JSON.stringify(`GET ${path} HTTP/1.1\r\nHost: ${host}\r\n${headers}\r\n\r\n`),
-  );
+  const requests = probes.map(({ host, path, headers: own }) => {
+    const lines = Object.entries({ Host: host, ...own }).map(([name, value]) => `${name}: ${value}\r\n`);
+    return JSON.stringify(`GET ${path} HTTP/1.1\r\n${lines.join('')}${headers}\r\n\r\n`);
+  });
   return `local all, turn = { ${requests.join(', ')} }, 0
 function request()
-  turn = turn % #all + 1
-  return all[turn]
+  turn = turn + 1
+  if turn == ${connections * 3} then io.stderr:write("answers arrive") end
+  return all[turn % #all + 1]
 end
 `;
 }

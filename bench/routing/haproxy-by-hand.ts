@@ -6,11 +6,13 @@ const extras = `
     unique-id-header X-Request-ID
     log-format '{"time":"%[date,utime(%Y-%m-%dT%H:%M:%SZ)]","method":"%HM","path":"%[capture.req.uri,json(utf8s)]","status":"%ST","bytes":"%B","ms":"%Ta","client":"%ci","host":"%[capture.req.hdr(0),json(utf8s)]","protocol":"%HV","userAgent":"%[capture.req.hdr(1),json(utf8s)]","referer":"%[capture.req.hdr(2),json(utf8s)]","pool":"%b","upstream":"%si:%sp","retries":"%rc","ended":"%ts","requestId":"%ID"}'
     http-request set-header X-Real-IP %[src]
+    http-request del-header Forwarded
+    http-request del-header X-Forwarded-Prefix
     http-request deny deny_status 413 if { req.body_size gt 1048576 }`;
 
 /**
  * What an operator would write for the job, following HAProxy's manual. `withExtras`: also a JSON log, request
- * IDs, X-Real-IP, a limit for bodies, and room for large headers.
+ * IDs, X-Real-IP, a limit for bodies, room for large headers, and no Forwarded or X-Forwarded-Prefix from clients.
  */
 export function haproxyByHand({ address, nodes, outside, more }: Job, withExtras: boolean): string {
   const servers = (port: number, options = (_name: string): string => ''): string =>

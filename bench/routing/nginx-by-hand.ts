@@ -27,12 +27,14 @@ const extras = `
         '"upstreamDuration":"$upstream_response_time","requestId":"$request_id"}';
     proxy_set_header X-Real-IP $remote_addr;
     proxy_set_header X-Request-ID $request_id;
+    proxy_set_header Forwarded "";
+    proxy_set_header X-Forwarded-Prefix "";
     proxy_buffer_size 32k;
     proxy_buffers 8 32k;`;
 
 /**
  * What an operator would write for the job, following nginx's manual. Its own checks are passive. `withExtras`:
- * also a JSON log, request IDs, X-Real-IP, and room for large headers.
+ * also a JSON log, request IDs, X-Real-IP, room for large headers, and no Forwarded or X-Forwarded-Prefix from clients.
  */
 export function nginxByHand({ address, nodes, outside, more }: Job, withExtras: boolean): string {
   const upstream = (
@@ -98,8 +100,8 @@ stream {
 `;
 }
 
-/** Backends that are as fast as possible: each answers with its port and the forwarded host. */
-export function nginxAsBackends(addresses: readonly string[]): string {
+/** Backends that are as fast as possible: each answers with its port and the forwarded host. `more`: other servers. */
+export function nginxAsBackends(addresses: readonly string[], more: string): string {
   const all = [ports.web, ports.identity, ports.chat[0], ports.grpc[0], ports.database[0], ports.legacy[0]];
   const listen = addresses.flatMap((address) => all.map((port) => `listen ${address}:${port};`));
   return `${start}
@@ -108,6 +110,7 @@ http {
     access_log off;
     keepalive_requests 1000000;
     server { ${listen.join(' ')} return 200 "$server_port $http_x_forwarded_host"; }
+    ${more}
 }
 `;
 }

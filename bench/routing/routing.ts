@@ -4,10 +4,21 @@ import { type Balancer, balancers } from '../balancers/trial.js';
 import { balancerVersions } from '../balancers/versions.js';
 import type { BenchOptions } from '../shared/arguments.js';
 import { HostUnderTrial, manifestOf } from '../shared/host-under-trial.js';
-import { type Figure, machine, median, type Report } from '../shared/report.js';
-import { type Cores, checkAnswers, confined, connections, measure, type Round } from './contender.js';
+import { type Figure, machine, type Report } from '../shared/report.js';
+import {
+  type Cores,
+  checkAnswers,
+  confined,
+  connections,
+  generated,
+  measure,
+  type Plan,
+} from './contender.js';
 import { haproxyByHand } from './haproxy-by-hand.js';
 import { nginxAsBackends, nginxByHand } from './nginx-by-hand.js';
+import { figuresOf, interleaved } from './rounds.js';
+import { ruleCosts } from './rule-costs.js';
+import { ruleBackend } from './rule-servers.js';
 import { type Job, listenPort, paramsOf, ports, probesOf, services } from './sites.js';
 
 const network = `127.97.${process.pid % 250}`;
@@ -15,30 +26,31 @@ const nodes = [`${network}.1`, `${network}.2`];
 const outside = `${network}.3`;
 const nginx = 'nginx -e error.log -p "$PWD/" -c';
 
-interface Plan {
-  readonly rounds: number;
-  readonly seconds: number;
-  readonly cores: Cores;
-}
+/** The last version of both blueprints without rules. */
+const before = '1.4.0';
 
-/** Whether the blueprints' configurations are as fast as hand-written ones, for 10 and for 100 sites. */
+/** Whether the blueprints' configurations are as fast as earlier and hand-written ones, and what rules cost. */
 export async function compareRouting(options: BenchOptions): Promise<Report> {
   const plan = {
-    rounds: options.trials ?? 15,
-    seconds: Math.ceil(options.seconds ?? 2),
+    rounds: options.trials ?? 8,
+    seconds: options.seconds ?? 0.4,
     cores: chooseCores(),
   };
   const figures: Figure[] = [];
   const backends = await HostUnderTrial.start(outside, [], []);
   try {
-    const config = nginxAsBackends([...nodes, outside]);
+    const config = nginxAsBackends([...nodes, outside], ruleBackend(outside));
     const params = { config, command: nginx, healthUrl: `http://${outside}:${ports.web}/` };
     await backends.converge(confined(await manifestOf('by-hand', params), plan.cores.others));
     for (const sites of [10, 100]) {
       for (const balancer of balancers) {
-        options.progress(`${balancer}, ${sites} sites: ${plan.rounds} rounds ...`);
-        figures.push(...figuresOf(`${balancer}, ${sites} sites`, await compare(balancer, sites, plan)));
+        options.progress(`${balancer}, ${sites} sites ...`);
+        figures.push(...(await compare(balancer, sites, plan)));
       }
+    }
+    for (const balancer of balancers) {
+      options.progress(`${balancer}, rules ...`);
+      figures.push(...(await ruleCosts(balancer, { network, outside }, plan)));
     }
   } finally {
     await backends.stop();
@@ -48,7 +60,12 @@ export async function compareRouting(options: BenchOptions): Promise<Report> {
     date: new Date().toISOString().slice(0, 10),
     machine: machine(),
     versions: { shoal: options.version, ...balancerVersions() },
-    setup: { rounds: plan.rounds, 'seconds each': plan.seconds, connections },
+    setup: {
+      rounds: plan.rounds * 2,
+      'rounds for rules': plan.rounds,
+      'seconds each': plan.seconds,
+      connections,
+    },
     figures,
   };
 }
@@ -61,12 +78,17 @@ function chooseCores(): Cores {
   return { balancer: allowed?.at(0) ?? '0', others: allowed?.at(-1) ?? '0' };
 }
 
-function generated(balancer: Balancer, job: Job): Promise<Manifest> {
-  const single = balancer === 'haproxy' ? { threads: 1 } : { workerProcesses: '1' };
-  return manifestOf(balancer, { ...paramsOf(job), ...single });
-}
+type Configure = (balancer: Balancer, job: Job) => Promise<Manifest>;
 
-function byHand(withExtras: boolean): typeof generated {
+/** The contenders, by the names in ratios. The first is compared with the others, and most closely with its neighbor. */
+const configurations: Readonly<Record<string, Configure>> = {
+  now: (balancer, job) => generated(balancer, paramsOf(job)),
+  [`version ${before}`]: (balancer, job) => generated(`${balancer}@${before}`, paramsOf(job)),
+  'by hand with the same features': byHand(true),
+  'by hand': byHand(false),
+};
+
+function byHand(withExtras: boolean): Configure {
   return (balancer, job) => {
     const program =
       balancer === 'haproxy'
@@ -76,18 +98,18 @@ function byHand(withExtras: boolean): typeof generated {
   };
 }
 
-/** The rounds of the generated configuration, then of the hand-written one without and with extras. */
+/** The figures for virtual hosts without rules. */
 async function compare(
   balancer: Balancer,
   sites: number,
   { rounds, seconds, cores }: Plan,
-): Promise<Round[][]> {
+): Promise<Figure[]> {
   const more = Array.from({ length: sites - 10 }, (_, index) => `site${index + 11}`);
   const probes = probesOf(more);
   const contenders = await Promise.all(
-    [generated, byHand(false), byHand(true)].map(async (manifest, index) => {
+    Object.values(configurations).map(async (manifest, index) => {
       const host = await HostUnderTrial.start(`${network}.${8 + index}`, nodes, services);
-      return { manifest, host, results: [] as Round[] };
+      return { manifest, host };
     }),
   );
   try {
@@ -98,32 +120,18 @@ async function compare(
         await checkAnswers(host, probes);
       }),
     );
-    for (let round = 0; round < rounds; round++) {
-      for (const { host, results } of round % 2 === 0 ? contenders : [...contenders].reverse())
-        results.push(await measure(host, probes, seconds, cores.others));
-    }
-    return contenders.map(({ results }) => results);
+    const measurements = contenders.map(
+      ({ host }) =>
+        () =>
+          measure(host, probes, seconds, cores.others),
+    );
+    // These ratios are close to 1, so they need more rounds than those of rules.
+    const [ours = [], ...others] = await interleaved(measurements, rounds * 2);
+    const peers = Object.keys(configurations)
+      .slice(1)
+      .map((name, index) => [name, others[index]]);
+    return figuresOf(`${balancer}, ${sites} sites`, ours, Object.fromEntries(peers));
   } finally {
     await Promise.all(contenders.map(({ host }) => host.stop()));
   }
-}
-
-/** Medians. A ratio is the median of the rounds' ratios, because neighboring runs meet the same disturbances. */
-function figuresOf(what: string, [ours = [], ...peers]: readonly Round[][]): Figure[] {
-  const figure =
-    (name: string, key: keyof Round, unit: string) =>
-    (theirs: Round[], index: number): Figure => ({
-      name: `${what}: ${name}`,
-      value: median(ours.map((round) => round[key])),
-      unit,
-      ratio: {
-        to: index === 0 ? 'by hand' : 'by hand with the same features',
-        value: median(ours.map((round, at) => round[key] / (theirs[at]?.[key] ?? Number.NaN))),
-        peer: median(theirs.map((round) => round[key])),
-      },
-    });
-  return [
-    ...peers.map(figure('requests/s', 'requestsPerSecond', '')),
-    ...peers.map(figure('processor time per request', 'microseconds', 'µs')),
-  ];
 }

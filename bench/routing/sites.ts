@@ -26,11 +26,16 @@ export interface Job {
   readonly more: readonly string[];
 }
 
-/** A request of the load, and what the answer's body or location must match. */
+/** A request of the load, and what its answer must match: status and headers on one line, then location or body. */
 export interface Probe {
   readonly host: string;
   readonly path: string;
   readonly expect: RegExp;
+  readonly headers?: Readonly<Record<string, string>>;
+  /** Default: `listenPort`. */
+  readonly port?: number;
+  /** The client's address. Only for single requests. */
+  readonly from?: string;
 }
 
 /** The routing parameters of the blueprints for a job. */
@@ -51,14 +56,14 @@ export function probesOf(more: readonly string[]): Probe[] {
   const served = (name: string, port: number, path = '/'): Probe => ({
     host: `${name}.example`,
     path,
-    expect: new RegExp(`^${port} ${name}.example$`),
+    expect: new RegExp(`^${port} ${name}.example$`, 'm'),
   });
   return [
     ...['shop', 'blog', 'docs', 'canary', ...more].map((name) => served(name, ports.web, '/app/page?id=1')),
     served('login', ports.identity, '/identity/account'),
     served('chat', ports.chat[0]),
     served('legacy', ports.legacy[0]),
-    { host: 'login.example', path: '/', expect: /^\/identity$/ },
-    { host: 'www.example', path: '/news', expect: /^https:\/\/shop.example\/news$/ },
+    { host: 'login.example', path: '/', expect: /^\/identity$/m },
+    { host: 'www.example', path: '/news', expect: /^https:\/\/shop.example\/news$/m },
   ];
 }

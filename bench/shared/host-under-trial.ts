@@ -106,11 +106,14 @@ export class HostUnderTrial {
   }
 }
 
+let blueprints: ReturnType<typeof loadBlueprints> | undefined;
+
 /** A manifest with one service, `lb`, of a built-in blueprint or of `by-hand`. */
 export async function manifestOf(blueprint: string, params: Params, revision = 1): Promise<Manifest> {
+  blueprints ??= loadBlueprints([builtinBlueprintsDir(), `${root}bench/routing/blueprints`]);
   return compileManifest({
     spec: { cluster: 'bench', services: { lb: { blueprint, nodes: 'all', params } } },
-    blueprints: await loadBlueprints([builtinBlueprintsDir(), `${root}bench/routing/blueprints`]),
+    blueprints: await blueprints,
     clusterId: 'bench',
     node: { name: 'lb', site: 'here' },
     revision,

@@ -25,6 +25,13 @@ export function sampleProcess(pid: number): ProcessSample {
   };
 }
 
+/** The processor time of a process's present threads. Unlike `cpuSeconds`, it isn't rounded to clock ticks. */
+export function exactProcessorSeconds(pid: number): number {
+  return readdirSync(`/proc/${pid}/task`)
+    .map((thread) => Number.parseInt(readFileSync(`/proc/${pid}/task/${thread}/schedstat`, 'utf8'), 10))
+    .reduce((sum, nanoseconds) => sum + nanoseconds / 1e9, 0);
+}
+
 /** Processes whose parent is `parent`, with their command lines. */
 export function childrenOf(parent: number): { pid: number; command: readonly string[] }[] {
   return readdirSync('/proc')

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { needs } from '@shoal/common/testing/needs';
 import t from 'tap';
 import { run } from '../../../machine/command.js';
 
@@ -10,15 +11,23 @@ interface Figure {
   readonly ratio: { readonly to: string; readonly value: number };
 }
 
-t.test('the generated configurations are compared with hand-written ones', async (t) => {
-  const main = join(import.meta.dirname, '../../../../../../bench/dist/main.js');
-  const command = [process.execPath, main, 'routing', '--trials', '3', '--seconds', '1', '--json'];
-  const { figures } = JSON.parse((await run(command, { timeoutMs: 600_000 })).stdout) as {
-    figures: Figure[];
-  };
-  t.equal(figures.length, 16, 'two figures for each peer, balancer and number of sites');
-  for (const { name, value, ratio } of figures) {
-    t.ok(value > 0 && ratio.value > 0, name);
-    t.comment(`${name}, generated ÷ ${ratio.to}: ${ratio.value.toFixed(2)}`);
-  }
-});
+t.test(
+  'the generated configurations are compared with others, and each rule is measured',
+  { skip: needs('oauth2-proxy') },
+  async (t) => {
+    const main = join(import.meta.dirname, '../../../../../../bench/dist/main.js');
+    const command = [process.execPath, main, 'routing', '--trials', '2', '--seconds', '0.3', '--json'];
+    const { figures } = JSON.parse((await run(command, { timeoutMs: 600_000 })).stdout) as {
+      figures: Figure[];
+    };
+    t.equal(
+      figures.length,
+      2 * 2 * (3 * 2 + 11),
+      'two for each balancer: 3 peers at 2 sizes, and 11 cases of rules',
+    );
+    for (const { name, value, ratio } of figures) {
+      t.ok(value > 0 && ratio.value > 0, name);
+      t.comment(`${name}, generated ÷ ${ratio.to}: ${ratio.value.toFixed(2)}`);
+    }
+  },
+);
