@@ -28,7 +28,7 @@ export function readPath(sent: string): string | undefined {
 /** Why backends may disagree about the segments of a path; undefined: they don't. */
 export function ambiguityOf(sent: string): string | undefined {
   if (dotSegment.test(sent)) return 'the path has "." or ".." as a segment';
-  if (/(?:\/|%2f){9}/i.test(sent)) return 'the path has nine or more slashes in a row';
+  if (new RegExp(`${separator}{9}`, 'i').test(sent)) return 'the path has nine or more slashes in a row';
   return /\/;[^/]*\//.test(sent) ? 'a segment of the path begins with ";"' : undefined;
 }
 

@@ -5,6 +5,7 @@ import { compareVersions } from '../blueprint/blueprint-set.js';
 import type { Balancer } from './balancers.js';
 import type { TestedRoute } from './route-views.js';
 import { hostName, siteFor } from './sites.js';
+import { readPath } from './spellings.js';
 import { hasSharedCertificate, type TracedRequest, traceRequest } from './trace-request.js';
 
 /** A request as a person describes it. */
@@ -97,7 +98,12 @@ function notesOf(
       `${name}@${version} treats percent-encoding, dot segments and repeated slashes differently. This is the result for 1.5.0`,
     Boolean(params.extraConfig) && "extraConfig isn't considered, and may change the result",
     target.includes('#') &&
-      'Browsers don\'t send "#" and what follows it. This is the result for a client that does',
+      'Browsers don\'t send "#" and what follows it. Without access rules, nginx-lb ignores it',
+    name === 'haproxy' &&
+      !params.sites?.length &&
+      !params.paths?.length &&
+      readPath(path) !== path &&
+      'Without sites or paths, haproxy neither checks nor decodes the path',
     name === 'haproxy' &&
       path.split(/(?:\.|%2e){2}/i).length > 9 &&
       'haproxy answers 400 to more than 8 levels of ".."',

@@ -1,8 +1,9 @@
 import type { EditedSpec, Plan } from '@shoal/common';
-import { capitalized, strategyWords } from '@shoal/common/words';
+import { capitalized, intendedWords, strategyWords } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { call } from '../../data/api/operations.js';
+import { sentence } from '../../data/lib/format.js';
 import { useQuery } from '../../data/lib/use-query.js';
 import { useRequest } from '../../data/lib/use-request.js';
 import { Checkbox } from '../../ui/checkbox.js';
@@ -70,7 +71,8 @@ function Planned({
   const mustConfirm = removals.length > 0 || problemsOf(check.nodes).length > 0;
   const isBlocked = busy || check.done < check.total || (mustConfirm && !confirmed);
   const upgrades = plan.blueprints.map(({ service, after }) => `${service} gets the blueprint ${after}.`);
-  const sentences = [...actionSentences(check.nodes), ...ports.map(portSentence), ...upgrades];
+  const intended = intendedWords(plan.rollout.intended).map(sentence);
+  const sentences = [...intended, ...actionSentences(check.nodes), ...ports.map(portSentence), ...upgrades];
   const { strategy, batches } = plan.rollout;
   const submit = (event: Event) => {
     event.preventDefault();
