@@ -142,6 +142,31 @@ function predicted({ rules, answer, backends, path }: RouteTrace, request: Gener
   );
 }
 
+/**
+ * Other outcomes of malformed absolute URLs, which the programs' parsers decide before any configuration applies. The
+ * oracle judges these requests like all others.
+ */
+function byParser(
+  balancer: Balancer,
+  request: Generated,
+  expectedOf: (request: Generated) => string[],
+): string[] {
+  const { target, headers, serverName } = request;
+  const authority = /^https?:\/\/([^/]*)/i.exec(target)?.[1];
+  if (authority === undefined) return [];
+  const host = headers['host'] ?? '';
+  if (balancer === 'haproxy') {
+    // It removes the default port from the URL and the Host header, also if there is another one before it.
+    const once = (text: string): string => text.replace(':80:80', ':80');
+    return authority.endsWith(':80:80')
+      ? expectedOf({ ...request, target: once(target), headers: { ...headers, host: once(host) } })
+      : [];
+  }
+  const hasEmptyPort = authority.endsWith(':') || host.endsWith(':');
+  const isMisdirected = serverName !== undefined && !authority.toLowerCase().startsWith(serverName);
+  return [...(hasEmptyPort ? ['400'] : []), ...(isMisdirected ? ['421'] : [])];
+}
+
 function describe({ method, target, headers, client, serverName, hasCertificate }: Generated): string {
   const tls =
     serverName === undefined ? '' : ` TLS ${serverName}${hasCertificate ? ' with certificate' : ''}`;
@@ -174,7 +199,7 @@ t.test(
     const demo = await startRoutesDemo(t, network);
     const spec = { ...demo.spec(paramsWith(demo.pem)), rollout: { gate: { observe: '0s' } } };
     const applied = await demo.withSpec(spec, 'apply');
-    if (!t.equal(applied.code, 0, applied.stderr)) return;
+    if (!t.equal(applied.code, 0, 'the spec is applied', { stderr: applied.stderr })) return;
     const nodes = [{ name: 'node-1', site: 'demo' }];
     const params = balancersOf({ spec, blueprints: await loadBlueprints([builtinBlueprintsDir()]) }, nodes)[0]
       ?.params as BalancerParams;
@@ -207,22 +232,30 @@ t.test(
       }
       return [status, ...arrived.map(({ backend, head }) => `${backend} ${targetOf(head)}`)].join(' ');
     };
+    const expectedOf = (request: Generated): string[] => {
+      const headers = new Map(
+        Object.entries(request.headers).map(([name, value]) => [name.toLowerCase(), value]),
+      );
+      return predicted(
+        traceRequest(params, { ...request, headers, isSecure: request.serverName !== undefined }),
+        request,
+      );
+    };
+    const ofParsers: string[] = [];
     const seen = new Map<Generated, readonly string[]>();
     const differences: [string, string][] = [];
     const counts = new Map<string, number>();
     const classOf = (outcome = ''): string => outcome.split(' ', 2).join(' ');
     await inParallel([...requests.entries()], 32, async ([index, request]) => {
       const outcomes = await Promise.all(balancers.map((balancer) => observe(balancer, request, index)));
-      const headers = new Map(
-        Object.entries(request.headers).map(([name, value]) => [name.toLowerCase(), value]),
-      );
-      const expected = predicted(
-        traceRequest(params, { ...request, headers, isSecure: request.serverName !== undefined }),
-        request,
-      );
+      const expected = expectedOf(request);
       seen.set(request, outcomes);
       counts.set(classOf(outcomes[0]), (counts.get(classOf(outcomes[0])) ?? 0) + 1);
       if (outcomes.every((outcome) => expected.includes(outcome))) return;
+      const isKnown = balancers.every((balancer, at) =>
+        [...expected, ...byParser(balancer, request, expectedOf)].includes(outcomes[at] ?? ''),
+      );
+      if (isKnown) return void ofParsers.push(`${outcomes.join(' | ')} for ${describe(request)}`);
       const all = [...outcomes, expected[0]];
       differences.push([
         `haproxy, nginx-lb, route test: ${all.map(classOf).join(', ')}`,
@@ -235,6 +268,7 @@ t.test(
         .map(([outcome, count]) => `${outcome}: ${count}`)
         .join(', '),
     );
+    t.comment([`${ofParsers.length} differ because of the programs' parsers`, ...ofParsers].join('\n'));
     t.strictSame(shortest(differences), [], 'all three agree in status, backend and path');
     t.strictSame(shortest(breaches), [], 'nothing protected was reached without its rule');
     const classes = [

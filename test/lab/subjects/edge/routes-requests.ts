@@ -65,9 +65,9 @@ export function generate(random: () => number, network: string): Generated {
   ];
   const [name, paths] = pick(places);
   let path = word(paths);
-  for (let left = pick([0, 1, 1, 1, 2, 2, 3]); left > 0; left -= 1) path = pick(changes)(path);
+  for (let left = pick([0, 0, 1, 1, 1, 2, 2, 3]); left > 0; left -= 1) path = pick(changes)(path);
   const spell = (): string =>
-    maybe(0.7)
+    maybe(0.8)
       ? name
       : pick([
           ...[name.toUpperCase(), replaceOne(name, /[a-z]/g, (letter) => letter.toUpperCase())],

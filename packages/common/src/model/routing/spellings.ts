@@ -46,9 +46,7 @@ export function isOtherSpelling(sent: string, { path = '/', exact, public: isPub
     rests = [...new Set(rests.flatMap(after))];
   }
   const slashes = path.endsWith('/') ? '+' : isPublic ? '{0}' : '*';
-  const end = exact
-    ? String.raw`^${looseSeparator}${slashes}[.\t-\r ]*(?:$|[?#]|;[^/]*$)`
-    : `^(?:$|[?#]|${looseSeparator})`;
+  const end = exact ? `^${looseSeparator}${slashes}(?:$|[?#]|;[^/]*$)` : `^(?:$|[?#]|${looseSeparator})`;
   return rests.some((rest) => new RegExp(end, 'i').test(rest));
 }
 
