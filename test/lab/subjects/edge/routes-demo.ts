@@ -52,7 +52,7 @@ steps:
   - { id: release, type: file, path: "{{ service.directory }}/release", content: "{{ params.release }}", notify: restart }
   - { id: run, type: service }
 process: { command: [sleep, infinity] }
-health: { url: "tcp://{{ node.address }}:9000", interval: 200ms, healthyFor: 400ms }
+health: { url: "tcp://{{ node.address }}:9100", interval: 2s, healthyFor: 400ms }
 `;
 
 export function headerOf({ headers }: Head, name: string): string | undefined {
@@ -95,7 +95,7 @@ export async function serve(
   return server;
 }
 
-/** Starts the demo without services. Something must listen on port 9000 of node-3 before `app` is applied. */
+/** Starts the demo without services. */
 export async function startRoutesDemo(t: Test, network: string): Promise<RoutesDemo> {
   const cwd = await temporaryDirectory(t);
   const blueprints = join(cwd, 'blueprints');
@@ -109,6 +109,8 @@ export async function startRoutesDemo(t: Test, network: string): Promise<RoutesD
   const pem = { server: await issue('members.example'), client: await issue('robot') };
   const identity = await readFile(pem.client);
   await prepareDemo(cwd, { network, blueprints, spec: 'cluster: demo\nservices: {}\n' });
+  // On a busy machine, health checks would fill the queue of a port that gets requests.
+  await serve(t, `${network}.3`, 9100, () => '200');
   // The demo waits for an answer from each node.
   const welcomes = await Promise.all(
     [1, 2, 3].map((node) => serve(t, `${network}.${node}`, 8080, () => '200')),

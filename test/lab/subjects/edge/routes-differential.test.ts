@@ -143,8 +143,8 @@ function predicted({ rules, answer, backends, path }: RouteTrace, request: Gener
 }
 
 /**
- * Other outcomes of malformed absolute URLs, which the programs' parsers decide before any configuration applies. The
- * oracle judges these requests like all others.
+ * Other outcomes of malformed absolute URLs, which the programs read differently. The oracle judges these requests
+ * like all others.
  */
 function byParser(
   balancer: Balancer,
@@ -162,6 +162,10 @@ function byParser(
       ? expectedOf({ ...request, target: once(target), headers: { ...headers, host: once(host) } })
       : [];
   }
+  // It takes port 80 for no port, also with HTTPS.
+  const plain = { ...request, target: target.replace(':80/', '/') };
+  if (serverName !== undefined && (authority === `${host}:80` || host === `${authority}:80`))
+    return expectedOf({ ...plain, headers: { ...headers, host: host.replace(/:80$/, '') } });
   const hasEmptyPort = authority.endsWith(':') || host.endsWith(':');
   const isMisdirected = serverName !== undefined && !authority.toLowerCase().startsWith(serverName);
   return [...(hasEmptyPort ? ['400'] : []), ...(isMisdirected ? ['421'] : [])];
@@ -246,7 +250,7 @@ t.test(
     const differences: [string, string][] = [];
     const counts = new Map<string, number>();
     const classOf = (outcome = ''): string => outcome.split(' ', 2).join(' ');
-    await inParallel([...requests.entries()], 32, async ([index, request]) => {
+    await inParallel([...requests.entries()], 12, async ([index, request]) => {
       const outcomes = await Promise.all(balancers.map((balancer) => observe(balancer, request, index)));
       const expected = expectedOf(request);
       seen.set(request, outcomes);
