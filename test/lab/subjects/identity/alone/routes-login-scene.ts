@@ -158,7 +158,7 @@ export function specOf(scene: Scene, { everywhere = false, other }: Additions = 
     public: ['id.example', 'wiki.example', 'blog.example', 'docs.example'],
   };
   const certificates = Object.fromEntries(Object.entries(hosts).map(([name, hosts]) => [name, { hosts }]));
-  const second = { listenPort: 81, tlsPort: 8444, adminPort: 9181 };
+  const second = { tlsPort: 8444, adminPort: 9181 };
   const sso = { keycloak: 'id', realm: 'staff', url: scene.url, refreshAfter: '3s' };
   return JSON.stringify({
     cluster: 'shoal',
@@ -170,7 +170,8 @@ export function specOf(scene: Scene, { everywhere = false, other }: Additions = 
         nodes: ['id1'],
         params: { package: 'curl', command: ['/usr/lib/shoal/node', '-e', echo], port: 8080 },
       },
-      haproxy: { blueprint: 'haproxy', nodes, params: { backends, sites } },
+      // Debian's package starts nginx on port 80, so that must be free.
+      haproxy: { blueprint: 'haproxy', nodes, params: { backends, sites, listenPort: 81 } },
       'nginx-lb': { blueprint: 'nginx-lb', nodes, params: { backends, sites, ...second } },
       sso: { blueprint: 'oauth2-proxy', nodes, params: sso },
       ...(other && { other }),
