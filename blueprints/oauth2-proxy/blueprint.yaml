@@ -139,7 +139,7 @@ variables:
   config: /etc/shoal-oauth2-proxy/{{ service.name }}
   releases: /opt/shoal-oauth2-proxy/{{ service.name }}
   release: "{{ releases }}/{{ params.sha256 | slice: 0, 16 }}"
-  format: "{% if params.binary == '' %}{{ params.url | split: '.' | last }}{% endif %}"
+  format: "{% if params.binary == '' %}{{ params.url | split: '.' | last | replace: 'gz', 'tar.gz' }}{% endif %}"
   program: "{% if params.binary == '' %}{{ release }}/bin/oauth2-proxy{% else %}{{ params.binary }}{% endif %}"
   host: "{% if node.address contains ':' %}[{{ node.address }}]{% else %}{{ node.address }}{% endif %}"
 
@@ -157,7 +157,7 @@ steps:
     type: download
     url: "{{ params.url }}"
     sha256: "{{ params.sha256 }}"
-    path: "{{ release }}/download"
+    path: "{{ release }}/download.{{ format }}"
     when: format != ''
   - { id: unzip, type: package, name: unzip, when: format == 'conda' }
   - { id: zstd, type: package, name: zstd, when: format == 'conda' }
@@ -170,17 +170,17 @@ steps:
       - -ec
       - |
         cd "$0" && install -d -m 755 bin
-        unzip -p download 'pkg-*.tar.zst' | zstd -dc | tar -xO bin/oauth2-proxy > partial
+        unzip -p download.conda 'pkg-*.tar.zst' | zstd -dc | tar -xO bin/oauth2-proxy > partial
         chmod 755 partial && sync partial && mv partial bin/oauth2-proxy
       - "{{ release }}"
     undo: [rm, -rf, "{{ release }}/bin", "{{ release }}/partial"]
     when: format == 'conda'
   - id: unpack
     type: archive
-    source: "{{ release }}/download"
+    source: "{{ release }}/download.{{ format }}"
     path: "{{ release }}/bin"
     strip: 1
-    when: format == 'gz'
+    when: format == 'tar.gz'
 
   - { id: directory, type: directory, path: "{{ config }}" }
   - id: authorities
