@@ -6,7 +6,7 @@ import type { DigestOf } from '../files/file-digest.js';
 import type { TemplateFacts } from '../model/facts.js';
 import type { RenderedService } from '../model/rendered.js';
 import { StepFailed } from '../model/step-failed.js';
-import { type ProxiesOn, type SizeOf, templateContext } from '../template/context.js';
+import { type ProxiesOn, type SizeOf, templateContext, templateMember } from '../template/context.js';
 import { RenderError, renderService } from './render-service.js';
 
 /**
@@ -34,7 +34,8 @@ export async function renderManifest(
   for (const service of manifest.services) {
     const directory = options.directoryOf(service.name);
     const supplied = await options.suppliedOf?.(service);
-    const context = templateContext(supplied?.service ?? service, facts, { ...options, directory });
+    const pools = withOwnNode(options.pools, facts, services);
+    const context = templateContext(supplied?.service ?? service, facts, { ...options, directory, pools });
     try {
       services.push(await renderService(service, context, supplied, options.runsDirectory));
       await mkdir(directory, { recursive: true, mode: 0o700 });
@@ -43,4 +44,27 @@ export async function renderManifest(
     }
   }
   return services;
+}
+
+/**
+ * A service that comes `earlier` is running when this one changes, but the gossip only shows that after the change.
+ * Until then, this node stands in for its empty pool. Otherwise a new login or backend would answer 503.
+ */
+function withOwnNode(
+  pools: PoolMemory,
+  facts: TemplateFacts,
+  earlier: readonly RenderedService[],
+): PoolMemory {
+  return {
+    took: (service, pool) => pools.took(service, pool),
+    usesPort: (service, port) => pools.usesPort(service, port),
+    last(service) {
+      const known = pools.last(service);
+      if (known?.length || !earlier.some(({ name }) => name === service)) return known;
+      return facts.members
+        .filter(({ name }) => name === facts.node.name)
+        .map(templateMember)
+        .map((own) => ({ ...own, services: { ...own.services, [service]: 'unknown' } }));
+    },
+  };
 }

@@ -148,7 +148,7 @@ export function specOf(scene: Scene, { everywhere = false, other }: Additions = 
   const sites = [
     { hosts: ['wiki.example'], tls, backend: 'wiki', routes, ...(everywhere && { login }) },
     ...(everywhere ? [{ hosts: ['blog.example'], tls, backend: 'wiki', login }] : []),
-    ...(other ? [{ hosts: ['docs.example'], tls, backend: 'wiki', login: { backend: 'other' } }] : []),
+    { hosts: ['docs.example'], tls, backend: 'wiki', ...(other && { login: { backend: 'other' } }) },
   ];
   const hosts = {
     db: ['postgresql.internal'],

@@ -169,7 +169,9 @@ async function addedUnderTraffic(t: Test, scene: Scene): Promise<void> {
   const keycloak = () => lab.host('id1').mainPid('keycloak-id');
   const [before, other] = [await keycloak(), await otherProvider(scene)];
   const requests = ['lb1', 'lb2'].flatMap((name) =>
-    wikis.map((origin) => `curl -sk --connect-to ::${name}: -o /dev/null '${origin}/[1-5]'`),
+    [...wikis, ...origins('docs.example')].map(
+      (origin) => `curl -sk --connect-to ::${name}: -o /dev/null '${origin}/[1-5]'`,
+    ),
   );
   const loop = `while sleep 0.5; do ${requests.join('; ')}; done > /dev/null`;
   await controller.exec(['systemd-run', '--unit', 'traffic', 'sh', '-c', loop]);
@@ -177,7 +179,9 @@ async function addedUnderTraffic(t: Test, scene: Scene): Promise<void> {
     (await scene.cluster.shoal(['logs', '--service', 'nginx-lb', '--limit', '200'])).stdout.split('/5')
       .length > 20;
   await lab.waitFor(isCounted, { what: 'traffic', timeoutMs: 60_000, intervalMs: 2000 });
-  t.comment((await apply(scene, { everywhere: true, other })).stdout.slice(-1500));
+  const { stdout } = await apply(scene, { everywhere: true, other });
+  t.match(stdout, /intended change on haproxy, nginx-lb: docs.example gets a login/);
+  t.match(stdout, /lb1 haproxy\/gate done: \d+ requests.*lb1 nginx-lb\/gate done: \d+ requests/s);
   await controller.exec('systemctl stop traffic');
   t.equal(await keycloak(), before, "Keycloak isn't restarted");
   for (const origin of ['https://wiki.example', `https://blog.example${ports['nginx-lb']}`]) {
@@ -286,7 +290,7 @@ const steps = {
   'a user of the directory needs no email address': directoryUser,
   'a session in several cookies is refreshed, and ends by signing out': splitSession,
   'a user who leaves the group is out': leftGroup,
-  'a login is added to a route with traffic, and to another host': addedUnderTraffic,
+  'logins are added to routes with traffic, one together with its service': addedUnderTraffic,
   'a provider that is named by its issuer admits only verified addresses of its domains': byIssuer,
   'Keycloak is unreachable': providerDown,
   "a load balancer's host loses power": powerCut,
