@@ -4,11 +4,12 @@ import { balancers } from '../balancers.test.support.js';
 import { problems, problemsOfSpec, site, web } from './checks.test.support.js';
 
 const tls = '/etc/a.pem';
+const outside = { servers: [{ address: '10.0.0.5:4180' }] };
 const host = (rules: Params, ...routes: Params[]): Params => ({
   ...site({ backend: 'web', ...rules, routes: routes.map((route) => ({ backend: 'web', ...route })) }),
-  backends: { web, other: web },
+  backends: { web, other: outside, sso: outside },
 });
-const login = { backend: 'web' };
+const login = { backend: 'sso' };
 const office = { allow: ['10.0.0.0/8'] };
 const admin = { path: '/admin', ...office };
 
@@ -30,7 +31,7 @@ const refused: readonly (readonly [Params, string | RegExp])[] = [
   [host({ tls, login, forwardAuth: login }), 'only one of login and forwardAuth'],
   [host({ tls, login }, { path: '/a', login: { backend: 'other' } }), 'one backend for logins'],
   [host({ tls, login }, { path: '/oauth2/x' }), 'never used, because the login takes /oauth2'],
-  [site({ tls, login, redirect: '/a' }), 'never used, because a redirect'],
+  [{ ...site({ tls, login, redirect: '/a' }), backends: { sso: outside } }, 'never used, because a redirect'],
   [host({ tls, login: { ...login, groups: ['a,b'] } }), 'without a comma'],
   [host({ hsts: { days: 1 } }), 'needs HTTPS'],
   [host({ tls, hsts: { days: 365, preload: true } }), 'needs subdomains: true'],
