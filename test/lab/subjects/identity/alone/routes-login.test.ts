@@ -179,9 +179,9 @@ async function addedUnderTraffic(t: Test, scene: Scene): Promise<void> {
     (await scene.cluster.shoal(['logs', '--service', 'nginx-lb', '--limit', '200'])).stdout.split('/5')
       .length > 20;
   await lab.waitFor(isCounted, { what: 'traffic', timeoutMs: 60_000, intervalMs: 2000 });
-  const { stdout } = await apply(scene, { everywhere: true, other });
-  t.match(stdout, /intended change on haproxy, nginx-lb: docs.example gets a login/);
-  t.match(stdout, /lb1 haproxy\/gate done: \d+ requests.*lb1 nginx-lb\/gate done: \d+ requests/s);
+  const { stdout, stderr } = await apply(scene, { everywhere: true, other });
+  t.match(stdout + stderr, /intended change on haproxy, nginx-lb: docs.example gets a login/);
+  t.match(stdout, /lb1 haproxy: .*traffic: \d+ requests.*\n.*lb1 nginx-lb: .*traffic: \d+ requests/);
   await controller.exec('systemctl stop traffic');
   t.equal(await keycloak(), before, "Keycloak isn't restarted");
   for (const origin of ['https://wiki.example', `https://blog.example${ports['nginx-lb']}`]) {
