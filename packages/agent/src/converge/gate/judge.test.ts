@@ -33,6 +33,7 @@ t.test('what is asked for completes the defaults', (t) => {
     minRequests: 20,
     changedAnswers: 'warn',
     accepted: [],
+    intended: [],
   });
   t.match(gateRules({ observeMs: 0, minRequests: 0, maxErrorRateIncrease: 0 }), {
     observeMs: 0,
