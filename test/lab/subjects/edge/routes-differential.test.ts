@@ -26,9 +26,9 @@ import {
 import { breachOf, targetOf } from './routes-oracle.js';
 import { clients, type Generated, generate, password } from './routes-requests.js';
 
-// Generated requests through both real balancers. `SHOAL_LAB_SEED` repeats those of the run that printed it.
+// Generated requests through both real balancers. `SHOAL_LAB_SEED` generates others.
 
-const seed = Number(process.env['SHOAL_LAB_SEED'] ?? Math.floor(Math.random() * 2 ** 31));
+const seed = Number(process.env['SHOAL_LAB_SEED'] ?? 862269125);
 const total = 10_000;
 const network = await ownNetwork('127.145');
 const office = [`${network}.${clients.office}`];

@@ -29,7 +29,8 @@ export function readPath(sent: string): string | undefined {
 export function ambiguityOf(sent: string): string | undefined {
   if (dotSegment.test(sent)) return 'the path has "." or ".." as a segment';
   if (new RegExp(`${separator}{9}`, 'i').test(sent)) return 'the path has nine or more slashes in a row';
-  return /\/;[^/]*\//.test(sent) ? 'a segment of the path begins with ";"' : undefined;
+  const emptySegment = new RegExp(`${separator}(?:;|%(?:25)?3b).*?${separator}`, 'i');
+  return emptySegment.test(sent) ? 'a segment of the path begins with ";"' : undefined;
 }
 
 /** Whether a backend may take a path for that of a route, although it isn't written like it. */
