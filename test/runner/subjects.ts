@@ -306,7 +306,9 @@ export const subjects: readonly Subject[] = [
   ),
   subject(
     [
-      blueprints('oauth2-proxy/ shared/systemd/ shared/balancers/ shared/web/ shared/nginx/ haproxy/ nginx-lb/'),
+      blueprints(
+        'oauth2-proxy/ shared/systemd/ shared/balancers/ shared/web/ shared/nginx/ haproxy/ nginx-lb/',
+      ),
       ['scripts/programs/oauth2-proxy.mjs'],
     ],
     [lab('identity/alone/routes-login.'), controller('changes/logins.'), common('model/manifest/logins.')],
