@@ -1,8 +1,10 @@
+import { basename, dirname } from 'node:path';
 import { builtinBlueprintsDir, loadBlueprints, type RevisionDetail } from '@shoal/common';
 import t, { type Test } from 'tap';
 import { createCluster } from '../../cluster/cluster.js';
-import { javaOptions, serveKeycloak } from '../../cluster/identity.js';
+import { javaOptions, serveFolder, serveKeycloak } from '../../cluster/identity.js';
 import { keycloakFiles } from '../../cluster/keycloak.js';
+import { oauth2ProxyPackage } from '../../cluster/oauth2-proxy.js';
 import { ensurePostgresqlLayers } from '../../cluster/postgresql-layer.js';
 import { buildImage } from '../containers/containers-images.js';
 import { ensureContainersLayers } from '../containers/containers-layer.js';
@@ -25,7 +27,8 @@ const layers = {
   db: await ensurePostgresqlLayers(),
   box: (await ensureContainersLayers()).installed,
 };
-const binds = { '/mnt/mirror': (await keycloakFiles()).mirror };
+const proxyPackage = oauth2ProxyPackage();
+const binds = { '/mnt/mirror': (await keycloakFiles()).mirror, '/mnt/conda': dirname(proxyPackage) };
 const cluster = await createCluster({
   nodes: [...Object.keys(layers), 'old'],
   layers,
@@ -60,6 +63,7 @@ await lab
   );
 await lab.host('gateway').exec('systemctl enable --now named');
 const mirror = await serveKeycloak(cluster);
+const proxyUrl = `${await serveFolder(cluster.controller, '/mnt/conda', 8001)}/${basename(proxyPackage)}`;
 
 const inner = 'certificate: { certificate: inner }';
 const spec = (round: number): string => `
@@ -120,6 +124,16 @@ services:
       adminPassword: { secret: password }
       automationSecret: { secret: password }
       realms: { shop: { signingKey: { signingKey: login } } }
+  sso:
+    blueprint: oauth2-proxy
+    nodes: [gateway]
+    params:
+      url: ${proxyUrl}
+      issuer: https://id.shop.test
+      endpoints: { authorization: https://id.shop.test/login, token: https://id.shop.test/token, jwks: https://id.shop.test/keys }
+      clientId: shop${round}
+      clientSecret: { secret: password }
+      emailDomains: [shop.test]
   app:
     blueprint: container
     nodes: [box]
@@ -160,6 +174,7 @@ const clients = (round: number): Clients => ({
     `curl -sk https://${at('db')}:8443/realms/shop/.well-known/openid-configuration`,
     `"issuer":"https://id${round}.shop.test/realms/shop"`,
   ],
+  'oauth2-proxy': ['gateway', `curl -si ${at('gateway')}:4180/oauth2/start`, `client_id=shop${round}&`],
   container: ['edge', `curl -s ${at('box')}:8080`, `"version":"${round}"`],
   blocklist: [
     'edge',

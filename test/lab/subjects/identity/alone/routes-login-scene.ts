@@ -1,14 +1,13 @@
 import { createHash } from 'node:crypto';
-import { readdirSync, readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { installed } from '@shoal/common/testing/needs';
 import type { Browser } from 'playwright-core';
 import type { Test } from 'tap';
 import { launchBrowser } from '../../../../browser/browser.js';
 import { type Cluster, createCluster } from '../../../cluster/cluster.js';
 import { javaOptions, serveFolder, serveKeycloak } from '../../../cluster/identity.js';
 import { keycloakFiles } from '../../../cluster/keycloak.js';
+import { oauth2ProxyPackage } from '../../../cluster/oauth2-proxy.js';
 import { ensureIdentityLayer, ensureLoginLayer } from '../../../machine/repository-layer.js';
 
 // lb1 and lb2 each run haproxy, nginx-lb and oauth2-proxy. id1 runs the application, and Keycloak with all it needs.
@@ -82,16 +81,6 @@ export interface Scene {
   readonly downloadFrom: string;
 }
 
-/** conda-forge's package, from which the tests' oauth2-proxy was installed. */
-function condaPackage(): string {
-  const records = join(
-    installed<{ 'oauth2-proxy': string }>('oauth2-proxy')['oauth2-proxy'],
-    '../../conda-meta',
-  );
-  const record = readdirSync(records).find((name) => name.startsWith('oauth2-proxy')) ?? '';
-  return `${JSON.parse(readFileSync(join(records, record), 'utf8')).extracted_package_dir}.conda`;
-}
-
 /** Boots the hosts, which end with the test. Chromium runs in the network of the controller's host. */
 export async function startScene(t: Test): Promise<Scene> {
   const [id1, lb, { mirror }] = await Promise.all([
@@ -99,7 +88,7 @@ export async function startScene(t: Test): Promise<Scene> {
     ensureLoginLayer(),
     keycloakFiles(),
   ]);
-  const file = condaPackage();
+  const file = oauth2ProxyPackage();
   const cluster = await createCluster({
     nodes: ['id1', 'lb1', 'lb2'],
     layers: { id1, lb1: lb, lb2: lb },

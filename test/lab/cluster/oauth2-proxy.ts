@@ -1,0 +1,13 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { installed } from '@shoal/common/testing/needs';
+
+/** conda-forge's package, from which the tests' oauth2-proxy was installed. */
+export function oauth2ProxyPackage(): string {
+  const records = join(
+    installed<{ 'oauth2-proxy': string }>('oauth2-proxy')['oauth2-proxy'],
+    '../../conda-meta',
+  );
+  const record = readdirSync(records).find((name) => name.startsWith('oauth2-proxy')) ?? '';
+  return `${JSON.parse(readFileSync(join(records, record), 'utf8')).extracted_package_dir}.conda`;
+}
