@@ -10,7 +10,6 @@ import {
   type RolloutStrategy,
   ShoalError,
   type Spec,
-  withLogins,
 } from '@shoal/common';
 import type { Actor } from '../base/callers/actor.js';
 import { putJson } from '../base/store/json.js';
@@ -31,7 +30,7 @@ import {
 } from '../records/manifests/manifests.js';
 import type { RevisionRecord, Revisions } from '../records/manifests/revisions.js';
 import type { KeySetStore } from '../records/signing-keys/key-set-store.js';
-import { newestSecrets, useWrites } from '../records/vault/secrets.js';
+import { useWrites } from '../records/vault/secrets.js';
 import type { Creations } from './creations.js';
 import type { Losses } from './losses.js';
 import type { Scopes } from './scopes/scopes.js';
@@ -102,9 +101,8 @@ export class Commits {
     const { latest, active } = head.value;
     await this.checkBase(input.basedOn, latest);
     const snapshot = snapshotBlueprints(spec, blueprints);
-    const complete = withLogins(spec, blueprints);
-    const creation = creations.prepare(input.createsNothing ? {} : complete, actor.name);
-    const content = { spec, blueprints, secrets: input.secrets ?? newestSecrets(complete, creation) };
+    const creation = creations.prepare(spec, blueprints, actor.name, input.createsNothing);
+    const content = { spec, blueprints, secrets: input.secrets ?? creation.versions() };
     const versions = await this.#parts.scopes.admit(content, actor, {
       isRestore: input.secrets !== undefined,
       created: creation.missing,

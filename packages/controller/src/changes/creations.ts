@@ -1,10 +1,11 @@
-import type { Logger, PlanCreate, Spec } from '@shoal/common';
+import { type BlueprintSet, type Logger, type PlanCreate, type Spec, withLogins } from '@shoal/common';
 import { allStaged, type Staged } from '../base/store/staged.js';
 import { type AuditRecord, auditWrite } from '../records/audit/audit.js';
 import type { CertificateStore } from '../records/certificates/certificate-store.js';
 import { clusterCertificate } from '../records/certificates/cluster-certificate.js';
 import type { ClusterCertificate } from '../records/certificates/stored-certificate.js';
 import { randomSecret } from '../records/vault/random-secret.js';
+import { newestSecrets } from '../records/vault/secrets.js';
 import type { StoredValue, Vault } from '../records/vault/vault.js';
 
 export interface CreationsComponents {
@@ -22,17 +23,22 @@ interface Commit {
 
 /** The new secrets and certificates of a spec. They exist only in memory until `staged` is committed. */
 export interface Creation {
+  /** The spec with what its logins need. */
+  readonly spec: Spec;
   /** Undefined: nothing is missing. */
   readonly missing: PlanCreate | undefined;
   readonly secrets: readonly StoredValue[];
   readonly certificates: readonly ClusterCertificate[];
-  /** The version of a secret, including the new ones. */
-  newest(name: string): string | undefined;
+  /**
+   * The newest version of each secret that the spec uses, including the new ones.
+   * @throws ShoalError `spec-secret-missing`
+   */
+  versions(): Record<string, string>;
   /** The writes, with the audit records of `secret.set` and `certificate.issue`. */
   staged(commit: Commit): Staged;
 }
 
-/** Makes the secrets and certificates that a spec lists in `create` and that don't exist. */
+/** Makes the secrets and certificates that a spec lists in `create` or that its logins need, if they don't exist. */
 export class Creations {
   readonly #parts: CreationsComponents;
 
@@ -44,8 +50,10 @@ export class Creations {
    * Stores nothing. Each call makes other values.
    * @throws ShoalError `resource_exhausted` above the cluster's limits, `failed_precondition` without secrets.key
    */
-  prepare({ create = {} }: Pick<Spec, 'create'>, by: string): Creation {
+  prepare(spec: Spec, blueprints: BlueprintSet, by: string, createsNothing = false): Creation {
     const { vault, certificateStore } = this.#parts;
+    const complete = withLogins(spec, blueprints);
+    const create = createsNothing ? {} : (complete.create ?? {});
     const names = (create.secrets ?? []).filter((name) => vault.newest(name) === undefined);
     const secrets = vault.stage(new Map(names.map((name) => [name, randomSecret()])), by);
     const certificates = certificateStore.stage(
@@ -57,11 +65,14 @@ export class Creations {
       secrets: names,
       certificates: certificates.stored.map(({ name, hosts }) => ({ name, hosts })),
     };
+    const newest = (name: string): string | undefined =>
+      secrets.stored.find((one) => one.name === name)?.version ?? vault.newest(name);
     return {
+      spec: complete,
       missing: names.length + missing.certificates.length === 0 ? undefined : missing,
       secrets: secrets.stored,
       certificates: certificates.stored,
-      newest: (name) => secrets.stored.find((one) => one.name === name)?.version ?? vault.newest(name),
+      versions: () => newestSecrets(complete, { newest }),
       staged: (commit) => allStaged([secrets, certificates, this.#recorded(missing, commit)]),
     };
   }

@@ -10,7 +10,6 @@ import {
   type SerialQueue,
   ShoalError,
   type Spec,
-  withLogins,
 } from '@shoal/common';
 import { type Actor, byController } from '../base/callers/actor.js';
 import { outsideScope } from '../base/callers/outside-scope.js';
@@ -19,7 +18,7 @@ import type { Rollouts } from '../fleet/rollout/rollouts.js';
 import { wantedRevision } from '../fleet/rollout/wanted-revision.js';
 import { asWritten, type Manifests } from '../records/manifests/manifests.js';
 import type { Revisions } from '../records/manifests/revisions.js';
-import { checkKept, newestSecrets } from '../records/vault/secrets.js';
+import { checkKept } from '../records/vault/secrets.js';
 import type { Vault } from '../records/vault/vault.js';
 import type { Change, Commits } from './commits.js';
 import type { Creations } from './creations.js';
@@ -223,9 +222,8 @@ export class SpecChanges {
   async #pin(text: SpecText, spec: Spec, blueprints: BlueprintSet, actor: Actor): Promise<Pins> {
     const { resolver, scopes, creations } = this.#parts;
     if (!hasContainers(spec, blueprints)) return { warnings: [] };
-    const complete = withLogins(spec, blueprints);
-    const creation = creations.prepare(complete, actor.name);
-    const wanted = { spec, blueprints, secrets: newestSecrets(complete, creation) };
+    const creation = creations.prepare(spec, blueprints, actor.name);
+    const wanted = { spec, blueprints, secrets: creation.versions() };
     const secrets = await scopes.admit(wanted, actor, { created: creation.missing });
     return resolver.pin({ content: { ...wanted, secrets }, text, scope: actor.scope }, actor);
   }

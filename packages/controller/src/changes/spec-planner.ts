@@ -11,7 +11,6 @@ import {
   ShoalError,
   type Spec,
   unknownServiceWarnings,
-  withLogins,
 } from '@shoal/common';
 import type { Actor } from '../base/callers/actor.js';
 import type { CertificateDelivery } from '../fleet/certificate-delivery/certificate-delivery.js';
@@ -40,7 +39,6 @@ import {
 } from '../records/manifests/manifests.js';
 import type { Revisions } from '../records/manifests/revisions.js';
 import { unifiedDiff } from '../records/manifests/unified-diff.js';
-import { newestSecrets } from '../records/vault/secrets.js';
 import { blueprintChanges } from './blueprint-changes.js';
 import type { Creation, Creations } from './creations.js';
 import type { Losses } from './losses.js';
@@ -101,9 +99,8 @@ export class SpecPlanner {
     // Throws for unknown nodes.
     for (const name of input.nodes ?? []) nodes.view(name);
     const isAsked = (name: string): boolean => input.onNodes && (input.nodes?.includes(name) ?? true);
-    const complete = withLogins(spec, blueprints);
-    const creation = creations.prepare(complete, actor.name);
-    const wanted = { spec, blueprints, secrets: newestSecrets(complete, creation) };
+    const creation = creations.prepare(spec, blueprints, actor.name);
+    const wanted = { spec, blueprints, secrets: creation.versions() };
     const secrets = (await input.admit?.(wanted, creation.missing)) ?? wanted.secrets;
     const open = { content: { ...wanted, secrets }, text: input, scope: actor.scope };
     const pins = await this.#parts.resolver.pin(open, actor);
@@ -121,7 +118,7 @@ export class SpecPlanner {
     );
     const losses = await this.#parts.losses.of(content, actor.name);
     const forSecrets = planSecrets(
-      complete,
+      creation.spec,
       blueprints,
       { newest: (name) => secrets[name] },
       before?.secrets ?? {},
