@@ -2,6 +2,7 @@ import {
   coversPath,
   listed,
   type MaintenancePage,
+  maintenanceCommand,
   meantOrKnown,
   type OperationInput,
   paramLayers,
@@ -135,12 +136,13 @@ function warningsOf({ site: { hosts, routes = [] } }: Place, { host, path, enabl
     const bypass = `Requests with ${listed(headers, 5)} can take an earlier route, which stays as it is`;
     return headers.length === 0 ? shared : [...shared, bypass];
   }
-  const command = (place: string): string =>
-    `shoal route maintenance ${enabled ? 'on' : 'off'} ${place.includes('*') ? `'${place}'` : place}`;
   const own = routes
     .filter(({ maintenance }) => maintenance?.enabled === !enabled)
     .map(({ path = '/' }) => {
-      const how = path === '/' ? 'Change it in the spec' : `To change that: ${command(host + path)}`;
+      const how =
+        path === '/'
+          ? 'Change it in the spec'
+          : `To change that: ${maintenanceCommand(enabled, host + path)}`;
       return `The route ${host}${path} has its own setting, so its page stays ${enabled ? 'off' : 'on'}. ${how}`;
     });
   return [...shared, ...own];

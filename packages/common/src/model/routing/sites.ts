@@ -12,6 +12,11 @@ export interface MaintenancePage {
   readonly except?: readonly string[];
 }
 
+/** The command that turns the page of a virtual host, or of a route as `HOST/PATH`, on or off. */
+export function maintenanceCommand(enabled: boolean, place: string): string {
+  return `shoal route maintenance ${enabled ? 'on' : 'off'} ${place.includes('*') ? `'${place}'` : place}`;
+}
+
 /** The rules of a virtual host or a route. */
 export interface Rules {
   readonly allow?: readonly string[];

@@ -3,6 +3,7 @@ import {
   balancersOf,
   createNotice,
   listed,
+  maintenanceCommand,
   meantOrKnown,
   type Notice,
   type OperationInput,
@@ -83,7 +84,7 @@ export class Routes {
     }
     return [...pages].map(([place, services]) => {
       const [name = ''] = services;
-      const command = `shoal route maintenance off ${place.includes('*') ? `'${place}'` : place}`;
+      const command = maintenanceCommand(false, place);
       return createNotice({
         code: 'maintenance-page-on',
         subject: { kind: 'service', name },
