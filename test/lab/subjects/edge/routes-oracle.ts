@@ -17,6 +17,7 @@ const readers: Readonly<Record<string, (path: string) => string>> = {
   'WHATWG URL': (path) => URL.parse(`http://backend${path}`)?.pathname ?? path,
   'WHATWG URL with a base': (path) => URL.parse(path, 'http://backend')?.pathname ?? path,
   'case-insensitive': (path) => resolve(decode(path).replaceAll('\\', '/')).toLowerCase(),
+  trimmed: (path) => resolve(resolve(decode(path)).replace(/[.\t-\r ]+(?=\/|$)/g, '')),
   Tomcat: (path) => resolve(decode(path.replace(/;[^/]*/g, ''))),
 };
 

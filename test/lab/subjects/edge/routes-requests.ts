@@ -28,7 +28,7 @@ const places: readonly (readonly [host: string, paths: string])[] = [
   ['other.example', '/ /docs /docs/a /docs/v1/a /admin /readyz'],
 ];
 
-const separators = String.raw`// /// %2f %2F \ %5c %252f %255C /./ /%2e/ /;/ /;x/ /%2f ///////// /\ /x/../ /x/..;/ /x/%2e%2E/ /x/.%2e/ /x/%252e%252e/ /x\..\ /x%2f..%2f`;
+const separators = String.raw`// /// %2f %2F \ %5c %252f %255C /./ /%2e/ /;/ /;x/ /%20/ /.../ /%2f ///////// /\ /x/../ /x/..;/ /x/%2e%2E/ /x/.%2e/ /x/%252e%252e/ /x\..\ /x%2f..%2f`;
 const endings =
   '; ;x ;x=1;y %3b %3Bx . .. %2e %20 %09 %0a %0d%0a %00 %3f %3Fx %23 # #x % %zz %2 %25 %c0%af %ff * : ~ .json';
 const tails = '/ // /. /.. /../ /../.. /%2e%2e /..%2f /..; /..%3f /... /.x /x /;x';

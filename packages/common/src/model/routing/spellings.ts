@@ -5,6 +5,9 @@ const dotSegment = new RegExp(
   String.raw`${separator}(?:\.|%(?:25)?2e){1,2}(?:$|${separator}|;|%(?:25)?(?:3b|3f|23|20))`,
   'i',
 );
+const blank = String.raw`(?:\.|%(?:25)?(?:2[0e]|0[9a-d]))`;
+/** Nothing is left of it for backends that drop parameters, and dots and white space at the end of a name. */
+const blankDirectory = new RegExp(`${separator}(?:${blank}*(?:;|%(?:25)?3b).*?|${blank}+)${separator}`, 'i');
 /** In a path that was decoded once. */
 const looseSeparator = String.raw`(?:[/\\]|%2f|%5c)`;
 
@@ -29,8 +32,7 @@ export function readPath(sent: string): string | undefined {
 export function ambiguityOf(sent: string): string | undefined {
   if (dotSegment.test(sent)) return 'the path has "." or ".." as a segment';
   if (new RegExp(`${separator}{9}`, 'i').test(sent)) return 'the path has nine or more slashes in a row';
-  const emptySegment = new RegExp(`${separator}(?:;|%(?:25)?3b).*?${separator}`, 'i');
-  return emptySegment.test(sent) ? 'a segment of the path begins with ";"' : undefined;
+  return blankDirectory.test(sent) ? 'a directory in the path has a blank name' : undefined;
 }
 
 /** Whether a backend may take a path for that of a route, although it isn't written like it. */

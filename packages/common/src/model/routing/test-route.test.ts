@@ -1,6 +1,6 @@
 import t from 'tap';
 import type { Balancer } from './balancers.js';
-import type { BalancerParams } from './sites.js';
+import type { BalancerParams, SiteRoute } from './sites.js';
 import { type RouteQuestion, testRoute } from './test-route.js';
 
 const backend = 'web';
@@ -81,8 +81,21 @@ t.test('a request meets its route, rules and backend', (t) => {
   t.end();
 });
 
+t.test('a client that one route lets in can reach the pages of the login', (t) => {
+  const site = { hosts: ['wiki.example'], backend, login: { backend: 'sso' }, allow: ['10.0.0.0/8'] };
+  const partner = { path: '/partner', backend, allow: ['192.0.2.0/24'] };
+  const status = (routes: readonly SiteRoute[]): number | undefined => {
+    const balancer = { ...edge, params: { ...params, sites: [{ ...site, routes }] } };
+    const url = 'http://wiki.example/oauth2/callback';
+    return testRoute([balancer], { url, client: '192.0.2.1' })[0]?.answer?.status;
+  };
+  t.equal(status([]), 403);
+  t.equal(status([partner]), undefined);
+  t.end();
+});
+
 t.test('other spellings of a protected path are refused', (t) => {
-  const paths = String.raw`/Admin //admin /%61dmin /%2561dmin /admin;x/y /admin. /admin%20 /admin\x /admin%2fx /admin%3f /%252fadmin //x/admin /a#b /x/../y /x/..;/y /;x/y /%zz /%00 /..`;
+  const paths = String.raw`/Admin //admin /%61dmin /%2561dmin /admin;x/y /admin. /admin%20 /admin\x /admin%2fx /admin%3f /%252fadmin //x/admin /a#b /x/../y /x/..;/y /;x/y /%20/admin /.../admin /%09;x/admin /%zz /%00 /..`;
   for (const path of paths.split(' ')) t.equal(outcome(`http://shop.example${path}`), '400', path);
   t.end();
 });

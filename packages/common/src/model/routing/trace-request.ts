@@ -120,8 +120,7 @@ function traceSite(params: BalancerParams, site: VirtualHost, request: Parsed): 
   const at = `sites.${params.sites?.indexOf(site)}`;
   const login = loginRoute(site);
   const route = routeFor([...(login ? [login] : []), ...routes], request.read, request.headers);
-  const { passwords: _, login: _login, forwardAuth: _forwardAuth, maintenance: _page, ...open } = site;
-  const rules = rulesInForce(route !== undefined && route === login ? open : site, route);
+  const rules = route !== undefined && route === login ? loginRules(site) : rulesInForce(site, route);
   const place = route && (route === login ? `${at}.login` : `${at}.routes.${routes.indexOf(route)}`);
   const end = endOf(params, route ?? site, rules, route, request);
   return {
@@ -141,6 +140,16 @@ function otherSpelling(routes: readonly SiteRoute[], sent: string): string | und
 function loginRoute(site: VirtualHost): SiteRoute | undefined {
   const backend = [site, ...(site.routes ?? [])].find(({ login }) => login)?.login?.backend;
   return backend === undefined ? undefined : { path: '/oauth2', backend };
+}
+
+/** The rules on those pages. Clients that one route lets in must be able to log in. */
+function loginRules({ routes = [], deny, allow, clientCertificates, hsts }: VirtualHost): Rules {
+  return {
+    ...(deny && { deny }),
+    ...(allow && !routes.some((route) => route.allow) && { allow }),
+    ...(clientCertificates && !routes.some((route) => route.clientCertificates) && { clientCertificates }),
+    ...(hsts && { hsts }),
+  };
 }
 
 function viewOf(

@@ -150,7 +150,8 @@ for (const [index, balancer] of balancers.entries()) {
       await edge.apply({ backends, sites, service: 'web', port: 18400 });
       arrived.length = 0;
       const spellings = String.raw`/Admin/V1.0 //admin/v1.0 /admin//v1.0/x /%61dmin/v1.0 /%2561dmin/v1.0 /admin%2fv1.0 /admin%252Fv1.0
-        /admin\v1.0 /admin;a/v1.0;b/x /admin./v1.0%20 /;a/admin/v1.0 /admin/v1.0%3f /x/../admin/v1.0 /x/..;/admin/v1.0 /x\..\admin\v1.0
+        /admin\v1.0 /admin;a/v1.0;b/x /admin./v1.0%20 /;a/admin/v1.0 /%20/admin/v1.0 /.../admin/v1.0 /admin/%09;a/v1.0
+        /admin/v1.0%3f /x/../admin/v1.0 /x/..;/admin/v1.0 /x\..\admin\v1.0
         /x/%252e%252e/admin/v1.0 /admin/v1.0/../../x /admin/v1.0#x //x/admin/v1.0 /%252fadmin/%252f%255cv1.0 /metrics/ /%2F;/metrics /%3bx%2fmetrics /metrics;a /METRICS`;
       for (const path of spellings.split(/\s+/)) t.equal(await status(`http://a.example${path}`), 400, path);
       for (const path of ['/open/../x', '/open/%2e%2e;/x', '/%6fpen', '/open%2fx', '//open', '//'])
