@@ -6,8 +6,9 @@ import { join, resolve } from 'node:path';
 
 const directory = resolve(process.argv[2] ?? '.');
 const starter = join(directory, 'shoal.cjs');
-// It fails for want of credentials, after having loaded whatever commands need.
-process.argv = [process.execPath, starter, 'revision', 'ls', '--credentials', join(directory, 'none.json')];
+// It fails for want of a key, after having loaded whatever commands need, and before it connects.
+const credentials = join(import.meta.dirname, 'credentials-without-key.json');
+process.argv = [process.execPath, starter, 'revision', 'ls', '--credentials', credentials];
 const code = join(directory, 'shoal-program.cjs.code');
 const isMade = existsSync(code);
 const { compiled, wasCompiled } = createRequire(import.meta.url)(starter);

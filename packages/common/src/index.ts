@@ -37,6 +37,7 @@ export { formatPath, isSecretName } from './base/config/describe-mistake.js';
 export * from './base/config/duration.js';
 export * from './base/config/edit-yaml.js';
 export * from './base/config/is-mapping.js';
+export { loadGrpc, loadYaml } from './base/config/lazy.js';
 export * from './base/config/nearest.js';
 export * from './base/config/read-config.js';
 export * from './base/config/set-in-yaml.js';

@@ -1,9 +1,4 @@
-import {
-  type ChannelCredentials,
-  connectivityState,
-  credentials as grpcCredentials,
-  Metadata,
-} from '@grpc/grpc-js';
+import type { ChannelCredentials } from '@grpc/grpc-js';
 import type {
   OperationInput,
   OperationOutput,
@@ -16,6 +11,7 @@ import {
   explainConnectionError,
   fromServiceError,
   isConnectionFailure,
+  loadGrpc,
   ShoalError,
   services,
 } from '@shoal/common';
@@ -108,6 +104,8 @@ export async function withConnection<T>(
 export function connect(to: Target, options: { timeoutMs?: number } = {}): ControllerClient {
   const { otherServers = [], otherControllers, caPem } = to;
   const { timeoutMs = 30_000 } = options;
+  // Before the key is read, so that its code gets into the command's cache (scripts/package/code-cache.mjs).
+  void services().Operations;
   const channel = channelCredentials(to);
   if (otherControllers === undefined) return connectToOne(to, channel, timeoutMs);
   return withFailover({
@@ -130,8 +128,9 @@ function channelCredentials({
   certificatePem,
   file = 'the credentials',
 }: Target): ChannelCredentials {
+  const { credentials } = loadGrpc();
   try {
-    return grpcCredentials.createSsl(
+    return credentials.createSsl(
       Buffer.from(caPem),
       keyPem === undefined ? null : Buffer.from(keyPem),
       certificatePem === undefined ? null : Buffer.from(certificatePem),
@@ -145,6 +144,7 @@ function channelCredentials({
 }
 
 function connectToOne(to: Target, channel: ChannelCredentials, timeoutMs: number): Connection {
+  const { connectivityState, Metadata } = loadGrpc();
   const client: OperationsClient = new (services().Operations)(to.server, channel, {
     ...controllerChannelOptions,
     ...(to.otherControllers && failoverOptions),

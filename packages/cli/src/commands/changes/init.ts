@@ -1,4 +1,4 @@
-import { meantOrKnown, type NodeView, parseSpec, ShoalError, setInYaml } from '@shoal/common';
+import { loadYaml, meantOrKnown, type NodeView, parseSpec, ShoalError, setInYaml } from '@shoal/common';
 import {
   type Question,
   type Recipe,
@@ -9,7 +9,6 @@ import {
   suggestedNodes,
 } from '@shoal/common/recipes';
 import { Argument, type Command, InvalidArgumentError } from 'commander';
-import { stringify } from 'yaml';
 import { writeNewFile } from '../../tasks/license/files.js';
 import { action, type CommandContext } from '../../terminal/context.js';
 import { collect } from '../../terminal/output/arguments.js';
@@ -36,7 +35,7 @@ const defaultCluster = 'shoal';
 function emptyStart(cluster: string): Start {
   const spec = { services: {} };
   const around = { spec, secrets: [], certificates: [], isOneMachine: false };
-  return { text: stringify({ cluster, ...spec }), around, nodes: [] };
+  return { text: loadYaml().stringify({ cluster, ...spec }), around, nodes: [] };
 }
 
 /** Starts from the cluster's spec, because applying one without its services would remove them. */

@@ -1,8 +1,7 @@
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { isIP } from 'node:net';
 import { join, resolve } from 'node:path';
-import { ShoalError } from '@shoal/common';
-import { stringify } from 'yaml';
+import { loadYaml, ShoalError } from '@shoal/common';
 
 /** One of the demo's nodes. */
 export interface DemoNode {
@@ -84,7 +83,7 @@ export async function writeConfigurations(layout: DemoLayout, blueprints: readon
   await mkdir(layout.directory, { recursive: true });
   await writeOnce(
     layout.controllerConfig,
-    stringify({
+    loadYaml().stringify({
       cluster: { name: 'demo' },
       dataDir: join(layout.directory, 'controller'),
       http: { listen: layout.httpAddress },
@@ -96,7 +95,7 @@ export async function writeConfigurations(layout: DemoLayout, blueprints: readon
   for (const node of layout.nodes) {
     await writeOnce(
       node.configFile,
-      stringify({
+      loadYaml().stringify({
         node: { name: node.name, site: 'demo' },
         dataDir: node.directory,
         cluster: { controller: layout.grpcAddress, tokenFile: node.tokenFile },

@@ -1,5 +1,5 @@
 import type { BlueprintChange, SecretChange, SpecChange } from '@shoal/common';
-import { stringify } from 'yaml';
+import { loadYaml } from '@shoal/common';
 import { type Palette, printable, shortHash } from './text.js';
 
 const sign = { added: '+', removed: '-', changed: '~' } as const;
@@ -15,7 +15,7 @@ const longestInLine = 60;
 function detailOf(of: unknown): string {
   const inLine = value(of);
   if (inLine.length <= longestInLine || typeof of !== 'object') return ` ${inLine}`;
-  const block = stringify(of, { lineWidth: 0, flowCollectionPadding: false });
+  const block = loadYaml().stringify(of, { lineWidth: 0, flowCollectionPadding: false });
   return `\n${printable(block.trimEnd()).replace(/^/gm, '    ')}`;
 }
 

@@ -1,8 +1,8 @@
 import { createRequire } from 'node:module';
 
 /*
- * Loading ajv and yaml takes several megabytes and tens of milliseconds, and many processes never need them.
- * Both are CommonJS, so synchronous code can load them on first use. Both branches are needed: in a CommonJS
+ * Each of these libraries takes several megabytes and tens of milliseconds, and many processes never need it.
+ * All are CommonJS, so synchronous code can load them on first use. Both branches are needed: in a CommonJS
  * bundle, the bundler resolves the literal `require`; an ES module has none.
  */
 
@@ -19,4 +19,27 @@ export function loadAjv(): typeof import('ajv/dist/2020.js') {
   return typeof require === 'function'
     ? require('ajv/dist/2020.js')
     : createRequire(import.meta.url)('ajv/dist/2020.js');
+}
+
+let grpc: typeof import('@grpc/grpc-js') | undefined;
+
+/** grpc-js, loaded at first use. */
+export function loadGrpc(): typeof import('@grpc/grpc-js') {
+  grpc ??=
+    typeof require === 'function'
+      ? require('@grpc/grpc-js')
+      : createRequire(import.meta.url)('@grpc/grpc-js');
+  return grpc as typeof import('@grpc/grpc-js');
+}
+
+/** gRPC's reader of descriptors, loaded at first use. */
+export function loadProtoLoader(): typeof import('@grpc/proto-loader') {
+  return typeof require === 'function'
+    ? require('@grpc/proto-loader')
+    : createRequire(import.meta.url)('@grpc/proto-loader');
+}
+
+/** The logging library, loaded at first use. */
+export function loadPino(): typeof import('pino') {
+  return typeof require === 'function' ? require('pino') : createRequire(import.meta.url)('pino');
 }

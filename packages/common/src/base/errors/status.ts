@@ -1,4 +1,5 @@
-import { status } from '@grpc/grpc-js';
+// Only the numbers: the library's index would load all of gRPC into every command.
+import { Status as status } from '@grpc/grpc-js/build/src/constants.js';
 import type { ErrorCode } from './shoal-error.js';
 
 interface ErrorStatus {

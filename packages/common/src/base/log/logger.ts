@@ -1,5 +1,6 @@
-import { type Bindings, type ChildLoggerOptions, type DestinationStream, type Logger, pino } from 'pino';
+import type { Bindings, ChildLoggerOptions, DestinationStream, Logger } from 'pino';
 import { isSecretName } from '../config/describe-mistake.js';
+import { loadPino } from '../config/lazy.js';
 import { limitDiskErrors, outputFile } from './full-disk.js';
 
 export type { Logger } from 'pino';
@@ -35,6 +36,7 @@ export function createLogger(options: LoggerOptions): Logger {
       log: (record: Record<string, unknown>) => redactMembers(record, 0),
     },
   };
+  const { pino } = loadPino();
   const logger: Logger = destination === undefined ? pino(settings) : pino(settings, destination);
   // pino doesn't apply formatters to the bindings of child loggers. They inherit this override from their
   // parent.

@@ -1,6 +1,5 @@
 import type { ServiceClientConstructor } from '@grpc/grpc-js';
-import { loadPackageDefinition } from '@grpc/grpc-js';
-import { fromJSON } from '@grpc/proto-loader';
+import { loadGrpc, loadProtoLoader } from '../../base/config/lazy.js';
 import { descriptorJson } from './generated/descriptor.js';
 import type { ProtoGrpcType as EnrollmentTypes } from './generated/enrollment.js';
 import type { ProtoGrpcType as LinkTypes } from './generated/link.js';
@@ -77,6 +76,8 @@ const loaded = new Map<string, unknown>();
 function load(service: string): unknown {
   const known = loaded.get(service);
   if (known !== undefined) return known;
+  const { loadPackageDefinition } = loadGrpc();
+  const { fromJSON } = loadProtoLoader();
   const descriptor = serviceDescriptor(JSON.parse(descriptorJson), service);
   const definition = fromJSON(descriptor as Parameters<typeof fromJSON>[0], {
     longs: Number,

@@ -1,4 +1,6 @@
-import { Metadata, type ServiceError, status } from '@grpc/grpc-js';
+import type { ServiceError } from '@grpc/grpc-js';
+import { Status as status } from '@grpc/grpc-js/build/src/constants.js';
+import { loadGrpc } from '../../base/config/lazy.js';
 import { type Problem, ShoalError, type ShoalErrorJson } from '../../base/errors/shoal-error.js';
 import { codeOfGrpcStatus, errorStatus } from '../../base/errors/status.js';
 
@@ -14,7 +16,7 @@ const maxErrorBytes = 6 * 1024;
 /** Converts any thrown value to an error that a grpc-js handler can return. The cause isn't sent. */
 export function toServiceError(error: unknown): ServiceError {
   const known = ShoalError.from(error);
-  const metadata = new Metadata();
+  const metadata = new (loadGrpc().Metadata)();
   metadata.set(errorMetadataKey, Buffer.from(JSON.stringify(fit(known.toJSON())), 'utf8'));
   const details = known.message.slice(0, 1024);
   return Object.assign(new Error(details), { code: errorStatus[known.code].grpc, details, metadata });
