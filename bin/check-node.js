@@ -1,5 +1,3 @@
-import process from 'node:process';
-
 const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
 if (major < 20 || (major === 20 && minor < 20)) {
   process.stderr.write(`Shoal needs Node 20.20 or newer; this is ${process.versions.node}.\n`);

@@ -1,10 +1,10 @@
 // Bundles the program that tests start (packages/common/src/testing/program.ts), unless it is up to date. The files that it
 // reads are those of the repository.
-import { copyFileSync, mkdirSync, rmSync, symlinkSync } from 'node:fs';
+import { copyFileSync, mkdirSync, renameSync, rmSync, symlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { programFile } from '../../packages/common/dist/testing/program.js';
 import { licenseKeysFile } from './license-keys.mjs';
-import { bundleProgram, sharedDirectories } from './program.mjs';
+import { addStarter, bundleProgram, sharedDirectories } from './program.mjs';
 import { root } from './repository.mjs';
 
 const directory = join(root, 'node_modules/.cache/shoal/program');
@@ -17,5 +17,7 @@ if (!programFile().startsWith(directory)) {
     symlinkSync(join(root, path), link);
   }
   await bundleProgram(directory);
+  renameSync(join(directory, 'shoal.cjs'), join(directory, 'shoal-program.cjs'));
+  addStarter(directory);
 }
 copyFileSync(licenseKeysFile(), join(directory, 'trusted-license-keys.json'));

@@ -13,9 +13,10 @@ import { root } from './repository.mjs';
  * @param {string[]} [options.external] - modules that are installed beside the bundle instead
  * @param {Record<string, string>} [options.separate] - module name → Debian package: bundles of their own, which are
  *   loaded from beside this one when they are installed, and named in the error when not
+ * @param {object[]} [options.plugins] - more plugins for esbuild
  * @returns the directories of the npm packages that went in
  */
-export async function bundle({ entry, outfile, version, external = [], separate = {} }) {
+export async function bundle({ entry, outfile, version, external = [], separate = {}, plugins = [] }) {
   const result = await build({
     entryPoints: [join(root, entry)],
     outfile,
@@ -30,6 +31,7 @@ export async function bundle({ entry, outfile, version, external = [], separate 
     legalComments: 'none',
     external,
     plugins: [
+      ...plugins,
       separateBundles(separate),
       withProtoFiles(dirname(outfile)),
       ...(version === undefined ? [] : [withVersion(version)]),

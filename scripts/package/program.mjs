@@ -1,5 +1,8 @@
+import { spawnSync } from 'node:child_process';
+import { chmodSync, copyFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { bundle } from './bundle.mjs';
+import { root } from './repository.mjs';
 
 /** Directories that Shoal reads while it runs: their names in `share` beside the program, and where they are in the repository. */
 export const sharedDirectories = {
@@ -35,4 +38,17 @@ export async function bundleProgram(directory) {
     bundles.map((options) => bundle({ ...options, outfile: join(directory, options.outfile) })),
   );
   return [...new Set(inside.flat())].sort();
+}
+
+/** Puts `shoal.cjs` beside `shoal-program.cjs`, with the code that this Node compiles from it. */
+export function addStarter(directory, node = process.execPath) {
+  const starter = join(directory, 'shoal.cjs');
+  copyFileSync(join(root, 'deploy/debian/shoal/shoal.cjs'), starter);
+  chmodSync(starter, 0o644);
+  rmSync(join(directory, 'shoal-program.cjs.code'), { force: true });
+  const program = join(root, 'scripts/package/code-cache.mjs');
+  for (const what of ['compiled', 'used once it is compiled']) {
+    const { status, stderr } = spawnSync(node, [program, directory], { encoding: 'utf8' });
+    if (status !== 0) throw new Error(`the command's code can't be ${what}: ${stderr.trim()}`);
+  }
 }

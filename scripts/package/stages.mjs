@@ -8,7 +8,7 @@ import { manPages } from './man-pages.mjs';
 import { copyModule } from './native.mjs';
 import { packagedNode, packagedVersion, stripSymbols } from './node-runtime.mjs';
 import { consoleLibraries, notices } from './notices.mjs';
-import { controllerHelpers } from './program.mjs';
+import { addStarter, controllerHelpers } from './program.mjs';
 import { copyPublicProto } from './proto.mjs';
 import { root, sourceDate } from './repository.mjs';
 import { sbom } from './sbom.mjs';
@@ -31,13 +31,12 @@ export async function stageCommand({ directory, version, licenseKeys }) {
   });
   // Beside the bundles: the controller's reads it there as well.
   put(`${library}/trusted-license-keys.json`, licenseKeys);
-  put(`${library}/shoal.cjs`, readFileSync(join(root, 'deploy/debian/shoal/shoal.cjs')));
   copy(join(root, 'deploy/debian/shoal/upgrade.sh'), `${library}/upgrade.sh`);
   const { keepPackageScript } = await import(
     join(root, 'packages/agent/dist/converge/steps/keep-package.js')
   );
   put(`${library}/keep-package.sh`, keepPackageScript);
-  compileOnce(node, join(tree, library));
+  addStarter(join(tree, library), node);
   cpSync(join(root, '.blueprints'), join(tree, 'usr/share/shoal/blueprints'), { recursive: true });
   copyPublicProto(join(tree, 'usr/share/shoal/proto'));
   const completion = bashCompletion(node, join(tree, library, 'shoal.cjs'));
@@ -134,15 +133,6 @@ function changelog(name, version) {
   const date = new Date(sourceDate() * 1000).toUTCString().replace('GMT', '+0000');
   const entry = '  * See /usr/share/doc/shoal/CHANGELOG.md.';
   return `${name} (${version}) unstable; urgency=medium\n\n${entry}\n\n -- Shoal maintainers <maintainers@shoal.invalid>  ${date}\n`;
-}
-
-/** Keeps the command's compiled code beside it: a start by this very Node.js doesn't compile it again. */
-function compileOnce(node, directory) {
-  const program = join(root, 'scripts/package/code-cache.mjs');
-  for (const what of ['compiled', 'used once it is compiled']) {
-    const { status, stderr } = spawnSync(node, [program, directory], { encoding: 'utf8' });
-    if (status !== 0) throw new Error(`the command's code can't be ${what}: ${stderr.trim()}`);
-  }
 }
 
 /** The completion script that the bundled command prints for bash. */
