@@ -229,7 +229,7 @@ export const subjects: readonly Subject[] = [
     [
       lab('operate/packages. hosts/hosts-rpm. operate/operate-upgrade- operate/operate-remove.'),
       lab('operate/alone/operate-upgrade.'),
-      integration('packaging. install. scripts. manual-packages.'),
+      integration('packaging. install. scripts. manual-packages. command-start.'),
     ],
   ),
   subject(
