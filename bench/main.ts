@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { typedApi } from './api/api.js';
+import { commandStarts } from './api/command-starts.js';
 import { consoleClicks } from './api/console.js';
 import { compareBalancers } from './balancers/balancers.js';
 import { compareChange } from './change/change.js';
@@ -152,6 +153,13 @@ const benchmarks: Readonly<Record<string, Benchmark>> = {
       },
     ],
     run: compareRouting,
+  },
+  starts: {
+    summary:
+      'the start of `shoal` beside that of Node, and `npm start` in a fresh clone beside a release (3 minutes; --trials N)',
+    options: ['trials'],
+    needs: () => [program('git')],
+    run: commandStarts,
   },
 };
 

@@ -1,4 +1,4 @@
-import { copyFile, mkdir, mkdtemp, readFile, symlink, writeFile } from 'node:fs/promises';
+import { copyFile, mkdir, mkdtemp, readFile, rename, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
 export const root: string = new URL('../../..', import.meta.url).pathname;
@@ -18,10 +18,13 @@ export async function packagedNode(): Promise<string> {
 
 /** The files of the Debian packages, bundles and wrapper alike, where the wrapper finds them. Returns the wrapper: what a user's host runs. */
 export async function installInto(directory: string, node: string): Promise<string> {
-  const { bundleProgram } = (await import(`${root}scripts/package/program.mjs`)) as {
+  const { addStarter, bundleProgram } = (await import(`${root}scripts/package/program.mjs`)) as {
+    addStarter(directory: string, node: string): void;
     bundleProgram(directory: string): Promise<unknown>;
   };
   await bundleProgram(directory);
+  await rename(join(directory, 'shoal.cjs'), join(directory, 'shoal-program.cjs'));
+  addStarter(directory, node);
   // The program reads it there.
   const licenseKeys = 'trusted-license-keys.json';
   await copyFile(join(root, 'packages/common', licenseKeys), join(directory, licenseKeys));
