@@ -80,14 +80,15 @@ export async function runAttempt(
     await removeService(service, attempt, meanwhile, isReplaced);
   }
   const evidence: ServiceEvidence__Output[] = [];
-  for (const service of services) {
+  for (const planned of services) {
+    const service = held.latest(planned);
     const change = new ServiceChange(service, attempt, begin.purpose, meanwhile);
-    change.followsRestart = isInForce(service, before) && evidence.some(({ restarted }) => restarted);
+    change.followsRestart = isInForce(planned, before) && evidence.some(({ restarted }) => restarted);
     await runService(change, before, judgments).finally(() => change.close());
     if (journal.hasBegun(service.name)) evidence.push(change.seen());
     held.settled(service.name);
     // A later service may need this one, through a load balancer on this node.
-    if (service !== services.at(-1)) attempt.watcher.introduce(serviceInForce(service));
+    if (planned !== services.at(-1)) attempt.watcher.introduce(serviceInForce(service));
   }
   return evidence;
 }

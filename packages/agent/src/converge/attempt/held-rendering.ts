@@ -32,6 +32,11 @@ export class HeldRendering {
     return this.#renderer.render(this.#manifest).catch(() => undefined);
   }
 
+  /** The service as it should be now. It may have followed the members while an earlier one changed. */
+  latest(service: RenderedService): RenderedService {
+    return this.#rendering.services.find(({ name }) => name === service.name) ?? service;
+  }
+
   /** The attempt has finished with this service. */
   settled(service: string): void {
     this.#settled.add(service);

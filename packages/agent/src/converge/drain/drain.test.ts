@@ -285,6 +285,23 @@ t.test('a restarted service may be slow at first, also behind a load balancer on
   t.equal((await changing).failure, null);
 });
 
+t.test('a load balancer keeps the members that it got while an earlier service changed', async (t) => {
+  const s = await scene(t, 18497);
+  const own = (drain = ''): MemberView => ({ ...member('one', '127.41.0.1'), tags: { svc: 'toy:h', drain } });
+  const pool = () => fetchText('http://127.41.0.1:18498/');
+  s.host.members = [own(), other()];
+  await change(s, 1, [s.service('one'), balancer(s, 18498)]);
+  s.traffic.seen = Number.POSITIVE_INFINITY;
+  const changing = change(s, 2, [s.service('two'), balancer(s, 18498)]);
+  await until('it to drain', () => s.host.converger.draining().includes('toy'));
+  s.host.members = [own('toy'), { ...other(), name: 'three' }];
+  await until('the load balancer to follow', async () => (await pool()) === 'three');
+  s.traffic.seen = undefined;
+  t.equal((await changing).failure, null);
+  t.equal(await pool(), 'three');
+  t.equal(notesOf(s.directory, 'lb').length, 2, 'it started, and was reloaded once');
+});
+
 t.test('a load balancer on the same node hears of the draining before the service goes', async (t) => {
   const s = await scene(t, 18409);
   const own = (drain = ''): MemberView => ({ ...member('one', '127.41.0.1'), tags: { svc: 'toy:h', drain } });
