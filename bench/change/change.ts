@@ -35,6 +35,7 @@ export async function compareChange(options: BenchOptions): Promise<Report> {
       }
     };
     await shoal('off');
+    await shoal('default');
     await trials.busy(async () => {
       const busySince = Date.now();
       await shoal('off');

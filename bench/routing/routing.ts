@@ -84,6 +84,8 @@ type Configure = (balancer: Balancer, job: Job) => Promise<Manifest>;
 const configurations: Readonly<Record<string, Configure>> = {
   now: (balancer, job) => generated(balancer, paramsOf(job)),
   [`version ${before}`]: (balancer, job) => generated(`${balancer}@${before}`, paramsOf(job)),
+  'without counting clients': (balancer, job) =>
+    generated(balancer, { ...paramsOf(job), protection: { mode: 'off' } }),
   'by hand with the same features': byHand(true),
   'by hand': byHand(false),
 };
