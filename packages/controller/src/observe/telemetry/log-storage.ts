@@ -14,7 +14,7 @@ import { type CountQuery, countLines, countQuery } from './search/histogram.js';
 import { createLineFilter, fitsNode } from './search/line-filter.js';
 import { searchLogs } from './search/log-search.js';
 import { isSmall, type ScanComponents } from './search/scan.js';
-import { inWorker } from './search/workers.js';
+import { inWorker, workerCount } from './search/workers.js';
 import type { DiskIo } from './segment-writer.js';
 import type {
   FollowQuery,
@@ -252,7 +252,8 @@ export async function openLogStorage(options: LogStorageOptions): Promise<OpenLo
   packer = new Packer(
     journals,
     (place) => (isSmall(place) ? packSegment(place) : inWorker('pack', place)),
-    options,
+    // One thread stays free for searches, and one core for the lines that arrive.
+    { ...options, atOnce: workerCount - 1 },
   );
   return new FileLogStorage(options, journals, packer, followers);
 }

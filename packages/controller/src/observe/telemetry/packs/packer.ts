@@ -1,4 +1,5 @@
 import type { Logger } from '@shoal/common';
+import type { Journal } from '../journal.js';
 import type { JournalSet } from '../journal-set.js';
 import type { NewLine } from '../log-line.js';
 import type { Segment } from '../segment.js';
@@ -7,27 +8,29 @@ import type { SegmentPlace } from './pieces.js';
 /** How long a segment is left alone after its packing failed, ms. */
 const retryMs = 60_000;
 
-/** Packs the closed segments of all nodes in the background, one at a time. */
+/** Packs the closed segments of all nodes in the background. */
 export class Packer {
   readonly #journals: JournalSet<NewLine>;
   readonly #pack: (place: SegmentPlace) => Promise<number>;
   readonly #logger: Logger;
   readonly #now: () => number;
+  readonly #atOnce: number;
   readonly #failedAt = new WeakMap<Segment, number>();
   #running: Promise<void> | undefined;
   #isDue = false;
   #stopped = false;
 
-  /** `pack`: see `packSegment`. */
+  /** `pack`: see `packSegment`. `atOnce`: how many segments are packed at the same time. */
   constructor(
     journals: JournalSet<NewLine>,
     pack: (place: SegmentPlace) => Promise<number>,
-    { logger, now }: { readonly logger: Logger; readonly now: () => number },
+    { logger, now, atOnce }: { readonly logger: Logger; readonly now: () => number; readonly atOnce: number },
   ) {
     this.#journals = journals;
     this.#pack = pack;
     this.#logger = logger;
     this.#now = now;
+    this.#atOnce = atOnce;
   }
 
   /** Resolves when all closed segments are packed. Failures are logged, and tried again by a later call. */
@@ -47,10 +50,9 @@ export class Packer {
 
   async #packAll(): Promise<void> {
     const failures: unknown[] = [];
-    for (const journal of this.#journals.all) {
-      for (const segment of journal.deletable) {
-        if (this.#stopped) return;
-        if (segment.packedBytes !== undefined || this.#hasJustFailed(segment)) continue;
+    const due = this.#due();
+    const lane = async (): Promise<void> => {
+      for (const [journal, segment] of due) {
         try {
           await journal.pack(segment, () => this.#pack(journal.placeOf(segment)));
         } catch (thrown) {
@@ -58,16 +60,26 @@ export class Packer {
           failures.push(thrown);
         }
       }
-    }
+    };
+    await Promise.all(Array.from({ length: this.#atOnce }, lane));
     if (failures.length > 0)
       this.#logger.warn({ err: failures[0], files: failures.length }, 'logs not compressed');
+  }
+
+  *#due(): Generator<readonly [Journal<NewLine>, Readonly<Segment>]> {
+    for (const journal of this.#journals.all) {
+      for (const segment of journal.deletable) {
+        if (this.#stopped) return;
+        if (segment.packedBytes === undefined && !this.#hasJustFailed(segment)) yield [journal, segment];
+      }
+    }
   }
 
   #hasJustFailed(segment: Segment): boolean {
     return Math.abs(this.#now() - (this.#failedAt.get(segment) ?? Number.NEGATIVE_INFINITY)) < retryMs;
   }
 
-  /** Finishes the current segment. */
+  /** Finishes the current segments. */
   async stop(): Promise<void> {
     this.#stopped = true;
     await this.#running;
