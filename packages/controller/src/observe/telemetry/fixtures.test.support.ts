@@ -1,4 +1,5 @@
 import { createLogger, type Logger, type LogRecord__Output, type StatSample__Output } from '@shoal/common';
+import type { LineBytes } from './storage.js';
 
 export const silent: Logger = createLogger({ name: 'test', level: 'silent' });
 
@@ -18,6 +19,16 @@ export function logRecords(
     fields: {},
     ...rest,
   }));
+}
+
+/** Lines in one buffer, as those of a batch that has arrived. */
+export function lineBytes(lines: readonly Buffer[]): LineBytes[] {
+  const data = Buffer.concat(lines.flatMap((line) => [line, Buffer.from('\n')]));
+  let end = 0;
+  return lines.map(({ length }) => {
+    end += length + 1;
+    return { data, start: end - length - 1, length };
+  });
 }
 
 export function sample(sequence: number, atMs: number, values: Record<string, number>): StatSample__Output {

@@ -32,7 +32,7 @@ export function toJournalRecord(record: ReceivedLine, now: number): JournalRecor
 
 /** Invalid UTF-8 becomes U+FFFD. */
 export function textOf(line: ReceivedLine['line']): string {
-  return typeof line === 'string' ? line : Buffer.from(line.buffer, line.byteOffset, line.length).toString();
+  return typeof line === 'string' ? line : line.data.toString('utf8', line.start, line.start + line.length);
 }
 
 /** The line as a search would find it. */
@@ -41,7 +41,7 @@ export function decoded([sequence, at, service, source, line, fields, parser = '
 }
 
 /** Whether a line was stored with fields. They needn't occur in its text. */
-export function hasOwnFields(stored: NewLine): boolean {
+export function hasOwnFields(stored: StoredLine<unknown>): boolean {
   for (const _name in stored[5]) return true;
   return false;
 }
@@ -61,6 +61,8 @@ export interface LineBlock {
   readonly segment: number;
   readonly offset: number;
   readonly lines: readonly StoredLine[];
+  /** The index of each line in the block. Needed if lines were left out, see `Wanted`. */
+  readonly indexes?: readonly number[];
 }
 
 /** A line and where it is. */

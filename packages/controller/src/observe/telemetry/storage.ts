@@ -11,9 +11,16 @@ import type {
 } from '@shoal/common';
 import type { Holdings } from './holdings.js';
 
+/** A line as UTF-8, in a buffer that it shares with others. A line end follows it. */
+export interface LineBytes {
+  readonly data: Buffer;
+  readonly start: number;
+  readonly length: number;
+}
+
 /** A `LogRecord` whose line can still be UTF-8. */
 export interface ReceivedLine extends Omit<LogRecord__Output, 'line'> {
-  readonly line: string | Uint8Array;
+  readonly line: string | LineBytes;
 }
 
 export interface LogQuery {

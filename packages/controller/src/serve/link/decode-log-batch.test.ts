@@ -1,6 +1,7 @@
 import { type LogBatch, services } from '@shoal/common';
 import { seededRandom } from '@shoal/gossip/sim';
 import t from 'tap';
+import { textOf } from '../../observe/telemetry/log-line.js';
 import { decodeLogBatch } from './decode-log-batch.js';
 
 const { requestSerialize, requestDeserialize } = services().Link.service.ShipLogs;
@@ -26,8 +27,8 @@ t.test('batches are decoded as the library decodes them, also with fields of lat
   const later = Buffer.from([0x78, 0x81, 0x01, 0x7a, 1, 0, 0x7d, 0, 0, 0, 0, 0x79, 0, 0, 0, 0, 0, 0, 0, 0]);
   for (let round = 0; round < 200; round += 1) {
     const message = Buffer.concat([later, requestSerialize(randomBatch())]);
-    const { spoolId, records } = decodeLogBatch(message);
-    const decoded = records.map((record) => ({ ...record, line: Buffer.from(record.line).toString() }));
+    const { spoolId, records } = decodeLogBatch(Buffer.from(message));
+    const decoded = records.map((record) => ({ ...record, line: textOf(record.line) }));
     const expected = requestDeserialize(message);
     const plain = expected.records.map(({ sequence, atMs, service, source, line, fields, parser }) => {
       return { sequence, atMs, service, source, line, fields, parser };
@@ -44,9 +45,9 @@ t.test('a damaged batch is decoded or refused, and nothing outside of it is read
     if (message.length > 0) message[below(message.length)] = below(256);
     try {
       const lines = decodeLogBatch(message).records.map(({ line }) => line);
-      const end = message.byteOffset + message.length;
       const isInside = lines.every(
-        (line) => typeof line === 'string' || line.byteOffset + line.length <= end,
+        (line) =>
+          typeof line === 'string' || (line.data === message && line.start + line.length < message.length),
       );
       outcomes.add(isInside ? 'decoded' : 'outside');
     } catch (thrown) {

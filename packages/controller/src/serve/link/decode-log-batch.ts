@@ -1,4 +1,4 @@
-import type { ReceivedLine } from '../../observe/telemetry/storage.js';
+import type { LineBytes, ReceivedLine } from '../../observe/telemetry/storage.js';
 
 /** `LogBatch` in link.proto. */
 export interface ReceivedLogBatch {
@@ -13,6 +13,8 @@ const tags = {
   entry: { key: 0x0a, value: 0x12 },
 } as const;
 
+/** In bytes. */
+const longestNumber = 10;
 const noFields = Object.freeze({});
 
 /** Reads one message within a buffer. */
@@ -20,6 +22,8 @@ class Reader {
   readonly #data: Buffer;
   #position = 0;
   #end: number;
+  /** Where the next line is moved to. Its tag and length take more space than its line end, so this is never ahead. */
+  #linesEnd = 0;
 
   constructor(data: Buffer) {
     this.#data = data;
@@ -31,41 +35,54 @@ class Reader {
   }
 
   number(): number {
+    const data = this.#data;
+    const start = this.#position;
     let value = 0;
-    for (let factor = 1; factor < 2 ** 64; factor *= 128) {
-      const byte = this.#data[this.#take(1)] as number;
+    for (let length = 1, factor = 1; length <= longestNumber; length += 1, factor *= 128) {
+      const byte = data[start + length - 1] ?? 0;
       value += (byte & 127) * factor;
-      if (byte < 128) return value;
+      if (byte >= 128) continue;
+      this.#take(length);
+      return value;
     }
     throw new RangeError('A number in a batch of log lines is too long');
   }
 
-  bytes(): Uint8Array {
-    const length = this.number();
-    return new Uint8Array(this.#data.buffer, this.#data.byteOffset + this.#take(length), length);
+  /** Moves the next bytes behind the lines before them, and adds a line end. */
+  line(length: number): LineBytes {
+    const data = this.#data;
+    const from = this.#take(length);
+    const start = this.#linesEnd;
+    data.copyWithin(start, from, from + length);
+    data[start + length] = 0x0a;
+    this.#linesEnd = start + length + 1;
+    return { data, start, length };
   }
 
   /** `likely`: saves decoding if it is the same. */
   text(likely = ''): string {
     const length = this.number();
     const start = this.#take(length);
+    const data = this.#data;
     let isSame = length === likely.length;
     for (let index = 0; isSame && index < length; index += 1) {
       const unit = likely.charCodeAt(index);
-      isSame = unit < 128 && this.#data[start + index] === unit;
+      isSame = unit < 128 && data[start + index] === unit;
     }
-    return isSame ? likely : this.#data.toString('utf8', start, start + length);
+    return isSame ? likely : data.toString('utf8', start, start + length);
   }
 
-  /** Reads an embedded message to its end. */
-  message<T>(read: () => T): T {
+  /** Reads only an embedded message from now on. Returns what `leave` needs at its end. */
+  enter(): number {
     const outer = this.#end;
     const length = this.number();
     this.#position = this.#take(length);
     this.#end = this.#position + length;
-    const message = read();
+    return outer;
+  }
+
+  leave(outer: number): void {
     this.#end = outer;
-    return message;
   }
 
   /** Skips a field of a later version. */
@@ -87,16 +104,16 @@ class Reader {
 
 /**
  * Decodes a `LogBatch`, and leaves the lines as bytes. Making strings of them would take half of the controller's time.
+ * It overwrites `data`: the lines are moved to its start, where they have the form in which they are stored.
  * @throws RangeError if the message is invalid
  */
 export function decodeLogBatch(data: Buffer): ReceivedLogBatch {
   const reader = new Reader(data);
   const records: ReceivedLine[] = [];
-  const next = (): ReceivedLine => readRecord(reader, records.at(-1));
   let spoolId = '';
   while (reader.hasMore) {
     const tag = reader.number();
-    if (tag === tags.batch.record) records.push(reader.message(next));
+    if (tag === tags.batch.record) records.push(readRecord(reader, records.at(-1)));
     else if (tag === tags.batch.spoolId) spoolId = reader.text();
     else reader.skip(tag);
   }
@@ -104,38 +121,39 @@ export function decodeLogBatch(data: Buffer): ReceivedLogBatch {
 }
 
 function readRecord(reader: Reader, before: ReceivedLine | undefined): ReceivedLine {
-  const record = {
-    sequence: 0,
-    atMs: 0,
-    service: '',
-    source: '',
-    line: '' as ReceivedLine['line'],
-    fields: noFields,
-    parser: '',
-  };
+  let sequence = 0;
+  let atMs = 0;
+  let service = '';
+  let source = '';
+  let parser = '';
+  let line: LineBytes | undefined;
   const entries: [string, string][] = [];
+  const outer = reader.enter();
   while (reader.hasMore) {
     const tag = reader.number();
-    if (tag === tags.record.sequence) record.sequence = reader.number();
-    else if (tag === tags.record.atMs) record.atMs = reader.number();
-    else if (tag === tags.record.service) record.service = reader.text(before?.service);
-    else if (tag === tags.record.source) record.source = reader.text(before?.source);
-    else if (tag === tags.record.line) record.line = reader.bytes();
-    else if (tag === tags.record.parser) record.parser = reader.text(before?.parser);
-    else if (tag === tags.record.field) entries.push(reader.message(() => readEntry(reader)));
+    if (tag === tags.record.sequence) sequence = reader.number();
+    else if (tag === tags.record.atMs) atMs = reader.number();
+    else if (tag === tags.record.service) service = reader.text(before?.service);
+    else if (tag === tags.record.source) source = reader.text(before?.source);
+    else if (tag === tags.record.line) line = reader.line(reader.number());
+    else if (tag === tags.record.parser) parser = reader.text(before?.parser);
+    else if (tag === tags.record.field) entries.push(readEntry(reader));
     else reader.skip(tag);
   }
-  if (entries.length > 0) record.fields = Object.fromEntries(entries);
-  return record;
+  reader.leave(outer);
+  const fields = entries.length > 0 ? Object.fromEntries(entries) : noFields;
+  return { sequence, atMs, service, source, line: line ?? reader.line(0), fields, parser };
 }
 
 function readEntry(reader: Reader): [string, string] {
   const entry: [string, string] = ['', ''];
+  const outer = reader.enter();
   while (reader.hasMore) {
     const tag = reader.number();
     if (tag === tags.entry.key) entry[0] = reader.text();
     else if (tag === tags.entry.value) entry[1] = reader.text();
     else reader.skip(tag);
   }
+  reader.leave(outer);
   return entry;
 }

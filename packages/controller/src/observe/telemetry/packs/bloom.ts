@@ -35,21 +35,33 @@ function bitOf(hash: number, probe: number, bytes: number): number {
 /** Reused, because new memory costs as much as filling it. */
 let scratch = new Int32Array(0);
 
+/** The size of the first table. It is enough for most chunks, and fits into the processor's cache. */
+const fewSlots = 2 ** 14;
+
 /** A `Set` is too slow for this, so it uses a table with open addressing. Valid until the next call. */
 function distinctWords(text: Uint8Array): Int32Array {
-  if (scratch.length < 4 * text.length + 2) scratch = new Int32Array(5 * text.length + 2);
-  const hashes = scratch;
-  const count = hashWords(text, hashes);
-  const mask = 2 ** Math.ceil(Math.log2(count * 1.2 + 1)) - 1;
-  const table = scratch.subarray(count, count + mask + 1).fill(0);
+  if (scratch.length < 4 * text.length + fewSlots) scratch = new Int32Array(5 * text.length + fewSlots);
+  const count = hashWords(text, scratch);
+  const hashes = scratch.subarray(0, count);
+  const withSlots = (slots: number): Int32Array => scratch.subarray(count, count + slots).fill(0);
+  const distinct =
+    moveDistinctToStart(hashes, withSlots(fewSlots), fewSlots / 2) ??
+    moveDistinctToStart(hashes, withSlots(2 ** Math.ceil(Math.log2(count * 1.2 + 1))), count);
+  return hashes.subarray(0, distinct);
+}
+
+/** Returns how many there are; undefined if more than `most`. Either way, all values remain in `hashes`. */
+function moveDistinctToStart(hashes: Int32Array, table: Int32Array, most: number): number | undefined {
+  const mask = table.length - 1;
   let distinct = 0;
-  for (let index = 0; index < count; index += 1) {
+  for (let index = 0; index < hashes.length; index += 1) {
     const hash = hashes[index] as number;
     let slot = (hash ^ (hash >>> 16)) & mask;
     while (table[slot] !== hash && table[slot] !== 0) slot = (slot + 1) & mask;
     if (table[slot] !== 0) continue;
+    if (distinct === most) return undefined;
     table[slot] = hash;
     hashes[distinct++] = hash;
   }
-  return hashes.subarray(0, distinct);
+  return distinct;
 }

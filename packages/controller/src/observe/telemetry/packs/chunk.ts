@@ -1,8 +1,9 @@
 import { deflateSync, inflateSync } from 'node:zlib';
-import type { Columns } from '../block.js';
+import type { BlockHeader, Columns } from '../block.js';
 import type { LineBlock } from '../log-line.js';
 import { bloomOf } from './bloom.js';
-import { decodeColumns, encodeColumns } from './columns.js';
+import { decodeColumns, mergeColumns } from './columns.js';
+import type { Trace } from './sieve.js';
 import { type TextParts, textParts } from './text-parts.js';
 
 /** Consecutive blocks as compressed `Columns`. Their details begin with a `BlockTable` as JSON and a line end. */
@@ -10,6 +11,12 @@ export interface Chunk extends Columns {
   /** The words of texts, stored fields, services and sources. */
   readonly bloom: Buffer;
   readonly hasFields: boolean;
+}
+
+/** A block of a segment, with its position there. */
+export interface ColumnBlock extends Columns {
+  readonly header: BlockHeader;
+  readonly offset: number;
 }
 
 interface BlockTable {
@@ -26,57 +33,65 @@ interface BlockTable {
 
 /** Level 6 makes text an eighth smaller, but takes three times as long. */
 const level = 3;
-const outputBytes = 512 * 1024;
+const outputBytes = 64 * 1024;
 
-export function encodeChunk(blocks: readonly LineBlock[]): Chunk {
-  const { details, text, names } = encodeColumns(blocks.flatMap((block) => block.lines));
+export function encodeChunk(blocks: readonly ColumnBlock[]): Chunk {
+  const { details, text, names } = mergeColumns(blocks);
   const others = [
     ...names.kinds.flat(),
     ...(names.fields ?? []).flatMap((fields) => Object.values(fields || {})),
   ];
   return {
-    text: deflateSync(text, { level, memLevel: 9, chunkSize: outputBytes / 8 }),
+    text: deflateSync(text, { level, memLevel: 9, chunkSize: outputBytes }),
     details: deflateSync(Buffer.concat([Buffer.from(`${JSON.stringify(tableOf(blocks))}\n`), details])),
     bloom: bloomOf(Buffer.concat([text, Buffer.from(others.join(' '))])),
     hasFields: names.fields !== undefined,
   };
 }
 
-function tableOf(blocks: readonly LineBlock[]): BlockTable {
+function tableOf(blocks: readonly ColumnBlock[]): BlockTable {
   const spools = [...new Set(blocks.map(({ header }) => header.spool))];
   return {
     spools,
-    blocks: blocks.map(({ offset, header, lines }, index) => [
+    blocks: blocks.map(({ offset, header }, index) => [
       offset - (blocks[index - 1]?.offset ?? 0),
       header.received - (blocks[index - 1]?.header.received ?? 0),
       spools.indexOf(header.spool),
       header.shared ? 1 : 0,
-      lines.length,
+      header.count,
     ]),
   };
 }
 
-/** Throws if the data is damaged. */
-export function decodeText(text: Buffer): TextParts {
-  return textParts(inflateSync(text, { chunkSize: outputBytes }));
+/** `bytes`: about how long the text is. Throws if the data is damaged. */
+export function decodeText(text: Buffer, bytes: number): TextParts {
+  return textParts(inflateSync(text, { chunkSize: Math.max(bytes, 1024) }));
 }
 
-/** `text`: from `decodeText`, or empty. Throws if the data is damaged. */
-export function decodeChunk(segment: number, compressed: Buffer, text: TextParts): LineBlock[] {
+/** `text`: from `decodeText`, or empty. `traces`: see `decodeColumns`. Throws if the data is damaged. */
+export function decodeChunk(
+  segment: number,
+  compressed: Buffer,
+  text: TextParts,
+  traces?: (hasFields: boolean) => readonly Trace[],
+): LineBlock[] {
   const data = inflateSync(compressed);
   const lineEnd = data.indexOf(0x0a);
   const { spools, blocks } = JSON.parse(data.toString('utf8', 0, lineEnd)) as BlockTable;
-  const all = decodeColumns(data.subarray(lineEnd + 1), text);
-  let [row, offset, received] = [0, 0, 0];
+  const all = decodeColumns(data.subarray(lineEnd + 1), text, traces);
+  let [row, next, offset, received] = [0, 0, 0, 0];
   return blocks.map(([offsetStep, receivedStep, spool, shared, length]) => {
+    const [firstRow, first] = [row, next];
     row += length;
+    while ((all.indexes[next] ?? row) < row) next += 1;
     offset += offsetStep;
     received += receivedStep;
     const header = { spool: spools[spool] ?? '', received };
     return {
       segment,
       offset,
-      lines: all.slice(row - length, row),
+      lines: all.lines.slice(first, next),
+      indexes: all.indexes.slice(first, next).map((index) => index - firstRow),
       header: shared === 1 ? { ...header, shared: true } : header,
     };
   });

@@ -2,12 +2,14 @@
 export function encodeNumbers(numbers: Float64Array): Buffer {
   const bytes = Buffer.allocUnsafe(numbers.length * 8);
   let length = 0;
-  for (const number of numbers) {
+  for (let index = 0; index < numbers.length; index += 1) {
+    const number = numbers[index] as number;
     const size = Math.abs(number);
-    let byte = (size % 64) * 2 + (number < 0 ? 1 : 0);
+    // Unlike `%`, `&` is fast. It keeps the lowest bits of any safe integer.
+    let byte = (size & 63) * 2 + (number < 0 ? 1 : 0);
     for (let rest = Math.floor(size / 64); rest > 0; rest = Math.floor(rest / 128)) {
       bytes[length++] = byte | 128;
-      byte = rest % 128;
+      byte = rest & 127;
     }
     bytes[length++] = byte;
   }

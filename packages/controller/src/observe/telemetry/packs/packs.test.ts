@@ -2,13 +2,21 @@ import { copyFileSync, readFileSync, rmSync, statSync, writeFileSync } from 'nod
 import { join } from 'node:path';
 import { createLogger, type LogLine } from '@shoal/common';
 import t, { type Test } from 'tap';
-import { logRecords } from '../fixtures.test.support.js';
+import { lineBytes, logRecords, silent } from '../fixtures.test.support.js';
+import { JournalSet } from '../journal-set.js';
+import { type NewLine, toJournalRecord } from '../log-line.js';
 import type { OpenLogStorage } from '../log-storage.js';
 import type { ReadPosition } from '../read-in-order.js';
 import { emptySegment } from '../segment.js';
 import { allLines, filesIn, now, openLogs } from '../storage.test.support.js';
+import { bloomOf, mayHave } from './bloom.js';
+import { encodeLineBlock } from './columns.js';
 import { decodeNumbers, encodeNumbers } from './numbers.js';
+import { packSegment } from './pack-segment.js';
+import { Packer } from './packer.js';
+import type { SegmentPlace } from './pieces.js';
 import { lineReader, textParts } from './text-parts.js';
+import { hashesOf } from './words.js';
 import { isWorthPacking } from './worth-packing.js';
 
 const first = 'web1/0000000001';
@@ -143,10 +151,11 @@ t.test('any text and 100,000 sources survive packing', async (t) => {
     Buffer.of(0x90, 0x9f),
     ...texts.map((text) => Buffer.from(text)),
   ];
+  const inOneBuffer = lineBytes(sent);
   await storage.append(
     'web3',
     'a',
-    logRecords(1, sent.length).map((record, index) => ({ ...record, line: sent[index] ?? '' })),
+    logRecords(1, sent.length).map((record, index) => ({ ...record, line: inOneBuffer[index] ?? '' })),
   );
   await storage.append(
     'web2',
@@ -174,6 +183,39 @@ t.test('with many nodes, smaller segments are packed, and sooner', async (t) => 
     );
   t.same([isWorth(600, 3), isWorth(600, 3, 300_000), isWorth(400, 3, 300_000)], [false, true, false]);
   t.same([isWorth(64, 5000), isWorth(63, 5000, 300_000)], [true, false]);
+});
+
+t.test('several segments are packed at the same time, and each of them once', async (t) => {
+  const dir = t.testdir({});
+  const options = { dir, retention: { ageMs: 1e13, bytes: 1e10 }, now: () => now, logger: silent };
+  const journals = await JournalSet.open<NewLine>({
+    ...options,
+    segmentBytes: 1,
+    encode: encodeLineBlock,
+    onStored() {},
+  });
+  t.teardown(() => journals.close());
+  for (const record of logRecords(1, 7))
+    await journals.append(`web${record.sequence % 2}`, 'a', [toJournalRecord(record, now)]);
+  await journals.retain();
+  const atStart: number[] = [];
+  let running = 0;
+  const pack = (place: SegmentPlace): Promise<number> => {
+    atStart.push(++running);
+    return packSegment(place).finally(() => running--);
+  };
+  await new Packer(journals, pack, { ...options, atOnce: 3 }).run();
+  t.same([atStart.length, Math.max(...atStart)], [7, 3]);
+  t.same([filesIn(dir, '.pack').length, filesIn(dir, '.seg').length], [7, 0]);
+});
+
+t.test('a filter has all words, and ten bits for each different one', async (t) => {
+  for (const count of [0, 100, 8192, 8193, 40_000]) {
+    const text = Array.from({ length: count }, (_, index) => `w${index} W${index >> 1}`).join(' ');
+    const bloom = bloomOf(Buffer.from(text));
+    t.ok(hashesOf(text).every((hash) => mayHave(bloom, hash)));
+    t.equal(bloom.length, Math.ceil(new Set(hashesOf(text)).size * 1.25) + 1);
+  }
 });
 
 t.test('all safe integers can be encoded', async (t) => {

@@ -1,13 +1,14 @@
 import { join } from 'node:path';
-import { blockAt, blocksOf, type PlacedBlock, recordsOf } from '../block.js';
+import { blockAt, blocksOf, type Columns, type PlacedBlock, recordsOf } from '../block.js';
 import type { LineBlock, StoredLine } from '../log-line.js';
 import { openIfExists, readPart } from '../read-part.js';
 import { packFile, segmentFile } from '../segment.js';
 import { mayHave } from './bloom.js';
-import { decodeChunk, decodeText } from './chunk.js';
-import { decodeColumns } from './columns.js';
+import { type ColumnBlock, decodeChunk, decodeText } from './chunk.js';
+import { decodeColumns, encodeColumns } from './columns.js';
 import { damaged, type PackedChunk, readPack, type Span } from './pack-file.js';
-import { type TextParts, textParts } from './text-parts.js';
+import type { Trace } from './sieve.js';
+import { textParts } from './text-parts.js';
 
 /** A segment of log lines, which can be packed or deleted at any moment. */
 export interface SegmentPlace {
@@ -21,8 +22,8 @@ export interface SegmentPlace {
 export interface Wanted {
   /** Hashes of words that must all occur. */
   readonly words?: readonly number[];
-  /** Gets the texts of many lines at once; false if none of them is wanted. */
-  readonly mayBeIn?: (text: TextParts, hasFields: boolean) => boolean;
+  /** What must all occur in a line. `hasFields`: whether some of these lines were stored with fields. */
+  readonly traces?: (hasFields: boolean) => readonly Trace[];
   /** Default: true. */
   readonly needsText?: boolean;
   /** Blocks that arrived before this time aren't needed, ms since the epoch. */
@@ -33,6 +34,12 @@ export interface Wanted {
 export interface Piece extends Span {
   /** @throws ShoalError `log-file-damaged` */
   read(wanted?: Wanted): Promise<readonly LineBlock[]>;
+}
+
+/** A piece of a segment that isn't packed. */
+export interface RawPiece extends Piece {
+  /** Its blocks, without decoding their lines. @throws ShoalError `log-file-damaged` */
+  columns(): ColumnBlock[];
 }
 
 /** A piece ends with the block that reaches this size. Larger ones compress better, but take longer to search. */
@@ -71,13 +78,17 @@ export function rawPieces(
   data: Buffer,
   blocks: readonly PlacedBlock[],
   from: number,
-): Piece[] {
+): RawPiece[] {
   const groups: PlacedBlock[][] = [];
   for (const block of blocks) {
     const last = groups.at(-1);
     if (last === undefined || block.offset - (last[0]?.offset ?? 0) >= pieceBytes) groups.push([block]);
     else last.push(block);
   }
+  const verified = (block: PlacedBlock): PlacedBlock => {
+    if (blockAt(data, block.offset, true) === undefined) throw damaged(join(dir, segmentFile(segment)));
+    return block;
+  };
   return groups.map((group) => ({
     start: from + (group[0]?.offset ?? 0),
     end: from + (group.at(-1)?.end ?? 0),
@@ -85,41 +96,52 @@ export function rawPieces(
     min: Math.min(...group.map(({ header }) => header.min)),
     max: Math.max(...group.map(({ header }) => header.max)),
     received: Math.max(...group.map(({ header }) => header.received)),
-    read: async ({ receivedSince = 0 } = {}) =>
+    read: async ({ receivedSince = 0, traces } = {}) =>
       group
         .filter(({ header }) => header.received >= receivedSince)
-        .map((block) => {
-          if (blockAt(data, block.offset, true) === undefined) throw damaged(join(dir, segmentFile(segment)));
-          return {
-            header: block.header,
-            segment,
-            offset: from + block.offset,
-            lines: linesOf(data, block),
-          };
-        }),
+        .map(verified)
+        .map((block) => ({
+          header: block.header,
+          segment,
+          offset: from + block.offset,
+          ...linesOf(data, block, traces),
+        })),
+    columns: () =>
+      group
+        .map(verified)
+        .map((block) => ({ header: block.header, offset: from + block.offset, ...columnsOf(data, block) })),
   }));
 }
 
 /** Earlier versions wrote JSON. */
-function linesOf(data: Buffer, block: PlacedBlock): readonly StoredLine[] {
-  if (block.header.details === undefined) return recordsOf<StoredLine>(data, block);
+function linesOf(
+  data: Buffer,
+  block: PlacedBlock,
+  traces: Wanted['traces'],
+): Pick<LineBlock, 'lines' | 'indexes'> {
+  if (block.header.details === undefined) return { lines: recordsOf<StoredLine>(data, block) };
+  const { details, text } = columnsOf(data, block);
+  return decodeColumns(details, textParts(text), traces);
+}
+
+function columnsOf(data: Buffer, block: PlacedBlock): Columns {
+  if (block.header.details === undefined) return encodeColumns(recordsOf<StoredLine>(data, block));
   const textStart = block.payloadStart + block.header.details;
-  return decodeColumns(
-    data.subarray(block.payloadStart, textStart),
-    textParts(data.subarray(textStart, block.end)),
-  );
+  return { details: data.subarray(block.payloadStart, textStart), text: data.subarray(textStart, block.end) };
 }
 
 function packedPiece(segment: number, chunk: PackedChunk, path: string): Piece {
   const { start, end, count, min, max, received } = chunk;
-  const read: Piece['read'] = async ({ words = [], mayBeIn, needsText = true } = {}) => {
+  const read: Piece['read'] = async ({ words = [], traces, needsText = true } = {}) => {
     if (!words.every((hash) => mayHave(chunk.bloom, hash))) return [];
     const parts = await chunk.read();
     try {
-      const text = needsText ? decodeText(parts.text) : [];
-      return needsText && mayBeIn?.(text, chunk.hasFields) === false
-        ? []
-        : decodeChunk(segment, parts.details, text);
+      return decodeChunk(
+        segment,
+        parts.details,
+        needsText ? decodeText(parts.text, end - start) : [],
+        traces,
+      );
     } catch (thrown) {
       throw damaged(path, thrown);
     }

@@ -1,3 +1,5 @@
+import { Sieve, type Trace } from './sieve.js';
+
 /** A long text in parts that end with a line. V8 gets new memory for each string over 128 KB, which is slow. */
 export type TextParts = readonly string[];
 
@@ -14,17 +16,40 @@ export function textParts(text: Buffer): TextParts {
   return parts;
 }
 
-/** Each call of the result returns the next `length` characters, and skips the line end after them. */
-export function lineReader(parts: TextParts): (length: number) => string {
+/**
+ * Each call of the result returns the next `length` characters, and skips the line end after them. It can return
+ * undefined for a line that lacks one of the traces.
+ */
+export function lineReader(
+  parts: TextParts,
+  traces: readonly Trace[] = [],
+): (length: number) => string | undefined {
   let [index, start] = [0, 0];
-  return (length) => {
+  let part = parts[0] ?? '';
+  let sieve = new Sieve(part, traces);
+  const nextPart = (): void => {
+    index += 1;
+    start = 0;
+    part = parts[index] ?? '';
+    sieve = new Sieve(part, traces);
+  };
+  const acrossParts = (length: number): string => {
     let line = '';
-    for (let part = parts[index]; part !== undefined; part = parts[++index]) {
-      const end = start + length - line.length;
-      line += part.slice(start, end);
-      start = end < part.length ? end + 1 : 0;
-      if (end < part.length) break;
-    }
-    return line;
+    for (; index < parts.length && start + length - line.length >= part.length; nextPart())
+      line += part.slice(start);
+    const from = start;
+    start += length - line.length + 1;
+    return line + part.slice(from, start - 1);
+  };
+  return (length) => {
+    if (start >= part.length && index < parts.length) nextPart();
+    if (index === parts.length) return '';
+    const from = start;
+    const end = start + length;
+    if (end >= part.length) return acrossParts(length);
+    start = end + 1;
+    if (traces.length === 0) return part.slice(from, end);
+    // A copy, because a slice would keep its whole part in memory.
+    return sieve.passes(from, end) ? `${part.slice(from, end)}\n`.slice(0, -1) : undefined;
   };
 }

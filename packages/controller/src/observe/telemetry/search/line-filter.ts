@@ -5,7 +5,7 @@ import type { Wanted } from '../packs/pieces.js';
 import { hashesOf } from '../packs/words.js';
 import type { LogQuery } from '../storage.js';
 import { createMatcher, parsePattern } from './pattern.js';
-import { shortFormMatters, tracesOf } from './pattern-traces.js';
+import { shortFormMatters, sieveTracesOf, tracesOf } from './pattern-traces.js';
 import { createTermMatcher } from './term-matcher.js';
 
 /** A query without functions, so that it can be sent to another thread. */
@@ -41,6 +41,7 @@ export function createLineFilter(query: PlainQuery, budgetMs?: number): LineFilt
   const services = query.within?.services;
   const terms = search === undefined ? undefined : createTermMatcher(search);
   const traces = grep === undefined ? [] : tracesOf(parsePattern(grep));
+  const forSieve = grep === undefined ? [] : sieveTracesOf(parsePattern(grep));
   const byPattern = grep === undefined ? undefined : patternFilter(grep, budgetMs);
   const hasTraces = (text: string): boolean => traces.every((trace) => trace.test(text));
   const hasSkip = skip !== undefined && Object.keys(skip).length > 0;
@@ -48,9 +49,7 @@ export function createLineFilter(query: PlainQuery, budgetMs?: number): LineFilt
     takesAll:
       !hasSkip && [service, source, search, grep, services].every((condition) => condition === undefined),
     words: [...hashesOf(`${service ?? ''} ${source ?? ''}`), ...(terms?.words ?? [])],
-    mayBeIn: (text, hasFields) =>
-      traces.every((trace) => text.some((part) => trace.test(part))) &&
-      (terms?.mayBeIn(text, hasFields) ?? true),
+    traces: (hasFields) => [...forSieve, ...(terms?.traces(hasFields) ?? [])],
     select(node, blocks, { since = 0, until = Number.POSITIVE_INFINITY } = query) {
       const found: PlacedLine[] = [];
       for (const block of blocks) {
@@ -64,7 +63,7 @@ export function createLineFilter(query: PlainQuery, budgetMs?: number): LineFilt
             !(hasSkip && holds(skip, node, block.header.spool, stored[0])) &&
             hasTraces(stored[4]) &&
             (terms === undefined || terms.matches(stored, node));
-          if (fits) found.push({ stored, block, index });
+          if (fits) found.push({ stored, block, index: block.indexes?.[index] ?? index });
         });
       }
       return byPattern?.(found) ?? found;

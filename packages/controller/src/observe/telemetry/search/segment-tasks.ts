@@ -1,9 +1,10 @@
 import type { LogLine } from '@shoal/common';
-import { cursorOf, logLineOf } from '../log-line.js';
+import { cursorOf, logLineOf, type PlacedLine } from '../log-line.js';
 import { isDamage } from '../packs/pack-file.js';
 import { packSegment } from '../packs/pack-segment.js';
 import { type Piece, type SegmentPlace, withPieces } from '../packs/pieces.js';
 import { type Steps, stepCount } from '../traffic/steps.js';
+import { Gathered } from './gathered.js';
 import { Hits } from './hits.js';
 import { createLineFilter, type PlainQuery } from './line-filter.js';
 
@@ -34,19 +35,22 @@ export type TaskOutput<Name extends TaskName> = Awaited<ReturnType<(typeof segme
 async function search({ node, place, query }: SegmentQuestion): Promise<Read & { lines: LogLine[] }> {
   const filter = createLineFilter(query);
   const hits = new Hits(query);
+  const gathered = new Gathered((blocks) => filter.select(node, blocks, hits.period));
+  const keep = (found: readonly PlacedLine[]): void => {
+    // The best lines come first, so that few others have to be parsed.
+    for (const placed of query.oldest ? found : found.toReversed()) {
+      if (hits.wants({ at: placed.stored[1], cursor: cursorOf(node, placed) }))
+        hits.add(logLineOf(node, placed));
+    }
+  };
   const damage = await eachPiece(
     place,
     (pieces) => hits.promising(pieces, (piece) => piece),
     async (piece) => {
-      if (!hits.mayBeAmong(piece)) return;
-      const found = filter.select(node, await piece.read(filter), hits.period);
-      // The best lines come first, so that few others have to be parsed.
-      for (const placed of query.oldest ? found : found.reverse()) {
-        if (hits.wants({ at: placed.stored[1], cursor: cursorOf(node, placed) }))
-          hits.add(logLineOf(node, placed));
-      }
+      if (hits.mayBeAmong(piece)) keep(gathered.add(await piece.read(filter)));
     },
   );
+  keep(gathered.take());
   return { lines: hits.lines, damage };
 }
 
@@ -65,6 +69,7 @@ async function count({
   const add = (at: number, lines: number): void => {
     counts[stepOf(at)] = (counts[stepOf(at)] ?? 0) + lines;
   };
+  const gathered = new Gathered((blocks) => filter.select(node, blocks, { since, until }));
   const damage = await eachPiece(
     place,
     (pieces) => pieces.filter(({ min, max }) => max >= since && min <= until),
@@ -72,11 +77,10 @@ async function count({
       const { min, max } = piece;
       if (filter.takesAll && min >= since && max <= until && stepOf(min) === stepOf(max))
         add(min, piece.count);
-      else
-        for (const { stored } of filter.select(node, await piece.read(wanted), { since, until }))
-          add(stored[1], 1);
+      else for (const { stored } of gathered.add(await piece.read(wanted))) add(stored[1], 1);
     },
   );
+  for (const { stored } of gathered.take()) add(stored[1], 1);
   return { counts, damage };
 }
 

@@ -1,6 +1,6 @@
 import { type SearchTerm, wordPattern } from '@shoal/common/log-threads';
 import { fieldsOf, hasOwnFields, type StoredLine } from '../log-line.js';
-import type { TextParts } from '../packs/text-parts.js';
+import type { Trace } from '../packs/sieve.js';
 import { hashesOf } from '../packs/words.js';
 import { numberOf, parseSearch } from './search-terms.js';
 
@@ -9,7 +9,7 @@ export interface TermMatcher {
   /** Hashes of words that each matching line has. */
   readonly words: readonly number[];
   /** See `Wanted`. */
-  mayBeIn(text: TextParts, hasFields: boolean): boolean;
+  traces(hasFields: boolean): readonly Trace[];
   matches(line: StoredLine, node: string): boolean;
 }
 
@@ -28,13 +28,13 @@ export function createTermMatcher(search: string): TermMatcher {
   const traces = written.flatMap(({ text }) => text.match(/[A-Za-z0-9]+/g) ?? []);
   const hasTraces = (text: string): boolean => traces.every((trace) => text.includes(trace));
   const required = texts.filter(({ isNegated }) => !isNegated);
+  const ofWords = required.map(({ pattern }) => [new RegExp(pattern, 'gi')]);
+  const ofValues = traces.map((trace) => [new RegExp(trace, 'g')]);
   return {
     words: [...required, ...written].flatMap(({ text, isPrefix }) =>
       hashesOf(isPrefix ? text.replace(/[A-Za-z0-9]+$/, '') : text),
     ),
-    mayBeIn: (text, hasFields) =>
-      (hasFields || traces.every((trace) => text.some((part) => part.includes(trace)))) &&
-      required.every(({ pattern }) => text.some((part) => pattern.test(part))),
+    traces: (hasFields) => (hasFields ? ofWords : [...ofWords, ...ofValues]),
     matches(line, node) {
       if (!texts.every(({ pattern, isNegated }) => pattern.test(line[4]) !== isNegated)) return false;
       if (conditions.length === 0) return true;
