@@ -6,6 +6,7 @@ import { javaOptions, serveFolder, serveKeycloak } from '../../cluster/identity.
 import { keycloakFiles } from '../../cluster/keycloak.js';
 import { oauth2ProxyPackage } from '../../cluster/oauth2-proxy.js';
 import { ensurePostgresqlLayers } from '../../cluster/postgresql-layer.js';
+import { ensureLoginLayer } from '../../machine/repository-layer.js';
 import { buildImage } from '../containers/containers-images.js';
 import { ensureContainersLayers } from '../containers/containers-layer.js';
 import { startRegistry } from '../containers/containers-registry.js';
@@ -26,11 +27,12 @@ const layers = {
   store: (await ensureDirectoryLayers()).bare,
   db: await ensurePostgresqlLayers(),
   box: (await ensureContainersLayers()).installed,
+  old: await ensureLoginLayer(),
 };
 const proxyPackage = oauth2ProxyPackage();
 const binds = { '/mnt/mirror': (await keycloakFiles()).mirror, '/mnt/conda': dirname(proxyPackage) };
 const cluster = await createCluster({
-  nodes: [...Object.keys(layers), 'old'],
+  nodes: Object.keys(layers),
   layers,
   binds,
   containers: true,
@@ -126,7 +128,7 @@ services:
       realms: { shop: { signingKey: { signingKey: login } } }
   sso:
     blueprint: oauth2-proxy
-    nodes: [gateway]
+    nodes: [old]
     params:
       url: ${proxyUrl}
       issuer: https://id.shop.test
@@ -174,7 +176,7 @@ const clients = (round: number): Clients => ({
     `curl -sk https://${at('db')}:8443/realms/shop/.well-known/openid-configuration`,
     `"issuer":"https://id${round}.shop.test/realms/shop"`,
   ],
-  'oauth2-proxy': ['gateway', `curl -si ${at('gateway')}:4180/oauth2/start`, `client_id=shop${round}&`],
+  'oauth2-proxy': ['gateway', `curl -si ${at('old')}:4180/oauth2/start`, `client_id=shop${round}&`],
   container: ['edge', `curl -s ${at('box')}:8080`, `"version":"${round}"`],
   blocklist: [
     'edge',
