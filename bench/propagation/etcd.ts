@@ -3,11 +3,11 @@ import { once } from 'node:events';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { CertificateAuthority } from '@shoal/common';
 import { freePort } from '../shared/free-port.js';
 import { type ProcessSample, sampleProcess } from '../shared/processes.js';
 import { type EtcdClient, etcdClient } from './etcd-client.js';
 import type { TlsFiles } from './messages.js';
+import { createTls } from './tls.js';
 
 const address = '127.97.2.1';
 
@@ -76,12 +76,9 @@ export function etcdVersion(): string {
 }
 
 async function certificates(directory: string): Promise<TlsFiles> {
-  const now = Date.now();
-  const ca = await CertificateAuthority.create({ clusterName: 'etcd', now });
-  const server = await ca.issueServer({ hosts: [address], days: 1 });
-  const client = await ca.issueOperator({ clusterId: 'etcd', name: 'watcher', role: 'viewer', days: 1 });
-  await writeFile(join(directory, 'etcd.crt'), server.certificatePem);
-  await writeFile(join(directory, 'etcd.key'), server.keyPem, { mode: 0o600 });
-  await writeFile(join(directory, 'etcd-ca.crt'), ca.certificatePem);
-  return { ca: ca.certificatePem, key: client.keyPem, certificate: client.certificatePem };
+  const { server, client } = await createTls(address);
+  await writeFile(join(directory, 'etcd.crt'), server.certificate);
+  await writeFile(join(directory, 'etcd.key'), server.key, { mode: 0o600 });
+  await writeFile(join(directory, 'etcd-ca.crt'), server.ca);
+  return client;
 }

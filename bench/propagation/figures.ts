@@ -1,4 +1,5 @@
 import type { Figure } from '../shared/report.js';
+import type { Floor } from './measure-floor.js';
 import type { MeasuredShoal } from './measure-shoal.js';
 import { type Measured, percentile } from './measured.js';
 
@@ -6,7 +7,7 @@ const kibibyte = 1024;
 const mebibyte = 1024 * kibibyte;
 
 /** The figures of one size. Most aims are for 1,000 nodes. */
-export function figuresOf(nodes: number, shoal: MeasuredShoal, etcd: Measured): Figure[] {
+export function figuresOf(nodes: number, shoal: MeasuredShoal, etcd: Measured, floor: Floor): Figure[] {
   const aim = (value: number, size = 1000): Pick<Figure, 'aim'> => (nodes === size ? { aim: value } : {});
   const compared = (name: string, unit: string, of: (measured: Measured) => number): Figure =>
     beside(name, unit, of(shoal), of(etcd));
@@ -17,6 +18,7 @@ export function figuresOf(nodes: number, shoal: MeasuredShoal, etcd: Measured): 
       ...aim(p99),
     },
   ];
+  const perNode = (seconds: number): number => (seconds * 1e6) / nodes;
   const figures: Figure[] = [
     ...times('commit until verified on a node', shoal.arrived, 500),
     ...times('commit until acknowledged and stored', shoal.acknowledged, 1000),
@@ -29,7 +31,19 @@ export function figuresOf(nodes: number, shoal: MeasuredShoal, etcd: Measured): 
     { name: 'whole manifests sent after the first', value: shoal.wholePushes, unit: '', aim: 0 },
     compared('bytes that a node reads per commit', 'B', (m) => m.bytesPerNode),
     { ...compared('processor time per commit', 'ms', (m) => m.cpuSecondsPerCommit * 1000), ...aim(250) },
-    compared('processor time per commit and node', 'µs', (m) => (m.cpuSecondsPerCommit * 1e6) / nodes),
+    compared('processor time per commit and node', 'µs', (m) => perNode(m.cpuSecondsPerCommit)),
+    beside(
+      'the same for a bare gRPC server',
+      'µs',
+      perNode(floor.cpuSeconds),
+      perNode(etcd.cpuSecondsPerCommit),
+    ),
+    beside(
+      'with a signature for each node',
+      'µs',
+      perNode(floor.signingCpuSeconds),
+      perNode(etcd.cpuSecondsPerCommit),
+    ),
     compared('processor time per commit, all clients', 'ms', (m) => m.clientCpuSecondsPerCommit * 1000),
     { ...compared('memory per link (RSS)', 'KiB', (m) => m.residentPerConnection / kibibyte), ...aim(60) },
     compared('memory after the commits (RSS)', 'MiB', (m) => m.residentBytes / mebibyte),
@@ -57,6 +71,7 @@ function otherWork(
       name: 'idle, with reports and metrics',
       value: (idle.cpuSeconds * 100) / idle.seconds,
       unit: '% of a core',
+      ...(nodes === 10_000 && { aim: 30 }),
     },
     { name: 'samples of metrics stored meanwhile', value: samplesConfirmed / idle.seconds, unit: '/s' },
     ...[...questions].map(([name, seconds]) => ({ name, value: seconds * 1000, unit: 'ms' })),

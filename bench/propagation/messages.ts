@@ -1,4 +1,4 @@
-/** Who connects to etcd, and how it is trusted; PEM. */
+/** One side of a connection with mutual TLS; PEM. */
 export interface TlsFiles {
   readonly ca: string;
   readonly key: string;
@@ -26,6 +26,8 @@ export type WorkerRequest =
       readonly watchers: number;
       readonly tls: TlsFiles;
     }
+  /** Opens as many links to the bare server; answered once all are open. */
+  | { readonly kind: 'bare'; readonly endpoint: string; readonly links: number; readonly tls: TlsFiles }
   /** The nodes send metrics from now on. */
   | { readonly kind: 'sample' }
   /** What arrived since it was asked last. */

@@ -7,6 +7,7 @@ import { type Figure, machine, type Report } from '../shared/report.js';
 import { etcdVersion } from './etcd.js';
 import { figuresOf } from './figures.js';
 import { measureEtcd } from './measure-etcd.js';
+import { measureFloor } from './measure-floor.js';
 import { measureShoal } from './measure-shoal.js';
 import { workerCount } from './workers.js';
 
@@ -35,7 +36,8 @@ export async function propagation(options: BenchOptions): Promise<Report> {
       const input = { directory, nodes, commits, progress };
       const shoal = await measureShoal({ ...input, idleSeconds, restart });
       manifestBytes = shoal.manifestBytes;
-      figures.push(...figuresOf(nodes, shoal, await measureEtcd(input, manifestBytes)));
+      const etcd = await measureEtcd(input, manifestBytes);
+      figures.push(...figuresOf(nodes, shoal, etcd, await measureFloor(input)));
     }
   } finally {
     await rm(root, { recursive: true, force: true });

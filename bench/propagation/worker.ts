@@ -1,4 +1,5 @@
 // One of the processes that hold the nodes' links, or the watches of etcd, of the propagation benchmark.
+import { openBareLinks } from './bare-link.js';
 import { Links } from './links.js';
 import type { WorkerAnswer, WorkerRequest } from './messages.js';
 import { verifyInTurns } from './turns.js';
@@ -23,6 +24,9 @@ async function handle(request: WorkerRequest): Promise<WorkerAnswer> {
       await watchers.open();
       return { arrivals: [] };
     }
+    case 'bare':
+      await openBareLinks(request);
+      return { arrivals: [] };
     case 'sample':
       if (source instanceof Links) await source.sendSamples();
       return { arrivals: [] };
