@@ -198,9 +198,11 @@ t.test('a failed sync acknowledges nothing', async (t) => {
   const dir = t.testdir({});
   let broken = true;
   const io = {
-    sync: async (...args: Parameters<typeof realDisk.sync>) => {
+    write: async (...args: Parameters<typeof realDisk.write>) => {
+      // The bytes are in the file, but didn't reach the disk.
+      const written = await realDisk.write(...args);
       if (broken) throw Object.assign(new Error('EIO: i/o error'), { code: 'EIO' });
-      await realDisk.sync(...args);
+      return written;
     },
   };
   const storage = await open(t, dir, { io });

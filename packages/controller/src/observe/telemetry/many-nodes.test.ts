@@ -1,4 +1,4 @@
-import { readdirSync, readlinkSync } from 'node:fs';
+import { constants, readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import t, { type Test } from 'tap';
 import { journalsAtOnce } from './disk-turns.js';
 import { sample, silent } from './fixtures.test.support.js';
@@ -32,13 +32,14 @@ t.test('journals keep no files open, and only a limited number write at once', a
   const dir = t.testdir({});
   let syncing = 0;
   let most = 0;
-  const sync: typeof realDisk.sync = async (file) => {
+  const write: typeof realDisk.write = async (...args) => {
     syncing += 1;
     most = Math.max(most, syncing);
-    await realDisk.sync(file);
+    const written = await realDisk.write(...args);
     syncing -= 1;
+    return written;
   };
-  const storage = await open(t, dir, { io: { sync } });
+  const storage = await open(t, dir, { io: { write } });
   const many = Array.from({ length: 3 * journalsAtOnce }, (_, index) => `web${index}`);
   for (const sequence of [1, 2]) {
     await Promise.all(
@@ -48,6 +49,18 @@ t.test('journals keep no files open, and only a limited number write at once', a
   t.equal(storage.samples, 2 * many.length);
   t.ok(most <= journalsAtOnce, `${most} at once`);
   t.same(openFilesIn(dir), []);
+});
+
+t.test('a write to a journal returns only when it is on the disk', async (t) => {
+  const flags: number[] = [];
+  const write: typeof realDisk.write = (file, ...args) => {
+    const [, octal = ''] = /^flags:\s+(\d+)$/m.exec(readFileSync(`/proc/self/fdinfo/${file}`, 'utf8')) ?? [];
+    flags.push(Number.parseInt(octal, 8) & constants.O_DSYNC);
+    return realDisk.write(file, ...args);
+  };
+  const storage = await open(t, t.testdir({}), { io: { write } });
+  await storage.append('web0', 'a', [sample(1, now, { a: 1 })]);
+  t.same(flags, [constants.O_DSYNC]);
 });
 
 t.test('with many nodes, fewer samples stay in memory, and the others are still found', async (t) => {

@@ -1,19 +1,21 @@
-import { constants, type FileHandle, open } from 'node:fs/promises';
+import { closeSync, constants, ftruncate, openSync, write } from 'node:fs';
+import { open } from 'node:fs/promises';
 import { dirname } from 'node:path';
+import { promisify } from 'node:util';
 import { inDiskTurn } from './disk-turns.js';
 
 /** Disk operations that can fail; tests replace them. */
 export interface DiskIo {
-  /** Writes bytes at a position; returns how many were written. */
-  write(file: FileHandle, data: Buffer, offset: number, position: number): Promise<number>;
-  sync(file: FileHandle): Promise<void>;
+  /** Writes bytes at a position of an open file; returns how many were written. Those are durable. */
+  write(file: number, data: Buffer, offset: number, position: number): Promise<number>;
 }
+
+const [writeTo, truncate] = [promisify(write), promisify(ftruncate)];
 
 export const realDisk: DiskIo = {
   async write(file, data, offset, position) {
-    return (await file.write(data, offset, data.length - offset, position)).bytesWritten;
+    return (await writeTo(file, data, offset, data.length - offset, position)).bytesWritten;
   },
-  sync: (file) => file.datasync(),
 };
 
 /**
@@ -38,8 +40,13 @@ export class SegmentWriter {
    * name is durable when this resolves.
    */
   static async open(path: string, length: number, io: DiskIo): Promise<SegmentWriter> {
-    await withFile(path, constants.O_CREAT, async (file) => {
-      await file.truncate(length);
+    await inDiskTurn(async () => {
+      const file = await open(path, constants.O_WRONLY | constants.O_CREAT, 0o600);
+      // Appends only sync their own bytes, and a process that was killed may have left others.
+      await file
+        .truncate(length)
+        .then(() => (length > 0 ? file.datasync() : undefined))
+        .finally(() => file.close());
       const dir = await open(dirname(path), 'r');
       await dir.sync().finally(() => dir.close());
     });
@@ -48,12 +55,12 @@ export class SegmentWriter {
 
   /** Durable when it resolves; if it throws, the file is unchanged. */
   append(data: Buffer): Promise<void> {
-    return withFile(this.#path, 0, (file) => this.#append(file, data));
+    return inDiskTurn(() => withFile(this.#path, (file) => this.#append(file, data)));
   }
 
-  async #append(file: FileHandle, data: Buffer): Promise<void> {
+  async #append(file: number, data: Buffer): Promise<void> {
     if (this.#dirty) {
-      await file.truncate(this.#length);
+      await truncate(file, this.#length);
       this.#dirty = false;
     }
     try {
@@ -63,10 +70,9 @@ export class SegmentWriter {
         if (count === 0) throw new Error('the disk took no byte');
         written += count;
       }
-      await this.#io.sync(file);
     } catch (thrown) {
       this.#dirty = true;
-      await file.truncate(this.#length).then(
+      await truncate(file, this.#length).then(
         () => {
           this.#dirty = false;
         },
@@ -78,10 +84,19 @@ export class SegmentWriter {
   }
 }
 
-function withFile(path: string, flags: number, use: (file: FileHandle) => Promise<void>): Promise<void> {
-  return inDiskTurn(async () => {
-    const file = await open(path, constants.O_WRONLY | flags, 0o600);
-    // Whatever counts as written is durable before this, so a failure to close changes nothing.
-    await use(file).finally(() => file.close().catch(() => undefined));
-  });
+/**
+ * With `O_DSYNC` an append is one task for the thread pool. Handing over a task costs more than opening or closing
+ * a file, and thousands of nodes each append a sample every few seconds.
+ */
+async function withFile(path: string, use: (file: number) => Promise<void>): Promise<void> {
+  const file = openSync(path, constants.O_WRONLY | constants.O_DSYNC);
+  try {
+    await use(file);
+  } finally {
+    try {
+      closeSync(file);
+    } catch {
+      // Whatever counts as written is durable by now.
+    }
+  }
 }
