@@ -6,6 +6,8 @@ const unitMs: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h:
 /** Pattern of a duration, for JSON schemas. */
 export const durationPattern: string = '^([0-9]+(\\.[0-9]+)?(ms|s|m|h|d))+$';
 
+const duration = new RegExp(durationPattern);
+
 /** Describes a valid duration in error messages. */
 export const durationExpected: string = 'a length of time such as 500ms, 10s, 5m, 24h or 7d';
 
@@ -21,7 +23,7 @@ export const durationSchema: JsonSchema = {
  * text.
  */
 export function parseDuration(text: string): number {
-  if (!new RegExp(durationPattern).test(text)) {
+  if (!duration.test(text)) {
     throw new ShoalError('duration-invalid', `expected ${durationExpected}, found ${JSON.stringify(text)}`);
   }
   let total = 0;

@@ -21,7 +21,14 @@ import type { CreateSpec, ServiceSpec, Spec } from '../spec/spec.js';
 import { mostServicesOnNode } from '../template/service-tags.js';
 import { createFindings, withCreated } from './check-create.js';
 import { loginMistakes } from './check-logins.js';
-import { type NodePlace, type ParamLayer, paramLayers, resolveParams, runsOn } from './resolve-params.js';
+import {
+  type NodePlace,
+  type ParamLayer,
+  paramLayers,
+  resolveOnNodes,
+  resolveParams,
+  runsOn,
+} from './resolve-params.js';
 import { taskMistakes } from './tasks.js';
 
 /** Secrets and certificates that exist, but are outside the scope of the spec's author. */
@@ -329,6 +336,9 @@ function checkMissing(
   nodes: readonly NodePlace[],
   report: Report,
 ): void {
+  const [shared] = resolveOnNodes(blueprint, service, []);
+  // Overrides can't take a value away.
+  if (Object.keys(blueprint.parameters).every((name) => shared?.params[name] !== undefined)) return;
   const placed = nodes.filter((node) => runsOn(service, node));
   const resolved = placed.map((node) => ({ node, params: resolveParams(blueprint, service, node) }));
   for (const [name, schema] of Object.entries(blueprint.parameters)) {

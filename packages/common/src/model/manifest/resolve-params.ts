@@ -117,7 +117,9 @@ export function resolveOnNodes(
   service: ServiceSpec,
   nodes: readonly NodePlace[],
 ): ResolvedParams[] {
-  const stacks = nodes.filter((node) => runsOn(service, node)).map((node) => paramLayers(service, node));
+  const hasOverrides = paramLayers(service).length > 1;
+  const placed = hasOverrides ? nodes.filter((node) => runsOn(service, node)) : [];
+  const stacks = placed.map((node) => paramLayers(service, node));
   if (stacks.length === 0) stacks.push(paramLayers(service).slice(0, 1));
   const distinct = new Map(stacks.map((layers) => [JSON.stringify(layers.map(({ path }) => path)), layers]));
   return [...distinct.values()].map((layers) => resolveLayers(blueprint, layers));

@@ -38,6 +38,7 @@ const blueprints = createBlueprintSet([
   blueprint('unit', 80, [{ name: 'http', port, when: "supervisor == 'systemd'" }]),
   blueprint('host', 80, [{ name: 'http', port, when: "facts.os == 'debian'" }]),
   blueprint('old', 80),
+  blueprint('named', 80, [{ name: 'http', port: "{% if node.name == 'n2' %}80{% else %}81{% endif %}" }]),
 ]);
 const nodes = [
   { name: 'n1', site: 'north', address: '10.0.0.1' },
@@ -92,6 +93,19 @@ t.test('two services on one port of a node are refused where the spec says it', 
     both('4:3', 'node n2'),
   );
 });
+
+t.test(
+  'a conflict is found on a node that differs from an earlier one only by name or address',
+  async (t) => {
+    const onSecond = /both listen on port 80 of node n2;/;
+    t.match(
+      await complaint('a: { blueprint: web, nodes: all }', 'b: { blueprint: named, nodes: all }'),
+      onSecond,
+    );
+    const bound = 'a: { blueprint: web, nodes: [n1, n2], params: { address: 10.0.0.2 } }';
+    t.match(await complaint(bound, 'b: { blueprint: own, nodes: all }'), onSecond);
+  },
+);
 
 t.test('services that can run side by side are accepted', async (t) => {
   const a = 'a: { blueprint: web, nodes: all }';

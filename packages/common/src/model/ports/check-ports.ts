@@ -6,11 +6,12 @@ import type { Problem } from '../../base/errors/shoal-error.js';
 import { listed } from '../../base/text/listed.js';
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
 import { parameterPlaces } from '../blueprint/schema-places.js';
+import { placementOf } from '../manifest/compile-manifest.js';
 import { keyIn, paramLayers, resolveLayers, runsOn } from '../manifest/resolve-params.js';
 import type { Spec } from '../spec/spec.js';
 import { usedVariables } from '../template/used-variables.js';
 import { portsClash } from './listening-port.js';
-import { type NodeWithAddress, type SpecPort, SpecPorts, textsOfPort } from './spec-ports.js';
+import { familyOf, type NodeWithAddress, type SpecPort, SpecPorts, textsOfPort } from './spec-ports.js';
 
 /** Two services that need the same port on the same nodes. */
 interface Clash {
@@ -64,22 +65,25 @@ async function clashesOf(
     return [{ name, service, ports: new SpecPorts(name, service, blueprint) }];
   });
   const found = new Map<string, Clash>();
+  /** Kinds of nodes whose ports can't clash, whatever their addresses are. */
+  const safe = new Set<string>();
   for (const node of nodes) {
     const placed = services.filter(({ service }) => runsOn(service, node));
     if (placed.length < 2) continue;
+    const kind = `${familyOf(node)} ${placementOf(spec, node)}`;
+    if (safe.has(kind)) continue;
     // Rendering never waits, so many nodes would hold up everything else.
     await setImmediate();
-    const [clashes = [], others = []] = await Promise.all(
-      supervisors.map(async (supervisor) => {
-        const ports = placed.map(async ({ name, ports }) => ({
-          name,
-          ports: await ports.on(node, supervisor),
-        }));
-        return clashesOn(node, await Promise.all(ports));
-      }),
+    const [used = [], others = []] = await Promise.all(
+      supervisors.map((supervisor) =>
+        Promise.all(
+          placed.map(async ({ name, ports }) => ({ name, ports: await ports.on(node, supervisor) })),
+        ),
+      ),
     );
-    const certain = new Set(others.map(keyOf));
-    for (const clash of clashes) {
+    if (!placed.some(({ ports }) => ports.isPerNode) && !repeatsNumber(used)) safe.add(kind);
+    const certain = new Set(clashesOn(node, others).map(keyOf));
+    for (const clash of clashesOn(node, used)) {
       const key = keyOf(clash);
       if (!certain.has(key)) continue;
       const known = found.get(key);
@@ -88,6 +92,11 @@ async function clashesOf(
     }
   }
   return [...found.values()];
+}
+
+function repeatsNumber(services: readonly { readonly ports: readonly SpecPort[] }[]): boolean {
+  const numbers = services.flatMap(({ ports }) => [...new Set(ports.map(({ port }) => port))]);
+  return new Set(numbers).size < numbers.length;
 }
 
 function keyOf({ first, second, port }: Clash): string {

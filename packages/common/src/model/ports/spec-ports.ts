@@ -23,12 +23,20 @@ export interface SpecPort extends ListeningPort {
 /** Placeholders for a node's own address, so that nodes with otherwise equal ports are rendered only once. */
 const placeholders = { v4: '192.0.2.1', v6: '2001:db8::1' } as const;
 
+/** The kind of a node's address. */
+export function familyOf({ address }: NodeWithAddress): 'none' | 'v4' | 'v6' {
+  if (address === undefined) return 'none';
+  return isIPv6(address) ? 'v6' : 'v4';
+}
+
 /** Finds the ports that a service of a spec uses on nodes, without asking the nodes. */
 export class SpecPorts {
   readonly #name: string;
   readonly #service: ServiceSpec;
   readonly #blueprint: Blueprint;
   readonly #known = new Map<string, readonly SpecPort[]>();
+  /** Whether a port has used a node's name or site so far. */
+  isPerNode = false;
 
   constructor(name: string, service: ServiceSpec, blueprint: Blueprint) {
     this.#name = name;
@@ -39,7 +47,7 @@ export class SpecPorts {
   /** Ports that depend on facts of the host are left out. */
   async on(node: NodeWithAddress, supervisor: 'systemd' | 'process'): Promise<readonly SpecPort[]> {
     const { perSite = {}, perNode = {} } = this.#service;
-    const family = node.address === undefined ? 'none' : isIPv6(node.address) ? 'v6' : 'v4';
+    const family = familyOf(node);
     const site = Object.hasOwn(perSite, node.site) ? node.site : null;
     const key = JSON.stringify([supervisor, family, site, Object.hasOwn(perNode, node.name) && node.name]);
     const placeholder = family === 'none' ? undefined : placeholders[family];
@@ -59,6 +67,7 @@ export class SpecPorts {
       };
       ports = await this.#render(node, { node: about, supervisor });
       if (isShared) this.#known.set(key, ports);
+      else this.isPerNode = true;
     }
     const own = node.address ?? '';
     return ports.map((port) => (port.address === placeholder ? { ...port, address: own } : port));
