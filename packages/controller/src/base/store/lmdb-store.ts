@@ -31,11 +31,11 @@ function decode(key: string, stored: Buffer): Entry {
   };
 }
 
-function encode(entry: Entry): Buffer {
-  const stored = Buffer.allocUnsafe(headerBytes + entry.value.byteLength);
-  stored.writeBigUInt64BE(BigInt(entry.createRevision), 0);
-  stored.writeBigUInt64BE(BigInt(entry.modRevision), 8);
-  stored.set(entry.value, headerBytes);
+function encode(value: Uint8Array, createRevision: number, modRevision: number): Buffer {
+  const stored = Buffer.allocUnsafe(headerBytes + value.byteLength);
+  stored.writeBigUInt64BE(BigInt(createRevision), 0);
+  stored.writeBigUInt64BE(BigInt(modRevision), 8);
+  stored.set(value, headerBytes);
   return stored;
 }
 
@@ -208,9 +208,10 @@ export class LmdbStore implements Store {
     // Not a copy: it is only valid until the next read.
     const present = this.#data.getBinaryFast(keyBytes);
     const createRevision = present === undefined ? revision : Number(present.readBigUInt64BE(0));
-    const entry = { key, value: new Uint8Array(write.value), createRevision, modRevision: revision };
-    this.#data.putSync(keyBytes, encode(entry));
-    return { key, entry, revision };
+    const stored = encode(write.value, createRevision, revision);
+    this.#data.putSync(keyBytes, stored);
+    const value = new Uint8Array(stored.buffer, stored.byteOffset + headerBytes, write.value.byteLength);
+    return { key, entry: { key, value, createRevision, modRevision: revision }, revision };
   }
 
   watch(

@@ -54,9 +54,10 @@ export class NodeNeeds {
     return certificateNames(this.#manifests(node));
   }
 
-  /** Its sets of signing keys, sorted. */
-  keySets(node: string): KeySetNeed[] {
-    return keySetsOf(this.#manifests(node));
+  /** The names of its certificates, and its sets of signing keys; both sorted. */
+  of(node: string): { readonly certificates: string[]; readonly keySets: KeySetNeed[] } {
+    const manifests = this.#manifests(node);
+    return { certificates: certificateNames(manifests), keySets: keySetsOf(manifests) };
   }
 
   /** The names of its services that use a set of signing keys. */

@@ -67,18 +67,17 @@ export class SupplySender {
     const { needs, keySets } = this.#parts;
     const { node } = session;
     if (!session.can('takesCertificates')) return true;
-    const stored = this.#stored(needs.certificates(node));
+    const needed = needs.of(node);
+    const stored = this.#stored(needed.certificates);
     if (stored.length > 0 && !this.#hasTriedCa()) return false;
     const challenges = this.challenges && needs.answersChallenges(node) ? this.challenges : undefined;
     const caPem = stored.length > 0 ? this.#caPem : '';
     const versions = stored.map((one) => [one.version, one.source === 'cluster' && needs.hosts(node, one)]);
-    const sets = session.can('takesSigningKeys') ? needs.keySets(node) : [];
-    const description = JSON.stringify([
-      versions,
-      keySets.describe(sets),
-      caPem,
-      challenges && challengesDigest(challenges),
-    ]);
+    const sets = session.can('takesSigningKeys') ? needed.keySets : [];
+    const isEmpty = stored.length === 0 && sets.length === 0 && challenges === undefined;
+    const description = isEmpty
+      ? ''
+      : JSON.stringify([versions, keySets.describe(sets), caPem, challenges && challengesDigest(challenges)]);
     if (this.#sent.get(session) === description) return true;
     this.#sent.set(session, description);
     const supply = {

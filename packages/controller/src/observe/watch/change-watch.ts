@@ -80,13 +80,13 @@ export class ChangeWatch {
     const gate = gateOf(rollout, batch);
     const mayDrain = gate.observeMs !== 0 && policy.strategy !== 'all-at-once';
     return {
-      ...gate,
       changedAnswers,
       accepted: [...(rollout.gate?.accept ?? []), ...(policy.accept ?? [])],
       intended: intended.map(intendedAnswers),
       rehearsals: rehearsals
         .filter(({ service }) => services.includes(service))
         .map((one) => ({ ...one, drains: one.drains && mayDrain })),
+      ...gate,
     };
   }
 
