@@ -9,6 +9,7 @@ import {
   manifestContent,
   manifestHead,
   type Offer,
+  sharedHead,
   signDocument,
 } from '@shoal/common';
 import { until } from '@shoal/common/testing/until';
@@ -88,6 +89,41 @@ t.test('a compressed manifest counts only with a valid head for this node and co
     t.match(asked()[index], reason);
   }
   controller.send({ offer: offerOf(good) });
+  await until('the offer', () => converger.offers.length > 0);
+  t.strictSame(
+    converger.offers.map((offer) => offer.manifest),
+    [manifest()],
+  );
+});
+
+t.test('a head for several nodes counts only for those that it lists', async (t) => {
+  const { controller, start } = await world(t);
+  const { agent, converger } = await start();
+  await until('the link', () => agent.status().cluster?.link === 'connected');
+  t.equal(controller.messages[0]?.hello?.sharedHeads, true);
+  const whole = controller.offerOf(manifest());
+  const { node } = manifest();
+  const head = sharedHead(manifest(), whole.hash ?? '', ['node-2', node]);
+  const content = compressContent(Buffer.from(manifestContent(manifest())));
+  const offerOf = (signed: typeof head, key = controller.signing.privateKeyPem): Offer => ({
+    ...whole,
+    manifest: null,
+    compressed: { head: signDocument(signed, key), content },
+  });
+  const bad: [Offer, RegExp][] = [
+    [offerOf(head, createSigningKey().privateKeyPem), /signature is invalid/],
+    [offerOf({ ...head, nodes: ['node-2', `${node}0`] }), /for nodes node-2, /],
+    [offerOf({ ...head, clusterId: 'c-2' }), /for cluster c-2/],
+    [offerOf({ ...head, content: 'a'.repeat(64) }), /doesn't match the signed hash/],
+    [offerOf({ ...head, revision: 9 }), /contains revision 9/],
+  ];
+  const asked = (): string[] => controller.messages.flatMap(({ fullOffer }) => fullOffer?.reason ?? []);
+  for (const [index, [offer, reason]] of bad.entries()) {
+    controller.send({ offer });
+    await until('the request for the full manifest', () => asked().length === index + 1);
+    t.match(asked()[index], reason);
+  }
+  controller.send({ offer: offerOf(head) });
   await until('the offer', () => converger.offers.length > 0);
   t.strictSame(
     converger.offers.map((offer) => offer.manifest),

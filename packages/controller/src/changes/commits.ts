@@ -44,7 +44,7 @@ export interface CommitsComponents {
   readonly losses: Pick<Losses, 'check'>;
   readonly scopes: Pick<Scopes, 'admit'>;
   readonly revisions: Pick<Revisions, 'head' | 'record' | 'list'>;
-  readonly manifests: Pick<Manifests, 'content'>;
+  readonly manifests: Pick<Manifests, 'content' | 'parsed'>;
   readonly rollouts: Pick<Rollouts, 'head' | 'newest' | 'commit'>;
   readonly keySetStore: Pick<KeySetStore, 'stage'>;
   readonly logger: Logger;
@@ -151,6 +151,7 @@ export class Commits {
       ...(input.together?.writes ?? []),
     ];
     const compare = [...created.compare, ...(input.together?.compare ?? [])];
+    this.#parts.manifests.parsed(input.spec, spec);
     await rollouts.commit(rollout, head, writes, compare, created.committed);
     logger.info({ revision, author: actor.name, reason }, 'revision committed');
     const moved = places.views.filter(({ changes }) => changes.length > 0);

@@ -67,12 +67,12 @@ export class SpecChanges {
   ): Promise<ApplyResult> {
     const { checker, scopes, queue } = this.#parts;
     const hidden = await scopes.hiddenNames(actor);
-    const { spec, blueprints, warnings: checked } = await checker.check(input, hidden);
-    const { images, warnings: pinned } = await this.#pin(input, spec, blueprints, actor);
+    const { spec, blueprints, warnings: checked, document } = await checker.check(input, hidden);
+    const { images, warnings: pinned } = await this.#pin({ ...input, document }, spec, blueprints, actor);
     const warnings = [...checked, ...pinned];
     const applied = await queue.run(() => {
       checker.checkAgain({ spec, blueprints }, input, hidden);
-      return this.#parts.commits.commit({ ...input, images }, spec, blueprints, actor);
+      return this.#parts.commits.commit({ ...input, document, images }, spec, blueprints, actor);
     });
     return warnings.length === 0
       ? applied

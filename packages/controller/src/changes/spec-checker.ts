@@ -44,6 +44,8 @@ const longestSpec = 900_000;
 export interface SpecText {
   readonly spec: string;
   readonly file: string;
+  /** The parsed text. Default: it is parsed when needed. */
+  readonly document?: YamlDocument;
 }
 
 /** A spec without problems. */
@@ -51,6 +53,7 @@ export interface CheckedSpec {
   readonly spec: Spec;
   readonly blueprints: BlueprintSet;
   readonly warnings: readonly string[];
+  readonly document: YamlDocument;
 }
 
 export interface SpecCheckerComponents {
@@ -105,7 +108,8 @@ export class SpecChecker {
     await this.#checkFeatures({ spec, blueprints }, document);
     const texts = [...document.oddTexts(), ...warnings].map(formatProblem);
     const faults = faultNotices({ spec, blueprints }).map(noticeText);
-    return { spec, blueprints, warnings: [...texts, ...faults, ...backendPortWarnings(spec, blueprints)] };
+    const all = [...texts, ...faults, ...backendPortWarnings(spec, blueprints)];
+    return { spec, blueprints, warnings: all, document };
   }
 
   /**
@@ -182,7 +186,7 @@ export class SpecChecker {
 
   /** Runs a part of `check` again, if a spec names a node or a certificate that is gone by now. */
   checkAgain(
-    { spec, blueprints }: Omit<CheckedSpec, 'warnings'>,
+    { spec, blueprints }: Pick<CheckedSpec, 'spec' | 'blueprints'>,
     { spec: text, file }: SpecText,
     hidden?: HiddenNames,
   ): void {

@@ -15,6 +15,7 @@ import {
   ShoalError,
   type Spec,
   withPlacement,
+  type YamlDocument,
 } from '@shoal/common';
 import type { Actor } from '../base/callers/actor.js';
 import type { Nodes } from '../fleet/nodes/nodes.js';
@@ -90,7 +91,7 @@ export class SpecResolver {
       const message = refused.map(({ service, text }) => `Service ${service}: ${text}`).join('. ');
       throw new ShoalError('spec-no-place', message, { hint });
     }
-    const document = await parseYamlInTurns(wanted.text.spec, wanted.text.file);
+    const document = await documentOf(wanted.text);
     const problems = refused.map(({ service, text }) => ({
       message: `services.${service}.count: ${text}`,
       path: `/services/${service}/count`,
@@ -120,7 +121,7 @@ export class SpecResolver {
         },
         previous,
       },
-      await parseYamlInTurns(wanted.text.spec, wanted.text.file),
+      await documentOf(wanted.text),
     );
     return { images: await this.keepForeign(images, wanted), warnings };
   }
@@ -161,12 +162,7 @@ export class SpecResolver {
     const placed = withPlacement(content.spec, placement);
     const services = Object.entries(placed.services).map(([name, { count: _, ...fixed }]) => [name, fixed]);
     const spec = { ...placed, services: Object.fromEntries(services) };
-    await checkPorts(
-      spec,
-      content.blueprints,
-      this.#parts.nodes.addressedPlaces(),
-      await parseYamlInTurns(text.spec, text.file),
-    );
+    await checkPorts(spec, content.blueprints, this.#parts.nodes.addressedPlaces(), await documentOf(text));
   }
 
   /** Those of the running revision, or of the one that is being rolled out. */
@@ -188,6 +184,10 @@ export class SpecResolver {
         .map(([name]) => name),
     );
   }
+}
+
+async function documentOf({ spec, file, document }: SpecText): Promise<YamlDocument> {
+  return document ?? parseYamlInTurns(spec, file);
 }
 
 /** Whether a spec has images to pin. */

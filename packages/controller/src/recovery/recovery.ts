@@ -75,13 +75,14 @@ export class Recovery {
     const recovery = new Recovery(parts);
     for (const ahead of await listJson<NodeAhead>(store, keys.nodesAhead)) recovery.#add(ahead);
     await recovery.#checkpoints.start();
-    nodes.onChange((name) => {
+    const forgetRemoved = (name: string): void => {
       if (nodes.has(name)) return;
       recovery.#awaited.delete(name);
       recovery.#checkpoints.connecting(name, undefined);
       // In the queue, so that the hold doesn't end in the middle of a decision.
       if (recovery.#ahead.delete(name)) void parts.queue.run(async () => recovery.#updateHold());
-    });
+    };
+    nodes.onChange(forgetRemoved, ['record']);
     return recovery;
   }
 

@@ -267,6 +267,7 @@ export class ControllerLink {
         ...this.#options.hello(),
         manifestDeltas: true,
         compressedManifests: true,
+        sharedHeads: true,
         probes: true,
         adopts: true,
         makesReports: true,

@@ -3,11 +3,13 @@ import {
   contentHash,
   contentOfPayload,
   decompressContent,
+  headFor,
   type Manifest,
   type ManifestDelta__Output,
   type ManifestHead,
   manifestOfHead,
   type Offer__Output,
+  type SharedHead,
   ShoalError,
   type SignedDocument__Output,
   verifyDocument,
@@ -67,7 +69,8 @@ function verifyWithHead(
   build: () => Buffer,
 ): VerifiedOffer {
   if (signed === null) throw new ShoalError('offer-incomplete', 'the offer contains no signed header');
-  const head = verifyDocument<ManifestHead>(signed, trust.manifestPublicKeyPem, 'manifest');
+  const verified = verifyDocument<ManifestHead | SharedHead>(signed, trust.manifestPublicKeyPem, 'manifest');
+  const head = headFor(verified, trust.node);
   const content = build();
   const manifest = manifestOfHead(head, content);
   checkAddressee(manifest, trust);

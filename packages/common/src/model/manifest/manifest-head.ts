@@ -21,6 +21,33 @@ export function manifestHead({ clusterId, node, revision }: Manifest, content: s
   return { kind: 'manifest-head', clusterId, content, node, revision };
 }
 
+/** One head for several nodes that get the same content at the same time, so that one signature is enough. */
+export interface SharedHead extends Omit<ManifestHead, 'kind' | 'node'> {
+  readonly kind: 'shared-manifest-head';
+  readonly nodes: readonly string[];
+}
+
+/** Creates the head for these nodes, whose manifests differ from this one only by their names. */
+export function sharedHead(
+  { clusterId, revision }: Manifest,
+  content: string,
+  nodes: readonly string[],
+): SharedHead {
+  return { kind: 'shared-manifest-head', clusterId, content, nodes, revision };
+}
+
+/**
+ * What a head means for a node. A head for a single node is returned as it is.
+ * @throws ShoalError `permission_denied` if a shared head doesn't list the node
+ */
+export function headFor(head: ManifestHead | SharedHead, node: string): ManifestHead {
+  if (head.kind !== 'shared-manifest-head') return head;
+  const { clusterId, content, nodes, revision } = head;
+  if (nodes.some((name) => name === node))
+    return { kind: 'manifest-head', clusterId, content, node, revision };
+  throw new ShoalError('offer-other-node', `the manifest is for nodes ${nodes.join(', ')}, not ${node}`);
+}
+
 /**
  * Builds the manifest from its head, whose signature was checked, and its content.
  *

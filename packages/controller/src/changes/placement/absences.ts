@@ -30,7 +30,7 @@ export class Absences {
       // The agents need some time to find a controller that has just started.
       this.#spells.set(name, { isMissing, since: monotonic() + (isMissing ? awayMs : 0) });
     }
-    nodes.onChange((name) => this.#update(name));
+    nodes.onChange((name) => this.#update(name), ['presence']);
   }
 
   /** Whether the node is missing, and how long that has been so, in ms. */

@@ -51,7 +51,7 @@ export class CertificateDelivery {
   readonly #keySets: KeySetSupply;
   readonly #sender: SupplySender;
   readonly #dryRuns = new Set<DryRun>();
-  /** Called whenever a node changes. */
+  /** Called whenever a node's connection or supply changes. */
   readonly #waiting = new Set<() => void>();
   readonly #stopping = new AbortController();
   readonly #unsubscribe: (() => void)[] = [];
@@ -69,9 +69,10 @@ export class CertificateDelivery {
       keySets: this.#keySets,
     });
     nodes.offers.supplyWith((session) => !this.#stopping.signal.aborted && this.#sender.send(session));
-    nodes.onChange(() => {
+    const lookAgain = (): void => {
       for (const look of this.#waiting) look();
-    });
+    };
+    nodes.onChange(lookAgain, ['presence', 'supply']);
     nodes.holds.onReleased(() => this.#sender.forgetCa());
     this.#unsubscribe.push(
       parts.keySetStore.onChange(() => void nodes.repeatOffers()),

@@ -79,10 +79,11 @@ export class GossipKeys {
   /** Continues the rotation in progress. */
   start(): void {
     if (!this.#parts.encrypted) return;
-    this.#parts.nodes.onChange((name) => {
+    const look = (name: string): void => {
       if (this.#changes.isNew(name, this.#parts.nodes.keyHolder(name)))
         this.#wakeIn(gatherTime(gatherMs, this.#changes.size));
-    });
+    };
+    this.#parts.nodes.onChange(look, ['presence', 'gossipKeys']);
     this.#parts.holds?.onReleased(() => {
       // Agents that connected during the hold got no keys.
       this.#sent = '';

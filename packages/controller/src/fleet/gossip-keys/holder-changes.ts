@@ -1,6 +1,6 @@
 import type { KeyHolder } from '../nodes/key-holder.js';
 
-/** Detects changes of a node that matter for gossip keys; most reports contain none. */
+/** Detects changes of a node that matter for gossip keys; most changes in the gossip don't. */
 export class HolderChanges {
   /** The relevant state of each node at its last change, by name. */
   readonly #last = new Map<string, string>();

@@ -70,7 +70,8 @@ export class SigningKeys {
         timeline.add({ kind: 'signing-key', ...event });
       this.#lookIn(gatherMs);
     });
-    nodes.onChange(() => this.#lookIn(gatherTime(gatherMs, nodes.places().length)));
+    const look = (): void => this.#lookIn(gatherTime(gatherMs, nodes.places().length));
+    nodes.onChange(look, ['presence', 'target', 'supply']);
     this.#lookIn(longestMs);
   }
 

@@ -12,6 +12,7 @@ import { FixedMembership } from '../../records/cluster/membership.js';
 import type { NodeRecord } from '../../records/cluster/node-record.js';
 import { Manifests } from '../../records/manifests/manifests.js';
 import { Revisions } from '../../records/manifests/revisions.js';
+import { allSubjects } from './changed-subjects.js';
 import { checkDrainable, DrainRequests } from './drain-requests.js';
 import { EventBus } from './event-bus.js';
 import { Nodes } from './nodes.js';
@@ -281,6 +282,65 @@ t.test('a subscriber that is too far behind is disconnected', async (t) => {
   const nodes = await w.nodes();
   for (let count = 0; count <= 10_000; count += 1) nodes.stored(record);
   await t.rejects(events[Symbol.asyncIterator]().next(), { code: 'resource_exhausted' });
+});
+
+t.test('a listener is only called for its own subjects', async (t) => {
+  const w = world(t);
+  const nodes = await w.nodes();
+  const heard: string[] = [];
+  for (const subject of allSubjects) nodes.onChange(() => heard.push(subject), [subject]);
+  const after = async (act: () => unknown): Promise<string> => {
+    await act();
+    return heard.splice(0).join(' ');
+  };
+  const all = 'record presence target drain report health names gossipKeys supply';
+  t.equal(await after(() => nodes.stored(record)), all);
+  const session = w.link(nodes);
+  t.equal(await after(() => nodes.reported('a', report, hello)), all);
+  const host = { clockMs: 1, dataDir: '', totalBytes: 0, freeBytes: 0, tcpOnly: [] };
+  const naming = { hostsDigest: 'd' } as NonNullable<NonNullable<NodeReport__Output['host']>['naming']>;
+  const service = {
+    service: 'web',
+    process: 'running',
+    health: 'healthy',
+    detail: '',
+    startedAtMs: 1,
+    restarts: 0,
+  };
+  const drift = {
+    service: 'web',
+    step: 's',
+    sinceMs: 1,
+    difference: '',
+    policy: '',
+    state: '',
+    detail: '',
+    retryAtMs: 0,
+  };
+  const changes: [Partial<NodeReport__Output>, string][] = [
+    [{ runningHash: 'h2', host }, 'report'],
+    [{ services: [service] }, 'report health'],
+    [{ services: [{ ...service, restarts: 1 }] }, 'report health'],
+    [{ drifts: { found: [drift] } }, 'report health'],
+    [{ failedHash: 'h3' }, 'report health'],
+    [{ gossipKeys: { primary: 'a'.repeat(16), held: [] } }, 'report gossipKeys'],
+    [{ supply: { certificates: [], challenges: 'c', keySets: [] } }, 'report supply'],
+    [{ host: { ...host, gossipAddress: '127.20.0.8:1' } }, 'report names'],
+    [{ host: { ...host, nodeList: 'd' } }, 'report names'],
+    [{ host: { ...host, nodeList: 'd', naming } }, 'report names'],
+  ];
+  let latest = report;
+  for (const [change, subjects] of changes) {
+    latest = { ...latest, ...change };
+    t.equal(await after(() => nodes.reported('a', latest, undefined)), subjects, JSON.stringify(change));
+    t.equal(await after(() => nodes.reported('a', structuredClone(latest), undefined)), 'report', 'repeated');
+  }
+  t.equal(await after(() => nodes.targetsChanged(['a'])), 'target');
+  t.equal(await after(() => nodes.drainChanged('a')), 'drain');
+  t.equal(await after(() => nodes.disconnected(session)), 'presence');
+  w.link(nodes);
+  t.equal(await after(() => nodes.reported('a', latest, hello)), all, 'on a new connection');
+  t.equal(await after(() => nodes.remove('a')), all);
 });
 
 t.test('many changed targets are handled in groups', async (t) => {

@@ -1,11 +1,13 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { type Hello__Output, type NodeReport__Output, ShoalError } from '@shoal/common';
 import type { NodeRecord } from '../../records/cluster/node-record.js';
+import { allSubjects, changedSubjects, type NodeSubject, type Reported } from './changed-subjects.js';
 import { Copies, type LinkedAgent } from './copies.js';
 import { Holds } from './holds.js';
 import { NodeCertificates } from './node-certificates.js';
 import { NodeDirectory, type NodesComponents } from './node-directory.js';
-import { newEntry } from './node-entry.js';
+import { type Entry, newEntry } from './node-entry.js';
+import type { NextEntries } from './offers.js';
 import { Places } from './places.js';
 import { mergeReport } from './report.js';
 import type { Session } from './session.js';
@@ -19,13 +21,16 @@ const repeatOffersMs = 10_000;
 const never = Number.NEGATIVE_INFINITY;
 /** How many nodes get offers before other work gets its turn: about 10 ms of work. */
 const offersAtOnce = 40;
+/** How many nodes can share a signature. Each of them gets all their names. */
+const nodesPerHead = 10;
 /** An offer with hundreds of secrets takes this long. */
 const longestTurnMs = 25;
 
 /** Keeps the directory current: handles records, connections and reports, and sends nodes their targets. */
 export class Nodes extends NodeDirectory {
   readonly #parts: NodesComponents;
-  readonly #listeners: ((node: string) => void)[] = [];
+  readonly #listeners: { readonly listener: (node: string) => void; readonly subjects: Set<NodeSubject> }[] =
+    [];
   readonly certificates: NodeCertificates;
   readonly copies: Copies = new Copies(() => this.monotonic());
   readonly holds: Holds = new Holds();
@@ -50,7 +55,7 @@ export class Nodes extends NodeDirectory {
     for (const { record } of this.entries.values()) this.certificates.track(record);
     membership.onChange((member) => {
       this.#parts.events.publish({ type: 'member', member });
-      if (this.entries.has(member.name)) this.#changed(member.name);
+      if (this.entries.has(member.name)) this.#changed(member.name, ['presence']);
     });
     this.#timers = [
       setInterval(() => void this.persist(), persistIntervalMs).unref(),
@@ -81,17 +86,19 @@ export class Nodes extends NodeDirectory {
     await this.persist();
   }
 
-  /** Called when a node changes, joins or is removed. Listeners must not throw. */
-  onChange(listener: (node: string) => void): void {
-    this.#listeners.push(listener);
+  /** Called when one of these subjects of a node changes. Default: any. Listeners must not throw. */
+  onChange(listener: (node: string) => void, subjects: readonly NodeSubject[] = allSubjects): void {
+    this.#listeners.push({ listener, subjects: new Set(subjects) });
   }
 
-  #changed(name: string): void {
+  #changed(name: string, changed: readonly NodeSubject[] = allSubjects): void {
     const entry = this.entries.get(name);
     if (entry !== undefined) {
       this.#parts.events.publish(() => ({ type: 'node', node: this.viewOf(entry) }));
     }
-    for (const listener of this.#listeners) listener(name);
+    for (const { listener, subjects } of this.#listeners) {
+      if (changed.some((subject) => subjects.has(subject))) listener(name);
+    }
   }
 
   /**
@@ -169,7 +176,7 @@ export class Nodes extends NodeDirectory {
     entry.awaySince = this.monotonic();
     // It was connected until now, even if it sent nothing for a while.
     if (entry.lastSeenAt !== null) this.seen(session.node);
-    this.#changed(session.node);
+    this.#changed(session.node, ['presence']);
   }
 
   seen(name: string): void {
@@ -183,6 +190,7 @@ export class Nodes extends NodeDirectory {
   reported(name: string, report: NodeReport__Output, hello: Hello__Output | undefined): void {
     const entry = this.entries.get(name);
     if (entry === undefined) return;
+    const before = this.#reportedBy(entry);
     if (hello !== undefined) {
       entry.facts = { agentVersion: hello.agentVersion, address: hello.gossipAddress, facts: hello.facts };
     }
@@ -193,15 +201,20 @@ export class Nodes extends NodeDirectory {
     entry.dirty = true;
     if (hello !== undefined) this.offers.prepareBase(entry.measured.runningRevision);
     this.reconcile(name);
-    this.#changed(name);
+    this.#changed(name, hello === undefined ? changedSubjects(before, this.#reportedBy(entry)) : allSubjects);
+  }
+
+  #reportedBy({ record: { name }, measured, facts }: Entry): Reported {
+    const [nodeList, hostNames] = [this.hosts.nodeList(name), this.hosts.naming(name)?.hostsDigest];
+    return { measured, address: facts?.address, nodeList, hostNames };
   }
 
   /** Offers the node its manifest if it needs it. Errors are logged, so that other nodes still get theirs. */
-  reconcile(name: string): void {
+  reconcile(name: string, next?: NextEntries): void {
     const entry = this.entries.get(name);
     if (entry === undefined || this.holds.isHeld) return;
     try {
-      this.offers.reconcile(entry);
+      this.offers.reconcile(entry, next);
     } catch (error) {
       this.#parts.logger.error({ err: error, node: name }, 'manifest not offered; trying again');
     }
@@ -209,9 +222,11 @@ export class Nodes extends NodeDirectory {
 
   /** Updates offers and views after a change of targets. */
   async targetsChanged(names: readonly string[]): Promise<void> {
-    await this.#eachInTurns(names, (name) => {
-      this.reconcile(name);
-      this.#changed(name);
+    await this.#eachInTurns(names, (name, index) => {
+      const next = () =>
+        names.slice(index + 1, index + nodesPerHead).flatMap((one) => this.entries.get(one) ?? []);
+      this.reconcile(name, next);
+      this.#changed(name, ['target']);
     });
   }
 
@@ -221,14 +236,14 @@ export class Nodes extends NodeDirectory {
   }
 
   /** Handles the nodes in groups, so that offers can be sent and answers received in between. */
-  async #eachInTurns(names: readonly string[], act: (name: string) => void): Promise<void> {
+  async #eachInTurns(names: readonly string[], act: (name: string, index: number) => void): Promise<void> {
     let since = performance.now();
     for (const [index, name] of names.entries()) {
       if (index > 0 && (index % offersAtOnce === 0 || performance.now() - since > longestTurnMs)) {
         await nextTurn();
         since = performance.now();
       }
-      act(name);
+      act(name, index);
     }
   }
 
@@ -236,7 +251,7 @@ export class Nodes extends NodeDirectory {
   drainChanged(name: string): void {
     const services = [...this.#parts.drains.get(name)];
     if (!this.holds.isHeld) this.entries.get(name)?.session?.outbox.put({ drain: { services } });
-    this.#changed(name);
+    this.#changed(name, ['drain']);
   }
 
   /** Calls `renew` for leases older than `renewAfterMs`. If it returns false, the lease stays due. */

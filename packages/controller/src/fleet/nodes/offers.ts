@@ -22,6 +22,9 @@ export interface OffersComponents {
   readonly logger: Logger;
 }
 
+/** Nodes that may share a signature with the one whose turn it is. */
+export type NextEntries = () => readonly Entry[];
+
 /** An agent takes messages of 16 MiB, and an offer also has the manifest. */
 const mostSecretBytes = 15 * 1024 * 1024;
 
@@ -64,8 +67,8 @@ export class Offers {
     this.#gate = gate;
   }
 
-  /** Offers the node its target manifest if it needs it. */
-  reconcile(entry: Entry): void {
+  /** Offers the node its target manifest if it needs it. `next`: nodes whose turn follows. Default: none. */
+  reconcile(entry: Entry, next: NextEntries = () => []): void {
     const { session, measured, record } = entry;
     if (session === null || measured === null || !this.#supply(session)) return;
     const desired = this.desired(entry);
@@ -80,7 +83,7 @@ export class Offers {
     const isSent = session.offer(what, () => ({
       secrets: this.sealed(session, manifest),
       gate: this.#gateAt(manifest, target),
-      ...this.#documentFor(entry, session, desired),
+      ...this.#documentFor(entry, session, desired, next),
     }));
     if (isSent) this.#parts.logger.info({ node: record.name, ...what }, 'manifest offered');
   }
@@ -119,16 +122,31 @@ export class Offers {
     { record, measured }: Entry,
     session: Session,
     desired: CompiledManifest,
+    next: NextEntries,
   ): OfferedDocument['form'] {
     const { manifests } = this.#parts;
     const runs = session.can('manifestDeltas') && measured !== null ? measured : undefined;
     const base =
       runs === undefined ? undefined : manifests.held(record, runs.runningRevision, runs.runningHash);
-    const { form, bytes } = this.#documents.choose(desired, base, session.can('compressedManifests'));
+    const sharing = session.can('sharedHeads') ? () => this.#sharing(next()) : undefined;
+    const { form, bytes } = this.#documents.choose(
+      desired,
+      base,
+      session.can('compressedManifests'),
+      sharing,
+    );
     const count = this.counts[form.delta ? 'delta' : 'full'];
     count.offers += 1;
     count.bytes += bytes;
     return form;
+  }
+
+  /** The target manifests of those nodes that accept a shared head. */
+  #sharing(entries: readonly Entry[]): CompiledManifest[] {
+    return entries.flatMap((entry) => {
+      const desired = entry.session?.can('sharedHeads') ? this.desired(entry) : undefined;
+      return desired === undefined || ShoalError.is(desired) ? [] : [desired];
+    });
   }
 
   /**

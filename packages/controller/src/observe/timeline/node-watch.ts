@@ -3,6 +3,7 @@ import { listJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import { RateLimiter } from '../../base/store/rate-limiter.js';
 import type { Store, Write } from '../../base/store/store.js';
+import type { NodeSubject } from '../../fleet/nodes/changed-subjects.js';
 import type { Presence } from '../../fleet/nodes/observed-node.js';
 import type { MeasuredState } from '../../fleet/nodes/report.js';
 import type { NodeRecord } from '../../records/cluster/node-record.js';
@@ -17,7 +18,7 @@ export interface WatchedNodes {
     record(name: string): Pick<NodeRecord, 'enrolledAt' | 'formerNames'> | undefined;
     presence(name: string): Presence | undefined;
     measured(name: string): MeasuredState | null;
-    onChange(listener: (node: string) => void): void;
+    onChange(listener: (node: string) => void, subjects: readonly NodeSubject[]): void;
   };
   readonly drains: { get(node: string): readonly string[] };
   readonly membership: { member(name: string): MemberView | undefined };
@@ -82,7 +83,7 @@ export class NodeWatch {
     this.#requester = requester;
     this.#known = new Map(known.map((node) => [node.node, { known: node, json: JSON.stringify(node) }]));
     this.#dirty = new Set([...this.#known.keys(), ...parts.nodes.places().map(({ name }) => name)]);
-    parts.nodes.onChange((node) => this.#dirty.add(node));
+    parts.nodes.onChange((node) => this.#dirty.add(node), ['presence', 'health', 'drain']);
   }
 
   /** `requester`: who last requested a change of a node; null: unknown. */

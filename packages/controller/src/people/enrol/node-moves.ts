@@ -39,11 +39,12 @@ export class NodeMoves {
     this.#parts = parts;
     const { license, nodes } = parts;
     license.onChange(() => this.#tryAgain());
-    nodes.onChange((node) => {
+    const forgetRemoved = (node: string): void => {
       if (nodes.has(node)) return;
       this.#settled(node);
       this.#tryAgain();
-    });
+    };
+    nodes.onChange(forgetRemoved, ['record']);
   }
 
   /** Never rejects. */

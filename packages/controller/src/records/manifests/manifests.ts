@@ -14,6 +14,7 @@ import {
   manifestPayload,
   parseSpecInTurns,
   ShoalError,
+  sharedHead,
   signDocument,
   signPayload,
   withImpliedNeeds,
@@ -116,12 +117,18 @@ export class Manifests {
   #uses = 0;
   /** Cached by hash; never outdated. */
   readonly #blueprints = new Map<string, LoadedBlueprint>();
+  #parsed: { readonly text: string; readonly spec: Spec } | undefined;
 
   constructor(store: Store, revisions: Revisions, cluster: { id: string; privateKeyPem: string }) {
     this.#store = store;
     this.#revisions = revisions;
     this.#clusterId = cluster.id;
     this.#privateKeyPem = cluster.privateKeyPem;
+  }
+
+  /** Call this before a commit with its text and what that was parsed to, so that `prepare` needn't parse it. */
+  parsed(text: string, spec: Spec): void {
+    this.#parsed = { text, spec };
   }
 
   /** Reads a revision's content, which `at` needs. It stays prepared until `evict` drops it. */
@@ -135,7 +142,8 @@ export class Manifests {
         throw new ShoalError('internal', `Blueprint ${name} of revision ${revision} is not in the store`);
       byName.set(name, blueprint);
     }
-    const spec = await parseSpecInTurns(record.spec, record.file);
+    const known = this.#parsed?.text === record.spec ? this.#parsed.spec : undefined;
+    const spec = known ?? (await parseSpecInTurns(record.spec, record.file));
     const { secrets = {} } = record;
     this.#contents.set(revision, withDecisions({ spec, blueprints: setOf(byName), secrets }, record));
   }
@@ -247,8 +255,15 @@ export class Manifests {
     return signPayload(manifestPayload(manifest, content), this.#privateKeyPem);
   }
 
-  /** The signed head of a manifest, for nodes that get the content another way or already have it. */
-  signHead({ manifest, hash }: CompiledManifest): SignedDocument {
-    return signDocument(manifestHead(manifest, hash), this.#privateKeyPem);
+  /**
+   * The signed head of a manifest, for nodes that get the content another way or already have it. `others`: more
+   * nodes that it is valid for. Default: none.
+   */
+  signHead({ manifest, hash }: CompiledManifest, others: readonly string[] = []): SignedDocument {
+    const head =
+      others.length === 0
+        ? manifestHead(manifest, hash)
+        : sharedHead(manifest, hash, [manifest.node, ...others]);
+    return signDocument(head, this.#privateKeyPem);
   }
 }

@@ -1,11 +1,18 @@
-import { compressContent, type DeltaPart, deltaBytes, makeDelta, type Offer } from '@shoal/common';
+import {
+  compressContent,
+  type DeltaPart,
+  deltaBytes,
+  makeDelta,
+  type Offer,
+  type SignedDocument,
+} from '@shoal/common';
 import type { CompiledManifest } from './compiler.js';
 import type { Manifests } from './manifests.js';
 
 /** How many deltas are cached; beyond that, all are dropped and computed again. */
 const keptDeltas = 2000;
 /**
- * Largest size of a signed head, which is sent with a delta, in bytes: names have at most 63 characters, and
+ * Largest size of one node's signed head, which is sent with a delta, in bytes: names have at most 63 characters, and
  * the rest is hashes.
  */
 const headBytes = 400;
@@ -37,12 +44,17 @@ interface SharedDelta {
   readonly bytes: number;
 }
 
+/** The manifests of the nodes that get their offers next, and accept a shared head. */
+export type NextManifests = () => readonly CompiledManifest[];
+
 /** Creates deltas and compressed contents, once for all nodes with the same change. */
 export class OfferedDocuments {
   readonly #signer: Pick<Manifests, 'sign' | 'signHead'>;
   readonly #deltas = new Map<string, SharedDelta>();
   /** By content. */
   readonly #compressed = new WeakMap<Buffer, Buffer>();
+  /** Heads that were signed for an earlier node's offer, and are valid for this manifest too. */
+  readonly #heads = new WeakMap<CompiledManifest, SignedDocument>();
 
   constructor(signer: Pick<Manifests, 'sign' | 'signHead'>) {
     this.#signer = signer;
@@ -50,15 +62,20 @@ export class OfferedDocuments {
 
   /**
    * Chooses the smaller form. `base`: undefined if the node's manifest is unknown or it wants a complete one.
-   * `mayCompress`: the node accepts compressed manifests.
+   * `mayCompress`: the node accepts compressed manifests. `next`: undefined if it needs a head of its own.
    */
-  choose(compiled: CompiledManifest, base: DeltaBase | undefined, mayCompress = false): OfferedDocument {
+  choose(
+    compiled: CompiledManifest,
+    base: DeltaBase | undefined,
+    mayCompress = false,
+    next?: NextManifests,
+  ): OfferedDocument {
     const size = compiled.content.length;
     const shared = base === undefined ? undefined : this.#sharedDelta(base, compiled);
     if (base === undefined || shared === undefined || shared.bytes + headBytes >= size) {
-      return mayCompress && size >= compressedFrom ? this.#compress(compiled) : this.#whole(compiled);
+      return mayCompress && size >= compressedFrom ? this.#compress(compiled, next) : this.#whole(compiled);
     }
-    const head = this.#signer.signHead(compiled);
+    const head = this.#head(compiled, next);
     const bytes = shared.bytes + (head.payload?.length ?? 0);
     return { form: { delta: { base: base.hash, size, parts: shared.parts, head } }, bytes };
   }
@@ -68,11 +85,27 @@ export class OfferedDocuments {
     return { form: { manifest }, bytes: manifest.payload?.length ?? 0 };
   }
 
-  #compress(compiled: CompiledManifest): OfferedDocument {
+  #compress(compiled: CompiledManifest, next: NextManifests | undefined): OfferedDocument {
     const content = this.#compressed.get(compiled.content) ?? compressContent(compiled.content);
     this.#compressed.set(compiled.content, content);
-    const head = this.#signer.signHead(compiled);
+    const head = this.#head(compiled, next);
     return { form: { compressed: { head, content } }, bytes: content.length + (head.payload?.length ?? 0) };
+  }
+
+  #head(compiled: CompiledManifest, next: NextManifests | undefined): SignedDocument {
+    if (next === undefined) return this.#signer.signHead(compiled);
+    const known = this.#heads.get(compiled);
+    this.#heads.delete(compiled);
+    if (known !== undefined) return known;
+    const alike = next().filter(
+      ({ hash, manifest }) => hash === compiled.hash && manifest.revision === compiled.manifest.revision,
+    );
+    const head = this.#signer.signHead(
+      compiled,
+      alike.map(({ manifest }) => manifest.node),
+    );
+    for (const other of alike) this.#heads.set(other, head);
+    return head;
   }
 
   #sharedDelta(base: DeltaBase, { hash, content }: CompiledManifest): SharedDelta {

@@ -11,6 +11,7 @@ import {
   type FoundProgram,
   fetchCaByFingerprint,
   fromServiceError,
+  headFor,
   type Identity__Output,
   type Manifest,
   type ManifestDelta__Output,
@@ -22,6 +23,7 @@ import {
   type Offer__Output,
   parseAddress,
   parseJoinToken,
+  type SharedHead,
   type SignedDocument__Output,
   type StatBatch,
   services,
@@ -94,6 +96,7 @@ export class FakeAgent {
   report: NodeReport = idle;
   /** Whether it accepts deltas; `refused`: it says so, but requests the complete manifest each time. */
   deltas: 'none' | 'taken' | 'refused' = 'none';
+  sharedHeads = false;
   /** Serial of its last lease, reported when it connects. */
   leaseSerial = 0;
   /** Its last checkpoint; undefined: it is too old to keep one. */
@@ -148,6 +151,7 @@ export class FakeAgent {
       takesLongSecrets: this.takesLongSecrets,
       runsApplications: this.runsApplications,
       manifestDeltas: this.deltas !== 'none',
+      sharedHeads: this.sharedHeads,
       checkpoint:
         this.checkpoint === undefined
           ? null
@@ -243,8 +247,13 @@ export class FakeAgent {
   #rebuilt({ base, parts, size, head }: ManifestDelta__Output): Manifest | undefined {
     const held = this.offers.find((manifest) => manifestHash(manifest) === base);
     if (held === undefined || head === null) return undefined;
-    const verified = verifyDocument<ManifestHead>(head, this.identity.manifestPublicKeyPem, 'manifest');
-    return manifestOfHead(verified, applyDelta(Buffer.from(manifestContent(held)), parts, size));
+    const verified = verifyDocument<ManifestHead | SharedHead>(
+      head,
+      this.identity.manifestPublicKeyPem,
+      'manifest',
+    );
+    const content = applyDelta(Buffer.from(manifestContent(held)), parts, size);
+    return manifestOfHead(headFor(verified, this.identity.node), content);
   }
 
   #whole(signed: SignedDocument__Output | null): Manifest | undefined {

@@ -32,9 +32,10 @@ export class HostNamesSender {
       void this.#queue
         .run(() => this.#update())
         .catch((err: unknown) => parts.logger.warn({ err }, 'names for /etc/hosts not sent'));
-    parts.nodes.onChange(() => {
+    const outdate = (): void => {
       this.#upToDateWith = undefined;
-    });
+    };
+    parts.nodes.onChange(outdate, ['presence', 'names']);
     // Services in the same revision may need the names.
     parts.rollouts.onCommit(update);
     this.#timer = setInterval(update, intervalMs).unref();

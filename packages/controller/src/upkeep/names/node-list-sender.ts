@@ -22,9 +22,10 @@ export class NodeListSender {
   constructor(parts: NamesComponents) {
     this.#parts = parts;
     const { nodes } = parts;
-    nodes.onChange((name) => {
+    const look = (name: string): void => {
       if (this.#timer === undefined && this.#isDue(name)) this.#schedule();
-    });
+    };
+    nodes.onChange(look, ['presence', 'names']);
     nodes.holds.onReleased(() => this.#schedule());
   }
 
@@ -34,7 +35,7 @@ export class NodeListSender {
     await this.#queue.idle();
   }
 
-  /** Called for each report, so it looks at one node only. */
+  /** Called for each change, so it looks at one node only. */
   #isDue(name: string): boolean {
     if (!isSameListing(this.#listing(name), this.#list?.nodes.get(name))) return true;
     const session = this.#parts.nodes.connection(name);

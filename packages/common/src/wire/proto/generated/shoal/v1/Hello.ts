@@ -74,6 +74,10 @@ export interface Hello {
    * The agent understands `joins`, `addresses`, and templates as names of users and packages, in manifests.
    */
   'runsApplications'?: (boolean);
+  /**
+   * The agent understands a `ManifestDelta.head` for several nodes.
+   */
+  'sharedHeads'?: (boolean);
   '_probes'?: "probes";
   '_adopts'?: "adopts";
   '_makesReports'?: "makesReports";
@@ -84,6 +88,7 @@ export interface Hello {
   '_takesLongSecrets'?: "takesLongSecrets";
   '_runsApplications'?: "runsApplications";
   '_compressedManifests'?: "compressedManifests";
+  '_sharedHeads'?: "sharedHeads";
   '_claim'?: "claim";
 }
 
@@ -158,6 +163,10 @@ export interface Hello__Output {
    * The agent understands `joins`, `addresses`, and templates as names of users and packages, in manifests.
    */
   'runsApplications'?: (boolean);
+  /**
+   * The agent understands a `ManifestDelta.head` for several nodes.
+   */
+  'sharedHeads'?: (boolean);
   '_probes'?: "probes";
   '_adopts'?: "adopts";
   '_makesReports'?: "makesReports";
@@ -168,5 +177,6 @@ export interface Hello__Output {
   '_takesLongSecrets'?: "takesLongSecrets";
   '_runsApplications'?: "runsApplications";
   '_compressedManifests'?: "compressedManifests";
+  '_sharedHeads'?: "sharedHeads";
   '_claim'?: "claim";
 }

@@ -1,0 +1,67 @@
+import { parseSpec } from '@shoal/common';
+import t from 'tap';
+import { agents, apply, ended, fixture, specOf, start } from '../controller.test.support.js';
+import type { FakeAgent } from '../serve/link/fake-agent.test.support.js';
+
+/** The nodes that the head of an agent's last offer is signed for. */
+function signedFor({ received }: FakeAgent): unknown {
+  const head = received.findLast(({ offer }) => offer !== null)?.offer?.delta?.head;
+  const { node, nodes } = JSON.parse(String(head?.payload));
+  return nodes ?? node;
+}
+
+t.test(
+  'nodes share a signature if they get the same content together, and their agents accept that',
+  async (t) => {
+    const controller = await start(t, fixture(t));
+    const all = await agents(t, controller, ['a', 'b', 'old', 'other', 'z']);
+    for (const agent of all) {
+      agent.disconnect();
+      agent.deltas = 'taken';
+      agent.sharedHeads = agent.identity.node !== 'old';
+      await agent.connect();
+    }
+    // Long enough for a delta to be smaller.
+    const page = (word: string): string => `${'x'.repeat(2000)}${word}`;
+    const rollOut = async (word: string, strategy: string): Promise<void> => {
+      const more = `    perNode: {other: {body: ${page(`other${word}`)}}}\nrollout: {strategy: ${strategy}}\n`;
+      await ended(controller, (await apply(controller, specOf(page(word), more))).revision);
+    };
+    await rollOut('one', 'all-at-once');
+    await rollOut('two', 'all-at-once');
+    const shared = ['a', 'b', 'z'];
+    t.strictSame(all.map(signedFor), [shared, shared, 'old', 'other', shared]);
+    t.strictSame(
+      all.map(({ offers }) => `${offers.at(-1)?.node} ${offers.at(-1)?.services[0]?.params['body']}`),
+      [
+        `a ${page('two')}`,
+        `b ${page('two')}`,
+        `old ${page('two')}`,
+        `other ${page('othertwo')}`,
+        `z ${page('two')}`,
+      ],
+    );
+    await rollOut('three', 'one-by-one');
+    t.strictSame(all.map(signedFor), ['a', 'b', 'old', 'other', 'z'], 'nothing is signed before its turn');
+  },
+);
+
+t.test('a spec that was parsed for a commit is used for that text only', async (t) => {
+  const controller = await start(t, fixture(t));
+  const { manifests } = controller.parts;
+  await agents(t, controller, ['a']);
+  for (const body of ['one', 'two'])
+    await ended(controller, (await apply(controller, specOf(body))).revision);
+  const preparedAgain = async (revision: number) => {
+    await controller.parts.queue.run(async () => {
+      manifests.forget(revision);
+      await manifests.prepare(revision);
+    });
+    return manifests.spec(revision)?.services['web']?.params;
+  };
+  const committed = manifests.spec(2)?.services['web']?.params;
+  t.equal(await preparedAgain(2), committed, 'the same object, so it was parsed once');
+  t.strictSame(await preparedAgain(1), { body: 'one' });
+  manifests.parsed(specOf('refused'), parseSpec(specOf('refused'), 'cluster.yaml'));
+  t.strictSame(await preparedAgain(2), { body: 'two' }, 'after a commit that failed');
+});
