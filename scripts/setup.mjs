@@ -9,7 +9,6 @@ import { join } from 'node:path';
 import process from 'node:process';
 import { placeLicenseKeys } from './package/license-keys.mjs';
 import { digestOf } from './shared/digest.mjs';
-import { install } from './shared/install.mjs';
 import { note, run, step } from './shared/steps.mjs';
 import { isCompiledByTypeScript, transpile } from './shared/transpile.mjs';
 
@@ -53,7 +52,7 @@ if (!has('--installed')) {
       digestOf(root, ['package-lock.json'], process.version),
       existsSync(join(root, 'node_modules')),
       'Installing packages',
-      () => install(root),
+      () => program('npm', 'ci', '--no-audit', '--no-fund', '--loglevel=error'),
     ),
   );
 }

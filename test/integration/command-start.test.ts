@@ -15,10 +15,6 @@ const { transpile, isCompiledByTypeScript } = (await import(join(root, 'scripts/
   transpile(root: string, folders: string[]): Promise<void>;
   isCompiledByTypeScript(root: string, folders: string[]): boolean;
 };
-const { install, withAddresses } = (await import(join(root, 'scripts/shared/install.mjs'))) as {
-  install(root: string): Promise<void>;
-  withAddresses(lock: object): object;
-};
 execFileSync(process.execPath, [join(root, 'scripts/package/bundle-for-checkout.mjs')]);
 
 /** A debugger that attaches late is told about every script that the process has. */
@@ -126,37 +122,4 @@ t.test("the demo's quick compilation follows the sources, and TypeScript then st
   execFileSync(join(root, 'node_modules/.bin/tsc'), ['-b', 'one'], { cwd: clone });
   for (const name of ['a.d.ts', 'a.test.js']) t.ok(existsSync(compiled(name)), name);
   t.ok(isCompiledByTypeScript(clone, ['one']));
-});
-
-t.test('locked packages get their addresses, also scoped, nested and renamed ones', async (t) => {
-  const locked = { version: '1.2.3', integrity: 'sha512-x' };
-  const at = (path: string) => ({ ...locked, resolved: `https://registry.npmjs.org/${path}` });
-  const unchanged = {
-    'packages/cli': { name: '@shoal/cli', version: '0.2.0' },
-    'node_modules/@shoal/cli': { resolved: 'packages/cli', link: true },
-    'node_modules/own': { ...locked, resolved: 'https://example.com/own.tgz' },
-  };
-  const packages = {
-    'node_modules/a/node_modules/@b/c': locked,
-    'node_modules/alias': { ...locked, name: 'real' },
-  };
-  t.strictSame(withAddresses({ lockfileVersion: 3, packages: { ...unchanged, ...packages } }), {
-    lockfileVersion: 3,
-    packages: {
-      ...unchanged,
-      'node_modules/a/node_modules/@b/c': at('@b/c/-/c-1.2.3.tgz'),
-      'node_modules/alias': { ...at('real/-/real-1.2.3.tgz'), name: 'real' },
-    },
-  });
-});
-
-t.test('an installation that fails leaves only the lock file that it found', async (t) => {
-  const lock = '{ "lockfileVersion": 3, "packages": {} }';
-  const clone = t.testdir({
-    'package.json': '{ "scripts": { "prepare": "exit 1" } }',
-    'package-lock.json': lock,
-  });
-  await t.rejects(install(clone), { message: /exit 1/ });
-  t.notOk(existsSync(join(clone, 'npm-shrinkwrap.json')));
-  t.equal(readFileSync(join(clone, 'package-lock.json'), 'utf8'), lock);
 });
