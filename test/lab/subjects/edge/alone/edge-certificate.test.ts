@@ -40,6 +40,8 @@ const spec = edgeSpec(
     },
     sites: [{ hosts: [`${nameOf(pair)}.example`], backend: 'app' }],
     readyPath: '/readyz',
+    // The only backend shares its cores with the 1,000 handshakes after a reload, so its own can take seconds.
+    ...(pair.blueprint === 'nginx-lb' && { connectTimeout: '20s' }),
   }),
 );
 
