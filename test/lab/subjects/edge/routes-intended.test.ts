@@ -99,7 +99,11 @@ t.test(
       const route = { path: '/admin', backend: 'app', forwardAuth: { backend: 'broken' } };
       const { code, stderr } = await demo.withSpec(specWith([route]), 'apply');
       t.equal(code, 7, stderr);
-      t.match(stderr, /GET wiki\.example\/admin .* was answered with 503, 200 before/);
+      // The rehearsal and the clients' requests both meet the fault, and either can come first.
+      t.match(
+        stderr,
+        /GET wiki\.example\/admin .* was answered with 503, 200 before|% of \d+ requests failed in the .* after the change/,
+      );
     });
 
     await t.test('a password and a login are in the plan, and pass gate and watch', async (t) => {
