@@ -25,25 +25,37 @@ export function sampleProcess(pid: number): ProcessSample {
   };
 }
 
-/** The processor time of a process's present threads. Unlike `cpuSeconds`, it isn't rounded to clock ticks. */
+/**
+ * The processor time of a process's present threads; 0 if it has ended. Unlike `cpuSeconds`, it isn't rounded to clock
+ * ticks.
+ */
 export function exactProcessorSeconds(pid: number): number {
-  return readdirSync(`/proc/${pid}/task`)
-    .map((thread) => Number.parseInt(readFileSync(`/proc/${pid}/task/${thread}/schedstat`, 'utf8'), 10))
-    .reduce((sum, nanoseconds) => sum + nanoseconds / 1e9, 0);
+  const secondsOf = (thread: string): number =>
+    Number.parseInt(readFileSync(`/proc/${pid}/task/${thread}/schedstat`, 'utf8'), 10) / 1e9;
+  return unlessEnded(() => readdirSync(`/proc/${pid}/task`), [])
+    .map((thread) => unlessEnded(() => secondsOf(thread), 0))
+    .reduce((sum, seconds) => sum + seconds, 0);
+}
+
+/** A process or thread can end between a listing and the reading of its files. */
+function unlessEnded<T>(read: () => T, otherwise: T): T {
+  try {
+    return read();
+  } catch (thrown) {
+    if (['ENOENT', 'ESRCH'].includes((thrown as NodeJS.ErrnoException).code ?? '')) return otherwise;
+    throw thrown;
+  }
 }
 
 /** Processes whose parent is `parent`, with their command lines. */
 export function childrenOf(parent: number): { pid: number; command: readonly string[] }[] {
   return readdirSync('/proc')
     .filter((name) => /^\d+$/.test(name))
-    .flatMap((name) => {
-      try {
+    .flatMap((name) =>
+      unlessEnded(() => {
         const stat = readFileSync(`/proc/${name}/stat`, 'utf8');
         if (Number(stat.slice(stat.lastIndexOf(')') + 2).split(' ')[1]) !== parent) return [];
         return [{ pid: Number(name), command: readFileSync(`/proc/${name}/cmdline`, 'utf8').split('\0') }];
-      } catch {
-        // It ended between the listing and the reading.
-        return [];
-      }
-    });
+      }, []),
+    );
 }
