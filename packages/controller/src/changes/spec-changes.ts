@@ -71,7 +71,7 @@ export class SpecChanges {
     const { images, warnings: pinned } = await this.#pin({ ...input, document }, spec, blueprints, actor);
     const warnings = [...checked, ...pinned];
     const applied = await queue.run(() => {
-      checker.checkAgain({ spec, blueprints }, input, hidden);
+      checker.checkAgain({ spec, blueprints, document }, hidden);
       return this.#parts.commits.commit({ ...input, document, images }, spec, blueprints, actor);
     });
     return warnings.length === 0

@@ -14,7 +14,6 @@ import {
   namedNodes,
   noticeText,
   type Problem,
-  parseYaml,
   parseYamlInTurns,
   presentNames,
   renamedSince,
@@ -185,16 +184,12 @@ export class SpecChecker {
   }
 
   /** Runs a part of `check` again, if a spec names a node or a certificate that is gone by now. */
-  checkAgain(
-    { spec, blueprints }: Pick<CheckedSpec, 'spec' | 'blueprints'>,
-    { spec: text, file }: SpecText,
-    hidden?: HiddenNames,
-  ): void {
+  checkAgain({ spec, blueprints, document }: Omit<CheckedSpec, 'warnings'>, hidden?: HiddenNames): void {
     const { nodes, certificateStore } = this.#parts;
     const uses = certificateUses(spec, blueprints);
     const hasCertificates = uses.every(({ name }) => certificateStore.get(name) !== undefined);
     if (hasCertificates && [...namedNodes(spec)].every((name) => nodes.has(name))) return;
-    checkSpec(spec, blueprints, this.#surroundings([{ spec, blueprints }], hidden), parseYaml(text, file));
+    checkSpec(spec, blueprints, this.#surroundings([{ spec, blueprints }], hidden), document);
   }
 
   /** The running revision, and the one that is being rolled out. */

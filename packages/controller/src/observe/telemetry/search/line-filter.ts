@@ -40,8 +40,8 @@ export function createLineFilter(query: PlainQuery, budgetMs?: number): LineFilt
   const { service, source, search, grep, skip } = query;
   const services = query.within?.services;
   const terms = search === undefined ? undefined : createTermMatcher(search);
-  const traces = grep === undefined ? [] : tracesOf(parsePattern(grep));
-  const forSieve = grep === undefined ? [] : sieveTracesOf(parsePattern(grep));
+  const expression = grep === undefined ? undefined : parsePattern(grep);
+  const [traces, forSieve] = expression ? [tracesOf(expression), sieveTracesOf(expression)] : [[], []];
   const byPattern = grep === undefined ? undefined : patternFilter(grep, budgetMs);
   const hasTraces = (text: string): boolean => traces.every((trace) => trace.test(text));
   const hasSkip = skip !== undefined && Object.keys(skip).length > 0;
