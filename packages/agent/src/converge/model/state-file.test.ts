@@ -16,3 +16,12 @@ t.test('a file of an earlier version opens, and loses what is no longer used', a
   t.match(saved, { running, pools, drained: ['web'] });
   t.notOk('members' in saved);
 });
+
+t.test('updates at the same time all count', async (t) => {
+  const path = join(t.testdir(), 'state');
+  const state = new StateFile(path);
+  await Promise.all([state.update({ endedAttempt: 'one' }), state.remember({ drained: ['web'] })]);
+  const expected = { endedAttempt: 'one', drained: ['web'] };
+  t.match(state.current, expected);
+  t.match(JSON.parse(readFileSync(path, 'utf8')), expected);
+});

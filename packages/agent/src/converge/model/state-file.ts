@@ -1,4 +1,4 @@
-import { readIfExists, redactTexts, ShoalError, writeFileAtomic } from '@shoal/common';
+import { readIfExists, redactTexts, SerialQueue, ShoalError, writeFileAtomic } from '@shoal/common';
 import { type Discretion, openly } from './discretion.js';
 import type { ConvergeState, ServiceInForce } from './state.js';
 
@@ -32,6 +32,8 @@ type StoredState = Omit<ConvergeState, 'services'> & {
 export class StateFile {
   readonly #path: string;
   readonly #discretion: Discretion;
+  /** Drains and fetched images are noted while an attempt runs. */
+  readonly #updates = new SerialQueue();
   #state: ConvergeState = nothing;
 
   constructor(path: string, discretion: Discretion = openly) {
@@ -49,10 +51,12 @@ export class StateFile {
   }
 
   /** Saved when it resolves. On failure the old state stays, also in memory. */
-  async update(change: Partial<Omit<ConvergeState, 'format'>>): Promise<void> {
-    const next = { ...this.#state, ...redactedFailure(change, this.#discretion) };
-    await writeFileAtomic(this.#path, JSON.stringify(this.#sealed(next)), { mode: 0o600 });
-    this.#state = next;
+  update(change: Partial<Omit<ConvergeState, 'format'>>): Promise<void> {
+    return this.#updates.run(async () => {
+      const next = { ...this.#state, ...redactedFailure(change, this.#discretion) };
+      await writeFileAtomic(this.#path, JSON.stringify(this.#sealed(next)), { mode: 0o600 });
+      this.#state = next;
+    });
   }
 
   /**
