@@ -26,7 +26,11 @@ export async function compareChange(options: BenchOptions): Promise<Report> {
   const cluster = await createCluster({ nodes: nodeNames, binds: salt.binds });
   const { lab, controller, nodes } = cluster;
   const urls = nodes.map(({ address }) => `http://${address}:8080/`);
-  const watch = new Watch(lab, urls);
+  // That path isn't logged. Otherwise the gate would take the watch for clients, and no host would be idle.
+  const watch = new Watch(
+    lab,
+    urls.map((url) => `${url}healthz`),
+  );
   const trials = new Trials({ rounds, watch, startLoad: () => new Load(lab, urls), progress });
   try {
     const shoal = async (gate: 'off' | 'default'): Promise<void> => {
