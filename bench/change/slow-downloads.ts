@@ -15,8 +15,8 @@ const blueprint = `name: release
 version: 1.0.0
 description: A download, and a process that restarts for it
 parameters:
-  url: { type: string, description: Its source }
-  sha256: { type: string, description: Its checksum }
+  url: { type: string, description: Its source, default: "http://127.0.0.1/" }
+  sha256: { type: string, description: Its checksum, default: ${'a'.repeat(64)} }
 steps:
   - { id: get, type: download, url: "{{ params.url }}", sha256: "{{ params.sha256 }}", path: "{{ service.directory }}/release", notify: restart }
   - { id: run, type: service }
