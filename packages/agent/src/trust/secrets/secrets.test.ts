@@ -47,7 +47,17 @@ function holding(directory: string): string[] {
   return readdirSync(directory, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
     .map((entry) => join(entry.parentPath ?? entry.path, entry.name))
-    .filter((path) => /hunter2/.test(readFileSync(path, 'utf8')));
+    .filter((path) => /hunter2/.test(textOf(path)));
+}
+
+/** A running agent may just have renamed or deleted the file. */
+function textOf(path: string): string {
+  try {
+    return readFileSync(path, 'utf8');
+  } catch (thrown) {
+    if ((thrown as NodeJS.ErrnoException).code === 'ENOENT') return '';
+    throw thrown;
+  }
 }
 
 t.test('only values for this node, name and version are decrypted', async (t) => {
@@ -96,6 +106,7 @@ t.test('a service with secrets survives restarts and rollbacks, and no secret is
   t.equal(readFileSync(join(directory, 'config'), 'utf8'), `key ${value}\n`);
   t.ok(first.events.some(({ text }) => text === 'in with [secret app-key]'));
   t.notMatch(JSON.stringify(first.events), /hunter2/);
+  await until('the cleanup', () => !existsSync(join(dataDir, 'converge/attempt')));
   t.strictSame(holding(dataDir), []);
   for (const name of ['secrets.key', 'converge/secrets.json', 'converge/state.json'])
     t.equal(statSync(join(dataDir, name)).mode & 0o777, 0o600, name);
@@ -113,6 +124,7 @@ t.test('a service with secrets survives restarts and rollbacks, and no secret is
   t.equal(readFileSync(join(directory, 'undone'), 'utf8'), `${value}\n`);
   t.match(JSON.stringify(second.events), /in with \[secret app-key\]/);
   t.notMatch(JSON.stringify([second.events, second.converger.report()]), /hunter2/);
+  await until('the cleanup', () => !existsSync(join(dataDir, 'converge/attempt')));
   t.strictSame(holding(dataDir), []);
   const [difference] = await second.converger.check(manifestOf(4, serviceOf(directory, 'true', 'v2')), [
     { name: 'app-key', version: 'v2', value: 'hunter2-other' },
