@@ -61,7 +61,6 @@ export interface LinkOptions {
     | 'supply'
     | 'held'
     | 'check'
-    | 'fetchAhead'
     | 'repair'
     | 'drain'
     | 'findPrograms'
@@ -269,7 +268,6 @@ export class ControllerLink {
         manifestDeltas: true,
         compressedManifests: true,
         sharedHeads: true,
-        fetchesAhead: true,
         probes: true,
         adopts: true,
         makesReports: true,

@@ -97,7 +97,6 @@ export class FakeAgent {
   /** Whether it accepts deltas; `refused`: it says so, but requests the complete manifest each time. */
   deltas: 'none' | 'taken' | 'refused' = 'none';
   sharedHeads = false;
-  fetchesAhead = true;
   /** Serial of its last lease, reported when it connects. */
   leaseSerial = 0;
   /** Its last checkpoint; undefined: it is too old to keep one. */
@@ -153,7 +152,6 @@ export class FakeAgent {
       runsApplications: this.runsApplications,
       manifestDeltas: this.deltas !== 'none',
       sharedHeads: this.sharedHeads,
-      fetchesAhead: this.fetchesAhead,
       checkpoint:
         this.checkpoint === undefined
           ? null

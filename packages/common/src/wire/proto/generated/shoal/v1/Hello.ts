@@ -78,10 +78,6 @@ export interface Hello {
    * The agent understands a `ManifestDelta.head` for several nodes.
    */
   'sharedHeads'?: (boolean);
-  /**
-   * The agent understands `CheckRequest.fetch_ahead`.
-   */
-  'fetchesAhead'?: (boolean);
   '_probes'?: "probes";
   '_adopts'?: "adopts";
   '_makesReports'?: "makesReports";
@@ -93,7 +89,6 @@ export interface Hello {
   '_runsApplications'?: "runsApplications";
   '_compressedManifests'?: "compressedManifests";
   '_sharedHeads'?: "sharedHeads";
-  '_fetchesAhead'?: "fetchesAhead";
   '_claim'?: "claim";
 }
 
@@ -172,10 +167,6 @@ export interface Hello__Output {
    * The agent understands a `ManifestDelta.head` for several nodes.
    */
   'sharedHeads'?: (boolean);
-  /**
-   * The agent understands `CheckRequest.fetch_ahead`.
-   */
-  'fetchesAhead'?: (boolean);
   '_probes'?: "probes";
   '_adopts'?: "adopts";
   '_makesReports'?: "makesReports";
@@ -187,6 +178,5 @@ export interface Hello__Output {
   '_runsApplications'?: "runsApplications";
   '_compressedManifests'?: "compressedManifests";
   '_sharedHeads'?: "sharedHeads";
-  '_fetchesAhead'?: "fetchesAhead";
   '_claim'?: "claim";
 }
