@@ -85,7 +85,7 @@ const benchmarks: Readonly<Record<string, Benchmark>> = {
   },
   'demo-change': {
     summary:
-      "a changed page on the demo's three idle nodes, with and without rehearsals (3 minutes; --trials N)",
+      "a changed page on the demo's three idle nodes, with and without rehearsals, and slow downloads (5 minutes; --trials N)",
     options: ['trials'],
     needs: () => [program('nginx')],
     run: demoChange,

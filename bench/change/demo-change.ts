@@ -1,16 +1,12 @@
-import { execFile, spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { createInterface } from 'node:readline';
-import { promisify } from 'node:util';
-import { builtinBlueprintsDir } from '@shoal/common';
 import type { BenchOptions } from '../shared/arguments.js';
 import { installDirectory, installInto, packagedNode, root } from '../shared/installed.js';
-import { type Figure, machine, type Report } from '../shared/report.js';
+import { type Figure, machine, median, type Report } from '../shared/report.js';
+import { type Demo, withDemo } from './demo.js';
+import { slowDownloads } from './slow-downloads.js';
 
-/** A change of `body` on the demo's three idle nodes, until `shoal apply` ends. */
+/** A change of `body`, and of a download, on the demo's three idle nodes, until `shoal apply` ends. */
 export async function demoChange({ trials = 5, version, progress }: BenchOptions): Promise<Report> {
   const directory = await installDirectory();
   try {
@@ -21,10 +17,12 @@ export async function demoChange({ trials = 5, version, progress }: BenchOptions
     const figures: Figure[] = [];
     for (const [name, command] of Object.entries(commands)) {
       progress(`the demo, ${name} ...`);
-      const [value, peer] = await measure(command, trials);
+      const [value, peer] = await withDemo(command, (demo) => measure(demo, trials));
       const ratio = { to: 'without rehearsals', value: value / peer, peer };
       figures.push({ name: `three idle nodes, ${name}`, value, unit: 's', aim: 3, ratio });
     }
+    progress('releases that download slowly ...');
+    figures.push(await withDemo(commands['as in the packages'], (demo) => slowDownloads(demo, trials)));
     return {
       benchmark: 'demo-change',
       date: new Date().toISOString().slice(0, 10),
@@ -39,33 +37,15 @@ export async function demoChange({ trials = 5, version, progress }: BenchOptions
 }
 
 /** The median seconds with rehearsals, and by waiting instead. */
-async function measure(command: string, trials: number): Promise<[number, number]> {
-  const cwd = await mkdtemp(join(tmpdir(), 'shoal-'));
-  const env = { ...process.env, SHOAL_BLUEPRINTS: builtinBlueprintsDir() };
-  const demo = spawn(command, ['demo', '--network', '127.86.0'], { cwd, env });
-  const ended = once(demo, 'exit');
-  try {
-    for await (const line of createInterface(demo.stdout))
-      if (line.includes('Ctrl-C stops everything')) break;
-    const spec = await readFile(join(cwd, '.shoal-demo/cluster.yaml'), 'utf8');
-    const median = async (enabled: boolean): Promise<number> => {
-      const times: number[] = [];
-      for (let trial = 0; trial < trials; trial += 1) {
-        const changed = spec.replace(/body: .*/, `body: change ${trial} ${enabled}`);
-        await writeFile(
-          join(cwd, 'next.yaml'),
-          `${changed}rollout: { rehearsal: { enabled: ${enabled} } }\n`,
-        );
-        const begun = performance.now();
-        await promisify(execFile)(command, ['apply', 'next.yaml'], { cwd, env });
-        times.push((performance.now() - begun) / 1000);
-      }
-      return times.sort((one, other) => one - other)[Math.floor(trials / 2)] ?? Number.NaN;
-    };
-    return [await median(true), await median(false)];
-  } finally {
-    demo.kill('SIGINT');
-    await ended;
-    await rm(cwd, { recursive: true, force: true });
-  }
+async function measure({ directory, apply }: Demo, trials: number): Promise<[number, number]> {
+  const spec = await readFile(join(directory, '.shoal-demo/cluster.yaml'), 'utf8');
+  const seconds = async (enabled: boolean): Promise<number> => {
+    const times: number[] = [];
+    for (let trial = 0; trial < trials; trial += 1) {
+      const changed = spec.replace(/body: .*/, `body: change ${trial} ${enabled}`);
+      times.push(await apply(`${changed}rollout: { rehearsal: { enabled: ${enabled} } }\n`));
+    }
+    return median(times);
+  };
+  return [await seconds(true), await seconds(false)];
 }

@@ -101,6 +101,7 @@ export class Links {
         supply: () => {},
         held: (hash) => (running?.hash === hash ? running.manifest : undefined),
         check: async () => [],
+        fetchAhead: async () => {},
         findPrograms: async () => [],
         serviceReport: async () => [],
         leftovers: { list: async () => [], purge: async () => {} },

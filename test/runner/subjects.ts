@@ -52,6 +52,7 @@ export const subjects: readonly Subject[] = [
     ],
     [lab('truth/ rollouts/alone/rolling-change.'), integration('traffic-gate. mixed-versions.')],
   ),
+  subject([agent('converge/ahead/')], [lab('containers/containers-traffic. apps/apps-miniflux.')]),
   subject([agent('observe/tail/')], [lab('truth/truth-logs.')]),
   subject(
     [agent('converge/ supervise/')],

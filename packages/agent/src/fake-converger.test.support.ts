@@ -40,6 +40,8 @@ export class FakeConverger implements Converger {
     return manifest.services.map(({ name }) => ({ service: name, step: 'config', difference: '+ a line' }));
   }
 
+  async fetchAhead(): Promise<void> {}
+
   async repair(service: string): Promise<RepairOutcome> {
     return { repaired: [{ service, step: 'config' }], failure: null };
   }

@@ -8,7 +8,7 @@ import { underAttack } from './edge/under-attack/feature.js';
 import { gossipKeys } from './fleet/gossip-keys/feature.js';
 import { signingKeys } from './fleet/key-rotation/feature.js';
 import { license } from './fleet/license/feature.js';
-import { oldRevisions } from './fleet/rollout/feature.js';
+import { fetchingAhead, oldRevisions } from './fleet/rollout/feature.js';
 import type { Given } from './given.js';
 import { alerts } from './observe/alerts/feature.js';
 import { exporting } from './observe/export/feature.js';
@@ -54,6 +54,7 @@ export const features = new FeatureList<Given>()
   .add(counts)
   .add(watch)
   .add(oldRevisions)
+  .add(fetchingAhead)
   .add(maintenance)
   .add(systemUpdates)
   .add(serviceControl)

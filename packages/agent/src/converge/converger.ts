@@ -60,6 +60,8 @@ export interface Converger {
     secrets?: readonly SecretValue[],
     supply?: Supply,
   ): Promise<readonly StepDifference[]>;
+  /** Starts to fetch the downloads and images of a manifest that will be offered soon. Arguments as for `check`. */
+  fetchAhead(manifest: Manifest, secrets?: readonly SecretValue[], supply?: Supply): Promise<void>;
   /**
    * Repairs the drifted steps of a service (empty: of all) once, whatever its policy. Runs after the current
    * task and resolves when done. Rejects with `failed_precondition` if it can't start.

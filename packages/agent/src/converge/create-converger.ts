@@ -6,6 +6,7 @@ import { noTraffic } from '../observe/traffic/window.js';
 import { createSupervisor } from '../supervise/create-supervisor.js';
 import type { Supervisor } from '../supervise/supervisor.js';
 import { SecretStore } from '../trust/secrets/secret-store.js';
+import { FetchAhead } from './ahead/fetch-ahead.js';
 import { Attempts } from './attempt/attempts.js';
 import { NodeSupply } from './certificates/node-supply.js';
 import { ServiceActions } from './commands/service-actions.js';
@@ -71,7 +72,12 @@ export function createConverger(options: ConvergerOptions): Converger {
   const drains = new Drains(() => listener.reportChanged());
   const progress = new Progress({ ...base, clock: host.clock });
   const tasks = new NodeTasks({ ...base, controller: options.tasks, stopping: stop.stopping });
-  const parts = { ...base, rendering, inForce, drift, drains, tasks, watcher, traffic, progress };
+  const ahead = new FetchAhead({
+    ...base,
+    enqueue: (job) => loop.enqueue(job),
+    offered: () => loop.lastOffer?.manifest.revision ?? 0,
+  });
+  const parts = { ...base, rendering, inForce, drift, drains, tasks, watcher, traffic, progress, ahead };
   const attempts = new Attempts({
     ...parts,
     ended: (purpose, outcome) => drift.attemptEnded(purpose, outcome),

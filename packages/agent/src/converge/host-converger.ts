@@ -15,6 +15,7 @@ import { redactTexts } from '@shoal/common';
 import type { ObservedService } from '../observe/model/observed-service.js';
 import type { Supply } from '../trust/certificates/supply.js';
 import type { SecretStore, SecretValue } from '../trust/secrets/secret-store.js';
+import type { FetchAhead } from './ahead/fetch-ahead.js';
 import { observedServices } from './attempt/observed-changes.js';
 import type { ServiceActions } from './commands/service-actions.js';
 import type { ServiceCommands } from './commands/service-commands.js';
@@ -42,6 +43,7 @@ export interface ConvergerParts extends ReportParts {
   readonly driftRepair: DriftRepair;
   readonly driftWatch: DriftWatch;
   readonly check: ManifestCheck;
+  readonly ahead: FetchAhead;
   readonly reports: ServiceReports;
   readonly actions: ServiceActions;
   readonly commands: ServiceCommands;
@@ -67,7 +69,7 @@ export class HostConverger implements Converger {
     const { host, secrets, loop, drains, watcher, drift, driftWatch, follow, stop, listener } = this.#parts;
     const { state, supervisor, paths } = host;
     await mkdir(dirname(paths.state), { recursive: true, mode: 0o700 });
-    await rm(paths.dryRun, { recursive: true, force: true });
+    for (const path of [paths.dryRun, paths.ahead]) await rm(path, { recursive: true, force: true });
     await secrets.load();
     await state.load();
     await this.#parts.supply.start();
@@ -100,6 +102,7 @@ export class HostConverger implements Converger {
     await loop.stop();
     stop.done();
     await watches;
+    await this.#parts.ahead.drop();
     await this.#parts.supply.stop();
     await drift.close();
     watcher.stop();
@@ -131,6 +134,11 @@ export class HostConverger implements Converger {
     supply?: Supply,
   ): Promise<readonly StepDifference[]> {
     return this.#parts.check.run(manifest, secrets, supply);
+  }
+
+  async fetchAhead(manifest: Manifest, secrets: readonly SecretValue[] = [], supply?: Supply): Promise<void> {
+    const { ahead, check } = this.#parts;
+    ahead.start(manifest.revision, await check.render(manifest, secrets, supply));
   }
 
   async repair(service: string): Promise<RepairOutcome> {

@@ -152,6 +152,9 @@ t.test('as a container: a new configuration, a new image, a crash and a reboot',
   await bothAnswer('1 c');
   await apply(t, asContainer('c', '2'), 'container, new image');
   await bothAnswer('2 c');
+  const fetchedAhead = async (host: Host) =>
+    (await host.exec('journalctl -u shoal-agent -o cat')).stdout.match(/fetched ahead/g)?.length ?? 0;
+  t.same([await fetchedAhead(web1), await fetchedAhead(web2)], [0, 1], 'web2 pulled while web1 was judged');
   const viaNginx = async () => (await lab.fetch(`http://${lab.host('nginx').address}`)).body.includes('"2"');
   await lab.waitFor(viaNginx, { what: 'nginx-lb to use the containers', ...slow });
   await crashAndReboot(t, 'container', web2, '2 c');

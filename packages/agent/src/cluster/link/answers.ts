@@ -21,16 +21,18 @@ import type { NodeIdentity } from '../../trust/enrol/stored-identity.js';
 import { openSealed } from '../../trust/secrets/open-sealed.js';
 import { verifyManifest } from './verify-offer.js';
 
-/** What applying a manifest would change on this host. An error is part of the answer. */
+/** What applying a manifest would change on this host; nothing with `fetchAhead`. An error is part of the answer. */
 export async function answerCheck(
-  { id, manifest, secrets, supply }: CheckRequest__Output,
+  { id, manifest, secrets, supply, fetchAhead }: CheckRequest__Output,
   identity: NodeIdentity,
-  converger: Pick<Converger, 'check'>,
+  converger: Pick<Converger, 'check' | 'fetchAhead'>,
 ): Promise<CheckResult> {
   try {
     const verified = verifyManifest(manifest, identity);
     const certificates = supply ? openSupply(supply, identity) : noSupply;
-    const differences = await converger.check(verified, openSealed(secrets, identity), certificates);
+    const values = openSealed(secrets, identity);
+    if (fetchAhead) await converger.fetchAhead(verified, values, certificates);
+    const differences = fetchAhead ? [] : await converger.check(verified, values, certificates);
     return { id, differences: [...differences], error: '' };
   } catch (thrown) {
     return { id, differences: [], error: ShoalError.from(thrown).message };

@@ -61,6 +61,7 @@ export interface LinkOptions {
     | 'supply'
     | 'held'
     | 'check'
+    | 'fetchAhead'
     | 'repair'
     | 'drain'
     | 'findPrograms'
@@ -268,6 +269,7 @@ export class ControllerLink {
         manifestDeltas: true,
         compressedManifests: true,
         sharedHeads: true,
+        fetchesAhead: true,
         probes: true,
         adopts: true,
         makesReports: true,

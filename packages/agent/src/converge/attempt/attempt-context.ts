@@ -1,5 +1,6 @@
 import type { Redactor } from '@shoal/common';
 import type { TrafficReader } from '../../observe/traffic/window.js';
+import type { FetchAhead } from '../ahead/fetch-ahead.js';
 import type { HostAccess } from '../context/host-access.js';
 import type { AttemptSignals } from '../context/signals.js';
 import type { Drains } from '../drain/drains.js';
@@ -22,6 +23,7 @@ export interface AttemptContext {
   readonly watcher: Pick<ServiceWatcher, 'changing' | 'gateSaw' | 'introduce'>;
   readonly drains: Drains;
   readonly tasks: NodeTasks;
+  readonly ahead: Pick<FetchAhead, 'finish'>;
   readonly traffic: TrafficReader;
   readonly tried: TriedTimes;
   readonly observed: Pick<ObservedChanges, 'follow'>;

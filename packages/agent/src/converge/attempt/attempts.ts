@@ -45,6 +45,7 @@ export interface AttemptsOptions {
   readonly ended: (purpose: Purpose, outcome: Outcome) => void;
   readonly drains: Drains;
   readonly tasks: NodeTasks;
+  readonly ahead: AttemptContext['ahead'];
   readonly watcher: ServiceWatcher;
   readonly traffic: TrafficReader;
   readonly facts: () => TemplateFacts;
@@ -196,7 +197,7 @@ export class Attempts {
   }
 
   #contextOf(journal: Journal, superseded: AbortSignal): AttemptContext {
-    const { host, drains, tasks, watcher, traffic, facts, progress, stop, listener } = this.#options;
+    const { host, drains, tasks, ahead, watcher, traffic, facts, progress, stop, listener } = this.#options;
     return {
       journal,
       host,
@@ -205,6 +206,7 @@ export class Attempts {
       watcher,
       drains,
       tasks,
+      ahead,
       traffic,
       tried: this.#tried,
       observed: new ObservedChanges(host.state, listener),

@@ -9,6 +9,8 @@ import { ServiceChange } from './service-change.js';
 
 const reference = { registry: 'registry.example', repository: 'app', tag: '1' };
 const clock = { ...systemClock, sleep: (_: number, signal?: AbortSignal) => systemClock.sleep(1, signal) };
+/** podman doesn't have the image. */
+const ask = (async () => ({ code: 1 })) as unknown as StepContext['ask'];
 
 for (const purpose of ['manifest', 'facts', 'repair'] as const) {
   t.test(`other services follow the members while an image is fetched (${purpose})`, async (t) => {
@@ -22,12 +24,13 @@ for (const purpose of ['manifest', 'facts', 'repair'] as const) {
           reject(new Error('followed in time'));
         };
       });
-    const attempt = { host: { clock } } as AttemptContext;
+    const ahead: AttemptContext['ahead'] = { finish: async () => {} };
+    const attempt = { host: { clock }, journal: { begin: { revision: 1 } }, ahead } as AttemptContext;
     const change = new ServiceChange({ name: 'app' } as RenderedService, attempt, purpose, async () =>
       followed(),
     );
     const images: StepContext['images'] = { directory: '', keep };
-    const context = { clock, signal: new AbortController().signal, images } as StepContext;
+    const context = { clock, signal: new AbortController().signal, images, ask } as StepContext;
     await t.rejects(getReady(imageStep(reference, {}), change, context), /followed in time/);
   });
 }

@@ -1,3 +1,4 @@
+import { isFetched } from '../ahead/fetch-step.js';
 import type { StepContext } from '../context/step-handler.js';
 import type { RenderedStep } from '../model/rendered.js';
 import { readyStep } from '../steps/run-step.js';
@@ -5,7 +6,7 @@ import { meanwhileEveryMs } from './drain.js';
 import type { ServiceChange } from './service-change.js';
 
 /**
- * Waits until a step can start. An image can take many minutes, so the node's load balancers keep following the
+ * Waits until a step can start. An image or a download can take many minutes, so the node's load balancers keep following the
  * members meanwhile.
  */
 export async function getReady(
@@ -13,7 +14,7 @@ export async function getReady(
   change: ServiceChange,
   context: StepContext,
 ): Promise<void> {
-  if (step.type !== 'image') return await readyStep(step, context);
+  if (!isFetched(step)) return await readyStep(step, context);
   const end = new AbortController();
   const follow = async () => {
     await context.clock.sleep(meanwhileEveryMs, end.signal);
@@ -22,10 +23,12 @@ export async function getReady(
       await context.clock.sleep(meanwhileEveryMs, end.signal);
     }
   };
-  const signal = AbortSignal.any([context.signal, end.signal]);
-  const both = [follow(), readyStep(step, { ...context, signal })].map((one) =>
-    one.finally(() => end.abort()),
-  );
+  const ready = async () => {
+    const ended = { ...context, signal: AbortSignal.any([context.signal, end.signal]) };
+    await change.attempt.ahead.finish(change.attempt.journal.begin.revision, ended);
+    await readyStep(step, ended);
+  };
+  const both = [follow(), ready()].map((one) => one.finally(() => end.abort()));
   for (const result of await Promise.allSettled(both)) {
     if (result.status === 'rejected') throw result.reason;
   }

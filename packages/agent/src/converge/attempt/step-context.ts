@@ -1,7 +1,7 @@
 import type { CommandOptions, RunCommand } from '../../host/command.js';
 import { identifyProcess } from '../../host/proc-stat.js';
 import type { StepContext, UndoContext } from '../context/step-handler.js';
-import { withFetched } from '../images/kept-images.js';
+import { imagesOf } from '../images/fetch-image.js';
 import type { RenderedService } from '../model/rendered.js';
 import { stillAsked } from './asked.js';
 import type { AttemptContext } from './attempt-context.js';
@@ -11,18 +11,15 @@ export type StepParts = Pick<AttemptContext, 'journal' | 'host' | 'signals' | 'p
 
 /** Creates what one step of an attempt works with. */
 export function stepContext(service: RenderedService, step: string, attempt: StepParts): StepContext {
-  const { state, supervisor, probe, paths, clock } = attempt.host;
+  const { state, supervisor, probe, paths } = attempt.host;
   return {
     ...undoContext(service.name, step, attempt),
     service,
     supervisor,
     probe,
     packages: attempt.host.packages,
-    images: {
-      directory: paths.images,
-      keep: (name) =>
-        state.update({ images: withFetched(state.current.images ?? [], service.name, name, clock.now()) }),
-    },
+    ahead: paths.ahead,
+    images: imagesOf(service.name, paths.images, attempt.host),
     guard: paths.guard(service.name),
     directory: attempt.journal.directory,
     applied: state.current.applied[service.name],

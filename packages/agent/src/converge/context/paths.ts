@@ -13,6 +13,8 @@ export interface ConvergePaths {
   readonly dryRun: string;
   /** Downloads of images, and podman's temporary files. */
   readonly images: string;
+  /** What is fetched before the node's turn. */
+  readonly ahead: string;
   /** Process ids and output of child processes. */
   readonly run: string;
   /** Detected drift, and since when. */
@@ -37,6 +39,7 @@ export function convergePaths(dataDir: string, supervisor: SupervisorKind = 'pro
     unfinished: join(own, 'unfinished'),
     dryRun: join(own, 'dry-run'),
     images: join(own, 'images'),
+    ahead: join(own, 'ahead'),
     run: join(dataDir, 'run'),
     drift: join(own, 'drift.json'),
     certificates,

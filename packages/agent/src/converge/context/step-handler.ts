@@ -39,6 +39,8 @@ export interface StepContext {
   readonly superseded?: AbortSignal;
   /** The controller's repository. Absent without a cluster. */
   readonly packages?: ControllerPackages | undefined;
+  /** Directory with downloads from before the node's turn, named by their SHA-256. Absent outside of attempts. */
+  readonly ahead?: string;
   /** Absent outside of attempts. */
   readonly images?: {
     /** For downloads. It outlasts the attempt if that will be retried. */

@@ -6,6 +6,7 @@ import type { Borrowed } from '../certificates/service-supply.js';
 import { withoutSupplied } from '../certificates/supplied.js';
 import type { AgentStop } from '../context/agent-stop.js';
 import type { HostAccess } from '../context/host-access.js';
+import type { RenderedService } from '../model/rendered.js';
 import { StepFailed } from '../model/step-failed.js';
 import type { HostRendering, Rendering } from '../render/host-rendering.js';
 import { dryRun } from './dry-run.js';
@@ -36,11 +37,33 @@ export class ManifestCheck {
     values: readonly SecretValue[],
     certificates: Supply = noSupply,
   ): Promise<readonly StepDifference[]> {
+    return this.#borrowing(values, certificates, async (borrowed) =>
+      redactTexts(await this.#check(manifest, values, borrowed), this.#options.secrets.redactor),
+    );
+  }
+
+  /** The manifest's services; none if they can't be rendered. The certificates' files are gone afterwards. */
+  render(
+    manifest: Manifest,
+    values: readonly SecretValue[],
+    certificates: Supply = noSupply,
+  ): Promise<readonly RenderedService[]> {
+    return this.#borrowing(values, certificates, (borrowed) =>
+      this.#options.rendering.render(manifest, values, borrowed).then(
+        ({ services }) => services,
+        () => [],
+      ),
+    );
+  }
+
+  #borrowing<T>(
+    values: readonly SecretValue[],
+    certificates: Supply,
+    use: (borrowed: Borrowed) => Promise<T>,
+  ): Promise<T> {
     const { secrets, supply } = this.#options;
     secrets.remember(values);
-    const check = async (borrowed: Borrowed) =>
-      redactTexts(await this.#check(manifest, values, borrowed), secrets.redactor);
-    return this.#checks.run(() => supply.borrowing(certificates, check));
+    return this.#checks.run(() => supply.borrowing(certificates, use));
   }
 
   async #check(

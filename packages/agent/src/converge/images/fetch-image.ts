@@ -9,10 +9,12 @@ import {
   messageOf,
 } from '@shoal/common';
 import { PassingError, StepError } from '../../host/step-error.js';
+import type { HostAccess } from '../context/host-access.js';
 import type { StepContext } from '../context/step-handler.js';
 import { statOf } from '../files/disk.js';
 import type { RenderedImage } from '../model/rendered.js';
 import { guardingDisks, noRoom, requireRoom } from './disk-guard.js';
+import { withFetched } from './kept-images.js';
 import { removeOrphanLayers } from './orphan-layers.js';
 import {
   hasImage,
@@ -51,6 +53,19 @@ export function archiveOf({ pin, reference }: RenderedImage): ImageArchive | und
   throw new StepError(
     `the controller has image ${formatImageReference(reference)} only for ${others}, but this host is ${ownArchitecture}. Add its archive for ${ownArchitecture}: shoal image add FILE`,
   );
+}
+
+/** What `fetchImage` needs in its context, for the images of a service. */
+export function imagesOf(
+  service: string,
+  directory: string,
+  { state, clock }: Pick<HostAccess, 'state' | 'clock'>,
+): NonNullable<StepContext['images']> {
+  return {
+    directory,
+    keep: (name) =>
+      state.update({ images: withFetched(state.current.images ?? [], service, name, clock.now()) }),
+  };
 }
 
 /** Gives podman the image under its local name. A failure leaves only a download that a retry can continue. */

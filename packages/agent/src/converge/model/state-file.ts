@@ -32,7 +32,7 @@ type StoredState = Omit<ConvergeState, 'services'> & {
 export class StateFile {
   readonly #path: string;
   readonly #discretion: Discretion;
-  /** Drains are noted while an attempt runs. */
+  /** Drains and fetched images are noted while an attempt runs. */
   readonly #updates = new SerialQueue();
   #state: ConvergeState = nothing;
 

@@ -1,6 +1,6 @@
 import { copyFile, open, rename, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { syncDirectory } from '@shoal/common';
+import { diskError, syncDirectory } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
 import { holds, type StepContext, type StepHandler } from '../context/step-handler.js';
 import { checksumOf } from '../files/checksum.js';
@@ -62,6 +62,7 @@ export const downloadHandler: StepHandler<RenderedDownload, DownloadUndo> = {
     }
     await rename(partial, path);
     await syncDirectory(dirname(path));
+    if (context.ahead !== undefined) await rm(join(context.ahead, step.sha256), { force: true });
     return `${path} written, ${size} bytes`;
   },
 
@@ -83,14 +84,15 @@ function partialOf(path: string): string {
 
 /**
  * Downloads the content to `partial` and resolves with its size. If the file already has the right content
- * and only its permissions differ, it is copied.
+ * and only its permissions differ, or was fetched before the node's turn, it is copied.
  */
 async function gather(step: RenderedDownload, partial: string, context: StepContext): Promise<number> {
   const { path, url, maxBytes, sha256 } = step;
-  const present = await statOf(path);
-  if (present?.isFile() && (await checksumOf(path, context.signal)) === sha256) {
+  for (const source of context.ahead === undefined ? [path] : [join(context.ahead, sha256), path]) {
+    const present = await statOf(source);
+    if (!present?.isFile() || (await checksumOf(source, context.signal)) !== sha256) continue;
     await rm(partial, { force: true });
-    await copyFile(path, partial);
+    await copyFile(source, partial).catch((thrown: unknown) => Promise.reject(diskError(thrown, partial)));
     return present.size;
   }
   const { clock, signal, output } = context;

@@ -1,5 +1,5 @@
 import { formatBytes, formatImageReference } from '@shoal/common';
-import { holds, type StepHandler } from '../context/step-handler.js';
+import { holds, type StepContext, type StepHandler } from '../context/step-handler.js';
 import { archiveOf, fetchImage } from '../images/fetch-image.js';
 import { hasImage } from '../images/podman.js';
 import type { RenderedImage } from '../model/rendered.js';
@@ -20,7 +20,7 @@ export const imageHandler: StepHandler<RenderedImage, Record<string, never>> = {
     return { holds: false, difference };
   },
 
-  ready: fetchImage,
+  ready: fetchIfMissing,
 
   async prepareUndo() {
     return {};
@@ -28,7 +28,7 @@ export const imageHandler: StepHandler<RenderedImage, Record<string, never>> = {
 
   async apply(step, context) {
     // A resumed attempt skips `ready`.
-    if (!(await hasImage(step.localName, context.ask))) await fetchImage(step, context);
+    await fetchIfMissing(step, context);
     return `stored as ${step.localName}`;
   },
 
@@ -36,3 +36,7 @@ export const imageHandler: StepHandler<RenderedImage, Record<string, never>> = {
     return 'the image is kept';
   },
 };
+
+async function fetchIfMissing(step: RenderedImage, context: StepContext): Promise<void> {
+  if (!(await hasImage(step.localName, context.ask))) await fetchImage(step, context);
+}

@@ -78,7 +78,7 @@ export class Questions {
    * @throws ShoalError `step_failed`
    */
   async check(
-    request: Pick<CheckRequest, 'manifest' | 'secrets' | 'supply'>,
+    request: Pick<CheckRequest, 'manifest' | 'secrets' | 'supply' | 'fetchAhead'>,
     timeoutMs: number,
   ): Promise<readonly StepDifference__Output[]> {
     const check = await this.#pending.request('checkResult', timeoutMs, (id) => ({

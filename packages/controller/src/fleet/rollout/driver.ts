@@ -61,6 +61,8 @@ export interface DriverComponents {
   readonly monotonic?: () => number;
 }
 
+type WaitingListener = (state: RolloutState, observation: Observation) => void;
+
 /** An operator's request for a rollout. */
 export interface RolloutRequest {
   readonly what: RolloutRequestView['what'];
@@ -77,6 +79,7 @@ export interface RolloutRequest {
 export class RolloutDriver {
   readonly #parts: DriverComponents;
   readonly #wakeUp: WakeUp;
+  readonly #waitingListeners: WaitingListener[] = [];
   #stopped = false;
   #wasHeld = false;
   /** Nodes that changed since they were last checked. */
@@ -153,6 +156,11 @@ export class RolloutDriver {
       this.#wakeUp.now();
       return rolloutView(next.state);
     });
+  }
+
+  /** Calls the listener whenever the newest rollout has advanced as far as it can. It must not throw. */
+  onWaiting(listener: WaitingListener): void {
+    this.#waitingListeners.push(listener);
   }
 
   /** Checks the newest rollout again. */
@@ -238,6 +246,7 @@ export class RolloutDriver {
       const next = this.#looking(() => advance(state, observation));
       if (next.state === present && next.targets.length === 0) {
         this.#wakeLater(next.state, observation.at);
+        for (const listener of this.#waitingListeners) listener(present, observation);
         return;
       }
       await rollouts.put(next);

@@ -97,6 +97,7 @@ export class FakeAgent {
   /** Whether it accepts deltas; `refused`: it says so, but requests the complete manifest each time. */
   deltas: 'none' | 'taken' | 'refused' = 'none';
   sharedHeads = false;
+  fetchesAhead = true;
   /** Serial of its last lease, reported when it connects. */
   leaseSerial = 0;
   /** Its last checkpoint; undefined: it is too old to keep one. */
@@ -152,6 +153,7 @@ export class FakeAgent {
       runsApplications: this.runsApplications,
       manifestDeltas: this.deltas !== 'none',
       sharedHeads: this.sharedHeads,
+      fetchesAhead: this.fetchesAhead,
       checkpoint:
         this.checkpoint === undefined
           ? null

@@ -12,7 +12,12 @@ export interface CheckRequest {
    * The certificates that the manifest refers to, for this check only.
    */
   'supply'?: (_shoal_v1_CertificateSupply | null);
+  /**
+   * The node's turn is next. Instead of a dry run, it starts to fetch the downloads and images that it lacks.
+   */
+  'fetchAhead'?: (boolean);
   '_supply'?: "supply";
+  '_fetchAhead'?: "fetchAhead";
 }
 
 export interface CheckRequest__Output {
@@ -23,5 +28,10 @@ export interface CheckRequest__Output {
    * The certificates that the manifest refers to, for this check only.
    */
   'supply'?: (_shoal_v1_CertificateSupply__Output | null);
+  /**
+   * The node's turn is next. Instead of a dry run, it starts to fetch the downloads and images that it lacks.
+   */
+  'fetchAhead'?: (boolean);
   '_supply'?: "supply";
+  '_fetchAhead'?: "fetchAhead";
 }

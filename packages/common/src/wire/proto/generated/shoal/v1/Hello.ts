@@ -78,6 +78,10 @@ export interface Hello {
    * The agent understands a `ManifestDelta.head` for several nodes.
    */
   'sharedHeads'?: (boolean);
+  /**
+   * The agent understands `CheckRequest.fetch_ahead`.
+   */
+  'fetchesAhead'?: (boolean);
   '_probes'?: "probes";
   '_adopts'?: "adopts";
   '_makesReports'?: "makesReports";
@@ -89,6 +93,7 @@ export interface Hello {
   '_runsApplications'?: "runsApplications";
   '_compressedManifests'?: "compressedManifests";
   '_sharedHeads'?: "sharedHeads";
+  '_fetchesAhead'?: "fetchesAhead";
   '_claim'?: "claim";
 }
 
@@ -167,6 +172,10 @@ export interface Hello__Output {
    * The agent understands a `ManifestDelta.head` for several nodes.
    */
   'sharedHeads'?: (boolean);
+  /**
+   * The agent understands `CheckRequest.fetch_ahead`.
+   */
+  'fetchesAhead'?: (boolean);
   '_probes'?: "probes";
   '_adopts'?: "adopts";
   '_makesReports'?: "makesReports";
@@ -178,5 +187,6 @@ export interface Hello__Output {
   '_runsApplications'?: "runsApplications";
   '_compressedManifests'?: "compressedManifests";
   '_sharedHeads'?: "sharedHeads";
+  '_fetchesAhead'?: "fetchesAhead";
   '_claim'?: "claim";
 }
