@@ -20,7 +20,7 @@ services:
       healthPath: /healthcheck
       environment:
         DATABASE_URL: { url: ["postgres://feeds:", { secret: db-password }, "@", { address: db }, "/feeds"] }
-        DATABASE_MIN_CONNS: "10"
+        DATABASE_MIN_CONNS: "20" # its maximum: otherwise it reconnects for each request when it is busy
         CREATE_ADMIN: "1"
         ADMIN_USERNAME: admin
         ADMIN_PASSWORD: { secret: admin-password }

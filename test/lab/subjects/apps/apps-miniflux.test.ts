@@ -95,12 +95,19 @@ async function followsFrom(t: Test, former: Host): Promise<void> {
   );
 }
 
-/** Prints and returns the number of failed requests. Nine of ten read from the database, and one writes to it. */
+/**
+ * Prints and returns the number of failed requests. Nine of ten read from the database, and one writes to it. Most read
+ * only the session: 90 pages per second would leave the two cores of all hosts no time for a restart.
+ */
 async function failuresDuring(t: Test, work: () => Promise<unknown>, balancers = nodes): Promise<number> {
   const load = startLabLoad(lab, {
     targets: balancers.map(({ address }) => `http://${address}`),
     requestsPerSecond: 100,
-    mix: [{ path: '/unread', headers: { cookie: session }, weight: 9 }, { path: '/' }],
+    mix: [
+      { path: '/unread', headers: { cookie: session }, weight: 2 },
+      { path: '/manifest.json', headers: { cookie: session }, weight: 7 },
+      { path: '/' },
+    ],
   });
   try {
     await work();
