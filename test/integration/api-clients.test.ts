@@ -147,8 +147,7 @@ t.test('programs use gRPC as docs/reference/api.md describes', { skip, timeout: 
     for (const file of ['go.mod', 'go.sum'])
       await cp(join(root, 'test/interop/go-clients', file), join(cwd, file));
     await writeFile(join(cwd, 'cluster.yaml'), spec('go'));
-    await writeFile(join(cwd, 'buf.gen.yaml'), block('managed:'));
-    await writeFile(join(cwd, 'main.go'), block('package main'));
+    await cp(join(root, 'examples/go-client'), cwd, { recursive: true });
     // The generators were compiled like this, so Go's cache has much of the client.
     const settings =
       'export GOTOOLCHAIN=local GOFLAGS=-trimpath CGO_ENABLED=0; go mod edit -module example.com/deploy';

@@ -188,6 +188,7 @@ export const subjects: readonly Subject[] = [
       ['proto/shoal/api/', 'proto/buf.yaml', 'scripts/package/proto.mjs'],
       below('scripts/programs/')('grpc-tools.mjs go-clients.mjs python-clients.mjs'),
       below('test/interop/')('go-clients/ python-clients/'),
+      ['examples/go-client/'],
     ],
     [integration('api-clients. api-proto. api-rights.')],
   ),

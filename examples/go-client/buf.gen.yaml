@@ -1,0 +1,7 @@
+version: v2
+managed:
+  enabled: true
+  override: [{ file_option: go_package_prefix, value: example.com/deploy }]
+plugins:
+  - { local: protoc-gen-go, out: ., opt: paths=source_relative }
+  - { local: protoc-gen-go-grpc, out: ., opt: paths=source_relative }
