@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { t } from 'tap';
 import { StateFile } from './state-file.js';
@@ -24,4 +24,14 @@ t.test('updates at the same time all count', async (t) => {
   const expected = { endedAttempt: 'one', drained: ['web'] };
   t.match(state.current, expected);
   t.match(JSON.parse(readFileSync(path, 'utf8')), expected);
+});
+
+t.test("what couldn't be saved is saved with the update that waited behind it", async (t) => {
+  const path = join(t.testdir(), 'state');
+  mkdirSync(path);
+  const state = new StateFile(path);
+  const unsaved = state.remember({ drained: ['web'] }).finally(() => rmdirSync(path));
+  await state.update({ endedAttempt: 'one' });
+  t.type(await unsaved, Error);
+  t.match(JSON.parse(readFileSync(path, 'utf8')), { endedAttempt: 'one', drained: ['web'] });
 });

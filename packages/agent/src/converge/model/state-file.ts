@@ -52,25 +52,33 @@ export class StateFile {
 
   /** Saved when it resolves. On failure the old state stays, also in memory. */
   update(change: Partial<Omit<ConvergeState, 'format'>>): Promise<void> {
-    return this.#updates.run(async () => {
-      const next = { ...this.#state, ...redactedFailure(change, this.#discretion) };
-      await writeFileAtomic(this.#path, JSON.stringify(this.#sealed(next)), { mode: 0o600 });
-      this.#state = next;
-    });
+    return this.#updates.run(() => this.#save(this.#with(change)));
   }
 
   /**
    * Like `update`, but keeps the change in memory even if it can't be saved. Resolves with the error in that
    * case.
    */
-  async remember(change: Partial<Omit<ConvergeState, 'format'>>): Promise<Error | undefined> {
-    try {
-      await this.update(change);
-      return undefined;
-    } catch (thrown) {
-      this.#state = { ...this.#state, ...redactedFailure(change, this.#discretion) };
-      return ShoalError.from(thrown);
-    }
+  remember(change: Partial<Omit<ConvergeState, 'format'>>): Promise<Error | undefined> {
+    return this.#updates.run(async () => {
+      const next = this.#with(change);
+      try {
+        await this.#save(next);
+        return undefined;
+      } catch (thrown) {
+        this.#state = next;
+        return ShoalError.from(thrown);
+      }
+    });
+  }
+
+  #with(change: Partial<Omit<ConvergeState, 'format'>>): ConvergeState {
+    return { ...this.#state, ...redactedFailure(change, this.#discretion) };
+  }
+
+  async #save(next: ConvergeState): Promise<void> {
+    await writeFileAtomic(this.#path, JSON.stringify(this.#sealed(next)), { mode: 0o600 });
+    this.#state = next;
   }
 
   #sealed(state: ConvergeState): StoredState {
