@@ -1,4 +1,4 @@
-import type { Alias, CST, Document, LineCounter, Node, Parser } from 'yaml';
+import type { Alias, CST, Document, LineCounter, Node, Parser, ScalarTag } from 'yaml';
 import type { Steps } from '../time/steps.js';
 import { loadYaml } from './lazy.js';
 
@@ -12,10 +12,15 @@ const lexemesAtOnce = 10_000;
  *
  * @throws RangeError if the nesting exceeds `maxYamlDepth`, with the offset as `cause`
  */
-export function* composeYaml(text: string, lineCounter: LineCounter): Steps<Document.Parsed> {
+export function* composeYaml(
+  text: string,
+  lineCounter: LineCounter,
+  tags: readonly ScalarTag[] = [],
+): Steps<Document.Parsed> {
   const { Composer, Parser, YAMLParseError } = loadYaml();
   const composer = new Composer({
     lineCounter,
+    customTags: [...tags],
     prettyErrors: false,
     stringKeys: true,
     merge: true,

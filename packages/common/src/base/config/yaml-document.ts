@@ -1,4 +1,4 @@
-import type { LineCounter } from 'yaml';
+import type { LineCounter, ScalarTag } from 'yaml';
 import { problemsError } from '../errors/problems.js';
 import { type Problem, ShoalError, type SourcePosition } from '../errors/shoal-error.js';
 import { withPlainLineEnds } from '../text/decode-text.js';
@@ -43,13 +43,17 @@ export function parseYaml(text: string, file: string): YamlDocument {
   return atOnce(parseSteps(text, file));
 }
 
-/** `parseYaml`, but other work runs between the parts of a long text. */
-export function parseYamlInTurns(text: string, file: string): Promise<YamlDocument> {
-  return inTurns(parseSteps(text, file));
+/** `parseYaml`, but other work runs between the parts of a long text. `tags`: further tags to accept. */
+export function parseYamlInTurns(
+  text: string,
+  file: string,
+  tags?: readonly ScalarTag[],
+): Promise<YamlDocument> {
+  return inTurns(parseSteps(text, file, tags));
 }
 
 /** `parseYaml` as a part of longer work. */
-export function* parseSteps(given: string, file: string): Steps<YamlDocument> {
+export function* parseSteps(given: string, file: string, tags?: readonly ScalarTag[]): Steps<YamlDocument> {
   const bytes = Buffer.byteLength(given);
   if (bytes > maxYamlBytes) {
     throw new ShoalError(
@@ -61,7 +65,7 @@ export function* parseSteps(given: string, file: string): Steps<YamlDocument> {
   const lines = new (loadYaml().LineCounter)();
   const problemOf = ({ message, offset }: Remark) => ({ message, position: at(file, lines, offset) });
   try {
-    const document = yield* composeYaml(text, lines);
+    const document = yield* composeYaml(text, lines, tags);
     const found = [...document.errors, ...document.warnings];
     if (found.length > 0) throw problemsError(syntaxRemarks(found, text).map(problemOf), 'yaml-invalid');
     const reference = badReference(document);

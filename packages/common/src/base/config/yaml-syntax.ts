@@ -25,6 +25,9 @@ function messageOf({ code, message, pos }: YAMLError, text: string): string {
     const instead = key === '<<' ? '; merge several mappings with <<: [*one, *other]' : '';
     return `duplicate key "${key.replace(/^(["'])(.*)\1$/, '$2')}"${instead}`;
   }
+  const tag = code === 'TAG_RESOLVE_FAILED' ? /!(file|include)$/.exec(message)?.[0] : undefined;
+  if (tag !== undefined)
+    return `${tag} takes one path, and only works in the spec files of a folder: shoal plan FOLDER`;
   if (code === 'MULTIPLE_DOCS') return 'expected one document, found several';
   return `YAML syntax: ${message.split('\n')[0]}${oddCharacters(lineAround(text, pos[0]))}`;
 }

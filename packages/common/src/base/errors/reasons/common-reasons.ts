@@ -61,6 +61,12 @@ export const commonReasons = {
   'node-name-invalid': 'invalid_input',
   'operator-name-invalid': 'invalid_input',
   'spec-invalid': 'invalid_input',
+  /** its [layout](docs/guides/spec-folders.md), a link or a reference to a file is wrong */
+  'spec-folder-invalid': 'invalid_input',
+  'spec-folder-too-large': 'invalid_input',
+  /** the spec's folder has environments: name one with `--env` */
+  'environment-missing': 'invalid_input',
+  'environment-unknown': 'invalid_input',
   /** its path doesn't fit the spec, or it has no value */
   'spec-edit-invalid': 'invalid_input',
   /** a `count` is higher than the number of free nodes */
