@@ -1,9 +1,17 @@
-import { contentHash, type OperationInput, type Plan, type RolloutStrategy, ShoalError } from '@shoal/common';
+import {
+  contentHash,
+  type OperationInput,
+  type Plan,
+  parseSpec,
+  type RolloutStrategy,
+  ShoalError,
+} from '@shoal/common';
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import { readSpec } from '../../tasks/blueprint/read-spec.js';
+import { withSpec } from '../../tasks/blueprint/with-spec.js';
 import { action, type CommandContext } from '../../terminal/context.js';
 import { positiveInteger } from '../../terminal/output/arguments.js';
-import { planText } from '../../terminal/output/plan.js';
+import { planText, wouldChange } from '../../terminal/output/plan.js';
+import { planMarkdown } from '../../terminal/output/plan-markdown.js';
 import { strategyOption } from '../../terminal/output/strategy.js';
 import { followApplied } from './applied.js';
 import { commitOnce } from './commit-once.js';
@@ -12,20 +20,42 @@ import { reviewChange } from './review-change.js';
 /** Time limit for a dry run, which waits for all nodes, in ms. */
 const dryRunTimeoutMs = 180_000;
 
-async function plan(context: CommandContext, file: string, flags: { onNodes?: boolean }): Promise<void> {
-  await showPlan(context, { ...(await readSpec(file)), onNodes: flags.onNodes === true });
+/** Follows the codes of errors, so that a script can tell a change from a failure. */
+const wouldChangeCode = 8;
+
+interface PlanFlags {
+  readonly env?: string;
+  readonly onNodes?: boolean;
+  readonly exitCode?: boolean;
+  readonly markdown?: boolean;
+}
+
+async function plan(context: CommandContext, path: string, flags: PlanFlags): Promise<void> {
+  if (flags.markdown && context.json)
+    throw new ShoalError('argument-invalid', 'Use either --markdown or --json');
+  await withSpec(context, path, flags.env, (input, located) =>
+    showPlan(context, { ...input, onNodes: flags.onNodes === true }, flags, located),
+  );
 }
 
 /** @throws ShoalError `step_failed` if a node would refuse the change */
 export async function showPlan(
   context: CommandContext,
   input: OperationInput<'spec.plan'> & { onNodes: boolean },
+  { env, exitCode, markdown }: PlanFlags = {},
+  located = (plan: Plan): Plan => plan,
 ): Promise<void> {
-  const made = await context.withClient((client) => client.call('spec.plan', input), {
-    timeoutMs: dryRunTimeoutMs,
-  });
-  context.show(made, (p) => planText(p, context.paint, { onNodes: input.onNodes }));
+  const { onNodes } = input;
+  const made = located(
+    await context.withClient((client) => client.call('spec.plan', input), {
+      timeoutMs: dryRunTimeoutMs,
+    }),
+  );
+  context.show(made, (p) =>
+    markdown ? planMarkdown(p, { onNodes, environment: env }) : planText(p, context.paint, { onNodes }),
+  );
   refuseProblems(made);
+  if (exitCode && wouldChange(made)) process.exitCode = wouldChangeCode;
 }
 
 /** @throws ShoalError `step_failed` if a node would refuse the change */
@@ -40,6 +70,7 @@ function refuseProblems({ nodes }: Plan): void {
 }
 
 interface ApplyFlags {
+  readonly env?: string;
   readonly reason?: string;
   readonly basedOn?: number;
   readonly yes?: boolean;
@@ -49,21 +80,30 @@ interface ApplyFlags {
   readonly strategy?: RolloutStrategy;
 }
 
-async function apply(context: CommandContext, file: string, flags: ApplyFlags): Promise<void> {
-  const input = {
-    ...(await readSpec(file)),
+async function apply(context: CommandContext, path: string, flags: ApplyFlags): Promise<void> {
+  const options = {
     ...(flags.reason === undefined ? {} : { reason: flags.reason }),
     ...(flags.basedOn === undefined ? {} : { basedOn: flags.basedOn }),
     ...(flags.strategy === undefined ? {} : { strategy: flags.strategy }),
     ...(flags.accept === undefined ? {} : { accept: flags.accept }),
   };
-  await context.withClient(async (client) => {
-    const change = await reviewChange(context, client, input, flags.yes === true);
-    const applied = await commitOnce(context, client, {
-      send: () => client.call('spec.apply', change),
-      specHash: async () => contentHash(change.spec),
-    });
-    await followApplied(context, client, applied, flags);
+  await withSpec(context, path, flags.env, (input, located) =>
+    context.withClient(async (client) => {
+      const change = await reviewChange(context, client, { ...input, ...options }, flags.yes === true);
+      const applied = await commitOnce(context, client, {
+        send: () => client.call('spec.apply', change),
+        specHash: async () => contentHash(change.spec),
+      });
+      await followApplied(context, client, located(applied), flags);
+    }),
+  );
+}
+
+function render(context: CommandContext, path: string, flags: { env?: string }): Promise<void> {
+  return withSpec(context, path, flags.env, async ({ spec, file, blueprints = [], secretFiles = [] }) => {
+    parseSpec(spec, file);
+    const names = (all: readonly { file: string }[]) => all.map((one) => one.file);
+    context.show({ spec, blueprints: names(blueprints), secretFiles: names(secretFiles) }, () => spec);
   });
 }
 
@@ -72,21 +112,33 @@ function urlPath(text: string): string {
   throw new InvalidArgumentError('Expected a path such as /admin, or / for all.');
 }
 
-/** `shoal plan` and `shoal apply`. */
+const environmentOption = (): Option =>
+  new Option(
+    '--env <name>',
+    'Use the overlay environments/NAME.yaml; required if the folder has environments',
+  );
+
+/** `shoal plan`, `shoal apply` and `shoal spec render`. */
 export function addSpecCommands(program: Command): void {
   program
     .command('plan <file>')
-    .description('Preview what a spec would change, without applying it (-: standard input)')
+    .description(
+      'Preview what a spec would change, without applying it (a file, a folder, or - for standard input)',
+    )
+    .addOption(environmentOption())
     .option(
       '--on-nodes',
       'Also check the changes on each affected node; exits with 7 if a node would refuse them',
     )
+    .option('--exit-code', `Exit with ${wouldChangeCode} if something would change`)
+    .option('--markdown', 'Print Markdown, for a comment on a pull request')
     .action(action(plan));
   program
     .command('apply <file>')
     .description(
-      'Commit a spec as a new revision, roll it out, and wait until the rollout ends (-: standard input). Exits with 7 if the rollout fails, or 5 if it is not confirmed, aborted or superseded. With --verbose, it prints every step on every node.',
+      'Commit a spec as a new revision, roll it out, and wait until the rollout ends (a file, a folder, or - for standard input). Exits with 7 if the rollout fails, or 5 if it is not confirmed, aborted or superseded. With --verbose, it prints every step on every node.',
     )
+    .addOption(environmentOption())
     .option('--reason <text>', 'The reason, stored with the revision')
     .option('--based-on <revision>', 'Fail if another revision was committed after this one', positiveInteger)
     .option('-y, --yes', 'Apply even if it removes running services or reverts changes of others')
@@ -104,4 +156,11 @@ export function addSpecCommands(program: Command): void {
       ).conflicts('detach'),
     )
     .action(action(apply));
+  program
+    .command('spec')
+    .description('Work with a spec that is a folder')
+    .command('render <folder>')
+    .description('Print a folder as the one spec that plan and apply would send; needs no controller')
+    .addOption(environmentOption())
+    .action(action(render));
 }

@@ -34,6 +34,21 @@ export function planSummary(plan: Plan, paint: Palette): string {
   return lines === '' ? '' : `This change affects ${touched} of ${plan.nodes.length} nodes:\n${lines}`;
 }
 
+function isSameSpec(plan: Plan): boolean {
+  return (
+    plan.changes.length === 0 &&
+    plan.create === undefined &&
+    plan.text === '' &&
+    plan.blueprints.length === 0 &&
+    plan.secrets.length === 0
+  );
+}
+
+/** Whether applying would change the stored spec, what it uses, or a node. */
+export function wouldChange(plan: Plan): boolean {
+  return !isSameSpec(plan) || plan.nodes.some(({ action }) => action !== 'same');
+}
+
 /**
  * A plan as text: changed values, blueprints and secrets, the rollout, and the nodes with the results of a
  * dry run (`onNodes`).
@@ -45,17 +60,11 @@ export function planText(
 ): string {
   const touched = plan.nodes.filter((n) => n.action !== 'same');
   const base = plan.against;
-  const same =
-    plan.changes.length === 0 &&
-    plan.create === undefined &&
-    plan.text === '' &&
-    plan.blueprints.length === 0 &&
-    plan.secrets.length === 0;
   const warnings = warningLines([...(plan.losses ?? []).map(({ text }) => text), ...plan.warnings], paint);
-  if (same && touched.length === 0) return `No changes: the nodes already run this spec.\n${warnings}`;
+  if (!wouldChange(plan)) return `No changes: the nodes already run this spec.\n${warnings}`;
   return [
     // If the newest revision failed, the nodes run an earlier one.
-    same
+    isSameSpec(plan)
       ? `No changes compared with ${base}, but not all nodes run it.\n`
       : `Changes compared with ${base}:\n`,
     plan.changes.some(({ kind, after }) => kind === 'changed' && isLongText(after))

@@ -19,6 +19,7 @@ const groups: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     init: 'Write a first spec from a recipe',
   },
   'Changes:': {
+    spec: 'Print the spec that a folder renders to',
     revision: 'Show, compare and restore versions of the spec',
     rollout: 'Follow, pause and abort rollouts',
     blueprint: 'Manage the reusable definitions of services',
@@ -77,7 +78,8 @@ const exitCodes = `
 
 Exit codes: 0 success, 1 unexpected error, 2 invalid input, 3 not allowed,
 4 not found, 5 conflict or not possible in the current state, 6 unavailable
-(a retry may help), 7 a step or a check failed, or a node would refuse a step.`;
+(a retry may help), 7 a step or a check failed, or a node would refuse a step,
+8 plan --exit-code found changes.`;
 
 /** Sorts the commands into groups, and ends the help of each with its examples. */
 export function arrangeHelp(program: Command): void {
