@@ -48,7 +48,7 @@ export async function stageCommand({ directory, version, licenseKeys }) {
   for (const file of ['README.md', 'CHANGELOG.md', 'SECURITY.md'])
     copy(join(root, file), `usr/share/doc/shoal/${file}`);
   put('usr/share/doc/shoal/examples/cluster.yaml', readFileSync(join(root, 'deploy/examples/cluster.yaml')));
-  for (const example of ['examples/identity-cluster', 'examples/miniflux'])
+  for (const example of ['examples/environments', 'examples/identity-cluster', 'examples/miniflux'])
     cpSync(join(root, example), join(tree, 'usr/share/doc/shoal', example), { recursive: true });
   return { name: 'shoal', tree };
 }

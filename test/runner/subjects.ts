@@ -52,6 +52,14 @@ export const subjects: readonly Subject[] = [
     ],
     [lab('truth/ rollouts/alone/rolling-change.'), integration('traffic-gate. mixed-versions.')],
   ),
+  subject(
+    [
+      common('model/spec-folder/'),
+      cli('commands/changes/spec. tasks/blueprint/with-spec. terminal/output/plan'),
+      ['examples/environments/', 'scripts/programs/actionlint.mjs'],
+    ],
+    [integration('spec-folder')],
+  ),
   subject([agent('converge/ahead/')], [lab('containers/containers-traffic. apps/apps-miniflux.')]),
   subject([agent('observe/tail/')], [lab('truth/truth-logs.')]),
   subject(

@@ -7,6 +7,7 @@ const root = join(import.meta.dirname, '../../../..');
 
 /** What a script of this repository installs. */
 export type ScriptedName =
+  | 'actionlint'
   | 'etcd-3.6'
   | 'go-clients'
   | 'grpc-tools'
@@ -123,6 +124,7 @@ const isRoot = () => process.getuid?.() === 0;
 const pythonModule = (name: string) => `/usr/lib/python3/dist-packages/${name}`;
 
 const scripted = {
+  actionlint: installedBy('scripts/programs/actionlint.mjs'),
   'etcd-3.6': installedBy('scripts/programs/etcd.mjs'),
   'go-clients': installedBy('scripts/programs/go-clients.mjs'),
   'grpc-tools': installedBy('scripts/programs/grpc-tools.mjs'),

@@ -1,0 +1,3 @@
+cluster: staging
+rollout:
+  watch: 30s

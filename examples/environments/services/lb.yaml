@@ -1,0 +1,6 @@
+services:
+  lb:
+    blueprint: haproxy
+    nodes: all
+    params:
+      service: web
