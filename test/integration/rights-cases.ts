@@ -88,7 +88,7 @@ export const cases: Readonly<Record<string, Case>> = {
   'package.list': plain,
   'image.list': plain,
   'package.get': failing(/^package-missing$/, { format: 'deb', architecture: 's390x' }),
-  ...each('maintenance.get blueprint.list upgrade.get recovery.get', plain),
+  ...each('maintenance.get blueprint.list secret.recipient upgrade.get recovery.get', plain),
   ...each('node.list event.watch rollout.get rollout.watch', reporting),
   ...each('drift.list stat.query stat.latest', { ...reporting, ...byNode }),
   ...each('log.search event.list', { ...reporting, ...byBoth }),

@@ -46,6 +46,7 @@ export * from './base/config/validate.js';
 export * from './base/config/validator.js';
 export { inlineYaml } from './base/config/write-yaml.js';
 export * from './base/config/yaml-document.js';
+export * from './base/config/yaml-leaves.js';
 export * from './base/errors/message-of.js';
 export * from './base/errors/problems.js';
 export * from './base/errors/reasons.js';

@@ -42,6 +42,7 @@ import { readClocks } from './fleet/rollout/clock.js';
 import { RolloutDriver } from './fleet/rollout/driver.js';
 import { Rollouts } from './fleet/rollout/rollouts.js';
 import { StepEvents } from './fleet/rollout/step-events.js';
+import { wantedRevision } from './fleet/rollout/wanted-revision.js';
 import { migrations } from './fleet/tasks/rollout-tasks.js';
 import { TaskReports } from './fleet/tasks/task-reports.js';
 import { TaskRuns } from './fleet/tasks/task-runs.js';
@@ -59,7 +60,7 @@ import { Revisions } from './records/manifests/revisions.js';
 import { KeySetStore } from './records/signing-keys/key-set-store.js';
 import type { Disclose } from './records/vault/disclosure.js';
 import { SecretHistory } from './records/vault/secret-history.js';
-import { Vault } from './records/vault/vault.js';
+import { type SecretsInUse, Vault } from './records/vault/vault.js';
 import { Maintenance } from './upkeep/maintenance/maintenance.js';
 import { checkNameFree } from './upkeep/names/check-name-free.js';
 
@@ -117,6 +118,7 @@ export interface ControllerState {
   readonly nodeChanges: NodeChanges;
   readonly library: BlueprintLibrary;
   readonly vault: Vault;
+  readonly secretsInUse: () => Promise<SecretsInUse>;
   readonly certificateStore: CertificateStore;
   readonly keySetStore: KeySetStore;
   readonly certificateDelivery: CertificateDelivery;
@@ -261,11 +263,13 @@ export async function openState(parts: StateComponents, stops: Parts): Promise<C
     logger,
     clocks: () => readClocks(now),
   });
+  const scopes = new Scopes({ manifests, nodes, targets, rollouts, vault, certificateStore });
   const library = new BlueprintLibrary({
     store,
     builtin: builtinBlueprintsDir(),
     directories: config.blueprints,
     used: () => usedBlueprints(revisions, manifests),
+    checkScope: (name, actor) => scopes.checkBlueprint(name, actor),
     queue,
     now,
   });
@@ -282,10 +286,13 @@ export async function openState(parts: StateComponents, stops: Parts): Promise<C
   });
   const unconfirmed = config.apply.unconfirmed ?? cluster.unconfirmed ?? 'warn';
   const losses = new Losses({ revisions, manifests, nodes, unconfirmed });
-  const creations = new Creations({ vault, certificateStore, logger });
+  const secretsInUse = (): Promise<SecretsInUse> => {
+    const inUse = [wantedRevision(rollouts), rollouts.head.active].filter((revision) => revision > 0);
+    return Promise.all(inUse.map(async (revision) => (await manifests.content(revision)).secrets));
+  };
+  const creations = new Creations({ vault, secretsInUse, certificateStore, library, scopes, logger });
   const absences = new Absences({ nodes, membership, monotonic: () => performance.now() });
   const placer = new Placer({ nodes, drains, absences, rollouts, manifests });
-  const scopes = new Scopes({ manifests, nodes, targets, rollouts, vault, certificateStore });
   const disclose = createDisclose({ vault, scopes, audit: createAuditLog(store), now });
   const archives = new ImageArchives(parts.repository);
   const imagePins = new ImagePins({ archives, ...config.images, proxy: config.proxy });
@@ -303,6 +310,9 @@ export async function openState(parts: StateComponents, stops: Parts): Promise<C
     nodes,
     rollouts,
     creations,
+    scopes,
+    vault,
+    library,
     drains,
   });
   const commits = new Commits({
@@ -327,6 +337,7 @@ export async function openState(parts: StateComponents, stops: Parts): Promise<C
     manifests,
     rollouts,
     vault,
+    library,
     queue,
   });
   const nodeChanges = new NodeChanges({
@@ -374,6 +385,7 @@ export async function openState(parts: StateComponents, stops: Parts): Promise<C
     nodeChanges,
     library,
     vault,
+    secretsInUse,
     certificateStore,
     keySetStore,
     certificateDelivery,

@@ -43,6 +43,7 @@ import type { UnderAttackOperations } from './operations/under-attack-operations
 import type { UpgradeOperations } from './operations/upgrade-operations.js';
 import type { UserOperations } from './operations/user-operations.js';
 
+export type { AttachedBlueprint, SecretFile, SpecAttachments } from './operations/change-operations.js';
 export type {
   AcmeOperations,
   AdditionOperations,

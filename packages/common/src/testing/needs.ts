@@ -19,7 +19,8 @@ export type ScriptedName =
   | 'pebble'
   | 'python-clients'
   | 'python-tools'
-  | 'seaweedfs';
+  | 'seaweedfs'
+  | 'sops';
 
 /** The name of something that a test may need. */
 export type NeedName =
@@ -137,6 +138,7 @@ const scripted = {
   'python-clients': installedBy('scripts/programs/python-clients.mjs'),
   'python-tools': installedBy('scripts/programs/python-tools.mjs'),
   seaweedfs: installedBy('scripts/programs/seaweedfs.mjs'),
+  sops: installedBy('scripts/programs/sops.mjs'),
 };
 
 /** All that tests may need beyond Node.js and the tools that every Linux has. */

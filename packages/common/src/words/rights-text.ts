@@ -1,10 +1,11 @@
 import { scopeText } from '../api/scope.js';
-import type { Rights } from '../api/views/operation-views.js';
+import type { ProgramRights } from '../api/views/operation-views.js';
 import type { UserView } from '../api/views/user-views.js';
 
 /** `admin`, or `operator (location berlin; services api, web)`. */
-export function rightsText({ role, scope }: Rights): string {
-  return scope === undefined ? role : `${role} (${scopeText(scope)})`;
+export function rightsText({ role, scope, blueprints }: ProgramRights): string {
+  const text = scope === undefined ? role : `${role} (${scopeText(scope)})`;
+  return blueprints === undefined ? text : `${text} with blueprints ${blueprints.join(', ')}`;
 }
 
 /** How a user logs in. */

@@ -6,6 +6,7 @@ import {
   contentHash,
   type Logger,
   type Placement,
+  type RevisionCommit,
   type RolloutPolicy,
   type RolloutStrategy,
   ShoalError,
@@ -31,6 +32,7 @@ import {
 import type { RevisionRecord, Revisions } from '../records/manifests/revisions.js';
 import type { KeySetStore } from '../records/signing-keys/key-set-store.js';
 import { useWrites } from '../records/vault/secrets.js';
+import type { Attached } from './attachments.js';
 import type { Creations } from './creations.js';
 import type { Losses } from './losses.js';
 import type { Scopes } from './scopes/scopes.js';
@@ -68,6 +70,10 @@ export interface Change extends SpecText {
   readonly basedOn?: number;
   /** The author accepts its losses. */
   readonly confirmed?: boolean;
+  /** The author accepts that it reverts changes of others. */
+  readonly allowReverts?: boolean;
+  readonly attached?: Attached | undefined;
+  readonly commit?: RevisionCommit;
   /** Strategy for this rollout only. Default: from the spec. */
   readonly strategy?: RolloutStrategy;
   /** Settings for this rollout only. Default: from the spec. */
@@ -79,8 +85,8 @@ export interface Change extends SpecText {
   readonly audited?: { readonly operation: string; readonly input: Readonly<Record<string, unknown>> };
   /** Don't create what is missing from the spec's `create`. */
   readonly createsNothing?: boolean;
-  /** More for the same transaction. */
-  readonly together?: Transaction;
+  /** More for the same transaction. It isn't written if nothing changes. */
+  readonly together?: Transaction | ((revision: number) => Transaction);
 }
 
 /** Stores a change as the next revision together with its audit record, and starts its rollout. */
@@ -101,11 +107,11 @@ export class Commits {
     const { latest, active } = head.value;
     await this.checkBase(input.basedOn, latest);
     const snapshot = snapshotBlueprints(spec, blueprints);
-    const creation = creations.prepare(spec, blueprints, actor.name, input.createsNothing);
+    const creation = await creations.prepare({ spec, blueprints }, actor.name, input);
     const content = { spec, blueprints, secrets: input.secrets ?? creation.versions() };
     const versions = await this.#parts.scopes.admit(content, actor, {
       isRestore: input.secrets !== undefined,
-      created: creation.missing,
+      created: creation.created,
     });
     const { decisions, places } = await this.#decide(input, content, actor);
     const record: RevisionRecord = {
@@ -120,15 +126,21 @@ export class Commits {
       blueprints: snapshot.hashes,
       secrets: versions,
       ...decisions,
+      ...(input.commit && { commit: input.commit }),
     };
     const keySets = await this.#parts.keySetStore.stage(spec, actor.name);
     const isComplete = creation.missing === undefined && keySets.writes.length === 0;
-    if (isComplete && (await this.#isSame(record, latest))) return { revision: latest, changed: false };
+    if (isComplete && (await this.#isSame(record, latest))) {
+      const { warnings } = creation;
+      return { revision: latest, changed: false, ...(warnings.length > 0 && { warnings }) };
+    }
     const { reason, file, strategy, accept, isUndo } = input;
+    // An author who names the base revision has seen the changes of others.
+    const mayRevert = input.allowReverts === true || input.basedOn !== undefined;
     const losses = input.confirmed
       ? []
-      : await this.#parts.losses.check(withDecisions(content, decisions), actor.name, input.basedOn);
-    const warnings = [...places.warnings, ...losses];
+      : await this.#parts.losses.check(withDecisions(content, decisions), actor.name, mayRevert);
+    const warnings = [...creation.warnings, ...places.warnings, ...losses];
     const { number: revision, specHash, createdAt: at } = record;
     const created = allStaged([creation.staged({ actor, revision, at }), keySets]);
     const audit = auditWrite({
@@ -142,15 +154,16 @@ export class Commits {
     const policy = { ...settings, ...(accept && { accept }), ...(isUndo && { isUndo, watchMs: 0 }) };
     const rollout = beginRollout({ revision, from: active, at, policy });
     const summary = summarizeRevision(await this.#running(active), { ...record, spec });
+    const together = typeof input.together === 'function' ? input.together(revision) : input.together;
     const writes = [
       ...created.writes,
       putJson(keys.revision(revision), { ...record, summary }),
       ...snapshot.writes,
       ...useWrites(versions, revision),
       audit,
-      ...(input.together?.writes ?? []),
+      ...(together?.writes ?? []),
     ];
-    const compare = [...created.compare, ...(input.together?.compare ?? [])];
+    const compare = [...created.compare, ...(together?.compare ?? [])];
     this.#parts.manifests.parsed(input.spec, spec);
     await rollouts.commit(rollout, head, writes, compare, created.committed);
     logger.info({ revision, author: actor.name, reason }, 'revision committed');

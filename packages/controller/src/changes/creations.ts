@@ -1,15 +1,21 @@
 import { type BlueprintSet, type Logger, type PlanCreate, type Spec, withLogins } from '@shoal/common';
 import { allStaged, type Staged } from '../base/store/staged.js';
 import { type AuditRecord, auditWrite } from '../records/audit/audit.js';
+import type { BlueprintLibrary } from '../records/blueprints/blueprint-library.js';
 import type { CertificateStore } from '../records/certificates/certificate-store.js';
 import { clusterCertificate } from '../records/certificates/cluster-certificate.js';
 import type { ClusterCertificate } from '../records/certificates/stored-certificate.js';
 import { randomSecret } from '../records/vault/random-secret.js';
-import { newestSecrets } from '../records/vault/secrets.js';
-import type { StoredValue, Vault } from '../records/vault/vault.js';
+import { newestSecrets, secretsOf } from '../records/vault/secrets.js';
+import type { SecretsInUse, StoredValue, Vault } from '../records/vault/vault.js';
+import { type Attached, attachedValues } from './attachments.js';
+import type { Scopes } from './scopes/scopes.js';
 
 export interface CreationsComponents {
-  readonly vault: Pick<Vault, 'newest' | 'stage'>;
+  readonly vault: Pick<Vault, 'newest' | 'current' | 'versionWith' | 'stage'>;
+  readonly secretsInUse: () => Promise<SecretsInUse>;
+  readonly library: Pick<BlueprintLibrary, 'stage'>;
+  readonly scopes: Pick<Scopes, 'settableSecrets'>;
   readonly certificateStore: Pick<CertificateStore, 'get' | 'stage'>;
   readonly logger: Logger;
 }
@@ -21,24 +27,33 @@ interface Commit {
   readonly at: number;
 }
 
-/** The new secrets and certificates of a spec. They exist only in memory until `staged` is committed. */
+/** The new secrets, certificates and blueprints of a spec. They exist only in memory until `staged` is committed. */
 export interface Creation {
   /** The spec with what its logins need. */
   readonly spec: Spec;
   /** Undefined: nothing is missing. */
   readonly missing: PlanCreate | undefined;
+  /** `missing`, and the secrets that only exist in attached files. */
+  readonly created: PlanCreate;
+  /** The random values, and those in `attached`. */
   readonly secrets: readonly StoredValue[];
+  /** The values from attached files that differ from the current ones. */
+  readonly attached: readonly StoredValue[];
+  readonly warnings: readonly string[];
   readonly certificates: readonly ClusterCertificate[];
   /**
-   * The newest version of each secret that the spec uses, including the new ones.
+   * The current version of each secret that the spec uses, including the new ones.
    * @throws ShoalError `spec-secret-missing`
    */
   versions(): Record<string, string>;
-  /** The writes, with the audit records of `secret.set` and `certificate.issue`. */
+  /** The writes, with the audit records of `secret.set`, `certificate.issue` and `blueprint.add`. */
   staged(commit: Commit): Staged;
 }
 
-/** Makes the secrets and certificates that a spec lists in `create` or that its logins need, if they don't exist. */
+/**
+ * Makes the secrets and certificates that a spec lists in `create` or that its logins need, if they don't exist. Adds
+ * the attached secrets and blueprints that it uses.
+ */
 export class Creations {
   readonly #parts: CreationsComponents;
 
@@ -48,14 +63,38 @@ export class Creations {
 
   /**
    * Stores nothing. Each call makes other values.
-   * @throws ShoalError `resource_exhausted` above the cluster's limits, `failed_precondition` without secrets.key
+   * @throws ShoalError `resource_exhausted` above the cluster's limits, `failed_precondition` without secrets.key;
+   * like `attachedValues` and `BlueprintLibrary.stage`
    */
-  prepare(spec: Spec, blueprints: BlueprintSet, by: string, createsNothing = false): Creation {
-    const { vault, certificateStore } = this.#parts;
+  async prepare(
+    { spec, blueprints }: { readonly spec: Spec; readonly blueprints: BlueprintSet },
+    by: string,
+    {
+      createsNothing = false,
+      attached,
+    }: { readonly createsNothing?: boolean; readonly attached?: Attached | undefined },
+  ): Promise<Creation> {
+    const { vault, certificateStore, secretsInUse, library, scopes } = this.#parts;
     const complete = withLogins(spec, blueprints);
     const create = createsNothing ? {} : (complete.create ?? {});
-    const names = (create.secrets ?? []).filter((name) => vault.newest(name) === undefined);
-    const secrets = vault.stage(new Map(names.map((name) => [name, randomSecret()])), by);
+    const used = new Set(Object.values(spec.services).map(({ blueprint }) => blueprints.get(blueprint)));
+    const uploads =
+      attached &&
+      (await library.stage(
+        attached.blueprints.filter((one) => used.has(one)),
+        attached.actor,
+      ));
+    const given = attached && (await attachedValues(attached, new Set(secretsOf(complete)), scopes));
+    const inUse = await secretsInUse();
+    const changed = [...(given?.values ?? [])].filter(
+      ([name, value]) => vault.versionWith(name, value, [vault.current(name, inUse)]) === undefined,
+    );
+    const fromFiles = vault.stage(new Map(changed), by, { inUse, isAttached: true });
+    const isNew = (name: string): boolean => vault.newest(name) === undefined;
+    const names = (create.secrets ?? []).filter((name) => isNew(name) && !given?.values.has(name));
+    const random = vault.stage(new Map(names.map((name) => [name, randomSecret()])), by);
+    const secrets = [...random.stored, ...fromFiles.stored];
+    const stagedVersions = new Map(secrets.map(({ name, version }) => [name, version]));
     const certificates = certificateStore.stage(
       Object.entries(create.certificates ?? {})
         .filter(([name]) => certificateStore.get(name) === undefined)
@@ -66,18 +105,33 @@ export class Creations {
       certificates: certificates.stored.map(({ name, hosts }) => ({ name, hosts })),
     };
     const newest = (name: string): string | undefined =>
-      secrets.stored.find((one) => one.name === name)?.version ?? vault.newest(name);
+      stagedVersions.get(name) ?? vault.current(name, inUse);
+    const written = { ...missing, secrets: [...stagedVersions.keys()] };
     return {
       spec: complete,
       missing: names.length + missing.certificates.length === 0 ? undefined : missing,
-      secrets: secrets.stored,
+      created: { ...missing, secrets: written.secrets.filter(isNew) },
+      secrets,
+      attached: fromFiles.stored,
+      warnings: given?.warnings ?? [],
       certificates: certificates.stored,
       versions: () => newestSecrets(complete, { newest }),
-      staged: (commit) => allStaged([secrets, certificates, this.#recorded(missing, commit)]),
+      staged: (commit) =>
+        allStaged([
+          random,
+          fromFiles,
+          certificates,
+          ...(uploads ? [uploads] : []),
+          this.#recorded(written, uploads?.added ?? [], commit),
+        ]),
     };
   }
 
-  #recorded({ secrets, certificates }: PlanCreate, { actor, revision, at }: Commit): Staged {
+  #recorded(
+    { secrets, certificates }: PlanCreate,
+    blueprints: readonly string[],
+    { actor, revision, at }: Commit,
+  ): Staged {
     const { logger } = this.#parts;
     const audit = (operation: string, input: object) =>
       auditWrite({ at, actor, operation, input: { ...input, revision }, outcome: 'ok' });
@@ -86,6 +140,7 @@ export class Creations {
       writes: [
         ...secrets.map((name) => audit('secret.set', { name })),
         ...certificates.map((certificate) => audit('certificate.issue', certificate)),
+        ...blueprints.map((name) => audit('blueprint.add', { name })),
       ],
       committed() {
         const by = actor.name;

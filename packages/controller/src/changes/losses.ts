@@ -45,17 +45,19 @@ export class Losses {
   }
 
   /**
-   * Checks a change that nobody confirmed, and returns warnings. An author who names the base revision has seen
-   * the changes of others.
+   * Checks a change that nobody confirmed, and returns warnings.
    *
    * @throws ShoalError `apply-unconfirmed`
    */
-  async check(wanted: RevisionContent, author: string, basedOn: number | undefined): Promise<string[]> {
-    const losses = basedOn === undefined ? await this.of(wanted, author) : await this.#removals(wanted);
+  async check(wanted: RevisionContent, author: string, mayRevert: boolean): Promise<string[]> {
+    const losses = mayRevert ? await this.#removals(wanted) : await this.of(wanted, author);
     const texts = losses.map(({ text }) => text);
     if (texts.length === 0 || this.#parts.unconfirmed === 'warn') return texts;
+    const flag = losses.some(({ kind }) => kind === 'removal')
+      ? '--yes (API: "confirmed": true)'
+      : '--allow-reverts (API: "allowReverts": true)';
     throw new ShoalError('apply-unconfirmed', `This change needs confirmation. ${listed(texts, 10, ' ')}`, {
-      hint: 'Nothing was changed. If your file is outdated, get the current one: shoal revision show. To apply it anyway, add --yes (API: "confirmed": true).',
+      hint: `Nothing was changed. If your file is outdated, get the current one: shoal revision show. To apply it anyway, add ${flag}.`,
     });
   }
 
@@ -98,7 +100,11 @@ export class Losses {
       const advice =
         sharesState && active?.services[name] !== undefined && !places.some(stays) ? noneStays : '';
       return [
-        { kind: 'removal', text: `It removes the service ${name} from ${listed(leaving, 5)}.${advice}` },
+        {
+          kind: 'removal',
+          service: name,
+          text: `It removes the service ${name} from ${listed(leaving, 5)}.${advice}`,
+        },
       ];
     });
   }

@@ -11,18 +11,23 @@ export interface SecretPlan {
 
 /**
  * Secrets of the spec whose value has changed since `before` (versions by name), and warnings about their
- * use.
+ * use. `attached`: those that a file sets, which are listed also if they are new.
  */
 export function planSecrets(
   spec: Spec,
   blueprints: BlueprintSet,
   vault: Pick<Vault, 'newest'>,
   before: Readonly<Record<string, string>>,
+  attached: ReadonlySet<string>,
 ): SecretPlan {
-  const renewed = secretsOf(spec).filter(
-    (name) => before[name] !== undefined && before[name] !== vault.newest(name),
+  const renewed = secretsOf(spec).filter((name) =>
+    before[name] === undefined ? attached.has(name) : before[name] !== vault.newest(name),
   );
   const users = servicesBySecret(spec);
-  const secrets = renewed.map((name) => ({ name, services: users.get(name) ?? [] }));
+  const secrets = renewed.map((name) => ({
+    name,
+    services: users.get(name) ?? [],
+    ...(before[name] === undefined && { isNew: true }),
+  }));
   return { secrets, warnings: secretWarnings(spec, blueprints) };
 }

@@ -10,16 +10,19 @@ import {
   type SerialQueue,
   ShoalError,
   type Spec,
+  type SpecAttachments,
 } from '@shoal/common';
 import { type Actor, byController } from '../base/callers/actor.js';
 import { outsideScope } from '../base/callers/outside-scope.js';
 import type { Transaction } from '../base/store/store.js';
 import type { Rollouts } from '../fleet/rollout/rollouts.js';
 import { wantedRevision } from '../fleet/rollout/wanted-revision.js';
+import type { BlueprintLibrary } from '../records/blueprints/blueprint-library.js';
 import { asWritten, type Manifests } from '../records/manifests/manifests.js';
 import type { Revisions } from '../records/manifests/revisions.js';
 import { checkKept } from '../records/vault/secrets.js';
 import type { Vault } from '../records/vault/vault.js';
+import { type Attached, openAttachments } from './attachments.js';
 import type { Change, Commits } from './commits.js';
 import type { Creations } from './creations.js';
 import type { Scopes } from './scopes/scopes.js';
@@ -37,7 +40,8 @@ export interface SpecChangesComponents {
   readonly revisions: Pick<Revisions, 'record'>;
   readonly manifests: Pick<Manifests, 'content'>;
   readonly rollouts: Pick<Rollouts, 'head' | 'newest'>;
-  readonly vault: Pick<Vault, 'value'>;
+  readonly vault: Pick<Vault, 'value' | 'ageKey'>;
+  readonly library: Pick<BlueprintLibrary, 'stage'>;
   /** Commits run here, so that what they checked doesn't change before they are stored. */
   readonly queue: SerialQueue;
 }
@@ -62,17 +66,37 @@ export class SpecChanges {
    * @throws ShoalError `invalid_input` with all problems, `conflict` if `basedOn` isn't the newest revision
    */
   async apply(
-    input: Pick<Change, 'spec' | 'file' | 'reason' | 'basedOn' | 'confirmed' | 'strategy' | 'accept'>,
+    input: SpecAttachments &
+      Pick<
+        Change,
+        | 'spec'
+        | 'file'
+        | 'reason'
+        | 'basedOn'
+        | 'confirmed'
+        | 'allowReverts'
+        | 'strategy'
+        | 'accept'
+        | 'commit'
+        | 'together'
+      >,
     actor: Actor,
   ): Promise<ApplyResult> {
     const { checker, scopes, queue } = this.#parts;
     const hidden = await scopes.hiddenNames(actor);
-    const { spec, blueprints, warnings: checked, document } = await checker.check(input, hidden);
-    const { images, warnings: pinned } = await this.#pin({ ...input, document }, spec, blueprints, actor);
+    const attached = await openAttachments(input, actor, this.#parts);
+    const { spec, blueprints, warnings: checked, document } = await checker.check(input, hidden, attached);
+    const { images, warnings: pinned } = await this.#pin(
+      { ...input, document },
+      spec,
+      blueprints,
+      actor,
+      attached,
+    );
     const warnings = [...checked, ...pinned];
     const applied = await queue.run(() => {
-      checker.checkAgain({ spec, blueprints, document }, hidden);
-      return this.#parts.commits.commit({ ...input, document, images }, spec, blueprints, actor);
+      checker.checkAgain({ spec, blueprints, document }, hidden, attached);
+      return this.#parts.commits.commit({ ...input, document, images, attached }, spec, blueprints, actor);
     });
     return warnings.length === 0
       ? applied
@@ -219,12 +243,22 @@ export class SpecChanges {
   }
 
   /** Not within the queue, because registries can be slow. */
-  async #pin(text: SpecText, spec: Spec, blueprints: BlueprintSet, actor: Actor): Promise<Pins> {
+  async #pin(
+    text: SpecText,
+    spec: Spec,
+    blueprints: BlueprintSet,
+    actor: Actor,
+    attached: Attached | undefined,
+  ): Promise<Pins> {
     const { resolver, scopes, creations } = this.#parts;
     if (!hasContainers(spec, blueprints)) return { warnings: [] };
-    const creation = creations.prepare(spec, blueprints, actor.name);
+    const creation = await creations.prepare({ spec, blueprints }, actor.name, { attached });
     const wanted = { spec, blueprints, secrets: creation.versions() };
-    const secrets = await scopes.admit(wanted, actor, { created: creation.missing });
-    return resolver.pin({ content: { ...wanted, secrets }, text, scope: actor.scope }, actor);
+    const secrets = await scopes.admit(wanted, actor, { created: creation.created });
+    return resolver.pin(
+      { content: { ...wanted, secrets }, text, scope: actor.scope },
+      actor,
+      creation.attached,
+    );
   }
 }

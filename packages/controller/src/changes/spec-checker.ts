@@ -34,6 +34,7 @@ import { faultNotices } from '../records/blueprints/known-faults.js';
 import type { CertificateStore } from '../records/certificates/certificate-store.js';
 import { asWritten, type Manifests, type RevisionContent } from '../records/manifests/manifests.js';
 import type { Vault } from '../records/vault/vault.js';
+import { type Attached, withAttached } from './attachments.js';
 import { portChanges } from './port-changes.js';
 
 /** Longest spec, in bytes: a revision is stored as one value. */
@@ -85,7 +86,11 @@ export class SpecChecker {
    * Parses and checks a spec. `hidden`: what its problems must not reveal.
    * @throws ShoalError `invalid_input` with all problems, `resource_exhausted` for an unlicensed feature
    */
-  async check({ spec: text, file }: SpecText, hidden?: HiddenNames): Promise<CheckedSpec> {
+  async check(
+    { spec: text, file }: SpecText,
+    hidden?: HiddenNames,
+    attached?: Attached,
+  ): Promise<CheckedSpec> {
     const { clusterName, nodes } = this.#parts;
     if (Buffer.byteLength(text) > longestSpec) {
       throw new ShoalError('spec-too-large', `${file}: a spec can have at most ${longestSpec} bytes`);
@@ -97,9 +102,9 @@ export class SpecChecker {
       const problem = { message, path: '/cluster', position: document.positionOf(['cluster']) };
       throw new ShoalError('spec-other-cluster', formatProblem(problem), { problems: [problem] });
     }
-    const blueprints = await this.#parts.blueprints();
+    const blueprints = withAttached(await this.#parts.blueprints(), attached);
     const running = await this.#running();
-    const warnings = checkSpec(spec, blueprints, this.#surroundings(running, hidden), document);
+    const warnings = checkSpec(spec, blueprints, this.#surroundings(running, hidden, attached), document);
     await runBlueprintChecks(spec, blueprints, nodes.places(), document);
     const withSystemd = nodes.places().filter(({ name }) => nodes.facts(name)['supervisor'] === 'systemd');
     checkUnits({ spec, blueprints }, running, withSystemd, document);
@@ -184,12 +189,16 @@ export class SpecChecker {
   }
 
   /** Runs a part of `check` again, if a spec names a node or a certificate that is gone by now. */
-  checkAgain({ spec, blueprints, document }: Omit<CheckedSpec, 'warnings'>, hidden?: HiddenNames): void {
+  checkAgain(
+    { spec, blueprints, document }: Omit<CheckedSpec, 'warnings'>,
+    hidden?: HiddenNames,
+    attached?: Attached,
+  ): void {
     const { nodes, certificateStore } = this.#parts;
     const uses = certificateUses(spec, blueprints);
     const hasCertificates = uses.every(({ name }) => certificateStore.get(name) !== undefined);
     if (hasCertificates && [...namedNodes(spec)].every((name) => nodes.has(name))) return;
-    checkSpec(spec, blueprints, this.#surroundings([{ spec, blueprints }], hidden), document);
+    checkSpec(spec, blueprints, this.#surroundings([{ spec, blueprints }], hidden, attached), document);
   }
 
   /** The running revision, and the one that is being rolled out. */
@@ -220,13 +229,15 @@ export class SpecChecker {
   #surroundings(
     contents: readonly Pick<RevisionContent, 'spec' | 'blueprints'>[],
     hidden: HiddenNames | undefined,
+    attached?: Attached,
   ): SpecSurroundings {
     const running = contents.flatMap(({ spec, blueprints }) => certificateUses(spec, blueprints));
     const { nodes, vault, certificateStore, now } = this.#parts;
     const secrets = {
-      names: vault.names(),
+      names: [...new Set([...vault.names(), ...(attached?.secrets.keys() ?? [])])],
       hidden: hidden?.secrets,
-      howToSet: (name: string) => `set it first: shoal secret set ${name}`,
+      howToSet: (name: string) =>
+        `${attached?.secrets.size ? 'add it to a SOPS file, or ' : ''}set it first: shoal secret set ${name}`,
     };
     const places = nodes.places();
     return {

@@ -3,13 +3,12 @@ import {
   changedBalancers,
   drainedWords,
   type FailureView,
-  type HiddenNames,
   intendedChanges,
   type Plan,
-  type PlanCreate,
   type PlanNode,
   ShoalError,
   type Spec,
+  type SpecAttachments,
   unknownServiceWarnings,
 } from '@shoal/common';
 import type { Actor } from '../base/callers/actor.js';
@@ -26,25 +25,22 @@ import { revisionSummary } from '../fleet/rollout/view.js';
 import { plannedTasks } from '../fleet/tasks/rollout-tasks.js';
 import type { TaskRuns } from '../fleet/tasks/task-runs.js';
 import type { Watcher } from '../observe/watch/watcher.js';
+import type { BlueprintLibrary } from '../records/blueprints/blueprint-library.js';
 import type { CompiledManifest, SpecCompiler } from '../records/manifests/compiler.js';
 import { diffImages } from '../records/manifests/diff-decisions.js';
 import { diffSpecs } from '../records/manifests/diff-specs.js';
-import {
-  asWritten,
-  type Manifests,
-  type NodePlace,
-  type RevisionContent,
-  type SecretVersions,
-  withDecisions,
-} from '../records/manifests/manifests.js';
+import { asWritten, type Manifests, type NodePlace, withDecisions } from '../records/manifests/manifests.js';
 import type { Revisions } from '../records/manifests/revisions.js';
 import { unifiedDiff } from '../records/manifests/unified-diff.js';
+import type { Vault } from '../records/vault/vault.js';
+import { openAttachments } from './attachments.js';
 import { blueprintChanges } from './blueprint-changes.js';
 import type { Creation, Creations } from './creations.js';
 import type { Losses } from './losses.js';
 import { knownRefusal, planNode } from './plan-node.js';
 import { planSecrets } from './plan-secrets.js';
 import { removalWarnings } from './removal-warnings.js';
+import type { Scopes } from './scopes/scopes.js';
 import type { SpecChecker, SpecText } from './spec-checker.js';
 import type { SpecResolver } from './spec-resolver.js';
 
@@ -61,19 +57,18 @@ export interface SpecPlannerComponents {
   readonly nodes: Nodes;
   readonly rollouts: Pick<Rollouts, 'head' | 'newest'>;
   readonly creations: Creations;
+  readonly scopes: Pick<Scopes, 'admit' | 'hiddenNames'>;
+  readonly vault: Pick<Vault, 'ageKey'>;
+  readonly library: Pick<BlueprintLibrary, 'stage'>;
   readonly certificateDelivery: Pick<CertificateDelivery, 'dryRun'>;
   readonly drains: Pick<DrainRequests, 'all'>;
   readonly taskRuns: Pick<TaskRuns, 'of'>;
   readonly watcher: Pick<Watcher, 'rehearsals'>;
 }
 
-interface PlanRequest extends SpecText {
+interface PlanRequest extends SpecText, SpecAttachments {
   readonly onNodes: boolean;
   readonly nodes?: readonly string[];
-  /** For callers with a scope: see `Scopes.hiddenNames`. */
-  readonly hidden?: HiddenNames | undefined;
-  /** For callers with a scope: see `Scopes.admit`. */
-  readonly admit?: (content: RevisionContent, created: PlanCreate | undefined) => Promise<SecretVersions>;
 }
 
 /** Shows what a spec would change, without changing anything. */
@@ -86,11 +81,16 @@ export class SpecPlanner {
 
   /**
    * With `onNodes`, the nodes do a dry run; `nodes` limits that to some of them.
-   * @throws ShoalError like `SpecChecker.check`, `not_found` for an unknown node
+   * @throws ShoalError like `SpecChanges.apply`, `not_found` for an unknown node
    */
   async plan(input: PlanRequest, actor: Actor): Promise<Plan> {
-    const { checker, revisions, nodes, manifests, rollouts, creations } = this.#parts;
-    const { spec, blueprints, warnings } = await checker.check(input, input.hidden);
+    const { checker, revisions, nodes, manifests, rollouts, creations, scopes } = this.#parts;
+    const attached = await openAttachments(input, actor, this.#parts);
+    const { spec, blueprints, warnings } = await checker.check(
+      input,
+      await scopes.hiddenNames(actor),
+      attached,
+    );
     const { latest, active } = (await revisions.head()).value;
     const before = latest === 0 ? undefined : await revisions.record(latest);
     const old = latest === 0 ? undefined : asWritten(await manifests.content(latest));
@@ -99,11 +99,11 @@ export class SpecPlanner {
     // Throws for unknown nodes.
     for (const name of input.nodes ?? []) nodes.view(name);
     const isAsked = (name: string): boolean => input.onNodes && (input.nodes?.includes(name) ?? true);
-    const creation = creations.prepare(spec, blueprints, actor.name);
+    const creation = await creations.prepare({ spec, blueprints }, actor.name, { attached });
     const wanted = { spec, blueprints, secrets: creation.versions() };
-    const secrets = (await input.admit?.(wanted, creation.missing)) ?? wanted.secrets;
+    const secrets = await scopes.admit(wanted, actor, { created: creation.created });
     const open = { content: { ...wanted, secrets }, text: input, scope: actor.scope };
-    const pins = await this.#parts.resolver.pin(open, actor);
+    const pins = await this.#parts.resolver.pin(open, actor, creation.attached);
     const places = await this.#parts.resolver.place(open);
     const content = withDecisions(open.content, { ...pins, ...places });
     const compiler = manifests.compiler(content);
@@ -122,6 +122,7 @@ export class SpecPlanner {
       blueprints,
       { newest: (name) => secrets[name] },
       before?.secrets ?? {},
+      new Set(creation.attached.map(({ name }) => name)),
     );
     const changed = new Set(planned.flatMap(({ services }) => services));
     const rehearsals = await this.#parts.watcher.rehearsals(rollouts.head.active, content, changed);
@@ -174,6 +175,7 @@ export class SpecPlanner {
       ...(losses.length === 0 ? {} : { losses }),
       warnings: [
         ...warnings,
+        ...creation.warnings,
         ...pins.warnings,
         ...places.warnings,
         ...forSecrets.warnings,

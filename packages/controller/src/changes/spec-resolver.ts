@@ -23,6 +23,7 @@ import type { Rollouts } from '../fleet/rollout/rollouts.js';
 import { wantedRevision } from '../fleet/rollout/wanted-revision.js';
 import type { Manifests, RevisionContent } from '../records/manifests/manifests.js';
 import type { Disclose } from '../records/vault/disclosure.js';
+import type { StoredValue } from '../records/vault/vault.js';
 import type { ImagePins } from './images/image-pins.js';
 import type { Placer } from './placement/placer.js';
 import { withFuturePlaces } from './scopes/spec-effect.js';
@@ -101,15 +102,15 @@ export class SpecResolver {
   }
 
   /**
-   * Asks registries, and sends them the passwords that the author may use.
+   * Asks registries, and sends them the passwords that the author may use. `unstored`: see `Disclose`.
    * @throws ShoalError `invalid_input` for images that can't be used, `permission_denied`
    */
-  async pin(wanted: Unresolved, author: Actor): Promise<Pins> {
+  async pin(wanted: Unresolved, author: Actor, unstored: readonly StoredValue[]): Promise<Pins> {
     const { imagePins, nodes, disclose } = this.#parts;
     const { spec, blueprints, secrets } = wanted.content;
     if (!hasContainers(spec, blueprints)) return { warnings: [] };
     const previous = await this.#currentImages();
-    const disclosure = await disclose(author);
+    const disclosure = await disclose(author, unstored);
     const { images, warnings } = await imagePins.pin(
       {
         spec,

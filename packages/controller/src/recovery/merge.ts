@@ -84,11 +84,11 @@ function* mergeRevisions(next: Snapshot, copy: Snapshot, numbers: Map<number, nu
 }
 
 function* mergeSecrets(next: Snapshot, copy: Snapshot): Generator<string> {
-  const setAt = ({ name, version }: StoredSecret): number =>
-    next.value<StoredValue>(keys.secretValue(name, version))?.createdAt ?? 0;
+  const setAt = (side: Snapshot, { name, version }: StoredSecret): number =>
+    side.value<StoredValue>(keys.secretValue(name, version))?.createdAt ?? 0;
   for (const secret of copy.under<StoredSecret>(keys.secrets)) {
     const present = next.value<StoredSecret>(keys.secret(secret.name));
-    if (present !== undefined && setAt(present) >= setAt(secret)) continue;
+    if (present !== undefined && setAt(next, present) >= setAt(copy, secret)) continue;
     next.set(keys.secret(secret.name), secret);
     yield `Secret ${secret.name} was set`;
   }

@@ -3,7 +3,7 @@ import type { Command } from 'commander';
 import { action, type CommandContext } from '../../terminal/context.js';
 import { formatTable } from '../../terminal/output/table.js';
 import { ago, localTime } from '../../terminal/output/text.js';
-import { addRightsOptions, type RightsOptions, rightsFrom } from './rights-options.js';
+import { addProgramRightsOptions, type RightsOptions, rightsFrom } from './rights-options.js';
 
 function useText(use: ApiTokenUse | null): string {
   return use === null ? 'never' : `${ago(use.at)} from ${use.address}`;
@@ -42,7 +42,7 @@ export function addApiTokenCommands(program: Command): void {
   const group = program
     .command('api-token')
     .description('Manage API tokens for pipelines and other programs');
-  addRightsOptions(group.command('create <name>'), 'viewer')
+  addProgramRightsOptions(group.command('create <name>'), 'viewer')
     .description('Create an API token and print it; it is shown only once')
     .option('--ttl <duration>', 'How long the token is valid: 1m to 730d', '90d')
     .action(

@@ -1,4 +1,4 @@
-import type { Rights, Role } from '@shoal/common';
+import type { ProgramRights, Role } from '@shoal/common';
 import { type Command, Option } from 'commander';
 import { collect } from '../../terminal/output/arguments.js';
 
@@ -10,6 +10,8 @@ export interface RightsOptions {
   readonly role: Role;
   readonly site?: readonly string[];
   readonly service?: readonly string[];
+  /** From `addProgramRightsOptions`. */
+  readonly blueprint?: readonly string[];
 }
 
 /** Adds `--site` and `--service`. */
@@ -29,8 +31,18 @@ export function addRightsOptions(command: Command, defaultRole: Role = 'viewer')
   return addScopeOptions(command.addOption(role));
 }
 
+/** Adds `--role`, `--site`, `--service` and `--blueprint`. */
+export function addProgramRightsOptions(command: Command, defaultRole: Role): Command {
+  return addRightsOptions(command, defaultRole).option(
+    '--blueprint <names>',
+    'Allow an operator to add blueprints with these names, which run as root (repeat, or separate with commas)',
+    collect,
+  );
+}
+
 /** The rights that the flags ask for. */
-export function rightsFrom({ role, site, service }: RightsOptions): Rights {
-  if (site === undefined && service === undefined) return { role };
-  return { role, scope: { ...(site && { sites: site }), ...(service && { services: service }) } };
+export function rightsFrom({ role, site, service, blueprint }: RightsOptions): ProgramRights {
+  const rights = { role, ...(blueprint && { blueprints: blueprint }) };
+  if (site === undefined && service === undefined) return rights;
+  return { ...rights, scope: { ...(site && { sites: site }), ...(service && { services: service }) } };
 }

@@ -82,6 +82,10 @@ async function add(context: CommandContext, path: string): Promise<void> {
   const answer = await context.withClient((client) => client.call('blueprint.add', input));
   const { name, version } = answer.blueprint;
   context.show(answer, ({ added }) => `${name}@${version} ${added ? 'added' : 'already exists'}\n`);
+  if (!context.json && !answer.blueprint.newest)
+    context.note(
+      `A higher version exists. To use this one, write in the spec: blueprint: ${name}@${version}`,
+    );
 }
 
 /** `shoal blueprint ls|show|lint|new|add|rm`. */

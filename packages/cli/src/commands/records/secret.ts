@@ -22,7 +22,7 @@ function secretTable(secrets: readonly SecretView[]): string {
 /** The command that rolls out a new value. */
 const applyAgain = 'shoal revision show | shoal apply -';
 
-/** `shoal secret set|ls|rm`. */
+/** `shoal secret set|ls|rm|recipient`. */
 export function addSecretCommands(program: Command): void {
   const secret = program
     .command('secret')
@@ -37,7 +37,10 @@ export function addSecretCommands(program: Command): void {
         const value = await readSecret(name, flags.file);
         validateSecretValue(name, value);
         const set = await context.withClient((client) => client.call('secret.set', { name, value }));
-        context.show(set, (s) => `secret ${s.name} set, version ${s.version}\n`);
+        context.show(
+          set,
+          (s) => `secret ${s.name} ${s.isUnchanged ? 'unchanged' : 'set'}, version ${s.version}\n`,
+        );
         const note = flags.file === undefined ? undefined : lineEndNote(name, value, flags.file);
         if (!context.json && note !== undefined) context.note(note);
         if (!context.json && set.isPending) {
@@ -54,6 +57,15 @@ export function addSecretCommands(program: Command): void {
       action(async (context) => {
         const answer = await context.withClient((client) => client.call('secret.list', {}));
         context.show(answer.secrets, secretTable);
+      }),
+    );
+  secret
+    .command('recipient')
+    .description("Print the cluster's public age key, to encrypt files of secrets with sops")
+    .action(
+      action(async (context) => {
+        const answer = await context.withClient((client) => client.call('secret.recipient', {}));
+        context.show(answer, ({ recipient }) => `${recipient}\n`);
       }),
     );
   secret

@@ -6,8 +6,9 @@ import { placementText } from './planned-placement.js';
 import { plannedRolloutText } from './planned-rollout.js';
 import { type Palette, printable, warningText } from './text.js';
 
-function secretLine({ name, services }: Plan['secrets'][number], paint: Palette): string {
-  return `${paint.warn(`~ secret ${printable(name)}`)}: new value (${services.map(printable).join(', ')})\n`;
+function secretLine({ name, services, isNew }: Plan['secrets'][number], paint: Palette): string {
+  const secret = `secret ${printable(name)}`;
+  return `${isNew ? paint.good(`+ ${secret}`) : paint.warn(`~ ${secret}`)}: new value (${services.map(printable).join(', ')})\n`;
 }
 
 /** One line for each warning. */

@@ -94,6 +94,7 @@ shoal blueprint rm shop@1.0.0
 shoal secret set db-password # Asks for the value
 shoal secret set api-key --file key.txt
 shoal secret ls
+shoal secret recipient # For .sops.yaml
 shoal secret rm api-key
 
 shoal certificate ls

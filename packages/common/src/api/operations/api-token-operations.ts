@@ -16,6 +16,8 @@ export interface ApiTokenOperations {
       name: ApiTokenName;
       role: Role;
       scope?: Scope;
+      /** For an operator: the names of the blueprints that it may add. They run as root. @maxItems 100 */
+      blueprints?: readonly string[];
       /** How long the token is valid: 1m to 730d. @maxLength 20 @default 90d */
       ttl?: DurationText;
     };

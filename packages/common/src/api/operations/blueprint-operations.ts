@@ -22,6 +22,7 @@ export interface BlueprintOperations {
   };
   /**
    * Needs either `archive` or `files`. Fails with `already_exists` if the version exists with other content.
+   * An operator's token can add the names in its `blueprints`.
    */
   'blueprint.add': {
     input: {

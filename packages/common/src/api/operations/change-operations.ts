@@ -12,7 +12,30 @@ import type { CommitOptions, ListLimit, NodeNames, RevisionNumber } from './inpu
 /** @maxLength 500 @pattern ^/[!-~]*$ */
 type UrlPath = string;
 
-type SpecInput = {
+/** A blueprint from a spec's folder. */
+export type AttachedBlueprint = {
+  /** Name of its folder, for error messages. @maxLength 500 */
+  readonly file: string;
+  /** The text of each file, by path: `blueprint.yaml`, `templates/NAME`. @maxProperties 500 */
+  readonly files: Readonly<Record<string, string>>;
+};
+
+/** A YAML or JSON file that SOPS has encrypted for the cluster's recipient. */
+export type SecretFile = {
+  /** Its name, for error messages. @maxLength 500 */
+  readonly file: string;
+  readonly text: string;
+};
+
+/** What a spec brings along. Only what it uses is stored, together with its revision. */
+export type SpecAttachments = {
+  /** They take precedence over other versions. A new one needs the right to add it. @maxItems 50 */
+  blueprints?: readonly AttachedBlueprint[];
+  /** Values of secrets, by name. A later file takes precedence. @maxItems 50 */
+  secretFiles?: readonly SecretFile[];
+};
+
+type SpecInput = SpecAttachments & {
   /** The spec as YAML (cluster.yaml). @maxLength 900000 */
   spec: string;
   /** Name of the spec's file, for error messages. @maxLength 500 @default cluster.yaml */
@@ -63,6 +86,8 @@ export interface ChangeOperations {
       CommitOptions & {
         /** Apply it even if it removes running services or reverts changes of others. */
         confirmed?: boolean;
+        /** Apply it even if it reverts changes of others. Removing services still needs `confirmed`. */
+        allowReverts?: boolean;
         /** Paths at and below which answers may move from 2xx to 3xx or 4xx, for this rollout only. @maxItems 100 */
         accept?: readonly UrlPath[];
       };

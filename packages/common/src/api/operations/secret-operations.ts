@@ -7,7 +7,7 @@ type SecretName = string;
 
 /** Secrets. No operation returns their values. */
 export interface SecretOperations {
-  /** Nodes that use the secret receive the value with the next revision. */
+  /** Nodes that use the secret receive the value with the next revision. Setting the same value changes nothing. */
   'secret.set': {
     input: {
       name: SecretName;
@@ -15,6 +15,13 @@ export interface SecretOperations {
       value: string;
     };
     output: SecretView;
+  };
+  'secret.recipient': {
+    input: NoInput;
+    output: {
+      /** The cluster's public age key: `age1...`. */
+      recipient: string;
+    };
   };
   'secret.list': { input: NoInput; output: { secrets: readonly SecretView[] } };
   /** Fails with `failed_precondition` if the newest revision uses the secret, unless `force` is set. */

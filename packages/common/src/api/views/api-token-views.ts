@@ -1,5 +1,5 @@
 import type { Timestamp } from '../../base/numbers.js';
-import type { Rights } from './operation-views.js';
+import type { ProgramRights } from './operation-views.js';
 
 /** When and from where a token was used. It can be a minute behind. */
 export interface ApiTokenUse {
@@ -9,7 +9,7 @@ export interface ApiTokenUse {
 }
 
 /** An API token without its value. It acts as `token:NAME`. */
-export interface ApiTokenView extends Rights {
+export interface ApiTokenView extends ProgramRights {
   readonly name: string;
   /** `expiring`: it should be rotated soon. */
   readonly state: 'active' | 'expiring' | 'expired';

@@ -45,6 +45,8 @@ export interface SecretView {
   readonly isPending: boolean;
   /** It is also used outside the caller's scope, so the caller can't change it. */
   readonly isShared?: boolean;
+  /** Only from `secret.set`: it had this value already, so nothing was stored. */
+  readonly isUnchanged?: boolean;
   /** Revisions whose values are kept, oldest first, including the newest revision if it uses the secret. */
   readonly revisions: readonly Integer[];
 }

@@ -22,6 +22,12 @@ export interface Rights {
   readonly scope?: Scope;
 }
 
+/** What a token or a Git source may do. */
+export interface ProgramRights extends Rights {
+  /** For an operator: the names of the blueprints that it may add. Absent: none. */
+  readonly blueprints?: readonly string[];
+}
+
 /** `session`: a login by browser or `shoal login`. `token`: an API token. `certificate`: `admin-credentials.json`. */
 export type CredentialKind = 'session' | 'token' | 'certificate';
 

@@ -17,6 +17,16 @@ export interface RevisionView {
   readonly basedOn: Integer;
   /** Absent if an older version of Shoal committed it. */
   readonly summary?: RevisionSummary;
+  /** Absent unless the controller took it from Git. */
+  readonly commit?: RevisionCommit;
+}
+
+/** The Git commit of a revision. */
+export interface RevisionCommit {
+  /** The whole hash. */
+  readonly id: string;
+  readonly author: string;
+  readonly subject: string;
 }
 
 /** What a revision changed, compared with the one that ran before. */
@@ -157,6 +167,8 @@ export interface PlanSecret {
   readonly name: string;
   /** Services of the spec that use it. */
   readonly services: readonly string[];
+  /** It comes from a file, and the newest revision doesn't use it. */
+  readonly isNew?: boolean;
 }
 
 /** The secrets and certificates in a spec's `create` that don't exist yet. */
@@ -258,6 +270,8 @@ export interface Loss {
   /** `removal`: a service stops on nodes. `revert`: a change by someone else is undone. */
   readonly kind: 'removal' | 'revert';
   readonly text: string;
+  /** Of a removal. */
+  readonly service?: string;
 }
 
 /** What applying a spec would change. */

@@ -1,7 +1,7 @@
-import type { CredentialKind, Rights } from '@shoal/common';
+import type { CredentialKind, ProgramRights } from '@shoal/common';
 
 /** Who makes a request, from where, and with which rights. */
-export interface Actor extends Rights {
+export interface Actor extends ProgramRights {
   readonly name: string;
   readonly door: 'grpc' | 'http';
   /** The client's IP address. */

@@ -13,7 +13,7 @@ export interface DiscloseComponents {
 
 /** Reveals secrets for uses outside the cluster: it checks the caller's scope, and records each use as `secret.use`. */
 export function createDisclose({ vault, scopes, audit, now }: DiscloseComponents): Disclose {
-  return async (actor) => {
+  return async (actor, unstored = []) => {
     const hidden = (await scopes.hiddenNames(actor))?.secrets;
     const allows = (name: string): boolean => hidden?.has(name) !== true;
     const records = new Map<string, Promise<string>>();
@@ -25,11 +25,11 @@ export function createDisclose({ vault, scopes, audit, now }: DiscloseComponents
       return written;
     };
     return {
-      has: (name) => vault.newest(name) !== undefined,
+      has: (name) => vault.newest(name) !== undefined || unstored.some((one) => one.name === name),
       allows,
       async reveal({ name, version = vault.newest(name), purpose, to }) {
         if (!allows(name)) throw outsideScope(actor, `the change uses secret ${name}`);
-        const value = vault.reveal(name, version);
+        const value = vault.reveal(name, version, unstored);
         await record({ name, version, purpose, to });
         return value;
       },

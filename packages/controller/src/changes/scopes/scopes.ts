@@ -2,12 +2,14 @@ import {
   type CertificateView,
   coversHost,
   type HiddenNames,
+  inScope,
   isRolloutEnded,
   listed,
   type PlanCreate,
   runsOn,
   type Scope,
   type SecretView,
+  scopeListHas,
   withLogins,
 } from '@shoal/common';
 import { type Caller, outsideScope } from '../../base/callers/outside-scope.js';
@@ -26,7 +28,7 @@ import {
 import type { ReferenceKind } from '../../records/manifests/references.js';
 import type { Vault } from '../../records/vault/vault.js';
 import { addedReferences, type ReferenceUsers, referenceUsers } from './reference-users.js';
-import { changesOutside, changesOutsideAt, noContent } from './spec-effect.js';
+import { changesOutside, changesOutsideAt, noContent, withFuturePlaces } from './spec-effect.js';
 
 /** How many things a refusal names. */
 const named = 5;
@@ -69,7 +71,8 @@ export class Scopes {
 
   /**
    * Checks a new revision, and returns the versions of its secrets: those that are used outside the scope keep
-   * their value, so that a pending one is neither rolled out nor in the way. `created`: what the revision creates.
+   * their value, so that a pending one is neither rolled out nor in the way. `created`: what the revision creates,
+   * also from files.
    */
   async admit(
     wanted: RevisionContent,
@@ -151,6 +154,32 @@ export class Scopes {
     return this.#checkChange('secret', name, caller);
   }
 
+  /** Leaves out the secrets that are used outside the caller's scope, and does `checkSecret` for the others. */
+  async settableSecrets(names: readonly string[], caller: Caller): Promise<readonly string[]> {
+    if (caller.scope === undefined || names.length === 0) return names;
+    const users = await this.#users('secret', caller.scope);
+    const own = names.filter((name) => !users.outside.has(name));
+    for (const name of own) this.#checkOwner('secret', name, users, caller);
+    return own;
+  }
+
+  /** Checks that no service outside the scope uses a version of this blueprint. */
+  async checkBlueprint(name: string, caller: Caller): Promise<void> {
+    const { scope } = caller;
+    if (scope === undefined) return;
+    for (const revision of new Set(this.#protected())) {
+      const content = await this.#content(revision);
+      const places = withFuturePlaces(this.#parts.nodes.places(), [content]);
+      for (const [service, definition] of Object.entries(content.spec.services)) {
+        if (content.blueprints.get(definition.blueprint)?.name !== name) continue;
+        const isOutside =
+          !scopeListHas(scope.services, service) ||
+          places.some((place) => runsOn(definition, place) && !inScope(scope, { site: place.site, service }));
+        if (isOutside) throw outsideScope(caller, `a use of blueprint ${name} by service ${service}`);
+      }
+    }
+  }
+
   /**
    * Like `checkSecret`. `isRestore`: the previous version is wanted. If someone else has replaced it with one
    * for fewer hosts, its key isn't the caller's to use.
@@ -210,7 +239,9 @@ export class Scopes {
 
   /** The rules of `secret.set` and `certificate.issue`. */
   async #checkCreated(created: PlanCreate | undefined, caller: Caller): Promise<void> {
-    for (const name of created?.secrets ?? []) await this.checkSecret(name, caller);
+    const secrets = created?.secrets ?? [];
+    const own = new Set(await this.settableSecrets(secrets, caller));
+    for (const name of secrets) if (!own.has(name)) await this.checkSecret(name, caller);
     const certificate = created?.certificates[0];
     if (certificate === undefined) return;
     throw outsideScope(
@@ -222,7 +253,10 @@ export class Scopes {
 
   async #checkChange(kind: ReferenceKind, name: string, caller: Caller): Promise<void> {
     if (caller.scope === undefined) return;
-    const { inside, outside } = await this.#users(kind, caller.scope);
+    this.#checkOwner(kind, name, await this.#users(kind, caller.scope), caller);
+  }
+
+  #checkOwner(kind: ReferenceKind, name: string, { inside, outside }: ReferenceUsers, caller: Caller): void {
     if (outside.has(name))
       throw outsideScope(caller, `a use of ${kind} ${name} by service ${outside.get(name)}`);
     if (inside.has(name) || (this.#setter(kind, name) ?? caller.name) === caller.name) return;
@@ -283,15 +317,20 @@ export class Scopes {
   }
 
   async #users(kind: ReferenceKind, scope: Scope): Promise<ReferenceUsers> {
-    const { nodes, targets, rollouts } = this.#parts;
+    const { nodes } = this.#parts;
     const usersIn = async (revisions: readonly number[]): Promise<ReferenceUsers> => {
       const contents = await Promise.all([...new Set(revisions)].map((revision) => this.#content(revision)));
       return referenceUsers(kind, scope, contents, nodes.places());
     };
-    // A revision that was rolled back grants nothing, but it can be retried, so its secrets stay protected.
     const { inside } = await usersIn(this.#current());
-    const { outside } = await usersIn([rollouts.head.active, rollouts.head.latest, ...targets.revisions()]);
+    const { outside } = await usersIn(this.#protected());
     return { inside, outside };
+  }
+
+  /** A revision that was rolled back grants nothing, but it can be retried, so what it uses stays protected. */
+  #protected(): number[] {
+    const { targets, rollouts } = this.#parts;
+    return [rollouts.head.active, rollouts.head.latest, ...targets.revisions()];
   }
 
   /** Who set the newest version; undefined if there is none. */

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { type Rights, type Scope, ShoalError } from '@shoal/common';
+import { type ProgramRights, type Rights, type Scope, ShoalError } from '@shoal/common';
 
 const longestName = 253;
 
@@ -18,6 +18,34 @@ export function checkRights({ role, scope = {} }: Rights): Rights {
   if (role === 'admin')
     throw invalid("An admin can't be limited to locations or services", 'Use the role operator or viewer.');
   return { role, scope: checked };
+}
+
+/**
+ * `checkRights` for a token or a Git source. `builtin`: the names of the built-in blueprints.
+ * @throws ShoalError `scope-invalid`
+ */
+export function checkProgramRights(
+  given: ProgramRights,
+  builtin: ReadonlySet<string> = new Set(),
+): ProgramRights {
+  const rights = checkRights(given);
+  const blueprints = [...new Set(given.blueprints)].sort();
+  if (blueprints.length === 0) return rights;
+  if (rights.role !== 'operator')
+    throw invalid('Only an operator can get the right to add certain blueprints', 'Use the role operator.');
+  for (const name of blueprints) {
+    if (!/^[a-z][a-z0-9-]{0,62}$/.test(name))
+      throw invalid(
+        `Expected the name of a blueprint, found ${JSON.stringify(name.slice(0, 80))}`,
+        'Write it without a version.',
+      );
+    if (builtin.has(name))
+      throw invalid(
+        `Only admins can add versions of the built-in blueprint ${name}`,
+        'Give your blueprint another name.',
+      );
+  }
+  return { ...rights, blueprints };
 }
 
 function checkNames(names: readonly string[], what: string): string[] {

@@ -17,7 +17,8 @@ import { getJson, listJson, putJson, type Stored, updateJson } from '../../base/
 import { keys } from '../../base/store/keys.js';
 import type { Store } from '../../base/store/store.js';
 import { type AuditLog, outcomeOf } from '../../records/audit/audit.js';
-import { checkRights } from '../access/rights.js';
+import type { BlueprintLibrary } from '../../records/blueprints/blueprint-library.js';
+import { checkProgramRights } from '../access/rights.js';
 import { hashOf, isSecretOf } from '../access/secrets.js';
 import { type TokenRecord, type TokenValue, tokenView } from './token-record.js';
 
@@ -25,6 +26,8 @@ export interface ApiTokensComponents {
   readonly store: Store;
   readonly cluster: { readonly id: string; readonly authority: { readonly fingerprint: string } };
   readonly audit: Pick<AuditLog, 'record'>;
+  /** Default: no blueprint is built in. */
+  readonly library?: Pick<BlueprintLibrary, 'builtinNames'>;
   /** Wall clock, ms since the epoch. */
   readonly now: () => number;
 }
@@ -49,7 +52,7 @@ export class ApiTokens {
   /** Throws `conflict` if the name is in use. */
   async create(input: OperationInput<'api-token.create'>, actor: Actor): Promise<NewApiTokenView> {
     const { name, ttl = '90d' } = input;
-    const rights = checkRights(input);
+    const rights = checkProgramRights(input, await this.#parts.library?.builtinNames());
     return this.#issue(name, durationOf('ttl', ttl), actor, (current, present) => {
       if (present === undefined) return { name, rights, current };
       throw new ShoalError('api-token-exists', `The API token ${name} already exists`, {

@@ -1,4 +1,4 @@
-import type { ApiTokenUse, ApiTokenView, Rights } from '@shoal/common';
+import type { ApiTokenUse, ApiTokenView, ProgramRights } from '@shoal/common';
 
 /** One value of a token. Times are ms since the epoch. */
 export interface TokenValue {
@@ -15,7 +15,7 @@ export interface TokenValue {
 /** An API token in the store. */
 export interface TokenRecord {
   readonly name: string;
-  readonly rights: Rights;
+  readonly rights: ProgramRights;
   readonly current: TokenValue;
   /** The value before the last rotation. It expires with the grace period. */
   readonly previous?: TokenValue;

@@ -17,7 +17,7 @@ const definition = (version: string, description = 'A web server') =>
   `name: web\nversion: ${version}\ndescription: ${description}\nparameters: {}\nsteps: []\nprocess: { unit: web.service }\n`;
 const upload = (version: string, description?: string) =>
   blueprintFilesOf({ 'blueprint.yaml': definition(version, description) }, 'upload');
-const actor = { name: 'anna' };
+const actor = { name: 'anna', role: 'admin', door: 'grpc' } as const;
 
 function libraryOf(t: Test) {
   const dir = t.testdir({
@@ -32,6 +32,7 @@ function libraryOf(t: Test) {
       builtin: join(dir, 'builtin'),
       directories: [join(dir, 'own')],
       used: async () => used,
+      checkScope: async () => undefined,
       queue: new SerialQueue(),
       now: () => 7,
     });
@@ -198,6 +199,7 @@ for (const name of ['app', 'oauth2-proxy'])
         builtin,
         directories: [],
         used: async () => ({}),
+        checkScope: async () => undefined,
         queue: new SerialQueue(),
         now: () => 7,
       });

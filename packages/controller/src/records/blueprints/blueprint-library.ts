@@ -23,6 +23,7 @@ import {
 import type { Actor } from '../../base/callers/actor.js';
 import { getJson, listJson, putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
+import type { Staged } from '../../base/store/staged.js';
 import type { Store } from '../../base/store/store.js';
 
 /**
@@ -42,6 +43,8 @@ export interface LibraryComponents {
   readonly directories: readonly string[];
   /** The blueprint hash of each service in the newest revision. */
   readonly used: () => Promise<Readonly<Record<string, string>>>;
+  /** Refuses if a blueprint with this name is used outside the actor's scope. */
+  readonly checkScope: (name: string, actor: Actor) => Promise<void>;
   /** Shared with commits, so that a blueprint isn't removed while a commit starts to use it. */
   readonly queue: SerialQueue;
   readonly now: () => number;
@@ -114,28 +117,69 @@ export class BlueprintLibrary {
 
   /**
    * @throws ShoalError `invalid_input` with all problems, `already_exists` if the version exists with other
-   * content
+   * content, `permission_denied`
    */
-  async add(files: BlueprintFiles, actor: Pick<Actor, 'name'>): Promise<AddedBlueprint> {
+  async add(files: BlueprintFiles, actor: Actor): Promise<AddedBlueprint> {
     const loaded = { ...(await parseBlueprint(files)), directory: '' };
     return this.#parts.queue.run(async () => {
-      const { store, now, used } = this.#parts;
-      const hash = blueprintHash(loaded);
-      const key = keyOf(loaded);
-      const before = await this.#shelf();
-      const same = before.entries.get(key);
-      const present = same && givesWay(same.loaded) && same.hash !== hash ? undefined : same;
-      if (present !== undefined && present.hash !== hash) throw versionTaken(key, present);
-      const isNew = present === undefined;
-      const upload = { hash, at: now(), by: actor.name };
-      if (isNew) {
-        await store.transact({
-          writes: [putJson(keys.blueprint(hash), loaded), putJson(keys.uploadedBlueprint(key), upload)],
-        });
-      }
-      const shelf = isNew ? await this.#shelf() : before;
-      return { blueprint: viewOf(find(shelf, key), shelf.set, await used()), added: isNew };
+      const { store, used } = this.#parts;
+      const { added, writes } = await this.stage([loaded], actor);
+      const isNew = added.length > 0;
+      if (isNew)
+        await store.transact({ writes: [putJson(keys.blueprint(blueprintHash(loaded)), loaded), ...writes] });
+      const shelf = await this.#shelf();
+      return { blueprint: viewOf(find(shelf, keyOf(loaded)), shelf.set, await used()), added: isNew };
     });
+  }
+
+  /**
+   * Prepares the uploads of those blueprints that are new. The caller stores their content, in the same transaction.
+   * `added`: `name@version` of each.
+   *
+   * @throws ShoalError like `add`
+   */
+  async stage(
+    blueprints: readonly LoadedBlueprint[],
+    actor: Actor,
+  ): Promise<Staged & { readonly added: string[] }> {
+    const entries = new Map(blueprints.length === 0 ? [] : (await this.#shelf()).entries);
+    const uploads = new Map<string, UploadRecord>();
+    for (const loaded of blueprints) {
+      const [key, hash] = [keyOf(loaded), blueprintHash(loaded)];
+      const present = entries.get(key);
+      if (present?.hash === hash) continue;
+      await this.#checkRight(loaded.name, actor);
+      if (present !== undefined && !givesWay(present.loaded)) throw versionTaken(key, present);
+      entries.set(key, { loaded, hash, source: 'uploaded', note: '' });
+      uploads.set(key, { hash, at: this.#parts.now(), by: actor.name });
+    }
+    const writes = [...uploads].map(([key, upload]) => putJson(keys.uploadedBlueprint(key), upload));
+    return { added: [...uploads.keys()], compare: [], writes, committed() {} };
+  }
+
+  async builtinNames(): Promise<ReadonlySet<string>> {
+    return new Set((await this.#builtins()).blueprints.map(({ name }) => name));
+  }
+
+  async #checkRight(name: string, actor: Actor): Promise<void> {
+    if (actor.role === 'admin') return;
+    // An update of Shoal can bring a name that was granted before.
+    const isBuiltin = (await this.builtinNames()).has(name);
+    if (!isBuiltin && actor.blueprints?.includes(name)) return this.#parts.checkScope(name, actor);
+    throw new ShoalError(
+      'blueprint-not-granted',
+      `${actor.name} isn't allowed to add the blueprint ${name}`,
+      {
+        hint: isBuiltin
+          ? 'Only admins can add versions of a built-in blueprint. Give yours another name.'
+          : `Blueprints run as root. An admin can add it, or create the token or Git source with --blueprint ${name}.`,
+      },
+    );
+  }
+
+  async #builtins(): Promise<ScannedBlueprints> {
+    this.#builtin ??= await scanBlueprints([this.#parts.builtin], parse);
+    return this.#builtin;
   }
 
   /**
@@ -171,8 +215,7 @@ export class BlueprintLibrary {
 
   async #shelf(): Promise<Shelf> {
     const { builtin, directories } = this.#parts;
-    this.#builtin ??= await scanBlueprints([builtin], parse);
-    const { blueprints, problems } = await scanBlueprints(directories, parse, this.#builtin);
+    const { blueprints, problems } = await scanBlueprints(directories, parse, await this.#builtins());
     const entries = new Map<string, Shelved>();
     const uploads = await this.#uploads();
     for (const loaded of blueprints) {

@@ -45,6 +45,7 @@ const operations: Rows<BlueprintOperations, Used> = {
   'blueprint.add': {
     summary: "Upload a blueprint; an existing version can't be changed",
     role: 'admin',
+    alsoFor: ({ blueprints }) => blueprints !== undefined,
     http: { method: 'POST', path: '/blueprints' },
     audit: { input: ({ file }) => ({ file }) },
     run: async (input, { parts, actor }) => parts.library.add(filesOf(input), actor),

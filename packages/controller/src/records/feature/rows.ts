@@ -41,6 +41,8 @@ interface Listing {
   readonly summary: string;
   /** The least role that may use it. */
   readonly role: Role;
+  /** Who else may, whatever their role and scope. The row must check the rest itself. Default: nobody. */
+  readonly alsoFor?: (actor: Actor) => boolean;
   /**
    * What it does for callers with a scope. Default: `personal` for `account.*`, otherwise `refused`. Unless it is
    * `open`, the row must use only parts that are limited to the scope.

@@ -1,6 +1,7 @@
 import type {
   DormantServices,
   Placement,
+  RevisionCommit,
   RevisionDetail,
   RevisionDiff,
   RevisionImages,
@@ -49,6 +50,8 @@ export interface RevisionRecord {
   readonly dormant?: DormantServices;
   /** Absent: an older version committed it. */
   readonly summary?: RevisionSummary;
+  /** Absent unless the controller took it from Git. */
+  readonly commit?: RevisionCommit;
 }
 
 /** The current revisions, key `spec/head`. */
@@ -118,10 +121,20 @@ export class Revisions {
   }
 
   async view(record: RevisionRecord): Promise<RevisionView> {
-    const { number, createdAt, author, reason, specHash, basedOn, summary } = record;
+    const { number, createdAt, author, reason, specHash, basedOn, summary, commit } = record;
     const rollout = await getJson<{ readonly status: RolloutStatus }>(this.#store, keys.rollout(number));
     const status = statusOf(number, rollout?.value, (await this.head()).value);
-    return { number, createdAt, author, reason, status, specHash, basedOn, ...(summary && { summary }) };
+    return {
+      number,
+      createdAt,
+      author,
+      reason,
+      status,
+      specHash,
+      basedOn,
+      ...(summary && { summary }),
+      ...(commit && { commit }),
+    };
   }
 
   /** Newest first. */

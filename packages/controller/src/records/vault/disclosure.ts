@@ -1,4 +1,5 @@
 import type { Actor } from '../../base/callers/actor.js';
+import type { StoredValue } from './vault.js';
 
 /** A use of a secret outside the cluster, as the audit log shows it. */
 export interface OutsideUse {
@@ -23,5 +24,5 @@ export interface Disclosure {
   reveal(use: OutsideUse): Promise<string>;
 }
 
-/** The only way for the controller's parts to get the value of a secret. */
-export type Disclose = (actor: Actor) => Promise<Disclosure>;
+/** The only way for the controller's parts to get the value of a secret. `unstored`: values that the request brings. */
+export type Disclose = (actor: Actor, unstored?: readonly StoredValue[]) => Promise<Disclosure>;

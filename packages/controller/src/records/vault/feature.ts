@@ -8,7 +8,7 @@ import { Secrets, type SecretsComponents } from './secrets.js';
 import type { Vault } from './vault.js';
 
 export interface Used {
-  readonly secrets: Pick<Secrets, 'set' | 'list' | 'remove'>;
+  readonly secrets: Pick<Secrets, 'set' | 'list' | 'remove' | 'recipient'>;
 }
 
 /**
@@ -23,6 +23,13 @@ const operations: Rows<SecretOperations, Used> = {
     http: { method: 'POST', path: '/secrets/:name' },
     audit: { input: ({ name }) => ({ name }) },
     run: ({ name, value }, { parts, actor }) => parts.secrets.set(name, value, actor),
+  },
+  'secret.recipient': {
+    summary: "Show the cluster's public age key, for which SOPS encrypts files of secrets",
+    role: 'viewer',
+    scope: 'open',
+    http: { method: 'GET', path: '/secret-recipient' },
+    run: async (_input, { parts }) => ({ recipient: await parts.secrets.recipient() }),
   },
   'secret.list': {
     summary: 'List secrets and the services that use them, without values',
@@ -79,6 +86,7 @@ export const secrets = feature({
   },
   scoped: ({ secrets, scopes }, { caller }) => ({
     secrets: {
+      recipient: () => secrets.recipient(),
       list: async () => scopes.usableSecrets(await secrets.list(), caller),
       set: (name, value, actor) => secrets.set(name, value, actor, () => scopes.checkSecret(name, caller)),
       remove: (name, force, actor) =>

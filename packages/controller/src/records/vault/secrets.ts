@@ -7,7 +7,7 @@ import type { Store, Write } from '../../base/store/store.js';
 import type { Manifests, NodePlace } from '../manifests/manifests.js';
 import type { Revisions } from '../manifests/revisions.js';
 import type { SecretHistory, Span } from './secret-history.js';
-import type { Vault } from './vault.js';
+import type { SecretsInUse, Vault } from './vault.js';
 
 /** Records that a revision uses this version of a secret, key `secret-uses/<name>/<revision>`. */
 interface SecretUse {
@@ -25,6 +25,7 @@ export interface SecretsComponents {
   readonly places: () => readonly NodePlace[];
   readonly manifests: Pick<Manifests, 'content'>;
   readonly history: SecretHistory;
+  readonly secretsInUse: () => Promise<SecretsInUse>;
   /** Shared with commits, so that a version isn't deleted while a commit starts to use it. */
   readonly queue: SerialQueue;
   readonly logger: Logger;
@@ -85,18 +86,30 @@ export class Secrets {
     this.#parts = parts;
   }
 
-  /** `check` runs first in the queue, and may refuse. */
+  /** `check` runs first in the queue, and may refuse. So only those who may replace a value can test a guess. */
   set(name: string, value: string, actor: Actor, check?: () => Promise<void>): Promise<SecretView> {
-    const { vault, revisions, queue, logger } = this.#parts;
+    const { vault, revisions, secretsInUse, queue, logger } = this.#parts;
     return queue.run(async () => {
       await check?.();
       const uses = await this.#uses(name);
-      await vault.set(name, value, actor.name, new Set(uses.map(({ version }) => version)));
-      logger.info({ secretName: name, version: vault.newest(name), by: actor.name }, 'secret set');
+      const inUse = await secretsInUse();
+      const isUnchanged = vault.versionWith(name, value, [vault.current(name, inUse)]) !== undefined;
+      if (!isUnchanged) {
+        await vault.set(name, value, actor.name, new Set(uses.map(({ version }) => version)), inUse);
+        logger.info({ secretName: name, version: vault.newest(name), by: actor.name }, 'secret set');
+      }
       const { latest } = (await revisions.head()).value;
       const spans = uses.map(({ revision, version }) => ({ version, first: revision, last: revision }));
-      return this.#view(name, spans, latest, await this.#users(latest));
+      return {
+        ...this.#view(name, spans, latest, await this.#users(latest)),
+        ...(isUnchanged && { isUnchanged }),
+      };
     });
+  }
+
+  /** @throws ShoalError `failed_precondition` without secrets.key */
+  async recipient(): Promise<string> {
+    return (await this.#parts.vault.ageKey()).recipient;
   }
 
   async list(): Promise<readonly SecretView[]> {
@@ -148,7 +161,7 @@ export class Secrets {
   #view(name: string, spans: readonly Span[], latest: number, users: Users): SecretView {
     const { vault } = this.#parts;
     const version = vault.newest(name) ?? '';
-    const { createdAt = 0, createdBy = '' } = vault.value(name, version) ?? {};
+    const { createdAt = 0, createdBy = '', isAttached } = vault.value(name, version) ?? {};
     // Values deleted by a forced removal stay missing for their revisions, even if a new secret has the same
     // name.
     const kept = spans.filter((span) => vault.value(name, span.version) !== undefined);
@@ -161,7 +174,7 @@ export class Secrets {
       createdAt,
       createdBy,
       usedBy: newest === undefined ? [] : (users.get(name) ?? []),
-      isPending: newest !== undefined && newest.version !== version,
+      isPending: newest !== undefined && newest.version !== version && !isAttached,
       revisions,
     };
   }

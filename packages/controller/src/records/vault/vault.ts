@@ -16,6 +16,8 @@ import { keys } from '../../base/store/keys.js';
 import type { Staged } from '../../base/store/staged.js';
 import type { Store, Write } from '../../base/store/store.js';
 import { unknownName } from '../../base/store/unknown-name.js';
+import type { SecretVersions } from '../manifests/manifests.js';
+import { type AgeKey, deriveAgeKey } from './age-key.js';
 import { openSealingKey } from './sealing-key.js';
 
 /** How many secrets a cluster can have. */
@@ -30,7 +32,12 @@ export interface StoredValue {
   readonly createdBy: string;
   /** The value, encrypted for this name and version, as base64. */
   readonly sealed: string;
+  /** It came with a revision, so it doesn't wait to be applied, and is undone with that revision. */
+  readonly isAttached?: true;
 }
+
+/** The secrets of the revision that runs or is being rolled out, then those of the active one. */
+export type SecretsInUse = readonly SecretVersions[];
 
 /** The newest version of a secret, key `secrets/<name>`. */
 export interface StoredSecret {
@@ -90,6 +97,31 @@ export class Vault {
     return this.#newest.get(name);
   }
 
+  /** Version of the value that the next revision gets: the newest, unless that was undone with its revision. */
+  current(name: string, [wanted]: SecretsInUse): string | undefined {
+    const newest = this.newest(name);
+    const isAttached = this.value(name, newest ?? '')?.isAttached;
+    return (isAttached && this.value(name, wanted?.[name] ?? '')?.version) || newest;
+  }
+
+  /** The first of these versions that has this value. One that can't be decrypted has none. */
+  versionWith(name: string, value: string, versions: readonly (string | undefined)[]): string | undefined {
+    return versions.find((version) => {
+      const stored = this.#values.get(idOf(name, version ?? ''));
+      try {
+        return stored !== undefined && this.#open(stored) === value;
+      } catch {
+        return false;
+      }
+    });
+  }
+
+  /** @throws ShoalError `failed_precondition` without secrets.key */
+  async ageKey(): Promise<AgeKey> {
+    if (ShoalError.is(this.#key)) throw this.#key;
+    return deriveAgeKey(this.#key);
+  }
+
   /** The metadata of a value; undefined if it isn't stored. */
   value(name: string, version: string): Omit<StoredValue, 'sealed'> | undefined {
     return this.#values.get(idOf(name, version));
@@ -108,11 +140,17 @@ export class Vault {
 
   /**
    * A value, by default the newest. It checks no rights and leaves no record, so only `createDisclose` may call it.
+   * `unstored`: staged values.
    * @throws ShoalError `not_found`, `failed_precondition`
    */
-  reveal(name: string, version: string | undefined = this.newest(name)): string {
-    this.check(name);
-    const stored = this.#values.get(idOf(name, version ?? ''));
+  reveal(
+    name: string,
+    version: string | undefined = this.newest(name),
+    unstored: readonly StoredValue[] = [],
+  ): string {
+    const staged = unstored.find((one) => one.name === name && one.version === version);
+    if (staged === undefined) this.check(name);
+    const stored = staged ?? this.#values.get(idOf(name, version ?? ''));
     return stored === undefined ? '' : this.#open(stored);
   }
 
@@ -123,12 +161,20 @@ export class Vault {
   }
 
   /**
-   * Stores a new value. `needed`: older versions that are still in use; others are deleted.
+   * Stores a new value. `needed`: older versions that are still in use; others are deleted. `inUse`: see `stage`.
    * @throws ShoalError `invalid_input`, `resource_exhausted`, `failed_precondition`
    */
-  async set(name: string, value: string, createdBy: string, needed: ReadonlySet<string>): Promise<void> {
-    const staged = this.stage(new Map([[name, value]]), createdBy);
-    const dropped = this.versions(name).filter((old) => !needed.has(old));
+  async set(
+    name: string,
+    value: string,
+    createdBy: string,
+    needed: ReadonlySet<string>,
+    inUse: SecretsInUse = [],
+  ): Promise<void> {
+    const staged = this.stage(new Map([[name, value]]), createdBy, { inUse });
+    const dropped = this.versions(name).filter(
+      (old) => !needed.has(old) && old !== staged.stored[0]?.version,
+    );
     await this.#parts.store.transact({
       writes: [
         ...staged.writes,
@@ -140,23 +186,32 @@ export class Vault {
   }
 
   /**
-   * Prepares new values, by name, for a transaction. With `compare`, it commits only if the names are unused.
+   * Prepares new values, by name, for a transaction. With `compare`, it commits only if the new names are unused.
+   * A value that is `inUse` gets its version back, so that the services that have it aren't restarted.
    * @throws ShoalError like `set`
    */
   stage(
     values: ReadonlyMap<string, string>,
     createdBy: string,
+    { inUse = [], isAttached = false }: { readonly inUse?: SecretsInUse; readonly isAttached?: boolean } = {},
   ): Staged & { readonly stored: readonly StoredValue[] } {
-    const added = [...values.keys()].filter((name) => !this.#newest.has(name)).length;
-    const stored = [...values].map(([name, value]) => this.#seal(name, value, createdBy));
-    if (added > 0 && this.#newest.size + added > maxSecrets) {
+    const added = [...values.keys()].filter((name) => !this.#newest.has(name));
+    const stored = [...values].map(([name, value]): StoredValue => {
+      const version = this.versionWith(
+        name,
+        value,
+        inUse.map((versions) => versions[name]),
+      );
+      return { ...this.#seal(name, value, createdBy, version), ...(isAttached && { isAttached }) };
+    });
+    if (added.length > 0 && this.#newest.size + added.length > maxSecrets) {
       throw new ShoalError('secrets-too-many', `A cluster can have at most ${maxSecrets} secrets`, {
         hint: 'Remove one that is no longer used. To list them: shoal secret ls',
       });
     }
     return {
       stored,
-      compare: stored.map(({ name }) => ({ key: keys.secret(name), modRevision: 0 })),
+      compare: added.map((name) => ({ key: keys.secret(name), modRevision: 0 })),
       writes: stored.flatMap((value) => {
         const { name, version } = value;
         return [
@@ -220,11 +275,15 @@ export class Vault {
     return [...sealed.values()];
   }
 
-  #seal(name: string, value: string, createdBy: string): StoredValue {
+  #seal(
+    name: string,
+    value: string,
+    createdBy: string,
+    version = randomBytes(8).toString('hex'),
+  ): StoredValue {
     validateSecretName(name);
     validateSecretValue(name, value);
     if (ShoalError.is(this.#key)) throw this.#key;
-    const version = randomBytes(8).toString('hex');
     const sealed = sealText(value, this.#key, atRest('controller', name, version)).toString('base64');
     return { name, version, createdAt: this.#parts.now(), createdBy, sealed };
   }

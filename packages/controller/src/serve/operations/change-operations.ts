@@ -17,16 +17,8 @@ export const changeOperations: Rows<ChangeOperations, OperationParts> = {
     role: 'operator',
     scope: 'checked',
     http: { method: 'POST', path: '/spec/plan' },
-    run: ({ spec, file = 'cluster.yaml', onNodes = false, nodes }, { parts, actor }) =>
-      parts.planner.plan(
-        {
-          spec,
-          file,
-          onNodes,
-          ...(nodes === undefined ? {} : { nodes }),
-        },
-        actor,
-      ),
+    run: ({ file = 'cluster.yaml', onNodes = false, ...input }, { parts, actor }) =>
+      parts.planner.plan({ ...input, file, onNodes }, actor),
   },
   'spec.apply': {
     summary: 'Commit a spec as the next revision and roll it out',
@@ -35,7 +27,10 @@ export const changeOperations: Rows<ChangeOperations, OperationParts> = {
     http: { method: 'POST', path: '/spec/apply' },
     audit: {
       // A spec can be large and contain secrets. The revision contains the text.
-      input: ({ spec, ...others }) => ({ specHash: sha256(spec), ...others }),
+      input: ({ spec, blueprints: _blueprints, secretFiles: _secretFiles, ...others }) => ({
+        specHash: sha256(spec),
+        ...others,
+      }),
       writtenByPart: ({ changed }) => changed,
     },
     run: ({ file = 'cluster.yaml', reason = '', ...input }, { parts, actor }) =>

@@ -3,7 +3,7 @@ import type { Actor } from '../../base/callers/actor.js';
 import { outsideScope } from '../../base/callers/outside-scope.js';
 import type { AnyOperation } from '../../records/feature/rows.js';
 
-type Row = Pick<AnyOperation, 'role' | 'scope'> & { readonly name: string };
+type Row = Pick<AnyOperation, 'role' | 'scope' | 'alsoFor'> & { readonly name: string };
 
 /** What a scope means for an operation. */
 export function scopeRuleOf({ name, scope }: Row): ScopeRule {
@@ -16,6 +16,7 @@ export function scopeRuleOf({ name, scope }: Row): ScopeRule {
  */
 export function checkPermission(row: Row, actor: Actor): void {
   const { name, role, scope, credential } = actor;
+  if (row.alsoFor?.(actor)) return;
   if (!hasRole(role, row.role)) {
     throw new ShoalError(
       'role-insufficient',

@@ -283,6 +283,7 @@ function fakeSecrets(note: Note): Pick<TableParts, 'secrets'> {
         note('secrets.set', { name, value, actor });
         return { ...secret, name };
       },
+      recipient: async () => 'age1example',
       list: async () => [secret],
       remove: async (name, force, actor) => {
         note('secrets.remove', { name, force, actor });

@@ -6,6 +6,8 @@ import { node } from './fake-views.test.support.js';
 export const fakeScopes: TableParts['scopes'] = {
   reach: (caller) => new Reach(caller, { siteOf: () => node.site, runs: () => true }),
   admit: async ({ secrets }) => secrets,
+  settableSecrets: async (names) => names,
+  checkBlueprint: async () => undefined,
   hiddenNames: async () => undefined,
   checkRollout: async () => undefined,
   checkSecret: async () => undefined,

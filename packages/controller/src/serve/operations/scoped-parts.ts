@@ -1,4 +1,4 @@
-import { type ClusterEvent, type PlanCreate, type RolloutView, ShoalError } from '@shoal/common';
+import { type ClusterEvent, type RolloutView, ShoalError } from '@shoal/common';
 import { outsideScope } from '../../base/callers/outside-scope.js';
 import type { Reach } from '../../base/callers/reach.js';
 import {
@@ -9,7 +9,6 @@ import {
 } from '../../changes/scopes/scoped-telemetry.js';
 import { scopedNode, scopedNodes, scopedPlan, scopedRollout } from '../../changes/scopes/scoped-views.js';
 import type { AnyOperation, OperationContext } from '../../records/feature/rows.js';
-import type { RevisionContent } from '../../records/manifests/manifests.js';
 import type { OperationParts } from './parts.js';
 import { withScopedHint } from './scoped-hints.js';
 
@@ -113,11 +112,7 @@ function nodeParts(
   };
 }
 
-function specParts(
-  { planner, nodes, scopes }: OperationParts,
-  reach: Reach,
-): Pick<OperationParts, 'planner'> {
-  const { caller } = reach;
+function specParts({ planner, nodes }: OperationParts, reach: Reach): Pick<OperationParts, 'planner'> {
   return {
     planner: {
       async plan(input, actor) {
@@ -128,10 +123,7 @@ function specParts(
             .views()
             .map(({ name }) => name)
             .filter((node) => reach.hasSiteOf(node));
-        const admit = (content: RevisionContent, created: PlanCreate | undefined) =>
-          scopes.admit(content, caller, { created });
-        const hidden = await scopes.hiddenNames(caller);
-        return scopedPlan(await planner.plan({ ...input, nodes: asked, admit, hidden }, actor), reach);
+        return scopedPlan(await planner.plan({ ...input, nodes: asked }, actor), reach);
       },
       removalWarnings: (node) => planner.removalWarnings(node),
     },

@@ -271,6 +271,8 @@ export const controllerReasons = {
   'spec-secret-missing': 'invalid_input',
   /** on the controller's disk */
   'blueprints-invalid': 'invalid_input',
+  /** the caller lacks the right to add this name */
+  'blueprint-not-granted': 'permission_denied',
   'blueprint-unknown': 'not_found',
   /** needed to remove one */
   'blueprint-version-missing': 'invalid_input',
@@ -325,6 +327,12 @@ export const controllerReasons = {
   'secret-in-use': 'failed_precondition',
   /** the revision needs it */
   'secret-value-removed': 'failed_precondition',
+  /** not from SOPS, or a value can't be a secret */
+  'secret-file-invalid': 'invalid_input',
+  /** edited without `sops` */
+  'secret-file-altered': 'invalid_input',
+  /** not encrypted for `shoal secret recipient` */
+  'secret-file-foreign': 'invalid_input',
   'secrets-too-many': 'resource_exhausted',
   /** file `secrets.key` */
   'secrets-key-missing': 'failed_precondition',

@@ -1312,6 +1312,10 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         $ref: '#/components/schemas/RevisionSummary',
         description: 'Absent if an older version of Shoal committed it.',
       },
+      commit: {
+        $ref: '#/components/schemas/RevisionCommit',
+        description: 'Absent unless the controller took it from Git.',
+      },
     },
     required: ['number', 'createdAt', 'author', 'reason', 'status', 'specHash', 'basedOn'],
     additionalProperties: false,
@@ -1328,6 +1332,17 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       },
     },
     required: ['text', 'services'],
+    additionalProperties: false,
+  },
+  RevisionCommit: {
+    description: 'The Git commit of a revision.',
+    type: 'object',
+    properties: {
+      id: { type: 'string', description: 'The whole hash.' },
+      author: { type: 'string' },
+      subject: { type: 'string' },
+    },
+    required: ['id', 'author', 'subject'],
     additionalProperties: false,
   },
   StepEvent: {
@@ -2733,6 +2748,10 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         items: { type: 'string' },
         description: 'Services of the spec that use it.',
       },
+      isNew: {
+        type: 'boolean',
+        description: "It comes from a file, and the newest revision doesn't use it.",
+      },
     },
     required: ['name', 'services'],
     additionalProperties: false,
@@ -2747,6 +2766,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         description: '`removal`: a service stops on nodes. `revert`: a change by someone else is undone.',
       },
       text: { type: 'string' },
+      service: { type: 'string', description: 'Of a removal.' },
     },
     required: ['kind', 'text'],
     additionalProperties: false,
@@ -2773,6 +2793,10 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       summary: {
         $ref: '#/components/schemas/RevisionSummary',
         description: 'Absent if an older version of Shoal committed it.',
+      },
+      commit: {
+        $ref: '#/components/schemas/RevisionCommit',
+        description: 'Absent unless the controller took it from Git.',
       },
       spec: { type: 'string', description: 'The spec as its author wrote it (YAML).' },
     },
@@ -2959,6 +2983,10 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       isShared: {
         type: 'boolean',
         description: "It is also used outside the caller's scope, so the caller can't change it.",
+      },
+      isUnchanged: {
+        type: 'boolean',
+        description: 'Only from `secret.set`: it had this value already, so nothing was stored.',
       },
       revisions: {
         type: 'array',
@@ -3309,6 +3337,11 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         additionalProperties: false,
         description: 'Absent: the whole cluster. Administrators have no scope.',
       },
+      blueprints: {
+        type: 'array',
+        items: { type: 'string' },
+        description: 'For an operator: the names of the blueprints that it may add. Absent: none.',
+      },
       name: { type: 'string' },
       state: {
         type: 'string',
@@ -3381,6 +3414,11 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         },
         additionalProperties: false,
         description: 'Absent: the whole cluster. Administrators have no scope.',
+      },
+      blueprints: {
+        type: 'array',
+        items: { type: 'string' },
+        description: 'For an operator: the names of the blueprints that it may add. Absent: none.',
       },
       name: { type: 'string' },
       state: {
@@ -6327,6 +6365,45 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
     input: {
       type: 'object',
       properties: {
+        blueprints: {
+          type: 'array',
+          items: {
+            type: 'object',
+            properties: {
+              file: {
+                type: 'string',
+                description: 'Name of its folder, for error messages.',
+                maxLength: 500,
+              },
+              files: {
+                type: 'object',
+                additionalProperties: { type: 'string' },
+                description: 'The text of each file, by path: `blueprint.yaml`, `templates/NAME`.',
+                maxProperties: 500,
+              },
+            },
+            required: ['file', 'files'],
+            additionalProperties: false,
+            description: "A blueprint from a spec's folder.",
+          },
+          description: 'They take precedence over other versions. A new one needs the right to add it.',
+          maxItems: 50,
+        },
+        secretFiles: {
+          type: 'array',
+          items: {
+            type: 'object',
+            properties: {
+              file: { type: 'string', description: 'Its name, for error messages.', maxLength: 500 },
+              text: { type: 'string' },
+            },
+            required: ['file', 'text'],
+            additionalProperties: false,
+            description: "A YAML or JSON file that SOPS has encrypted for the cluster's recipient.",
+          },
+          description: 'Values of secrets, by name. A later file takes precedence.',
+          maxItems: 50,
+        },
         spec: { type: 'string', description: 'The spec as YAML (cluster.yaml).', maxLength: 900000 },
         file: {
           type: 'string',
@@ -6351,6 +6428,45 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
     input: {
       type: 'object',
       properties: {
+        blueprints: {
+          type: 'array',
+          items: {
+            type: 'object',
+            properties: {
+              file: {
+                type: 'string',
+                description: 'Name of its folder, for error messages.',
+                maxLength: 500,
+              },
+              files: {
+                type: 'object',
+                additionalProperties: { type: 'string' },
+                description: 'The text of each file, by path: `blueprint.yaml`, `templates/NAME`.',
+                maxProperties: 500,
+              },
+            },
+            required: ['file', 'files'],
+            additionalProperties: false,
+            description: "A blueprint from a spec's folder.",
+          },
+          description: 'They take precedence over other versions. A new one needs the right to add it.',
+          maxItems: 50,
+        },
+        secretFiles: {
+          type: 'array',
+          items: {
+            type: 'object',
+            properties: {
+              file: { type: 'string', description: 'Its name, for error messages.', maxLength: 500 },
+              text: { type: 'string' },
+            },
+            required: ['file', 'text'],
+            additionalProperties: false,
+            description: "A YAML or JSON file that SOPS has encrypted for the cluster's recipient.",
+          },
+          description: 'Values of secrets, by name. A later file takes precedence.',
+          maxItems: 50,
+        },
         spec: { type: 'string', description: 'The spec as YAML (cluster.yaml).', maxLength: 900000 },
         file: {
           type: 'string',
@@ -6378,6 +6494,11 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
         confirmed: {
           type: 'boolean',
           description: 'Apply it even if it removes running services or reverts changes of others.',
+        },
+        allowReverts: {
+          type: 'boolean',
+          description:
+            'Apply it even if it reverts changes of others. Removing services still needs `confirmed`.',
         },
         accept: {
           type: 'array',
@@ -6659,7 +6780,8 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
     },
   },
   'secret.set': {
-    description: 'Nodes that use the secret receive the value with the next revision.',
+    description:
+      'Nodes that use the secret receive the value with the next revision. Setting the same value changes nothing.',
     input: {
       type: 'object',
       properties: {
@@ -6670,6 +6792,20 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
       additionalProperties: false,
     },
     output: { $ref: '#/components/schemas/Secret' },
+  },
+  'secret.recipient': {
+    input: {
+      type: 'object',
+      properties: {},
+      additionalProperties: false,
+      description: 'The input of an operation that needs none.',
+    },
+    output: {
+      type: 'object',
+      properties: { recipient: { type: 'string', description: "The cluster's public age key: `age1...`." } },
+      required: ['recipient'],
+      additionalProperties: false,
+    },
   },
   'secret.list': {
     input: {
@@ -6981,6 +7117,12 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
           },
           additionalProperties: false,
           description: 'A part of the cluster. With both lists: these services at these locations.',
+        },
+        blueprints: {
+          type: 'array',
+          items: { type: 'string' },
+          description: 'For an operator: the names of the blueprints that it may add. They run as root.',
+          maxItems: 100,
         },
         ttl: {
           type: 'string',
@@ -7616,7 +7758,7 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
   },
   'blueprint.add': {
     description:
-      'Needs either `archive` or `files`. Fails with `already_exists` if the version exists with other content.',
+      "Needs either `archive` or `files`. Fails with `already_exists` if the version exists with other content. An operator's token can add the names in its `blueprints`.",
     input: {
       type: 'object',
       properties: {

@@ -1,0 +1,125 @@
+import {
+  type BlueprintSet,
+  blueprintFilesOf,
+  createBlueprintSet,
+  type LoadedBlueprint,
+  listed,
+  parseBlueprint,
+  problemsError,
+  ShoalError,
+  type SpecAttachments,
+  validateSecretValue,
+} from '@shoal/common';
+import type { Actor } from '../base/callers/actor.js';
+import { type Caller, outsideScope } from '../base/callers/outside-scope.js';
+import type { BlueprintLibrary } from '../records/blueprints/blueprint-library.js';
+import { openSopsFile, type SopsEntry } from '../records/vault/sops.js';
+import type { Vault } from '../records/vault/vault.js';
+import type { Scopes } from './scopes/scopes.js';
+
+/** The entry of a SOPS file that names the callers with a scope who may use the file. */
+const allowEntry = 'shoal_allow';
+
+/** What a spec brings along, parsed and decrypted. Contains secrets. */
+export interface Attached {
+  readonly actor: Actor;
+  readonly blueprints: readonly LoadedBlueprint[];
+  /** By name. `isAllowed`: the actor may use its file. */
+  readonly secrets: ReadonlyMap<string, SopsEntry & { readonly isAllowed: boolean }>;
+}
+
+/**
+ * Undefined: nothing is attached.
+ * @throws ShoalError like `BlueprintLibrary.add` and `openSopsFile`
+ */
+export async function openAttachments(
+  { blueprints = [], secretFiles = [] }: SpecAttachments,
+  actor: Actor,
+  {
+    vault,
+    library,
+  }: { readonly vault: Pick<Vault, 'ageKey'>; readonly library: Pick<BlueprintLibrary, 'stage'> },
+): Promise<Attached | undefined> {
+  if (blueprints.length + secretFiles.length === 0) return undefined;
+  const loaded: LoadedBlueprint[] = [];
+  for (const { file, files } of blueprints)
+    loaded.push({ ...(await parseBlueprint(blueprintFilesOf(files, file))), directory: '' });
+  // Checks the right now, because checking a spec renders its blueprints.
+  await library.stage(loaded, actor);
+  const secrets = new Map<string, SopsEntry & { isAllowed: boolean }>();
+  for (const file of secretFiles) {
+    const entries = await openSopsFile(file, await vault.ageKey());
+    const allowed = entries.flatMap(({ name, value = '' }) =>
+      name === allowEntry ? value.split(/[\s,]+/) : [],
+    );
+    const isAllowed = actor.scope === undefined || allowed.includes(actor.name);
+    for (const entry of entries)
+      if (entry.name !== allowEntry) secrets.set(entry.name, { ...entry, isAllowed });
+  }
+  return { actor, blueprints: loaded, secrets };
+}
+
+/** The cluster's blueprints with the attached ones. A name without a version means the attached one. */
+export function withAttached(known: BlueprintSet, attached: Attached | undefined): BlueprintSet {
+  if (attached === undefined) return known;
+  const own = createBlueprintSet(attached.blueprints);
+  const all = createBlueprintSet([...known.list(), ...own.list()]);
+  return { get: (name) => own.get(name) ?? known.get(name), list: () => all.list() };
+}
+
+/**
+ * The attached values of the `used` secrets that the actor may set, by name. Others aren't compared with anything,
+ * so a file can't be used to guess them.
+ *
+ * @throws ShoalError `outside-scope`, `secret-file-invalid`
+ */
+export async function attachedValues(
+  { actor, secrets }: Attached,
+  used: ReadonlySet<string>,
+  scopes: Pick<Scopes, 'settableSecrets'>,
+): Promise<{ values: Map<string, string>; warnings: string[] }> {
+  const names = [...secrets.keys()];
+  const settable = new Set(
+    await scopes.settableSecrets(
+      names.filter((name) => used.has(name)),
+      actor,
+    ),
+  );
+  const values = new Map<string, string>();
+  for (const [name, entry] of secrets) {
+    if (!settable.has(name)) continue;
+    if (!entry.isAllowed) throw notAllowed(entry, actor);
+    values.set(name, valueIn(entry));
+  }
+  const warning = (text: string, which: readonly string[]): string[] =>
+    which.length === 0 ? [] : [`${text}: ${listed(which, 10)}`];
+  const foreign = names.filter((name) => used.has(name) && !settable.has(name));
+  const unused = names.filter((name) => !used.has(name) && secrets.get(name)?.value !== undefined);
+  return {
+    values,
+    warnings: [
+      ...warning('These secrets keep their values, because they are used outside your scope', foreign),
+      ...warning("These encrypted values aren't stored, because the spec doesn't use them", unused),
+    ],
+  };
+}
+
+function valueIn({ name, value, isInList, position }: SopsEntry): string {
+  if (value === undefined || isInList) {
+    const found = isInList ? 'a list' : 'an empty or unencrypted one';
+    const message = `${name}: expected an encrypted value, found ${found}`;
+    throw problemsError([{ message, position }], 'secret-file-invalid');
+  }
+  try {
+    validateSecretValue(name, value);
+    return value;
+  } catch (thrown) {
+    const { message, hint } = ShoalError.from(thrown);
+    throw problemsError([{ message, position }], 'secret-file-invalid', hint === undefined ? {} : { hint });
+  }
+}
+
+function notAllowed({ name, position }: SopsEntry, caller: Caller): ShoalError {
+  const hint = `Anyone could copy that file, so it must name you. Add "${allowEntry}: ${caller.name}" with: sops edit FILE`;
+  return outsideScope(caller, `secret ${name} from ${position.file}`, hint);
+}
