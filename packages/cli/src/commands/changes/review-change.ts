@@ -9,10 +9,15 @@ type Change = OperationInput<'spec.apply'>;
 /** The plan; undefined if the spec is refused. Applying then reports why, and the attempt is recorded. */
 async function planOf(
   client: ControllerClient,
-  { spec, file = 'cluster.yaml' }: Change,
+  { spec, file = 'cluster.yaml', blueprints, secretFiles }: Change,
 ): Promise<Plan | undefined> {
   try {
-    return await client.call('spec.plan', { spec, file });
+    return await client.call('spec.plan', {
+      spec,
+      file,
+      ...(blueprints && { blueprints }),
+      ...(secretFiles && { secretFiles }),
+    });
   } catch (error) {
     if (['invalid_input', 'permission_denied', 'resource_exhausted'].includes(ShoalError.from(error).code))
       return undefined;
@@ -37,7 +42,8 @@ export async function reviewChange(
   const plan = await planOf(client, change);
   if (plan === undefined || (change.basedOn ?? plan.basedOn) !== plan.basedOn) return change;
   context.progress((paint) => planSummary(plan, paint));
-  const losses = (plan.losses ?? []).filter(({ kind }) => kind === 'removal' || change.basedOn === undefined);
+  const mayRevert = change.allowReverts || change.basedOn !== undefined;
+  const losses = (plan.losses ?? []).filter(({ kind }) => kind === 'removal' || !mayRevert);
   if (losses.length === 0 || !canConfirm) return change;
   context.note(
     warningLines(

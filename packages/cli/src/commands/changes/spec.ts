@@ -74,6 +74,7 @@ interface ApplyFlags {
   readonly reason?: string;
   readonly basedOn?: number;
   readonly yes?: boolean;
+  readonly allowReverts?: boolean;
   readonly detach?: boolean;
   readonly wait?: boolean;
   readonly accept?: readonly string[];
@@ -84,6 +85,7 @@ async function apply(context: CommandContext, path: string, flags: ApplyFlags): 
   const options = {
     ...(flags.reason === undefined ? {} : { reason: flags.reason }),
     ...(flags.basedOn === undefined ? {} : { basedOn: flags.basedOn }),
+    ...(flags.allowReverts && { allowReverts: true }),
     ...(flags.strategy === undefined ? {} : { strategy: flags.strategy }),
     ...(flags.accept === undefined ? {} : { accept: flags.accept }),
   };
@@ -142,6 +144,10 @@ export function addSpecCommands(program: Command): void {
     .option('--reason <text>', 'The reason, stored with the revision')
     .option('--based-on <revision>', 'Fail if another revision was committed after this one', positiveInteger)
     .option('-y, --yes', 'Apply even if it removes running services or reverts changes of others')
+    .option(
+      '--allow-reverts',
+      'Apply even if it reverts changes of others; removing services still needs --yes',
+    )
     .addOption(strategyOption())
     .option(
       '--accept <path>',

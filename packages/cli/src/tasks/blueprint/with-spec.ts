@@ -1,12 +1,11 @@
 import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { type RenderedSpec, renderSpecFolder, ShoalError, specDirectory } from '@shoal/common';
+import { renderSpecFolder, ShoalError, type SpecAttachments, specDirectory } from '@shoal/common';
 import type { CommandContext } from '../../terminal/context.js';
 import { warningText } from '../../terminal/output/text.js';
 import { readSpec } from './read-spec.js';
 
-type SpecInput = Pick<RenderedSpec, 'spec' | 'file'> &
-  Partial<Pick<RenderedSpec, 'blueprints' | 'secretFiles'>>;
+type SpecInput = SpecAttachments & { readonly spec: string; readonly file: string };
 
 /** Makes the warnings in an answer of the controller name the real files. */
 type Located = <T extends { readonly warnings?: readonly string[] }>(answer: T) => T;

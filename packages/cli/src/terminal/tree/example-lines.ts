@@ -9,7 +9,7 @@ shoal plan cluster.yaml # Preview the changes
 shoal plan cluster.yaml --on-nodes # Also have the nodes check them
 shoal plan . --env staging --markdown --exit-code # A folder, for a pull request
 shoal apply cluster.yaml # Apply a spec, node by node
-shoal apply cluster.yaml --reason 'New port' --yes # In a pipeline
+shoal apply cluster.yaml --reason 'New port' --allow-reverts # In a pipeline
 shoal apply cluster.yaml --strategy canary # Try it on one node first
 shoal apply . --env production # A folder with environments
 shoal spec render . --env production # See the result of an overlay

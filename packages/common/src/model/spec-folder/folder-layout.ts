@@ -16,8 +16,8 @@ export interface FolderLayout {
 }
 
 const mainFile = 'cluster.yaml';
-const isSops = (path: string): boolean => /\.sops\.ya?ml$/.test(path);
-const environmentOf = (path: string): string => path.replace(/^environments\/|(\.sops)?\.ya?ml$/g, '');
+const isSops = (path: string): boolean => /\.sops\.(ya?ml|json)$/.test(path);
+const environmentOf = (path: string): string => path.replace(/^environments\/|(\.sops)?\.(ya?ml|json)$/g, '');
 
 /**
  * Finds the files of a spec. What looks misplaced is an error: to skip it could remove a service, or give an
@@ -44,7 +44,7 @@ export async function findLayout(
   };
   const yamlBelow = async (folder: string): Promise<string[]> => {
     const paths = (await below(folder)).map((name) => `${folder}/${name}`);
-    const stray = paths.find((path) => !/\.ya?ml$/.test(path));
+    const stray = paths.find((path) => !/\.ya?ml$/.test(path) && !isSops(path));
     if (stray === undefined) return paths;
     throw folderError(
       `${reader.shown(stray)}: ${folder}/ can only have files named NAME.yaml; rename or move it`,

@@ -238,7 +238,7 @@ t.test('an environment brings the blueprints that it uses, and its own secrets l
       'environments/a.yaml': '',
       'environments/a.sops.yaml': 'only a',
       'environments/b.yaml': '',
-      'environments/b.sops.yaml': 'only b',
+      'environments/b.sops.json': 'only b',
     },
     'a',
   );
