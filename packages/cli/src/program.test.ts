@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { errorStatus } from '@shoal/common';
 import { programFile } from '@shoal/common/testing/program';
 import { test } from 'tap';
+import { wouldChangeCode } from './commands/changes/spec.js';
 import { parseSince } from './commands/observe/logs.js';
 import { wantedAt } from './commands/serve/complete.js';
 import { completionScript } from './commands/serve/completion.js';
@@ -253,6 +254,6 @@ test("a secret is read from standard input or a file, and errors don't contain i
 test('the documentation lists each exit code', async (t) => {
   const page = await readFile(join(import.meta.dirname, '../../../docs/reference/cli.md'), 'utf8');
   const listed = [...page.matchAll(/^\| (\d) \| /gm)].map(([, exit]) => Number(exit));
-  const exits = [0, ...Object.values(errorStatus).map(({ exit }) => exit)];
+  const exits = [0, wouldChangeCode, ...Object.values(errorStatus).map(({ exit }) => exit)];
   t.strictSame(listed, [...new Set(exits)].sort());
 });

@@ -21,7 +21,7 @@ import { reviewChange } from './review-change.js';
 const dryRunTimeoutMs = 180_000;
 
 /** Follows the codes of errors, so that a script can tell a change from a failure. */
-const wouldChangeCode = 8;
+export const wouldChangeCode = 8;
 
 interface PlanFlags {
   readonly env?: string;

@@ -77,10 +77,13 @@ export async function renderSpecFolder(files: SpecFiles, environment?: string): 
 }
 
 /**
- * Puts the services last, and names the versions of the folder's blueprints. Otherwise a folder that returns to an
+ * Puts the cluster first and the services last, and names the versions of the folder's blueprints. Otherwise a folder that returns to an
  * older version would keep the cluster's newest.
  */
-function withVersions({ services, ...others }: Spec, own: ReadonlyMap<string, FolderBlueprint>): Spec {
+function withVersions(
+  { cluster, services, ...others }: Spec,
+  own: ReadonlyMap<string, FolderBlueprint>,
+): Spec {
   const pinned = Object.entries(services).map(([name, service]) => {
     const version = own.get(service.blueprint)?.version;
     return [
@@ -88,7 +91,7 @@ function withVersions({ services, ...others }: Spec, own: ReadonlyMap<string, Fo
       version === undefined ? service : { ...service, blueprint: `${service.blueprint}@${version}` },
     ];
   });
-  return { ...others, services: Object.fromEntries(pinned) };
+  return { cluster, ...others, services: Object.fromEntries(pinned) };
 }
 
 /** One at a time, so that the same folder always gives the same error. */
