@@ -78,7 +78,9 @@ function specOf(name, version, tree) {
     '%global __provides_exclude_from ^/usr/',
     ...(name === 'shoal' ? [] : [`Requires: shoal >= ${version}, systemd, findutils`]),
     ...(name === 'shoal' ? [] : ['Requires(post): systemd, coreutils, grep']),
-    ...(name === 'shoal-controller' ? ['Requires(post): shadow-utils', 'Recommends: openssh-clients'] : []),
+    ...(name === 'shoal-controller'
+      ? ['Requires(post): shadow-utils', 'Recommends: openssh-clients', 'Recommends: git-core']
+      : []),
     '%description',
     ...description.map((line) => line.replace(/^ \.?/, '')),
     '%install',

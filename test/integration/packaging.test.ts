@@ -39,7 +39,7 @@ for (const [arch, expected] of [
       date: 1,
       out,
     });
-    const query = ['--dbpath', out, '--queryformat', '%{ARCH} %{RECOMMENDNAME}', '-qp', file];
-    t.equal(execFileSync('rpm', query, { encoding: 'utf8' }), `${expected} openssh-clients`);
+    const query = ['--dbpath', out, '--queryformat', '%{ARCH}[ %{RECOMMENDNAME}]', '-qp', file];
+    t.equal(execFileSync('rpm', query, { encoding: 'utf8' }), `${expected} git-core openssh-clients`);
   });
 }

@@ -217,6 +217,13 @@ export const cases: Readonly<Record<string, Case>> = {
   'api-token.create': { input: { name: 'new', role: 'viewer' }, fails: /exists/ },
   'api-token.rotate': { input: { name: 'new' } },
   'api-token.revoke': failing(/^api-token-/, { name: 'new' }),
+  'git.get': plain,
+  ...each('git.follow git.scan', failing(/git-source-invalid/, { url: 'not an address' })),
+  'git.approve': failing(/git-source-none/, { commit: '1234567' }),
+  ...each(
+    'git.sync git.retry git.pause git.resume git.patch git.create-webhook git.unfollow',
+    failing(/git-source-none/),
+  ),
   'user.add': { input: { name: 'new', role: 'viewer' }, fails: /user-exists/ },
   'user.set-role': { input: { name: 'new', role: 'operator' } },
   ...each('user.reset-password user.reset-second-factor user.end-sessions user.disable user.enable', {

@@ -1,5 +1,6 @@
 import { version } from '@shoal/common';
 import { Command } from 'commander';
+import { addGitCommands } from './commands/changes/git.js';
 import { addImageCommands } from './commands/changes/image.js';
 import { addInitCommand } from './commands/changes/init.js';
 import { addRevisionCommands } from './commands/changes/revision.js';
@@ -102,6 +103,7 @@ export function createProgram(): Command {
   addBlueprintCommands(program);
   addRevisionCommands(program);
   addRolloutCommands(program);
+  addGitCommands(program);
   addSystemUpdateCommand(program);
   addMaintenanceCommands(program);
   addRecoveryCommands(program);

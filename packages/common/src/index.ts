@@ -44,6 +44,7 @@ export * from './base/config/set-in-yaml.js';
 export * from './base/config/size.js';
 export * from './base/config/validate.js';
 export * from './base/config/validator.js';
+export type { ValueEdit } from './base/config/value-edits.js';
 export { inlineYaml } from './base/config/write-yaml.js';
 export * from './base/config/yaml-document.js';
 export * from './base/config/yaml-leaves.js';

@@ -1,4 +1,5 @@
 import { counts } from './changes/counts/feature.js';
+import { git } from './changes/git/feature.js';
 import { images } from './changes/images/feature.js';
 import { routes } from './changes/routes/feature.js';
 import { acme } from './edge/acme/feature.js';
@@ -78,6 +79,7 @@ export const features = new FeatureList<Given>()
   .add(additions)
   .add(hostChecks)
   .add(adoptions)
+  .add(git)
   .add(exporting)
   .add(alerts)
   // Stops first: a rename that waits for its node holds the queue, which others wait for when they stop.

@@ -14,6 +14,7 @@ import type { ClusterOperations } from './operations/cluster-operations.js';
 import type { ControllerChangeOperations } from './operations/controller-change-operations.js';
 import type { DriftOperations } from './operations/drift-operations.js';
 import type { EventOperations } from './operations/event-operations.js';
+import type { GitOperations } from './operations/git-operations.js';
 import type { GossipKeyOperations } from './operations/gossip-key-operations.js';
 import type { HostCheckOperations } from './operations/host-check-operations.js';
 import type { ImageOperations } from './operations/image-operations.js';
@@ -62,6 +63,7 @@ export type {
   DriftOperations,
   EventOperations,
   FactorProof,
+  GitOperations,
   GossipKeyOperations,
   HostCheckOperations,
   IdentityProof,
@@ -135,6 +137,7 @@ export interface OperationTypes
     EventOperations,
     AuditOperations,
     SettingOperations,
+    GitOperations,
     AlertOperations {}
 
 export type OperationName = keyof OperationTypes;

@@ -1,4 +1,4 @@
-export { fingerprintCommand, type HostKey } from './host-key.js';
+export { fingerprintCommand, type HostKey, hostKeyOf } from './host-key.js';
 export { Logins } from './logins.js';
 export type { Connect, Remote, RunOptions, RunResult } from './remote.js';
 export { Ssh, type SshOptions } from './ssh.js';

@@ -10,6 +10,7 @@ import type { ControllerClient } from '../../client/client.js';
 import { action, type CommandContext } from '../../terminal/context.js';
 import { positiveInteger } from '../../terminal/output/arguments.js';
 import { changeLines, diffText, secretLines } from '../../terminal/output/changes.js';
+import { commitText } from '../../terminal/output/git.js';
 import { strategyLine, strategyOption } from '../../terminal/output/strategy.js';
 import { formatTable } from '../../terminal/output/table.js';
 import { localTime, type Palette, printable } from '../../terminal/output/text.js';
@@ -22,13 +23,17 @@ function revisionTable(revisions: readonly RevisionView[]): string {
     { heading: 'STATUS', cell: (r) => r.status },
     { heading: 'TIME', cell: (r) => localTime(r.createdAt) },
     { heading: 'AUTHOR', cell: (r) => r.author },
-    { heading: 'REASON', cell: (r) => printable(r.reason) || '-' },
+    { heading: 'REASON', cell: (r) => reasonOf(r) || '-' },
   ]);
 }
 
 /** Describes a revision. It goes to standard error, so that the spec can be piped to `shoal apply -`. */
 function revisionHead(r: RevisionDetail): string {
-  return `revision ${r.number}, ${r.status}, by ${r.author} at ${localTime(r.createdAt)}${r.reason === '' ? '' : `: ${printable(r.reason)}`}`;
+  return `revision ${r.number}, ${r.status}, by ${r.author} at ${localTime(r.createdAt)}${reasonOf(r) === '' ? '' : `: ${reasonOf(r)}`}`;
+}
+
+function reasonOf({ commit, reason }: RevisionView): string {
+  return commit === undefined ? printable(reason) : commitText(commit);
 }
 
 /** The comparison of two revisions as text. */

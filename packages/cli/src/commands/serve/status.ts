@@ -4,6 +4,7 @@ import type { Command } from 'commander';
 import { askAgent } from '../../client/agent-socket.js';
 import { action, type CommandContext } from '../../terminal/context.js';
 import { backupLine, dataBackupLine } from '../../terminal/output/backup.js';
+import { commitLines } from '../../terminal/output/git.js';
 import { licenseLine } from '../../terminal/output/license.js';
 import { localStatusText } from '../../terminal/output/local-status.js';
 import { noticeLine } from '../../terminal/output/notice-line.js';
@@ -23,6 +24,7 @@ function statusText(s: StatusView, paint: Palette): string {
     `controller  ${s.version}, up ${lasting(s.startedAt)}`,
     ...controllersLines(s, paint),
     `revision    running ${s.revision.running || '-'}, latest ${s.revision.latest || '-'}`,
+    ...(s.git === undefined ? [] : commitLines(s.git)),
     ...(s.scope === undefined ? [] : [`your scope  ${scopeText(s.scope)}`]),
     `nodes       ${nodes.length === 0 ? none : nodes.map(([word, count]) => `${count} ${paintStatus(word, paint)}`).join(', ')}`,
   ];

@@ -39,6 +39,20 @@ shoal service run db backup full # A flag needs no value
 shoal service run ldap import --file all.ldif # Upload a file for the action
 shoal service purge shop --dry-run # Only list what it left
 
+shoal git follow git@git.example.com:ops/cluster.git --folder deploy --env production
+shoal git follow https://git.example.com/ops/cluster.git --token-file token.txt
+shoal git follow --signers allowed_signers # From now on, apply only signed commits
+shoal git status # See why a commit isn't applied
+shoal git sync # Don't wait for the next poll
+shoal git approve 4f2a91c
+shoal git retry # After you have set the secret that was missing
+shoal git pause
+shoal git patch > emergency.patch
+shoal git resume # After you have pushed the patch
+shoal git resume --discard # Return to what the branch says
+shoal git webhook
+shoal git unfollow
+
 shoal task ls # List all tasks, with their last and next runs
 shoal task runs shop # List the runs of shop's tasks
 shoal task show shop 5f0c2a91be47 # Show a run and its output

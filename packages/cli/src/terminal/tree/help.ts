@@ -22,6 +22,7 @@ const groups: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     spec: 'Print the spec that a folder renders to',
     revision: 'Show, compare and restore versions of the spec',
     rollout: 'Follow, pause and abort rollouts',
+    git: 'Follow a Git branch, and apply its commits',
     blueprint: 'Manage the reusable definitions of services',
     secret: 'Manage the secrets that specs refer to',
     task: 'Show and run migrations and scheduled jobs',

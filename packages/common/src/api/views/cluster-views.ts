@@ -4,6 +4,7 @@ import type { Tier } from '../../license/tiers.js';
 import type { MemberView } from '../../model/template/member-view.js';
 import type { BackupStatusView, DataBackupView } from './backup-views.js';
 import type { ListedController } from './controller-view.js';
+import type { GitCommits } from './git-views.js';
 import type { GossipKeysView } from './gossip-key-views.js';
 import type { LicenseChange, LicenseView } from './license-views.js';
 import type { NodeView } from './node-views.js';
@@ -113,6 +114,8 @@ export interface StatusView {
   readonly dataBackups?: readonly DataBackupView[];
   /** Absent with the embedded store. */
   readonly controllers?: readonly ListedController[];
+  /** Absent: the cluster follows no Git branch. */
+  readonly git?: GitCommits;
   readonly rollout: RolloutView | null;
   /** What needs attention, except for the license: see `license.warnings`. */
   readonly notices: readonly Notice[];

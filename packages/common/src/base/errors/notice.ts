@@ -5,6 +5,7 @@ export interface NoticeSubject {
   readonly kind:
     | 'certificate'
     | 'controller'
+    | 'git'
     | 'gossip-key'
     | 'license'
     | 'node'

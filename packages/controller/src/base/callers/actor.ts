@@ -3,7 +3,8 @@ import type { CredentialKind, ProgramRights } from '@shoal/common';
 /** Who makes a request, from where, and with which rights. */
 export interface Actor extends ProgramRights {
   readonly name: string;
-  readonly door: 'grpc' | 'http';
+  /** `controller`: the Git source, which makes no requests. */
+  readonly door: 'grpc' | 'http' | 'controller';
   /** The client's IP address. */
   readonly address?: string;
   /** What proved the identity. The id is no secret. */

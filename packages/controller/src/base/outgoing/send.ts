@@ -121,7 +121,11 @@ interface Limits {
   end(): void;
 }
 
-async function proxyFor(url: URL, { proxy: settings, variables }: Outgoing): Promise<URL | undefined> {
+/** The proxy for a request, with its login; undefined if it goes directly. Throws like `send`. */
+export async function proxyFor(
+  url: URL,
+  { proxy: settings, variables }: Pick<Outgoing, 'proxy' | 'variables'>,
+): Promise<URL | undefined> {
   const address = chooseProxy(url, settings, variables);
   if (address === '') return undefined;
   const proxy = URL.parse(address);

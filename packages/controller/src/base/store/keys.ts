@@ -23,6 +23,7 @@ export const keys = {
   settingSecrets: 'setting-secrets/',
   settingSecret: (name: string): string => `setting-secrets/${name}`,
   underAttack: 'cluster/under-attack',
+  gitSource: 'cluster/git-source',
   auditChain: 'audit-chain',
   auditSyslog: 'audit-syslog',
   checkpoints: 'recovery/checkpoints',

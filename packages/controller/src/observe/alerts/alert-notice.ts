@@ -54,6 +54,7 @@ function actionsOf({ code, subject, nodes, revision, undo }: Alert): readonly No
   }
   if (kind === 'certificate') return [seeAction(`shoal certificate show ${name}`, `/certificates/${name}`)];
   if (kind === 'signing-key') return [seeAction(`shoal key show ${name}`, '/signing-keys')];
+  if (kind === 'git') return [seeAction('shoal git status', '/git')];
   if (kind === 'protection') return [seeAction('shoal under-attack', '/protection')];
   if (code === 'instances-missing') return [seeAction(`shoal service show ${name}`, `/services/${name}`)];
   if (code.startsWith('task-')) return [seeAction(`shoal task runs ${name}`, `/services/${name}`)];

@@ -52,7 +52,7 @@ function secretsOf(service: ManifestService | undefined): unknown[] {
 }
 
 /** Nodes that share state, a container's storage, or a unit with a directory for its state. */
-function hasData({ peers, process, params: { volumes }, steps }: ManifestService): boolean {
+export function hasData({ peers, process, params: { volumes }, steps }: ManifestService): boolean {
   const stores = JSON.stringify(process.container === undefined ? [] : (volumes ?? []));
   return (
     peers !== undefined ||

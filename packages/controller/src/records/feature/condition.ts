@@ -11,6 +11,7 @@ export type AlertCode =
   | 'disk-nearly-full'
   | 'errors-high'
   | 'flood-threshold-unused'
+  | 'git-blocked'
   | 'instances-missing'
   | 'instances-waiting'
   | 'latency-high'
@@ -38,6 +39,7 @@ export const alertSeverities: Readonly<Record<AlertCode, Notice['severity']>> = 
   'disk-nearly-full': 'warning',
   'errors-high': 'critical',
   'flood-threshold-unused': 'warning',
+  'git-blocked': 'warning',
   'instances-missing': 'warning',
   'instances-waiting': 'warning',
   'latency-high': 'warning',
@@ -58,7 +60,7 @@ export const alertSeverities: Readonly<Record<AlertCode, Notice['severity']>> = 
 export interface Condition {
   readonly code: AlertCode;
   readonly subject: NoticeSubject & {
-    readonly kind: 'node' | 'service' | 'certificate' | 'signing-key' | 'protection';
+    readonly kind: 'node' | 'service' | 'certificate' | 'signing-key' | 'protection' | 'git';
   };
   /** What is wrong, without a full stop. Text from nodes is plain. */
   readonly text: string;

@@ -20,6 +20,7 @@ import { createAuthentication } from './authentication.js';
 import { addCliLoginRoutes } from './cli-login-routes.js';
 import { addConsoleFiles, securityHeaders } from './console-files.js';
 import { createErrorHandler } from './error-reply.js';
+import { addGitWebhookRoute, type GitWebhookComponents } from './git-webhook-route.js';
 import { addInvitationRoutes } from './invitation-routes.js';
 import type { Metrics } from './metrics.js';
 import { addMetricsRoutes } from './metrics-routes.js';
@@ -28,7 +29,7 @@ import { addOriginChecks, type OriginOptions, transportHeaders } from './request
 import { addSessionRoutes } from './session-routes.js';
 import { addSsoRoutes } from './sso-routes.js';
 
-export interface ApiServerOptions extends OriginOptions {
+export interface ApiServerOptions extends OriginOptions, Pick<GitWebhookComponents, 'gitSource'> {
   readonly consoleAddress: ConsoleAddress;
   readonly apiTokens: Pick<ApiTokens, 'verify'>;
   readonly dispatcher: Dispatcher;
@@ -102,6 +103,7 @@ export async function createApiServer(options: ApiServerOptions): Promise<ApiSer
   });
   addCliLoginRoutes(app, { ...options, audit: options.dispatcher.audit });
   addInvitationRoutes(app, { ...options, audit: options.dispatcher.audit });
+  await addGitWebhookRoute(app, { ...options, audit: options.dispatcher.audit });
   app.get('/healthz', async () => ({ status: 'ok' }));
   await addMetricsRoutes(app, { ...options, authentication, audit: options.dispatcher.audit });
   await addConsoleFiles(app, options.consoleDir);

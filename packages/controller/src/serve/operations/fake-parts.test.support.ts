@@ -15,6 +15,7 @@ import { fakeCertificates } from './fake-certificates.test.support.js';
 import { fakeCliLogin } from './fake-cli-login.test.support.js';
 import { fakeControllerChanges } from './fake-controller-changes.test.support.js';
 import { fakeFactors } from './fake-factors.test.support.js';
+import { fakeGitSource } from './fake-git.test.support.js';
 import { fakeHostChecks } from './fake-host-checks.test.support.js';
 import { fakeMaintenance } from './fake-maintenance.test.support.js';
 import { fakePackages } from './fake-packages.test.support.js';
@@ -422,6 +423,7 @@ export function createFakeParts(store: Store = new MemoryStore()): FakeParts {
       authorityPem: async () => 'PEM',
     },
     apiTokens: fakeApiTokens,
+    gitSource: fakeGitSource,
     ...fakeBlueprints(note),
     ...fakeTelemetry(note, followers),
     ...fakeTraffic(note),

@@ -28,6 +28,8 @@ const inputs: Readonly<Record<string, Record<string, unknown>>> = {
   'api-token.create': { name: 'ci', role: 'viewer' },
   'api-token.rotate': { name: 'ci', grace: '1d' },
   'api-token.revoke': { name: 'ci' },
+  'git.scan': { url: 'git@git.example:ops/cluster.git' },
+  'git.approve': { commit: '1234567' },
   'node.get': { name: 'web1' },
   'node.drain': { name: 'web1', service: 'web' },
   'node.approve-move': { name: 'web1', site: 'paris' },

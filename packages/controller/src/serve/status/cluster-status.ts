@@ -7,6 +7,7 @@ import {
   version,
 } from '@shoal/common';
 import type { Reach } from '../../base/callers/reach.js';
+import type { GitSource } from '../../changes/git/git-source.js';
 import { scopedDrains } from '../../changes/scopes/scoped-views.js';
 import type { LicenseKeeper } from '../../fleet/license/license-keeper.js';
 import { certificateNotices } from '../../fleet/nodes/certificate-ends.js';
@@ -45,6 +46,7 @@ export interface StatusComponents {
   readonly listControllers: () => ControllersView;
   readonly takeover: Pick<Takeover, 'view'>;
   readonly backups: Pick<Backups, 'view'>;
+  readonly gitSource: Pick<GitSource, 'view'>;
   readonly hosts: () => readonly HostCondition[];
   /** The notices of all features. */
   readonly notices: (nodes: readonly NodeView[], isScoped: boolean) => Promise<readonly Notice[]>;
@@ -68,6 +70,7 @@ export class ClusterStatus {
     const { cluster, startedAt, license, holds, nodes, drains, rollouts, manifests, stats, now } =
       this.#parts;
     const refusals = await refusedRequests(stats, now());
+    const git = await this.#parts.gitSource.view();
     const running = rollouts.head.active === 0 ? undefined : await manifests.content(rollouts.head.active);
     const views = nodes.views();
     const data = running === undefined ? [] : dataBackups(running, views, stats.latest(), now());
@@ -90,6 +93,7 @@ export class ClusterStatus {
       backup: this.#parts.backups.view(),
       dataBackups: data,
       ...(listed.store === 'etcd' ? { controllers: listed.controllers } : {}),
+      ...(git && { git: { running: git.running, rollingOut: git.rollingOut, waiting: git.waiting } }),
       rollout: newest === undefined ? null : rolloutView(newest),
     };
     // No node reports to a controller on standby, so all else that it knows is out of date.
@@ -110,7 +114,8 @@ export class ClusterStatus {
     if (controller.role === 'standby') return undefined;
     const at = now();
     const rollout = rollouts.newest === undefined ? undefined : attentionNotice(rollouts.newest, at);
-    const active = alerts.notices();
+    // The Git source has notices of its own, with more actions.
+    const active = alerts.notices().filter(({ code }) => code !== 'git-blocked');
     return [
       ...this.#parts.holds.notices(),
       ...takeoverNotices(controller),
@@ -130,7 +135,7 @@ export class ClusterStatus {
 /** Names each part, so that a new one doesn't compile until somebody has decided what a scope may see of it. */
 function within(parts: StatusComponents, reach: Reach): StatusComponents {
   const { cluster, startedAt, license, holds, rollouts, listControllers, takeover } = parts;
-  const { manifests, backups, now } = parts;
+  const { manifests, backups, gitSource, now } = parts;
   const sources = scopedSources(parts, reach);
   const copies = {
     notices: () => parts.nodes.copies.notices().filter(({ subject }) => reach.touches(subject.name)),
@@ -148,6 +153,7 @@ function within(parts: StatusComponents, reach: Reach): StatusComponents {
     takeover,
     manifests,
     backups,
+    gitSource,
     now,
     ...sources,
     nodes: { ...sources.nodes, copies },

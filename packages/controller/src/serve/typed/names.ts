@@ -6,6 +6,7 @@ export const apiPackage = 'shoal.api.v1';
 /** Subjects whose service isn't their plural. */
 const services: Readonly<Record<string, string>> = {
   audit: 'Audit',
+  git: 'Git',
   key: 'SigningKeys',
   maintenance: 'Maintenance',
   recovery: 'Recovery',

@@ -14,6 +14,7 @@ export const serviceComments: Readonly<Record<string, string>> = {
   Controllers: 'The controllers that share a cluster, and their leader.',
   Drifts: 'Differences between what runs on nodes and what should run.',
   Events: 'Live changes in the cluster, and its timeline.',
+  Git: 'The Git branch that the cluster follows.',
   GossipKeys: 'The keys that encrypt gossip, and their rotation.',
   Hosts: 'What a host needs to become a node.',
   Images: 'The container images of services.',

@@ -10,6 +10,7 @@ import {
   sealText,
 } from '@shoal/common';
 import type { Actor } from '../../base/callers/actor.js';
+import { createKeyPair } from '../../base/outgoing/ssh-key-pair.js';
 import {
   type Addition,
   type Ending,
@@ -21,7 +22,6 @@ import {
   startInstall,
 } from './addition.js';
 import { AdditionStore, type AdditionStoreComponents } from './addition-store.js';
-import { createKeyPair } from './key-pair.js';
 import { AdditionOutput } from './output.js';
 import type { HostAccess } from './ssh-tools.js';
 import { targetsOf } from './targets.js';

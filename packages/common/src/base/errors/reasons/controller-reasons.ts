@@ -15,6 +15,29 @@ export const controllerReasons = {
   'sso-user-disabled': 'permission_denied',
   /** over 120 requests a minute from one address */
   'sso-rate-limited': 'resource_exhausted',
+  'git-source-invalid': 'invalid_input',
+  /** the cluster follows no branch */
+  'git-source-none': 'not_found',
+  /** git, ssh or gpg isn't on the controller's host */
+  'git-missing': 'failed_precondition',
+  'git-unreachable': 'unavailable',
+  'git-timeout': 'deadline_exceeded',
+  'git-login-refused': 'failed_precondition',
+  /** the message has the server's fingerprints */
+  'git-host-key-unconfirmed': 'failed_precondition',
+  'git-host-key-changed': 'failed_precondition',
+  'git-branch-unknown': 'not_found',
+  'git-repository-too-large': 'resource_exhausted',
+  /** git can't read what it has fetched */
+  'git-unreadable': 'unavailable',
+  /** the spec's folder is missing, or has a file that is too large */
+  'git-folder-invalid': 'invalid_input',
+  /** the branch's newest commit is unknown or unusable */
+  'git-not-fetched': 'unavailable',
+  'git-commit-not-waiting': 'conflict',
+  /** the branch lacks changes by hand */
+  'git-changes-unmerged': 'failed_precondition',
+  'git-webhook-refused': 'unauthenticated',
   /** a host name, the directory, its CA or the external account binding is wrong */
   'acme-order-invalid': 'invalid_input',
   'acme-order-in-progress': 'conflict',

@@ -65,6 +65,10 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         items: { $ref: '#/components/schemas/ListedController' },
         description: 'Absent with the embedded store.',
       },
+      git: {
+        $ref: '#/components/schemas/GitCommits',
+        description: 'Absent: the cluster follows no Git branch.',
+      },
       rollout: { anyOf: [{ $ref: '#/components/schemas/Rollout' }, { type: 'null' }] },
       notices: {
         type: 'array',
@@ -405,6 +409,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         enum: [
           'certificate',
           'controller',
+          'git',
           'gossip-key',
           'license',
           'node',
@@ -519,6 +524,86 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       startedAt: { type: 'integer', description: 'Its last start.', format: 'epoch-ms', minimum: 0 },
     },
     required: ['host', 'addresses', 'name', 'role', 'version', 'startedAt'],
+    additionalProperties: false,
+  },
+  GitCommits: {
+    description: 'Where the cluster is on its branch.',
+    type: 'object',
+    properties: {
+      running: {
+        anyOf: [{ $ref: '#/components/schemas/AppliedCommit' }, { type: 'null' }],
+        description: 'The newest commit that was rolled out, or that changed nothing.',
+      },
+      rollingOut: { anyOf: [{ $ref: '#/components/schemas/AppliedCommit' }, { type: 'null' }] },
+      waiting: { anyOf: [{ $ref: '#/components/schemas/WaitingCommit' }, { type: 'null' }] },
+    },
+    required: ['running', 'rollingOut', 'waiting'],
+    additionalProperties: false,
+  },
+  AppliedCommit: {
+    description: 'A commit, and the revision with its content.',
+    type: 'object',
+    properties: { commit: { $ref: '#/components/schemas/RevisionCommit' }, revision: { type: 'integer' } },
+    required: ['commit', 'revision'],
+    additionalProperties: false,
+  },
+  RevisionCommit: {
+    description: 'The Git commit of a revision.',
+    type: 'object',
+    properties: {
+      id: { type: 'string', description: 'The whole hash.' },
+      author: { type: 'string' },
+      subject: { type: 'string' },
+    },
+    required: ['id', 'author', 'subject'],
+    additionalProperties: false,
+  },
+  WaitingCommit: {
+    description: "The newest commit of the branch, and why it doesn't run.",
+    type: 'object',
+    properties: {
+      commit: { $ref: '#/components/schemas/RevisionCommit' },
+      reason: {
+        type: 'string',
+        enum: [
+          'busy',
+          'paused',
+          'removal',
+          'force-push',
+          'review',
+          'failed',
+          'refused',
+          'invalid',
+          'unsigned',
+        ],
+        description:
+          '- `busy`: it is applied by itself, as soon as that is possible. - `paused`: it needs `git.resume`. - `removal`, `force-push`, `review` (the source is a viewer): it needs `git.approve`. - `failed` (also: undone), `refused`: it needs a new commit, or `git.retry`. - `invalid`, `unsigned`: it needs a new commit.',
+      },
+      text: { type: 'string', description: 'For people, without a final full stop.' },
+      problems: {
+        type: 'array',
+        items: { $ref: '#/components/schemas/Problem' },
+        description: "Mistakes in its files, with paths from the repository's root. Absent: none.",
+      },
+    },
+    required: ['commit', 'reason', 'text'],
+    additionalProperties: false,
+  },
+  Problem: {
+    type: 'object',
+    properties: {
+      message: { type: 'string' },
+      path: { type: 'string' },
+      position: { $ref: '#/components/schemas/SourcePosition' },
+      missing: { type: 'string' },
+    },
+    required: ['message'],
+    additionalProperties: false,
+  },
+  SourcePosition: {
+    type: 'object',
+    properties: { file: { type: 'string' }, line: { type: 'number' }, column: { type: 'number' } },
+    required: ['file', 'line', 'column'],
     additionalProperties: false,
   },
   Rollout: {
@@ -1332,17 +1417,6 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       },
     },
     required: ['text', 'services'],
-    additionalProperties: false,
-  },
-  RevisionCommit: {
-    description: 'The Git commit of a revision.',
-    type: 'object',
-    properties: {
-      id: { type: 'string', description: 'The whole hash.' },
-      author: { type: 'string' },
-      subject: { type: 'string' },
-    },
-    required: ['id', 'author', 'subject'],
     additionalProperties: false,
   },
   StepEvent: {
@@ -2390,23 +2464,6 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       },
     },
     required: ['spec', 'content', 'diff', 'basedOn', 'warnings'],
-    additionalProperties: false,
-  },
-  Problem: {
-    type: 'object',
-    properties: {
-      message: { type: 'string' },
-      path: { type: 'string' },
-      position: { $ref: '#/components/schemas/SourcePosition' },
-      missing: { type: 'string' },
-    },
-    required: ['message'],
-    additionalProperties: false,
-  },
-  SourcePosition: {
-    type: 'object',
-    properties: { file: { type: 'string' }, line: { type: 'number' }, column: { type: 'number' } },
-    required: ['file', 'line', 'column'],
     additionalProperties: false,
   },
   PortChange: {
@@ -5234,6 +5291,144 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       'problem',
       'consoleUrl',
     ],
+    additionalProperties: false,
+  },
+  GitSource: {
+    description: 'The branch that the cluster follows. It acts as `git:BRANCH`.',
+    type: 'object',
+    properties: {
+      role: {
+        type: 'string',
+        enum: ['viewer', 'operator', 'admin'],
+        description: 'The role of a user. Each role includes those before it.',
+      },
+      scope: {
+        type: 'object',
+        properties: {
+          sites: { type: 'array', items: { type: 'string' }, minItems: 1, maxItems: 100 },
+          services: { type: 'array', items: { type: 'string' }, minItems: 1, maxItems: 100 },
+        },
+        additionalProperties: false,
+        description: 'Absent: the whole cluster. Administrators have no scope.',
+      },
+      blueprints: {
+        type: 'array',
+        items: { type: 'string' },
+        description: 'For an operator: the names of the blueprints that it may add. Absent: none.',
+      },
+      running: {
+        anyOf: [{ $ref: '#/components/schemas/AppliedCommit' }, { type: 'null' }],
+        description: 'The newest commit that was rolled out, or that changed nothing.',
+      },
+      rollingOut: { anyOf: [{ $ref: '#/components/schemas/AppliedCommit' }, { type: 'null' }] },
+      waiting: { anyOf: [{ $ref: '#/components/schemas/WaitingCommit' }, { type: 'null' }] },
+      url: { type: 'string' },
+      branch: { type: 'string' },
+      folder: { type: 'string', description: "From the repository's root; empty for the root itself." },
+      environment: { type: 'string', description: 'Empty: none.' },
+      intervalMs: { type: 'integer', description: 'Time between fetches, in milliseconds.' },
+      deployKey: {
+        anyOf: [{ type: 'string' }, { type: 'null' }],
+        description: 'With SSH: the public key that needs read access to the repository.',
+      },
+      hostKey: {
+        anyOf: [{ $ref: '#/components/schemas/GitHostKey' }, { type: 'null' }],
+        description: 'With SSH: the only key that is accepted from the server.',
+      },
+      hasToken: { type: 'boolean' },
+      hasWebhook: { type: 'boolean' },
+      requiresSignature: { type: 'boolean' },
+      fetchedAt: {
+        anyOf: [
+          { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
+          { type: 'null' },
+        ],
+        description: 'The last successful fetch; null: none since this controller began to lead.',
+      },
+      problem: {
+        anyOf: [
+          {
+            type: 'object',
+            properties: { reason: { type: 'string' }, text: { type: 'string' } },
+            required: ['reason', 'text'],
+            additionalProperties: false,
+          },
+          { type: 'null' },
+        ],
+        description: "Why the last fetch failed; null: it didn't. `reason` is that of an error.",
+      },
+      paused: { anyOf: [{ $ref: '#/components/schemas/GitPause' }, { type: 'null' }] },
+      notices: {
+        type: 'array',
+        items: { $ref: '#/components/schemas/Notice' },
+        description: "What needs attention, as in the cluster's status.",
+      },
+    },
+    required: [
+      'role',
+      'running',
+      'rollingOut',
+      'waiting',
+      'url',
+      'branch',
+      'folder',
+      'environment',
+      'intervalMs',
+      'deployKey',
+      'hostKey',
+      'hasToken',
+      'hasWebhook',
+      'requiresSignature',
+      'fetchedAt',
+      'problem',
+      'paused',
+      'notices',
+    ],
+    additionalProperties: false,
+  },
+  GitHostKey: {
+    description: 'The key that an SSH server presents.',
+    type: 'object',
+    properties: {
+      type: { type: 'string', description: 'For example `ssh-ed25519`.' },
+      fingerprint: { type: 'string', description: '`SHA256:...`, as `ssh-keygen -l` prints it.' },
+    },
+    required: ['type', 'fingerprint'],
+    additionalProperties: false,
+  },
+  GitPause: {
+    description: 'Why no commit is applied until `git.resume`.',
+    type: 'object',
+    properties: {
+      cause: {
+        type: 'string',
+        enum: ['request', 'change', 'restore'],
+        description:
+          "`request`: `git.pause`. `change`: a revision that isn't from the branch. `restore`: a backup was restored.",
+      },
+      by: { type: 'string' },
+      at: { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
+      revision: { type: 'integer', description: 'With `change`: the first such revision.' },
+    },
+    required: ['cause', 'by', 'at'],
+    additionalProperties: false,
+  },
+  GitPatch: {
+    description: 'Changes by hand that the branch lacks.',
+    type: 'object',
+    properties: {
+      commit: { $ref: '#/components/schemas/RevisionCommit', description: 'The commit that it applies to.' },
+      patch: {
+        type: 'string',
+        description: "For `git apply` in the repository's root; empty if there is nothing to change.",
+      },
+      missing: {
+        type: 'array',
+        items: { type: 'string' },
+        description: 'Changes that the patch lacks, for people: they must be made in the files by hand.',
+      },
+    },
+    required: ['commit', 'patch', 'missing'],
     additionalProperties: false,
   },
   ReceiverTest: {
@@ -9132,6 +9327,211 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
       additionalProperties: false,
     },
     output: { $ref: '#/components/schemas/Settings' },
+  },
+  'git.follow': {
+    description:
+      'With an existing source, omitted settings stay. Token, CA and host key are dropped if the server changes.',
+    input: {
+      type: 'object',
+      properties: {
+        url: { type: 'string', description: 'Required at first.', maxLength: 1000 },
+        branch: { type: 'string', description: 'At first: `main`.', maxLength: 200 },
+        folder: {
+          type: 'string',
+          description: "The spec's folder. At first: the repository's root.",
+          maxLength: 500,
+        },
+        environment: { type: 'string', description: 'Empty: none.', maxLength: 63 },
+        interval: {
+          type: 'string',
+          description: 'Time between fetches: 1s to 1d. At first: 1m.',
+          format: 'duration-text',
+          maxLength: 20,
+        },
+        role: {
+          type: 'string',
+          enum: ['viewer', 'operator', 'admin'],
+          description:
+            'Also resets `scope` and `blueprints`. Commits of a viewer wait for approval. At first: `operator`.',
+        },
+        scope: {
+          type: 'object',
+          properties: {
+            sites: { type: 'array', items: { type: 'string' }, minItems: 1, maxItems: 100 },
+            services: { type: 'array', items: { type: 'string' }, minItems: 1, maxItems: 100 },
+          },
+          additionalProperties: false,
+          description: 'A part of the cluster. With both lists: these services at these locations.',
+        },
+        blueprints: {
+          type: 'array',
+          items: { type: 'string' },
+          description: 'For an operator: the names of the blueprints that it may add. They run as root.',
+          maxItems: 100,
+        },
+        hostKey: {
+          type: 'string',
+          description: 'With SSH: a fingerprint from `git.scan` that you have checked.',
+          maxLength: 100,
+        },
+        token: {
+          type: 'string',
+          description: 'With HTTPS: the password or access token. Empty: none.',
+          maxLength: 4096,
+        },
+        user: {
+          type: 'string',
+          description: 'With HTTPS: the user of the token. At first: `git`.',
+          maxLength: 200,
+          pattern: '^[^:]+$',
+        },
+        ca: {
+          type: 'string',
+          description: "With HTTPS: a CA to trust besides the host's, as PEM. Empty: none.",
+          maxLength: 100000,
+        },
+        signers: {
+          type: 'string',
+          description:
+            'Public SSH keys, one on each line, and armored OpenPGP keys. Empty: commits need no signature.',
+          maxLength: 200000,
+        },
+      },
+      additionalProperties: false,
+    },
+    output: { $ref: '#/components/schemas/GitSource' },
+  },
+  'git.scan': {
+    input: {
+      type: 'object',
+      properties: {
+        url: {
+          type: 'string',
+          description: '`https://HOST/PATH`, `ssh://USER@HOST:PORT/PATH` or `USER@HOST:PATH`.',
+          maxLength: 1000,
+        },
+      },
+      required: ['url'],
+      additionalProperties: false,
+    },
+    output: {
+      type: 'object',
+      properties: { keys: { type: 'array', items: { $ref: '#/components/schemas/GitHostKey' } } },
+      required: ['keys'],
+      additionalProperties: false,
+    },
+  },
+  'git.get': {
+    input: {
+      type: 'object',
+      properties: {},
+      additionalProperties: false,
+      description: 'The input of an operation that needs none.',
+    },
+    output: {
+      type: 'object',
+      properties: { source: { anyOf: [{ $ref: '#/components/schemas/GitSource' }, { type: 'null' }] } },
+      required: ['source'],
+      additionalProperties: false,
+    },
+  },
+  'git.sync': {
+    input: {
+      type: 'object',
+      properties: {},
+      additionalProperties: false,
+      description: 'The input of an operation that needs none.',
+    },
+    output: { $ref: '#/components/schemas/GitSource' },
+  },
+  'git.approve': {
+    description: 'Also lets a commit replace the rollout that it waits for.',
+    input: {
+      type: 'object',
+      properties: {
+        commit: {
+          type: 'string',
+          pattern: '^[0-9a-f]{7,40}$',
+          expected: "the first 7 to 40 digits of a commit's id",
+        },
+      },
+      required: ['commit'],
+      additionalProperties: false,
+    },
+    output: { $ref: '#/components/schemas/GitSource' },
+  },
+  'git.retry': {
+    description: 'Also if it runs already: new values of secrets and image tags are rolled out then.',
+    input: {
+      type: 'object',
+      properties: {
+        accept: {
+          type: 'array',
+          items: { type: 'string', maxLength: 500, pattern: '^/[!-~]*$' },
+          description: 'As in `spec.apply`.',
+          maxItems: 100,
+        },
+      },
+      additionalProperties: false,
+    },
+    output: { $ref: '#/components/schemas/GitSource' },
+  },
+  'git.pause': {
+    input: {
+      type: 'object',
+      properties: {},
+      additionalProperties: false,
+      description: 'The input of an operation that needs none.',
+    },
+    output: { $ref: '#/components/schemas/GitSource' },
+  },
+  'git.resume': {
+    description: 'Fails with `git-changes-unmerged` while the branch lacks changes by hand.',
+    input: {
+      type: 'object',
+      properties: { discard: { type: 'boolean', description: 'Let the branch replace those changes.' } },
+      additionalProperties: false,
+    },
+    output: { $ref: '#/components/schemas/GitSource' },
+  },
+  'git.patch': {
+    input: {
+      type: 'object',
+      properties: {},
+      additionalProperties: false,
+      description: 'The input of an operation that needs none.',
+    },
+    output: { $ref: '#/components/schemas/GitPatch' },
+  },
+  'git.create-webhook': {
+    description: 'The secret is returned only this once, and replaces the one before.',
+    input: {
+      type: 'object',
+      properties: {},
+      additionalProperties: false,
+      description: 'The input of an operation that needs none.',
+    },
+    output: {
+      type: 'object',
+      properties: { url: { type: 'string' }, secret: { type: 'string' } },
+      required: ['url', 'secret'],
+      additionalProperties: false,
+    },
+  },
+  'git.unfollow': {
+    description: 'Deletes the source with its keys. The cluster keeps running what it has.',
+    input: {
+      type: 'object',
+      properties: {},
+      additionalProperties: false,
+      description: 'The input of an operation that needs none.',
+    },
+    output: {
+      type: 'object',
+      properties: { url: { type: 'string' } },
+      required: ['url'],
+      additionalProperties: false,
+    },
   },
   'alert.test': {
     input: {

@@ -1,0 +1,34 @@
+import { type RenderedSpec, type Spec, sha256 } from '@shoal/common';
+
+/** Hashes of what a commit asks for. */
+export interface Content {
+  /** Of everything. */
+  readonly hash: string;
+  /** Of everything except the services. */
+  readonly rest: string;
+  readonly services: Readonly<Record<string, string>>;
+}
+
+function hashOf(value: unknown): string {
+  const sorted = (_key: string, member: unknown): unknown =>
+    typeof member !== 'object' || member === null || Array.isArray(member)
+      ? member
+      : Object.fromEntries(Object.entries(member).sort(([a], [b]) => (a < b ? -1 : 1)));
+  return sha256(JSON.stringify(value, sorted)).slice(0, 32);
+}
+
+/** A hash for each service. */
+export function serviceHashes({ services }: Spec): Content['services'] {
+  return Object.fromEntries(Object.entries(services).map(([name, service]) => [name, hashOf(service)]));
+}
+
+/** `spec`: the rendered text, parsed. Names of files and the order of keys make no difference. */
+export function contentOf(spec: Spec, rendered: Pick<RenderedSpec, 'blueprints' | 'secretFiles'>): Content {
+  const services = serviceHashes(spec);
+  const attached = [
+    rendered.blueprints.map(({ files }) => files),
+    rendered.secretFiles.map(({ text }) => text),
+  ];
+  const rest = hashOf([{ ...spec, services: {} }, attached]);
+  return { hash: hashOf([rest, services]), rest, services };
+}

@@ -1,0 +1,120 @@
+import type { GitOperations } from '@shoal/common';
+import { feature } from '../../records/feature/feature.js';
+import type { Rows } from '../../records/feature/rows.js';
+import { Follower } from './follower.js';
+import { GitSource, type GitSourceComponents } from './git-source.js';
+import { withoutLogin } from './remote.js';
+import { gitConditions } from './view.js';
+
+export interface Used {
+  readonly gitSource: Pick<GitSource, Exclude<keyof GitSource, 'deliver'>>;
+}
+
+const audit = { input: (input: object) => input };
+
+const operations: Rows<GitOperations, Used> = {
+  'git.follow': {
+    summary: 'Follow a Git branch, or change how it is followed',
+    role: 'admin',
+    http: { method: 'POST', path: '/git/follow' },
+    audit: {
+      input: ({ url, token, ca, signers, ...others }) => ({
+        ...others,
+        ...(url !== undefined && { url: withoutLogin(url) }),
+        ...(token !== undefined && { hasToken: token !== '' }),
+        ...(ca !== undefined && { hasCa: ca !== '' }),
+        ...(signers !== undefined && { requiresSignature: signers !== '' }),
+      }),
+    },
+    run: (input, { parts, signal }) => parts.gitSource.follow(input, signal),
+  },
+  'git.scan': {
+    summary: 'Show the host keys that the SSH server of a repository presents',
+    role: 'admin',
+    http: { method: 'POST', path: '/git/scan' },
+    run: async ({ url }, { parts, signal }) => ({ keys: await parts.gitSource.scan(url, signal) }),
+  },
+  'git.get': {
+    summary: 'Show the Git source, the commit that runs, and the one that waits',
+    role: 'viewer',
+    scope: 'open',
+    http: { method: 'GET', path: '/git' },
+    run: async (_input, { parts }) => ({ source: (await parts.gitSource.view()) ?? null }),
+  },
+  'git.sync': {
+    summary: 'Fetch the branch now',
+    role: 'operator',
+    http: { method: 'POST', path: '/git/sync' },
+    audit,
+    run: (_input, { parts }) => parts.gitSource.sync(),
+  },
+  'git.approve': {
+    summary: 'Apply the commit that waits for a person',
+    role: 'operator',
+    http: { method: 'POST', path: '/git/approve' },
+    audit,
+    run: ({ commit }, { parts }) => parts.gitSource.approve(commit),
+  },
+  'git.retry': {
+    summary: 'Apply the newest commit again',
+    role: 'operator',
+    http: { method: 'POST', path: '/git/retry' },
+    audit,
+    run: (input, { parts }) => parts.gitSource.retry(input),
+  },
+  'git.pause': {
+    summary: 'Apply no commits until following is resumed',
+    role: 'operator',
+    http: { method: 'POST', path: '/git/pause' },
+    audit,
+    run: (_input, { parts, actor }) => parts.gitSource.pause(actor),
+  },
+  'git.resume': {
+    summary: 'Follow the branch again after a pause',
+    role: 'operator',
+    http: { method: 'POST', path: '/git/resume' },
+    audit,
+    run: (input, { parts }) => parts.gitSource.resume(input),
+  },
+  'git.patch': {
+    summary: 'Return the changes by hand as a patch for the repository',
+    role: 'operator',
+    http: { method: 'GET', path: '/git/patch' },
+    run: (_input, { parts }) => parts.gitSource.patch(),
+  },
+  'git.create-webhook': {
+    summary: "Create the webhook's secret; it is returned only once",
+    role: 'admin',
+    http: { method: 'POST', path: '/git/webhook-secret' },
+    audit,
+    run: (_input, { parts }) => parts.gitSource.createWebhook(),
+  },
+  'git.unfollow': {
+    summary: 'Stop following the branch, and delete the keys of the source',
+    role: 'admin',
+    http: { method: 'POST', path: '/git/unfollow' },
+    audit,
+    run: (_input, { parts }) => parts.gitSource.unfollow(),
+  },
+};
+
+/** The cluster follows a branch of a Git repository. */
+export const git = feature({
+  name: 'Git source',
+  operations,
+  open(needs: GitSourceComponents) {
+    const follower = new Follower(needs);
+    const gitSource = new GitSource(needs, follower);
+    const notices = async () => (await gitSource.view())?.notices ?? [];
+    return {
+      parts: { gitSource },
+      serving: follower,
+      notices,
+      scopedNotices: notices,
+      async conditions() {
+        const view = await gitSource.view();
+        return view === undefined ? [] : gitConditions(view);
+      },
+    };
+  },
+});

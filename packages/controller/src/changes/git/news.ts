@@ -1,0 +1,44 @@
+import { isRolloutEnded, plainText } from '@shoal/common';
+import { byController } from '../../base/callers/actor.js';
+import { getJson } from '../../base/store/json.js';
+import { keys } from '../../base/store/keys.js';
+import type { RestoredMark } from '../../base/store/restored.js';
+import type { Store } from '../../base/store/store.js';
+import type { RolloutState } from '../../fleet/rollout/state.js';
+import type { RevisionRecord, Revisions } from '../../records/manifests/revisions.js';
+import { type News, type Outcome, type Progress, withNews } from './progress.js';
+
+/** Where the news come from. */
+export interface NewsSources {
+  readonly store: Store;
+  readonly revisions: Pick<Revisions, 'pages'>;
+}
+
+/** The progress with all that has happened since it was stored. */
+export async function caughtUp({ store, revisions }: NewsSources, progress: Progress): Promise<Progress> {
+  const newer: News['revisions'][number][] = [];
+  for await (const page of revisions.pages({ after: progress.seen }))
+    newer.push(...page.map(({ number, author, createdAt }) => ({ number, author, createdAt })));
+  // Read after the revisions: if the controller's undo is among them, its cause is known too.
+  const last = progress.attempts.at(-1);
+  const outcome = last && (await outcomeOf(store, last.revision));
+  const restored = (await getJson<RestoredMark>(store, keys.restored))?.value;
+  return withNews(progress, { revisions: newer, outcome, restored });
+}
+
+async function outcomeOf(store: Store, revision: number): Promise<Outcome | undefined> {
+  const rollout = await getJson<Omit<RolloutState, 'nodes'>>(store, keys.rollout(revision));
+  if (rollout === undefined) return undefined;
+  const { status, cause, watch } = rollout.value;
+  const failed = (what: string, why: string): Outcome => ({
+    status: 'failed',
+    text: `Revision ${revision} ${what}${why === '' ? '' : `: ${plainText(why, 300)}`}`,
+  });
+  if (watch?.status === 'restored') return failed('was undone', watch.text);
+  if (!isRolloutEnded(status)) return { status: 'running' };
+  if (status === 'succeeded') return { status };
+  if (status !== 'superseded') return failed(status === 'aborted' ? 'was aborted' : 'failed', cause);
+  // A move of instances continues the rollout that it supersedes.
+  const next = await getJson<RevisionRecord>(store, keys.revision(revision + 1));
+  return next?.value.author === byController.name ? outcomeOf(store, revision + 1) : { status };
+}

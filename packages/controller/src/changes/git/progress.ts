@@ -1,0 +1,132 @@
+import type { GitPause, RevisionCommit, WaitingCommit } from '@shoal/common';
+import { byController } from '../../base/callers/actor.js';
+import type { RestoredMark } from '../../base/store/restored.js';
+import type { Content } from './content.js';
+
+/** What became of a rollout. `failed` includes aborted and undone. */
+export type Outcome =
+  | { readonly status: 'running' | 'succeeded' | 'superseded' }
+  | { readonly status: 'failed'; readonly text: string };
+
+/** Content from the branch that became a revision. */
+export interface Attempt extends Pick<Content, 'hash' | 'rest'> {
+  /** The newest commit with this content. */
+  readonly commit: RevisionCommit;
+  readonly revision: number;
+  /** Hashes of the services that it changed; empty for those that it removed. */
+  readonly changed: Content['services'];
+  readonly outcome: Outcome;
+}
+
+/** What people have allowed for one commit. */
+export interface Permit {
+  readonly commit: string;
+  readonly despite: readonly WaitingCommit['reason'][];
+  /** See `Policy`. */
+  readonly accept?: readonly string[];
+}
+
+/** How far the source has got. */
+export interface Progress {
+  /** Oldest first. The last may still change its outcome, so they go back to the one that succeeded before it. */
+  readonly attempts: readonly Attempt[];
+  /** The last commit that was taken, which later ones must descend from; null: none yet from this place. */
+  readonly base: string | null;
+  /** Revisions up to this one are accounted for. */
+  readonly seen: number;
+  /** The same for restored backups, ms since the epoch. */
+  readonly restoredAt: number;
+  readonly paused: GitPause | null;
+  /** Somebody has made a revision since the last attempt. */
+  readonly isChanged: boolean;
+  /** The next commit is applied even if its content is that of the last attempt. */
+  readonly isForced: boolean;
+  readonly permit: Permit | null;
+  readonly waiting: WaitingCommit | null;
+}
+
+/** What has happened in the cluster since a `Progress` was stored. */
+export interface News {
+  /** Those after `seen`, oldest first. The source's own are never among them. */
+  readonly revisions: readonly {
+    readonly number: number;
+    readonly author: string;
+    readonly createdAt: number;
+  }[];
+  /** Of the last attempt; undefined if its rollout is no longer stored. */
+  readonly outcome: Outcome | undefined;
+  readonly restored: Pick<RestoredMark, 'at' | 'by'> | undefined;
+}
+
+const mostAttempts = 20;
+/** Keeps the record small. */
+const mostChanged = 100;
+
+/** The progress of a new source. */
+export function beginProgress(seen: number, restoredAt: number): Progress {
+  const nothing = { base: null, paused: null, permit: null, waiting: null };
+  return { ...nothing, attempts: [], seen, restoredAt, isChanged: false, isForced: false };
+}
+
+/** Takes note of the news. Revisions of people and tokens pause the source; moves and undos by the controller don't. */
+export function withNews(progress: Progress, { revisions, outcome, restored }: News): Progress {
+  const last = progress.attempts.at(-1);
+  const byHand = revisions.find(({ author }) => author !== byController.name);
+  let { paused } = progress;
+  if (byHand !== undefined && paused?.cause !== 'change')
+    paused = { cause: 'change', by: byHand.author, at: byHand.createdAt, revision: byHand.number };
+  // The backup may be older than the failure of a commit, or than a pause.
+  if (restored !== undefined && restored.at !== progress.restoredAt)
+    paused ??= { cause: 'restore', by: restored.by, at: restored.at };
+  return {
+    ...progress,
+    attempts: last && outcome ? progress.attempts.with(-1, { ...last, outcome }) : progress.attempts,
+    seen: revisions.at(-1)?.number ?? progress.seen,
+    restoredAt: restored?.at ?? progress.restoredAt,
+    paused,
+    isChanged: progress.isChanged || byHand !== undefined,
+  };
+}
+
+/** After a commit became `revision`. `before`: the services that ran until then. */
+export function withAttempt(
+  progress: Progress,
+  { commit, revision, content }: Pick<Attempt, 'commit' | 'revision'> & { readonly content: Content },
+  before: Content['services'],
+): Progress {
+  const { hash, rest, services } = content;
+  const differing = Object.keys({ ...before, ...services }).filter((name) => before[name] !== services[name]);
+  const changed = differing.length > mostChanged ? [] : differing.map((name) => [name, services[name] ?? '']);
+  const attempt: Attempt = {
+    commit,
+    revision,
+    hash,
+    rest,
+    changed: Object.fromEntries(changed),
+    outcome: { status: 'running' },
+  };
+  const good = progress.attempts.findLast(({ outcome }) => outcome.status === 'succeeded');
+  const attempts = [...(good ? [good] : []), ...failedAttempts(progress).slice(-mostAttempts), attempt];
+  const cleared = { isChanged: false, isForced: false, permit: null, waiting: null };
+  return { ...progress, ...cleared, attempts, base: commit.id, seen: revision };
+}
+
+/** After a commit with the content of the last attempt. */
+export function withSameContent(progress: Progress, commit: RevisionCommit): Progress {
+  const last = progress.attempts.at(-1);
+  const attempts = last ? progress.attempts.with(-1, { ...last, commit }) : [];
+  return { ...progress, attempts, base: commit.id, permit: null, waiting: null };
+}
+
+/** After a person has allowed a commit in spite of a reason to wait. */
+export function withPermit(progress: Progress, commit: string, reason: WaitingCommit['reason']): Progress {
+  const old = progress.permit?.commit === commit ? progress.permit : { commit, despite: [] };
+  return { ...progress, permit: { ...old, despite: [...new Set([...old.despite, reason])] }, waiting: null };
+}
+
+/** The attempts that have failed since one succeeded, oldest first. */
+export function failedAttempts({ attempts }: Progress): (Attempt & { outcome: { readonly text: string } })[] {
+  return attempts
+    .slice(attempts.findLastIndex(({ outcome }) => outcome.status === 'succeeded') + 1)
+    .flatMap(({ outcome, ...attempt }) => (outcome.status === 'failed' ? { ...attempt, outcome } : []));
+}

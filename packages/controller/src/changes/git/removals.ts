@@ -1,0 +1,38 @@
+import { type Plan, runsOn, ShoalError } from '@shoal/common';
+import type { Nodes } from '../../fleet/nodes/nodes.js';
+import type { Rollouts } from '../../fleet/rollout/rollouts.js';
+import { hasData } from '../../observe/watch/after-end.js';
+import type { Manifests } from '../../records/manifests/manifests.js';
+import type { Removal } from './decide.js';
+
+/** What tells whether a service has data. */
+export interface RemovalSources {
+  readonly manifests: Pick<Manifests, 'content' | 'at'>;
+  readonly rollouts: Pick<Rollouts, 'head'>;
+  readonly nodes: Pick<Nodes, 'places'>;
+}
+
+/** The services that a plan takes from nodes, or replaces with another blueprint under the same name. */
+export async function removalsOf(
+  plan: Plan,
+  { manifests, rollouts, nodes }: RemovalSources,
+): Promise<Removal[]> {
+  const nameOf = (blueprint: string) => blueprint.split('@')[0];
+  const replaced = plan.blueprints.filter(({ before, after }) => nameOf(before) !== nameOf(after));
+  const names = new Set([...(plan.losses ?? []), ...replaced].flatMap(({ service }) => service ?? []));
+  const withData = new Set<string>();
+  for (const revision of [rollouts.head.active, rollouts.head.latest].filter(Boolean)) {
+    const { spec } = await manifests.content(revision);
+    for (const [name, service] of Object.entries(spec.services).filter(([one]) => names.has(one))) {
+      const stores = nodes.places().some((place) => {
+        const compiled = runsOn(service, place) ? manifests.at(place, revision) : undefined;
+        return (
+          ShoalError.is(compiled) ||
+          compiled?.manifest.services.some((one) => one.name === name && hasData(one))
+        );
+      });
+      if (stores) withData.add(name);
+    }
+  }
+  return [...names].map((service) => ({ service, hasData: withData.has(service) }));
+}

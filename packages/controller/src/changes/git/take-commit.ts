@@ -1,0 +1,156 @@
+import { isDeepStrictEqual } from 'node:util';
+import { isRolloutEnded, type Logger, ShoalError } from '@shoal/common';
+import type { Actor } from '../../base/callers/actor.js';
+import { putJson, type Stored } from '../../base/store/json.js';
+import { keys } from '../../base/store/keys.js';
+import type { Transaction } from '../../base/store/store.js';
+import type { Rollouts } from '../../fleet/rollout/rollouts.js';
+import { auditWrite } from '../../records/audit/audit.js';
+import { asWritten } from '../../records/manifests/manifests.js';
+import type { SpecChanges } from '../spec-changes.js';
+import type { SpecPlanner } from '../spec-planner.js';
+import { serviceHashes } from './content.js';
+import { type Decision, decide, type Facts, type Obstacle } from './decide.js';
+import { caughtUp, type NewsSources } from './news.js';
+import { type Progress, withAttempt, withSameContent } from './progress.js';
+import { type Head, obstacleOf } from './read-head.js';
+import { type RemovalSources, removalsOf } from './removals.js';
+import type { Settings, Source } from './source.js';
+
+export interface TakeComponents extends NewsSources, RemovalSources {
+  readonly rollouts: Pick<Rollouts, 'head' | 'newest'>;
+  readonly planner: Pick<SpecPlanner, 'plan'>;
+  readonly specChanges: Pick<SpecChanges, 'apply'>;
+  /** Nothing may be changed now. */
+  readonly isPaused: () => boolean;
+  readonly logger: Logger;
+  readonly now: () => number;
+}
+
+/** These pass by themselves. */
+const passing = [
+  'spec-outdated',
+  'revision-race',
+  'maintenance-in-progress',
+  'unavailable',
+  'deadline_exceeded',
+];
+
+/** A viewer only gets this far with a commit that a person has approved. */
+function actorOf({ branch, rights }: Settings): Actor {
+  return {
+    ...rights,
+    role: rights.role === 'viewer' ? 'operator' : rights.role,
+    name: `git:${branch}`,
+    door: 'controller',
+  };
+}
+
+/** Stores the progress only if nobody has changed the source since it was read. */
+function transactionOf({ value, modRevision }: Stored<Source>, progress: Progress): Transaction {
+  return {
+    compare: [{ key: keys.gitSource, modRevision }],
+    writes: [putJson(keys.gitSource, { ...value, progress })],
+  };
+}
+
+/**
+ * Does what `decide` says with the newest commit, and stores the progress. Without a commit, it only takes note of
+ * what has happened in the cluster. Returns whether it should be called again soon.
+ */
+export async function takeCommit(
+  parts: TakeComponents,
+  source: Stored<Source>,
+  head: Head | undefined,
+): Promise<boolean> {
+  const { store, logger, now } = parts;
+  const { settings, progress: old } = source.value;
+  let progress = await caughtUp(parts, old);
+  if (head !== undefined) {
+    const next = await act(parts, source, progress, head);
+    if (next === 'stored') return false;
+    progress = next;
+  }
+  const { waiting } = progress;
+  if (isDeepStrictEqual(progress, old)) return waiting?.reason === 'busy';
+  const { compare = [], writes } = transactionOf(source, progress);
+  const isNew = waiting !== null && waiting.reason !== 'busy' && !isDeepStrictEqual(waiting, old.waiting);
+  // Without the text, which may quote the files.
+  const held = (isNew ? [waiting] : []).map(({ commit, reason }) => ({ commit: commit.id, reason }));
+  const audit = held.map((input) =>
+    auditWrite({ at: now(), actor: actorOf(settings), operation: 'git.hold', input, outcome: 'ok' }),
+  );
+  const { committed } = await store.transact({ compare, writes: [...writes, ...audit] });
+  if (committed && isNew) logger.warn(held[0], 'commit not applied');
+  return !committed || waiting?.reason === 'busy';
+}
+
+async function act(
+  parts: TakeComponents,
+  source: Stored<Source>,
+  progress: Progress,
+  head: Head,
+): Promise<Progress | 'stored'> {
+  const { newest } = parts.rollouts;
+  const rollingOut = newest === undefined || isRolloutEnded(newest.status) ? undefined : newest.revision;
+  const facts: Facts = { progress, candidate: head, role: source.value.settings.rights.role, rollingOut };
+  const wait = (obstacle: Obstacle): Progress => ({
+    ...progress,
+    waiting: { commit: head.commit, ...obstacle },
+  });
+  const decision = decide(facts);
+  if (decision === 'note') return withSameContent(progress, head.commit);
+  if (decision === 'nothing') return { ...progress, waiting: null };
+  if (typeof decision === 'object') return wait(decision);
+  try {
+    const result = await planAndApply(parts, source, facts, head);
+    return result === 'stored' || 'attempts' in result ? result : wait(result);
+  } catch (thrown) {
+    if (!ShoalError.is(thrown)) throw thrown;
+    const isPassing = passing.includes(thrown.reason) || passing.includes(thrown.code);
+    return wait(
+      obstacleOf(isPassing ? 'busy' : 'refused', ShoalError.from(head.folder?.rendered.locateError(thrown))),
+    );
+  }
+}
+
+async function planAndApply(
+  parts: TakeComponents,
+  source: Stored<Source>,
+  facts: Facts,
+  { commit, content, folder }: Head,
+): Promise<Progress | Obstacle | 'stored'> {
+  const { planner, specChanges, rollouts, manifests, isPaused } = parts;
+  const { progress } = facts;
+  if (folder === undefined || 'reason' in content) return progress;
+  const { spec, file, blueprints, secretFiles } = folder.rendered;
+  const text = {
+    spec,
+    file,
+    ...(blueprints.length > 0 && { blueprints }),
+    ...(secretFiles.length > 0 && { secretFiles }),
+  };
+  const actor = actorOf(source.value.settings);
+  const plan = await planner.plan({ ...text, onNodes: false }, actor);
+  const decision: Decision = decide({ ...facts, removals: await removalsOf(plan, parts) });
+  if (typeof decision === 'object') return decision;
+  if (isPaused()) return { reason: 'busy', text: 'The controller makes no changes at the moment' };
+  const { active } = rollouts.head;
+  const before = active === 0 ? {} : serviceHashes(asWritten(await manifests.content(active)).spec);
+  const after = (revision: number) => withAttempt(progress, { commit, revision, content }, before);
+  const accept = progress.permit?.commit === commit.id ? progress.permit.accept : undefined;
+  const { revision, changed } = await specChanges.apply(
+    {
+      ...text,
+      ...(accept && { accept }),
+      reason: commit.subject,
+      commit,
+      // A change by hand that arrives meanwhile wins.
+      basedOn: progress.seen,
+      confirmed: true,
+      together: (number) => transactionOf(source, after(number)),
+    },
+    actor,
+  );
+  return changed ? 'stored' : caughtUp(parts, after(revision));
+}

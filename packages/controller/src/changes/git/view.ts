@@ -1,0 +1,120 @@
+import {
+  type AppliedCommit,
+  createNotice,
+  type GitPause,
+  type GitSourceView,
+  type Notice,
+  type NoticeAction,
+  plainText,
+  seeAction,
+  type WaitingCommit,
+} from '@shoal/common';
+import type { Condition } from '../../records/feature/condition.js';
+import type { Fetched } from './follower.js';
+import { hostKeyView } from './host-keys.js';
+import type { Attempt } from './progress.js';
+import { parseRemote } from './remote.js';
+import type { Source } from './source.js';
+
+const link = '/git';
+const see = seeAction('shoal git status', link);
+const action = (name: string, text: string, more = ''): NoticeAction => ({
+  code: `git-${name}`,
+  text,
+  command: `shoal git ${name}${more}`,
+  link,
+});
+
+function applied(attempt: Attempt | undefined): AppliedCommit | null {
+  return attempt === undefined ? null : { commit: attempt.commit, revision: attempt.revision };
+}
+
+/** The source without its secrets. */
+export function sourceView({ settings, progress }: Source, { fetchedAt, problem }: Fetched): GitSourceView {
+  const { url, branch, folder, environment, intervalMs, rights, hasToken, hasWebhook } = settings;
+  const { attempts, paused } = progress;
+  const isSsh = parseRemote(url).protocol === 'ssh';
+  const last = attempts.at(-1);
+  // The follower stores this a moment later, but not while it can't fetch.
+  const failed =
+    last?.outcome.status === 'failed'
+      ? ({ commit: last.commit, reason: 'failed', text: last.outcome.text } as const)
+      : null;
+  const view = {
+    ...{
+      url,
+      branch,
+      folder,
+      environment,
+      intervalMs,
+      ...rights,
+      hasToken,
+      hasWebhook,
+      fetchedAt,
+      problem,
+      paused,
+    },
+    deployKey: isSsh ? settings.deployKey : null,
+    hostKey: isSsh ? hostKeyView(settings.hostKey) : null,
+    requiresSignature: settings.signers !== null,
+    running: applied(attempts.findLast(({ outcome }) => outcome.status === 'succeeded')),
+    rollingOut: applied(last?.outcome.status === 'running' ? last : undefined),
+    waiting: progress.waiting ?? failed,
+  };
+  return { ...view, notices: noticesOf(view) };
+}
+
+function noticesOf({ branch, problem, paused, waiting }: Omit<GitSourceView, 'notices'>): Notice[] {
+  const subject = { kind: 'git', name: branch } as const;
+  const drafts = [
+    problem && { code: 'git-fetch-failed', text: `Git branch ${branch} isn't followed: ${problem.text}` },
+    paused && pauseNotice(branch, paused),
+    waiting?.reason !== 'paused' && waiting && waitingNotice(waiting),
+  ];
+  return drafts.flatMap((draft) => (draft ? createNotice({ subject, ...draft }) : []));
+}
+
+function pauseNotice(branch: string, { cause, by, at, revision }: GitPause) {
+  const why = {
+    request: `${by} paused it`,
+    change: `${by} made revision ${revision} by hand`,
+    restore: 'a backup was restored',
+  };
+  const patch = cause === 'change' ? [action('patch', 'Get the change for the repository')] : [];
+  const actions = [...patch, action('resume', 'Continue')];
+  return {
+    code: 'git-paused',
+    text: `Git branch ${branch} isn't followed, because ${why[cause]}`,
+    at,
+    actions,
+  };
+}
+
+function waitingNotice({ commit, reason, text }: WaitingCommit) {
+  const id = commit.id.slice(0, 7);
+  const approve = action('approve', 'Apply it', ` ${id}`);
+  const retry = action('retry', 'Push a fix or a revert, or try it again');
+  const actions: Partial<Record<WaitingCommit['reason'], NoticeAction>> = {
+    removal: approve,
+    'force-push': approve,
+    review: approve,
+    failed: retry,
+    refused: retry,
+  };
+  return {
+    code: 'git-commit-waiting',
+    severity: reason === 'busy' ? 'info' : 'warning',
+    text: `Commit ${id} (${plainText(commit.subject, 60)}) isn't applied. ${text}`,
+    actions: [actions[reason] ?? see],
+  } as const;
+}
+
+/** Wrong while a person has to act, unless one has asked for the pause. */
+export function gitConditions({ branch, paused, notices }: GitSourceView): Condition[] {
+  const [notice] = notices.filter(({ severity }) => severity !== 'info');
+  if (notice === undefined || paused?.cause === 'request') return [];
+  const text = `Commits of Git branch ${branch} aren't applied`;
+  return [
+    { code: 'git-blocked', subject: { kind: 'git', name: branch }, text, details: notice.text, nodes: [] },
+  ];
+}
