@@ -14,6 +14,8 @@ async function lifeOfToken(t: Test, { page, cluster }: Story): Promise<void> {
   await goTo(page, 'API tokens');
   await button(page, 'Create API token…').click();
   await dialog.getByLabel('Name', { exact: true }).fill('Deploy shop');
+  await dialog.getByLabel('Role').selectOption('operator');
+  await dialog.getByLabel('Blueprints').fill('shop, cart');
   await press('Create');
   await dialog.getByRole('alert').waitFor();
   await checkLooks(t, page, 'api-token-refused');
@@ -30,6 +32,7 @@ async function lifeOfToken(t: Test, { page, cluster }: Story): Promise<void> {
   t.same([await statusWith(first), await statusWith(second)], [200, 200]);
   await press('Done');
   await page.getByText(/Old value: .* from 127\./).waitFor();
+  t.match(await page.getByRole('table').textContent(), /operator with blueprints (shop, cart|cart, shop)/);
   t.notMatch(await page.content(), 'shoal_api_');
   await checkLooks(t, page, 'api-tokens');
 

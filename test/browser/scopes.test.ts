@@ -17,6 +17,7 @@ const pages = {
   '/secrets': 'web-b1-key',
   '/certificates': 'No certificates in your scope',
   '/maintenance': 'b1',
+  '/git': 'shoal git follow',
   '/signing-keys': 'No signing keys in your scope',
   '/backups': 'Last good backup',
   '/alerts': 'Earlier alerts',

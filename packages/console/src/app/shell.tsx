@@ -22,6 +22,7 @@ import { CertificatesPage } from '../pages/certificates-page.js';
 import { CliLoginPage } from '../pages/cli-login-page.js';
 import { ControllersPage } from '../pages/controllers-page.js';
 import { EventsPage } from '../pages/events-page.js';
+import { GitPage } from '../pages/git-page.js';
 import { GossipKeysPage } from '../pages/gossip-keys-page.js';
 import { LicensePage } from '../pages/license-page.js';
 import { LogsPage } from '../pages/logs-page.js';
@@ -68,6 +69,7 @@ const routes: readonly (readonly [string, ComponentType<PageProps>])[] = [
   ['/revisions/:number', RevisionPage],
   ['/rollouts', RevisionsPage],
   ['/rollouts/:revision', RolloutPage],
+  ['/git', GitPage],
   ['/blueprints', BlueprintsPage],
   ['/blueprints/:name', BlueprintPage],
   ['/maintenance', MaintenancePage],

@@ -4,6 +4,7 @@ import { call } from '../data/api/operations.js';
 import { type Query, useQuery } from '../data/lib/use-query.js';
 import { cluster } from '../data/state/cluster.js';
 import { useStore } from '../data/state/store.js';
+import { Commit } from '../ui/commit.js';
 import { Link } from '../ui/link.js';
 import { progressWords } from '../ui/rollout-progress.js';
 import { RevisionBadge, RolloutBadge } from '../ui/status.js';
@@ -31,9 +32,10 @@ const columns: readonly Column<RevisionView>[] = [
     heading: 'Change',
     kind: 'text',
     class: 'cell-reason',
-    cell: ({ summary, reason }) => (
+    cell: ({ summary, reason, commit }) => (
       <>
-        {summary?.text} {reason !== '' && <div class="muted">{reason}</div>}
+        {summary?.text}{' '}
+        {(commit || reason) && <div class="muted">{commit ? <Commit commit={commit} /> : reason}</div>}
       </>
     ),
   },

@@ -8,6 +8,7 @@ import { useQuery } from '../data/lib/use-query.js';
 import { navigate } from '../data/state/router.js';
 import { Diff, Difference } from '../ui/diff.js';
 import { FormDialog } from '../ui/form-dialog.js';
+import { PausesGit } from '../ui/pauses-git.js';
 import { QueryResult } from '../ui/query-result.js';
 import { ReasonField } from '../ui/reason-field.js';
 import { SelectField } from '../ui/select-field.js';
@@ -52,6 +53,7 @@ export function AdoptDialog({ node, onClose }: { node: string; onClose: () => vo
           isReady ? <Proposal plan={data} /> : <p>Shoal already manages what it found on {node}.</p>
         }
       </QueryResult>
+      {isReady && <PausesGit />}
       {isReady && <ReasonField value={reason} onInput={setReason} />}
     </FormDialog>
   );

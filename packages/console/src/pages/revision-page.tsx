@@ -8,6 +8,7 @@ import { useParameter } from '../data/state/parameter.js';
 import { may } from '../data/state/roles.js';
 import type { PageProps } from '../data/state/session.js';
 import { useStore } from '../data/state/store.js';
+import { Commit } from '../ui/commit.js';
 import { CopyButton } from '../ui/copy-button.js';
 import { Changes, Diff } from '../ui/diff.js';
 import { Link } from '../ui/link.js';
@@ -76,7 +77,13 @@ function About({ revision }: { revision: RevisionDetail }): JSX.Element {
   return (
     <div class="about">
       {revision.summary !== undefined && <p>{revision.summary.text}.</p>}
-      <p>{revision.reason === '' ? <span class="muted">No reason given.</span> : revision.reason}</p>
+      {revision.commit === undefined ? (
+        <p>{revision.reason === '' ? <span class="muted">No reason given.</span> : revision.reason}</p>
+      ) : (
+        <p>
+          Commit <Commit commit={revision.commit} />
+        </p>
+      )}
       <p class="muted">
         {revision.author}, <Time at={revision.createdAt} />; based on{' '}
         {revision.basedOn === 0 ? (

@@ -10,9 +10,10 @@ import type { PageProps } from '../data/state/session.js';
 import { useStore } from '../data/state/store.js';
 import { RemoveSecret } from '../edge/secrets/remove-secret.js';
 import { SetSecret } from '../edge/secrets/set-secret.js';
+import { CopyButton } from '../ui/copy-button.js';
 import { Link } from '../ui/link.js';
 import { Notice } from '../ui/notice.js';
-import { Page } from '../ui/page.js';
+import { Page, Section } from '../ui/page.js';
 import { QueryResult } from '../ui/query-result.js';
 import { WordBadge } from '../ui/status.js';
 import { type Column, Table } from '../ui/table.js';
@@ -66,6 +67,7 @@ export function SecretsPage({ user }: PageProps): JSX.Element {
       <QueryResult query={query} what="the secrets">
         {({ secrets }) => <Secrets secrets={secrets} {...(maySet ? { onOpen: setDialog } : {})} />}
       </QueryResult>
+      <Recipient />
       {dialog?.kind === 'set' && (
         <SetSecret secret={dialog.secret} onClose={(set) => close(set !== undefined)} />
       )}
@@ -73,6 +75,18 @@ export function SecretsPage({ user }: PageProps): JSX.Element {
         <RemoveSecret secret={dialog.secret} onClose={(removed = false) => close(removed)} />
       )}
     </Page>
+  );
+}
+
+/** The public key for SOPS files. */
+function Recipient(): JSX.Element | null {
+  const recipient = useQuery((signal) => call('secret.recipient', {}, signal), []).data?.recipient;
+  if (recipient === undefined) return null;
+  return (
+    <Section title="Secrets in Git" aside={<CopyButton text={recipient} label="Copy key" />}>
+      <p>To keep secrets in a spec’s folder, encrypt them with SOPS for this cluster’s public age key:</p>
+      <pre class="snippet wrap">{recipient}</pre>
+    </Section>
   );
 }
 

@@ -27,6 +27,7 @@ export const sections: readonly NavigationSection[] = [
     pages: [
       { to: '/apply', label: 'Apply', role: 'operator' },
       { to: '/revisions', label: 'Revisions', role: 'viewer' },
+      { to: '/git', label: 'Git', role: 'viewer' },
       { to: '/maintenance', label: 'Maintenance', role: 'viewer' },
     ],
   },

@@ -9,6 +9,7 @@ import { navigate } from '../data/state/router.js';
 import { Dialog, DialogActions } from './dialog.js';
 import { DrainedNodes } from './drained-nodes.js';
 import { ErrorNotice, Notice } from './notice.js';
+import { PausesGit } from './pauses-git.js';
 import { ReasonField } from './reason-field.js';
 import { RevisionDifference } from './revision-difference.js';
 import { StrategyField } from './strategy-field.js';
@@ -65,6 +66,7 @@ export function RestoreRevision({ revision, newest, undoes, onClose }: RestoreRe
           blueprints, images and secret values as before. Changes from revision {basedOn}:
         </p>
         <RevisionDifference from={basedOn} to={revision} />
+        <PausesGit />
         <DrainedNodes />
         {error !== undefined && <ErrorNotice error={error} />}
         {unchanged && <p role="status">The cluster already runs this. Nothing was committed.</p>}

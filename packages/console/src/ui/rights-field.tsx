@@ -1,4 +1,4 @@
-import type { Rights, Role } from '@shoal/common';
+import type { ProgramRights, Rights, Role } from '@shoal/common';
 import type { JSX } from 'preact';
 import { useId, useState } from 'preact/hooks';
 import { Field } from './field.js';
@@ -13,9 +13,10 @@ interface Typed {
   readonly role: Role;
   readonly sites: string;
   readonly services: string;
+  readonly blueprints: string;
 }
 
-function rightsOf({ role, ...lists }: Typed): Rights {
+function rightsOf({ role, blueprints, ...lists }: Typed): ProgramRights {
   const namesIn = (text: string) =>
     text
       .split(',')
@@ -24,22 +25,34 @@ function rightsOf({ role, ...lists }: Typed): Rights {
   const given = Object.entries(lists)
     .map(([key, text]) => [key, namesIn(text)] as const)
     .filter(([, names]) => names.length > 0);
-  return role === 'admin' || given.length === 0 ? { role } : { role, scope: Object.fromEntries(given) };
+  const granted = role === 'operator' ? namesIn(blueprints) : [];
+  return {
+    role,
+    ...(role !== 'admin' && given.length > 0 && { scope: Object.fromEntries(given) }),
+    ...(granted.length > 0 && { blueprints: granted }),
+  };
 }
 
 interface RightsFieldProps {
   /** What the fields show at first. */
   readonly value: Rights;
-  readonly onChange: (rights: Rights) => void;
+  readonly onChange: (rights: ProgramRights) => void;
+  /** Also asks for the blueprints that an operator may add. Only programs can get that right. */
+  readonly withBlueprints?: boolean;
 }
 
 /** Selects a role, and the sites and services that it is limited to. */
-export function RightsField({ value: { role, scope }, onChange }: RightsFieldProps): JSX.Element {
+export function RightsField({
+  value: { role, scope },
+  onChange,
+  withBlueprints = false,
+}: RightsFieldProps): JSX.Element {
   const id = useId();
   const [typed, setTyped] = useState<Typed>({
     role,
     sites: scope?.sites?.join(', ') ?? '',
     services: scope?.services?.join(', ') ?? '',
+    blueprints: '',
   });
   const change = (part: Partial<Typed>) => {
     setTyped({ ...typed, ...part });
@@ -80,6 +93,14 @@ export function RightsField({ value: { role, scope }, onChange }: RightsFieldPro
             hint="Separate names with commas. Leave empty for all services."
           />
         </>
+      )}
+      {withBlueprints && typed.role === 'operator' && (
+        <Field
+          label="Blueprints"
+          value={typed.blueprints}
+          onInput={(blueprints) => change({ blueprints })}
+          hint="Your own blueprints that it may add, separated by commas. They run as root on the nodes. Leave empty for none."
+        />
       )}
     </>
   );

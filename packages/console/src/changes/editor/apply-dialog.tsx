@@ -12,6 +12,7 @@ import { Checkbox } from '../../ui/checkbox.js';
 import { Dialog, DialogActions } from '../../ui/dialog.js';
 import { DrainedNodes } from '../../ui/drained-nodes.js';
 import { ErrorNotice, Notice } from '../../ui/notice.js';
+import { PausesGit } from '../../ui/pauses-git.js';
 import { ReasonField } from '../../ui/reason-field.js';
 import { StrategyField } from '../../ui/strategy-field.js';
 import { NodeCheckPanel, problemsOf, useNodeCheck } from './node-check.js';
@@ -79,6 +80,7 @@ export function ApplyDialog({ value, plan, onClose }: ApplyDialogProps): JSX.Ele
             ))}
           </Notice>
         )}
+        <PausesGit />
         <DrainedNodes among={affected} />
         <NodeCheckPanel check={check} disabled={busy} />
         {error !== undefined && <ErrorNotice error={error} />}

@@ -9,6 +9,7 @@ import { useRequest } from '../../data/lib/use-request.js';
 import { Checkbox } from '../../ui/checkbox.js';
 import { Diff } from '../../ui/diff.js';
 import { ErrorNotice } from '../../ui/notice.js';
+import { PausesGit } from '../../ui/pauses-git.js';
 import { QueryResult } from '../../ui/query-result.js';
 import { ReasonField } from '../../ui/reason-field.js';
 import { NodeCheckPanel, problemsOf, useNodeCheck } from '../editor/node-check.js';
@@ -96,6 +97,7 @@ function Planned({
       </ul>
       {plan.create && <PlannedCreations create={plan.create} />}
       <RenewedSecrets secrets={plan.secrets} />
+      <PausesGit />
       <NodeCheckPanel check={check} disabled={busy} />
       <ReasonField value={reason} onInput={setReason} />
       {mustConfirm && (

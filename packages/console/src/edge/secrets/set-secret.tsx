@@ -21,10 +21,15 @@ interface SetSecretProps {
 export function SetSecret({ secret, onClose }: SetSecretProps): JSX.Element {
   const [name, setName] = useState(secret?.name ?? '');
   const [value, setValue] = useState('');
+  const [unchanged, setUnchanged] = useState<string>();
   const { busy, error, run } = useRequest();
   const submit = (event: Event) => {
     event.preventDefault();
-    void run(async () => onClose(await call('secret.set', { name, value })));
+    void run(async () => {
+      const set = await call('secret.set', { name, value });
+      if (set.isUnchanged) setUnchanged(value);
+      else onClose(set);
+    });
   };
   const isUsed = secret !== undefined && secret.usedBy.length > 0;
   return (
@@ -52,6 +57,7 @@ export function SetSecret({ secret, onClose }: SetSecretProps): JSX.Element {
         )}
         <SecretValue value={value} onChange={setValue} />
         {isUsed && <p class="hint">Nodes keep the current value until a spec is applied.</p>}
+        {unchanged === value && <p role="status">It has this value already. Nothing was changed.</p>}
         {error !== undefined && <ErrorNotice error={error} />}
         <DialogActions busy={busy} disabled={value === ''} onCancel={() => onClose()}>
           {busy ? 'Saving…' : 'Set'}

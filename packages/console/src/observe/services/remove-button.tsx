@@ -8,6 +8,7 @@ import { may } from '../../data/state/roles.js';
 import { navigate } from '../../data/state/router.js';
 import { useRights } from '../../data/state/session.js';
 import { Diff } from '../../ui/diff.js';
+import { PausesGit } from '../../ui/pauses-git.js';
 import { QueryResult } from '../../ui/query-result.js';
 import { RemovalDialog } from '../../ui/removal-dialog.js';
 
@@ -56,6 +57,7 @@ function RemoveDialog({ service, onClose }: { service: string; onClose: () => vo
       remove={remove}
       onClose={onClose}
     >
+      <PausesGit />
       <QueryResult query={query} what="the plan">
         {({ effects, diff }) => (
           <>

@@ -6,6 +6,7 @@ import { navigate } from '../../data/state/router.js';
 import { useRights } from '../../data/state/session.js';
 import { Field } from '../../ui/field.js';
 import { FormDialog } from '../../ui/form-dialog.js';
+import { PausesGit } from '../../ui/pauses-git.js';
 
 interface ScaleProps {
   readonly service: string;
@@ -54,6 +55,7 @@ function ScaleDialog({
         hint={hint}
       />
       <p>This commits a revision that changes only the count. Change it in your cluster.yaml too.</p>
+      <PausesGit />
     </FormDialog>
   );
 }

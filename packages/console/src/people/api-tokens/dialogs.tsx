@@ -1,4 +1,4 @@
-import type { NewApiTokenView, Rights } from '@shoal/common';
+import type { NewApiTokenView, ProgramRights } from '@shoal/common';
 import type { ComponentChildren, JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { call } from '../../data/api/operations.js';
@@ -34,7 +34,7 @@ const gracePeriods = [
 /** Asks for name, rights and lifetime, then shows the token once. */
 export function CreateApiToken({ onClose }: Pick<TokenDialogProps, 'onClose'>): JSX.Element {
   const [name, setName] = useState('');
-  const [rights, setRights] = useState<Rights>({ role: 'viewer' });
+  const [rights, setRights] = useState<ProgramRights>({ role: 'viewer' });
   const [ttl, setTtl] = useState('90d');
   const issue = () => call('api-token.create', { name, ttl, ...rights });
   return (
@@ -48,7 +48,7 @@ export function CreateApiToken({ onClose }: Pick<TokenDialogProps, 'onClose'>): 
         maxLength={50}
         hint="Lowercase letters, digits and hyphens, such as deploy-shop"
       />
-      <RightsField value={rights} onChange={setRights} />
+      <RightsField value={rights} onChange={setRights} withBlueprints />
       <SelectField label="Valid for" options={lifetimes} value={ttl} onChange={setTtl} />
     </IssueDialog>
   );
