@@ -57,6 +57,10 @@ const slowParts = {
     await (await lab('subjects/containers/containers-layer.js')).ensureContainersLayers();
     process.env.SHOAL_LAB_SUITE = before;
   },
+  'git-': async () => {
+    script('programs/sops.mjs', '--install');
+    await (await lab('subjects/git/git-server.js')).ensureGitLayers();
+  },
   'apps-miniflux': () => script('programs/miniflux.mjs'),
   'operate-export': () => script('programs/otel-collector.mjs', '--install'),
 };

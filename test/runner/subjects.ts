@@ -60,6 +60,15 @@ export const subjects: readonly Subject[] = [
     ],
     [integration('spec-folder')],
   ),
+  subject(
+    [
+      controller('changes/git/'),
+      common('model/spec-folder/'),
+      cli('commands/changes/git'),
+      ['scripts/programs/sops.mjs'],
+    ],
+    [lab('git/'), ['test/browser/git.']],
+  ),
   subject([agent('converge/ahead/')], [lab('containers/containers-traffic. apps/apps-miniflux.')]),
   subject([agent('observe/tail/')], [lab('truth/truth-logs.')]),
   subject(

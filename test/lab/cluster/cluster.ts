@@ -62,21 +62,29 @@ export async function createCluster(options: ClusterOptions = {}): Promise<Clust
     containers: options.containers ?? false,
     layers: await layersOf(names, options.layers ?? {}),
   });
-  const cluster = clusterOf(lab, names);
+  return await form(clusterOf(lab, 'controller', names), options.license);
+}
+
+/** Forms another cluster from spare hosts of a lab. The nodes need a layer with `shoal` and `shoal-agent`. */
+export function addCluster(lab: Lab, controller: string, nodes: readonly string[]): Promise<Cluster> {
+  return form(clusterOf(lab, controller, nodes), undefined);
+}
+
+async function form(cluster: Cluster, license: ClusterOptions['license']): Promise<Cluster> {
   try {
     await startController(cluster);
-    if (options.license !== null) await cluster.license(options.license);
-    if (names.length > 0) await join(cluster);
+    if (license !== null) await cluster.license(license);
+    if (cluster.nodes.length > 0) await join(cluster);
     return cluster;
   } catch (error) {
     const journals = await cluster.journals();
-    await lab.destroy();
+    await cluster.destroy();
     throw new Error(`the cluster didn't form: ${(error as Error).message}\n${journals}`);
   }
 }
 
-function clusterOf(lab: Lab, names: readonly string[]): Cluster {
-  const controller = lab.host('controller');
+function clusterOf(lab: Lab, controllerName: string, names: readonly string[]): Cluster {
+  const controller = lab.host(controllerName);
   const nodes = names.map((name) => lab.host(name));
   const shoal: Cluster['shoal'] = (args, options) => controller.exec(['shoal', ...args], options);
   const ask = async <T>(...args: string[]): Promise<T> =>
