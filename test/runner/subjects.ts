@@ -386,6 +386,7 @@ export const subjects: readonly Subject[] = [
     [lab('containers/ safety/safety-containers. apps/apps-containers.')],
   ),
 
+  subject([['scripts/programs/sops.mjs']], [controller('records/vault/sops. changes/image-revisions.')]),
   subject(
     [['scripts/programs/seaweedfs.mjs']],
     [controller('recovery/backup/outside-s3. base/outside-proxy.')],

@@ -37,7 +37,7 @@ export interface Creation {
   readonly created: PlanCreate;
   /** The random values, and those in `attached`. */
   readonly secrets: readonly StoredValue[];
-  /** The values from attached files that differ from the current ones. */
+  /** The values from attached files that differ from the current or the newest ones. */
   readonly attached: readonly StoredValue[];
   readonly warnings: readonly string[];
   readonly certificates: readonly ClusterCertificate[];
@@ -86,9 +86,10 @@ export class Creations {
       ));
     const given = attached && (await attachedValues(attached, new Set(secretsOf(complete)), scopes));
     const inUse = await secretsInUse();
-    const changed = [...(given?.values ?? [])].filter(
-      ([name, value]) => vault.versionWith(name, value, [vault.current(name, inUse)]) === undefined,
-    );
+    const changed = [...(given?.values ?? [])].filter(([name, value]) => {
+      const current = vault.current(name, inUse);
+      return current !== vault.newest(name) || vault.versionWith(name, value, [current]) === undefined;
+    });
     const fromFiles = vault.stage(new Map(changed), by, { inUse, isAttached: true });
     const isNew = (name: string): boolean => vault.newest(name) === undefined;
     const names = (create.secrets ?? []).filter((name) => isNew(name) && !given?.values.has(name));

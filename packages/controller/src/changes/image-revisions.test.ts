@@ -1,8 +1,9 @@
 import { needs } from '@shoal/common/testing/needs';
 import t from 'tap';
 import { admin, apply } from '../controller.test.support.js';
+import { encrypt } from '../records/vault/sops.test.support.js';
 import { countedCluster, specWith } from './counts.test.support.js';
-import { startRegistry } from './images/registry.test.support.js';
+import { startRegistry, testLogin } from './images/registry.test.support.js';
 
 const skip = needs('docker-registry');
 const file = 'cluster.yaml';
@@ -82,5 +83,29 @@ t.test(
       [{ images: { [image]: { digest: second } } }],
       'nor restores them',
     );
+  },
+);
+
+t.test(
+  "a registry's password can come with the spec",
+  { skip: needs('docker-registry', 'sops') },
+  async (t) => {
+    const open = await startRegistry(t);
+    const digest = await open.push('web:stable', { content: 'first' });
+    const image = `${(await startRegistry(t, { imagesOf: open, auth: 'htpasswd' })).host}/web:stable`;
+    const { controller, agent, settled } = await countedCluster(t, { a: 'default' });
+    const { secrets, planner, specChanges } = controller.parts;
+    const age = await secrets.recipient();
+    const spec = specWith({
+      web: `nodes: all, ${params(image, ', username: ada, password: { secret: pull }')}`,
+    });
+    await t.test('with the real sops', async (t) => {
+      const text = encrypt(t, 'a.yaml', `pull: ${testLogin.password}`, { age });
+      const change = { spec, file, secretFiles: [{ file: 'a.sops.yaml', text }] };
+      await planner.plan({ ...change, onNodes: false }, admin);
+      await specChanges.apply({ ...change, reason: '' }, admin);
+      await settled(1);
+      t.equal(agent('a').offers.at(-1)?.services[0]?.images?.[image]?.digest, digest);
+    });
   },
 );

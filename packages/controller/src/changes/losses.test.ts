@@ -11,7 +11,11 @@ const withLb = (body: string, nodes = 'all'): string =>
 async function scene(t: Test, config?: ControllerSettings) {
   const controller = await start(t, fixture(t, ['web', 'lb']), config);
   await agents(t, controller, ['a', 'b']);
-  const apply = async (name: string, spec: string, more: { confirmed?: boolean; basedOn?: number } = {}) => {
+  const apply = async (
+    name: string,
+    spec: string,
+    more: { confirmed?: boolean; basedOn?: number; allowReverts?: boolean } = {},
+  ) => {
     const change = { spec, file: 'cluster.yaml', reason: '', ...more };
     const applied = await controller.parts.specChanges.apply(change, { ...admin, name });
     await ended(controller, applied.revision);
@@ -57,6 +61,17 @@ t.test('only changes that the author may not have seen need confirmation', async
   t.match(await apply('bob', withLb('one')), { revision: 4 }, 'undoing an own change');
   t.match(await apply('ann', withLb('two'), { basedOn: 4 }), { revision: 5 }, 'with the base revision');
   t.match(await apply('bob', withLb('three')), { revision: 6 }, 'a new value');
+});
+
+t.test('allowing reverts goes back to an earlier spec, but removes no service', async (t) => {
+  const apply = await scene(t);
+  await apply('bob', withLb('two'));
+  await t.rejects(apply('ann', withLb('one')), { message: /reverts what bob/, hint: /add --allow-reverts/ });
+  await t.rejects(apply('ann', specOf('one'), { allowReverts: true }), {
+    message: /from a, b\.$/,
+    hint: /add --yes/,
+  });
+  t.strictSame(await apply('ann', withLb('one'), { allowReverts: true }), { revision: 4, changed: true });
 });
 
 t.test("a parameter's other name reverts nothing, but its old value does", async (t) => {

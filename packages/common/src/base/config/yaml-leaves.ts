@@ -33,7 +33,8 @@ export async function yamlLeaves(text: string, file: string): Promise<YamlLeaf[]
       throw invalid('nested too deeply');
     },
   );
-  const [error] = document.errors;
+  // Go writes merge keys with a tag. They are ordinary keys here.
+  const error = document.errors.find(({ code }) => code !== 'NON_STRING_KEY');
   if (error !== undefined) {
     const kind = error.code.toLowerCase().replaceAll('_', ' ');
     throw invalid(`expected one YAML or JSON document (${kind})`, error.pos[0]);

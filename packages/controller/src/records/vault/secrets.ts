@@ -160,21 +160,21 @@ export class Secrets {
 
   #view(name: string, spans: readonly Span[], latest: number, users: Users): SecretView {
     const { vault } = this.#parts;
-    const version = vault.newest(name) ?? '';
-    const { createdAt = 0, createdBy = '', isAttached } = vault.value(name, version) ?? {};
+    const newest = spans.findLast(({ first, last }) => first <= latest && latest <= last);
+    const version = vault.current(name, newest ? [{ [name]: newest.version }] : []) ?? '';
+    const { createdAt = 0, createdBy = '' } = vault.value(name, version) ?? {};
     // Values deleted by a forced removal stay missing for their revisions, even if a new secret has the same
     // name.
     const kept = spans.filter((span) => vault.value(name, span.version) !== undefined);
     const revisions: number[] = [];
     for (const { first, last } of kept) for (let one = first; one <= last; one += 1) revisions.push(one);
-    const newest = spans.findLast(({ first, last }) => first <= latest && latest <= last);
     return {
       name,
       version,
       createdAt,
       createdBy,
       usedBy: newest === undefined ? [] : (users.get(name) ?? []),
-      isPending: newest !== undefined && newest.version !== version && !isAttached,
+      isPending: newest !== undefined && newest.version !== version,
       revisions,
     };
   }
