@@ -147,7 +147,17 @@ export class Commits {
       at,
       actor,
       operation: input.audited?.operation ?? 'spec.apply',
-      input: { revision, specHash, file, reason, basedOn: latest, strategy, accept, ...input.audited?.input },
+      input: {
+        revision,
+        specHash,
+        file,
+        reason,
+        basedOn: latest,
+        strategy,
+        accept,
+        ...(input.commit && { commit: input.commit.id }),
+        ...input.audited?.input,
+      },
       outcome: 'ok',
     });
     const settings = policyOf(input.policy ?? { ...spec.rollout, ...(strategy && { strategy }) });
