@@ -4,7 +4,7 @@ import { fieldsOf, type LineBlock, type PlacedLine } from '../log-line.js';
 import type { Wanted } from '../packs/pieces.js';
 import { hashesOf } from '../packs/words.js';
 import type { LogQuery } from '../storage.js';
-import { createMatcher, parsePattern } from './pattern.js';
+import { createMatcher, type LineMatcher, parsePattern } from './pattern.js';
 import { shortFormMatters, sieveTracesOf, tracesOf } from './pattern-traces.js';
 import { createTermMatcher } from './term-matcher.js';
 
@@ -42,7 +42,8 @@ export function createLineFilter(query: PlainQuery, budgetMs?: number): LineFilt
   const terms = search === undefined ? undefined : createTermMatcher(search);
   const expression = grep === undefined ? undefined : parsePattern(grep);
   const [traces, forSieve] = expression ? [tracesOf(expression), sieveTracesOf(expression)] : [[], []];
-  const byPattern = grep === undefined ? undefined : patternFilter(grep, budgetMs);
+  const byPattern =
+    expression && patternFilter(createMatcher(grep ?? '', budgetMs), shortFormMatters(expression));
   const hasTraces = (text: string): boolean => traces.every((trace) => trace.test(text));
   const hasSkip = skip !== undefined && Object.keys(skip).length > 0;
   return {
@@ -73,11 +74,9 @@ export function createLineFilter(query: PlainQuery, budgetMs?: number): LineFilt
 
 /** Access logs in JSON also match in the short form that people see. */
 function patternFilter(
-  pattern: string,
-  budgetMs: number | undefined,
+  match: LineMatcher,
+  matters: (line: string) => boolean,
 ): (lines: readonly PlacedLine[]) => PlacedLine[] {
-  const match = createMatcher(pattern, budgetMs);
-  const matters = shortFormMatters(parsePattern(pattern));
   return (lines) => {
     const written = match(lines.map(({ stored }) => stored[4]));
     const short = lines.map(({ stored }, index) =>
