@@ -7,7 +7,10 @@ import type { Notice, NoticeAction } from '../base/errors/notice.js';
 export function noticeText({ text, actions }: Pick<Notice, 'text' | 'actions'>): string {
   // A text that quotes an error may end with a full stop.
   const first = actions.length === 0 ? text : text.replace(/(?<!\.)\.$/, '');
-  return [...(text === '' ? [] : [first]), ...actions.map(actionText)].join('. ');
+  return [...(text === '' ? [] : [first]), ...actions.map(actionText)].reduce(
+    (all, next) => (all === '' ? next : `${all}${all.endsWith('?') ? '' : '.'} ${next}`),
+    '',
+  );
 }
 
 function actionText({ text, command }: NoticeAction): string {

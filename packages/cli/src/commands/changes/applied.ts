@@ -19,6 +19,16 @@ export async function followApplied(
   for (const warning of context.json ? [] : (applied.warnings ?? [])) {
     context.note(warningText(warning, context.paint));
   }
+  // Older controllers don't know the operation.
+  const git =
+    applied.changed && !context.json ? await client.call('git.get', {}).catch(() => undefined) : undefined;
+  if (git?.source?.paused)
+    context.note(
+      warningText(
+        'Following Git is paused until you run: shoal git resume. To keep this change: shoal git patch',
+        context.paint,
+      ),
+    );
   const { placement } = applied;
   if (placement !== undefined) context.progress((paint) => placementText(placement, paint));
   if (!applied.changed || detach) {

@@ -53,7 +53,8 @@ export function gitSourceText(source: GitSourceView, paint: Palette): string {
     ]),
     ...commitLines(source),
     ...source.notices.map((notice) => noticeLine(notice, paint)),
-    ...labelled(problems),
+    // The notice has the first one.
+    ...labelled(problems.length > 1 ? problems : []),
   ];
   return `${lines.join('\n')}\n`;
 }

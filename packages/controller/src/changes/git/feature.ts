@@ -39,7 +39,9 @@ const operations: Rows<GitOperations, Used> = {
     role: 'viewer',
     scope: 'open',
     http: { method: 'GET', path: '/git' },
-    run: async (_input, { parts }) => ({ source: (await parts.gitSource.view()) ?? null }),
+    run: async (_input, { parts, actor }) => ({
+      source: (await parts.gitSource.view(actor.scope !== undefined)) ?? null,
+    }),
   },
   'git.sync': {
     summary: 'Fetch the branch now',
@@ -105,12 +107,12 @@ export const git = feature({
   open(needs: GitSourceComponents) {
     const follower = new Follower(needs);
     const gitSource = new GitSource(needs, follower);
-    const notices = async () => (await gitSource.view())?.notices ?? [];
+    const notices = async (isScoped: boolean) => (await gitSource.view(isScoped))?.notices ?? [];
     return {
       parts: { gitSource },
       serving: follower,
-      notices,
-      scopedNotices: notices,
+      notices: () => notices(false),
+      scopedNotices: () => notices(true),
       async conditions() {
         const view = await gitSource.view();
         return view === undefined ? [] : gitConditions(view);

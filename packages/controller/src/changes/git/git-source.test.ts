@@ -126,6 +126,8 @@ t.test(
     t.match(await settled(controller), {
       waiting: { commit: { id: bad }, reason: 'failed', text: /Revision 2 failed/ },
     });
+    t.match(JSON.stringify(await controller.parts.gitSource.view()), /nginx -t/);
+    t.notMatch(JSON.stringify(await controller.parts.gitSource.view(true)), /nginx -t/, 'not with a scope');
     work.commit('Unrelated', spec('bad', api('two')));
     t.match((await settled(controller)).waiting, {
       reason: 'failed',

@@ -65,9 +65,9 @@ export class GitSource {
   }
 
   /** Undefined: there is no source. */
-  async view(): Promise<GitSourceView | undefined> {
+  async view(isScoped = false): Promise<GitSourceView | undefined> {
     const source = await this.#current();
-    return source && sourceView(source, this.#follower.fetched);
+    return source && sourceView(source, this.#follower.fetched, isScoped);
   }
 
   /** Creates or changes the source. @throws ShoalError like `changedSetup`, `scanHostKeys` and `confirmedKey` */

@@ -27,10 +27,8 @@ const mostProblems = 20;
 
 /** An error with its hint, as one plain text. */
 export function errorText({ message, hint }: Pick<ShoalError, 'message' | 'hint'>): string {
-  return [message, hint ?? []]
-    .flat()
-    .map((text) => plainText(text, 500))
-    .join('. ');
+  const text = plainText(message, 500);
+  return hint ? `${text}${text.endsWith('?') ? '' : '.'} ${plainText(hint, 500)}` : text;
 }
 
 /** An error as the reason why a commit waits. */

@@ -29,8 +29,12 @@ function applied(attempt: Attempt | undefined): AppliedCommit | null {
   return attempt === undefined ? null : { commit: attempt.commit, revision: attempt.revision };
 }
 
-/** The source without its secrets. */
-export function sourceView({ settings, progress }: Source, { fetchedAt, problem }: Fetched): GitSourceView {
+/** The source without its secrets. Callers with a scope don't see why a rollout failed: that may be outside it. */
+export function sourceView(
+  { settings, progress }: Source,
+  { fetchedAt, problem }: Fetched,
+  isScoped: boolean,
+): GitSourceView {
   const { url, branch, folder, environment, intervalMs, rights, hasToken, hasWebhook } = settings;
   const { attempts, paused } = progress;
   const isSsh = parseRemote(url).protocol === 'ssh';
@@ -40,6 +44,7 @@ export function sourceView({ settings, progress }: Source, { fetchedAt, problem 
     last?.outcome.status === 'failed'
       ? ({ commit: last.commit, reason: 'failed', text: last.outcome.text } as const)
       : null;
+  const waiting = progress.waiting ?? failed;
   const view = {
     ...{
       url,
@@ -59,7 +64,10 @@ export function sourceView({ settings, progress }: Source, { fetchedAt, problem 
     requiresSignature: settings.signers !== null,
     running: applied(attempts.findLast(({ outcome }) => outcome.status === 'succeeded')),
     rollingOut: applied(last?.outcome.status === 'running' ? last : undefined),
-    waiting: progress.waiting ?? failed,
+    waiting:
+      isScoped && waiting?.reason === 'failed'
+        ? { ...waiting, text: 'Its change failed or was undone' }
+        : waiting,
   };
   return { ...view, notices: noticesOf(view) };
 }

@@ -153,7 +153,7 @@ function within(parts: StatusComponents, reach: Reach): StatusComponents {
     takeover,
     manifests,
     backups,
-    gitSource,
+    gitSource: { view: () => gitSource.view(true) },
     now,
     ...sources,
     nodes: { ...sources.nodes, copies },
