@@ -24,9 +24,10 @@ function labelled(lines: readonly (readonly [string, string | null | false])[]):
 }
 
 /** The commit that runs, the one that is being rolled out, and the one that waits. */
-export function commitLines({ running, rollingOut, waiting }: GitCommits): string[] {
+export function commitLines({ running, rollingOut, waiting, paused }: GitCommits): string[] {
+  const more = paused?.cause === 'change' ? ', and changes by hand' : '';
   return labelled([
-    ['commit', running === null ? 'none runs yet' : `running ${appliedText(running)}`],
+    ['commit', running === null ? 'none runs yet' : `running ${appliedText(running)}${more}`],
     ['', rollingOut && `rolling out ${appliedText(rollingOut)}`],
     ['', waiting && `waiting ${commitText(waiting.commit)}: ${waiting.reason}`],
   ]);

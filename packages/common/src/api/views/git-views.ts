@@ -60,6 +60,7 @@ export interface GitCommits {
   readonly running: AppliedCommit | null;
   readonly rollingOut: AppliedCommit | null;
   readonly waiting: WaitingCommit | null;
+  readonly paused: GitPause | null;
 }
 
 /** The branch that the cluster follows. It acts as `git:BRANCH`. */
@@ -83,7 +84,6 @@ export interface GitSourceView extends ProgramRights, GitCommits {
   readonly fetchedAt: Timestamp | null;
   /** Why the last fetch failed; null: it didn't. `reason` is that of an error. */
   readonly problem: { readonly reason: string; readonly text: string } | null;
-  readonly paused: GitPause | null;
   /** What needs attention, as in the cluster's status. */
   readonly notices: readonly Notice[];
 }

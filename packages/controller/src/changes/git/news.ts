@@ -5,6 +5,7 @@ import { keys } from '../../base/store/keys.js';
 import type { RestoredMark } from '../../base/store/restored.js';
 import type { Store } from '../../base/store/store.js';
 import type { RolloutState } from '../../fleet/rollout/state.js';
+import { readRollout } from '../../fleet/rollout/stored.js';
 import type { RevisionRecord, Revisions } from '../../records/manifests/revisions.js';
 import { type News, type Outcome, type Progress, withNews } from './progress.js';
 
@@ -21,15 +22,15 @@ export async function caughtUp({ store, revisions }: NewsSources, progress: Prog
     newer.push(...page.map(({ number, author, createdAt }) => ({ number, author, createdAt })));
   // Read after the revisions: if the controller's undo is among them, its cause is known too.
   const last = progress.attempts.at(-1);
-  const outcome = last && (await outcomeOf(store, last.revision));
+  const outcome = last && (await outcomeOf(store, last.revision, last.outcome));
   const restored = (await getJson<RestoredMark>(store, keys.restored))?.value;
   return withNews(progress, { revisions: newer, outcome, restored });
 }
 
-async function outcomeOf(store: Store, revision: number): Promise<Outcome | undefined> {
+async function outcomeOf(store: Store, revision: number, known: Outcome): Promise<Outcome | undefined> {
   const rollout = await getJson<Omit<RolloutState, 'nodes'>>(store, keys.rollout(revision));
   if (rollout === undefined) return undefined;
-  const { status, cause, watch } = rollout.value;
+  const { status, cause, watch, undone } = rollout.value;
   const failed = (what: string, why: string): Outcome => ({
     status: 'failed',
     text: `Revision ${revision} ${what}${why === '' ? '' : `: ${plainText(why, 300)}`}`,
@@ -37,8 +38,20 @@ async function outcomeOf(store: Store, revision: number): Promise<Outcome | unde
   if (watch?.status === 'restored') return failed('was undone', watch.text);
   if (!isRolloutEnded(status)) return { status: 'running' };
   if (status === 'succeeded') return { status };
-  if (status !== 'superseded') return failed(status === 'aborted' ? 'was aborted' : 'failed', cause);
+  if (status !== 'superseded') {
+    // A large rollout's nodes aren't read again and again.
+    if (known.status === 'failed') return known;
+    const { nodes = [] } = (await readRollout(store, revision))?.value ?? {};
+    const { node, failure } = nodes.find((one) => one.failure !== null) ?? {};
+    const why = failure
+      ? `${failure.service ? `${failure.service} on ` : ''}${node}: ${failure.message}`
+      : cause;
+    return failed(
+      `${status === 'aborted' ? 'was aborted' : 'failed'}${undone ? ' and was undone' : ''}`,
+      why,
+    );
+  }
   // A move of instances continues the rollout that it supersedes.
   const next = await getJson<RevisionRecord>(store, keys.revision(revision + 1));
-  return next?.value.author === byController.name ? outcomeOf(store, revision + 1) : { status };
+  return next?.value.author === byController.name ? outcomeOf(store, revision + 1, known) : { status };
 }

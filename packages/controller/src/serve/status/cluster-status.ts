@@ -93,7 +93,9 @@ export class ClusterStatus {
       backup: this.#parts.backups.view(),
       dataBackups: data,
       ...(listed.store === 'etcd' ? { controllers: listed.controllers } : {}),
-      ...(git && { git: { running: git.running, rollingOut: git.rollingOut, waiting: git.waiting } }),
+      ...(git && {
+        git: { running: git.running, rollingOut: git.rollingOut, waiting: git.waiting, paused: git.paused },
+      }),
       rollout: newest === undefined ? null : rolloutView(newest),
     };
     // No node reports to a controller on standby, so all else that it knows is out of date.
