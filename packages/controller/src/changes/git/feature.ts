@@ -18,9 +18,11 @@ const operations: Rows<GitOperations, Used> = {
     role: 'admin',
     http: { method: 'POST', path: '/git/follow' },
     audit: {
-      input: ({ url, token, ca, signers, ...others }) => ({
+      input: ({ url, token, ca, signers, hostKey = '', ...others }) => ({
         ...others,
         ...(url !== undefined && { url: withoutLogin(url) }),
+        // Anything else may be a private key.
+        ...(/^SHA256:[\w+/]{43}$/.test(hostKey) && { hostKey }),
         ...(token !== undefined && { hasToken: token !== '' }),
         ...(ca !== undefined && { hasCa: ca !== '' }),
         ...(signers !== undefined && { requiresSignature: signers !== '' }),

@@ -201,7 +201,7 @@ export const fieldNumbers: FieldNumbers = {
   'Failure': 'service step message output undone untouched lasting_steps',
   'FloodThreshold': 'services requests_per_second measured paused_until',
   'GitApproveRequest': 'commit',
-  'GitCommits': 'running rolling_out waiting',
+  'GitCommits': 'running rolling_out waiting paused',
   'GitCreateWebhookResponse': 'url secret',
   'GitFollowRequest': 'url branch folder environment interval role scope blueprints host_key token user ca signers',
   'GitFollowRequest.Role': 'viewer operator admin',

@@ -536,8 +536,9 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       },
       rollingOut: { anyOf: [{ $ref: '#/components/schemas/AppliedCommit' }, { type: 'null' }] },
       waiting: { anyOf: [{ $ref: '#/components/schemas/WaitingCommit' }, { type: 'null' }] },
+      paused: { anyOf: [{ $ref: '#/components/schemas/GitPause' }, { type: 'null' }] },
     },
-    required: ['running', 'rollingOut', 'waiting'],
+    required: ['running', 'rollingOut', 'waiting', 'paused'],
     additionalProperties: false,
   },
   AppliedCommit: {
@@ -604,6 +605,23 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     type: 'object',
     properties: { file: { type: 'string' }, line: { type: 'number' }, column: { type: 'number' } },
     required: ['file', 'line', 'column'],
+    additionalProperties: false,
+  },
+  GitPause: {
+    description: 'Why no commit is applied until `git.resume`.',
+    type: 'object',
+    properties: {
+      cause: {
+        type: 'string',
+        enum: ['request', 'change', 'restore'],
+        description:
+          "`request`: `git.pause`. `change`: a revision that isn't from the branch. `restore`: a backup was restored.",
+      },
+      by: { type: 'string' },
+      at: { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
+      revision: { type: 'integer', description: 'With `change`: the first such revision.' },
+    },
+    required: ['cause', 'by', 'at'],
     additionalProperties: false,
   },
   Rollout: {
@@ -5322,6 +5340,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       },
       rollingOut: { anyOf: [{ $ref: '#/components/schemas/AppliedCommit' }, { type: 'null' }] },
       waiting: { anyOf: [{ $ref: '#/components/schemas/WaitingCommit' }, { type: 'null' }] },
+      paused: { anyOf: [{ $ref: '#/components/schemas/GitPause' }, { type: 'null' }] },
       url: { type: 'string' },
       branch: { type: 'string' },
       folder: { type: 'string', description: "From the repository's root; empty for the root itself." },
@@ -5357,7 +5376,6 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         ],
         description: "Why the last fetch failed; null: it didn't. `reason` is that of an error.",
       },
-      paused: { anyOf: [{ $ref: '#/components/schemas/GitPause' }, { type: 'null' }] },
       notices: {
         type: 'array',
         items: { $ref: '#/components/schemas/Notice' },
@@ -5369,6 +5387,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       'running',
       'rollingOut',
       'waiting',
+      'paused',
       'url',
       'branch',
       'folder',
@@ -5381,7 +5400,6 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       'requiresSignature',
       'fetchedAt',
       'problem',
-      'paused',
       'notices',
     ],
     additionalProperties: false,
@@ -5394,23 +5412,6 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       fingerprint: { type: 'string', description: '`SHA256:...`, as `ssh-keygen -l` prints it.' },
     },
     required: ['type', 'fingerprint'],
-    additionalProperties: false,
-  },
-  GitPause: {
-    description: 'Why no commit is applied until `git.resume`.',
-    type: 'object',
-    properties: {
-      cause: {
-        type: 'string',
-        enum: ['request', 'change', 'restore'],
-        description:
-          "`request`: `git.pause`. `change`: a revision that isn't from the branch. `restore`: a backup was restored.",
-      },
-      by: { type: 'string' },
-      at: { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
-      revision: { type: 'integer', description: 'With `change`: the first such revision.' },
-    },
-    required: ['cause', 'by', 'at'],
     additionalProperties: false,
   },
   GitPatch: {
