@@ -42,7 +42,7 @@ export async function openAttachments(
 ): Promise<Attached | undefined> {
   if (blueprints.length + secretFiles.length === 0) return undefined;
   const loaded: LoadedBlueprint[] = [];
-  for (const { file, files } of blueprints)
+  for (const { file = 'blueprint', files = {} } of blueprints)
     loaded.push({ ...(await parseBlueprint(blueprintFilesOf(files, file))), directory: '' });
   // Checks the right now, because checking a spec renders its blueprints.
   await library.stage(loaded, actor);

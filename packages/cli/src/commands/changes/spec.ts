@@ -104,7 +104,7 @@ async function apply(context: CommandContext, path: string, flags: ApplyFlags): 
 function render(context: CommandContext, path: string, flags: { env?: string }): Promise<void> {
   return withSpec(context, path, flags.env, async ({ spec, file, blueprints = [], secretFiles = [] }) => {
     parseSpec(spec, file);
-    const names = (all: readonly { file: string }[]) => all.map((one) => one.file);
+    const names = (all: readonly { file?: string }[]) => all.map((one) => one.file);
     context.show({ spec, blueprints: names(blueprints), secretFiles: names(secretFiles) }, () => spec);
   });
 }

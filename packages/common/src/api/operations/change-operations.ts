@@ -14,17 +14,18 @@ type UrlPath = string;
 
 /** A blueprint from a spec's folder. */
 export type AttachedBlueprint = {
-  /** Name of its folder, for error messages. @maxLength 500 */
-  readonly file: string;
+  /** Name of its folder, for error messages. @maxLength 500 @default blueprint */
+  readonly file?: string;
   /** The text of each file, by path: `blueprint.yaml`, `templates/NAME`. @maxProperties 500 */
-  readonly files: Readonly<Record<string, string>>;
+  readonly files?: Readonly<Record<string, string>>;
 };
 
 /** A YAML or JSON file that SOPS has encrypted for the cluster's recipient. */
 export type SecretFile = {
-  /** Its name, for error messages. @maxLength 500 */
-  readonly file: string;
-  readonly text: string;
+  /** Its name, for error messages. @maxLength 500 @default secrets.sops.yaml */
+  readonly file?: string;
+  /** Its content, still encrypted. */
+  readonly text?: string;
 };
 
 /** What a spec brings along. Only what it uses is stored, together with its revision. */

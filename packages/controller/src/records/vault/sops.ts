@@ -28,7 +28,10 @@ export interface SopsEntry {
  * Decrypts a YAML or JSON file from SOPS, and verifies it. Errors contain no values.
  * @throws ShoalError `secret-file-invalid`, `secret-file-foreign`, `secret-file-altered`, `yaml-invalid`
  */
-export async function openSopsFile({ file, text }: SecretFile, ageKey: AgeKey): Promise<SopsEntry[]> {
+export async function openSopsFile(
+  { file = 'secrets.sops.yaml', text = '' }: SecretFile,
+  ageKey: AgeKey,
+): Promise<SopsEntry[]> {
   const start = { file, line: 1, column: 1 };
   const { bytes, values, nameLength } = limits;
   const tooLarge = `a file of secrets can have at most ${bytes} bytes and ${values} values, with names of ${nameLength} characters`;

@@ -6570,6 +6570,7 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
                 type: 'string',
                 description: 'Name of its folder, for error messages.',
                 maxLength: 500,
+                default: 'blueprint',
               },
               files: {
                 type: 'object',
@@ -6578,7 +6579,6 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
                 maxProperties: 500,
               },
             },
-            required: ['file', 'files'],
             additionalProperties: false,
             description: "A blueprint from a spec's folder.",
           },
@@ -6590,10 +6590,14 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
           items: {
             type: 'object',
             properties: {
-              file: { type: 'string', description: 'Its name, for error messages.', maxLength: 500 },
-              text: { type: 'string' },
+              file: {
+                type: 'string',
+                description: 'Its name, for error messages.',
+                maxLength: 500,
+                default: 'secrets.sops.yaml',
+              },
+              text: { type: 'string', description: 'Its content, still encrypted.' },
             },
-            required: ['file', 'text'],
             additionalProperties: false,
             description: "A YAML or JSON file that SOPS has encrypted for the cluster's recipient.",
           },
@@ -6633,6 +6637,7 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
                 type: 'string',
                 description: 'Name of its folder, for error messages.',
                 maxLength: 500,
+                default: 'blueprint',
               },
               files: {
                 type: 'object',
@@ -6641,7 +6646,6 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
                 maxProperties: 500,
               },
             },
-            required: ['file', 'files'],
             additionalProperties: false,
             description: "A blueprint from a spec's folder.",
           },
@@ -6653,10 +6657,14 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
           items: {
             type: 'object',
             properties: {
-              file: { type: 'string', description: 'Its name, for error messages.', maxLength: 500 },
-              text: { type: 'string' },
+              file: {
+                type: 'string',
+                description: 'Its name, for error messages.',
+                maxLength: 500,
+                default: 'secrets.sops.yaml',
+              },
+              text: { type: 'string', description: 'Its content, still encrypted.' },
             },
-            required: ['file', 'text'],
             additionalProperties: false,
             description: "A YAML or JSON file that SOPS has encrypted for the cluster's recipient.",
           },
