@@ -75,6 +75,7 @@ async function retry(t: Test, story: Story): Promise<void> {
   work.commit('Move the port', { [file]: spec('ahoy').replace('nodes:', 'nods:') });
   await button(page, 'Check now').click();
   await region(page, 'Waiting').getByText(`${file}:5:`).first().waitFor();
+  t.equal(await region(page, 'Waiting').getByText('unknown key').count(), 1);
   await checkLooks(t, page, 'git-invalid');
 
   work.commit('Greet in secret', { [file]: spec('ahoy').replace('"ahoy"', '{ secret: greeting }') });
@@ -112,6 +113,7 @@ async function byHand(t: Test, { page, cluster }: Story): Promise<void> {
   await goTo(page, 'Git');
   await page.getByText('Following is paused').waitFor();
   await button(page, 'Download patch').waitFor();
+  await region(page, 'Running, with changes by hand').waitFor();
   await checkLooks(t, page, 'git-patch');
 
   await button(page, 'Resume following').click();

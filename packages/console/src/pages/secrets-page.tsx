@@ -28,6 +28,7 @@ type OpenDialog =
 export function SecretsPage({ user }: PageProps): JSX.Element {
   const changes = useStore(cluster, (state) => state.revisionEvents);
   const query = useQuery((signal) => call('secret.list', {}, signal), [changes]);
+  const followsGit = useStore(cluster, (state) => state.status?.git !== undefined);
   const [dialog, setDialog] = useState<OpenDialog>();
   const maySet = may(user.role, 'operator');
   const close = (isChanged: boolean) => {
@@ -59,8 +60,14 @@ export function SecretsPage({ user }: PageProps): JSX.Element {
       {pending.length > 0 && (
         <Notice tone="warn" title={pendingWords(pending)}>
           <p>
-            To roll {pending.length === 1 ? 'it' : 'them'} out, apply a spec, even an unchanged one.{' '}
-            {maySet && <Link to="/apply">Apply</Link>}
+            To roll {pending.length === 1 ? 'it' : 'them'} out,{' '}
+            {followsGit ? (
+              <>
+                run <code>shoal git retry</code>.
+              </>
+            ) : (
+              <>apply a spec, even an unchanged one. {maySet && <Link to="/apply">Apply</Link>}</>
+            )}
           </p>
         </Notice>
       )}

@@ -94,7 +94,7 @@ function Waiting({
     </DialogButton>
   );
   return (
-    <Section title="Waiting" class="about" aside={button}>
+    <Section title="Waiting" class="about" aside={<div>{button}</div>}>
       <p>
         <Commit commit={commit} />
       </p>
