@@ -132,7 +132,7 @@ export const subjects: readonly Subject[] = [
       controller('fleet/takeover/'),
       docs('guides/controllers.md'),
     ],
-    [lab('controllers/'), integration('controllers- election. takeover.')],
+    [lab('controllers/ git/git-leader.'), integration('controllers- election. takeover.')],
   ),
   subject([['test/interop/etcd/', 'scripts/programs/etcd.mjs']], [controller('base/etcd/outside-etcd.')]),
   subject(
