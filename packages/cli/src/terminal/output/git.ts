@@ -53,7 +53,9 @@ export function gitSourceText(source: GitSourceView, paint: Palette): string {
       ['fetched', `${fetchedAt === null ? 'not yet' : ago(fetchedAt)}; ${when}`],
     ]),
     ...commitLines(source),
-    ...source.notices.map((notice) => noticeLine(notice, paint)),
+    ...source.notices.map((notice) =>
+      noticeLine({ ...notice, actions: notice.actions.filter(({ code }) => code !== 'see') }, paint),
+    ),
     // The notice has the first one.
     ...labelled(problems.length > 1 ? problems : []),
   ];

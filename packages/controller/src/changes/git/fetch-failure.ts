@@ -36,7 +36,10 @@ export function fetchFailure(stderr: string, { url, branch }: Pick<Settings, 'ur
   ) {
     const [what, hint] =
       protocol === 'ssh'
-        ? ['the deploy key', 'Give it read access to the repository. To see it: shoal git status']
+        ? [
+            'the deploy key',
+            'Give the key from "shoal git status" read access to the repository, then: shoal git sync',
+          ]
         : ['the login', 'Give a token that can read the repository: shoal git follow --token-file FILE'];
     return new ShoalError('git-login-refused', `${host} refuses ${what}`, { hint });
   }

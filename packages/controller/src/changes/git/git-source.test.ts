@@ -20,7 +20,9 @@ import {
 import { startControllers } from '../../controllers.test.support.js';
 import { rolloutWrites } from '../../fleet/rollout/stored.js';
 import { createAuditLog } from '../../records/audit/audit.js';
+import { Follower } from './follower.js';
 import { call, createWork, following, serveHttps, serveSsh, settled, type Work } from './git.test.support.js';
+import { GitSource } from './git-source.js';
 
 const skip = needs('git');
 const api = (body: string) => `  api: {blueprint: api, nodes: all, params: {body: ${body}}}\n`;
@@ -225,6 +227,29 @@ t.test('a commit waits for the rollout in progress, and then needs no fetch', { 
   await controller.parts.driver.request({ what: 'abort', keep: true }, admin);
   await until('the next commit', () => latest(controller) === 3);
 });
+
+t.test(
+  "a view that is read while a commit is stored doesn't take it for a change by hand",
+  { skip },
+  async (t) => {
+    const { controller, work } = await following(t, spec('one'));
+    const { revisions, gitSource } = controller.parts;
+    work.commit('Two', spec('two'));
+    const pages = revisions.pages.bind(revisions);
+    let isFirst = true;
+    const slow = {
+      record: (number: number) => revisions.record(number),
+      async *pages(range: { after?: number }) {
+        if (isFirst) await gitSource.sync();
+        isFirst = false;
+        yield* pages(range);
+      },
+    };
+    const reader = new GitSource({ ...controller.parts, revisions: slow }, new Follower(controller.parts));
+    t.equal((await reader.view())?.paused, null);
+    t.equal(latest(controller), 2);
+  },
+);
 
 t.test('a source has rights like a token', { skip }, async (t) => {
   const { controller, work } = await following(t, spec('one', api('one')));

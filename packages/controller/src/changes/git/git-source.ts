@@ -232,8 +232,13 @@ export class GitSource {
   }
 
   async #current(): Promise<Source | undefined> {
-    const source = (await readSource(this.#parts.store))?.value;
-    return source && { ...source, progress: await caughtUp(this.#parts, source.progress) };
+    const { store } = this.#parts;
+    const stored = await readSource(store);
+    if (stored === undefined) return undefined;
+    const progress = await caughtUp(this.#parts, stored.value.progress);
+    // The source's own revision, if it was stored meanwhile, would look like a change by hand.
+    const isOutdated = (await store.get(keys.gitSource))?.modRevision !== stored.modRevision;
+    return isOutdated ? this.#current() : { ...stored.value, progress };
   }
 
   async #viewAfter(round: Promise<void>): Promise<GitSourceView> {

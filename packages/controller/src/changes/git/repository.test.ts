@@ -119,6 +119,7 @@ t.test('links out of the folder and submodules make a commit invalid', { skip },
   symlinkSync('deploy', join(work.path, 'alias'));
   const id = work.commit('Link', { 'deploy/cluster.yaml': specOf('!file page') });
   t.match((await head()).content, { reason: 'invalid', text: /the link deploy\/page leads out/ });
+  t.match((await head({ folder: '' })).content, { text: /root has no cluster.yaml.*--folder deploy$/ });
   t.match((await head({ folder: 'alias' })).content, { text: /^alias is a link/ });
   t.match((await head({ folder: '--help' })).content, { text: /^--help doesn't exist/ });
   work.commit('Back', { 'deploy/cluster.yaml': specOf('one') });

@@ -10,7 +10,7 @@ import { asWritten } from '../../records/manifests/manifests.js';
 import type { SpecChanges } from '../spec-changes.js';
 import type { SpecPlanner } from '../spec-planner.js';
 import { serviceHashes } from './content.js';
-import { type Decision, decide, type Facts, type Obstacle } from './decide.js';
+import { decide, type Facts, type Obstacle } from './decide.js';
 import { caughtUp, type NewsSources } from './news.js';
 import { type Progress, withAttempt, withSameContent } from './progress.js';
 import { type Head, obstacleOf } from './read-head.js';
@@ -65,9 +65,17 @@ export async function takeCommit(
 ): Promise<boolean> {
   const { store, logger, now } = parts;
   const { settings, progress: old } = source.value;
+  // Read first: if the rollout has ended, the progress then has its outcome.
+  const { newest } = parts.rollouts;
+  const rollingOut = newest === undefined || isRolloutEnded(newest.status) ? undefined : newest.revision;
   let progress = await caughtUp(parts, old);
   if (head !== undefined) {
-    const next = await act(parts, source, progress, head);
+    const next = await act(
+      parts,
+      source,
+      { progress, candidate: head, role: settings.rights.role, rollingOut },
+      head,
+    );
     if (next === 'stored') return false;
     progress = next;
   }
@@ -88,12 +96,10 @@ export async function takeCommit(
 async function act(
   parts: TakeComponents,
   source: Stored<Source>,
-  progress: Progress,
+  facts: Facts,
   head: Head,
 ): Promise<Progress | 'stored'> {
-  const { newest } = parts.rollouts;
-  const rollingOut = newest === undefined || isRolloutEnded(newest.status) ? undefined : newest.revision;
-  const facts: Facts = { progress, candidate: head, role: source.value.settings.rights.role, rollingOut };
+  const { progress } = facts;
   const wait = (obstacle: Obstacle): Progress => ({
     ...progress,
     waiting: { commit: head.commit, ...obstacle },
@@ -132,7 +138,7 @@ async function planAndApply(
   };
   const actor = actorOf(source.value.settings);
   const plan = await planner.plan({ ...text, onNodes: false }, actor);
-  const decision: Decision = decide({ ...facts, removals: await removalsOf(plan, parts) });
+  const decision = decide({ ...facts, removals: await removalsOf(plan, parts) });
   if (typeof decision === 'object') return decision;
   if (isPaused()) return { reason: 'busy', text: 'The controller makes no changes at the moment' };
   const { active } = rollouts.head;

@@ -55,6 +55,12 @@ export async function treeFiles(
       hint: "Links and submodules on the way to the spec's folder aren't followed.",
     });
   }
+  if (folder === '' && !byPath.has('cluster.yaml')) {
+    const meant = entries.find(({ name }) => name === 'cluster.yaml')?.path ?? '';
+    throw new ShoalError('git-folder-invalid', "The repository's root has no cluster.yaml", {
+      hint: `Name the spec's folder: shoal git follow --folder ${/^\w[\w./-]*$/.test(meant) ? posix.dirname(meant) : 'FOLDER'}`,
+    });
+  }
   const byParent = new Map(entries.map(({ path }): [string, TreeEntry[]] => [posix.dirname(path), []]));
   for (const entry of entries) byParent.get(posix.dirname(entry.path))?.push(entry);
   const blobs = new Map<string, Buffer>();
