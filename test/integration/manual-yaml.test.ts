@@ -21,8 +21,8 @@ type Mapping = Readonly<Record<string, unknown>>;
 const blueprints = await loadBlueprints([join(root, '.blueprints'), join(root, 'examples/blueprints')]);
 const names = [...new Set(blueprints.list().map(({ name }) => name))];
 
-/** Keys of files that aren't specs, settings or blueprints: a request for a license, and buf.gen.yaml. */
-const otherFormats = ['customer', 'managed'];
+/** Keys of files that aren't specs, settings or blueprints: a request for a license. */
+const otherFormats = ['customer'];
 
 /** A cluster with the nodes, locations, secrets and certificates that a spec names. */
 function clusterFor(spec: Spec, text: string) {
@@ -82,7 +82,7 @@ async function* readings(value: Mapping, page: Page): AsyncGenerator<string[]> {
 async function mistakesOn(page: Page): Promise<string[]> {
   const found: string[] = [];
   for (const { code } of page.blocks.filter(({ language }) => language === 'yaml')) {
-    const value: Mapping = parse(code.replace(/(?<=sha256: )[A-Z_]+/, 'a'.repeat(64))) ?? {};
+    const value: Mapping = parse(code.replace(/(?<=sha256: )[A-Z_]+/, 'a'.repeat(64)), { merge: true }) ?? {};
     if (otherFormats.some((key) => key in value)) continue;
     const tried: string[][] = [];
     for await (const mistakes of readings(value, page)) {

@@ -107,7 +107,7 @@ export class Follower {
     }
     if (isPaused()) return this.#retry(0);
     if (isDue) {
-      await this.#fetch(source.value, signal);
+      await this.#update(source.value, signal);
       source = await readSource(store);
     }
     if (source === undefined || signal.aborted) return;
@@ -116,14 +116,14 @@ export class Follower {
     if (await takeCommit(parts, source, head)) this.#retry(retryMs.commit);
   }
 
-  async #fetch(source: Source, signal: AbortSignal): Promise<void> {
+  async #update(source: Source, signal: AbortSignal): Promise<void> {
     const { proxy, logger, now } = this.#parts;
     const { settings } = source;
     const key = JSON.stringify(settings);
     const { head: last, fetchedAt, problem: old } = this.#fetched;
     try {
       const access = await accessOf(settings, await readCredentials(this.#parts, settings.url), proxy);
-      const id = await this.#repository.fetch(settings, access, signal);
+      const id = await this.#repository.update(settings, access, signal);
       const isKnown = last?.commit.id === id && key === this.#settings;
       const head = isKnown ? last : await readHead(this.#repository, id, source, signal);
       signal.throwIfAborted();

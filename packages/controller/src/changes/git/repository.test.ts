@@ -30,7 +30,7 @@ async function scene(t: Test, timeoutMs = 60_000) {
   const abort = new AbortController();
   const head = async (input: OperationInput<'git.follow'> = {}, proxy?: ProxySettings) => {
     const { settings, credentials } = changedSetup({ ...login, folder: 'deploy', ...input }, undefined);
-    const id = await repository.fetch(settings, await accessOf(settings, credentials, proxy), abort.signal);
+    const id = await repository.update(settings, await accessOf(settings, credentials, proxy), abort.signal);
     return readHead(repository, id, { settings, progress: beginProgress(0, 0) }, abort.signal);
   };
   return { work, head, home, abort, requests, url: login.url };

@@ -61,7 +61,7 @@ export class Repository {
    * Fetches the branch, and returns the id of its newest commit.
    * @throws ShoalError like `fetchFailure` and `runProgram`
    */
-  async fetch(branch: Branch, access: Access, signal: AbortSignal): Promise<string> {
+  async update(branch: Branch, access: Access, signal: AbortSignal): Promise<string> {
     if (this.#copy?.url !== branch.url || this.#copy.packs >= mostPacks)
       await this.#create(branch.url, signal);
     const ref = `refs/heads/${branch.branch}`;
