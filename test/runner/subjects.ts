@@ -64,7 +64,7 @@ export const subjects: readonly Subject[] = [
     [
       controller('changes/git/'),
       common('model/spec-folder/'),
-      cli('commands/changes/git'),
+      cli('commands/changes/git terminal/output/git'),
       ['scripts/programs/sops.mjs'],
     ],
     [lab('git/'), ['test/browser/git.']],
