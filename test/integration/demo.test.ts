@@ -204,13 +204,14 @@ test('a demo with the service on this machine: start, stop and start again', asy
     await api.request('POST', `${base}/certificates/inner/issue`, { hosts: ['api.internal'] });
     for (const path of ['certificates', 'certificates/inner', 'certificate-authority', 'signing-keys'])
       t.equal((await api.request('GET', `${base}/${path}`)).status, 200, path);
-    for (const path of ['tasks', 'services/web/task-runs', 'settings/alerts'])
+    for (const path of ['tasks', 'services/web/task-runs', 'settings/alerts', 'git', 'secret-recipient'])
       t.equal((await api.request('GET', `${base}/${path}`)).status, 200, path);
-    // The demo has no place for backups, and no staged packages.
+    // The demo has no place for backups, no Git source, and no staged packages.
     const refused = {
       'additions/1': 404,
       'additions/1/output?name=web': 404,
       backups: 412,
+      'git/patch': 404,
       'certificates/inner/order/watch': 404,
       'signing-keys/inner': 404,
       'services/web/report?report=none': 404,
