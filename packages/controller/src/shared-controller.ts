@@ -106,7 +106,7 @@ export async function startSharedController(
     });
     logger.info({ controller: name, firstRunUrl: leading.firstRunUrl }, 'this controller leads');
   };
-  await preloadBlueprints([builtinBlueprintsDir(), ...config.blueprints]);
+  await preloadBlueprints(builtinBlueprintsDir(), config.blueprints);
   const board = new Board(client);
   const ttlS = options.electionLeaseS ?? leaseS;
   const election = new Election({ board, self, ttlS, checkCluster, lead: startLeading, logger });

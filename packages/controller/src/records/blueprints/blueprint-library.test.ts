@@ -11,7 +11,7 @@ import {
 import t, { type Test } from 'tap';
 import { MemoryStore } from '../../base/store/memory-store.js';
 import { blueprintChanges } from '../../changes/blueprint-changes.js';
-import { BlueprintLibrary } from './blueprint-library.js';
+import { BlueprintLibrary, preloadBlueprints } from './blueprint-library.js';
 
 const definition = (version: string, description = 'A web server') =>
   `name: web\nversion: ${version}\ndescription: ${description}\nparameters: {}\nsteps: []\nprocess: { unit: web.service }\n`;
@@ -218,3 +218,14 @@ for (const name of ['app', 'oauth2-proxy'])
       }
     }
   });
+
+t.test("a new leader reads the operator's blueprints again, but not the built-in ones", async (t) => {
+  const { dir, start } = libraryOf(t);
+  await preloadBlueprints(join(dir, 'builtin'), [join(dir, 'own')]);
+  await rm(join(dir, 'builtin'), { recursive: true });
+  await writeFile(join(dir, 'own/web/blueprint.yaml'), definition('1.3.0'));
+  t.strictSame(
+    (await start().list()).blueprints.map(({ version }) => version),
+    ['1.0.0', '1.3.0'],
+  );
+});

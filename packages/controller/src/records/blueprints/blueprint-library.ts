@@ -68,10 +68,18 @@ interface Shelf {
 
 /** Shared by all terms of a leader. */
 const parse = rememberBlueprints();
+/** The built-in blueprints, by directory. */
+const preloaded = new Map<string, ScannedBlueprints>();
 
-/** Compiles the blueprints in these directories now, so that a new leader is ready sooner. Never rejects. */
-export async function preloadBlueprints(directories: readonly string[]): Promise<void> {
-  await scanBlueprints(directories, parse).catch(() => undefined);
+/** Reads, compiles and hashes blueprints now, so that requests wait less for a new leader. Never rejects. */
+export async function preloadBlueprints(builtin: string, directories: readonly string[]): Promise<void> {
+  try {
+    preloaded.set(builtin, await scanBlueprints([builtin], parse));
+    const { blueprints } = await scanBlueprints(directories, parse, preloaded.get(builtin));
+    for (const blueprint of blueprints) blueprintHash(blueprint);
+  } catch {
+    // The leader reports it.
+  }
 }
 
 /**
@@ -178,7 +186,8 @@ export class BlueprintLibrary {
   }
 
   async #builtins(): Promise<ScannedBlueprints> {
-    this.#builtin ??= await scanBlueprints([this.#parts.builtin], parse);
+    const { builtin } = this.#parts;
+    this.#builtin ??= preloaded.get(builtin) ?? (await scanBlueprints([builtin], parse));
     return this.#builtin;
   }
 
