@@ -52,6 +52,7 @@ class Journey {
       'service.report': { name: 'web' },
       'blueprint.get': { name: 'note' },
       'revision.diff': { from: '1', to: '3' },
+      'setting.get': { name: 'alerts' },
       'upgrade.plan': { version: '99.0.0' },
     });
   }
@@ -175,6 +176,8 @@ async function thereAndBack(t: Test): Promise<void> {
   t.same(
     [...original.keys()].filter((path) => path.endsWith('.httpError')),
     [
+      'task.runs',
+      'task.get',
       'certificate.get',
       'certificate.ca',
       'key.get',
@@ -184,6 +187,7 @@ async function thereAndBack(t: Test): Promise<void> {
       'upgrade.plan',
       'addition.get',
       'addition.output',
+      'git.patch',
     ].map((name) => `${name}.httpError`),
     'only these have nothing to return',
   );
