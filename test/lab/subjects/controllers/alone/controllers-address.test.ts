@@ -10,16 +10,17 @@ import { ownNetwork } from '@shoal/common/testing/own-network';
 import { startEtcd } from '@shoal/controller/testing/etcd';
 import t from 'tap';
 import { parse, stringify } from 'yaml';
-import { Agents } from '../../../agents.js';
-import { launchBrowser } from '../../../browser/browser.js';
-import { temporaryDirectory } from '../../../demo.js';
-import { loginCode, onLaptop, type Started } from '../../../laptop.js';
-import { procedure } from '../../cluster/procedure.js';
-import { waitFor } from '../../machine/wait-for.js';
+import { Agents } from '../../../../agents.js';
+import { launchBrowser } from '../../../../browser/browser.js';
+import { temporaryDirectory } from '../../../../demo.js';
+import { loginCode, onLaptop, type Started } from '../../../../laptop.js';
+import { procedure } from '../../../cluster/procedure.js';
+import { waitFor } from '../../../machine/wait-for.js';
 
 // Without a plan, tap would end during the setup between two tests.
 t.plan(5);
 
+// Runs alone, because requests wait only 15 s for a new leader. Booting hosts can leave it too little processor time.
 // Needs no hosts: the balancer, each controller and each client have their own loopback address.
 const network = await ownNetwork('127.95');
 const [front, ann, guesser] = [`${network}.9`, `${network}.21`, `${network}.22`];
