@@ -1,5 +1,6 @@
 import {
   type AppliedCommit,
+  formatProblem,
   type GitCommits,
   type GitSourceView,
   lengthOfTime,
@@ -37,10 +38,7 @@ export function commitLines({ running, rollingOut, waiting, paused }: GitCommits
 export function gitSourceText(source: GitSourceView, paint: Palette): string {
   const { url, branch, folder, environment, hostKey, fetchedAt } = source;
   const when = `every ${lengthOfTime(source.intervalMs)}${source.hasWebhook ? ', and by webhook' : ''}`;
-  const problems = (source.waiting?.problems ?? []).map(
-    ({ position: at, message }) =>
-      ['', `${at ? `${at.file}:${at.line}:${at.column}: ` : ''}${message}`] as const,
-  );
+  const problems = (source.waiting?.problems ?? []).map((problem) => ['', formatProblem(problem)] as const);
   const lines = [
     ...labelled([
       ['repository', url],

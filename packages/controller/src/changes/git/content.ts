@@ -9,6 +9,7 @@ export interface Content {
   readonly services: Readonly<Record<string, string>>;
 }
 
+/** Not `canonicalJson`, which throws for `.inf`. Only the later check of the spec can say where that is. */
 function hashOf(value: unknown): string {
   const sorted = (_key: string, member: unknown): unknown =>
     typeof member !== 'object' || member === null || Array.isArray(member)
