@@ -21,6 +21,7 @@ const expected: readonly RegExp[] = [
   // The controllers themselves.
   /^(controller\.list|member\.list|status\.get\.(controllers|startedAt))/,
   /^controller\.get\.(leader|term|addresses|active\.addresses)/,
+  /^setting\.get\.consoleUrl/,
   // The commands add audit records. The earlier records and the result of the chain's check are compared.
   /^audit\.(status|verify\.(at|entries|head))/,
   // The newest sample may be only in memory, and is then lost at any restart.
