@@ -151,6 +151,7 @@ variables:
   routeMap: "{{ directory }}/shoal-routes.map"
   privateMap: "{{ directory }}/shoal-private.map"
   checkScript: "{{ directory }}/shoal-check.lua"
+  firstChecksScript: "{{ directory }}/shoal-first-checks.lua"
   # The backends of logins and forward authentication.
   checkers: >-
     {%- capture all %}
@@ -187,6 +188,7 @@ variables:
     {%- endfor %}
     {%- endcapture %}
     {{- all | strip | split: " " | uniq | join: " " }}
+  hasStandbys: "{% assign all = groups | prepend: ' ' %}{% if all contains ' primary.' %}yes{% endif %}"
   # The members of all pools, a line each: "POOL SERVER-PREFIX ADDRESS PORT WEIGHT".
   pool: |-
     {% assign all = targets | split: "," -%}
@@ -306,6 +308,12 @@ steps:
       notify: reload,
       when: checkers != '',
     }
+  - id: first-checks
+    type: file
+    path: "{{ firstChecksScript }}"
+    template: first-checks.lua
+    notify: reload
+    when: hasStandbys != ''
   - id: tell-script
     type: file
     path: "{{ service.directory }}/tell-members.sh"
@@ -384,6 +392,8 @@ steps:
       - "{{ files.private.staged | default: '' }}"
       - "{{ checkScript }}"
       - "{{ files.script.staged | default: '' }}"
+      - "{{ firstChecksScript }}"
+      - "{{ files['first-checks'].staged | default: '' }}"
     when: *linking
   - id: names
     type: file

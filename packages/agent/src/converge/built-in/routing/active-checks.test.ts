@@ -3,7 +3,7 @@ import { createServer } from 'node:net';
 import { needs } from '@shoal/common/testing/needs';
 import { until } from '@shoal/common/testing/until';
 import { t } from 'tap';
-import { serving } from '../balancers.test.support.js';
+import { serving, setMembers } from '../balancers.test.support.js';
 import { Edge, exchange, listen } from './edge.test.support.js';
 
 t.test('haproxy uses the servers that pass checkPath', { skip: needs('haproxy') }, async (t) => {
@@ -57,4 +57,52 @@ t.test('haproxy uses the servers that pass checkPath', { skip: needs('haproxy') 
   primary = 'none';
   await reach(5000, '');
   await reach(5001, 'one two');
+});
+
+t.test('a standby gets no connection before its first check', { skip: needs('haproxy') }, async (t) => {
+  const addresses = { primary: '127.52.7.11', first: '127.52.7.12', second: '127.52.7.13' };
+  const checked: string[] = [];
+  for (const [name, address] of Object.entries(addresses)) {
+    const server = createServer((socket) => socket.end(`${name}\n`));
+    const checks = createHttpServer((_, response) => {
+      // A slow answer leaves time for connections.
+      setTimeout(() => response.writeHead(name === 'primary' ? 200 : 503).end(() => checked.push(name)), 300);
+    });
+    await listen(t, server, address, 18400);
+    await listen(t, checks, address, 18401);
+  }
+  const members = Object.entries(addresses).map(([name, address]) => serving(name, address, 'db:h'));
+  const edge = await Edge.start(t, 'haproxy', '127.52.7.19', members);
+  const apply = (checkInterval: string): Promise<void> =>
+    edge.apply({
+      checkInterval,
+      backends: { db: { service: 'db', port: 18400, checkPort: 18401, checkPath: '/', primaryOnly: true } },
+      tcp: [{ listenPort: 5000, backend: 'db' }],
+    });
+  const connect = async (): Promise<string> => (await exchange(edge.connect(5000), '')).trim();
+  /** Who answers, from the start of a change until the standby "second" has been checked twice after it. */
+  const answersDuring = async (change: () => Promise<unknown>): Promise<string[]> => {
+    const answers = new Set<string>();
+    let changedAt = Number.POSITIVE_INFINITY;
+    await Promise.all([
+      change().then(() => {
+        changedAt = checked.length;
+      }),
+      until('two checks', async () => {
+        for (const answer of await Promise.all([connect(), connect(), connect()])) answers.add(answer);
+        return checked.slice(changedAt).filter((name) => name === 'second').length >= 2;
+      }),
+    ]);
+    return [...answers].sort();
+  };
+
+  const atStart = await answersDuring(() => apply('1s'));
+  t.same(atStart, ['', 'primary'], 'at the start, when nothing listens at first');
+  t.same(await answersDuring(() => apply('2s')), ['primary'], 'after a reload');
+  await setMembers(edge.host, members.slice(0, 2), edge.address);
+  t.same(
+    await answersDuring(() => setMembers(edge.host, members, edge.address)),
+    ['primary'],
+    'when it joins',
+  );
 });
