@@ -99,11 +99,13 @@ t.test(
       const route = { path: '/admin', backend: 'app', forwardAuth: { backend: 'broken' } };
       const { code, stderr } = await demo.withSpec(specWith([route]), 'apply');
       t.equal(code, 7, stderr);
-      // The rehearsal and the clients' requests both meet the fault, and either can come first.
-      t.match(
-        stderr,
-        /GET wiki\.example\/admin .* was answered with 503, 200 before|% of \d+ requests failed in the .* after the change/,
-      );
+      // The rehearsal, the route's requests and the service's requests all meet the fault, and any can come first.
+      const findings = [
+        /GET wiki\.example\/admin .* was answered with 503, 200 before/,
+        /\d+ of \d+ requests failed for GET wiki\.example\/admin\S* after the change/,
+        /% of \d+ requests failed in the .* after the change/,
+      ];
+      t.match(stderr, new RegExp(findings.map(({ source }) => source).join('|')));
     });
 
     await t.test('a password and a login are in the plan, and pass gate and watch', async (t) => {
