@@ -142,11 +142,13 @@ t.test('under load', async (t) => {
         /^7:.*the task migrate failed( on web\d)?: it exited with 1.*no such table/s,
       );
       t.equal((await heard('v3')).length, 1, "the other node doesn't try it too");
-      const endless = 'yes $(seq -s " " 500) | head -c 2000000000; echo last words; sleep 999';
       t.match(
-        await apply(spec('v4', endless, { timeout: '20s' })),
+        await apply(spec('hangs', 'echo last words; sleep 999', { timeout: '20s' })),
         /^7:.*took longer than its timeout.*last words/s,
       );
+      // This one ends by itself: how long 2 GB take depends on the machine.
+      const gigabytes = 'yes $(seq -s " " 500) | head -c 2000000000; echo last words; false';
+      t.match(await apply(spec('v4', gigabytes)), /^7:.*it exited with 1.*last words/s);
       const { output } = await cluster.ask<OperationOutput<'task.get'>>(
         'task',
         'show',
