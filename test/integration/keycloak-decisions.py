@@ -3,7 +3,9 @@
 import copy
 import json
 import unittest
+from unittest import mock
 
+import commands
 import compare
 import definition
 import judge
@@ -158,6 +160,33 @@ class Figures(unittest.TestCase):
         events = [("", "login", "a", 2), ("", "login", "b", 3), ("user_not_found", "login", "a", 7), ("", "code_to_token", "a", 4), ("", "client_login", "master", 9)]
         page = "".join(f'keycloak_user_events_total{{error="{error}",event="{event}",realm="{realm}"}} {count}.0\n' for error, event, realm, count in events)
         self.assertEqual(judge.figures(page), {"logins_total": 5, "failed_logins_total": 7, "tokens_total": 4})
+
+
+class WaitingForRealms(unittest.TestCase):
+    BEHIND = {"isReady": True, "tried": {"digest": "old", "problem": None, "failures": 0}}
+    DONE = {"isReady": True, "tried": {"digest": "new", "problem": None, "failures": 0}}
+    NOT_READY = {"isReady": False}
+
+    def step(self, *states: dict) -> tuple[int, bool]:
+        """The monitor reports each state for 10 s, and the last one for good. Returns the seconds waited, and the next check."""
+        clock = mock.Mock(**{"monotonic.side_effect": lambda: 10 * clock.sleep.call_count})
+        with (
+            mock.patch("commands.time", clock),
+            mock.patch("host.read", return_value={"digest": "new", "realms": {}}),
+            mock.patch("peers.own", lambda _: states[min(clock.sleep.call_count, len(states) - 1)]),
+        ):
+            commands.wait_provided()
+            waited = clock.monotonic()
+            clock.sleep()
+            return waited, commands.is_provided()
+
+    def test_continues_when_a_busy_keycloak_misses_readiness_checks(self) -> None:
+        busy = [self.BEHIND, self.NOT_READY, self.NOT_READY] * 5
+        self.assertEqual(self.step(*busy, self.BEHIND, self.DONE), (160, True))
+        self.assertEqual(self.step(self.NOT_READY, self.BEHIND, self.DONE), (20, True))
+
+    def test_leaves_a_keycloak_that_stays_down_to_the_health_check(self) -> None:
+        self.assertEqual(self.step(self.BEHIND, self.NOT_READY), (60, True))
 
 
 unittest.main()

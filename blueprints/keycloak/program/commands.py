@@ -35,13 +35,13 @@ def validate() -> None:
             pass
 
 
-def is_provided() -> bool:
-    """If Keycloak isn't ready, the health check waits for this instead."""
+def provided() -> bool | None:
+    """Whether Keycloak has what wanted.json says. None while it isn't ready."""
     settings, wanted = host.read("settings.json"), host.read("wanted.json")
     provide.definitions(settings, wanted)
     state = peers.own(settings)
     if not state["isReady"]:
-        return True
+        return None
     tried = state["tried"]
     # One failure can be a switchover of the database, or a race with another node.
     if tried["digest"] == wanted["digest"] and tried["failures"] >= 4:
@@ -49,8 +49,19 @@ def is_provided() -> bool:
     return tried["digest"] == wanted["digest"] and tried["problem"] is None
 
 
+def is_provided() -> bool:
+    """If Keycloak isn't ready, the health check waits for this instead."""
+    return provided() is not False
+
+
 def wait_provided() -> None:
-    while not is_provided():
+    """A busy Keycloak can miss readiness checks. If the wait ended at the first, the step's next check would fail."""
+    last_ready = time.monotonic()
+    while not (found := provided()):
+        if found is not None:
+            last_ready = time.monotonic()
+        elif time.monotonic() - last_ready >= 60:
+            return
         time.sleep(0.25)
 
 
