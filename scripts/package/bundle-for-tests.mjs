@@ -1,7 +1,7 @@
 // Bundles the program that tests start (packages/common/src/testing/program.ts), unless it is up to date. The files that it
 // reads are those of the repository.
 import { copyFileSync, mkdirSync, renameSync, rmSync, symlinkSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import { programFile } from '../../packages/common/dist/testing/program.js';
 import { licenseKeysFile } from './license-keys.mjs';
 import { addStarter, bundleProgram, sharedDirectories } from './program.mjs';
@@ -14,7 +14,8 @@ if (!programFile().startsWith(directory)) {
   for (const [name, path] of Object.entries(sharedDirectories)) {
     const link = join(directory, 'share', name);
     mkdirSync(dirname(link), { recursive: true });
-    symlinkSync(join(root, path), link);
+    // Relative, so that the checkout can be moved.
+    symlinkSync(relative(dirname(link), join(root, path)), link);
   }
   await bundleProgram(directory);
   renameSync(join(directory, 'shoal.cjs'), join(directory, 'shoal-program.cjs'));
