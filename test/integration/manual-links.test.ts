@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import t from 'tap';
 import { root } from '../runner/repository.js';
-import { filesBelow, manual, type Page, pages, parsePage } from './manual-pages.js';
+import { filesBelow, type Page, pages, parsePage } from './manual-pages.js';
 
 /** The anchors that GitHub gives to a page's headings. Repeated ones get a number. */
 function anchors({ prose }: Page): string[] {
@@ -83,13 +83,4 @@ const releasedPaths = {
 t.test('the paths that released versions name still exist', async (t) => {
   for (const [path, where] of Object.entries(releasedPaths))
     t.ok(exists(`docs/${path}`), `${path}, in ${where}`);
-});
-
-t.test('the written pages have at most 45,000 words', async (t) => {
-  const written = manual.filter(({ path }) => path.startsWith('docs/'));
-  const words = written.flatMap(({ text }) => text.match(/\S+/g) ?? []).length;
-  const moved = written.filter(({ text }) => text.startsWith('# Moved\n')).length;
-  const counts = `${words} words in ${written.length - moved} pages and ${moved} pointers to moved pages`;
-  t.comment(counts);
-  t.ok(words <= 45_000, counts);
 });

@@ -1,4 +1,4 @@
-import { execFile, spawn } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -9,39 +9,23 @@ import { ownNetwork } from '@shoal/common/testing/own-network';
 import { programFile } from '@shoal/common/testing/program';
 import { until } from '@shoal/common/testing/until';
 import t, { type Test } from 'tap';
-import { ended, temporaryDirectory } from '../demo.js';
-import { releasedProgram } from './released-program.js';
+import { temporaryDirectory } from '../demo.js';
+import { releasedCommits, releasedProgram } from './released-program.js';
+import { startRole } from './start-role.js';
 
-// The previous release and this one in one cluster, as during an upgrade and its rollback.
+// An earlier release and this one in one cluster, as during an upgrade and its rollback.
 
 const current = programFile();
-const blueprints = [join(import.meta.dirname, '../../../examples/blueprints')];
 const patiently = { retryErrors: true, intervalMs: 500 };
 const skip = needs('git', 'git-history');
 
 /** Which program is the command, the controller, and each of the two agents. */
 interface Programs {
+  /** The earlier one is 0.1.0, which neither rehearses nor keeps a list of nodes. */
+  readonly isFirst: boolean;
   readonly command: string;
   readonly controller: string;
   readonly agents: readonly string[];
-}
-
-/** Starts a controller or an agent, which stops with the test. */
-async function start(t: Test, program: string, role: string, dataDir: string, config: object): Promise<void> {
-  const file = `${dataDir}.yaml`;
-  await writeFile(file, JSON.stringify({ dataDir, blueprints, ...config }));
-  const child = spawn(process.execPath, [program, role, 'run', '--config', file]);
-  const gone = ended(child);
-  let output = '';
-  for (const stream of [child.stdout, child.stderr]) stream.on('data', (text) => (output += text));
-  t.teardown(async () => {
-    child.kill('SIGTERM');
-    await gone;
-  });
-  await until(`the ${role} to start`, () => {
-    if (child.exitCode !== null) throw new Error(output);
-    return output.includes(`"${role} started"`);
-  });
 }
 
 /** Runs a cluster on the data in `directory`, and uses it. */
@@ -49,14 +33,14 @@ async function operate(t: Test, directory: string, network: string, programs: Pr
   const credentials = ['--credentials', join(directory, 'controller/admin-credentials.json')];
   const shoal = async (...args: string[]): Promise<string> =>
     (await promisify(execFile)(process.execPath, [programs.command, ...args, ...credentials])).stdout;
-  await start(t, programs.controller, 'controller', join(directory, 'controller'), {
+  await startRole(t, programs.controller, 'controller', join(directory, 'controller'), {
     http: { listen: `${network}.9:9897` },
     grpc: { listen: `${network}.9:9898` },
     gossip: { listen: `${network}.9:9896` },
   });
   const token = (await shoal('token', 'create', '--uses', '2')).trim();
   for (const [index, program] of programs.agents.entries()) {
-    await start(t, program, 'agent', join(directory, `node${index + 1}`), {
+    await startRole(t, program, 'agent', join(directory, `node${index + 1}`), {
       node: { name: `node${index + 1}` },
       cluster: { controller: `${network}.9:9898`, token },
       gossip: { listen: `${network}.${index + 1}:9896` },
@@ -78,7 +62,8 @@ async function operate(t: Test, directory: string, network: string, programs: Pr
   if (programs.controller === current) {
     const { nodes } = JSON.parse(await shoal('rollout', 'show', '--json')) as RolloutView;
     const [own, released] = nodes.map(({ evidence }) => evidence?.[0]?.text);
-    t.match([own, released], [/rehearsal: GET \/ 200/, /its agent is too old/]);
+    const rehearsed = /rehearsal: GET \/ 200/;
+    t.match([own, released], [rehearsed, programs.isFirst ? /its agent is too old/ : rehearsed]);
   }
   for (const number of [1, 2]) {
     const answer = await fetch(`http://${network}.${number}:8080/?${body}`, {
@@ -90,13 +75,14 @@ async function operate(t: Test, directory: string, network: string, programs: Pr
   }
   const status = await shoal('status');
   t.match(status, /2 ok/);
-  if (programs.controller === current) t.match(status, 'The list of enrolled nodes is missing on node2.');
+  const isListMissing = status.includes('The list of enrolled nodes is missing on node2.');
+  t.equal(isListMissing, programs.controller === current && programs.isFirst);
   // After a rollback of the controller, a kept list would never get new nodes.
   const list = join(directory, `node${programs.agents.indexOf(current) + 1}`, 'node-list.json');
   t.equal(
     existsSync(list),
-    programs.controller === current,
-    'this agent has a list only from this controller',
+    programs.controller === current || !programs.isFirst,
+    'this agent has a list only from a controller that updates it',
   );
   if (programs.controller === current) {
     // The most that the previous agent reads. The previous controller then starts on this data.
@@ -123,17 +109,25 @@ async function operate(t: Test, directory: string, network: string, programs: Pr
   t.match(checks, /The agent is connected.*^Cluster$.*The node certificate that expires first/ms);
 }
 
-t.test('versions one release apart work together', { skip }, async (t) => {
-  const old = await releasedProgram('ef3ba15e7a4d7a1248bba3b90660fef3f93d04be');
-  const [directory, network] = [await temporaryDirectory(t), await ownNetwork('127.91')];
-  await t.test('the previous controller, with this command and agents of both versions', (t) =>
-    operate(t, directory, network, { command: current, controller: old, agents: [old, current] }),
-  );
-  await t.test(
-    "this controller on that data, with the previous command, and each agent on the other version's data",
-    (t) => operate(t, directory, network, { command: old, controller: current, agents: [current, old] }),
-  );
-  await t.test('the previous controller again, as after a rollback', (t) =>
-    operate(t, directory, network, { command: current, controller: old, agents: [current, old] }),
-  );
-});
+for (const [version, commit] of Object.entries(releasedCommits))
+  t.test(`${version} and this version work together`, { skip }, async (t) => {
+    const old = await releasedProgram(commit);
+    const isFirst = version === '0.1.0';
+    const [directory, network] = [await temporaryDirectory(t), await ownNetwork('127.91')];
+    await t.test('the previous controller, with this command and agents of both versions', (t) =>
+      operate(t, directory, network, { isFirst, command: current, controller: old, agents: [old, current] }),
+    );
+    await t.test(
+      "this controller on that data, with the previous command, and each agent on the other version's data",
+      (t) =>
+        operate(t, directory, network, {
+          isFirst,
+          command: old,
+          controller: current,
+          agents: [current, old],
+        }),
+    );
+    await t.test('the previous controller again, as after a rollback', (t) =>
+      operate(t, directory, network, { isFirst, command: current, controller: old, agents: [current, old] }),
+    );
+  });

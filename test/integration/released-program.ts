@@ -1,7 +1,21 @@
 import { execFileSync } from 'node:child_process';
-import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { build, type Plugin } from 'esbuild';
+
+/** The releases that tests run beside this version. */
+export const releasedCommits = {
+  '0.1.0': 'ef3ba15e7a4d7a1248bba3b90660fef3f93d04be',
+  '0.2.0': '46fb25b166a3fb0abcc5a68c2228b861a3ea1a9c',
+} as const;
 
 const root = join(import.meta.dirname, '../../..');
 
@@ -22,10 +36,14 @@ export async function releasedProgram(commit: string): Promise<string> {
   const paths = ['packages', 'blueprints', 'blueprint-kit', 'examples', 'tsconfig.base.json'];
   const input = execFileSync('git', ['archive', commit, ...paths], { cwd: root, maxBuffer: 2 ** 28 });
   execFileSync('tar', ['-x', '-C', share], { input });
+  useReleasedBlueprints(share);
+  const worker = ['observe/telemetry', 'telemetry']
+    .map((folder) => join(share, 'packages/controller/src', folder, 'search/worker-main.ts'))
+    .find(existsSync);
   await build({
     entryPoints: {
       shoal: join(share, 'packages/cli/src/main.ts'),
-      'log-worker': join(share, 'packages/controller/src/telemetry/search/worker-main.ts'),
+      'log-worker': worker ?? '',
     },
     outdir: directory,
     outExtension: { '.js': '.cjs' },
@@ -46,6 +64,22 @@ export async function releasedProgram(commit: string): Promise<string> {
   copyFileSync(join(share, 'packages/common', keys), join(directory, keys));
   writeFileSync(done, '');
   return program;
+}
+
+/** From 0.2.0, a commit has only the sources of its blueprints. This checkout has them as they were released. */
+function useReleasedBlueprints(share: string): void {
+  const folder = join(share, 'blueprints');
+  if (!existsSync(join(folder, 'shared'))) return;
+  const newest = readdirSync(folder)
+    .filter((name) => existsSync(join(folder, name, 'blueprint.yaml')))
+    .map(
+      (name) =>
+        `${name}-${/^version: (.*)/m.exec(readFileSync(join(folder, name, 'blueprint.yaml'), 'utf8'))?.[1]}`,
+    );
+  const versions = new Set([...readdirSync(join(folder, 'released')), ...newest]);
+  rmSync(folder, { recursive: true });
+  mkdirSync(folder);
+  execFileSync('cp', ['-rL', ...versions, folder], { cwd: join(root, 'blueprints/released') });
 }
 
 /** Takes Shoal's packages from the commit's sources, and each library from where this checkout has it. */

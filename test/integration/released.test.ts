@@ -19,21 +19,42 @@ import { temporaryDirectory } from '../demo.js';
 import { type ApiDocument, apiLines, type Schema, schemaLines } from './api-lines.js';
 
 // What earlier releases stored and offered. Files in released/COMMIT/ are as that release made them, and are
-// never changed. Both releases call themselves 0.1.0.
+// never changed.
 
 /** The data of each has the admin ann, three nodes and revisions, and a service with an uploaded blueprint. */
+const demo = { version: '0.1.0', cluster: 'demo', site: 'demo' } as const;
 const releases = [
-  { commit: '096d33e', openApi: 'openapi.json', author: 'admin', secretVersion: 'f035e11dfe156682' },
   {
+    ...demo,
+    commit: '096d33e',
+    openApi: 'openapi.json',
+    author: 'admin',
+    note: 'params: { text: { secret: note-text } }',
+    secretVersion: 'f035e11dfe156682',
+  },
+  {
+    ...demo,
     commit: 'ef3ba15e',
     openApi: 'openapi.json.gz',
     author: 'ann',
+    note: 'params: { text: { secret: note-text },',
     secretVersion: '8f031fddbe46235a',
     // The controller's clock continues from here, because tokens, bans, events and certificates expire.
     stoppedAt: 1798356819144,
   },
+  {
+    commit: '46fb25b1',
+    version: '0.2.0',
+    cluster: 'shoal',
+    site: 'default',
+    openApi: 'openapi.json.gz',
+    author: 'git:main',
+    note: 'text: {secret: note-text}',
+    secretVersion: 'e01579e128fb0784',
+    stoppedAt: 1798729032397,
+  },
 ] as const;
-const [first, second] = releases;
+const [first, second, third] = releases;
 type Release = (typeof releases)[number];
 
 const root = join(import.meta.dirname, '../../..');
@@ -72,7 +93,7 @@ async function opened(t: Test, release: Release, dataDir?: string): Promise<Runn
   const controller = await startController({
     env: {},
     config: {
-      cluster: { name: 'demo' },
+      cluster: { name: release.cluster },
       dataDir: dataDir ?? (await unpacked(t, release)),
       http: { listen: `${network}.1:0` },
       grpc: { listen: `${network}.1:0` },
@@ -178,7 +199,7 @@ for (const release of releases) {
     const stored = await entriesIn(dataDir);
     const controller = await opened(t, release, dataDir);
     const copies = await readdir(join(dataDir, 'copies'));
-    t.match(copies, { length: 1, 0: /-0\.1\.0-\d+$/ });
+    t.match(copies, { length: 1, 0: new RegExp(`-${release.version}-\\d+$`) });
     t.ok(stored.length > 30);
     t.same(
       await entriesIn(join(dataDir, 'copies', copies[0] ?? '')),
@@ -195,19 +216,19 @@ for (const release of releases) {
       { number: 1, reason: 'demo', status: 'superseded' },
     ]);
     const { spec } = await get<{ spec: string }>('/revision?number=3');
-    t.match(spec, `params: { text: { secret: note-text }${release === first ? ' }' : ','}`);
+    t.match(spec, release.note);
     const { blueprints } = await get<{ blueprints: { name: string; version: string }[] }>('/blueprints');
     t.ok(blueprints.some(({ name, version }) => name === 'note' && version === '1.2.3'));
     const note = { name: 'note-text', version: release.secretVersion };
     const { secrets } = await get<{ secrets: unknown[] }>('/secrets');
     t.match(secrets.at(-1), note);
-    t.match(await get('/nodes/node-2'), { site: 'demo', drainAsked: ['*'], running: { revision: 3 } });
+    t.match(await get('/nodes/node-2'), { site: release.site, drainAsked: ['*'], running: { revision: 3 } });
     const logs = await get<unknown>('/logs?node=node-3&limit=100');
     t.match(JSON.stringify(logs), /curl/);
     // This includes decrypting the secret.
     t.match(await post('/spec/plan', { spec }), { nodes: [{}, {}, {}] });
 
-    const empty = 'cluster: demo\nservices: {}\n';
+    const empty = `cluster: ${release.cluster}\nservices: {}\n`;
     const removed = await post('/spec/apply', { spec: empty });
     if (release === first)
       t.match(removed, { revision: 4, warnings: [/removes the service/] }, 'pipelines need no confirmation');
@@ -301,7 +322,43 @@ t.test('ef3ba15e: what format 2 added is still there, and works', async (t) => {
   t.equal(await logIn('cleo', { code }), 200, 'the authenticator app still works');
 });
 
-t.test('ef3ba15e: every metric still exists, with its type', async (t) => {
+t.test('46fb25b1: its tasks, Git source, settings and idempotency keys are still there', async (t) => {
+  const controller = await opened(t, third);
+  const { get, logIn } = clientOf(controller);
+  await logIn('ann');
+  const run = { id: '243fa560d365', node: 'node-3', result: 'succeeded', startedAt: 1798729012103 };
+  const answers = {
+    '/tasks': { tasks: [{ service: 'jobs', name: 'greet', schedule: '30 3 1 1 *', lastRun: run }] },
+    '/services/jobs/task-runs': { runs: [run] },
+    '/git': {
+      source: {
+        role: 'viewer',
+        scope: { services: ['web'] },
+        folder: 'deploy',
+        hasWebhook: true,
+        paused: null,
+        running: { commit: { id: '056ee1b8104e5e19c838d711bb0f6c752c022ae3' }, revision: 3 },
+        waiting: { commit: { id: '977f392e518930c900330d87b7df2033f8558a08' }, reason: 'review' },
+      },
+    },
+    '/settings/alerts': { settings: { receivers: [{ webhook: { host: '127.0.0.1:9' } }] }, problem: null },
+    '/settings/backup': { settings: { folder: 'backups', every: '30d' }, problem: null },
+  };
+  for (const [path, answer] of Object.entries(answers)) t.hasStrict(await get(path), answer, path);
+  t.same((await controller.parts.auditKeeper.verify()).problems, [], 'the audit chain is intact');
+  const retry = clientOf(controller, {
+    authorization:
+      'Bearer shoal_api_mQ65skBXAmV50TJDhmcoXj8wcmSD6QpzxUSqWtKY25uC7gFiUetHNi2PwChvuYSDhYxz7RM3IV8AhnRS38lIZHU77raLN-JgF_JvcHN598or',
+    'idempotency-key': 'first-ban',
+  });
+  t.hasStrict(
+    await retry.post('/bans', { networks: ['192.0.2.7'], reason: 'scanner' }),
+    { bans: [{ decidedAt: 1798729019160 }] },
+    'a retry across the upgrade gets the first answer',
+  );
+});
+
+t.test('every metric still exists, with its type', async (t) => {
   const directory = await temporaryDirectory(t);
   const { addresses, parts } = await controllerFor(t, { directory, network, logger });
   const { token } = await parts.tokens.create({ ttlMs: 600_000, uses: 1, createdBy: 'ann' });
@@ -315,21 +372,24 @@ t.test('ef3ba15e: every metric still exists, with its type', async (t) => {
   });
   const pages = `${await pageOf(agent)}\n${await pageOf(addresses.http)}`;
   const present = new Set(pages.match(/(?<=^# TYPE ).*/gm));
-  t.same(missing(await linesOf(second, 'metrics.txt'), present), []);
+  for (const release of [second, third])
+    t.same(missing(await linesOf(release, 'metrics.txt'), present), [], release.commit);
 });
 
-t.test('ef3ba15e: configuration files still have all their keys', async (t) => {
-  const schemas: Record<string, Schema> = JSON.parse(await textOf(second, 'schemas.json.gz'));
-  t.equal(Object.keys(schemas).length, 4);
-  for (const [name, schema] of Object.entries(schemas)) {
-    const before = schemaLines(name, schema);
-    const now = JSON.parse(await readFile(join(root, 'docs/schemas', name), 'utf8'));
-    t.ok(before.size > 20);
-    t.same(missing(before, schemaLines(name, now)), [], name);
+t.test('configuration files still have all their keys', async (t) => {
+  for (const release of [second, third]) {
+    const schemas: Record<string, Schema> = JSON.parse(await textOf(release, 'schemas.json.gz'));
+    t.equal(Object.keys(schemas).length, 4);
+    for (const [name, schema] of Object.entries(schemas)) {
+      const before = schemaLines(name, schema);
+      const now = JSON.parse(await readFile(join(root, 'docs/schemas', name), 'utf8'));
+      t.ok(before.size > 20);
+      t.same(missing(before, schemaLines(name, now)), [], `${release.commit} ${name}`);
+    }
   }
 });
 
-t.test('ef3ba15e: @shoal/gossip still has all its exports, also types and methods', async (t) => {
+t.test('@shoal/gossip still has all its exports, also types and methods', async (t) => {
   const present = new Set<string>();
   for (const entry of ['@shoal/gossip', '@shoal/gossip/sim']) {
     const declared = await readFile(new URL(import.meta.resolve(entry).replace(/js$/, 'd.ts')), 'utf8');
@@ -338,5 +398,6 @@ t.test('ef3ba15e: @shoal/gossip still has all its exports, also types and method
   }
   for (const { name, prototype } of [Gossip, Keyring])
     for (const member of Object.getOwnPropertyNames(prototype)) present.add(`${name}.${member}`);
-  t.same(missing(await linesOf(second, 'exports.txt'), present), []);
+  for (const release of [second, third])
+    t.same(missing(await linesOf(release, 'exports.txt'), present), [], release.commit);
 });

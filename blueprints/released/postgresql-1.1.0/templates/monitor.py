@@ -1,0 +1,211 @@
+"""Measures this node all the time, and does what the primary has to do."""
+
+import time
+from collections.abc import Callable
+from threading import Thread
+
+import backups
+import host
+import switchover
+from api import Etcd, patroni, versions
+from database import Server
+from judge import Lag, Lasting, Refused, Sample, due_backup, primary_of, seconds_of, version_warning
+
+WARN_AFTER_SECONDS = 30
+# How often Patroni is asked whether a primary is still the leader. A demotion shows earlier, in PostgreSQL itself.
+CONFIRM_SECONDS = 2
+
+FACTS = """
+select (select setting::bool from pg_file_settings where name = 'default_transaction_read_only' and applied),
+       (select string_agg(datname, ', ' order by datname) from pg_db_role_setting join pg_database on oid = setdatabase, unnest(setconfig) one
+         where setrole = 0 and one ~* '^default_transaction_read_only=(on|t|y|1)'),
+       (select last_failed_time > coalesce(last_archived_time, '-infinity') from pg_stat_archiver),
+       (select string_agg(name, ', ') from pg_settings where pending_restart),
+       (select count(*) from pg_stat_activity where backend_type = 'client backend'),
+       (select sum(xact_commit) from pg_stat_database)
+"""
+
+
+class Monitor:
+    """Each job has a thread and connections of its own, so that a lost node delays no other job."""
+
+    def __init__(self) -> None:
+        self.own: Sample | None = None
+        self.silence = "not asked yet"
+        self.is_leader = False
+        self.lag = Lag()
+        # Why no replica replaces the lost primary.
+        self.stuck: str | None = None
+        self.members: dict[str, str] = {}
+        # The digest of the databases that this node has set up as the primary.
+        self.provided = ""
+        self.problems: dict[str, str] = {}
+        self.warnings: list[str] = []
+        self.figures: dict[str, float] = {}
+        self._local, self._admin, self._inspector = Server(), Server(patience=60), Server()
+        self._remote: dict[tuple[str, str], Server] = {}
+        self._primary = ""
+        self._confirmed_at = 0.0
+        self._published_drain: bool | None = None
+        self._lasting = Lasting()
+        self._logged = ""
+
+    def start(self) -> None:
+        jobs = [
+            ("the server", 0.5, self._sample),
+            ("replication", 1, self._compare),
+            ("etcd", 1, self._follow_members),
+            ("drain", 1, self._drain),
+            ("databases", 0.5, self._provide),
+            ("the checks", 5, self._inspect),
+            ("backup", 5, self._back_up),
+        ]
+        for job in jobs:
+            Thread(target=self._repeat, args=job, daemon=True).start()
+
+    def health(self) -> tuple[bool, str]:
+        """A primary's health doesn't depend on its replicas: load balancers would stop using it."""
+        own = self.own
+        if own is None:
+            return False, f"PostgreSQL doesn't answer: {host.disk() or self.problems.get('etcd', self.silence)}"
+        if own.is_primary:
+            return self.is_leader, "primary" if self.is_leader else "it acts as a primary, but Patroni doesn't confirm that"
+        if (stuck := self.stuck) is not None:
+            return False, stuck
+        problem = self.lag.problem(time.monotonic(), seconds_of(host.read("current.json")["maxLag"]))
+        return problem is None, "replica, up to date" if problem is None else f"the replica {problem}"
+
+    def is_primary(self) -> bool:
+        own = self.own
+        return own is not None and own.is_primary and self.is_leader
+
+    def _repeat(self, name: str, seconds: float, job: Callable[[], float | None]) -> None:
+        """A job can return a longer pause. A job's problem stays until it succeeds."""
+        while True:
+            try:
+                pause = job()
+                self.problems.pop(name, None)
+            except Exception as error:
+                pause = 60 if name == "backup" else None
+                if self.problems.get(name) != str(error):
+                    print(f"{name}: {error}", flush=True)
+                self.problems[name] = str(error)
+            time.sleep(pause or seconds)
+
+    def _sample(self) -> None:
+        try:
+            own = self._local.sample()
+        except Refused as error:
+            own, self.silence = None, str(error)
+        self.is_leader = own is not None and own.is_primary and self._is_confirmed()
+        self.own = own
+        if (text := self.health()[1]) != self._logged:
+            self._logged = text
+            print(text, flush=True)
+
+    def _is_confirmed(self) -> bool:
+        if self.is_leader and time.monotonic() - self._confirmed_at < CONFIRM_SECONDS:
+            return True
+        self._confirmed_at = time.monotonic()
+        try:
+            return patroni(host.ADDRESS, "GET", "/primary")[0] == 200
+        except Refused:
+            return False
+
+    def _compare(self) -> None:
+        if self.own is None or self.own.is_primary:
+            self.lag, self.stuck = Lag(), None
+            return
+        asked_at = time.monotonic()
+        others = self._sample_others()
+        primary = primary_of(others)
+        self._primary = "" if primary is None else primary.name
+        if (own := self.own) is not None:
+            self.lag.observe(asked_at, own, primary)
+        self.stuck = None if primary else self._why_stuck([host.NAME, *(other.name for other in others)])
+
+    def _why_stuck(self, answering: list[str]) -> str | None:
+        try:
+            return switchover.stuck_problem(switchover.succession(Etcd()), answering)
+        except Refused as error:
+            return f"there is no primary, and none can be chosen: {error}"
+
+    def _sample_others(self) -> list[Sample]:
+        """Asks only the known primary as long as this node streams from it."""
+        samples = []
+        for name, address in sorted(self.members.items(), key=lambda member: member[0] != self._primary):
+            if name == host.NAME:
+                continue
+            sample = self._remote.setdefault((name, address), Server(name, address)).try_sample()
+            samples += [] if sample is None else [sample]
+            if sample is not None and sample.is_primary and host.NAME in sample.senders:
+                break
+        return samples
+
+    def _follow_members(self) -> float:
+        etcd = Etcd()
+        self.members = {member.name: member.address for member in etcd.members() if member.name}
+        host.remember(hosts=sorted(self.members.values()))
+        # Members are listed even without a majority.
+        etcd.get("initialize")
+        return 5
+
+    def _drain(self) -> None:
+        is_drained = host.read("current.json")["isDrained"]
+        if is_drained != self._published_drain:
+            Etcd().put(f"shoal-drained/{host.NAME}", "yes" if is_drained else "no")
+            self._published_drain = is_drained
+        if is_drained and self.is_primary() and len(self.members) > 1:
+            switchover.switch()
+
+    def _provide(self) -> None:
+        if not self.is_primary():
+            self.provided = ""
+            return
+        wanted = host.read("databases.json")
+        if wanted["digest"] != self.provided:
+            for name, database in wanted["databases"].items():
+                self._admin.provide(name, database["password"])
+            self._admin.close()
+            self.provided = wanted["digest"]
+
+    def _inspect(self) -> None:
+        """Restarts and switchovers cause the `passing` findings too, so those only count when they last."""
+        certain = [host.disk()]
+        passing = [f"{job}: {problem}" for job, problem in list(self.problems.items())]
+        try:
+            if (own := self.own) is not None:
+                is_read_only, read_only_names, archive_fails, pending, connections, commits = self._inspector.query(FACTS)[0]
+                self.figures.update(connections=connections, commits_total=commits)
+                is_alone = len(self.members) > 1 and "sync" not in own.senders.values()
+                certain += [
+                    is_read_only and "the database is read-only, because default_transaction_read_only is on",
+                    own.is_primary and read_only_names and f"default_transaction_read_only is on for the database {read_only_names}",
+                ]
+                passing += [
+                    own.is_primary and is_alone and "no replica confirms writes, so there is no failover",
+                    own.is_primary and archive_fails and "WAL can't be written to the backup repository",
+                    pending and f"these settings need another restart: {pending}",
+                ]
+                if own.is_primary:
+                    self._inspector.mark()
+                elif address := self.members.get(primary := self._primary):
+                    passing.append(version_warning(versions(host.ADDRESS), primary, versions(address)))
+        finally:
+            lasting = self._lasting.filter(time.monotonic(), list(filter(None, passing)), WARN_AFTER_SECONDS)
+            self.warnings = [*filter(None, certain), *lasting]
+
+    def _back_up(self) -> float | None:
+        if not host.settings["hasBackups"] or not self.is_primary():
+            self.figures.pop("last_backup_timestamp_seconds", None)
+            return None
+        schedule = host.read("current.json")
+        made = [(backup["type"], backup["timestamp"]["stop"]) for backup in backups.stored()]
+        if made:
+            self.figures["last_backup_timestamp_seconds"] = made[-1][1]
+        kind = due_backup(time.time(), made, seconds_of(schedule["backupEvery"]), seconds_of(schedule["fullBackupEvery"]))
+        if kind is None:
+            return 60
+        backups.make(kind)
+        print(f"made a backup ({kind})", flush=True)
+        return None

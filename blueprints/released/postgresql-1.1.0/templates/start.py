@@ -1,0 +1,72 @@
+"""Starts etcd and Patroni, for their systemd units."""
+
+import json
+import os
+
+import host
+import membership
+from judge import seconds_of
+
+# etcd demands a port even here.
+SOCKET = "etcd.sock:0"
+
+
+def etcd() -> None:
+    client, peer = (host.url(host.ADDRESS, host.settings[key]) for key in ("etcdPort", "etcdPeerPort"))
+    options = {
+        "name": host.NAME,
+        "data-dir": host.ETCD_DATA,
+        # stunnel serves it to others. etcd's own check of a client's host name breaks its JSON interface.
+        "listen-client-urls": f"unix://{SOCKET}",
+        "advertise-client-urls": client,
+        "listen-peer-urls": peer,
+        "initial-advertise-peer-urls": peer,
+        # Milliseconds. Heartbeats are most of an idle etcd's work.
+        "heartbeat-interval": 250,
+        "election-timeout": 1250,
+        "auto-compaction-retention": "1h",
+        "snapshot-count": 10000,
+        "logger": "zap",
+        "log-level": "warn",
+        # The CA also signs for other services. Only this one's certificates have this name.
+        "peer-cert-allowed-hostname": host.settings["host"],
+        "peer-client-cert-auth": "true",
+        "peer-cert-file": host.CERTIFICATE,
+        "peer-key-file": host.CERTIFICATE,
+        "peer-trusted-ca-file": host.AUTHORITY,
+    }
+    os.chdir(host.HOME)
+    # After a crash it is still there, and etcd wouldn't start.
+    (host.HOME / SOCKET).unlink(missing_ok=True)
+    os.execvp("etcd", ["etcd", *(f"--{key}={value}" for key, value in options.items()), *membership.etcd_options()])
+
+
+def shared_settings() -> dict:
+    """What Patroni only reads from etcd, because it must be the same on all nodes."""
+    ttl = seconds_of(host.settings["failoverAfter"])
+    loop = max(1, ttl // 10)
+    return {
+        "ttl": ttl,
+        "loop_wait": loop,
+        "retry_timeout": (ttl - loop) // 2,
+        "synchronous_mode": True,
+        "failsafe_mode": True,
+        "primary_start_timeout": ttl,
+        "postgresql": {
+            "use_pg_rewind": True,
+            "parameters": {"max_connections": host.settings["maxConnections"], "wal_keep_size": "1GB"},
+        },
+    }
+
+
+def patroni() -> None:
+    own = membership.become_voter()
+    # Only after a change here. Otherwise a node that reboots during a rollout would restore the old settings.
+    if host.state().get("configured") != shared_settings():
+        own.put("config", json.dumps(shared_settings()))
+        host.remember(configured=shared_settings())
+    host.remember(version=host.version())
+    password = host.state()["password"]
+    environment = {f"PATRONI_{part}_PASSWORD": password for part in ("SUPERUSER", "REPLICATION", "RESTAPI")}
+    environment |= {"PATRONI_RESTAPI_USERNAME": "shoal", "PATRONI_POSTGRESQL_BIN_DIR": str(host.programs())}
+    os.execvpe("patroni", ["patroni", str(host.CONFIG / "patroni.yaml")], os.environ | environment)
