@@ -24,6 +24,15 @@ export function intendedWords(changes: readonly IntendedChange[] = []): string[]
   return [...services].map(([text, names]) => `intended change on ${listed(names, 3)}: ${text}`);
 }
 
+/** The access rules that a change removes, without a full stop: `On edge, wiki.example/admin loses the login`. */
+export function lostRuleWords(changes: readonly IntendedChange[] = []): string[] {
+  return changes.flatMap((change) => {
+    const removed = change.removed.filter((rule) => rule !== 'maintenance');
+    if (removed.length === 0) return [];
+    return `On ${change.service}, ${changeWords({ ...change, added: [], changed: [], removed })}`;
+  });
+}
+
 function changeWords({ hosts, path, exact, except, added, changed, removed }: IntendedChange): string {
   const places = hosts.map((host) => host + (path === '/' && !exact ? '' : path));
   const s = places.length === 1 ? 's' : '';

@@ -16,7 +16,7 @@ export async function neededPackages(blueprint: Blueprint, service: ServiceSpec)
   const variants = sites.flatMap((site) =>
     names.map((name) => resolveParams(blueprint, service, { name, site })),
   );
-  const words: string[] = [];
+  const words: string[] = service.reachableFrom === 'balancers' ? ['nftables'] : [];
   for (const step of blueprint.steps) {
     if (step.type !== 'package' || (step.manager ?? 'apt') !== 'apt') continue;
     for (const params of variants) {

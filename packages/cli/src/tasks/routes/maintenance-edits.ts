@@ -7,6 +7,7 @@ import {
   type OperationInput,
   paramLayers,
   type Rules,
+  readBalancerParams,
   type ServiceSpec,
   ShoalError,
   type SiteRoute,
@@ -58,10 +59,10 @@ function placesOf(
   { host, service: only }: PageRequest,
 ): Place[] {
   const lists = Object.entries(services).flatMap(([service, spec]) =>
-    paramLayers(spec).flatMap(({ path, params: { sites } }) => {
-      const isList = Array.isArray(sites) && sites.every((site) => Array.isArray(site?.hosts));
+    paramLayers(spec).flatMap(({ path, params }) => {
+      const { sites } = readBalancerParams(params) ?? {};
       const at = ['services', service, ...path.map(String), 'sites'];
-      return isList ? [{ service, sites: sites as readonly VirtualHost[], at }] : [];
+      return sites ? [{ service, sites, at }] : [];
     }),
   );
   const chosen = lists.filter(({ service }) => (only ?? service) === service);

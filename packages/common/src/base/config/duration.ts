@@ -18,12 +18,17 @@ export const durationSchema: JsonSchema = {
   expected: durationExpected,
 };
 
+/** Whether `parseDuration` accepts it. */
+export function isDuration(text: string): boolean {
+  return duration.test(text);
+}
+
 /**
  * Parses a duration such as `500ms`, `10s`, `1h30m` or `7d` to milliseconds. Throws `invalid_input` for other
  * text.
  */
 export function parseDuration(text: string): number {
-  if (!duration.test(text)) {
+  if (!isDuration(text)) {
     throw new ShoalError('duration-invalid', `expected ${durationExpected}, found ${JSON.stringify(text)}`);
   }
   let total = 0;

@@ -2,7 +2,7 @@ import { sha256 } from '../../base/files/sha256.js';
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
 import { withImpliedNeeds } from '../references/address-references.js';
 import { needsCycle } from '../spec/service-order.js';
-import type { Params, ParamValue, ServiceSpec, Spec } from '../spec/spec.js';
+import type { Params, ServiceSpec, Spec } from '../spec/spec.js';
 import { knownService, type LoginUse, loginServices, loginUses } from './login-uses.js';
 
 /**
@@ -18,6 +18,7 @@ export function withLogins(spec: Spec, blueprints: BlueprintSet): Spec {
     const own = uses.filter(({ service }) => service === name);
     const complete = withClient(withSecret(before, name, 'cookieSecret', 'cookie'), name, own, blueprints);
     const balancers = new Set(own.map(({ balancer }) => balancer));
+    // A route refuses until its login runs.
     return [...balancers].reduce((next, balancer) => withNeed(next, balancer, name, blueprints), complete);
   }, spec);
 }
@@ -61,7 +62,7 @@ function withCa(spec: Spec, name: string): Spec {
 /** Without a virtual host that uses it, Keycloak gets no client. */
 function withClient(spec: Spec, name: string, uses: readonly LoginUse[], blueprints: BlueprintSet): Spec {
   const { keycloak, realm } = paramsOf(spec, name);
-  const { publicUrl, logins = [] } = knownService(spec, keycloak, blueprints)?.service.params ?? {};
+  const { publicUrl, logins } = knownService(spec, keycloak, blueprints)?.service.params ?? {};
   if (typeof keycloak !== 'string' || typeof realm !== 'string' || typeof publicUrl !== 'string') return spec;
   // Keycloak leaves the default port out of its issuer.
   const issuer = `${publicUrl.replace(/:443$/, '')}/realms/${realm}`;
@@ -86,11 +87,11 @@ function withClient(spec: Spec, name: string, uses: readonly LoginUse[], bluepri
   if (callbacks.length === 0) return complete;
   const secret = paramsOf(complete, name)['clientSecret'] ?? '';
   const client = { realm, clientId, secret, redirectUris: [...new Set(callbacks)].sort() };
-  return withParams(complete, keycloak, { logins: [...(logins as readonly ParamValue[]), client] });
+  return withParams(complete, keycloak, { logins: [...(Array.isArray(logins) ? logins : []), client] });
 }
 
-/** A route refuses until its login runs. The spec's own order wins, as when the login needs what is behind the route. */
-function withNeed(spec: Spec, balancer: string, name: string, blueprints: BlueprintSet): Spec {
+/** Lets a load balancer need a service. The spec's own order wins, as when a login needs what is behind its route. */
+export function withNeed(spec: Spec, balancer: string, name: string, blueprints: BlueprintSet): Spec {
   const needs = [...new Set([...(spec.services[balancer]?.needs ?? []), name])];
   const ordered = withService(spec, balancer, { needs });
   return needsCycle(withImpliedNeeds(ordered, blueprints).services) === undefined ? ordered : spec;

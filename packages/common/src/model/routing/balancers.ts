@@ -1,8 +1,16 @@
 import type { Blueprint } from '../blueprint/blueprint.js';
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
+import { schemaAt } from '../blueprint/schema-places.js';
 import { withBackendPort } from '../manifest/backend-ports.js';
-import { type NodePlace, paramLayers, resolveLayers, runsOn } from '../manifest/resolve-params.js';
+import {
+  type NodePlace,
+  type ParamLayer,
+  paramLayers,
+  resolveLayers,
+  runsOn,
+} from '../manifest/resolve-params.js';
 import type { Spec } from '../spec/spec.js';
+import { readBalancerParams } from './read-params.js';
 import type { BalancerParams } from './sites.js';
 
 /** A load balancer on those of its nodes that have the same parameters. */
@@ -25,22 +33,24 @@ export function balancersOf({ spec, blueprints }: SpecContent, nodes: readonly N
     const blueprint = blueprints.get(written.blueprint);
     if (blueprint === undefined || !isBalancer(blueprint)) return [];
     const own = withBackendPort(written, spec, blueprints);
-    const groups = new Map<string, Balancer & { readonly nodes: string[] }>();
+    const groups = new Map<string, { layers: ParamLayer[]; names: string[] }>();
     for (const node of nodes.filter((one) => runsOn(own, one))) {
       const layers = paramLayers(own, node);
       const key = JSON.stringify(layers.map(({ path }) => path));
-      const group = groups.get(key) ?? {
-        service,
-        blueprint,
-        nodes: [],
-        params: resolveLayers(blueprint, layers).params as BalancerParams,
-      };
-      groups.set(key, group).get(key)?.nodes.push(node.name);
+      const group = groups.get(key) ?? { layers, names: [] };
+      groups.set(key, group);
+      group.names.push(node.name);
     }
-    return [...groups.values()];
+    return [...groups.values()].flatMap(({ layers, names }) => {
+      const params = readBalancerParams(resolveLayers(blueprint, layers).params);
+      return params === undefined ? [] : { service, blueprint, nodes: names, params };
+    });
   });
 }
 
-function isBalancer({ name, parameters }: Blueprint): boolean {
-  return name === 'haproxy' || name === 'nginx-lb' || ('sites' in parameters && 'backends' in parameters);
+/** A copy is known by its schemas. The names `sites` and `backends` alone can mean anything. */
+function isBalancer({ name, parameters: { sites, backends } }: Blueprint): boolean {
+  if (name === 'haproxy' || name === 'nginx-lb') return true;
+  const hasRoutes = schemaAt(sites, [0, 'routes', 0, 'backend']) !== undefined;
+  return hasRoutes && schemaAt(backends, ['any', 'service'])?.['refersTo'] === 'service';
 }

@@ -49,7 +49,7 @@ export function changedBalancers(
     before.flatMap((had) => {
       const shared = had.service === service ? names.filter((name) => had.nodes.includes(name)) : [];
       if (shared.length === 0) return [];
-      const sites = changedSites(sitesOf(had.params, old), sitesOf(params, next));
+      const sites = changedSites(sitesOf(had.params, old), sitesOf(params, next), Boolean(params.service));
       return sites.some(({ paths }) => paths.length > 0) ? [{ service, nodes: shared, sites }] : [];
     }),
   );
@@ -87,24 +87,30 @@ function includes(whole: Difference, part: Difference): boolean {
 
 /** With the versions of secrets, because a new password is a changed rule. */
 function sitesOf({ sites = [], clientCa }: BalancerParams, { secrets = {} }: Content): VirtualHost[] {
-  const withVersion = (key: string, value: unknown): unknown =>
-    key === 'secret' && typeof value === 'string' ? [value, secrets[value]] : value;
-  return JSON.parse(
-    JSON.stringify(
-      sites.map((site) => ({ clientCa, ...site })),
-      withVersion,
-    ),
-  );
+  const withVersions = <T>(rules: T): T =>
+    JSON.parse(
+      JSON.stringify(rules).replace(/\{ secret: ([\w.-]+) \}/g, (found, name) => `${found}${secrets[name]}`),
+    );
+  return sites.map(({ hosts, routes = [], ...site }) => ({
+    ...withVersions({ clientCa, ...site }),
+    hosts,
+    routes: routes.map(({ path, ...route }) => ({ ...withVersions(route), path })),
+  }));
 }
 
-function changedSites(old: readonly VirtualHost[], next: readonly VirtualHost[]): ChangedSite[] {
+/** `hasFallback`: names without a virtual host are still served, without any rule. */
+function changedSites(
+  old: readonly VirtualHost[],
+  next: readonly VirtualHost[],
+  hasFallback: boolean,
+): ChangedSite[] {
   const byName = (sites: readonly VirtualHost[]) =>
     new Map(sites.flatMap((site) => site.hosts.map((host) => [host.toLowerCase(), site] as const)));
   const [had, has] = [byName(old), byName(next)];
   const pairs = new Map<string, { hosts: string[]; paths: ChangedPath[] }>();
   for (const name of new Set([...has.keys(), ...had.keys()])) {
     const before = had.get(name) ?? siteFor(old, name)?.site ?? { hosts: [] };
-    const after = has.get(name) ?? siteFor(next, name)?.site;
+    const after = has.get(name) ?? siteFor(next, name)?.site ?? (hasFallback ? { hosts: [] } : undefined);
     if (after === undefined) continue;
     const key = `${old.indexOf(before)} ${next.indexOf(after)}`;
     if (!pairs.has(key)) pairs.set(key, { hosts: [], paths: changedPaths(before, after) });

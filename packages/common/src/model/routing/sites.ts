@@ -1,6 +1,6 @@
 /*
  * The parameters of the built-in load balancers that decide about a request, as in blueprints/shared/balancers.
- * Values that can be secrets or certificates are `unknown`.
+ * `readBalancerParams` checks that a service's values have these types. Those that nothing reads are `unknown`.
  */
 
 type Names<Value> = Readonly<Record<string, Value>>;
@@ -68,6 +68,14 @@ export interface VirtualHost extends Destination, Rules {
   readonly routes?: readonly SiteRoute[];
 }
 
+/** An entry of the parameter `backends`. */
+export interface Backend {
+  readonly service?: string;
+  readonly port?: number;
+  readonly servers?: readonly { readonly address: string }[];
+  readonly hostHeader?: string;
+}
+
 /** Older versions of the blueprints lack some of these. */
 export type BalancerParams = Partial<{
   readonly listenPort: number;
@@ -84,8 +92,9 @@ export type BalancerParams = Partial<{
   readonly backendPort: number;
   readonly port: number;
   readonly paths: readonly { path: string; service: string; port: number; rewrite?: string }[];
-  readonly backends: Names<{ service?: string; port?: number; servers?: readonly { address: unknown }[] }>;
+  readonly backends: Names<Backend>;
   readonly sites: readonly VirtualHost[];
+  readonly tcp: readonly { listenPort: number; backend?: string; routes?: readonly { backend?: string }[] }[];
 }>;
 
 /** The rules that decide who gets in, in the order in which they are checked. */
@@ -127,7 +136,8 @@ export function siteFor<Site extends Pick<VirtualHost, 'hosts'>>(
 
 /** Whether a route is for this decoded and normalized path. */
 export function coversPath({ path = '/', exact }: RouteMatch, read: string): boolean {
-  return read === path || (exact !== true && read.startsWith(path.endsWith('/') ? path : `${path}/`));
+  if (exact === true) return read === path;
+  return path === '/' || read === path || read.startsWith(path.endsWith('/') ? path : `${path}/`);
 }
 
 /** The first route that matches. `headers`: by names in lower case. */

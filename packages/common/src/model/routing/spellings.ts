@@ -41,7 +41,9 @@ export function isOtherSpelling(sent: string, { path = '/', exact, public: isPub
   // Segment by segment, because one pattern for the whole path could backtrack for long.
   let rests = [decoded(sent)];
   for (const segment of path.split('/').filter(Boolean)) {
-    const letters = [...segment].map((letter) => `(?:[${letter}]|%[0-9a-f]{2})`).join('');
+    const letters = [...segment]
+      .map((letter) => `(?:[${letter.replace(/[\\\]^]/, '\\$&')}]|%[0-9a-f]{2})`)
+      .join('');
     const patterns = ['[^/]*', `[^]*?(?=${looseSeparator}|$)`].map(
       (parameter) => new RegExp(String.raw`^${looseSeparator}+${letters}[.\t-\r ]*(?:;${parameter})?`, 'i'),
     );

@@ -3,6 +3,7 @@ import { ShoalError } from '../../base/errors/shoal-error.js';
 import { listed } from '../../base/text/listed.js';
 import { compareVersions } from '../blueprint/blueprint-set.js';
 import type { Balancer } from './balancers.js';
+import { hasReference } from './read-params.js';
 import type { TestedRoute } from './route-views.js';
 import { hostName, siteFor } from './sites.js';
 import { readPath } from './spellings.js';
@@ -87,6 +88,15 @@ function portsOf({ params }: Balancer): string[] {
   return [`HTTP on port ${params.listenPort}`, ...(hasTls ? [`HTTPS on port ${params.tlsPort}`] : [])];
 }
 
+function hasUnknownMatch({ sites = [], paths = [] }: Balancer['params']): boolean {
+  const routes = sites.flatMap((site) => site.routes ?? []);
+  return [
+    ...sites.flatMap(({ hosts }) => hosts),
+    ...[...routes, ...paths].flatMap(({ path }) => path ?? []),
+    ...routes.flatMap(({ headers = {} }) => Object.values(headers)),
+  ].some(hasReference);
+}
+
 function notesOf(
   { blueprint: { name, version }, params }: Balancer,
   { target, headers }: TracedRequest,
@@ -97,6 +107,8 @@ function notesOf(
     isOld &&
       `${name}@${version} treats percent-encoding, dot segments and repeated slashes differently. This is the result for 1.5.0`,
     Boolean(params.extraConfig) && "extraConfig isn't considered, and may change the result",
+    hasUnknownMatch(params) &&
+      "Host names and routes that contain a secret or another reference aren't considered",
     target.includes('#') &&
       'Browsers don\'t send "#" and what follows it. Without access rules, nginx-lb ignores it',
     name === 'haproxy' &&

@@ -187,7 +187,7 @@ function endOf(
   if (shares.length === 0) return answer(404, 'no route matches');
   const traced = shares.map(([name, percent]) => {
     const { service, port, servers = [] } = backends[name] ?? {};
-    const addresses = servers.map(({ address }) => (typeof address === 'string' ? address : '(a reference)'));
+    const addresses = servers.map(({ address }) => address);
     return { name, percent, servers: service ? `service ${service}, port ${port}` : listed(addresses, 3) };
   });
   const used = traced.filter(({ percent }) => percent > 0);

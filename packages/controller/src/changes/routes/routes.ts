@@ -10,6 +10,7 @@ import {
   type OperationOutput,
   ShoalError,
   testRoute,
+  unguardedWays,
 } from '@shoal/common';
 import type { Actor } from '../../base/callers/actor.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
@@ -67,35 +68,44 @@ export class Routes {
     return { revision, balancers: testRoute(chosen, input) };
   }
 
-  /** One for each virtual host or route whose maintenance page is on. `isShown`: by node and service. */
+  /** Maintenance pages that are on, and ways around access rules. `isShown`: by node and service. */
   async notices(isShown: (node: string, service: string) => boolean = () => true): Promise<Notice[]> {
-    const pages = new Map<string, Set<string>>();
-    for (const { service, nodes, params } of await this.#balancers(wantedRevision(this.#parts.rollouts))) {
-      if (!nodes.some((node) => isShown(node, service))) continue;
-      for (const site of params.sites ?? []) {
-        const paths = (site.routes ?? [])
-          .filter(({ maintenance }) => maintenance?.enabled)
-          .map(({ path = '' }) => path);
-        for (const path of [...(site.maintenance?.enabled ? [''] : []), ...paths]) {
-          const place = site.hosts[0] + path;
-          pages.set(place, (pages.get(place) ?? new Set<string>()).add(service));
-        }
-      }
-    }
-    return [...pages].map(([place, services]) => {
-      const [name = ''] = services;
-      const command = maintenanceCommand(false, place);
-      return createNotice({
-        code: 'maintenance-page-on',
-        subject: { kind: 'service', name },
-        text: `${place} shows a maintenance page on ${listed([...services], 3)}`,
-        actions: [{ code: 'end-maintenance-page', text: 'Turn it off', command, link: null }],
-      });
-    });
+    const all = await this.#balancers(wantedRevision(this.#parts.rollouts));
+    const shown = all.filter(({ service, nodes }) => nodes.some((node) => isShown(node, service)));
+    const ways = unguardedWays(shown).map(({ service: name, text }) =>
+      createNotice({ code: 'access-rule-bypassed', subject: { kind: 'service', name }, text }),
+    );
+    return [...ways, ...maintenanceNotices(shown)];
   }
 
   async #balancers(revision: number): Promise<Balancer[]> {
     const { manifests, nodes } = this.#parts;
     return revision === 0 ? [] : balancersOf(await manifests.content(revision), nodes.places());
   }
+}
+
+/** One for each virtual host or route whose maintenance page is on. */
+function maintenanceNotices(balancers: readonly Balancer[]): Notice[] {
+  const pages = new Map<string, Set<string>>();
+  for (const { service, params } of balancers) {
+    for (const site of params.sites ?? []) {
+      const paths = (site.routes ?? [])
+        .filter(({ maintenance }) => maintenance?.enabled)
+        .map(({ path = '' }) => path);
+      for (const path of [...(site.maintenance?.enabled ? [''] : []), ...paths]) {
+        const place = site.hosts[0] + path;
+        pages.set(place, (pages.get(place) ?? new Set<string>()).add(service));
+      }
+    }
+  }
+  return [...pages].map(([place, services]) => {
+    const [name = ''] = services;
+    const command = maintenanceCommand(false, place);
+    return createNotice({
+      code: 'maintenance-page-on',
+      subject: { kind: 'service', name },
+      text: `${place} shows a maintenance page on ${listed([...services], 3)}`,
+      actions: [{ code: 'end-maintenance-page', text: 'Turn it off', command, link: null }],
+    });
+  });
 }

@@ -1,8 +1,9 @@
-import type { NodeView, Notice, Parts } from '@shoal/common';
+import type { Logger, NodeView, Notice, Parts } from '@shoal/common';
 import type { Registry } from 'prom-client';
 import type { Reach } from '../../base/callers/reach.js';
 import type { Section } from '../../base/config/base-config.js';
 import type { Condition } from './condition.js';
+import { ContainedFailures, failureNotice } from './contained-failures.js';
 import type { Feature, Opened } from './feature.js';
 import type { Rows } from './rows.js';
 
@@ -13,6 +14,7 @@ type Listed = Feature<object, object, object, object, object, object>;
 export interface OpenFeatures<All> {
   /** What they were given, and what they built. */
   readonly parts: All;
+  /** A feature that fails adds a notice about that instead of its own. */
   notices(nodes: readonly NodeView[], isScoped: boolean): Promise<Notice[]>;
   conditions(): Promise<Condition[]>;
   addMetrics(registry: Registry): void;
@@ -67,7 +69,10 @@ export class FeatureList<
   }
 
   /** Opens and starts them in order. They end with `stops`. */
-  async open(given: Given & { readonly config: Config }, stops: Parts): Promise<OpenFeatures<All>> {
+  async open(
+    given: Given & { readonly config: Config; readonly logger: Logger },
+    stops: Parts,
+  ): Promise<OpenFeatures<All>> {
     let parts: object = given;
     const all: (Opened<object> & { readonly name: string })[] = [];
     for (const { name, open } of this.#features) {
@@ -76,13 +81,28 @@ export class FeatureList<
       all.push({ ...opened, name });
       if (opened.running !== undefined) await stops.start(name, opened.running);
     }
-    const gather = async <T>(
-      read: (one: Opened<object>) => readonly T[] | Promise<readonly T[]> | undefined,
-    ) => (await Promise.all(all.map(read))).flatMap((found) => found ?? []);
+    const failures = new ContainedFailures(given.logger);
+    // After a failure the last conditions stay, or their alerts would be sent as resolved.
+    const conditions = new Map<string, readonly Condition[]>();
+    const failedAlerts = new Map<string, Notice[]>();
     return {
       parts: parts as All,
-      notices: (nodes, isScoped) => gather((one) => (isScoped ? one.scopedNotices : one.notices)?.(nodes)),
-      conditions: () => gather(({ conditions }) => conditions?.()),
+      async notices(nodes, isScoped) {
+        const found = all.map(({ name, notices, scopedNotices }) =>
+          failures.notices(name, () => (isScoped ? scopedNotices : notices)?.(nodes)),
+        );
+        return [...(await Promise.all(found)), ...failedAlerts.values()].flat();
+      },
+      async conditions() {
+        const checks = all.map(async (one) => {
+          const source = `the alerts of ${one.name}`;
+          const result = await failures.attempt(source, () => one.conditions?.() ?? []);
+          failedAlerts.set(source, result === undefined ? [failureNotice(source)] : []);
+          if (result !== undefined) conditions.set(source, result.value);
+          return conditions.get(source) ?? [];
+        });
+        return (await Promise.all(checks)).flat();
+      },
       addMetrics(registry) {
         for (const { metrics } of all) metrics?.(registry);
       },

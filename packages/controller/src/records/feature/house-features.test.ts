@@ -1,9 +1,10 @@
-import { type AlertOperations, createLogger, createNotice, Parts } from '@shoal/common';
+import { type AlertOperations, createLogger, createNotice, Parts, ShoalError } from '@shoal/common';
 import { Registry } from 'prom-client';
 import t from 'tap';
 import { Reach } from '../../base/callers/reach.js';
 import { joinSections } from '../../base/config/config-reader.js';
 import { addGauge } from '../../base/metrics/metric-kinds.js';
+import type { Condition } from './condition.js';
 import { feature } from './feature.js';
 import { FeatureList } from './feature-list.js';
 import type { Rows } from './rows.js';
@@ -53,7 +54,7 @@ const list = new FeatureList<Given>().add(kettle).add(tea);
 async function open(flags = {}) {
   const [log, stops] = [[] as string[], new Parts(logger)];
   const config = await joinSections(list.settings).read({ config: {}, flags });
-  return { log, stops, opened: await list.open({ log, config }, stops) };
+  return { log, stops, opened: await list.open({ log, config, logger }, stops) };
 }
 
 t.test('features open in order with their settings and the earlier parts, and stop in reverse', async (t) => {
@@ -68,7 +69,9 @@ t.test('features open in order with their settings and the earlier parts, and st
 t.test("a feature that needs a later one doesn't compile, and would lack its part", async (t) => {
   // @ts-expect-error: nothing before it builds `water`
   const wrong = new FeatureList<Given>().add(tea);
-  t.has((await wrong.open({ log: [], config: {} }, new Parts(logger))).parts, { tea: 'at undefined' });
+  t.has((await wrong.open({ log: [], config: {}, logger }, new Parts(logger))).parts, {
+    tea: 'at undefined',
+  });
 });
 
 t.test('a caller with a scope gets only the notices that are meant for it', async (t) => {
@@ -111,4 +114,47 @@ t.test('a row can only respect scopes if its feature has a scoped view', async (
   );
   const reach = new Reach({ name: 'wim' }, { siteOf: () => undefined, runs: () => false });
   t.strictSame(limited.scoped({ who: 'everyone' }, reach), { who: 'wim' });
+});
+
+async function openWithFault(fault: () => void, conditions: readonly Condition[] = []) {
+  const faulty = feature({
+    name: 'toaster',
+    open: () => ({
+      parts: {},
+      notices() {
+        fault();
+        return [];
+      },
+      conditions() {
+        fault();
+        return conditions;
+      },
+    }),
+  });
+  const config = await joinSections(list.settings).read({ config: {}, flags: {} });
+  return list.add(faulty).open({ log: [], config, logger }, new Parts(logger));
+}
+
+t.test("an exception in a feature becomes a notice beside the others', and its alerts stay", async (t) => {
+  let isBroken = false;
+  const condition = { code: 'toast-burnt' } as unknown as Condition;
+  const opened = await openWithFault(() => {
+    if (isBroken) throw new TypeError('a private value is not a function');
+  }, [condition]);
+  const texts = async () => (await opened.notices([], false)).map(({ text }) => text);
+  t.strictSame(await opened.conditions(), [condition]);
+  isBroken = true;
+  t.strictSame(await opened.conditions(), [condition]);
+  t.match(await texts(), ['hot', 'ready', 'private', /couldn't check toaster/, /the alerts of toaster/]);
+  t.notMatch((await texts()).join(), 'private value');
+  isBroken = false;
+  await opened.conditions();
+  t.strictSame(await texts(), ['hot', 'ready', 'private']);
+});
+
+t.test('a refusal in a feature stays a refusal', async (t) => {
+  const opened = await openWithFault(() => {
+    throw new ShoalError('outside-scope', 'Not yours');
+  });
+  await t.rejects(opened.notices([], false), { code: 'permission_denied' });
 });

@@ -1,6 +1,7 @@
 import {
   createNotice,
   type DataBackupView,
+  isDuration,
   lengthOfTime,
   type NodeView,
   type Notice,
@@ -34,7 +35,7 @@ export function dataBackups(
     const [blueprint, node] = [blueprints.get(definition.blueprint), runners.get(service)];
     if (blueprint === undefined || node === undefined) return [];
     const { backupEvery, backupRepository, volumes } = resolveParams(blueprint, definition, node);
-    if (typeof backupEvery !== 'string')
+    if (typeof backupEvery !== 'string' || !isDuration(backupEvery))
       return writesToHost(volumes) ? [{ service, state: 'unmanaged', lastAt: null }] : [];
     const lastAt = JSON.stringify(backupRepository) === '{}' ? 0 : newest(service, samples);
     if (!lastAt) return [{ service, state: lastAt === 0 ? 'none' : 'unknown', lastAt: null }];
