@@ -78,7 +78,7 @@ export class Agent {
     try {
       const identity = await IdentityKeeper.open(dataDir, config.cluster, logger);
       const address = await ownAddress(addressHints(config, identity.current));
-      const facts = { ...(await hostFacts()), supervisor: config.supervisor };
+      const facts = await hostFacts(config.supervisor);
       const healthAddress = (): string => agent.#ports.localHealthAddress;
       const parts = createParts({ config, logger, secrets, identity, address, facts, healthAddress }, seams);
       const agent: Agent = new Agent(config, logger, parts, running);

@@ -28,8 +28,11 @@ services.*.needs:
   description: Services that come before it, on its nodes and in a rollout.
   examples: [[auth]]
 services.*.drift:
-  description: "What follows when a node no longer is what it shall be: it is reported, or put back."
+  description: Whether configuration drift on a node is only reported, or also repaired.
   default: report
+services.*.reachableFrom:
+  description: With balancers, its nodes refuse connections to its port from all hosts except its load balancers.
+  default: all
 services.*.tasks: Commands that run with the service's program, user, environment and files, by name.
 services.*.tasks.*.command: { description: Program and arguments., examples: [[./shop, migrate]] }
 services.*.tasks.*.beforeRollout:

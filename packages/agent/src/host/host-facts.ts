@@ -1,12 +1,14 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { arch, cpus, hostname, release, totalmem } from 'node:os';
+import type { SupervisorKind } from './config.js';
 import { hasSelinux } from './selinux.js';
 
 /**
  * Facts about the host for people and templates: `os`, `osVersion`, `osName`, `kernel`, `arch`, `cores`,
- * `memoryBytes`, `hostname`, `osFamily`, `selinux`, `cgroups`, and those of `fixedLimits`.
+ * `memoryBytes`, `hostname`, `osFamily`, `selinux`, `cgroups`, `supervisor`, and those of `fixedLimits`. With
+ * `firewall`, the agent can add rules to nftables.
  */
-export async function hostFacts(): Promise<Readonly<Record<string, string>>> {
+export async function hostFacts(supervisor: SupervisorKind): Promise<Readonly<Record<string, string>>> {
   const os = osRelease();
   return {
     os: os.get('ID') ?? 'linux',
@@ -20,20 +22,30 @@ export async function hostFacts(): Promise<Readonly<Record<string, string>>> {
     cores: String(cpus().length),
     memoryBytes: String(totalmem()),
     hostname: hostname(),
+    supervisor,
+    ...(supervisor === 'systemd' &&
+      hasCapability(textOf('/proc/1/status'), mayChangeNetwork) && { firewall: 'nftables' }),
     ...fixedLimits(textOf('/proc/1/status'), textOf('/proc/1/limits')),
   };
 }
 
 /** CAP_SYS_RESOURCE in capabilities(7). */
 const mayRaiseLimits = 1n << 24n;
+/** CAP_NET_ADMIN. */
+const mayChangeNetwork = 1n << 12n;
+
+/** `status`: a process's file in /proc. If that doesn't tell, root has all capabilities. */
+function hasCapability(status: string, capability: bigint): boolean {
+  const bounding = /^CapBnd:\s*([0-9a-f]+)$/m.exec(status)?.[1];
+  return bounding === undefined || (BigInt(`0x${bounding}`) & capability) !== 0n;
+}
 
 /**
  * `maxOpenFiles` and `maxProcesses`, on hosts where not even root can raise them. The arguments are files of
  * process 1 in /proc.
  */
 export function fixedLimits(status: string, limits: string): Readonly<Record<string, string>> {
-  const capabilities = /^CapBnd:\s*([0-9a-f]+)$/m.exec(status)?.[1];
-  if (capabilities === undefined || (BigInt(`0x${capabilities}`) & mayRaiseLimits) !== 0n) return {};
+  if (hasCapability(status, mayRaiseLimits)) return {};
   const hard = (name: string) => new RegExp(`^Max ${name} +\\S+ +(\\d+)`, 'm').exec(limits)?.[1];
   const [maxOpenFiles, maxProcesses] = [hard('open files'), hard('processes')];
   return { ...(maxOpenFiles && { maxOpenFiles }), ...(maxProcesses && { maxProcesses }) };

@@ -10,6 +10,7 @@ import {
   freeName,
   freePort,
   hostQuestion,
+  onlyForBalancers,
   type Question,
   type Recipe,
   type SpecEdit,
@@ -355,6 +356,7 @@ export const identityCluster: Recipe = {
         password,
         directory,
       ),
+      ...(texts['external'] ? [] : onlyForBalancers(answers, around)),
       ...cacheAndFolders(making),
     ];
     // A bare host installs Java and builds Keycloak, which can take longer than the default.

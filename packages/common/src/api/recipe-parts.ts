@@ -1,7 +1,9 @@
 /** What recipes consist of. This module works in browsers. */
 
+import { runsOn } from '../model/manifest/resolve-params.js';
 import type { NodeSelector, ServiceSpec, Spec } from '../model/spec/spec.js';
 import type { ChangeOperations } from './operations/change-operations.js';
+import type { NodeView } from './views/node-views.js';
 
 /** One change of the spec. */
 export type SpecEdit = ChangeOperations['spec.edit']['input']['edits'][number];
@@ -14,6 +16,8 @@ export interface Surroundings {
   readonly certificates: readonly string[];
   /** The nodes share a machine, as in the demo. Each needs its own address, and ports that don't need root. */
   readonly isOneMachine: boolean;
+  /** The cluster's nodes. Default: they aren't known. */
+  readonly nodes?: readonly Pick<NodeView, 'name' | 'site' | 'facts'>[];
   /** The console's address, if the user may set up its single sign-on. */
   readonly consoleUrl?: string | undefined;
 }
@@ -136,6 +140,13 @@ export function setService(
   };
 }
 
+/** Lets only load balancers reach the main service, if all its nodes can enforce that. */
+export function onlyForBalancers({ name, nodes }: Answers, around: Surroundings): SpecEdit[] {
+  const own = (around.nodes ?? []).filter((node) => runsOn({ nodes }, node));
+  if (own.length === 0 || own.some(({ facts }) => facts['firewall'] === undefined)) return [];
+  return [{ op: 'set', path: ['services', name, 'reachableFrom'], value: 'balancers' }];
+}
+
 /** Has the revision create these secrets, with random values. */
 export function createSecrets(names: readonly string[], { spec }: Surroundings): SpecEdit[] {
   return names
@@ -224,7 +235,10 @@ export function balancer(answers: Answers, around: Surroundings, port: number | 
   const { host, certificate: stored, tlsPort, httpPort } = texts;
   const hosts = host ? [host] : [];
   const certificate = stored || freeName(name, around.certificates);
-  const created = stored ? [] : [createCertificate(certificate, hosts)];
+  const others = [
+    ...onlyForBalancers(answers, around),
+    ...(stored ? [] : [createCertificate(certificate, hosts)]),
+  ];
   const [shared, service] = balancerOnPort(answers, around) ?? [];
   if (shared !== undefined) {
     const params = ['services', shared, 'params'];
@@ -232,24 +246,23 @@ export function balancer(answers: Answers, around: Surroundings, port: number | 
     return [
       { op: 'set', path: [...params, 'backends', backend], value: { service: name, port } },
       { op: 'append', path: [...params, 'sites'], value: { hosts, tls: { certificate }, backend } },
-      ...created,
+      ...others,
     ];
   }
   return [
     setService(`${name}-lb`, 'haproxy', nodes, {
-      service: name,
-      backendPort: port,
+      // With a name, nothing answers at the nodes' addresses. That would be a way around the site's access rules.
+      ...(!host && { service: name, backendPort: port }),
       listenPort: toPort(httpPort),
       tlsPort: toPort(tlsPort),
       tlsCertificate: { certificate },
       ...(around.isOneMachine && { listenOn: 'node' }),
       ...adminPort(around),
-      // A site makes the name one of the addresses, and has the certificate checked against it.
       ...(host && {
         backends: { [name]: { service: name, port } },
         sites: [{ hosts, tls: { certificate }, backend: name }],
       }),
     }),
-    ...created,
+    ...others,
   ];
 }

@@ -27,6 +27,7 @@ import { gateStep } from './observe.js';
 import { preflight } from './preflight.js';
 import { noteOldAnswers } from './rehearse.js';
 import { removeService } from './remove-service.js';
+import { retireFirewall } from './retire-firewall.js';
 import { retireTasks } from './retire-tasks.js';
 import { runBeforeRollout } from './run-task.js';
 import { servicesToApply, servicesToRemove, stepsToApply } from './selection.js';
@@ -136,7 +137,10 @@ async function runService(change: ServiceChange, before: ConvergeState, judgment
     const task = service.tasks?.find(({ name }) => taskStep(name) === step.id);
     if (task && change.purpose === 'manifest') await runBeforeRollout(task, change).catch(failAt(step.id));
   }
-  if (change.purpose === 'manifest') await retireTasks(service, attempt).catch(failAt('task'));
+  if (change.purpose === 'manifest') {
+    await retireTasks(service, attempt).catch(failAt('task'));
+    await retireFirewall(service, attempt).catch(failAt('firewall'));
+  }
   const changed = steps.filter(({ id }) => journal.hasBegun(service.name, id));
   const isChanged = journal.hasBegun(service.name) || !isInForce(service, before);
   // Such files can't harm the process. If it is unhealthy, its gate would hold up all changes of members on this node.

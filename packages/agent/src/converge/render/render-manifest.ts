@@ -1,12 +1,14 @@
 import { mkdir } from 'node:fs/promises';
 import type { Manifest, ManifestService, PoolMemory } from '@shoal/common';
 import type { SupervisorKind } from '../../host/config.js';
+import { StepError } from '../../host/step-error.js';
 import type { Supplied } from '../certificates/supplied.js';
 import type { DigestOf } from '../files/file-digest.js';
 import type { TemplateFacts } from '../model/facts.js';
 import type { RenderedService } from '../model/rendered.js';
 import { StepFailed } from '../model/step-failed.js';
 import { type ProxiesOn, type SizeOf, templateContext, templateMember } from '../template/context.js';
+import { admittedAddresses, firewallSteps } from './firewall.js';
 import { RenderError, renderService } from './render-service.js';
 
 /**
@@ -37,13 +39,28 @@ export async function renderManifest(
     const pools = withOwnNode(options.pools, facts, services);
     const context = templateContext(supplied?.service ?? service, facts, { ...options, directory, pools });
     try {
-      services.push(await renderService(service, context, supplied, options.runsDirectory));
+      services.push(
+        await renderService(withFirewall(service, facts), context, supplied, options.runsDirectory),
+      );
       await mkdir(directory, { recursive: true, mode: 0o700 });
     } catch (thrown) {
       throw StepFailed.of(service.name, thrown instanceof RenderError ? thrown.step : 'render', thrown);
     }
   }
   return services;
+}
+
+/** The rules come first, so that the port is never open. Throws StepError on a host that can't enforce them. */
+function withFirewall(
+  service: ManifestService,
+  { facts, members, enrolled }: TemplateFacts,
+): ManifestService {
+  const { name, firewall, steps } = service;
+  if (firewall === undefined) return service;
+  if (facts['firewall'] === undefined)
+    throw new StepError('reachableFrom needs systemd, and the right to change the firewall (CAP_NET_ADMIN)');
+  const addresses = admittedAddresses(firewall, members.map(templateMember), enrolled);
+  return { ...service, steps: [...firewallSteps(name, firewall.ports, addresses), ...steps] };
 }
 
 /**

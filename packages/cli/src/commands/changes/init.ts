@@ -52,6 +52,7 @@ function clusterStart(context: CommandContext): Promise<Start> {
       secrets: secrets.map(({ name }) => name),
       certificates: certificates.map(({ name }) => name),
       isOneMachine: shareOneMachine(nodes),
+      nodes,
     };
     return { text, around, nodes };
   });

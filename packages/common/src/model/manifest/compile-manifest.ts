@@ -15,6 +15,7 @@ import { mayOverflowTags } from '../template/service-tags.js';
 import { mainPort, withBackendPort } from './backend-ports.js';
 import type { Manifest, ManifestAddress, ManifestSecret, ManifestService } from './manifest.js';
 import { proxiesOf, usersByService, usesProxies } from './proxies.js';
+import { firewallOf } from './reachability.js';
 import { type NodePlace, resolveParams, runsOn, servicesOn } from './resolve-params.js';
 import { compileTasks } from './tasks.js';
 
@@ -56,10 +57,12 @@ export function compileManifest(sources: ManifestSources): Manifest {
     const proxies = usesProxies(blueprint) ? proxiesOf(name, spec, blueprints) : undefined;
     const images = Object.hasOwn(sources.images ?? {}, name) ? sources.images?.[name] : undefined;
     const tasks = compileTasks(service, blueprint, images);
+    const firewall = firewallOf(name, spec, blueprints);
     services.push({
       ...compileService(name, service, blueprint, { params, secrets: placed, proxies }),
       ...placeTexts(parameterPlaces(blueprint, params), sources),
       ...(images === undefined ? {} : { images }),
+      ...(firewall && { firewall }),
       ...(tasks.length > 0 && { tasks, ...(blueprint.tasks && { taskRunner: blueprint.tasks }) }),
       ...(proxies === undefined && users?.has(name) ? { pooled: true as const } : {}),
     });

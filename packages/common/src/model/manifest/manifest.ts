@@ -66,6 +66,16 @@ export interface ManifestTask
   readonly version?: string;
 }
 
+/** Who may connect to a service's ports. */
+export interface ManifestFirewall {
+  /** TCP, sorted. */
+  readonly ports: readonly number[];
+  /** Its load balancers, and the service itself if it has peers. */
+  readonly services: readonly string[];
+  /** Where those run. */
+  readonly nodes: readonly NodeSelector[];
+}
+
 /** A service on one node: the blueprint's parts and the node's parameters, with unrendered templates. */
 export interface ManifestService {
   readonly name: string;
@@ -92,6 +102,8 @@ export interface ManifestService {
   readonly publishes?: string;
   /** Nodes that run load balancers for this service; absent if its templates don't use `proxies`. */
   readonly proxies?: readonly NodeSelector[];
+  /** Absent: any host can connect to it. */
+  readonly firewall?: ManifestFirewall;
   /** Other services refer to it. Only set without `proxies`, and on nodes whose services may not fit into the tags. */
   readonly pooled?: true;
   /** The names of all nodes of the service, sorted; absent if its blueprint has no `peers`. */

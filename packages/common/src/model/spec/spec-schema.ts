@@ -93,6 +93,7 @@ const service: JsonSchema = {
     count: { type: 'integer', minimum: 0, maximum: 10_000 },
     placement,
     needs: { type: 'array', items: serviceName, uniqueItems: true },
+    reachableFrom: { type: 'string', enum: ['all', 'balancers'] },
     drift: { type: 'string', enum: ['report', 'repair'] },
     params,
     perSite: { type: 'object', additionalProperties: params },

@@ -59,6 +59,8 @@ export interface ServiceSpec {
   readonly needs?: readonly string[];
   /** Default `report`. */
   readonly drift?: DriftPolicy;
+  /** `balancers`: its nodes refuse connections to its port from all hosts except its load balancers. Default `all`. */
+  readonly reachableFrom?: 'all' | 'balancers';
   /** Values of the blueprint's parameters on all nodes. */
   readonly params?: Params;
   /** Values that override `params` on the nodes of a site. */

@@ -1,4 +1,4 @@
-import type { EditedSpec, Problem } from '@shoal/common';
+import type { EditedSpec, NodeView, Problem } from '@shoal/common';
 import {
   type Answers,
   joinedBalancer,
@@ -31,7 +31,7 @@ interface Loaded {
   readonly base: EditedSpec;
   readonly secrets: readonly string[];
   readonly consoleUrl: string | undefined;
-  readonly nodes: readonly { readonly name: string; readonly address: string }[];
+  readonly nodes: readonly NodeView[];
 }
 
 /** Adds the services of a recipe: its questions, then the plan, then the rollout. */
@@ -69,6 +69,7 @@ function Steps({ recipe, reload, ...loaded }: Loaded & { recipe: Recipe; reload:
     consoleUrl,
     certificates: [],
     isOneMachine: shareOneMachine(nodes),
+    nodes,
   };
   const [answers, setAnswers] = useState<Answers>(() => ({
     name: recipe.name,

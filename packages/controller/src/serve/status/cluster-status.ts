@@ -27,6 +27,7 @@ import {
   refusedRequests,
 } from '../../observe/alerts/refused-requests.js';
 import type { StatStorage } from '../../observe/telemetry/storage.js';
+import { type ContainedFailures, failureNotice } from '../../records/feature/contained-failures.js';
 import type { Manifests } from '../../records/manifests/manifests.js';
 import type { Backups } from '../../recovery/backup/backups.js';
 import { dataBackupNotices, dataBackups } from './data-backups.js';
@@ -52,6 +53,7 @@ export interface StatusComponents {
   readonly notices: (nodes: readonly NodeView[], isScoped: boolean) => Promise<readonly Notice[]>;
   readonly stats: Pick<StatStorage, 'query' | 'latest'>;
   readonly alerts: Pick<Alerts, 'notices'>;
+  readonly failures: ContainedFailures;
   /** Wall clock, ms since the epoch. */
   readonly now: () => number;
 }
@@ -69,15 +71,26 @@ export class ClusterStatus {
     if (reach !== undefined) return new ClusterStatus(within(this.#parts, reach)).view();
     const { cluster, startedAt, license, holds, nodes, drains, rollouts, manifests, stats, now } =
       this.#parts;
-    const refusals = await refusedRequests(stats, now());
-    const git = await this.#parts.gitSource.view();
-    const running = rollouts.head.active === 0 ? undefined : await manifests.content(rollouts.head.active);
+    const failed: Notice[] = [];
+    const optional = async <T>(source: string, read: () => T | Promise<T>): Promise<T | undefined> => {
+      const result = await this.#parts.failures.attempt(source, read);
+      if (result === undefined) failed.push(failureNotice(source));
+      return result?.value;
+    };
+    const refusals = (await optional('refused requests', () => refusedRequests(stats, now()))) ?? [];
+    const git = await optional('which commit runs', () => this.#parts.gitSource.view());
+    const data =
+      (await optional('the backups of services', async () => {
+        const { active } = rollouts.head;
+        return active === 0
+          ? []
+          : dataBackups(await manifests.content(active), nodes.views(), stats.latest(), now());
+      })) ?? [];
     const views = nodes.views();
-    const data = running === undefined ? [] : dataBackups(running, views, stats.latest(), now());
     const licensed = license.view();
     const { newest, head } = rollouts;
     const listed = this.#parts.listControllers();
-    const own = this.#notices(views, refusals, dataBackupNotices(data, now()));
+    const own = this.#notices(views, refusals, [...dataBackupNotices(data, now()), ...failed]);
     // Read in one turn, so that its parts agree.
     const view = {
       clusterId: cluster.id,
@@ -137,7 +150,7 @@ export class ClusterStatus {
 /** Names each part, so that a new one doesn't compile until somebody has decided what a scope may see of it. */
 function within(parts: StatusComponents, reach: Reach): StatusComponents {
   const { cluster, startedAt, license, holds, rollouts, listControllers, takeover } = parts;
-  const { manifests, backups, gitSource, now } = parts;
+  const { manifests, backups, gitSource, failures, now } = parts;
   const sources = scopedSources(parts, reach);
   const copies = {
     notices: () => parts.nodes.copies.notices().filter(({ subject }) => reach.touches(subject.name)),
@@ -156,6 +169,7 @@ function within(parts: StatusComponents, reach: Reach): StatusComponents {
     manifests,
     backups,
     gitSource: { view: () => gitSource.view(true) },
+    failures,
     now,
     ...sources,
     nodes: { ...sources.nodes, copies },

@@ -27,7 +27,13 @@ t.test('load balancers list the names of their sites first', async (t) => {
   ];
   for (const blueprint of ['haproxy', 'nginx-lb']) {
     t.strictSame(
-      await addresses(blueprint, { sites, listenPort: 8080, tlsPort: 443, tcp: [{ listenPort: 5000 }] }),
+      await addresses(blueprint, {
+        sites,
+        service: 'web',
+        listenPort: 8080,
+        tlsPort: 443,
+        tcp: [{ listenPort: 5000 }],
+      }),
       [
         'https://shop.example',
         'http://old.example:8080',
@@ -35,6 +41,11 @@ t.test('load balancers list the names of their sites first', async (t) => {
         'http://10.0.0.1:8080',
         '10.0.0.1:5000',
       ],
+    );
+    t.strictSame(
+      await addresses(blueprint, { sites }),
+      ['https://shop.example', 'http://old.example'],
+      'without a service for other names, its own address leads nowhere',
     );
   }
 });
