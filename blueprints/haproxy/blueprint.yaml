@@ -1,5 +1,5 @@
 name: haproxy
-version: 1.5.0
+version: 1.6.0
 description: HAProxy as load balancer for virtual hosts and TCP services; nodes and certificates change without a reload
 
 parameters:

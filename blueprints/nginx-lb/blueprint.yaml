@@ -1,5 +1,5 @@
 name: nginx-lb
-version: 1.5.0
+version: 1.6.0
 description: nginx as load balancer for virtual hosts and TCP services
 
 parameters:

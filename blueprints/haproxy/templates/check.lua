@@ -40,6 +40,7 @@ local function answer(socket)
 end
 
 -- `copies` has pairs such as Answer-Header=Request-Header. Of two with the same target, the later one wins.
+-- With "-" as its source, a header is only removed.
 core.register_action("shoal_check", { "http-req" }, function(txn, address, pool, path, copies)
     local socket = core.tcp()
     socket:settimeout(5)
@@ -59,7 +60,7 @@ core.register_action("shoal_check", { "http-req" }, function(txn, address, pool,
             if targets:find("=" .. sent:gsub("_", "-") .. ",", 1, true) then txn.http:req_del_header(sent) end
         end
         for from, to in copies:gmatch("([^,=]+)=([^,]+)") do
-            if first(from) then txn.http:req_set_header(to, first(from)) end
+            if from ~= "-" and first(from) then txn.http:req_set_header(to, first(from)) end
         end
     end
     if first("Location") then txn:set_var("txn.location", first("Location")) end

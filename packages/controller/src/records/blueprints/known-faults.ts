@@ -1,8 +1,10 @@
 import { compareVersions, createNotice, type Notice } from '@shoal/common';
 import type { RevisionContent } from '../manifests/manifests.js';
 
-/** Blueprint, the first version with the fault, the first without it, and what goes wrong. */
-const faults: readonly (readonly [name: string, since: string, fixedIn: string, text: string])[] = [
+/** `since` is the first version with the fault. With `key`, it only affects services that have this key anywhere. */
+type Fault = readonly [blueprint: string, since: string, fixedIn: string, text: string, key?: string];
+
+const faults: readonly Fault[] = [
   ['blocklist', '1.0.0', '1.1.0', "Python 3.10 ignores HAProxy's log"],
   ['files', '1.0.0', '1.1.0', "the program doesn't start on Python 3.10"],
   ['keepalived', '1.0.0', '1.1.0', "the program doesn't start on Python 3.10"],
@@ -28,17 +30,35 @@ const faults: readonly (readonly [name: string, since: string, fixedIn: string, 
   ['nginx-lb', '1.0.0', '1.5.0', "a proxy_set_header in extraConfig removes Shoal's headers"],
   ['nginx', '1.1.0', '1.5.0', "logrotate can't make it reopen its logs on Debian"],
   ['nginx-lb', '1.1.0', '1.5.0', "logrotate can't make it reopen its logs on Debian"],
+  [
+    'haproxy',
+    '1.5.0',
+    '1.6.0',
+    'clients can send the copyHeaders of forwardAuth on other routes',
+    'copyHeaders',
+  ],
+  [
+    'nginx-lb',
+    '1.5.0',
+    '1.6.0',
+    'clients can send the copyHeaders of forwardAuth on other routes',
+    'copyHeaders',
+  ],
+  ['keycloak', '1.1.0', '1.2.0', 'users who are disabled in the directory keep their sessions', 'directory'],
+  ['oauth2-proxy', '1.0.0', '1.1.0', 'the default download, 7.15.1, has known vulnerabilities'],
 ];
 
 /** A notice for each service whose version of a built-in blueprint has known faults. */
 export function faultNotices({ spec, blueprints }: Pick<RevisionContent, 'spec' | 'blueprints'>): Notice[] {
-  return Object.entries(spec.services).flatMap(([service, { blueprint: written }]) => {
+  return Object.entries(spec.services).flatMap(([service, definition]) => {
+    const { blueprint: written } = definition;
     const { name, version = '' } = blueprints.get(written) ?? {};
     const texts = faults
       .filter(([of]) => of === name)
       .filter(
         ([, since, fixedIn]) => compareVersions(since, version) <= 0 && compareVersions(version, fixedIn) < 0,
       )
+      .filter(([, , , , key]) => key === undefined || JSON.stringify(definition).includes(`"${key}":`))
       .map(([, , , text]) => text);
     if (texts.length === 0) return [];
     const remedy = written === name ? 'Apply the spec again' : `Remove @${version} from the spec`;

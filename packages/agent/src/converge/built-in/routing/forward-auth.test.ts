@@ -71,6 +71,53 @@ for (const [index, balancer] of balancers.entries()) {
       t.equal(questions.at(-1)?.headers['content-length'], undefined);
     });
 
+    await t.test("no route passes on a client's own header that a checker vouches for", async (t) => {
+      const checked = (...copyHeaders: string[]) => ({
+        backend: 'app',
+        forwardAuth: { backend: 'checker', copyHeaders },
+      });
+      await edge.apply({
+        backends,
+        tlsCertificate,
+        service: 'web',
+        port: 18400,
+        sites: [
+          {
+            hosts: ['a.example'],
+            backend: 'app',
+            routes: [
+              { path: '/private', ...checked('Remote-User', 'Authorization', 'X-Request-ID') },
+              { path: '/other', ...checked('Remote-Role') },
+              { path: '/ruled', backend: 'app', compress: true },
+              { path: '/rewritten', backend: 'app', rewrite: '/v2' },
+              { path: '/set', backend: 'app', requestHeaders: { 'Remote-User': 'guest' } },
+            ],
+          },
+          { hosts: ['b.example'], backend: 'app' },
+        ],
+      });
+      const own = { 'remote-user': 'root', remote_user: 'root', authorization: 'Bearer own' };
+      const received = async (url: string) =>
+        (await edge.received(url, answering(200, { 'remote-user': 'ann' }, own))).headers;
+      const users = async (url: string) =>
+        Object.entries(await received(url)).flatMap(([name, value]) =>
+          /^remote.user$/.test(name) ? value : [],
+        );
+      for (const place of [
+        'a.example/',
+        'a.example/other',
+        'a.example/ruled',
+        'a.example/rewritten',
+        'b.example/',
+        'c.example/',
+      ])
+        t.same(await users(`https://${place}`), [], place);
+      t.same(await users('https://a.example/set'), ['guest']);
+      t.same(await users('https://a.example/private'), ['ann']);
+      t.equal(questions.at(-1)?.headers['remote-user'], 'root', 'the checker may decide by it');
+      t.match(await received('https://a.example/'), { authorization: 'Bearer own', 'x-request-id': /./ });
+    });
+
     await t.test('a refusal reaches the client, and a failure refuses', async (t) => {
       await apply(
         { forwardAuth: { backend: 'checker' } },
