@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../docs/schemas/blueprint.schema.json
 name: keycloak
-version: 1.1.0
+version: 1.2.0
 description: Keycloak 26 as a cluster behind a load balancer, with realms from the spec and rotating signing keys
 checks: checks.liquid
 
@@ -92,7 +92,12 @@ parameters:
               type: string
               pattern: "^[A-Za-z]+=.+$"
               expected: a name such as dc=example,dc=org
-              description: The users and groups are below this entry
+              description: The users are below this entry
+            groupsBase:
+              type: string
+              pattern: "^[A-Za-z]+=.+$"
+              expected: a name such as ou=groups,dc=example,dc=org
+              description: "The groups are below this entry. Default: suffix"
             password: { type: string, minLength: 1, secret: true, description: Its readerPassword }
             tlsPort: { type: integer, minimum: 1, maximum: 65535, description: "Default: 636" }
             settings:
@@ -207,6 +212,7 @@ parameters:
     description: TCP port of the cache cluster. It also uses the port 50000 above
 
 variables:
+  hasDirectory: "{% for realm in params.realms %}{% if realm[1].directory %}yes{% break %}{% endif %}{% endfor %}"
   unit: keycloak-{{ service.name }}
   command: /usr/local/sbin/keycloak-{{ service.name }}
   config: /etc/shoal-keycloak/{{ service.name }}
@@ -256,6 +262,20 @@ steps:
       - "{{ java }}"
     command: *java
   - { id: python, type: package, name: python3-psycopg2 }
+  - {
+      id: ldap-client,
+      type: package,
+      name: ldap-utils,
+      manager: apt,
+      when: hasDirectory != '' and facts.osFamily != 'redhat',
+    }
+  - {
+      id: ldap-client-redhat,
+      type: package,
+      name: openldap-clients,
+      manager: dnf,
+      when: hasDirectory != '' and facts.osFamily == 'redhat',
+    }
   - { id: user, type: user, name: keycloak, system: true }
   - id: database-name
     type: hosts
@@ -279,7 +299,7 @@ steps:
     content: |
       e {{ logDirectory }} - - - 14d
       x {{ logDirectory }}/access.log
-  #program admin.py adopt.py commands.py compare.py definition.py database.py directories.py host.py
+  #program admin.py adopt.py commands.py compare.py definition.py database.py directories.py directory_search.py host.py
   #program judge.py keys.py logins.py main.py monitor.py peers.py provide.py realms.py serve.py server.py upgrade.py
   - { id: command, type: file, path: "{{ command }}", template: command.sh.liquid, mode: "0755" }
 

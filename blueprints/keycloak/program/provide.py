@@ -73,9 +73,12 @@ def provide(settings: dict[str, Any], wanted: dict[str, Any], reset: bool = Fals
                 note(f"realm {name}", mark(realm))
             source, urls = realm.get("directory"), servers(name)
             marked = source and digest([source, urls])
-            if applied.get(f"directory {name}") != marked and (urls or not source):
-                directories.apply(api, name, source, urls)
+            enabled = directories.enabled_users(source, urls)
+            is_due = applied.get(f"directory {name}") != marked or enabled not in (None, applied.get(f"enabled {name}"))
+            if is_due and (urls or not source):
+                directories.apply(api, name, source, urls, enabled)
                 note(f"directory {name}", marked)
+                note(f"enabled {name}", enabled)
         except Refused as refusal:
             refusals.append(str(refusal))
         try:
