@@ -1,13 +1,16 @@
 import type { RolloutStrategy } from '@shoal/common';
+import { lostRuleWords } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { ApiError } from '../data/api/api-error.js';
 import { call } from '../data/api/operations.js';
+import { useQuery } from '../data/lib/use-query.js';
 import { useRequest } from '../data/lib/use-request.js';
 import { readNewestRevision } from '../data/state/cluster.js';
 import { navigate } from '../data/state/router.js';
 import { Dialog, DialogActions } from './dialog.js';
 import { DrainedNodes } from './drained-nodes.js';
+import { LostRules } from './lost-rules.js';
 import { ErrorNotice, Notice } from './notice.js';
 import { PausesGit } from './pauses-git.js';
 import { ReasonField } from './reason-field.js';
@@ -32,6 +35,14 @@ export function RestoreRevision({ revision, newest, undoes, onClose }: RestoreRe
   const [strategy, setStrategy] = useState<RolloutStrategy>();
   const [unchanged, setUnchanged] = useState(false);
   const { busy, error, run } = useRequest();
+  // An undo must be quick, so it doesn't wait for this, and works without it.
+  const lostRules = useQuery(
+    async (signal) => {
+      const { spec } = await call('revision.get', { number: revision }, signal);
+      return lostRuleWords((await call('spec.preview', { spec }, signal)).rollout.intended);
+    },
+    [revision],
+  );
   const submit = (event: Event) => {
     event.preventDefault();
     void run(async () => {
@@ -65,6 +76,7 @@ export function RestoreRevision({ revision, newest, undoes, onClose }: RestoreRe
           The spec of revision {revision} is committed as a new revision and rolled out, with the same
           blueprints, images and secret values as before. Changes from revision {basedOn}:
         </p>
+        <LostRules texts={lostRules.data ?? []} />
         <RevisionDifference from={basedOn} to={revision} />
         <PausesGit />
         <DrainedNodes />

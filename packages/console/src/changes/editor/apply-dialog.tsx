@@ -1,5 +1,5 @@
 import type { Plan, RolloutStrategy } from '@shoal/common';
-import { strategyWords } from '@shoal/common/words';
+import { lostRuleWords, strategyWords } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { ApiError } from '../../data/api/api-error.js';
@@ -11,6 +11,7 @@ import { navigate } from '../../data/state/router.js';
 import { Checkbox } from '../../ui/checkbox.js';
 import { Dialog, DialogActions } from '../../ui/dialog.js';
 import { DrainedNodes } from '../../ui/drained-nodes.js';
+import { LostRules } from '../../ui/lost-rules.js';
 import { ErrorNotice, Notice } from '../../ui/notice.js';
 import { PausesGit } from '../../ui/pauses-git.js';
 import { ReasonField } from '../../ui/reason-field.js';
@@ -35,7 +36,8 @@ export function ApplyDialog({ value, plan, onClose }: ApplyDialogProps): JSX.Ele
   const check = useNodeCheck(value.text, plan);
   // The editor starts from the newest revision, so its user has seen the changes of others.
   const removals = (plan.losses ?? []).filter(({ kind }) => kind === 'removal').map(({ text }) => text);
-  const mustConfirm = problemsOf(check.nodes).length > 0 || removals.length > 0;
+  const lostRules = lostRuleWords(plan.rollout.intended);
+  const mustConfirm = problemsOf(check.nodes).length + removals.length + lostRules.length > 0;
   const { strategy, batches } = plan.rollout;
   const affected = plan.nodes.filter(({ action }) => action !== 'same').map(({ node }) => node);
   const specStrategy = strategyWords(strategy, batches.length);
@@ -80,6 +82,7 @@ export function ApplyDialog({ value, plan, onClose }: ApplyDialogProps): JSX.Ele
             ))}
           </Notice>
         )}
+        <LostRules texts={lostRules} />
         <PausesGit />
         <DrainedNodes among={affected} />
         <NodeCheckPanel check={check} disabled={busy} />

@@ -1,5 +1,5 @@
 import type { EditedSpec, Plan } from '@shoal/common';
-import { capitalized, intendedWords, strategyWords } from '@shoal/common/words';
+import { capitalized, intendedWords, lostRuleWords, strategyWords } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { call } from '../../data/api/operations.js';
@@ -8,6 +8,7 @@ import { useQuery } from '../../data/lib/use-query.js';
 import { useRequest } from '../../data/lib/use-request.js';
 import { Checkbox } from '../../ui/checkbox.js';
 import { Diff } from '../../ui/diff.js';
+import { LostRules } from '../../ui/lost-rules.js';
 import { ErrorNotice } from '../../ui/notice.js';
 import { PausesGit } from '../../ui/pauses-git.js';
 import { QueryResult } from '../../ui/query-result.js';
@@ -69,7 +70,8 @@ function Planned({
   const check = useNodeCheck(spec, plan);
   useEffect(() => void check.run(), []);
   const removals = (plan.losses ?? []).filter(({ kind }) => kind === 'removal').map(({ text }) => text);
-  const mustConfirm = removals.length > 0 || problemsOf(check.nodes).length > 0;
+  const lostRules = lostRuleWords(plan.rollout.intended);
+  const mustConfirm = removals.length + lostRules.length > 0 || problemsOf(check.nodes).length > 0;
   const isBlocked = busy || check.done < check.total || (mustConfirm && !confirmed);
   const upgrades = plan.blueprints.map(({ service, after }) => `${service} gets the blueprint ${after}.`);
   const intended = intendedWords(plan.rollout.intended).map(sentence);
@@ -85,6 +87,7 @@ function Planned({
   return (
     <form class="form" onSubmit={submit}>
       <PlanWarnings warnings={[...edited.warnings, ...removals, ...plan.warnings]} />
+      <LostRules texts={lostRules} />
       <ul class="plan-sentences">
         {sentences.map((text) => (
           <li key={text}>{text}</li>

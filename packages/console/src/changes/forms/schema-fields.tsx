@@ -40,7 +40,7 @@ function newEntry(schema: JsonSchema): Input | undefined {
 }
 
 /** `tlsCertificate` as `TLS certificate`. */
-function labelFor(key: string): string {
+export function labelFor(key: string): string {
   if (key === 'sites') return 'Virtual hosts';
   const words = key.replace(/([a-z0-9])([A-Z])/g, '$1 $2').toLowerCase();
   return capitalized(

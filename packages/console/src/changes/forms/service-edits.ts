@@ -9,6 +9,7 @@ import {
   toValue,
   withMember,
 } from './inputs.js';
+import { type Choose, mergeInputs } from './merge-inputs.js';
 
 type SpecEdit = OperationInput<'spec.edit'>['edits'][number];
 
@@ -21,7 +22,7 @@ export interface Subject {
   readonly service: ServiceSpec | undefined;
 }
 
-/** What the user has entered. It holds nothing else, so it also fits a newer revision. */
+/** What the user has entered. It holds nothing else. `rebased` fits it to a newer revision. */
 export interface Entered {
   readonly name: string;
   readonly nodes?: NodeSelector;
@@ -54,6 +55,34 @@ export function paramsInput(subject: Subject, { params }: Entered): Extract<Inpu
   return {
     kind: 'mapping',
     members: params.reduce<Member[]>((members, [key, input]) => withMember(members, key, input), stored),
+  };
+}
+
+/** What was entered for the service `before`, merged with what others have changed in it since. */
+export function rebased(
+  subject: Subject,
+  before: ServiceSpec | undefined,
+  entered: Entered,
+  choose: Choose,
+): Entered {
+  const { service } = subject;
+  const schema = paramsSchema(subject);
+  const params = entered.params.map(([key, mine]): Member => {
+    const own = partSchema(schema, key);
+    const [base, theirs] = [before, service].map((one) => toInput(own, one?.params?.[key]));
+    return [key, mergeInputs(own, { base, mine, theirs }, choose, [key])];
+  });
+  const isOverruled = (key: 'nodes' | 'count', mine: unknown): boolean => {
+    const [base, theirs, own] = [before?.[key], service?.[key], mine].map((one) => JSON.stringify(one));
+    if (theirs === base || theirs === own) return false;
+    return own === base || choose({ path: [key], mine, theirs: service?.[key] }) === 'theirs';
+  };
+  const { name, nodes, count } = entered;
+  return {
+    name,
+    params,
+    ...(nodes !== undefined && !isOverruled('nodes', nodes) && { nodes }),
+    ...(count !== undefined && !isOverruled('count', count === '' ? undefined : Number(count)) && { count }),
   };
 }
 

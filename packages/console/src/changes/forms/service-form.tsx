@@ -12,10 +12,12 @@ import { Section } from '../../ui/page.js';
 import { PlanWarnings } from '../editor/planned-rollout.js';
 import { ChangeOutcome } from './change-outcome.js';
 import { ChangeReview } from './change-review.js';
+import { FormConflict } from './form-conflict.js';
 import { type Mistake, sortProblems } from './mistakes.js';
-import { type Entered, firstEntered, type Subject, serviceEdits } from './service-edits.js';
+import { type Entered, type Subject, serviceEdits } from './service-edits.js';
 import { ServiceFields } from './service-fields.js';
 import { FormChoices } from './single-field.js';
+import { useEntered } from './use-entered.js';
 import { useStoredNames } from './use-stored-names.js';
 
 /** How long typing must pause before the controller is asked, in ms. */
@@ -33,7 +35,7 @@ interface ServiceFormProps {
 
 /** Adds or changes a service: its form, then the plan, then the rollout. */
 export function ServiceForm({ subject, name, base, reload }: ServiceFormProps): JSX.Element {
-  const [entered, setEntered] = useState(() => firstEntered(subject, name));
+  const { entered, setEntered, conflicts, decide } = useEntered(subject, name);
   const [reviewed, setReviewed] = useState<EditedSpec>();
   const [revision, setRevision] = useState<number>();
   // If a cluster's first revision fails, the next one starts from it, so it has this service already.
@@ -48,6 +50,15 @@ export function ServiceForm({ subject, name, base, reload }: ServiceFormProps): 
   };
   if (revision !== undefined)
     return <ChangeOutcome service={entered.name} revision={revision} onBack={startAgain} />;
+  const [conflict] = conflicts;
+  if (conflict !== undefined)
+    return (
+      <FormConflict
+        conflict={conflict}
+        more={conflicts.length - 1}
+        onChoose={(side) => decide(conflict, side)}
+      />
+    );
   if (reviewed === undefined)
     return (
       <Editing {...{ subject, base, reload, entered, tried }} onChange={setEntered} onReview={setReviewed} />
