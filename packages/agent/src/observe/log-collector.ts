@@ -1,4 +1,11 @@
-import { type LogSource, noRedactor, type ParserName, type Redactor, SerialQueue } from '@shoal/common';
+import {
+  type LogSource,
+  noRedactor,
+  type ParserName,
+  type Redactor,
+  redactTexts,
+  SerialQueue,
+} from '@shoal/common';
 import type { Logger } from 'pino';
 import { isPattern } from '../host/name-pattern.js';
 import type { ObservedService } from './model/observed-service.js';
@@ -165,7 +172,7 @@ export class LogCollector {
       s: source.source,
       l: shownLine(line, this.#redactor()),
       ...(parser === 'plain' ? {} : { x: parser }),
-      ...(fields === undefined ? {} : { f: fields }),
+      ...(fields === undefined ? {} : { f: redactTexts(fields, this.#redactor()) }),
     });
     return {
       append: (lines, signal) =>

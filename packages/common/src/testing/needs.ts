@@ -40,6 +40,7 @@ export type NeedName =
   | 'firefox-esr'
   | 'fish'
   | 'git'
+  | 'go'
   | 'gpg'
   | 'haproxy'
   | 'iproute2'
@@ -52,6 +53,7 @@ export type NeedName =
   | 'nginx-stream'
   | 'openssl'
   | 'perl'
+  | 'php'
   | 'postfix'
   | 'prometheus'
   | 'ps'
@@ -59,6 +61,7 @@ export type NeedName =
   | 'python3'
   | 'rpm'
   | 'rsyslog'
+  | 'ruby'
   | 'serf'
   | 'skopeo'
   | 'slapd'
@@ -158,6 +161,7 @@ export const knownNeeds: Readonly<Record<NeedName, Need>> = {
   'firefox-esr': debian('firefox-esr', '/usr/bin/firefox-esr'),
   fish: debian('fish', '/bin/fish'),
   git: debian('git', 'git'),
+  go: { remedy: 'install Go 1.21 or newer', isMet: () => findProgram('go') !== undefined },
   gpg: debian('gpg gpg-agent', 'gpg', 'gpg-agent'),
   haproxy: debian('haproxy socat', 'haproxy', 'socat'),
   iproute2: debian('iproute2', 'ip', 'ss'),
@@ -170,6 +174,7 @@ export const knownNeeds: Readonly<Record<NeedName, Need>> = {
   'nginx-stream': debian('libnginx-mod-stream', '/usr/lib/nginx/modules/ngx_stream_module.so'),
   openssl: debian('openssl', 'openssl'),
   perl: debian('perl-base', 'perl'),
+  php: debian('php-cli', 'php'),
   postfix: debian('postfix', '/usr/lib/postfix/sbin/master'),
   prometheus: debian('prometheus', '/usr/bin/prometheus', 'promtool'),
   ps: debian('procps', 'ps'),
@@ -177,6 +182,7 @@ export const knownNeeds: Readonly<Record<NeedName, Need>> = {
   python3: debian('python3', '/usr/bin/python3'),
   rpm: debian('rpm', 'rpm', 'rpmbuild'),
   rsyslog: debian('rsyslog rsyslog-gnutls', '/usr/sbin/rsyslogd', '/var/lib/dpkg/info/rsyslog-gnutls.list'),
+  ruby: debian('ruby', 'ruby'),
   serf: debian('serf', 'serf'),
   skopeo: debian('skopeo', 'skopeo'),
   slapd: debian('slapd ldap-utils python3-ldap', '/usr/sbin/slapd', 'ldapsearch', pythonModule('ldap')),

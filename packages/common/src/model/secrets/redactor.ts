@@ -1,3 +1,4 @@
+import { allEscapes, sourceIndexes, unescaped } from './escapes.js';
 import { noteSecretChanges } from './secret-changes.js';
 
 /** A secret's value by its name. */
@@ -33,6 +34,9 @@ const shortestDocumentLine = 16;
 /** Servers refuse longer URLs, and all percent-encodings of a longer value would take up to a second. */
 const longestInUrl = 16 * 1024;
 
+/** Levels of escapes, as in a JSON line whose message has a JSON text with an HTML page. */
+const deepestEscapes = 3;
+
 /** Leaves all texts unchanged. */
 export const noRedactor: Redactor = {
   text: (text) => text,
@@ -41,9 +45,9 @@ export const noRedactor: Redactor = {
 };
 
 /**
- * Creates a redactor for these values. It finds them as plain text, line by line, and encoded as JSON,
- * percent-encoding or base64 (both alphabets). It doesn't find values that were combined with other text
- * before encoding, such as the base64 of `user:value`.
+ * Creates a redactor for these values. It finds them as plain text, line by line, percent-encoded or as base64 (both
+ * alphabets), and each of these with any backslash escapes or character references. It doesn't find values that were
+ * combined with other text before they were encoded as base64, such as `user:value`.
  */
 export function createRedactor(secrets: Iterable<NamedValue>): Redactor {
   const named = new Map<string, string>();
@@ -54,7 +58,7 @@ export function createRedactor(secrets: Iterable<NamedValue>): Redactor {
     for (const form of formsOf(value, isDocument)) if (!known.has(form)) known.set(form, name);
   }
   if (named.size + ofDocuments.size === 0) return noRedactor;
-  const few = [...named].sort(longestFirst);
+  const few = [...named];
   // Every log line passes here, so a document's lines are looked up by their start instead of being tried.
   const byStart = new Map<string, Form[]>();
   for (const form of ofDocuments) {
@@ -69,27 +73,64 @@ export function createRedactor(secrets: Iterable<NamedValue>): Redactor {
       for (const form of byStart.get(text.slice(at, at + shortestDocumentLine)) ?? [])
         if (text.startsWith(form[0], at)) found.add(form);
     }
-    return found.size === 0 ? few : [...few, ...found].sort(longestFirst);
-  };
-  const finds = (text: string) => formsFor(text).some(([form]) => text.includes(form));
-  const text = (given: string) => {
-    let redacted = given;
-    for (const [form, name] of formsFor(given)) {
-      if (redacted.includes(form)) redacted = redacted.replaceAll(form, () => `[secret ${name}]`);
-    }
-    return redacted === given ? given : noteSecretChanges(redacted);
+    return found.size === 0 ? few : [...few, ...found];
   };
   const all = [...named.keys(), ...ofDocuments.keys()];
-  const whole = (text: string) =>
-    all.reduce((least, form) => Math.min(least, text.length - overlap(text, form)), text.length);
-  return { text, finds, whole };
+  return {
+    text: (text) => withMarkers(text, matchesIn(text, formsFor)),
+    finds: (text) => matchesIn(text, formsFor).length > 0,
+    whole: (text) => safeLength(text, all),
+  };
 }
 
 type Form = readonly [text: string, secret: string];
 
-/** So that a value isn't partly replaced by another one that it contains. */
-function longestFirst([a]: Form, [b]: Form): number {
-  return b.length - a.length;
+/** Where a text has a secret. `end` is the first index after it. */
+interface Match {
+  readonly start: number;
+  readonly end: number;
+  readonly name: string;
+}
+
+function matchesIn(text: string, formsFor: (text: string) => readonly Form[], depth = 0): Match[] {
+  const matches: Match[] = [];
+  for (const [form, name] of formsFor(text)) {
+    for (let start = text.indexOf(form); start >= 0; start = text.indexOf(form, start + form.length))
+      matches.push({ start, end: start + form.length, name });
+  }
+  for (const escapes of depth < deepestEscapes ? allEscapes : []) {
+    const inner = unescaped(text, escapes);
+    const found = inner.length === text.length ? [] : matchesIn(inner, formsFor, depth + 1);
+    if (found.length === 0) continue;
+    const indexes = sourceIndexes(text, escapes);
+    for (const { start, end, name } of found)
+      matches.push({ start: indexes[start] ?? 0, end: indexes[end] ?? text.length, name });
+  }
+  return matches;
+}
+
+/** A value that another one contains gets no marker of its own. */
+function withMarkers(text: string, matches: Match[]): string {
+  if (matches.length === 0) return text;
+  let [redacted, at] = ['', 0];
+  for (const { start, end, name } of matches.sort((a, b) => a.start - b.start || b.end - a.end)) {
+    if (end <= at) continue;
+    redacted += `${text.slice(at, start)}[secret ${name}]`;
+    at = end;
+  }
+  return noteSecretChanges(redacted + text.slice(at));
+}
+
+function safeLength(text: string, forms: readonly string[], depth = 0): number {
+  let length = forms.reduce((least, form) => Math.min(least, text.length - overlap(text, form)), text.length);
+  for (const escapes of depth < deepestEscapes ? allEscapes : []) {
+    const complete = text.replace(escapes.cutOff, '');
+    const inner = unescaped(complete, escapes);
+    if (inner.length === text.length) continue;
+    const safe = sourceIndexes(complete, escapes)[safeLength(inner, forms, depth + 1)];
+    length = Math.min(length, safe ?? 0);
+  }
+  return length;
 }
 
 /** The number of characters at the end of the text that could be the start of `form`. */
@@ -113,8 +154,6 @@ export function redactTexts<T>(value: T, redactor: Redactor): T {
   return Object.fromEntries(members) as T;
 }
 
-const inJson = (text: string): string => JSON.stringify(text).slice(1, -1);
-
 function formsOf(value: string, isDocument: boolean): Set<string> {
   const trimmed = value.trim();
   const lines = trimmed.split(/\r?\n/).map((line) => line.trim());
@@ -122,8 +161,9 @@ function formsOf(value: string, isDocument: boolean): Set<string> {
   const plain = [value, trimmed, ...lines.filter((line) => line.length >= shortest)];
   const forms = new Set<string>(plain);
   for (const text of plain) {
-    // Twice: a text that was joined as JSON can be a field of a log line.
-    forms.add(inJson(text)).add(inJson(inJson(text)));
+    // Its bytes, for encoders that escape each of them. SQL and CSV double their quotes.
+    forms.add(Buffer.from(text).toString('latin1'));
+    forms.add(text.replaceAll("'", "''")).add(text.replaceAll('"', '""'));
     forms.add(encodeURIComponent(text));
   }
   for (const text of [value, trimmed]) {
@@ -133,6 +173,7 @@ function formsOf(value: string, isDocument: boolean): Set<string> {
     forms.add(bytes.toString('base64').replace(/=+$/, ''));
     forms.add(bytes.toString('base64url'));
   }
+  forms.delete('');
   return forms;
 }
 
