@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import {
+  balancersOf,
   checkPorts,
   checkSpec,
   loadBlueprints,
@@ -9,6 +10,10 @@ import {
   runBlueprintChecks,
   ShoalError,
   type Spec,
+  secretWarnings,
+  sharedUserWarnings,
+  unguardedWays,
+  withLogins,
 } from '@shoal/common';
 import t from 'tap';
 import { parse } from 'yaml';
@@ -41,7 +46,7 @@ function clusterFor(spec: Spec, text: string) {
   };
 }
 
-/** What the controller would refuse. A part of a spec may lack what the rest would have. */
+/** What the controller would refuse, or warn of. A part of a spec may lack what the rest would have. */
 async function specMistakes(value: Mapping, hasAllParams = true): Promise<string[]> {
   const whole = { cluster: 'shoal', services: {}, ...value };
   const text = JSON.stringify(whole);
@@ -51,7 +56,12 @@ async function specMistakes(value: Mapping, hasAllParams = true): Promise<string
     checkSpec(spec, blueprints, cluster, document);
     if (hasAllParams) await runBlueprintChecks(spec, blueprints, cluster.nodes, document);
     await checkPorts(spec, blueprints, cluster.nodes, document);
-    return faults('cluster', whole);
+    const warnings = [
+      ...(await secretWarnings(withLogins(spec, blueprints), blueprints)),
+      ...unguardedWays(balancersOf({ spec, blueprints }, cluster.nodes)).map(({ text }) => text),
+      ...sharedUserWarnings(spec, blueprints, cluster.nodes),
+    ];
+    return [...faults('cluster', whole), ...warnings];
   } catch (thrown) {
     const { problems, message } = ShoalError.from(thrown);
     const messages = problems.length === 0 ? [message] : problems.map((problem) => problem.message);

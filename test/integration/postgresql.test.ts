@@ -46,7 +46,7 @@ t.test("a repository's keys as plain text are warned about", async (t) => {
   const repository = '{ type: s3, s3-bucket: b, s3-key: k, s3-key-secret: s }';
   const params = `backupRepository: ${repository}, restore: { service: old, repository: ${repository} }`;
   t.same(
-    secretWarnings(await checked('[a]', params), blueprints).map((text) => text.split(' ')[0]),
+    (await secretWarnings(await checked('[a]', params), blueprints)).map((text) => text.split(' ')[0]),
     ['backupRepository', 'restore.repository'].flatMap((place) =>
       ['s3-key', 's3-key-secret'].map((key) => `services.db.params.${place}.${key}`),
     ),

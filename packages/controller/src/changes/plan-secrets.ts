@@ -13,13 +13,13 @@ export interface SecretPlan {
  * Secrets of the spec whose value has changed since `before` (versions by name), and warnings about their
  * use. `attached`: those that a file sets, which are listed also if they are new.
  */
-export function planSecrets(
+export async function planSecrets(
   spec: Spec,
   blueprints: BlueprintSet,
   vault: Pick<Vault, 'newest'>,
   before: Readonly<Record<string, string>>,
   attached: ReadonlySet<string>,
-): SecretPlan {
+): Promise<SecretPlan> {
   const renewed = secretsOf(spec).filter((name) =>
     before[name] === undefined ? attached.has(name) : before[name] !== vault.newest(name),
   );
@@ -29,5 +29,5 @@ export function planSecrets(
     services: users.get(name) ?? [],
     ...(before[name] === undefined && { isNew: true }),
   }));
-  return { secrets, warnings: secretWarnings(spec, blueprints) };
+  return { secrets, warnings: await secretWarnings(spec, blueprints) };
 }

@@ -129,7 +129,11 @@ t.test('a certificate is a reference only where the schema expects text', async 
     { path: ['key'], name: 'shop' },
     { path: ['backends', 'a.b', 'ca'], name: 'internal' },
   ]);
-  t.strictSame(secretWarnings(parseSpec(textOf(params), 'c.yaml'), blueprints), [], 'it is no plain text');
+  t.strictSame(
+    await secretWarnings(parseSpec(textOf(params), 'c.yaml'), blueprints),
+    [],
+    'it is no plain text',
+  );
   t.notOk('certificates' in (compiled('params: { data: { certificate: x } }') ?? {}));
   t.strictSame(
     await problemsOf(textOf('params: { port: { certificate: shop }, mode: { certificate: shop } }')),
@@ -202,7 +206,7 @@ t.test('a parameter can be set by its former name in any layer', async (t) => {
     'c.yaml:6:15: services.edge.params: "port" is the former name of "listenPort", and the two have different values; remove "port"',
   ]);
   const plain = parseSpec(textOf('params: { pem: /key }'), 'c.yaml');
-  t.match(secretWarnings(plain, blueprints), [/^services.edge.params.pem is a secret, but/]);
+  t.match(await secretWarnings(plain, blueprints), [/^services.edge.params.pem is a secret, but/]);
 });
 
 t.test("each line of a blueprint's checks is an error at its place in the spec", async (t) => {

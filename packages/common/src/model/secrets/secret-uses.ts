@@ -1,14 +1,16 @@
+import type { DocumentPath } from '../../base/config/yaml-document.js';
 import type { Blueprint } from '../blueprint/blueprint.js';
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
 import { type SchemaPlace, schemaPlaces } from '../blueprint/schema-places.js';
-import type { DropinStep, FileStep, Step } from '../blueprint/step.js';
 import { referencesAmong, replaceCertificates } from '../certificates/certificate-references.js';
-import { keyIn, type ParamLayer, paramLayers, resolveLayers } from '../manifest/resolve-params.js';
+import { keyIn, type ParamLayer, paramLayers, resolveEachLayer } from '../manifest/resolve-params.js';
 import { addressesAmong } from '../references/address-references.js';
 import { joinedTextsAmong } from '../references/joined-texts.js';
 import { keyReferencesAmong } from '../signing-keys/key-references.js';
 import type { Params, Spec } from '../spec/spec.js';
+import { type Exposure, exposuresOf, pem, textsOf } from './exposures.js';
 import { isSecretReference, secretReferences } from './references.js';
+import { SecretTrace } from './secret-trace.js';
 
 /** Warnings for users and authors of blueprints about the use of secret parameters. */
 
@@ -16,33 +18,53 @@ import { isSecretReference, secretReferences } from './references.js';
  * Warnings for a spec: secret parameters that are set as plain text, and places where others can read a
  * secret.
  */
-export function secretWarnings(spec: Spec, blueprints: BlueprintSet): string[] {
-  // Searching a blueprint's templates is slow, and most of its services have the same secret parameters.
-  const exposed = new Map<string, readonly string[]>();
-  const warnings = Object.entries(spec.services).flatMap(([name, service]) => {
+export async function secretWarnings(spec: Spec, blueprints: BlueprintSet): Promise<string[]> {
+  // Searching and rendering templates is slow, and many services of a blueprint have the same parameters.
+  const exposures = new Map<string, readonly Exposure[]>();
+  const leaks = new Map<string, readonly string[]>();
+  const warnings: string[] = [];
+  for (const [name, service] of Object.entries(spec.services)) {
     const blueprint = blueprints.get(service.blueprint);
-    if (blueprint === undefined) return [];
-    const layers = paramLayers(service);
-    const given = layers.flatMap((layer) =>
-      Object.entries(resolveLayers(blueprint, [layer]).params).flatMap(([parameter, value]) =>
-        [...secretReferences(value)].length > 0 ? [parameter] : [],
-      ),
-    );
-    const secrets = new Set([...secretParameters(blueprint), ...given]);
-    const key = [service.blueprint, ...secrets].join(' ');
-    const texts = exposed.get(key) ?? exposures(blueprint, secrets);
-    exposed.set(key, texts);
-    return [
-      ...layers.flatMap((layer) => plainValues(name, layer, blueprint)),
-      ...texts.map((text) => `services.${name}: ${text}`),
-    ];
-  });
+    if (blueprint === undefined) continue;
+    warnings.push(...paramLayers(service).flatMap((layer) => plainValues(name, layer, blueprint)));
+    for (const { params } of resolveEachLayer(blueprint, service)) {
+      const places = secretPlaces(blueprint, params);
+      const parameters = new Set(places.map(([parameter]) => String(parameter)));
+      const kind = [service.blueprint, ...parameters].join(' ');
+      const possible = exposures.get(kind) ?? exposuresOf(blueprint, parameters);
+      exposures.set(kind, possible);
+      if (possible.length === 0) continue;
+      const key = JSON.stringify([service.blueprint, params]);
+      const texts = leaks.get(key) ?? (await confirmed(possible, new SecretTrace(blueprint, params, places)));
+      leaks.set(key, texts);
+      warnings.push(...texts.map((text) => `services.${name}: ${text}`));
+    }
+  }
   return [...new Set(warnings)];
 }
 
 /** Warnings for a blueprint: places where others can read a secret parameter. */
 export function secretExposures(blueprint: Blueprint): string[] {
-  return exposures(blueprint, new Set(secretParameters(blueprint)));
+  return exposuresOf(blueprint, new Set(secretParameters(blueprint))).flatMap(({ parameters, warning }) =>
+    parameters.map(warning),
+  );
+}
+
+/** The references to secrets, and the plain texts that stand for one. */
+function secretPlaces(blueprint: Blueprint, params: Params): DocumentPath[] {
+  const plain = plainSecrets(blueprint, params).filter(({ value }) => typeof value === 'string');
+  return [...secretReferences(params), ...plain].map(({ path }) => path);
+}
+
+/** A template can use a list or a mapping without ever printing the secret in it. */
+async function confirmed(exposures: readonly Exposure[], trace: SecretTrace): Promise<string[]> {
+  const warnings: string[] = [];
+  for (const { templates, parameters, when, warning } of exposures) {
+    if (when !== undefined && !(await trace.holds(when))) continue;
+    const places = (await trace.placesIn(templates)).filter(([first]) => parameters.includes(String(first)));
+    warnings.push(...places.map((path) => warning(path.join('.'))));
+  }
+  return warnings;
 }
 
 function secretParameters(blueprint: Blueprint): string[] {
@@ -51,7 +73,6 @@ function secretParameters(blueprint: Blueprint): string[] {
   );
 }
 
-const pem = '-----BEGIN';
 const privateKey = /-----BEGIN [A-Z ]*PRIVATE KEY-----/;
 
 type PlainPlace = Pick<SchemaPlace, 'path' | 'value'>;
@@ -95,128 +116,4 @@ function holdsPlainText(value: unknown): boolean {
   if (typeof value === 'string') return value !== '';
   if (typeof value !== 'object' || value === null || isSecretReference(value)) return false;
   return Object.values(value).some(holdsPlainText);
-}
-
-function exposures(blueprint: Blueprint, secrets: ReadonlySet<string>): string[] {
-  if (secrets.size === 0) return [];
-  const used = usedIn(blueprint, secrets);
-  const found = blueprint.steps.flatMap((step) => stepExposures(step, used));
-  const { command = [] } = blueprint.process;
-  for (const name of used(command))
-    found.push(
-      `the process's command line contains the secret parameter "${name}": every user on the host can see it (ps); use its environment or a file`,
-    );
-  const {
-    entrypoint,
-    environment,
-    healthCommand,
-    reloadCheck,
-    command: words,
-  } = blueprint.process.container ?? {};
-  for (const name of used([entrypoint, words, environment, healthCommand, reloadCheck]))
-    found.push(
-      `the container's command or environment contains the secret parameter "${name}": nodes will refuse it; use the container's "secrets"`,
-    );
-  for (const name of used([blueprint.health?.url, blueprint.metrics?.map(({ url }) => url)])) {
-    found.push(
-      `a URL of the health check or of metrics contains the secret parameter "${name}": access logs may repeat it`,
-    );
-  }
-  return found;
-}
-
-/** Finds the secret parameters that the texts within a value use, directly or through a variable. */
-type UsedIn = (value: unknown) => string[];
-
-function stepExposures(step: Step, used: UsedIn): string[] {
-  const warnings = (value: unknown, what: (name: string) => string) =>
-    used(value).map((name) => `step ${step.id}: ${what(name)}`);
-  switch (step.type) {
-    case 'file': {
-      const mode = step.mode ?? '0644';
-      if ((Number.parseInt(mode, 8) & 0o004) === 0) return [];
-      return warnings(
-        textOf(step),
-        (name) =>
-          `${holds('file', name)}, and its mode ${mode} lets every user on the host read it; use 0600 or 0640`,
-      );
-    }
-    case 'dropin':
-      return warnings(
-        textOf(step),
-        (name) =>
-          `${holds('drop-in', name)}, and every user on the host can read it; refer to a file with mode 0600 instead (EnvironmentFile=)`,
-      );
-    case 'exec':
-    case 'wait':
-    case 'download':
-      return [
-        ...warnings(
-          commandsOf(step),
-          (name) =>
-            `${holds('command line', name)}: every user on the host can see it (ps); use an environment or a file`,
-        ),
-        ...warnings(
-          'url' in step ? step.url : undefined,
-          (name) => `${holds('URL', name)}: access logs may repeat it`,
-        ),
-      ];
-    default:
-      return [];
-  }
-}
-
-function holds(what: string, parameter: string): string {
-  return `the ${what} contains the secret parameter "${parameter}"`;
-}
-
-function textOf(step: DropinStep | FileStep): string | undefined {
-  return typeof step.template === 'object' ? step.template.text : step.content;
-}
-
-function commandsOf(step: Step): unknown {
-  if (step.type === 'exec') return [step.command, step.check, step.undo];
-  return step.type === 'wait' ? step.command : undefined;
-}
-
-function usedIn(blueprint: Blueprint, secrets: ReadonlySet<string>): UsedIn {
-  const variables = new Map<string, Set<string>>();
-  const direct = (text: string) => [...secrets].filter((name) => uses(text, name));
-  const entries = Object.entries(blueprint.variables ?? {});
-  const namesOf = (text: string) =>
-    new Set([
-      ...direct(text),
-      ...entries.flatMap(([variable]) =>
-        new RegExp(`\\b${variable}\\b`).test(templatesOf(text)) ? [...(variables.get(variable) ?? [])] : [],
-      ),
-    ]);
-  // Repeat this once per variable, to follow all indirect uses.
-  for (let round = 0; round < entries.length; round += 1) {
-    for (const [variable, text] of entries) {
-      // A variable that tests a parameter for PEM holds the path of its file.
-      const isPath = (name: string) => text.includes(`if params.${name} contains '${pem}'`);
-      variables.set(variable, new Set([...namesOf(text)].filter((name) => !isPath(name))));
-    }
-  }
-  return (value) => [...new Set([...textsOf(value)].flatMap((text) => [...namesOf(text)]))];
-}
-
-/** Whether a text uses a parameter. Using `params` as a whole means using all of them. */
-function uses(text: string, parameter: string): boolean {
-  const templates = templatesOf(text);
-  if (new RegExp(`\\bparams\\.${parameter}\\b|\\bparams\\[\\s*["']${parameter}["']\\s*\\]`).test(templates))
-    return true;
-  return /\bparams\b(?!\.|\s*\[\s*["'])/.test(templates);
-}
-
-/** The template expressions in a text. */
-export function templatesOf(text: string): string {
-  return [...text.matchAll(/\{[{%][\s\S]*?[}%]\}/g)].map(([template]) => template).join('\n');
-}
-
-function* textsOf(value: unknown): Generator<string> {
-  if (typeof value === 'string') yield value;
-  else if (typeof value === 'object' && value !== null) {
-    for (const member of Object.values(value)) yield* textsOf(member);
-  }
 }

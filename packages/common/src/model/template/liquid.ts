@@ -95,8 +95,10 @@ export async function renderParsed(
   { module, engine }: LiquidEngine,
   templates: Template[],
   context: object,
+  strictVariables = true,
 ): Promise<string> {
-  const scope: Context = new module.Context(context, engine.options, { sync: true }, { liquid: engine });
+  const options = { sync: true, strictVariables };
+  const scope: Context = new module.Context(context, engine.options, options, { liquid: engine });
   const output = new LimitedOutput();
   // The library's own limit uses elapsed time, which also depends on other processes.
   const work = engine.renderer.renderTemplates(templates, scope, output) as Generator;

@@ -19,6 +19,12 @@ export async function renderTemplate(text: string, name: string, context: object
   }
 }
 
+/** Like `renderTemplate`, where only a part of the context is known: undefined variables are empty. */
+export async function renderLeniently(text: string, context: object): Promise<string> {
+  const liquid = await loadLiquid();
+  return renderParsed(liquid, parseTemplate(liquid, text, ''), context, false);
+}
+
 /**
  * Checks a template without rendering it: syntax, unknown tags and filters and, with `parameters`, undeclared
  * uses of `params.NAME`. Empty if it is valid.

@@ -1,0 +1,120 @@
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { noticeText, renderSpecFolder, specDirectory } from '@shoal/common';
+import { type Recipe, recipes } from '@shoal/common/recipes';
+import t from 'tap';
+import { admin, ended } from '../controller.test.support.js';
+import { callerOf } from '../safety.test.support.js';
+import { builtinCluster } from './counts.test.support.js';
+
+const examples = join(import.meta.dirname, '../../../../examples');
+const { controller } = await builtinCluster(t, { a: 'default', b: 'default', c: 'default' });
+const call = callerOf(controller);
+const specOf = (services: object) => JSON.stringify({ cluster: 'shoal', services });
+const warningsOf = async (spec: string) => (await call(admin, 'spec.preview', { spec })).warnings;
+for (const name of ['ops', 'typed']) await call(admin, 'secret.set', { name, value: `value of ${name}` });
+
+const typed: Readonly<Record<string, string>> = {
+  host: 'shop.example',
+  backend: 'http://10.0.0.5:8080',
+  path: '/users',
+  url: 'https://downloads.example/shop',
+  sha256: 'a'.repeat(64),
+};
+
+/** With all its options. `facts`: of all nodes. */
+async function fromRecipe(recipe: Recipe, facts: Record<string, string> = {}) {
+  const nodes = ['a', 'b', 'c'].map((name) => ({ name, site: 'default', facts }));
+  const around = { spec: { services: {} }, secrets: [], certificates: [], isOneMachine: false, nodes };
+  const texts = recipe
+    .questions(around)
+    .map(({ key, kind, suggested = '' }) => [
+      key,
+      typed[key] ?? (kind === 'flag' && key !== 'external' ? 'yes' : suggested),
+    ]);
+  const answers = { name: 'shop', nodes: ['a', 'b', 'c'], texts: Object.fromEntries(texts) };
+  return call(admin, 'spec.edit', { edits: recipe.add(answers, around).edits });
+}
+
+t.test('recipes plan without a warning, have no fallback, and close the port where hosts can', async (t) => {
+  for (const recipe of recipes) {
+    const { spec, content } = await fromRecipe(recipe, { firewall: 'nftables' });
+    t.strictSame(await warningsOf(spec), [], recipe.id);
+    t.equal(content.services['shop-lb']?.params?.['service'], undefined);
+    t.equal(content.services['shop']?.reachableFrom, 'balancers');
+    t.equal((await fromRecipe(recipe)).content.services['shop']?.reachableFrom, undefined);
+  }
+});
+
+t.test('the examples plan without a warning', async (t) => {
+  const folders = readdirSync(examples).filter((name) =>
+    readdirSync(join(examples, name)).includes('cluster.yaml'),
+  );
+  t.ok(folders.length >= 4);
+  for (const name of folders) {
+    const environment = name === 'environments' ? 'production' : undefined;
+    const { spec: text } = await renderSpecFolder(specDirectory(join(examples, name)), environment);
+    const spec = text
+      .replace(/^cluster: .*/m, 'cluster: shoal')
+      .replace(/(?<=sha256: )[A-Z_]+/g, 'a'.repeat(64));
+    const nodes = [...spec.matchAll(/(?<=nodes: \[).*(?=\])/g)].flatMap(([list]) => list.split(', '));
+    await t.test(name, async (t) => {
+      const sites = Object.fromEntries([...nodes, 'x', 'y', 'z'].map((node) => [node, 'default']));
+      const call = callerOf((await builtinCluster(t, sites)).controller);
+      for (const [secret] of spec.matchAll(/(?<=\{ ?secret: )[\w.-]+/g))
+        await call(admin, 'secret.set', { name: secret, value: 'a value' });
+      for (const [certificate] of spec.includes('certificates:')
+        ? []
+        : spec.matchAll(/(?<=\{ ?certificate: )[\w.-]+/g))
+        await call(admin, 'certificate.issue', {
+          name: certificate,
+          hosts: ['*.example', '*.example.com', '*.internal'],
+        });
+      t.strictSame((await call(admin, 'spec.preview', { spec })).warnings, []);
+    });
+  }
+});
+
+t.test('applications that share a user get a warning', async (t) => {
+  const app = (nodes: string[], user = '') => ({
+    blueprint: 'app',
+    nodes,
+    params: { tasksOnly: true, user },
+  });
+  const shared = /^The services shop, wiki run as the user (team|app-shop) on one node/;
+  t.match(await warningsOf(specOf({ shop: app(['a'], 'team'), wiki: app(['a', 'b'], 'team') })), [shared]);
+  t.match(await warningsOf(specOf({ shop: app(['a']), wiki: app(['a'], 'app-shop') })), [shared]);
+  t.strictSame(await warningsOf(specOf({ shop: app(['a'], 'team'), wiki: app(['b'], 'team') })), []);
+});
+
+t.test('reachableFrom is refused where it would lock out a service, or do nothing', async (t) => {
+  const web = { blueprint: 'nginx', nodes: ['a'], reachableFrom: 'balancers' };
+  const worker = {
+    blueprint: 'app',
+    nodes: ['b'],
+    params: { tasksOnly: true, environment: { API: { address: 'web' } } },
+  };
+  await t.rejects(warningsOf(specOf({ web, worker })), {
+    message: /web.reachableFrom: this would lock out worker/,
+  });
+  const jobs = { ...web, blueprint: 'app', params: { tasksOnly: true } };
+  await t.rejects(warningsOf(specOf({ jobs })), {
+    message: /jobs.reachableFrom: the service has no parameter/,
+  });
+});
+
+t.test('plan and status name a way around an access rule', async (t) => {
+  const routes = [{ path: '/admin', backend: 'web', passwords: { ops: { secret: 'ops' } } }];
+  const sites = [{ hosts: ['shop.example'], backend: 'web', routes }];
+  const params = { service: 'web', backends: { web: { service: 'web', port: 8080 } }, sites };
+  const spec = specOf({
+    web: { blueprint: 'nginx', nodes: ['a'], params: { listenPort: 8080 } },
+    edge: { blueprint: 'haproxy', nodes: ['b'], params },
+  });
+  const way =
+    /^edge serves \/admin of web at its IP address .* without the rule passwords of shop.example\/admin/;
+  t.match(await warningsOf(spec), { length: 1, 0: way });
+  await ended(controller, (await call(admin, 'spec.apply', { spec })).revision);
+  const { notices } = await call(admin, 'status.get', {});
+  t.match(notices.filter(({ code }) => code === 'access-rule-bypassed').map(noticeText), [way]);
+});
