@@ -13,7 +13,7 @@ import type { ConvergeLoop } from '../loop/converge-loop.js';
 import type { Claim } from '../model/state.js';
 import type { HostRendering } from '../render/host-rendering.js';
 import { findUser } from '../steps/accounts.js';
-import { forgetMissingClaims, recordedClaims } from '../written/claims.js';
+import { forgetMissingClaims, recordedClaims, writableClaims } from '../written/claims.js';
 import { type Leftover, sortOut } from './why-kept.js';
 
 export interface ServiceLeftoversOptions {
@@ -90,8 +90,8 @@ export class ServiceLeftovers {
     const directory = host.paths.service(service);
     const own = recordedClaims(service, host.state.current).filter(({ name }) => !isWithin(name, directory));
     const found = await this.#volumes(service);
-    for (const claim of [...own, ...(await directoryClaims(directory))])
-      found.push(...(await this.#inspect(claim)));
+    const mine = await withWritable([...own, ...(await directoryClaims(directory))]);
+    for (const claim of mine) found.push(...(await this.#inspect(claim, mine)));
     for (const { name } of found.filter((one) => one.origin === 'made' && isUnitFile(one))) {
       const unit = basename(name);
       if (/^[^@]+\.service$/.test(unit) && (await showUnit(host.run, unit)).mainPid !== null)
@@ -116,10 +116,40 @@ export class ServiceLeftovers {
     });
   }
 
-  async #inspect({ kind, name, origin }: Claim): Promise<Leftover[]> {
+  /** The first of the writable paths below which this user or its group owns anything. In doubt, it does. */
+  async #ownedBelow(
+    { uid, gid }: { uid: number; gid: number },
+    claims: readonly Claim[],
+  ): Promise<string | undefined> {
+    for (const { name } of claims.filter(({ isWritable }) => isWritable)) {
+      if ((await statOf(name)) === undefined) continue;
+      const find = [
+        'find',
+        '-H',
+        name,
+        '(',
+        '-uid',
+        `${uid}`,
+        '-o',
+        '-gid',
+        `${gid}`,
+        ')',
+        '-print',
+        '-quit',
+      ];
+      const { code, lines } = await this.#options.host.run(find, { timeoutMs: measureMs });
+      if (code !== 0 || lines.length > 0) return name;
+    }
+    return undefined;
+  }
+
+  async #inspect({ kind, name, origin }: Claim, all: readonly Claim[]): Promise<Leftover[]> {
     if (kind === 'user') {
       const user = await findUser(name, this.#options.host.run);
-      return user === undefined ? [] : [{ kind, name, origin, uid: user.uid }];
+      const ownsBelow = user && (await this.#ownedBelow(user, all));
+      return user === undefined
+        ? []
+        : [{ kind, name, origin, uid: user.uid, ...(ownsBelow && { ownsBelow }) }];
     }
     const stat = await statOf(name);
     if (stat === undefined) return [];
@@ -127,6 +157,22 @@ export class ServiceLeftovers {
     const type = stat.isDirectory() ? 'directory' : stat.isSymbolicLink() ? 'link' : 'file';
     return [{ kind: type, name, origin, path: name, uid: stat.uid, isBehindLink }];
   }
+}
+
+/** Adds the writable paths that agents before 0.3.0 didn't record, and leaves out those that another claim covers. */
+async function withWritable(claims: readonly Claim[]): Promise<Claim[]> {
+  const units = await Promise.all(
+    claims.filter(isUnitFile).map(({ name }) => readFile(name, 'utf8').catch(() => '')),
+  );
+  const others = claims.filter(({ isWritable }) => !isWritable);
+  const writable = [
+    ...claims.filter(({ isWritable }) => isWritable),
+    ...units.flatMap(writableClaims),
+  ].filter(
+    (one) =>
+      !others.some(({ name, origin }) => (origin === 'made' ? isWithin(one.name, name) : one.name === name)),
+  );
+  return [...others, ...new Map(writable.map((one) => [one.name, one])).values()];
 }
 
 /** A service's own directory, except for the copies of the host's files in it. */
@@ -138,7 +184,7 @@ async function directoryClaims(directory: string): Promise<Claim[]> {
   return paths.map((name) => ({ kind: 'path', name, origin: name === copies ? 'found' : 'made' }));
 }
 
-function isUnitFile({ name }: Leftover): boolean {
+function isUnitFile({ name }: Pick<Leftover, 'name'>): boolean {
   return name.startsWith('/etc/systemd/system/');
 }
 

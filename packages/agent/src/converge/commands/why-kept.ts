@@ -10,6 +10,8 @@ export interface Leftover extends Pick<LeftoverView, 'kind' | 'name'> {
   readonly path?: string;
   /** Of the user, or of the path's owner. */
   readonly uid?: number;
+  /** For a user: a path that stays, and below which it owns files. */
+  readonly ownsBelow?: string;
   /** A directory above it is a symbolic link. */
   readonly isBehindLink?: boolean;
 }
@@ -33,7 +35,8 @@ export function sortOut(
     if (judged.some((outer) => outer.kept === undefined && contains(outer.one, one))) return [];
     // The next new user would get its id, and with that the files.
     const owned = judged.find((other) => other.kept && other.one.path && other.one.uid === one.uid);
-    const reason = kept ?? (one.kind === 'user' && owned ? `it owns ${owned.one.name}` : undefined);
+    const owns = one.kind === 'user' && (owned?.one.name ?? (one.ownsBelow && `files in ${one.ownsBelow}`));
+    const reason = kept ?? (owns ? `it owns ${owns}` : undefined);
     return reason === undefined ? one : { ...one, kept: reason };
   });
 }

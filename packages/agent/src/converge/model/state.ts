@@ -122,6 +122,8 @@ export interface Claim {
   readonly name: string;
   /** `made`: by the service, for itself. `found`: it existed when it was recorded. `shared`: it may be for others too. */
   readonly origin: 'made' | 'found' | 'shared';
+  /** The service's unit may write below this path, so its user may own files there. */
+  readonly isWritable?: true;
 }
 
 /** What the converger knows about this host. The file is replaced as a whole, so it is always consistent. */

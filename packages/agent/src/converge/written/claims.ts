@@ -64,7 +64,17 @@ function stepClaims(step: RenderedStep, service: string): Claim[] {
     ([, kind = '', names = '']) =>
       (names.match(/\S+/g) ?? []).map((name) => `${unitDirectories[kind]}/${name}`),
   );
-  return [step.path, ...directories].map((path) => ({ kind: 'path', name: join(path, '.'), origin: 'made' }));
+  const own = [step.path, ...directories].map(
+    (path): Claim => ({ kind: 'path', name: join(path, '.'), origin: 'made' }),
+  );
+  return [...own, ...writableClaims(unit)];
+}
+
+/** The paths in a unit's `ReadWritePaths=`. */
+export function writableClaims(unit: string): Claim[] {
+  return [...unit.matchAll(/^ReadWritePaths=(.*)$/gm)]
+    .flatMap(([, paths = '']) => paths.match(/\/\S*/g) ?? [])
+    .map((path) => ({ kind: 'path', name: join(path, '.'), origin: 'found', isWritable: true }));
 }
 
 /** In doubt, it exists. */
