@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../docs/schemas/blueprint.schema.json
 name: oauth2-proxy
-version: 1.0.0
+version: 1.1.0
 description: Logs users in by OpenID Connect, for the rule login of a load balancer
 checks: checks.liquid
 
@@ -107,14 +107,14 @@ parameters:
     type: string
     pattern: '^https?://\S+\.(conda|tar\.gz)$'
     expected: the URL of a .conda or .tar.gz file
-    default: https://conda.anaconda.org/conda-forge/linux-64/oauth2-proxy-7.15.1-ha8f183a_0.conda
-    description: conda-forge's package for x86-64, your mirror of it, or a release of oauth2-proxy 7.15 or newer
+    default: https://github.com/oauth2-proxy/oauth2-proxy/releases/download/v7.15.6/oauth2-proxy-v7.15.6.linux-amd64.tar.gz
+    description: A release of oauth2-proxy 7.15 or newer for the nodes' processor, a mirror of it, or a package from conda-forge
   sha256:
     type: string
-    pattern: "^[0-9a-f]{64}$"
+    pattern: "^([0-9a-f]{64})?$"
     expected: 64 hexadecimal digits
-    default: 8783036839c1f9ea9bf7225aa0c2ac33243628e574385eea63865077d99835f5
-    description: Checksum of the download
+    default: ""
+    description: Checksum of the download. Leave it empty for the default release, also from a mirror
   binary:
     type: string
     pattern: "^(/[A-Za-z0-9_./-]+)?$"
@@ -138,7 +138,12 @@ variables:
   unit: shoal-oauth2-proxy-{{ service.name }}.service
   config: /etc/shoal-oauth2-proxy/{{ service.name }}
   releases: /opt/shoal-oauth2-proxy/{{ service.name }}
-  release: "{{ releases }}/{{ params.sha256 | slice: 0, 16 }}"
+  # Version 1.0.0 downloaded conda-forge's 7.15.1, and specs name mirrors of that file without a checksum.
+  checksum: >-
+    {%- if params.sha256 != '' %}{{ params.sha256 }}
+    {%- elsif format == 'conda' %}8783036839c1f9ea9bf7225aa0c2ac33243628e574385eea63865077d99835f5
+    {%- else %}91b3e86d9c2de679a516e6696704e3fd1acf67e8b8f7be77b618f086f72fb1f0{% endif %}
+  release: "{{ releases }}/{{ checksum | slice: 0, 16 }}"
   format: "{% if params.binary == '' %}{{ params.url | split: '.' | last | replace: 'gz', 'tar.gz' }}{% endif %}"
   program: "{% if params.binary == '' %}{{ release }}/bin/oauth2-proxy{% else %}{{ params.binary }}{% endif %}"
   host: "{% if node.address contains ':' %}[{{ node.address }}]{% else %}{{ node.address }}{% endif %}"
@@ -156,7 +161,7 @@ steps:
   - id: download
     type: download
     url: "{{ params.url }}"
-    sha256: "{{ params.sha256 }}"
+    sha256: "{{ checksum }}"
     path: "{{ release }}/download.{{ format }}"
     when: format != ''
   - { id: unzip, type: package, name: unzip, when: format == 'conda' }

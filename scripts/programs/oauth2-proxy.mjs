@@ -1,4 +1,4 @@
-// oauth2-proxy, as its blueprint downloads it: `node scripts/programs/oauth2-proxy.mjs [--install | --find]`. Prints its
+// conda-forge's oauth2-proxy: `node scripts/programs/oauth2-proxy.mjs [--install | --find]`. Prints its
 // path as JSON, {"oauth2-proxy"}. The lab serves the package to its hosts, so that stays in out/ too.
 import { join } from 'node:path';
 import { printCondaPrograms } from './conda-program.mjs';

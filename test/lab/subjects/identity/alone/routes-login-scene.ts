@@ -1,13 +1,14 @@
 import { createHash } from 'node:crypto';
-import { writeFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
+import { sha256 } from '@shoal/common';
 import type { Browser } from 'playwright-core';
 import type { Test } from 'tap';
 import { launchBrowser } from '../../../../browser/browser.js';
 import { type Cluster, createCluster } from '../../../cluster/cluster.js';
 import { javaOptions, serveFolder, serveKeycloak } from '../../../cluster/identity.js';
 import { keycloakFiles } from '../../../cluster/keycloak.js';
-import { oauth2ProxyPackage } from '../../../cluster/oauth2-proxy.js';
+import { oauth2ProxyRelease } from '../../../cluster/oauth2-proxy.js';
 import { ensureIdentityLayer, ensureLoginLayer } from '../../../machine/repository-layer.js';
 
 // lb1 and lb2 each run haproxy, nginx-lb and oauth2-proxy. id1 runs the application, and Keycloak with all it needs.
@@ -75,8 +76,8 @@ export interface Scene {
   readonly browser: Browser;
   /** An address that lb1 has at first. */
   readonly floating: string;
-  /** The parameter `url` of oauth2-proxy. */
-  readonly url: string;
+  /** These parameters of oauth2-proxy. */
+  readonly download: { readonly url: string; readonly sha256: string };
   /** The parameter `downloadFrom` of Keycloak. */
   readonly downloadFrom: string;
 }
@@ -88,11 +89,11 @@ export async function startScene(t: Test): Promise<Scene> {
     ensureLoginLayer(),
     keycloakFiles(),
   ]);
-  const file = oauth2ProxyPackage();
+  const file = oauth2ProxyRelease();
   const cluster = await createCluster({
     nodes: ['id1', 'lb1', 'lb2'],
     layers: { id1, lb1: lb, lb2: lb },
-    binds: { '/mnt/mirror': mirror, '/mnt/conda': dirname(file) },
+    binds: { '/mnt/mirror': mirror, '/mnt/release': dirname(file) },
   });
   t.teardown(() => cluster.destroy());
   const { lab, controller } = cluster;
@@ -110,7 +111,10 @@ export async function startScene(t: Test): Promise<Scene> {
     cluster,
     browser: await launchBrowser(t, program),
     floating,
-    url: `${await serveFolder(controller, '/mnt/conda', 8001)}/${basename(file)}`,
+    download: {
+      url: `${await serveFolder(controller, '/mnt/release', 8001)}/${basename(file)}`,
+      sha256: sha256(await readFile(file)),
+    },
     downloadFrom: await serveKeycloak(cluster),
   };
 }
@@ -148,7 +152,7 @@ export function specOf(scene: Scene, { everywhere = false, other }: Additions = 
   };
   const certificates = Object.fromEntries(Object.entries(hosts).map(([name, hosts]) => [name, { hosts }]));
   const second = { tlsPort: 8444, adminPort: 9181 };
-  const sso = { keycloak: 'id', realm: 'staff', url: scene.url, refreshAfter: '3s' };
+  const sso = { keycloak: 'id', realm: 'staff', ...scene.download, refreshAfter: '3s' };
   return JSON.stringify({
     cluster: 'shoal',
     rollout: { nodeDeadline: '20m' },

@@ -296,7 +296,7 @@ const steps = {
   "a load balancer's host loses power": powerCut,
 };
 
-const options = { skip: needs('chromium', 'oauth2-proxy'), timeout: 1_800_000 };
+const options = { skip: needs('chromium', 'go'), timeout: 1_800_000 };
 t.setTimeout(options.timeout);
 t.test('a login protects routes of haproxy and nginx-lb', options, async (t) => {
   const scene = await startScene(t);
