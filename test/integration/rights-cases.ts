@@ -120,6 +120,7 @@ export const cases: Readonly<Record<string, Case>> = {
   'adoption.apply': failing(/^node-/, { node: 'nowhere', specHash: 'ab' }),
   'spec.edit': { input: { edits: [{ op: 'set', path: ['hostsFile'], value: true }] } },
   'spec.plan': { aim: async (...at) => ({ ...(await change(...at)), onNodes: true }) },
+  'spec.preview': { aim: change },
   'spec.apply': { aim: async (...at) => ({ ...(await change(...at)), confirmed: true }) },
   'spec.restore': {
     async aim(target, world) {

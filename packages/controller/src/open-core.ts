@@ -5,6 +5,7 @@ import { LiveTraffic } from './fleet/nodes/live-traffic.js';
 import type { Foundation } from './foundation.js';
 import { CanaryComparison } from './observe/watch/canary-traffic.js';
 import { openGiven } from './open-given.js';
+import { ContainedFailures } from './records/feature/contained-failures.js';
 import type { OpenFeatures } from './records/feature/feature-list.js';
 import { addControllersMetrics } from './serve/api/controllers-metrics.js';
 import { addHostMetrics } from './serve/api/host-metrics.js';
@@ -64,6 +65,7 @@ function createViews(
     status: new ClusterStatus({
       ...parts,
       notices,
+      failures: new ContainedFailures(parts.logger),
       listControllers: list,
       hosts: () => hostConditions(parts),
     }),

@@ -13,7 +13,8 @@ import {
 import type { Actor } from '../base/callers/actor.js';
 import { type Caller, outsideScope } from '../base/callers/outside-scope.js';
 import type { BlueprintLibrary } from '../records/blueprints/blueprint-library.js';
-import { openSopsFile, type SopsEntry } from '../records/vault/sops.js';
+import { randomSecret } from '../records/vault/random-secret.js';
+import { listSopsFile, openSopsFile, type SopsEntry } from '../records/vault/sops.js';
 import type { Vault } from '../records/vault/vault.js';
 import type { Scopes } from './scopes/scopes.js';
 
@@ -28,6 +29,11 @@ export interface Attached {
   readonly secrets: ReadonlyMap<string, SopsEntry & { readonly isAllowed: boolean }>;
 }
 
+interface AttachmentSources {
+  readonly vault: Pick<Vault, 'ageKey'>;
+  readonly library: Pick<BlueprintLibrary, 'stage'>;
+}
+
 /**
  * Undefined: nothing is attached.
  * @throws ShoalError like `BlueprintLibrary.add` and `openSopsFile`
@@ -35,10 +41,7 @@ export interface Attached {
 export async function openAttachments(
   { blueprints = [], secretFiles = [] }: SpecAttachments,
   actor: Actor,
-  {
-    vault,
-    library,
-  }: { readonly vault: Pick<Vault, 'ageKey'>; readonly library: Pick<BlueprintLibrary, 'stage'> },
+  { vault, library }: AttachmentSources,
 ): Promise<Attached | undefined> {
   if (blueprints.length + secretFiles.length === 0) return undefined;
   const loaded: LoadedBlueprint[] = [];
@@ -57,6 +60,26 @@ export async function openAttachments(
       if (entry.name !== allowEntry) secrets.set(entry.name, { ...entry, isAllowed });
   }
   return { actor, blueprints: loaded, secrets };
+}
+
+/**
+ * Like `openAttachments`, but it decrypts nothing. Secrets that the cluster has keep their values, and new ones get
+ * placeholders.
+ */
+export async function previewAttachments(
+  { blueprints = [], secretFiles = [] }: SpecAttachments,
+  actor: Actor,
+  parts: AttachmentSources & { readonly vault: Pick<Vault, 'names'> },
+): Promise<Attached | undefined> {
+  const attached = await openAttachments({ blueprints }, actor, parts);
+  const known = new Set([allowEntry, ...parts.vault.names()]);
+  const entries = (await Promise.all(secretFiles.map(listSopsFile))).flat();
+  const added = entries
+    .filter(({ name }) => !known.has(name))
+    .map(
+      (entry) => [entry.name, { ...entry, value: entry.value && randomSecret(), isAllowed: true }] as const,
+    );
+  return added.length === 0 ? attached : { actor, blueprints: [], ...attached, secrets: new Map(added) };
 }
 
 /** The cluster's blueprints with the attached ones. A name without a version means the attached one. */

@@ -118,6 +118,7 @@ export class Commits {
       number: latest + 1,
       createdAt: now(),
       author: actor.name,
+      door: actor.door,
       reason: input.reason,
       file: input.file,
       spec: input.spec,

@@ -86,3 +86,8 @@ export async function countedCluster(
   for (const [name, site] of Object.entries(sites)) await cluster.join(name, site);
   return cluster;
 }
+
+/** The same without the test's own blueprint `app`, which hides the built-in one. */
+export function builtinCluster(t: Test, sites: Readonly<Record<string, string>>): Promise<CountedCluster> {
+  return countedCluster(t, sites, { app: blueprint.replaceAll('app', 'other') });
+}

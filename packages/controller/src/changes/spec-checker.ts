@@ -40,6 +40,12 @@ import { portChanges } from './port-changes.js';
 /** Longest spec, in bytes: a revision is stored as one value. */
 const longestSpec = 900_000;
 
+/** @throws ShoalError `spec-too-large` */
+export function checkSpecSize(text: string, file: string): void {
+  if (Buffer.byteLength(text) > longestSpec)
+    throw new ShoalError('spec-too-large', `${file}: a spec can have at most ${longestSpec} bytes`);
+}
+
 /** The YAML of a spec, and the name of its file for messages. */
 export interface SpecText {
   readonly spec: string;
@@ -92,9 +98,7 @@ export class SpecChecker {
     attached?: Attached,
   ): Promise<CheckedSpec> {
     const { clusterName, nodes } = this.#parts;
-    if (Buffer.byteLength(text) > longestSpec) {
-      throw new ShoalError('spec-too-large', `${file}: a spec can have at most ${longestSpec} bytes`);
-    }
+    checkSpecSize(text, file);
     const document = await parseYamlInTurns(text, file);
     const spec = withDefaultNodes(validate(document, specValidator));
     if (spec.cluster !== clusterName) {
@@ -178,7 +182,8 @@ export class SpecChecker {
     hidden?: HiddenNames,
   ): Promise<void> {
     const document = await parseYamlInTurns(text, file);
-    checkSpec(content.spec, content.blueprints, this.#surroundings(await this.#running(), hidden), document);
+    const surroundings = { ...this.#surroundings(await this.#running(), hidden), isStored: true };
+    checkSpec(content.spec, content.blueprints, surroundings, document);
     await runBlueprintChecks(content.spec, content.blueprints, this.#parts.nodes.places(), document);
     await this.#checkFeatures(content, document);
   }
@@ -242,6 +247,10 @@ export class SpecChecker {
     const places = nodes.places();
     return {
       nodes: places,
+      // A node that has never connected has no facts. It refuses the manifest itself if it must.
+      withoutFirewall: places.filter(
+        ({ name }) => nodes.facts(name)['supervisor'] && !nodes.facts(name)['firewall'],
+      ),
       removed: nodes.certificates.removedNames(),
       renamed: presentNames(places),
       secrets,

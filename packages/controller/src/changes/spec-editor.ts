@@ -15,7 +15,7 @@ import type { Revisions } from '../records/manifests/revisions.js';
 import { unifiedDiff } from '../records/manifests/unified-diff.js';
 import type { Commits } from './commits.js';
 import type { Scopes } from './scopes/scopes.js';
-import type { SpecChecker } from './spec-checker.js';
+import { checkSpecSize, type SpecChecker } from './spec-checker.js';
 
 /**
  * Edits the text of the revision that runs or is being rolled out. It stores nothing.
@@ -39,6 +39,8 @@ export async function editSpec(
   await commits.checkBase(basedOn, latest);
   if (edits.some(({ path, value }) => isDeeper(value, maxYamlDepth - path.length)))
     throw new ShoalError('spec-edit-invalid', `A value is nested too deeply: at most ${maxYamlDepth} levels`);
+  // Writing the values as YAML takes long, and makes them no shorter.
+  checkSpecSize(JSON.stringify(edits.map(({ value }) => value)), 'cluster.yaml');
   const before =
     base === 0
       ? `cluster: ${inlineYaml(checker.clusterName)}\nservices: {}\n`
@@ -62,6 +64,7 @@ export async function editSpec(
     });
   }
   const text = { spec: edited.text, file: 'cluster.yaml' };
+  checkSpecSize(text.spec, text.file);
   return {
     ...(check && (await checker.preview(text, base, await scopes.hiddenNames(actor)))),
     spec: edited.text,

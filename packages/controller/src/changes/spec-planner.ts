@@ -1,5 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import {
+  balancersOf,
   changedBalancers,
   drainedWords,
   type FailureView,
@@ -9,6 +10,8 @@ import {
   ShoalError,
   type Spec,
   type SpecAttachments,
+  sharedUserWarnings,
+  unguardedWays,
   unknownServiceWarnings,
 } from '@shoal/common';
 import type { Actor } from '../base/callers/actor.js';
@@ -33,16 +36,17 @@ import { asWritten, type Manifests, type NodePlace, withDecisions } from '../rec
 import type { Revisions } from '../records/manifests/revisions.js';
 import { unifiedDiff } from '../records/manifests/unified-diff.js';
 import type { Vault } from '../records/vault/vault.js';
-import { openAttachments } from './attachments.js';
+import { openAttachments, previewAttachments } from './attachments.js';
 import { blueprintChanges } from './blueprint-changes.js';
 import type { Creation, Creations } from './creations.js';
+import { unknownDigest } from './images/image-pins.js';
 import type { Losses } from './losses.js';
 import { knownRefusal, planNode } from './plan-node.js';
 import { planSecrets } from './plan-secrets.js';
 import { removalWarnings } from './removal-warnings.js';
 import type { Scopes } from './scopes/scopes.js';
 import type { SpecChecker, SpecText } from './spec-checker.js';
-import type { SpecResolver } from './spec-resolver.js';
+import type { Pins, SpecResolver } from './spec-resolver.js';
 
 /** Time limit for a dry run on a node, ms. */
 const checkTimeoutMs = 60_000;
@@ -58,7 +62,7 @@ export interface SpecPlannerComponents {
   readonly rollouts: Pick<Rollouts, 'head' | 'newest'>;
   readonly creations: Creations;
   readonly scopes: Pick<Scopes, 'admit' | 'hiddenNames'>;
-  readonly vault: Pick<Vault, 'ageKey'>;
+  readonly vault: Pick<Vault, 'ageKey' | 'names'>;
   readonly library: Pick<BlueprintLibrary, 'stage'>;
   readonly certificateDelivery: Pick<CertificateDelivery, 'dryRun'>;
   readonly drains: Pick<DrainRequests, 'all'>;
@@ -69,6 +73,8 @@ export interface SpecPlannerComponents {
 interface PlanRequest extends SpecText, SpecAttachments {
   readonly onNodes: boolean;
   readonly nodes?: readonly string[];
+  /** Use no secret, and contact neither registries nor, whatever `onNodes` says, nodes for a dry run. */
+  readonly isPreview?: boolean;
 }
 
 /** Shows what a spec would change, without changing anything. */
@@ -85,7 +91,8 @@ export class SpecPlanner {
    */
   async plan(input: PlanRequest, actor: Actor): Promise<Plan> {
     const { checker, revisions, nodes, manifests, rollouts, creations, scopes } = this.#parts;
-    const attached = await openAttachments(input, actor, this.#parts);
+    const { isPreview = false } = input;
+    const attached = await (isPreview ? previewAttachments : openAttachments)(input, actor, this.#parts);
     const { spec, blueprints, warnings } = await checker.check(
       input,
       await scopes.hiddenNames(actor),
@@ -98,12 +105,13 @@ export class SpecPlanner {
     await manifests.prepare(active);
     // Throws for unknown nodes.
     for (const name of input.nodes ?? []) nodes.view(name);
-    const isAsked = (name: string): boolean => input.onNodes && (input.nodes?.includes(name) ?? true);
+    const isAsked = (name: string): boolean =>
+      !isPreview && input.onNodes && (input.nodes?.includes(name) ?? true);
     const creation = await creations.prepare({ spec, blueprints }, actor.name, { attached });
     const wanted = { spec, blueprints, secrets: creation.versions() };
     const secrets = await scopes.admit(wanted, actor, { created: creation.created });
     const open = { content: { ...wanted, secrets }, text: input, scope: actor.scope };
-    const pins = await this.#parts.resolver.pin(open, actor, creation.attached);
+    const pins = await this.#parts.resolver.pin(open, actor, creation.attached, isPreview);
     const places = await this.#parts.resolver.place(open);
     const content = withDecisions(open.content, { ...pins, ...places });
     const compiler = manifests.compiler(content);
@@ -117,7 +125,7 @@ export class SpecPlanner {
       ),
     );
     const losses = await this.#parts.losses.of(content, actor.name);
-    const forSecrets = planSecrets(
+    const forSecrets = await planSecrets(
       creation.spec,
       blueprints,
       { newest: (name) => secrets[name] },
@@ -134,7 +142,10 @@ export class SpecPlanner {
           ? 'no revision yet'
           : revisionSummary(rollouts.newest, rollouts.head.active),
       blueprints: blueprintChanges(old, { spec, blueprints }),
-      changes: [...diffSpecs(old?.spec, spec), ...diffImages(before?.images, pins.images)],
+      changes: [
+        ...diffSpecs(old?.spec, spec),
+        ...diffImages(before?.images, pins.images).filter(({ after }) => after !== unknownDigest),
+      ],
       text: unifiedDiff(
         before?.spec ?? '',
         input.spec,
@@ -173,6 +184,7 @@ export class SpecPlanner {
       ...(creation.missing && { create: creation.missing }),
       secrets: forSecrets.secrets,
       ...(losses.length === 0 ? {} : { losses }),
+      ...(isPreview && { unchecked: uncheckedIn(input, pins) }),
       warnings: [
         ...warnings,
         ...creation.warnings,
@@ -180,6 +192,8 @@ export class SpecPlanner {
         ...places.warnings,
         ...forSecrets.warnings,
         ...unknownServiceWarnings(spec, blueprints),
+        ...sharedUserWarnings(content.spec, blueprints, nodes.places()),
+        ...unguardedWays(balancersOf(content, nodes.places())).map(({ text }) => text),
         ...Object.keys(spec.rollout?.rehearsal?.paths ?? {})
           .filter((name) => !Object.hasOwn(spec.services, name))
           .map((name) => `rollout.rehearsal.paths: unknown service "${name}"`),
@@ -281,6 +295,16 @@ export class SpecPlanner {
       return { ...planned, note: known.code === 'unavailable' ? 'not connected' : known.message };
     }
   }
+}
+
+/** What a preview of this spec can't know. */
+function uncheckedIn({ secretFiles = [] }: SpecAttachments, { images }: Pins): string[] {
+  return [
+    ...(images === undefined ? [] : ['whether images exist, and whether their tags have moved']),
+    ...(secretFiles.length === 0
+      ? []
+      : ['whether encrypted files are valid, and which of their values have changed']),
+  ];
 }
 
 function compiled(

@@ -102,10 +102,16 @@ export class SpecResolver {
   }
 
   /**
-   * Asks registries, and sends them the passwords that the author may use. `unstored`: see `Disclose`.
+   * Asks registries, and sends them the passwords that the author may use; a preview does neither.
+   * `unstored`: see `Disclose`.
    * @throws ShoalError `invalid_input` for images that can't be used, `permission_denied`
    */
-  async pin(wanted: Unresolved, author: Actor, unstored: readonly StoredValue[]): Promise<Pins> {
+  async pin(
+    wanted: Unresolved,
+    author: Actor,
+    unstored: readonly StoredValue[],
+    isPreview = false,
+  ): Promise<Pins> {
     const { imagePins, nodes, disclose } = this.#parts;
     const { spec, blueprints, secrets } = wanted.content;
     if (!hasContainers(spec, blueprints)) return { warnings: [] };
@@ -121,6 +127,7 @@ export class SpecResolver {
           reveal: (use) => disclosure.reveal({ ...use, version: secrets[use.name] }),
         },
         previous,
+        isPreview,
       },
       await documentOf(wanted.text),
     );

@@ -8,7 +8,12 @@ import { confirm } from '../../terminal/output/confirm.js';
 import { commitText, gitSourceText } from '../../terminal/output/git.js';
 import { readToken } from '../../terminal/output/read-secret.js';
 import { printable } from '../../terminal/output/text.js';
-import { addProgramRightsOptions, type RightsOptions, rightsFrom } from '../people/rights-options.js';
+import {
+  addProgramRightsOptions,
+  type RightsOptions,
+  replaceScopeOption,
+  rightsFrom,
+} from '../people/rights-options.js';
 
 type FollowInput = OperationInput<'git.follow'>;
 
@@ -51,6 +56,7 @@ async function followInput(
   const input = {
     ...{ url, branch, folder, environment, interval, hostKey, user },
     ...rightsFrom(flags),
+    replaceScope: flags.replaceScope,
     role: hasRole ? flags.role : undefined,
     token: tokenFile && (await filled(tokenFile, readToken(tokenFile === '-' ? undefined : tokenFile))),
     ca: caFile && (await filled(caFile, readText(caFile))),
@@ -96,13 +102,15 @@ function addFollowCommand(git: Command): void {
     .option('--ca-file <file>', 'With HTTPS, also trust this CA')
     .option('--signers <file>', 'Require a signature by one of these public SSH or OpenPGP keys')
     .addOption(new Option('--no-signers', 'Stop requiring signatures'));
-  addProgramRightsOptions(command, 'operator').action(
-    action(async (context, url: string | undefined, flags: FollowFlags) => {
-      const hasRole = command.getOptionValueSource('role') === 'cli';
-      const input = await followInput(url, flags, hasRole);
-      await showSource(context, (client) => follow(client, input));
-    }),
-  );
+  addProgramRightsOptions(command, 'operator')
+    .addOption(replaceScopeOption())
+    .action(
+      action(async (context, url: string | undefined, flags: FollowFlags) => {
+        const hasRole = command.getOptionValueSource('role') === 'cli';
+        const input = await followInput(url, flags, hasRole);
+        await showSource(context, (client) => follow(client, input));
+      }),
+    );
 }
 
 function addCommitCommands(git: Command): void {

@@ -7,6 +7,7 @@ import {
   ShoalError,
 } from '@shoal/common';
 import { type Command, InvalidArgumentError, Option } from 'commander';
+import type { ControllerClient } from '../../client/client.js';
 import { withSpec } from '../../tasks/blueprint/with-spec.js';
 import { action, type CommandContext } from '../../terminal/context.js';
 import { positiveInteger } from '../../terminal/output/arguments.js';
@@ -26,6 +27,7 @@ export const wouldChangeCode = 8;
 interface PlanFlags {
   readonly env?: string;
   readonly onNodes?: boolean;
+  readonly preview?: boolean;
   readonly exitCode?: boolean;
   readonly markdown?: boolean;
 }
@@ -33,6 +35,8 @@ interface PlanFlags {
 async function plan(context: CommandContext, path: string, flags: PlanFlags): Promise<void> {
   if (flags.markdown && context.json)
     throw new ShoalError('argument-invalid', 'Use either --markdown or --json');
+  if (flags.preview && flags.onNodes)
+    throw new ShoalError('argument-invalid', 'Use either --preview or --on-nodes');
   await withSpec(context, path, flags.env, (input, located) =>
     showPlan(context, { ...input, onNodes: flags.onNodes === true }, flags, located),
   );
@@ -42,20 +46,24 @@ async function plan(context: CommandContext, path: string, flags: PlanFlags): Pr
 export async function showPlan(
   context: CommandContext,
   input: OperationInput<'spec.plan'> & { onNodes: boolean },
-  { env, exitCode, markdown }: PlanFlags = {},
+  { env, exitCode, markdown, preview }: PlanFlags = {},
   located = (plan: Plan): Plan => plan,
 ): Promise<void> {
-  const { onNodes } = input;
-  const made = located(
-    await context.withClient((client) => client.call('spec.plan', input), {
-      timeoutMs: dryRunTimeoutMs,
-    }),
-  );
+  const { onNodes, nodes: _, ...text } = input;
+  const ask = (client: ControllerClient): Promise<Plan> =>
+    preview ? client.call('spec.preview', text) : client.call('spec.plan', input).catch(suggestPreview);
+  const made = located(await context.withClient(ask, { timeoutMs: dryRunTimeoutMs }));
   context.show(made, (p) =>
     markdown ? planMarkdown(p, { onNodes, environment: env }) : planText(p, context.paint, { onNodes }),
   );
   refuseProblems(made);
   if (exitCode && wouldChange(made)) process.exitCode = wouldChangeCode;
+}
+
+function suggestPreview(thrown: unknown): never {
+  const { reason, message } = ShoalError.from(thrown);
+  if (reason !== 'role-insufficient') throw thrown;
+  throw new ShoalError(reason, message, { hint: 'A viewer can use: shoal plan --preview' });
 }
 
 /** @throws ShoalError `step_failed` if a node would refuse the change */
@@ -132,6 +140,7 @@ export function addSpecCommands(program: Command): void {
       '--on-nodes',
       'Also check the changes on each affected node; exits with 7 if a node would refuse them',
     )
+    .option('--preview', 'Use no secret and ask no registry, as for a pull request; viewers can do this too')
     .option('--exit-code', `Exit with ${wouldChangeCode} if something would change`)
     .option('--markdown', 'Print Markdown, for a comment on a pull request')
     .action(action(plan));

@@ -12,6 +12,8 @@ export interface RightsOptions {
   readonly service?: readonly string[];
   /** From `addProgramRightsOptions`. */
   readonly blueprint?: readonly string[];
+  /** From `replaceScopeOption`. */
+  readonly replaceScope?: boolean;
 }
 
 /** Adds `--site` and `--service`. */
@@ -24,6 +26,10 @@ export function addScopeOptions(command: Command): Command {
       collect,
     );
 }
+
+/** For commands that change rights. */
+export const replaceScopeOption = (): Option =>
+  new Option('--replace-scope', "Drop the limits that --site and --service don't name; otherwise they stay");
 
 /** Adds `--role`, `--site` and `--service`. */
 export function addRightsOptions(command: Command, defaultRole: Role = 'viewer'): Command {

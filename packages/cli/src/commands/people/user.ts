@@ -19,6 +19,7 @@ import {
   addRightsOptions,
   addScopeOptions,
   type RightsOptions,
+  replaceScopeOption,
   rightsFrom,
   roles,
 } from './rights-options.js';
@@ -84,7 +85,11 @@ async function setRole(
   const rights = rightsFrom({ ...flags, role });
   const user = await context.withClient(async (client) => {
     await warnAboutScope(context, client, rights.scope);
-    return client.call('user.set-role', { name, ...rights });
+    return client.call('user.set-role', {
+      name,
+      ...rights,
+      ...(flags.replaceScope && { replaceScope: true }),
+    });
   });
   context.show(user, () => `${user.name} is now ${user.role} (${scopeText(user.scope)})\n`);
 }
@@ -129,7 +134,8 @@ export function addUserCommands(program: Command): void {
     .action(action(add));
   addScopeOptions(user.command('set-role <name>'))
     .addArgument(new Argument('<role>', 'The new role').choices(roles))
-    .description("Replace a user's role and scope; without --site and --service, it covers the whole cluster")
+    .addOption(replaceScopeOption())
+    .description("Change a user's role, and the given limits of its scope")
     .action(action(setRole));
   user
     .command('reset-password <name>')

@@ -61,7 +61,9 @@ export function planText(
 ): string {
   const touched = plan.nodes.filter((n) => n.action !== 'same');
   const base = plan.against;
-  const warnings = warningLines([...(plan.losses ?? []).map(({ text }) => text), ...plan.warnings], paint);
+  const unchecked = (plan.unchecked ?? []).map((text) => `A preview doesn't check ${text}.\n`).join('');
+  const warnings =
+    warningLines([...(plan.losses ?? []).map(({ text }) => text), ...plan.warnings], paint) + unchecked;
   if (!wouldChange(plan)) return `No changes: the nodes already run this spec.\n${warnings}`;
   return [
     // If the newest revision failed, the nodes run an earlier one.

@@ -82,6 +82,11 @@ export interface ChangeOperations {
     };
     output: Plan;
   };
+  /**
+   * A plan for specs that nobody has approved yet, such as those of pull requests. It decrypts no file, and a tag keeps
+   * the image that it has now. Like a plan, it refuses a new version of a blueprint that the caller may not add.
+   */
+  'spec.preview': { input: SpecInput; output: Plan };
   'spec.apply': {
     input: SpecInput &
       CommitOptions & {

@@ -30,9 +30,12 @@ export interface GitOperations {
       environment?: string;
       /** Time between fetches: 1s to 1d. At first: 1m. @maxLength 20 */
       interval?: DurationText;
-      /** Also resets `scope` and `blueprints`. Commits of a viewer wait for approval. At first: `operator`. */
+      /** Commits of a viewer wait for approval. At first: `operator`. */
       role?: Role;
+      /** A list that it omits stays as it is. */
       scope?: Scope;
+      /** Drop the limits that `scope` doesn't name. */
+      replaceScope?: boolean;
       /** For an operator: the names of the blueprints that it may add. They run as root. @maxItems 100 */
       blueprints?: readonly string[];
       /** With SSH: a fingerprint from `git.scan` that you have checked. @maxLength 100 */

@@ -23,8 +23,18 @@ type LinkLifetime = {
 export interface UserOperations {
   'user.list': { input: NoInput; output: { users: readonly UserView[] } };
   'user.add': { input: UserRights & LinkLifetime; output: InvitationView };
-  /** Replaces role and scope. This also applies to open sessions. */
-  'user.set-role': { input: UserRights; output: UserView };
+  /** This also applies to open sessions. */
+  'user.set-role': {
+    input: {
+      name: Name;
+      role: Role;
+      /** A list that it omits stays as it is. */
+      scope?: Scope;
+      /** Drop the limits that `scope` doesn't name. */
+      replaceScope?: boolean;
+    };
+    output: UserView;
+  };
   /**
    * Ends the user's sessions and earlier links. The old password stops working, except for the last admin, who
    * keeps it until the link is used. A second factor stays.

@@ -288,6 +288,8 @@ export interface Plan {
   readonly blueprints: readonly BlueprintChange[];
   /** Unified diff of the specs. */
   readonly text: string;
+  /** Only from `spec.preview`: what a plan or the commit would also check, in words. */
+  readonly unchecked?: readonly string[];
   readonly nodes: readonly PlanNode[];
   readonly rollout: PlanRollout;
   /** Absent if no service has a count. */

@@ -22,8 +22,8 @@ import {
 } from '../secrets/references.js';
 import { keyReferencesAmong } from '../signing-keys/key-references.js';
 import type { Params } from '../spec/spec.js';
-import type { Blueprint, ParameterSchema } from './blueprint.js';
-import { parameterPlaces, schemaPlaces } from './schema-places.js';
+import type { ParameterSchema } from './blueprint.js';
+import { type DescribedParams, parameterPlaces, schemaPlaces } from './schema-places.js';
 
 const validators = new WeakMap<ParameterSchema, Validator<unknown>>();
 
@@ -85,7 +85,7 @@ function partMistakes({ path, encoding, parts }: JoinedText, base: DocumentPath)
  * `secret`: gives the values of secrets instead.
  */
 export function withReferencesAsText(
-  blueprint: Pick<Blueprint, 'parameters'>,
+  blueprint: DescribedParams,
   params: Params,
   secret?: (name: string) => string,
 ): Params {

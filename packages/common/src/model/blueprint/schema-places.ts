@@ -1,7 +1,6 @@
 import { isMapping } from '../../base/config/is-mapping.js';
 import type { JsonSchema } from '../../base/config/validator.js';
 import type { DocumentPath } from '../../base/config/yaml-document.js';
-import type { Blueprint } from './blueprint.js';
 
 /** A part of a parameter's value, with the schema that applies to it. */
 export interface SchemaPlace {
@@ -13,9 +12,14 @@ export interface SchemaPlace {
   readonly siblings: Readonly<Record<string, unknown>>;
 }
 
+/** A blueprint, or anything else with a schema for each parameter. */
+export interface DescribedParams {
+  readonly parameters: Readonly<Record<string, JsonSchema>>;
+}
+
 /** All places in the parameters that the blueprint's schemas describe, in order. */
 export function parameterPlaces(
-  { parameters }: Pick<Blueprint, 'parameters'>,
+  { parameters }: DescribedParams,
   params: Readonly<Record<string, unknown>>,
 ): SchemaPlace[] {
   return schemaPlaces({ properties: parameters }, params, []).slice(1);

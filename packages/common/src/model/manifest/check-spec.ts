@@ -13,6 +13,7 @@ import { schemaAt } from '../blueprint/schema-places.js';
 import { type CertificateSurroundings, certificateFindings } from '../certificates/check-certificates.js';
 import { withImpliedNeeds } from '../references/address-references.js';
 import { addressMistakes, literalReferences } from '../references/check-references.js';
+import { joinedMistakes } from '../references/joined-mistakes.js';
 import { valueAt } from '../references/joined-texts.js';
 import { secretReferences } from '../secrets/references.js';
 import { signingKeyFindings } from '../signing-keys/check-signing-keys.js';
@@ -21,6 +22,7 @@ import type { CreateSpec, ServiceSpec, Spec } from '../spec/spec.js';
 import { mostServicesOnNode } from '../template/service-tags.js';
 import { createFindings, withCreated } from './check-create.js';
 import { loginMistakes } from './check-logins.js';
+import { reachabilityMistakes } from './reachability.js';
 import {
   type NodePlace,
   type ParamLayer,
@@ -56,6 +58,10 @@ export interface SpecSurroundings {
   readonly certificates?: CertificateSurroundings;
   /** `create` of the running revision, and of the one that is being rolled out. Default: none. */
   readonly runningCreates?: readonly CreateSpec[];
+  /** The nodes that can't enforce `reachableFrom`. Default: none. */
+  readonly withoutFirewall?: readonly NodePlace[];
+  /** It is an earlier revision. A check that is newer than it must not prevent an undo. Default: false. */
+  readonly isStored?: boolean;
 }
 
 type Report = (path: DocumentPath, message: string, part?: 'key' | 'value', missing?: string) => void;
@@ -106,7 +112,7 @@ export function checkSpec(
     }
     checkCount(service, blueprint, ['services', name], hasController, report);
     if (service.count === undefined) checkPeers(service, blueprint, ['services', name, 'nodes'], report);
-    checkParams(service, blueprint, ['services', name], stored, report);
+    checkParams(service, blueprint, ['services', name], stored, report, present.isStored);
     checkSecrets(service, ['services', name], surroundings, report);
     for (const { path, message } of [
       ...addressMistakes(service, spec, blueprints),
@@ -123,6 +129,8 @@ export function checkSpec(
   for (const { path, message } of signingKeyFindings(spec, blueprints, hasController)) report(path, message);
   for (const { path, message } of loginMistakes(spec, blueprints, hasController))
     report(path, `${formatPath(path)}: ${message}`);
+  for (const { service, message } of reachabilityMistakes(spec, blueprints, present.withoutFirewall ?? []))
+    report(['services', service, 'reachableFrom'], `services.${service}.reachableFrom: ${message}`);
   checkCycle(withImpliedNeeds(spec, blueprints), report);
   checkServicesOnNodes(spec, surroundings.nodes, report);
   checkRollout(spec, surroundings, report);
@@ -285,6 +293,7 @@ function checkParams(
   path: DocumentPath,
   stored: StoredNames,
   report: Report,
+  isStored = false,
 ): void {
   const parameters = Object.entries(blueprint.parameters);
   for (const { params, path: layer } of layersOf(service, path)) {
@@ -299,7 +308,10 @@ function checkParams(
         const conflict = `"${key}" is the former name of "${name}", and the two have different values`;
         report(place, `${formatPath(layer)}: ${conflict}; remove "${key}"`, 'key');
       } else {
-        for (const mistake of parameterMistakes(schema, value, place)) {
+        const mistakes = parameterMistakes(schema, value, place);
+        for (const mistake of mistakes.length > 0 || isStored
+          ? mistakes
+          : joinedMistakes(schema, value, place)) {
           const within = mistake.path.slice(place.length);
           const advice = meantReference(schemaAt(schema, within), valueAt(value, within), stored);
           report(mistake.path, mistake.message + advice, mistake.part);

@@ -8,6 +8,7 @@ import { compileManifest } from '../manifest/compile-manifest.js';
 import { secretWarnings } from '../secrets/secret-uses.js';
 import { parseSpec } from '../spec/parse-spec.js';
 import { withImpliedNeeds } from './address-references.js';
+import { joinedMistakes } from './joined-mistakes.js';
 
 const blueprint = (name: string, parts: Partial<Blueprint>) => ({
   ...{
@@ -24,7 +25,14 @@ const blueprint = (name: string, parts: Partial<Blueprint>) => ({
 });
 const app = blueprint('app', {
   parameters: {
-    url: { type: 'string', pattern: '^[a-z]*$', secret: true, default: '', description: 'A URL' },
+    url: {
+      type: 'string',
+      pattern: '^[a-z:/@]*$',
+      maxLength: 20,
+      secret: true,
+      default: '',
+      description: 'A URL',
+    },
     level: { type: 'string', enum: ['info'], default: 'info', description: 'A level' },
     free: { type: 'object', default: {}, description: 'Anything' },
   },
@@ -41,7 +49,7 @@ const blueprints = createBlueprintSet([
 ]);
 const node = { name: 'n1', site: 's' };
 
-function checked(params: string, ofDatabase = '') {
+async function checked(params: string, ofDatabase = '') {
   const text = `cluster: c
 services:
   app: { blueprint: app, nodes: all, params: { ${params} } }
@@ -54,7 +62,7 @@ services:
   const sources = { blueprints, clusterId: 'c', node, revision: 1, secrets: { pw: 'v1' } };
   const { services } = compileManifest({ ...sources, spec: withImpliedNeeds(spec, blueprints) });
   return {
-    warnings: [...warnings.map(({ message }) => message), ...secretWarnings(spec, blueprints)],
+    warnings: [...warnings.map(({ message }) => message), ...(await secretWarnings(spec, blueprints))],
     order: services.map(({ name }) => name),
     app: services.find(({ name }) => name === 'app'),
   };
@@ -63,7 +71,7 @@ services:
 t.test(
   'a text in parts gets its secrets and addresses, and the service needs those that it names',
   async (t) => {
-    const { app, order, warnings } = checked(
+    const { app, order, warnings } = await checked(
       'url: { url: ["pg://a:", { secret: pw }, "@", { address: db }] }',
     );
     t.strictSame(warnings, []);
@@ -73,19 +81,21 @@ t.test(
     t.strictSame(app?.addresses, [
       { path: ['url', 'url', 3], service: 'db', nodes: ['n1'], port: 5432, primary: true },
     ]);
-    t.strictSame(checked('url: { host: worker }').app?.addresses, [
+    t.strictSame((await checked('url: { host: worker }')).app?.addresses, [
       { path: ['url'], service: 'worker', nodes: 'all' },
     ]);
   },
 );
 
 t.test('where a mapping was allowed before, it keeps its meaning', async (t) => {
-  const { app, order } = checked('free: { a: { address: db }, b: { url: [x, y] }, c: { host: nobody } }');
+  const { app, order } = await checked(
+    'free: { a: { address: db }, b: { url: [x, y] }, c: { host: nobody } }',
+  );
   t.strictSame([app?.joins, app?.addresses, order[0]], [undefined, undefined, 'app']);
 });
 
 t.test('a reference inside a text stays text, with a warning', async (t) => {
-  const { app, warnings } = checked(
+  const { app, warnings } = await checked(
     'free: { a: ["pg://a:{ secret: pw }@db"], code: "f({ secret: other })" }',
   );
   t.equal(app?.secrets, undefined);
@@ -94,7 +104,7 @@ t.test('a reference inside a text stays text, with a warning', async (t) => {
     warnings[0],
     /^"{ secret: pw }" is inside a text, so it isn't replaced; .*{ url: \["before", { secret: pw }/,
   );
-  t.match(checked('free: { a: "a:{secret:pw}@x", b: "pg://{ host: db }/x" }').warnings, [
+  t.match((await checked('free: { a: "a:{secret:pw}@x", b: "pg://{ host: db }/x" }')).warnings, [
     /"before", { secret: pw },/,
     /"before", { host: db },/,
   ]);
@@ -102,19 +112,45 @@ t.test('a reference inside a text stays text, with a warning', async (t) => {
 
 t.test('mistakes are reported where they are', async (t) => {
   const refused = (params: string, message: RegExp, ofDatabase?: string) =>
-    t.throws(() => checked(params, ofDatabase), { message }, params);
-  refused('url: { address: bd }', /^s.yaml:3:64: unknown service "bd"/);
-  refused('url: { address: worker }', /"worker" has no parameter listenPort or port.*{ host: worker }/);
-  refused('url: { host: old }', /database@0.9.0 doesn't report its primary.*database@1.0.0/);
-  refused('url: { url: [a, { secret: wp }] }', /^s.yaml:3:74: unknown secret "wp"/);
-  refused(
+    t.rejects(checked(params, ofDatabase), { message }, params);
+  await refused('url: { address: bd }', /^s.yaml:3:64: unknown service "bd"/);
+  await refused('url: { address: worker }', /"worker" has no parameter listenPort or port.*{ host: worker }/);
+  await refused('url: { host: old }', /database@0.9.0 doesn't report its primary.*database@1.0.0/);
+  await refused('url: { url: [a, { secret: wp }] }', /^s.yaml:3:74: unknown secret "wp"/);
+  await refused(
     'url: { url: [a, 007] }',
     /^s.yaml:3:64: services.app.params.url.url\[1\]: expected a text in quotes/,
   );
-  refused('url: { url: [{ url: [a] }] }', /expected a text in quotes/);
-  refused('url: { url: [a], json: [b] }', /expected a string/);
-  refused('level: { text: [in, fo] }', /found a joined text/);
-  refused('url: { address: db }', /cycle: app -> db -> app/, 'needs: [app]');
+  await refused('url: { url: [{ url: [a] }] }', /expected a text in quotes/);
+  await refused('url: { url: [a], json: [b] }', /expected a string/);
+  await refused('level: { text: [in, fo] }', /found a joined text/);
+  await refused('url: { address: db }', /cycle: app -> db -> app/, 'needs: [app]');
+});
+
+t.test("a text in parts must fit its parameter's schema, as far as it is known", async (t) => {
+  const refused = (parts: string, message: RegExp) =>
+    t.rejects(checked(`url: { text: [${parts}] }`), { message }, parts);
+  await refused('a, "B"', /^s.yaml:3:\d+: services.app.params.url: expected text that matches/);
+  await refused('"a\\n", { secret: pw }', /expected text that matches .*, found "\\n" in one of its parts/);
+  await refused('{ host: db }, ";"', /found ";" in one of its parts/);
+  await refused('abcdefghijk, { secret: pw }, abcdefghijk', /at most 20 characters/);
+  await t.resolves(checked('url: { text: [a, "://", b] }'));
+});
+
+t.test('a pattern rules out only characters that no match can have', async (t) => {
+  const isRefused = (pattern: string, text: string) =>
+    joinedMistakes({ type: 'string', description: '', pattern }, { text: [text, { secret: 'pw' }] }, [])
+      .length > 0;
+  const fitting = {
+    '^https?://\\S+\\.(conda|tar\\.gz)$': 'https://ä.example/{',
+    '^[0-9]{1,3}(ms|s)$': '1ms',
+    '^a$|b': 'anything',
+    '^(?!x)\\p{L}\\u0021\\$\\|$': 'ü!$|',
+    '^[\\]a]\\{$': ']{',
+    '[a-z]': '\n',
+  };
+  for (const [pattern, text] of Object.entries(fitting)) t.notOk(isRefused(pattern, text), pattern);
+  for (const text of [',', '{', '|', '(', '$', ' ']) t.ok(isRefused('^[0-9]{1,3}(ms|s)$', text), text);
 });
 
 t.test("each encoding gives the secret back to that format's own parser", async (t) => {

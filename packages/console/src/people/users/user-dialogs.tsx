@@ -36,7 +36,7 @@ export function InviteUser({ onClose }: { onClose: () => void }): JSX.Element {
 export function ChangeRole({ user, onClose }: { user: UserView; onClose: () => void }): JSX.Element {
   const { name, role, scope } = user;
   const [rights, setRights] = useState<Rights>({ role, ...(scope && { scope }) });
-  const submit = () => call('user.set-role', { name, ...rights }).then(onClose);
+  const submit = () => call('user.set-role', { name, ...rights, replaceScope: true }).then(onClose);
   return (
     <FormDialog title={`Change the role of ${name}`} action="Save" submit={submit} onClose={onClose}>
       <RightsField value={rights} onChange={setRights} />

@@ -258,7 +258,7 @@ t.test('a source has rights like a token', { skip }, async (t) => {
   t.equal((await settled(controller)).running?.revision, 2);
   work.commit('Outside', spec('two', api('two')));
   t.match((await settled(controller)).waiting, { reason: 'refused', text: /scope/ });
-  await call(controller, 'git.follow', { role: 'operator' });
+  await call(controller, 'git.follow', { replaceScope: true });
   await settled(controller);
   work.commit('Blueprint', {
     ...spec('two', api('two').replaceAll('api', 'shop')),

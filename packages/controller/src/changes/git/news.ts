@@ -1,12 +1,11 @@
 import { isRolloutEnded, plainText } from '@shoal/common';
-import { byController } from '../../base/callers/actor.js';
 import { getJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import type { RestoredMark } from '../../base/store/restored.js';
 import type { Store } from '../../base/store/store.js';
 import type { RolloutState } from '../../fleet/rollout/state.js';
 import { readRollout } from '../../fleet/rollout/stored.js';
-import type { RevisionRecord, Revisions } from '../../records/manifests/revisions.js';
+import { isByController, type RevisionRecord, type Revisions } from '../../records/manifests/revisions.js';
 import { type News, type Outcome, type Progress, withNews } from './progress.js';
 
 /** Where the news come from. */
@@ -19,7 +18,14 @@ export interface NewsSources {
 export async function caughtUp({ store, revisions }: NewsSources, progress: Progress): Promise<Progress> {
   const newer: News['revisions'][number][] = [];
   for await (const page of revisions.pages({ after: progress.seen }))
-    newer.push(...page.map(({ number, author, createdAt }) => ({ number, author, createdAt })));
+    newer.push(
+      ...page.map(({ number, author, door, createdAt }) => ({
+        number,
+        author,
+        createdAt,
+        ...(door && { door }),
+      })),
+    );
   // Read after the revisions: if the controller's undo is among them, its cause is known too.
   const last = progress.attempts.at(-1);
   const outcome = last && (await outcomeOf(store, last.revision, last.outcome));
@@ -53,5 +59,7 @@ async function outcomeOf(store: Store, revision: number, known: Outcome): Promis
   }
   // A move of instances continues the rollout that it supersedes.
   const next = await getJson<RevisionRecord>(store, keys.revision(revision + 1));
-  return next?.value.author === byController.name ? outcomeOf(store, revision + 1, known) : { status };
+  return next !== undefined && isByController(next.value)
+    ? outcomeOf(store, revision + 1, known)
+    : { status };
 }

@@ -1,6 +1,6 @@
 import type { GitPause, RevisionCommit, WaitingCommit } from '@shoal/common';
-import { byController } from '../../base/callers/actor.js';
 import type { RestoredMark } from '../../base/store/restored.js';
+import { isByController, type RevisionRecord } from '../../records/manifests/revisions.js';
 import type { Content } from './content.js';
 
 /** What became of a rollout. `failed` includes aborted and undone. */
@@ -48,11 +48,7 @@ export interface Progress {
 /** What has happened in the cluster since a `Progress` was stored. */
 export interface News {
   /** Those after `seen`, oldest first. The source's own are never among them. */
-  readonly revisions: readonly {
-    readonly number: number;
-    readonly author: string;
-    readonly createdAt: number;
-  }[];
+  readonly revisions: readonly Pick<RevisionRecord, 'number' | 'author' | 'door' | 'createdAt'>[];
   /** Of the last attempt; undefined if its rollout is no longer stored. */
   readonly outcome: Outcome | undefined;
   readonly restored: Pick<RestoredMark, 'at' | 'by'> | undefined;
@@ -71,7 +67,7 @@ export function beginProgress(seen: number, restoredAt: number): Progress {
 /** Takes note of the news. Revisions of people and tokens pause the source; moves and undos by the controller don't. */
 export function withNews(progress: Progress, { revisions, outcome, restored }: News): Progress {
   const last = progress.attempts.at(-1);
-  const byHand = revisions.find(({ author }) => author !== byController.name);
+  const byHand = revisions.find((revision) => !isByController(revision));
   let { paused } = progress;
   if (byHand !== undefined && paused?.cause !== 'change')
     paused = { cause: 'change', by: byHand.author, at: byHand.createdAt, revision: byHand.number };

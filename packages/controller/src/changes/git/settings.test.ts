@@ -1,3 +1,4 @@
+import type { OperationInput } from '@shoal/common';
 import t from 'tap';
 import { parseRemote, withoutLogin } from './remote.js';
 import { changedSetup } from './settings.js';
@@ -71,11 +72,20 @@ t.test('omitted settings stay, but a token never goes to another server', async 
   t.same([moved.credentials.token, moved.settings.hasToken, moved.settings.signers], ['', false, null]);
 });
 
-t.test('only a role replaces all rights', async (t) => {
-  const old = changedSetup({ url, scope: { services: ['web'] } }, undefined);
-  const rights = { role: 'operator', scope: { services: ['web'] }, blueprints: ['shop'] };
-  t.same(changedSetup({ blueprints: ['shop'] }, undefined, old).settings.rights, rights);
-  t.same(changedSetup({ role: 'viewer' }, undefined, old).settings.rights, { role: 'viewer' });
+t.test("a change of rights keeps the limits that it doesn't name", async (t) => {
+  const scope = { services: ['web'] };
+  const old = changedSetup({ url, scope, blueprints: ['shop'] }, undefined);
+  const after = (input: OperationInput<'git.follow'>) => changedSetup(input, undefined, old).settings.rights;
+  t.same(after({ role: 'operator' }), old.settings.rights);
+  t.same(after({ scope: {} }), old.settings.rights);
+  t.same(after({ role: 'viewer' }), { role: 'viewer', scope });
+  t.same(after({ scope: { sites: ['berlin'] } }).scope, { sites: ['berlin'], services: ['web'] });
+  t.same(after({ scope: { sites: ['berlin'] }, replaceScope: true }).scope, { sites: ['berlin'] });
+  t.throws(() => after({ role: 'admin' }), {
+    message: /remove the limit to service web/,
+    hint: /--replace-scope/,
+  });
+  t.same(after({ role: 'admin', replaceScope: true }), { role: 'admin' });
 });
 
 t.test('signers are .pub or allowed_signers lines, and other lines are named but not quoted', async (t) => {

@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import { type OperationInput, parseDuration, ShoalError } from '@shoal/common';
-import { checkProgramRights } from '../../people/access/rights.js';
+import { checkProgramRights, updatedRights } from '../../people/access/rights.js';
 import { checkBranch, checkFolder, parseRemote, serverOf } from './remote.js';
 import { parseSigners } from './signers.js';
 import type { Credentials, Settings } from './source.js';
@@ -49,12 +49,10 @@ export function changedSetup(
   const kept = isSameServer ? old : unset.settings;
   const token = input.token?.trim() ?? (isSameServer ? credentials.token : '');
   if (/\p{Cc}/u.test(token)) throw invalid('Expected a token of one line');
-  const { signers, interval, role, scope, blueprints } = input;
-  const rights = {
-    ...(role ? { role } : old.rights),
-    ...(scope && { scope }),
-    ...(blueprints && { blueprints }),
-  };
+  const { signers, interval } = input;
+  const updated = updatedRights(old.rights, input);
+  const blueprints = input.blueprints ?? (updated.role === 'operator' ? old.rights.blueprints : undefined);
+  const rights = { ...updated, ...(blueprints && { blueprints }) };
   const settings: Settings = {
     ...old,
     url,

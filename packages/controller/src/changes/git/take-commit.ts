@@ -36,7 +36,7 @@ const passing = [
   'deadline_exceeded',
 ];
 
-/** A viewer only gets this far with a commit that a person has approved. */
+/** A viewer only applies a commit that a person has approved. Until then, it only gets a preview. */
 function actorOf({ branch, rights }: Settings): Actor {
   return {
     ...rights,
@@ -137,7 +137,8 @@ async function planAndApply(
     ...(secretFiles.length > 0 && { secretFiles }),
   };
   const actor = actorOf(source.value.settings);
-  const plan = await planner.plan({ ...text, onNodes: false }, actor);
+  // The commit may still have to wait for a person, so it must not use a secret or reach a registry yet.
+  const plan = await planner.plan({ ...text, onNodes: false, isPreview: true }, actor);
   const decision = decide({ ...facts, removals: await removalsOf(plan, parts) });
   if (typeof decision === 'object') return decision;
   if (isPaused()) return { reason: 'busy', text: 'The controller makes no changes at the moment' };

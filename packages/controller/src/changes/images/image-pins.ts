@@ -37,6 +37,8 @@ export interface PinInput extends ImageSources {
   /** The pins of the revision before, by service. */
   readonly previous: RevisionImages;
   readonly secrets: Disclosure;
+  /** Ask no registry: a name keeps its pin, or gets `unknownDigest`. */
+  readonly isPreview?: boolean;
 }
 
 export interface PinnedSpec {
@@ -59,6 +61,7 @@ interface Task extends WantedImage {
 /** What the lookups for one spec share. */
 interface Round {
   readonly secrets: Disclosure;
+  readonly isPreview: boolean;
   readonly known: ReadonlySet<string>;
   /** By registry. After a timeout, names that have an earlier pin don't wait for it again. */
   readonly timeouts: Map<string, RegistryError>;
@@ -69,6 +72,8 @@ const defaultPatience = {
   again: { timeoutMs: 5000, pausesMs: [] },
 };
 const namesAtOnce = 4;
+/** In a preview, the pin of a name that only its registry could resolve. */
+export const unknownDigest: string = `sha256:${'0'.repeat(64)}`;
 const withoutRegistry =
   'If the controller has no access to the registry, name the image by its digest (NAME@sha256:...), or add an archive with `shoal image add`.';
 const lostArchive =
@@ -91,7 +96,7 @@ export class ImagePins {
   async pin(input: PinInput, document: YamlDocument): Promise<PinnedSpec> {
     const { wanted, mistakes } = await wantedImages(input);
     if (mistakes.length > 0) throw problemsError(problemsOf(mistakes, document), 'spec-image-unusable');
-    const { secrets } = input;
+    const { secrets, isPreview = false } = input;
     const all = wanted.map((image): Task => {
       const name = formatImageReference(image.reference);
       return { ...image, name, earlier: input.previous[image.service]?.[name] };
@@ -100,7 +105,12 @@ export class ImagePins {
       earlier !== undefined && !login.secrets.every(secrets.allows);
     const tasks = all.filter((task) => !isKept(task));
     const pins = Object.values(input.previous).flatMap((images) => Object.values(images));
-    const round = { secrets, known: new Set(pins.map(({ digest }) => digest)), timeouts: new Map() };
+    const round = {
+      secrets,
+      isPreview,
+      known: new Set(pins.map(({ digest }) => digest)),
+      timeouts: new Map(),
+    };
     const archived = (await this.#parts.archives.all()).map(({ name }) => name);
     const { images, warnings, errors } = decide(tasks, await this.#findAll(tasks, round), archived);
     for (const { service, name, earlier } of all.filter(isKept))
@@ -137,6 +147,7 @@ export class ImagePins {
     const forbidden = forbiddenRegistry(reference, allowedRegistries);
     if (forbidden !== undefined) return forbidden;
     if (reference.digest !== undefined) return foundIn({ digest: reference.digest });
+    if (round.isPreview) return foundIn(earlier ?? { digest: unknownDigest });
     const timeout = round.timeouts.get(reference.registry);
     if (timeout !== undefined && earlier !== undefined) return timeout;
     const values = new Map<string, string>();

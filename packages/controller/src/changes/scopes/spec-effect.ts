@@ -2,6 +2,7 @@ import {
   addressReferences,
   blueprintHash,
   canonicalJson,
+  firewallOf,
   inScope,
   mainPort,
   orderServices,
@@ -125,6 +126,7 @@ function effectsOf(content: RevisionContent, name: string): (place: NodePlace) =
     addresses: ports.join(),
     settings: hashOf(settings),
     blueprint: blueprintHash(blueprint),
+    firewall: JSON.stringify(firewallOf(name, content.spec, content.blueprints)) ?? '',
     proxies: usesProxies(blueprint) ? hashOf(proxiesOf(name, content.spec, content.blueprints)) : '',
   };
   return byPlacement(service, (place) => {

@@ -14,7 +14,7 @@ import type { Timeline } from '../../observe/timeline/timeline.js';
 import { firstRunLink, repeatFirstRun } from './first-run.js';
 import { newInvitation } from './invitations.js';
 import { creatorOf, linkRemoval, validUserLink } from './links.js';
-import { checkRights, sameRights, withRights } from './rights.js';
+import { checkRights, sameRights, updatedRights, withRights } from './rights.js';
 import type { Sessions } from './sessions.js';
 import { checkUserName } from './user-name.js';
 import { requireLocal, type User, type Users, withPassword } from './users.js';
@@ -57,9 +57,8 @@ export class People {
 
   async setRole(input: OperationInput<'user.set-role'>, actor: Actor): Promise<UserView> {
     const { users } = this.#parts;
-    const rights = checkRights(input);
     const before = requireLocal(await users.require(input.name), 'role');
-    const user = await users.update(before, (present) => withRights(present, rights));
+    const user = await users.update(before, (present) => withRights(present, updatedRights(present, input)));
     if (!sameRights(before, user))
       this.#report(
         actor,

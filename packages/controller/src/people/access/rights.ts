@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { type ProgramRights, type Rights, type Scope, ShoalError } from '@shoal/common';
+import { type ProgramRights, type Rights, type Role, type Scope, ShoalError, scopeText } from '@shoal/common';
 
 const longestName = 253;
 
@@ -46,6 +46,27 @@ export function checkProgramRights(
       );
   }
   return { ...rights, blueprints };
+}
+
+/** What a request changes of the rights of a user or a Git source. */
+export interface RightsUpdate {
+  readonly role?: Role;
+  readonly scope?: Scope;
+  readonly replaceScope?: boolean;
+}
+
+/**
+ * The rights after a partial update. Limits that it doesn't name stay, unless it has `replaceScope`.
+ * @throws ShoalError `scope-invalid` for an admin who would keep a limit
+ */
+export function updatedRights(old: Rights, { role = old.role, scope, replaceScope }: RightsUpdate): Rights {
+  const kept = replaceScope ? undefined : old.scope;
+  if (role === 'admin' && kept !== undefined)
+    throw invalid(
+      `An admin has no scope, so this would remove the limit to ${scopeText(kept)}`,
+      'To confirm that, add --replace-scope (API: "replaceScope": true).',
+    );
+  return checkRights({ role, scope: { ...kept, ...scope } });
 }
 
 function checkNames(names: readonly string[], what: string): string[] {

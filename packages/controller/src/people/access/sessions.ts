@@ -86,7 +86,13 @@ export interface Sessions {
 
 /** The caller behind a session, with the user's current rights. */
 export function sessionActor({ session, user }: ActiveSession, from: Pick<Actor, 'door' | 'address'>): Actor {
-  return { ...from, name: user.name, ...rightsOf(user), credential: { kind: 'session', id: session.id } };
+  return {
+    ...from,
+    name: user.name,
+    accountId: user.id,
+    ...rightsOf(user),
+    credential: { kind: 'session', id: session.id },
+  };
 }
 
 /** When a session ends if it isn't used again. */

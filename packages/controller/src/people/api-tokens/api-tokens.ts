@@ -54,7 +54,7 @@ export class ApiTokens {
     const { name, ttl = '90d' } = input;
     const rights = checkProgramRights(input, await this.#parts.library?.builtinNames());
     return this.#issue(name, durationOf('ttl', ttl), actor, (current, present) => {
-      if (present === undefined) return { name, rights, current };
+      if (present === undefined) return { name, id: randomBytes(12).toString('hex'), rights, current };
       throw new ShoalError('api-token-exists', `The API token ${name} already exists`, {
         hint: `Choose another name, or give it a new value: shoal api-token rotate ${name}`,
       });
@@ -72,7 +72,8 @@ export class ApiTokens {
       const expiresAt = Math.min(present.current.expiresAt, current.issuedAt + graceMs);
       // Without a grace period the hash is dropped, so that a clock that is set back can't revive it.
       const kept = graceMs === 0 ? {} : { previous: { ...present.current, expiresAt } };
-      return { name, rights: present.rights, current, ...kept };
+      const { previous: _, ...lasting } = present;
+      return { ...lasting, current, ...kept };
     });
   }
 
@@ -97,7 +98,13 @@ export class ApiTokens {
       token = parseApiToken(text);
       const match = await this.#find(token);
       const credential = { kind: 'token', id: match.sent.hash.slice(0, 12) } as const;
-      actor = { ...from, ...match.value.rights, name: `token:${token.name}`, credential };
+      actor = {
+        ...from,
+        ...match.value.rights,
+        name: `token:${token.name}`,
+        accountId: match.value.id,
+        credential,
+      };
       if (now() >= match.sent.expiresAt) throw expired(match);
       await this.#touch(match, from.address ?? '');
       return actor;

@@ -46,6 +46,11 @@ export interface IdempotencyComponents {
 const sortFields = (_name: string, value: unknown): unknown =>
   isMapping(value) ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1))) : value;
 
+/** False if the caller only has the name of a revoked token or a removed user. Before 0.3.0, no account was stored. */
+function isOwn({ accountId }: KeptRequest, actor: Actor): boolean {
+  return accountId === actor.accountId || (accountId === undefined && actor.credential?.kind !== 'token');
+}
+
 /** Lets a write with an idempotency key run at most once, and answers its retries. */
 export class Idempotency {
   readonly #parts: IdempotencyComponents;
@@ -70,7 +75,7 @@ export class Idempotency {
       .digest('base64');
     while (this.#claimed.has(id)) await this.#claimed.get(id);
     const first = kept.get(id);
-    if (first !== undefined) return this.#replay(id, first, fingerprint);
+    if (first !== undefined && isOwn(first, actor)) return this.#replay(id, first, fingerprint);
     let wake = (): void => undefined;
     this.#claimed.set(
       id,
@@ -79,7 +84,8 @@ export class Idempotency {
       }),
     );
     return {
-      run: (change) => this.#run(id, { at: now(), operation, fingerprint }, change),
+      run: (change) =>
+        this.#run(id, { at: now(), operation, accountId: actor.accountId, fingerprint }, change),
       release: () => {
         this.#claimed.delete(id);
         wake();

@@ -13,6 +13,8 @@ export interface KeptRequest {
   /** When it began, ms since the epoch. */
   readonly at: number;
   readonly operation: string;
+  /** See `Actor`. */
+  readonly accountId?: string | undefined;
   /** HMAC of the operation, its input and the caller's rights. */
   readonly fingerprint: string;
   /** The output, encrypted, as base64. Null: it succeeded, but the output was too large. */

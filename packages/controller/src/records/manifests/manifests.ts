@@ -17,6 +17,7 @@ import {
   sharedHead,
   signDocument,
   signPayload,
+  withBackendsFirst,
   withImpliedNeeds,
   withLogins,
   withPlacement,
@@ -54,7 +55,8 @@ export function withDecisions(
   { placement, images, dormant }: Pick<RevisionContent, 'placement' | 'images' | 'dormant'>,
 ): RevisionContent {
   const { spec: written, blueprints } = content;
-  const spec = withImpliedNeeds(withLogins(withPlacement(written, placement), blueprints), blueprints);
+  const complete = withLogins(withPlacement(written, placement), blueprints);
+  const spec = withImpliedNeeds(withBackendsFirst(complete, blueprints), blueprints);
   return {
     ...content,
     ...(spec !== written && { spec, written }),

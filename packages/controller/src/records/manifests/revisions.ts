@@ -11,6 +11,7 @@ import type {
   RolloutStatus,
 } from '@shoal/common';
 import { isRolloutEnded, parseSpecInTurns, ShoalError } from '@shoal/common';
+import { type Actor, byController } from '../../base/callers/actor.js';
 import { decodeJson, getJson, pagesUnder, type Stored } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import type { Store } from '../../base/store/store.js';
@@ -22,11 +23,21 @@ import { unifiedDiff } from './unified-diff.js';
 /** How many revisions are read at once: each can have 1 MiB. */
 const pageSize = 20;
 
+/** Whether the controller made a revision by itself. A user can have the same name. */
+export function isByController({
+  author,
+  door = byController.door,
+}: Pick<RevisionRecord, 'author' | 'door'>): boolean {
+  return author === byController.name && door === byController.door;
+}
+
 /** A revision as stored, key `revisions/<number>`. It never changes. */
 export interface RevisionRecord {
   readonly number: number;
   readonly createdAt: number;
   readonly author: string;
+  /** How it arrived. Absent: before 0.3.0. */
+  readonly door?: Actor['door'];
   readonly reason: string;
   /** Name of the author's file, for messages. */
   readonly file: string;

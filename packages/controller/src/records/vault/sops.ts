@@ -25,13 +25,20 @@ export interface SopsEntry {
 }
 
 /**
- * Decrypts a YAML or JSON file from SOPS, and verifies it. Errors contain no values.
- * @throws ShoalError `secret-file-invalid`, `secret-file-foreign`, `secret-file-altered`, `yaml-invalid`
+ * The names in a SOPS file, which aren't encrypted. Nothing is decrypted or verified: `value` is the encrypted text.
+ * @throws ShoalError `secret-file-invalid`, `yaml-invalid`
  */
-export async function openSopsFile(
-  { file = 'secrets.sops.yaml', text = '' }: SecretFile,
-  ageKey: AgeKey,
-): Promise<SopsEntry[]> {
+export async function listSopsFile(file: SecretFile): Promise<SopsEntry[]> {
+  return (await readLeaves(file)).content
+    .filter(({ source }) => !source.endsWith(',type:comment]'))
+    .map((leaf) => ({ ...entryOf(leaf), value: leaf.source.startsWith('ENC[') ? leaf.source : undefined }));
+}
+
+async function readLeaves({ file = 'secrets.sops.yaml', text = '' }: SecretFile): Promise<{
+  readonly content: readonly YamlLeaf[];
+  readonly metadata: Metadata;
+  readonly start: SourcePosition;
+}> {
   const start = { file, line: 1, column: 1 };
   const { bytes, values, nameLength } = limits;
   const tooLarge = `a file of secrets can have at most ${bytes} bytes and ${values} values, with names of ${nameLength} characters`;
@@ -49,6 +56,21 @@ export async function openSopsFile(
       .filter(({ path, value }) => path[0] === 'sops' && value)
       .map(({ path, source }) => [path.slice(1).join('.'), source]),
   );
+  return { content, metadata, start };
+}
+
+/** For SOPS, a colon in a key is the same as nesting. */
+function entryOf({ path, position }: YamlLeaf): Omit<SopsEntry, 'value'> {
+  const keys = path.filter((part) => typeof part === 'string');
+  return { name: keys.join('.').replaceAll(':', '.'), isInList: keys.length < path.length, position };
+}
+
+/**
+ * Decrypts a YAML or JSON file from SOPS, and verifies it. Errors contain no values.
+ * @throws ShoalError `secret-file-invalid`, `secret-file-foreign`, `secret-file-altered`, `yaml-invalid`
+ */
+export async function openSopsFile(file: SecretFile, ageKey: AgeKey): Promise<SopsEntry[]> {
+  const { content, metadata, start } = await readLeaves(file);
   const key = await dataKeyOf(metadata, ageKey, start);
   const isMacPartial = metadata.has('mac_only_encrypted');
   const mac = createHash('sha512');
@@ -56,12 +78,7 @@ export async function openSopsFile(
   const entries = content.flatMap((leaf): SopsEntry[] => {
     const { path, source, position } = leaf;
     const keys = path.filter((part) => typeof part === 'string');
-    // For SOPS, a colon in a key is the same as nesting.
-    const entry = {
-      name: keys.join('.').replaceAll(':', '.'),
-      isInList: keys.length < path.length,
-      position,
-    };
+    const entry = entryOf(leaf);
     if (!source.startsWith('ENC[')) {
       if (source !== '' && !mayBePlain(keys, metadata)) throw altered(position, "this value isn't encrypted");
       if (!isMacPartial) mac.update(plainText(leaf));

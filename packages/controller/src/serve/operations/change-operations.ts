@@ -20,6 +20,14 @@ export const changeOperations: Rows<ChangeOperations, OperationParts> = {
     run: ({ file = 'cluster.yaml', onNodes = false, ...input }, { parts, actor }) =>
       parts.planner.plan({ ...input, file, onNodes }, actor),
   },
+  'spec.preview': {
+    summary: 'Show what a spec would change, without using secrets or asking registries',
+    role: 'viewer',
+    scope: 'checked',
+    http: { method: 'POST', path: '/spec/preview' },
+    run: ({ file = 'cluster.yaml', ...input }, { parts, actor }) =>
+      parts.planner.plan({ ...input, file, onNodes: false, isPreview: true }, actor),
+  },
   'spec.apply': {
     summary: 'Commit a spec as the next revision and roll it out',
     role: 'operator',

@@ -56,6 +56,7 @@ const inputs: Readonly<Record<string, Record<string, unknown>>> = {
   'adoption.plan': { node: 'web1' },
   'adoption.apply': { node: 'web1', specHash: 'ab' },
   'drift.repair': { node: 'web1', service: 'web' },
+  'spec.preview': { spec: 'services: {}' },
   'spec.plan': { spec: 'services: {}', onNodes: true },
   'spec.apply': { spec: 'services: {}', reason: 'why', basedOn: 2, strategy: 'canary' },
   'backup.confirm': { sha256: '0'.repeat(64) },

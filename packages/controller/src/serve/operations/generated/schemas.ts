@@ -2518,6 +2518,11 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         description: 'Changed blueprints of services that exist in both revisions.',
       },
       text: { type: 'string', description: 'Unified diff of the specs.' },
+      unchecked: {
+        type: 'array',
+        items: { type: 'string' },
+        description: 'Only from `spec.preview`: what a plan or the commit would also check, in words.',
+      },
       nodes: { type: 'array', items: { $ref: '#/components/schemas/PlanNode' } },
       rollout: { $ref: '#/components/schemas/PlanRollout' },
       placement: {
@@ -6624,6 +6629,68 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
     },
     output: { $ref: '#/components/schemas/Plan' },
   },
+  'spec.preview': {
+    description:
+      'A plan for specs that nobody has approved yet, such as those of pull requests. It decrypts no file, and a tag keeps the image that it has now. Like a plan, it refuses a new version of a blueprint that the caller may not add.',
+    input: {
+      type: 'object',
+      properties: {
+        blueprints: {
+          type: 'array',
+          items: {
+            type: 'object',
+            properties: {
+              file: {
+                type: 'string',
+                description: 'Name of its folder, for error messages.',
+                maxLength: 500,
+                default: 'blueprint',
+              },
+              files: {
+                type: 'object',
+                additionalProperties: { type: 'string' },
+                description: 'The text of each file, by path: `blueprint.yaml`, `templates/NAME`.',
+                maxProperties: 500,
+              },
+            },
+            additionalProperties: false,
+            description: "A blueprint from a spec's folder.",
+          },
+          description: 'They take precedence over other versions. A new one needs the right to add it.',
+          maxItems: 50,
+        },
+        secretFiles: {
+          type: 'array',
+          items: {
+            type: 'object',
+            properties: {
+              file: {
+                type: 'string',
+                description: 'Its name, for error messages.',
+                maxLength: 500,
+                default: 'secrets.sops.yaml',
+              },
+              text: { type: 'string', description: 'Its content, still encrypted.' },
+            },
+            additionalProperties: false,
+            description: "A YAML or JSON file that SOPS has encrypted for the cluster's recipient.",
+          },
+          description: 'Values of secrets, by name. A later file takes precedence.',
+          maxItems: 50,
+        },
+        spec: { type: 'string', description: 'The spec as YAML (cluster.yaml).', maxLength: 900000 },
+        file: {
+          type: 'string',
+          description: "Name of the spec's file, for error messages.",
+          maxLength: 500,
+          default: 'cluster.yaml',
+        },
+      },
+      required: ['spec'],
+      additionalProperties: false,
+    },
+    output: { $ref: '#/components/schemas/Plan' },
+  },
   'spec.apply': {
     input: {
       type: 'object',
@@ -8538,7 +8605,7 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
     output: { $ref: '#/components/schemas/Invitation' },
   },
   'user.set-role': {
-    description: 'Replaces role and scope. This also applies to open sessions.',
+    description: 'This also applies to open sessions.',
     input: {
       type: 'object',
       properties: {
@@ -8555,8 +8622,9 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
             services: { type: 'array', items: { type: 'string' }, minItems: 1, maxItems: 100 },
           },
           additionalProperties: false,
-          description: 'Default: the whole cluster.',
+          description: 'A list that it omits stays as it is.',
         },
+        replaceScope: { type: 'boolean', description: "Drop the limits that `scope` doesn't name." },
       },
       required: ['name', 'role'],
       additionalProperties: false,
@@ -9360,8 +9428,7 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
         role: {
           type: 'string',
           enum: ['viewer', 'operator', 'admin'],
-          description:
-            'Also resets `scope` and `blueprints`. Commits of a viewer wait for approval. At first: `operator`.',
+          description: 'Commits of a viewer wait for approval. At first: `operator`.',
         },
         scope: {
           type: 'object',
@@ -9370,8 +9437,9 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
             services: { type: 'array', items: { type: 'string' }, minItems: 1, maxItems: 100 },
           },
           additionalProperties: false,
-          description: 'A part of the cluster. With both lists: these services at these locations.',
+          description: 'A list that it omits stays as it is.',
         },
+        replaceScope: { type: 'boolean', description: "Drop the limits that `scope` doesn't name." },
         blueprints: {
           type: 'array',
           items: { type: 'string' },
