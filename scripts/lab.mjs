@@ -28,7 +28,7 @@ const lab = (name) => import(join(root, 'test/dist/lab', name));
 /** What takes minutes is made here, because a test's time is limited. Keys are parts of the files' names. */
 const slowParts = {
   'hosts-rpm': async () => (await lab('cluster/rpm-layer.js')).ensureRpmLayer(),
-  'identity-|truth-logs|safety-postgresql|apps-miniflux|apps-actions': async () =>
+  'identity-|truth-logs|safety-postgresql|apps-miniflux|apps-actions|guards-upgrade': async () =>
     (await lab('cluster/postgresql-layer.js')).ensurePostgresqlLayers(),
   'directory-|truth-logs|safety-redis|apps-actions': async () =>
     (await lab('subjects/directory/directory-lab.js')).ensureDirectoryLayers(),
@@ -39,16 +39,18 @@ const slowParts = {
   'protection-|truth-logs': async () =>
     (await lab('subjects/protection/protection-layer.js')).ensureProtectionLayers(),
   'truth-': async () => (await lab('subjects/truth/truth-scene.js')).ensureCaddyLayer(),
-  'containers-|truth-|outside-debian': async () =>
+  'containers-|truth-|outside-debian|guards-container': async () =>
     (await lab('subjects/containers/containers-images.js')).buildImage({ version: '1' }),
-  'routes-login': async () => {
-    script('programs/oauth2-proxy.mjs', '--install');
+  'routes-login|guards-directory': async () => {
+    script('programs/oauth2-proxy-release.mjs');
     await (await lab('machine/repository-layer.js')).ensureLoginLayer();
   },
-  'forms-identity|routes-login': async () => (await lab('machine/repository-layer.js')).ensureIdentityLayer(),
-  'alone/identity-|forms-identity|routes-login|people-sso|outside-debian|apps-actions': () =>
+  'forms-identity|routes-login|guards-directory': async () =>
+    (await lab('machine/repository-layer.js')).ensureIdentityLayer(),
+  'alone/identity-|forms-identity|routes-login|guards-directory|people-sso|outside-debian|apps-actions': () =>
     script('programs/keycloak.mjs', '--install'),
   'outside-debian': async () => {
+    script('programs/oauth2-proxy.mjs', '--install');
     const before = process.env.SHOAL_LAB_SUITE ?? 'bookworm';
     process.env.SHOAL_LAB_SUITE = 'trixie';
     await (await lab('subjects/directory/directory-lab.js')).ensureDirectoryLayers();
@@ -57,11 +59,12 @@ const slowParts = {
     await (await lab('subjects/containers/containers-layer.js')).ensureContainersLayers();
     process.env.SHOAL_LAB_SUITE = before;
   },
-  'git-': async () => {
+  'git-|guards-upgrade': async () => {
     script('programs/sops.mjs', '--install');
     await (await lab('subjects/git/git-server.js')).ensureGitLayers();
   },
-  'apps-miniflux': () => script('programs/miniflux.mjs'),
+  'apps-miniflux|guards-upgrade': () => script('programs/miniflux.mjs'),
+  'guards-upgrade': async () => (await lab('cluster/released-packages.js')).releasedPackages(),
   'operate-export': () => script('programs/otel-collector.mjs', '--install'),
 };
 

@@ -312,6 +312,14 @@ export const subjects: readonly Subject[] = [
   ),
   subject(
     [
+      agent('converge/render/firewall. converge/attempt/retire-firewall. converge/commands/'),
+      common('model/manifest/reachability. model/routing/ api/recipe'),
+      blueprints('haproxy/ shared/balancers/'),
+    ],
+    [lab('guards/'), ['test/browser/guards-tabs.']],
+  ),
+  subject(
+    [
       blueprints('keycloak/ jwks/ shared/python/'),
       controller('records/signing-keys/ fleet/key-rotation/'),
       ['examples/identity-cluster/'],

@@ -37,6 +37,7 @@ const recipe = {
     'libnginx-mod-stream',
     'haproxy',
     'socat',
+    'nftables',
     'openssh-server',
     'openssh-client',
     'python3',

@@ -1,0 +1,130 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { type NodeView, type Plan, type StatusView, sha256, version } from '@shoal/common';
+import t from 'tap';
+import { parse, stringify } from 'yaml';
+import { createCluster } from '../../cluster/cluster.js';
+import { ensureInstalledLayer } from '../../cluster/installed-layer.js';
+import { describeLoad, startLabLoad } from '../../cluster/load.js';
+import { ensurePostgresqlLayers } from '../../cluster/postgresql-layer.js';
+import { releasedPackages } from '../../cluster/released-packages.js';
+import { packageFiles, packagesDirectory } from '../../cluster/shoal.js';
+import { run } from '../../machine/command.js';
+import { ensureGitLayers, settled, startGitServer } from '../git/git-server.js';
+
+// A cluster from the packages of 0.2.0 follows Git, and runs Miniflux with PostgreSQL behind a route with a password.
+// It is upgraded to this version under load.
+
+t.setTimeout(1_500_000);
+const root = join(import.meta.dirname, '../../../../..');
+const built = await run([process.execPath, join(root, 'scripts/programs/miniflux.mjs')], {
+  timeoutMs: 900_000,
+});
+const program = readFileSync(JSON.parse(built.stdout)['2.3.5']);
+const newPackages = packagesDirectory();
+process.env['SHOAL_LAB_PACKAGES'] = await releasedPackages();
+const [database, git] = [await ensurePostgresqlLayers(), await ensureGitLayers()];
+const cluster = await createCluster({
+  spares: ['forge'],
+  binds: { '/opt/new': newPackages },
+  layers: {
+    node1: database,
+    node2: database,
+    node3: database,
+    forge: git,
+    controller: await ensureInstalledLayer(['shoal'], git),
+  },
+});
+const { lab, controller, nodes } = cluster;
+t.teardown(async () => {
+  if (!t.passing()) t.comment(await cluster.journals());
+  await cluster.destroy();
+});
+
+const password = 'only-for-this-test';
+const patiently = { timeoutMs: 600_000 };
+const guarded = { host: 'feeds.example', authorization: `Basic ${btoa(`ops:${password}`)}` };
+const versions = async () =>
+  (await cluster.ask<NodeView[]>('node', 'ls')).map(({ agentVersion }) => agentVersion);
+
+/** The example, with a virtual host in place of its load balancer's `service`. */
+function specText(): string {
+  const spec = parse(readFileSync(join(root, 'examples/miniflux/cluster.yaml'), 'utf8'));
+  Object.assign(spec.services.feeds.params, {
+    url: `http://${controller.address}:8000/feeds`,
+    sha256: sha256(program),
+  });
+  const routes = [
+    { path: '/manifest.json', backend: 'feeds', passwords: { ops: { secret: 'admin-password' } } },
+  ];
+  spec.services.lb.params = {
+    backends: { feeds: { service: 'feeds', port: 8080, checkPath: '/healthcheck' } },
+    sites: [{ hosts: ['feeds.example'], backend: 'feeds', routes }],
+  };
+  return stringify(spec, { aliasDuplicateObjects: false });
+}
+
+let commit = '';
+t.test('0.2.0 sets it up from a commit', { bail: true }, async (t) => {
+  await controller.exec('cat > /srv/feeds', { input: program });
+  const fileServer = `http.createServer((_, answer) => fs.createReadStream('/srv/feeds').pipe(answer)).listen(8000)`;
+  await controller.exec(['systemd-run', '/usr/lib/shoal/node', '-e', fileServer]);
+  await cluster.shoal(['secret', 'set', 'admin-password'], { input: password });
+  const forge = await startGitServer(lab.host('forge'));
+  await forge.write({ 'cluster.yaml': specText() });
+  commit = await forge.commit('Begin');
+  await forge.run('git push -q origin main');
+  await forge.connect(cluster, 'main', []);
+  t.equal((await settled(controller, commit)).running?.revision, 1);
+  for (const { address } of nodes) {
+    const answers = async () =>
+      (await lab.fetch(`http://${address}/manifest.json`, { headers: guarded })).status === 200;
+    await lab.waitFor(answers, { what: `the application behind ${address}`, ...patiently });
+  }
+  t.same(await versions(), ['0.2.0', '0.2.0', '0.2.0']);
+});
+
+t.test('no request fails in the upgrade, or when the unchanged spec brings the new blueprints', async (t) => {
+  const load = startLabLoad(lab, {
+    targets: nodes.map(({ address }) => `http://${address}`),
+    requestsPerSecond: 50,
+    // Each of them uses the database.
+    mix: [
+      { path: '/manifest.json', headers: guarded },
+      { path: '/', headers: { host: guarded.host } },
+    ],
+  });
+  t.teardown(() => load.stop());
+  const files = packageFiles(newPackages, 'shoal', 'shoal-agent', 'shoal-controller').map(
+    (file) => `/opt/new/${file}`,
+  );
+  const began = performance.now();
+  await cluster.shoal(['upgrade', ...files, '--yes'], patiently);
+  t.comment(`the upgrade took ${Math.round((performance.now() - began) / 1000)} s`);
+  t.same(await versions(), [version, version, version]);
+  t.match(await settled(controller, commit), { paused: null, waiting: null, running: { revision: 1 } });
+
+  await controller.write('/root/cluster.yaml', specText());
+  const plan = await cluster.ask<Plan>('plan', '/root/cluster.yaml');
+  t.hasStrict(plan, {
+    changes: { length: 0 },
+    warnings: { length: 0 },
+    blueprints: [{ service: 'lb', before: 'haproxy@1.5.0' }],
+  });
+  await cluster.shoal(['git', 'retry'], patiently);
+  await cluster.shoal(['rollout', 'watch'], patiently);
+  t.match(await cluster.ask<StatusView>('status'), {
+    revision: { running: 2 },
+    nodes: { ok: 3 },
+    git: { paused: null },
+  });
+
+  const report = await load.stop();
+  t.comment(describeLoad(report));
+  t.equal(report.standardFailures, 0);
+  for (const { address } of nodes)
+    t.equal(
+      (await lab.fetch(`http://${address}/manifest.json`, { headers: { host: guarded.host } })).status,
+      401,
+    );
+});
