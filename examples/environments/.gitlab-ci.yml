@@ -1,4 +1,4 @@
-# Plans merge requests, and applies the branch staging to staging, and main to production. See README.md.
+# Previews merge requests, and applies the branch staging to staging, and main to production. See README.md.
 default:
   tags: [shoal]
 
@@ -8,9 +8,9 @@ plan:
       variables: { TARGET: staging }
     - if: $CI_MERGE_REQUEST_TARGET_BRANCH_NAME == "main"
       variables: { TARGET: production }
-  environment: { name: $TARGET, action: verify }
+  environment: { name: $TARGET-preview, action: verify }
   script:
-    - shoal plan . --env "$TARGET" --markdown > plan.md
+    - shoal plan . --env "$TARGET" --preview --markdown > plan.md
     - cat plan.md
   artifacts:
     expose_as: Shoal plan

@@ -1,4 +1,4 @@
-# Plans pull requests, and applies the branch staging to staging, and main to production. See README.md.
+# Previews pull requests, and applies the branch staging to staging, and main to production. See README.md.
 name: Shoal
 
 on:
@@ -17,7 +17,7 @@ jobs:
   plan:
     if: github.event.pull_request.head.repo.full_name == github.repository
     runs-on: self-hosted
-    environment: ${{ github.base_ref == 'main' && 'production' || 'staging' }}
+    environment: ${{ github.base_ref == 'main' && 'production-preview' || 'staging-preview' }}
     permissions:
       contents: read
       pull-requests: write
@@ -33,7 +33,7 @@ jobs:
           PULL_REQUEST: ${{ github.event.pull_request.number }}
         run: |
           code=0
-          shoal plan . --env "$TARGET" --markdown --exit-code > "$RUNNER_TEMP/plan.md" || code=$?
+          shoal plan . --env "$TARGET" --preview --markdown --exit-code > "$RUNNER_TEMP/plan.md" || code=$?
           cat "$RUNNER_TEMP/plan.md" >> "$GITHUB_STEP_SUMMARY"
           [ "$code" = 8 ] || exit "$code"
           gh pr comment "$PULL_REQUEST" --body-file "$RUNNER_TEMP/plan.md"
