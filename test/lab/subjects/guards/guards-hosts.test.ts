@@ -36,6 +36,7 @@ const apply = () => cluster.apply(JSON.stringify(spec), 'a test');
 t.test("a recipe's password holds at every address", { bail: true }, async (t) => {
   site.nodes = ['web'];
   balancer.nodes = ['lb1'];
+  balancer.params.tlsRedirect = false;
   balancer.params.sites[0].routes = [
     { path: '/admin', backend: 'site', passwords: { ops: { secret: 'ops' } } },
   ];
@@ -71,9 +72,9 @@ t.test('the rules outlast a reboot without the controller, and a restart of nfta
   await lab.heal();
   await until('the load balancer to reach it', async () => (await backendFrom(lb1)) === '200');
   await controller.exec('systemctl start shoal-controller');
-  for (const verb of ['start', 'reload', 'restart']) {
+  for (const verb of ['start', 'reload', 'restart', 'stop']) {
     await web.exec(`systemctl ${verb} nftables`);
-    await until(`the rules after a ${verb}`, async () => (await backendFrom(lb2)) === '000');
+    t.equal(await backendFrom(lb2), '000', `after a ${verb}`);
   }
   await web.exec('nft flush ruleset');
   t.equal(await backendFrom(lb2), '200');
@@ -101,8 +102,6 @@ t.test(
       t.comment(describeLoad(report));
       return report.standardFailures;
     };
-    balancer.params.tlsRedirect = false;
-    await apply();
     t.equal(await failuresAt(lb1, ['lb1', 'lb2']), 0);
     t.equal(await statusAt(controller, `http://${lb2.address}/`, '-H', 'Host: shop.example'), '200');
     t.equal(await failuresAt(lb2, ['lb2']), 0);

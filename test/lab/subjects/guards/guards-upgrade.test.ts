@@ -47,6 +47,13 @@ const guarded = { host: 'feeds.example', authorization: `Basic ${btoa(`ops:${pas
 const versions = async () =>
   (await cluster.ask<NodeView[]>('node', 'ls')).map(({ agentVersion }) => agentVersion);
 
+/** Node's `fetch` can't send another Host header. */
+async function statusAt(address: string, headers: Record<string, string>): Promise<number> {
+  const sent = Object.entries(headers).flatMap(([name, value]) => ['-H', `${name}: ${value}`]);
+  const curl = ['curl', '-s', '-o', '/dev/null', '-w', '%{http_code}', ...sent, `${address}/manifest.json`];
+  return Number((await controller.exec(curl, { check: false })).stdout);
+}
+
 /** The example, with a virtual host in place of its load balancer's `service`. */
 function specText(): string {
   const spec = parse(readFileSync(join(root, 'examples/miniflux/cluster.yaml'), 'utf8'));
@@ -77,9 +84,8 @@ t.test('0.2.0 sets it up from a commit', { bail: true }, async (t) => {
   await forge.connect(cluster, 'main', []);
   t.equal((await settled(controller, commit)).running?.revision, 1);
   for (const { address } of nodes) {
-    const answers = async () =>
-      (await lab.fetch(`http://${address}/manifest.json`, { headers: guarded })).status === 200;
-    await lab.waitFor(answers, { what: `the application behind ${address}`, ...patiently });
+    const answers = async () => (await statusAt(address, guarded)) === 200;
+    await lab.waitFor(answers, { what: `the application behind ${address}`, timeoutMs: 120_000 });
   }
   t.same(await versions(), ['0.2.0', '0.2.0', '0.2.0']);
 });
@@ -122,9 +128,5 @@ t.test('no request fails in the upgrade, or when the unchanged spec brings the n
   const report = await load.stop();
   t.comment(describeLoad(report));
   t.equal(report.standardFailures, 0);
-  for (const { address } of nodes)
-    t.equal(
-      (await lab.fetch(`http://${address}/manifest.json`, { headers: { host: guarded.host } })).status,
-      401,
-    );
+  for (const { address } of nodes) t.equal(await statusAt(address, { host: guarded.host }), 401);
 });

@@ -68,19 +68,22 @@ DefaultDependencies=no
 Wants=network-pre.target
 Before=network-pre.target
 After=local-fs.target nftables.service
-# That unit deletes all rules when it restarts or reloads.
-PartOf=nftables.service
-ReloadPropagatedFrom=nftables.service
 
 [Service]
 Type=oneshot
 RemainAfterExit=yes
 ExecStart=/usr/sbin/nft -f ${path}
-ExecReload=/usr/sbin/nft -f ${path}
 ExecStop=-/usr/sbin/nft delete table inet ${table}
 
 [Install]
-WantedBy=multi-user.target nftables.service
+WantedBy=multi-user.target
+`;
+  const restore = `-/bin/sh -c 'if systemctl -q is-active ${unit}; then nft -f ${path}; fi'`;
+  const dropin = `# Written by Shoal. This unit deletes all rules when it starts, reloads or stops.
+[Service]
+ExecStartPost=${restore}
+ExecReload=${restore}
+ExecStopPost=${restore}
 `;
   return [
     { id: 'firewall.package', type: 'package', name: 'nftables' },
@@ -103,6 +106,14 @@ WantedBy=multi-user.target nftables.service
     { id: 'firewall.directory', type: 'directory', path: '/etc/shoal-firewall' },
     { id: 'firewall.rules', type: 'file', path, content: rules },
     { id: 'firewall.unit', type: 'file', path: `/etc/systemd/system/${unit}`, content: unitText },
+    {
+      id: 'firewall.restore',
+      type: 'dropin',
+      unit: 'nftables.service',
+      name: `shoal-${service}`,
+      content: dropin,
+      notify: 'nothing',
+    },
     { id: 'firewall.enable', type: 'unit', unit, enabled: true, state: 'started' },
   ];
 }

@@ -46,15 +46,13 @@ interface Target {
  */
 export function unguardedWays(balancers: readonly Balancer[]): UnguardedWay[] {
   const ways = balancers.flatMap(waysOf);
-  const guards = ways.filter(({ rules }) => rules.length > 0);
+  const guardsNear = indexByPath(ways.filter(({ rules }) => rules.length > 0));
   const found = ways
     .filter((way) => way.route.public !== true && way.rules.every((rule) => rule === 'deny'))
     .flatMap((way) => {
-      // Another list of denied addresses is no substitute for a password, but it is one for a list.
-      const stronger = guards.filter(
-        ({ rules }) => way.rules.length === 0 || rules.some((one) => one !== 'deny'),
-      );
-      for (const guard of stronger) {
+      for (const guard of guardsNear(way)) {
+        // Another list of denied addresses is no substitute for a password, but it is one for a list.
+        if (way.rules.length > 0 && guard.rules.every((rule) => rule === 'deny')) continue;
         const target = way.targets.find((one) =>
           guard.targets.some((other) => isSame(one, other, way, guard)),
         );
@@ -64,6 +62,20 @@ export function unguardedWays(balancers: readonly Balancer[]): UnguardedWay[] {
       return [];
     });
   return [...new Map(found.map((one) => [one.text, one])).values()];
+}
+
+/** Where a way begins at its backend. */
+function startOf({ route }: Way): string {
+  return route.rewrite ?? route.path ?? '/';
+}
+
+/** Finds the ways that can share a path with another: those with the same first segment, or without one. */
+function indexByPath(all: readonly Way[]): (way: Way) => readonly Way[] {
+  const segmentOf = (way: Way): string => startOf(way).split('/')[1] ?? '';
+  const bySegment = new Map(all.map((way): [string, Way[]] => [segmentOf(way), []]));
+  for (const way of all) bySegment.get(segmentOf(way))?.push(way);
+  return (way) =>
+    segmentOf(way) === '' ? all : [segmentOf(way), ''].flatMap((segment) => bySegment.get(segment) ?? []);
 }
 
 function waysOf(balancer: Balancer): Way[] {
@@ -118,7 +130,7 @@ function isSame(one: Target, other: Target, way: Way, guard: Way): boolean {
 
 /** A path of the backend that both ways reach. */
 function sharedPath(way: Way, guard: Way): string | undefined {
-  const starts = [guard, way].map(({ route }) => route.rewrite ?? route.path ?? '/');
+  const starts = [guard, way].map(startOf);
   // An exact route may take the path itself, but not what is below it.
   const samples = starts.flatMap((path) => [path, `${path.replace(/\/$/, '')}/*`]);
   return samples.find((path) => [way, guard].every((one) => requestedPath(one, path) !== undefined));
