@@ -94,7 +94,7 @@ t.test(
       const load = startLabLoad(lab, {
         targets: [`http://${address}`],
         requestsPerSecond: 50,
-        mix: [{ path: '/', headers: { host: 'shop.example' } }],
+        mix: [{ host: 'shop.example', path: '/' }],
       });
       balancer.nodes = nodes;
       await apply().finally(() => load.stop());

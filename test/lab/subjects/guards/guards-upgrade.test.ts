@@ -96,8 +96,8 @@ t.test('no request fails in the upgrade, or when the unchanged spec brings the n
     requestsPerSecond: 50,
     // Each of them uses the database.
     mix: [
-      { path: '/manifest.json', headers: guarded },
-      { path: '/', headers: { host: guarded.host } },
+      { host: guarded.host, path: '/manifest.json', headers: { authorization: guarded.authorization } },
+      { host: guarded.host, path: '/' },
     ],
   });
   t.teardown(() => load.stop());
@@ -112,11 +112,8 @@ t.test('no request fails in the upgrade, or when the unchanged spec brings the n
 
   await controller.write('/root/cluster.yaml', specText());
   const plan = await cluster.ask<Plan>('plan', '/root/cluster.yaml');
-  t.hasStrict(plan, {
-    changes: { length: 0 },
-    warnings: { length: 0 },
-    blueprints: [{ service: 'lb', before: 'haproxy@1.5.0' }],
-  });
+  t.same([plan.changes, plan.warnings], [[], []]);
+  t.match(plan.blueprints, [{ service: 'lb', before: 'haproxy@1.5.0' }]);
   await cluster.shoal(['git', 'retry'], patiently);
   await cluster.shoal(['rollout', 'watch'], patiently);
   t.match(await cluster.ask<StatusView>('status'), {

@@ -21,7 +21,7 @@ const groupsClaim = {
   name: 'groups',
   protocol: 'openid-connect',
   protocolMapper: 'oidc-group-membership-mapper',
-  config: { 'claim.name': 'groups', 'access.token.claim': 'true' },
+  config: { 'claim.name': 'groups', 'access.token.claim': 'true', 'full.path': 'true' },
 };
 staff.definition = {
   clients: [
