@@ -314,7 +314,7 @@ export const subjects: readonly Subject[] = [
     [
       agent('converge/render/firewall. converge/attempt/retire-firewall. converge/commands/'),
       common('model/manifest/reachability. model/routing/ api/recipe'),
-      blueprints('haproxy/ shared/balancers/'),
+      blueprints('haproxy/ shared/balancers/ shared/web/'),
     ],
     [lab('guards/'), ['test/browser/guards-tabs.']],
   ),

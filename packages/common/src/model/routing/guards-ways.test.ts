@@ -59,7 +59,7 @@ t.test('a list of denied addresses, an exact route or a required header leaves a
 t.test('ways that are guarded, intended, or lead elsewhere get no warning', async (t) => {
   const sites: Record<string, Partial<VirtualHost>> = {
     'the same rule': { backend: 'app', routes: [admin] },
-    'another rule': { backend: 'app', allow: ['10.0.0.0/8'] },
+    'another rule': { backend: 'app', routes: [{ path: '/admin', backend: 'app', allow: ['10.0.0.0/8'] }] },
     'declared public': { routes: [{ backend: 'app', public: true }] },
     'a redirect': { backend: 'app', routes: [{ path: '/admin', redirect: '/' }] },
     'another port': { backend: 'metrics' },
