@@ -64,9 +64,8 @@ async function addSite(
 
 /** Trusts only `ca`. No DNS knows the site's name, so that one goes to the first node. */
 async function ask(address: string, ca: string): Promise<string> {
-  const { hostname, host, port } = new URL(address);
-  const target = hostname.startsWith(`${network}.`) ? hostname : `${network}.1`;
-  const request = get({ host: target, port, ca, headers: { host }, agent: false });
+  const { host, port } = new URL(address);
+  const request = get({ host: `${network}.1`, port, ca, headers: { host }, agent: false });
   const [response] = (await once(request, 'response')) as [IncomingMessage];
   return `${response.statusCode} ${await text(response)}`;
 }
@@ -82,11 +81,11 @@ test('the recipe HTTPS site on the demo', { skip: needs('chromium', 'nginx', 'ha
   const checkAnswers = async (t: Test, name: string, addresses: readonly string[]) => {
     const { stdout: ca } = await shoal(cwd, 'certificate', 'ca');
     const hosts = addresses.map((address) => new URL(address).hostname);
-    t.same(hosts, [`${name}.example`, ...[1, 2, 3].map((node) => `${network}.${node}`)]);
+    t.same(hosts, [`${name}.example`]);
     for (const address of addresses) t.equal(await ask(address, ca), `200 ${name} is running.`, address);
   };
 
-  await t.test('it takes at most 10 clicks and 3 typed fields, and its addresses answer', async (t) => {
+  await t.test('it takes at most 10 clicks and 3 typed fields, and its address answers', async (t) => {
     const count = { clicks: 0, fields: 0 };
     const addresses = await addSite(page, mouse(count), 'shop', (step) =>
       checkLooks(t, page, `recipe-${step}`),
