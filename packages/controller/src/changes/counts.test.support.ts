@@ -64,6 +64,7 @@ export async function countedCluster(
       t.teardown(() => agent.close());
       agent.facts = { memoryBytes: String(4 * 1024 ** 3), arch: 'x64' };
       agent.takesCertificates = true;
+      agent.takesSigningKeys = true;
       agent.runsApplications = true;
       agents.set(name, agent);
       await agent.connect(site);

@@ -18,6 +18,8 @@ const typed: Readonly<Record<string, string>> = {
   host: 'shop.example',
   backend: 'http://10.0.0.5:8080',
   path: '/users',
+  suffix: 'dc=example,dc=org',
+  folders: '/srv/uploads',
   url: 'https://downloads.example/shop',
   sha256: 'a'.repeat(64),
 };
