@@ -6,6 +6,7 @@ from threading import Thread
 
 import backups
 import host
+import postmaster
 import switchover
 from api import Etcd, patroni, versions
 from database import Server
@@ -49,10 +50,13 @@ class Monitor:
         self._published_drain: bool | None = None
         self._lasting = Lasting()
         self._logged = ""
+        # New connections in a row that the server didn't accept.
+        self._hangs = 0
 
     def start(self) -> None:
         jobs = [
             ("the server", 0.5, self._sample),
+            ("new connections", 1, self._connect_anew),
             ("replication", 1, self._compare),
             ("etcd", 1, self._follow_members),
             ("drain", 1, self._drain),
@@ -68,6 +72,8 @@ class Monitor:
         own = self.own
         if own is None:
             return False, f"PostgreSQL doesn't answer: {host.disk() or self.problems.get('etcd', self.silence)}"
+        if self._hangs > 1:
+            return False, "PostgreSQL accepts no new connections"
         if own.is_primary:
             return self.is_leader, "primary" if self.is_leader else "it acts as a primary, but Patroni doesn't confirm that"
         if (stuck := self.stuck) is not None:
@@ -102,6 +108,19 @@ class Monitor:
         if (text := self.health()[1]) != self._logged:
             self._logged = text
             print(text, flush=True)
+
+    def _connect_anew(self) -> float | None:
+        if not postmaster.is_hanging():
+            self._hangs = 0
+            return None
+        # Tries are counted instead of time, because this process may have stood still too.
+        self._hangs += 1
+        if self._hangs * postmaster.PROBE_SECONDS < seconds_of(host.settings["failoverAfter"]):
+            return 0.1
+        print("PostgreSQL has accepted no connection for failoverAfter; killing it", flush=True)
+        self._hangs = 0
+        postmaster.end()
+        return None
 
     def _is_confirmed(self) -> bool:
         if self.is_leader and time.monotonic() - self._confirmed_at < CONFIRM_SECONDS:

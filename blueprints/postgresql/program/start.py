@@ -2,6 +2,7 @@
 
 import json
 import os
+import signal
 
 import host
 import membership
@@ -60,6 +61,8 @@ def shared_settings() -> dict:
 
 
 def patroni() -> None:
+    # A reload for a new certificate must not end the wait for etcd. Patroni sets its own handler.
+    signal.signal(signal.SIGHUP, signal.SIG_IGN)
     own = membership.become_voter()
     # Only after a change here. Otherwise a node that reboots during a rollout would restore the old settings.
     if host.state().get("configured") != shared_settings():
@@ -69,4 +72,5 @@ def patroni() -> None:
     password = host.state()["password"]
     environment = {f"PATRONI_{part}_PASSWORD": password for part in ("SUPERUSER", "REPLICATION", "RESTAPI")}
     environment |= {"PATRONI_RESTAPI_USERNAME": "shoal", "PATRONI_POSTGRESQL_BIN_DIR": str(host.programs())}
+    (host.HOME / "patroni.pid").write_text(str(os.getpid()))
     os.execvpe("patroni", ["patroni", str(host.CONFIG / "patroni.yaml")], os.environ | environment)
