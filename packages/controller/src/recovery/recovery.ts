@@ -33,7 +33,9 @@ import { aheadCode, aheadNotice, noCopy, recoveryView } from './view.js';
 const allows = [
   'recovery.adopt',
   'recovery.apply',
+  'node.readmit',
   'node.remove',
+  'node.sign',
   'license.install',
   'token.create',
   'token.revoke',

@@ -1,6 +1,7 @@
 import type { Redactor } from '@shoal/common';
 import type { TrafficReader } from '../../observe/traffic/window.js';
 import type { FetchAhead } from '../ahead/fetch-ahead.js';
+import type { ServiceSupply } from '../certificates/service-supply.js';
 import type { HostAccess } from '../context/host-access.js';
 import type { AttemptSignals } from '../context/signals.js';
 import type { Drains } from '../drain/drains.js';
@@ -26,6 +27,7 @@ export interface AttemptContext {
   readonly ahead: Pick<FetchAhead, 'finish'>;
   readonly traffic: TrafficReader;
   readonly tried: TriedTimes;
+  readonly supply: Pick<ServiceSupply, 'replacesExpired'>;
   readonly observed: Pick<ObservedChanges, 'follow'>;
   readonly redactor: () => Redactor;
   readonly facts: () => TemplateFacts;

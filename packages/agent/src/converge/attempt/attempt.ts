@@ -145,9 +145,12 @@ async function runService(change: ServiceChange, before: ConvergeState, judgment
   const isChanged = journal.hasBegun(service.name) || !isInForce(service, before);
   // Such files can't harm the process. If it is unhealthy, its gate would hold up all changes of members on this node.
   const isUnnoticed = change.purpose === 'facts' && changed.length > 0 && changed.every(isQuietFile);
+  // A failed gate would restore the expired certificate. And it may only pass once the service's peers have theirs.
+  const isRescue =
+    change.purpose === 'facts' && attempt.supply.replacesExpired(service.name, service.supplied);
   if (isChanged && isStopped(service.name, before))
     attempt.progress.event(service.name, 'health', 'output', 'not checked, because it is stopped');
-  else if (isChanged && !isUnnoticed) await gate(change);
+  else if (isChanged && !isUnnoticed && !isRescue) await gate(change);
   await change.over();
 }
 

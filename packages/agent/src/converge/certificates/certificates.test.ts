@@ -1,5 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { type ManifestService, presentedChain } from '@shoal/common';
 import { needs } from '@shoal/common/testing/needs';
@@ -131,6 +132,23 @@ t.test('an expired version does not replace a valid one', async (t) => {
   host.converger.supply({ pairs: [await testPair('a', ['a'], -2)], orders: [], ca: '' });
   await until('the refusal', () => inUse(host, 'a')?.problem);
   t.match(inUse(host, 'a'), { version, problem: /^it expired on / });
+});
+
+t.test('an expired version is replaced even if the service stays unhealthy', async (t) => {
+  const host = await startHost(t, { dataDir: dataDirectory(t) });
+  const peer = createServer().listen(8080, `${network}.99`);
+  t.teardown(() => peer.close());
+  host.converger.supply({ pairs: [await testPair('a', ['a'], -2)], orders: [], ca: '' });
+  const service = writer('{{ params.a }}', ['a']);
+  const steps = service.steps.map((step) => ({ ...step, notify: 'reload' as const }));
+  const health = { url: `tcp://${network}.99:8080`, interval: '50ms', healthyFor: '50ms', deadline: '500ms' };
+  t.equal((await host.converge(manifestOf(1, { ...service, steps, health }))).failure, null);
+  peer.close();
+  const valid = await host.supply.certificate('a', ['a']);
+  await inForce(host, valid);
+  await host.supply.certificate('a', ['a']);
+  await until('the next one to fail', () => inUse(host, 'a')?.problem);
+  t.equal(inUse(host, 'a')?.version, valid.version, 'a valid one is still restored');
 });
 
 t.test('templates get the parts of a certificate, but no output shows its key', async (t) => {

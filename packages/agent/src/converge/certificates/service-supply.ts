@@ -92,6 +92,15 @@ export class ServiceSupply {
     return tried.length > 0;
   }
 
+  /** Whether these versions replace an expired certificate of the service with a valid one. */
+  replacesExpired(service: string, versions: SuppliedVersions | undefined): boolean {
+    const { host, keeper } = this.#options;
+    const isOver = (held: Held | undefined) => (endOf(held) ?? Number.POSITIVE_INFINITY) <= host.clock.now();
+    return Object.entries(versions?.certificates ?? {}).some(
+      ([name, id]) => isOver(this.#used(service, name)) && !isOver(keeper.find(name, id)),
+    );
+  }
+
   /** Those of the versions that would replace one in force. */
   #candidates(service: string, { certificates, challenges }: SuppliedVersions): Candidate[] {
     const known = this.#inForce(service);

@@ -101,6 +101,12 @@ for (const ahead of [-1, 0, 1]) {
   });
 }
 
+t.test('a certificate for more than a year is still replaced within 20 days', async (t) => {
+  const node = new Node(400);
+  await node.order();
+  t.ok((await node.next()) <= 20 * dayMs);
+});
+
 t.test('it renews for another version or other hosts, or if the clock was set back', async (t) => {
   const node = new Node(30);
   const restart = async () => {

@@ -21,6 +21,9 @@ export interface IssuerOptions {
   readonly changed: () => void;
 }
 
+/** A longer lifetime is for outages of the controller, and doesn't keep a key in use for longer. */
+const longestCycleMs = 30 * 86_400_000;
+
 /** The next renewal of one certificate. */
 interface Renewal {
   /** See `#keyOf`. */
@@ -35,7 +38,7 @@ interface Renewal {
 
 /**
  * Gets this node's own certificates from the cluster's CA, and renews them after two thirds of their
- * lifetime. It counts from the time of receipt, so this host's clock may differ from the controller's.
+ * lifetime, or after 20 days. It counts from the time of receipt, so this host's clock may differ from the controller's.
  */
 export class Issuer {
   readonly #options: IssuerOptions;
@@ -97,7 +100,7 @@ export class Issuer {
       const { certificatePem, lifetimeMs } = await sign(order.name, csrPem);
       const at = clock.now();
       // Nodes that got theirs in the same rollout shouldn't all reload at the same time.
-      const renewAt = at + lifetimeMs * (2 / 3 - Math.random() / 20);
+      const renewAt = at + Math.min(lifetimeMs, longestCycleMs) * (2 / 3 - Math.random() / 20);
       return {
         ...heldOf({ ...order, chain: certificatePem, key: keyPem }),
         id: new X509Certificate(certificatePem).serialNumber.toLowerCase(),

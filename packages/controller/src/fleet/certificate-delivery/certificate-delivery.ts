@@ -116,11 +116,13 @@ export class CertificateDelivery {
   /**
    * Issues a node's own certificate for the key in its request.
    * @throws ShoalError `permission_denied` unless the node needs it, `invalid_input` for a bad request,
-   * `failed_precondition` during a hold
+   * `failed_precondition` during a hold that doesn't allow it
    */
   async sign(node: string, name: string, csrPem: string): Promise<SignedCertificate> {
     const { nodes, certificateStore, logger, now } = this.#parts;
     nodes.holds.check('node.sign');
+    // A backup from before the CA must not get another one, which the nodes' peers wouldn't trust.
+    if (nodes.holds.isHeld) await this.#authority.certificatePem();
     const run = [...this.#dryRuns].find((one) => one.node === node && one.names.includes(name));
     const isUsed = this.#needs.certificates(node).includes(name);
     const isChecked = run !== undefined;
