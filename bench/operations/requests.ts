@@ -116,6 +116,7 @@ function ofRollouts(world: LargeCluster): Record<string, Prepare> {
 function ofNodes(world: LargeCluster): Record<string, Prepare> {
   return {
     'node.retry': async () => ({ name: 'b1' }),
+    'node.readmit': async () => ({}),
     'node.approve-move': async (name) => {
       const params = { key: { secret: secretOf(cells[1] as Cell) } };
       await world.rollOut(

@@ -238,6 +238,7 @@ export const cases: Readonly<Record<string, Case>> = {
   'service.purge': failing(/node-unknown/, { ...nobody, node: 'nowhere', leftovers: ['/srv/nobody'] }),
   'node.retry': failing(/node-unknown/, nobody),
   'node.approve-move': failing(/node-unknown/, { ...nobody, site: 'paris' }),
+  'node.readmit': failing(/node-unknown/, { names: [nobody.name] }),
   'node.remove': failing(/node-unknown/, nobody),
   'node.rename': failing(/node-unknown/, { ...nobody, newName: 'somebody' }),
   'node.readdress': failing(/node-unknown/, { ...nobody, address: 'auto' }),

@@ -54,9 +54,15 @@ function enrollment(parts: LeaderParts, callers: Callers): GrpcService {
         setupJson: JSON.stringify(await parts.controllerChanges.admit(call.request, addressOf(call))),
       })),
       Renew: unary<RenewRequest__Output, object>(async (call) => {
-        const { name } = callers.node(call, { mayBeRenamed: true });
+        const caller = callers.node(call, { isRenewal: true });
         parts.takeover.refuseOnStandby();
-        return enrolment.renew(name, call.request.csrPem, gossipSeeds(parts, call.getHost()));
+        parts.readmissions.check(caller);
+        return enrolment.renew(
+          caller.name,
+          call.request.csrPem,
+          gossipSeeds(parts, call.getHost()),
+          caller.serial,
+        );
       }),
     },
   };

@@ -49,6 +49,7 @@ import { TaskRuns } from './fleet/tasks/task-runs.js';
 import { Watcher } from './observe/watch/watcher.js';
 import { Enrolment } from './people/enrol/enrolment.js';
 import { NodeMoves } from './people/enrol/node-moves.js';
+import { Readmissions } from './people/enrol/readmissions.js';
 import { Tokens } from './people/enrol/tokens.js';
 import { createAuditLog } from './records/audit/audit.js';
 import { BlueprintLibrary } from './records/blueprints/blueprint-library.js';
@@ -104,6 +105,7 @@ export interface ControllerState {
   readonly gossipKeys: GossipKeys;
   readonly enrolment: Enrolment;
   readonly moves: NodeMoves;
+  readonly readmissions: Readmissions;
   readonly stepEvents: StepEvents;
   readonly rollouts: Rollouts;
   readonly taskRuns: TaskRuns;
@@ -178,6 +180,8 @@ export async function openState(parts: StateComponents, stops: Parts): Promise<C
   const nodes = new Nodes({ store, targets, drains, manifests, vault, membership, events, logger, now });
   await nodes.start();
   stops.add('nodes', () => nodes.stop());
+  const readmissions = new Readmissions({ store, nodes, logger, now });
+  await readmissions.afterOutage();
   const certificateDelivery = new CertificateDelivery({
     ...parts,
     clusterId: cluster.id,
@@ -371,6 +375,7 @@ export async function openState(parts: StateComponents, stops: Parts): Promise<C
     gossipKeys,
     enrolment,
     moves,
+    readmissions,
     stepEvents,
     rollouts,
     taskRuns,

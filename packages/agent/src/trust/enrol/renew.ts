@@ -43,6 +43,11 @@ export class CertificateRenewal {
     if (!this.#isRenewing) this.#schedule(0);
   }
 
+  /** The controller is back, so a renewal that is due needn't wait for its next try. */
+  retryNow(): void {
+    if (!this.#isRenewing) this.#schedule(0);
+  }
+
   stop(): void {
     this.#stopped = true;
     clearTimeout(this.#timer);
@@ -70,17 +75,14 @@ export class CertificateRenewal {
       this.#schedule(renewalDue(fresh) - this.#now());
     } catch (thrown) {
       const error = ShoalError.from(thrown);
-      const expired = this.#now() > identity.expiresAt;
-      const record = { code: error.code, reason: error.message, expiresAt: new Date(identity.expiresAt) };
-      if (expired) {
-        this.#options.logger.error(
-          {
-            ...record,
-            hint: 'remove the node (`shoal node rm`), stop the agent, delete identity.json, and enroll again',
-          },
-          'the certificate has expired and can no longer be renewed',
-        );
-      } else this.#options.logger.warn(record, 'renewing the certificate failed; retrying');
+      const record = {
+        code: error.code,
+        reason: error.message,
+        hint: error.hint,
+        expiresAt: new Date(identity.expiresAt),
+      };
+      const level = error.code === 'unauthenticated' ? 'error' : 'warn';
+      this.#options.logger[level](record, 'renewing the certificate failed; retrying');
       this.#schedule(this.#backoff.next());
     } finally {
       this.#isRenewing = false;

@@ -1,4 +1,4 @@
-import { type NodeView, retryText } from '@shoal/common';
+import { listed, type NodeView, retryText, ShoalError } from '@shoal/common';
 import type { Command } from 'commander';
 import { action, type CommandContext } from '../../terminal/context.js';
 import { failureLines } from '../../terminal/output/failure.js';
@@ -130,7 +130,21 @@ function nodeDetail(n: NodeView, paint: Palette): string {
   return n.failed === null ? body : `${body}\n${failureLines(n.name, n.failed.failure, paint)}`;
 }
 
-/** `shoal node ls|show|drain|undrain|rename|readdress|approve-move|rm`. */
+async function readmit(
+  context: CommandContext,
+  names: string[],
+  { all = false }: { all?: boolean },
+): Promise<void> {
+  if (all === names.length > 0) throw new ShoalError('argument-invalid', 'Name the nodes, or use --all');
+  const answer = await context.withClient((client) => client.call('node.readmit', all ? {} : { names }));
+  context.show(answer, ({ readmitted }) =>
+    readmitted.length === 0
+      ? 'No node needs this: their certificates are valid, or can already be renewed.\n'
+      : `Readmitted ${listed(readmitted, 10)}. Running agents will connect within a minute.\n`,
+  );
+}
+
+/** `shoal node ls|show|drain|undrain|rename|readdress|approve-move|readmit|rm`. */
 export function addNodeCommands(program: Command): void {
   const node = program.command('node').description('Manage the nodes of the cluster');
   node
@@ -166,6 +180,11 @@ export function addNodeCommands(program: Command): void {
         context.show(moved, (n) => `moved ${n.name} to location ${n.site}\n`);
       }),
     );
+  node
+    .command('readmit [names...]')
+    .description('Let nodes renew certificates that expired while the controller was running')
+    .option('--all', 'Readmit every node whose certificate has expired')
+    .action(action(readmit));
   node
     .command('rm <name>')
     .description(

@@ -48,6 +48,7 @@ const argumentKinds: Readonly<Record<string, readonly (NameKind | 'contexts' | '
   'host remove': ['nodes'],
   'node rm': ['nodes'],
   'node approve-move': ['nodes'],
+  'node readmit': ['nodes'],
   'node rename': ['nodes'],
   'node readdress': ['nodes'],
   'node drain': ['nodes'],

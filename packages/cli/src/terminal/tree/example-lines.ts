@@ -146,6 +146,8 @@ shoal node undrain web-1
 shoal node rename web-1 shop-1
 shoal node readdress web-1 10.0.1.4
 shoal node approve-move web-1 paris
+shoal node readmit web-1 web-2
+shoal node readmit --all
 shoal node rm web-1
 shoal host add web-4 --ssh ops@10.0.0.4 --site berlin
 shoal host add web-5 web-6 --user ops

@@ -67,6 +67,14 @@ export interface ClusterOperations {
     };
     output: NodeView;
   };
+  /** A node must still prove that it has the key of its newest certificate. Nodes that aren't locked out are skipped. */
+  'node.readmit': {
+    input: {
+      /** Default: all nodes. @minItems 1 @maxItems 10000 */
+      names?: readonly Name[];
+    };
+    output: { readmitted: readonly string[] };
+  };
   'node.check-removal': { input: { name: Name }; output: { warnings: readonly string[] } };
   /**
    * The link is a secret. It works once, until the controller's next start. If there is only one user, that user

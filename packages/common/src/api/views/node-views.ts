@@ -118,6 +118,8 @@ export interface NodeView {
   readonly facts: Readonly<Record<string, string>>;
   readonly enrolledAt: Timestamp;
   readonly certificateExpiresAt: Timestamp;
+  /** It can renew its certificate even after that has expired, without `node.readmit`. */
+  readonly isReadmitted?: boolean;
   /** The controller has a connection to the agent. */
   readonly connected: boolean;
   readonly lastSeenAt: Timestamp | null;

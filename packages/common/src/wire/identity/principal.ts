@@ -54,9 +54,14 @@ const authorities = keepingLast((pems) => splitPem(pems).map((pem) => new X509Ce
 /**
  * Identifies the holder of a certificate at `now` (ms since the epoch). `caPem` can contain several CAs.
  * Throws `unauthenticated` if the certificate is from another CA, not valid at that time, or identifies
- * nobody.
+ * nobody. With `mayBeExpired`, the caller must check `notAfter`.
  */
-export function identify(certificateDer: Buffer, caPem: string, now: number): Principal {
+export function identify(
+  certificateDer: Buffer,
+  caPem: string,
+  now: number,
+  { mayBeExpired = false }: { readonly mayBeExpired?: boolean } = {},
+): Principal {
   const certificate = parse(certificateDer);
   const issued = authorities(caPem).some(
     (ca) => certificate.checkIssued(ca) && certificate.verify(ca.publicKey),
@@ -69,7 +74,7 @@ export function identify(certificateDer: Buffer, caPem: string, now: number): Pr
     );
   const notBefore = Date.parse(certificate.validFrom);
   const notAfter = Date.parse(certificate.validTo);
-  if (now > notAfter) {
+  if (now > notAfter && !mayBeExpired) {
     throw refused(
       'certificate-expired',
       `certificate expired at ${iso(notAfter)}; the controller's clock says ${iso(now)}`,

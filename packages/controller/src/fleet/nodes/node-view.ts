@@ -69,6 +69,7 @@ export function nodeView(node: KnownNode): NodeView {
   };
   if (node.chosenAddress) view.chosenAddress = node.chosenAddress;
   if (record.pendingSite) view.pendingSite = record.pendingSite;
+  if ((record.readmittedUntil ?? -1) >= view.certificateExpiresAt) view.isReadmitted = true;
   if (record.formerNames) view.formerNames = record.formerNames.map(({ name }) => name);
   if (measured?.updates !== undefined) view.updates = measured.updates.found;
   if (measured?.retry !== undefined) view.retry = measured.retry;

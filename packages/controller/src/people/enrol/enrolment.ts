@@ -120,13 +120,19 @@ export class Enrolment {
   }
 
   /**
-   * Issues a new certificate for a node with a valid one.
+   * Issues a new certificate for a node that may have one. `replaces`: the serial of the one that it has presented.
    * @throws ShoalError `invalid_input`, `not_found`
    */
-  async renew(name: string, csrPem: string, gossipSeeds: readonly string[]): Promise<Identity> {
+  async renew(
+    name: string,
+    csrPem: string,
+    gossipSeeds: readonly string[],
+    replaces?: string,
+  ): Promise<Identity> {
     const { store, stored, logger } = this.#parts;
     const issued = await this.#issue(name, csrPem);
-    const certificate = { serial: issued.serial, notAfter: issued.notAfter };
+    const renewal = replaces === undefined ? {} : { renewal: { replaces, at: this.#options.now() } };
+    const certificate = { serial: issued.serial, notAfter: issued.notAfter, ...renewal };
     const record = await updateJson<NodeRecord>(store, keys.node(name), (present) =>
       present === undefined ? undefined : withCertificate(present, certificate, this.#options.now()),
     );

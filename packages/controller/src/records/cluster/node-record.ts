@@ -9,6 +9,8 @@ export interface NodeCertificate {
   readonly serial: string;
   /** ms since the epoch. */
   readonly notAfter: number;
+  /** The serial of the certificate that it replaces, and when it was issued. Absent for the first, and before 0.3.0. */
+  readonly renewal?: { readonly replaces: string; readonly at: number };
 }
 
 /** A node as stored, key `nodes/<name>`. */
@@ -23,8 +25,10 @@ export interface NodeRecord extends NamedNode {
    * didn't receive the answer.
    */
   readonly enrolledBy?: { readonly secret: string; readonly csr: string };
-  /** Certificates that haven't expired, oldest first. */
+  /** Certificates that hadn't expired at the last renewal, oldest first. */
   readonly certificates: readonly NodeCertificate[];
+  /** Its newest certificate can still be renewed if it has expired before this time, ms since the epoch. */
+  readonly readmittedUntil?: number;
 }
 
 /** Adds a certificate to the record and drops expired ones. */
@@ -44,6 +48,12 @@ export function mergeCertificates(
 /** When the newest certificate expires, ms since the epoch. */
 export function certificateExpiry(record: NodeRecord): number {
   return Math.max(0, ...record.certificates.map(({ notAfter }) => notAfter));
+}
+
+/** Whether the node can't renew its certificate without `node.readmit`. */
+export function isLockedOut(record: NodeRecord, now: number): boolean {
+  const expiry = certificateExpiry(record);
+  return expiry < now && expiry > (record.readmittedUntil ?? 0);
 }
 
 /** The error for a name that can't be used. */

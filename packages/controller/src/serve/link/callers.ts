@@ -51,7 +51,7 @@ export class Callers {
   }
 
   /** The owner of the presented certificate, even if it was revoked. */
-  #holder(call: AuthenticatedCall): Principal {
+  #holder(call: AuthenticatedCall, mayBeExpired = false): Principal {
     const { clusterId, caPem, now } = this.#options;
     const certificate = certificateOf(call);
     if (certificate === undefined) {
@@ -63,7 +63,9 @@ export class Callers {
         },
       );
     }
-    const principal = this.#identify(certificate, caPem, now());
+    const principal = mayBeExpired
+      ? identify(certificate, caPem, now(), { mayBeExpired })
+      : this.#identify(certificate, caPem, now());
     if (principal.clusterId !== clusterId) {
       throw new ShoalError(
         'client-certificate-other-cluster',
@@ -98,7 +100,10 @@ export class Callers {
    * or cluster
    */
   principal(call: AuthenticatedCall): Principal {
-    const principal = this.#holder(call);
+    return this.#unlessRevoked(this.#holder(call));
+  }
+
+  #unlessRevoked(principal: Principal): Principal {
     if (this.#options.isRevoked(principal.serial)) {
       throw new ShoalError(
         'client-certificate-revoked',
@@ -112,15 +117,12 @@ export class Callers {
   }
 
   /**
-   * The calling node, with its present name. A certificate with a former name needs `mayBeRenamed`.
+   * The calling node, with its present name. With `isRenewal`, its certificate may have a former name, or have expired.
    * @throws ShoalError like `principal`; `permission_denied` if it is an operator, `unauthenticated` if the
    * node isn't enrolled
    */
-  node(
-    call: AuthenticatedCall,
-    { mayBeRenamed = false }: { readonly mayBeRenamed?: boolean } = {},
-  ): Principal {
-    const principal = this.principal(call);
+  node(call: AuthenticatedCall, { isRenewal = false }: { readonly isRenewal?: boolean } = {}): Principal {
+    const principal = this.#unlessRevoked(this.#holder(call, isRenewal));
     if (principal.kind !== 'node') {
       throw new ShoalError(
         'nodes-only',
@@ -128,7 +130,7 @@ export class Callers {
       );
     }
     const name = this.#options.presentName?.(principal.serial) ?? principal.name;
-    if (name !== principal.name && !mayBeRenamed) throw renamedError(principal.name, name);
+    if (name !== principal.name && !isRenewal) throw renamedError(principal.name, name);
     if (!this.#options.isNode(name)) {
       throw new ShoalError('node-not-enrolled', `Node "${principal.name}" is not enrolled`, {
         hint: 'Enroll it with a new join token.',

@@ -114,6 +114,13 @@ export const clusterOperations: Rows<ClusterOperations, OperationParts> = {
       return parts.nodes.view(name);
     },
   },
+  'node.readmit': {
+    summary: 'Let nodes renew certificates that expired while the controller was running',
+    role: 'admin',
+    http: { method: 'POST', path: '/nodes/readmit' },
+    audit: { input: ({ names }) => ({ names: names ?? 'all' }) },
+    run: async ({ names }, { parts }) => ({ readmitted: await parts.readmissions.approve(names) }),
+  },
   'node.remove': {
     summary: 'Remove a node from the cluster',
     role: 'admin',

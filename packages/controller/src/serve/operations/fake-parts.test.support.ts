@@ -69,7 +69,15 @@ function fakeCluster(
   note: Note,
 ): Pick<
   TableParts,
-  'status' | 'license' | 'tokens' | 'nodes' | 'nodeChanges' | 'moves' | 'nodeNames' | 'membership'
+  | 'status'
+  | 'license'
+  | 'tokens'
+  | 'nodes'
+  | 'nodeChanges'
+  | 'moves'
+  | 'readmissions'
+  | 'nodeNames'
+  | 'membership'
 > {
   return {
     status: {
@@ -146,6 +154,7 @@ function fakeCluster(
         return !keepGossipKey;
       },
     },
+    readmissions: { approve: async () => [] },
     moves: { approve: async () => undefined },
     nodeNames: {
       rename: async (_, name) => ({ name, revision: 2, warnings: [] }),

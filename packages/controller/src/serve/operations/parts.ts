@@ -17,6 +17,7 @@ import type { Timeline } from '../../observe/timeline/timeline.js';
 import type { CanaryComparison } from '../../observe/watch/canary-traffic.js';
 import type { People } from '../../people/access/people.js';
 import type { NodeMoves } from '../../people/enrol/node-moves.js';
+import type { Readmissions } from '../../people/enrol/readmissions.js';
 import type { Tokens } from '../../people/enrol/tokens.js';
 import type { Membership } from '../../records/cluster/membership.js';
 import type { Revisions } from '../../records/manifests/revisions.js';
@@ -32,6 +33,7 @@ export interface OperationParts {
     ask(name: string): Pick<Questions, 'members' | 'repair'>;
   };
   readonly nodeChanges: Pick<NodeChanges, 'drain' | 'undrain' | 'remove'>;
+  readonly readmissions: Pick<Readmissions, 'approve'>;
   readonly moves: Pick<NodeMoves, 'approve'>;
   readonly membership: Pick<Membership, 'members'>;
   readonly planner: Pick<SpecPlanner, 'plan' | 'removalWarnings'>;

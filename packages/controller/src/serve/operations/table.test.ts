@@ -33,6 +33,7 @@ const inputs: Readonly<Record<string, Record<string, unknown>>> = {
   'node.get': { name: 'web1' },
   'node.drain': { name: 'web1', service: 'web' },
   'node.approve-move': { name: 'web1', site: 'paris' },
+  'node.readmit': { names: ['web1'] },
   'node.retry': { name: 'web1' },
   'node.undrain': { name: 'web1' },
   'node.rename': { name: 'web1', newName: 'web2' },

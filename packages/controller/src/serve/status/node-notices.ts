@@ -21,6 +21,7 @@ export function nodeNotices(node: NodeView, now: number): Notice[] {
     ...retryDraft(node, now),
     ...failureDraft(node),
     ...reachDraft(node),
+    ...expiryDraft(node, now),
     ...healthDraft(node),
     ...driftDraft(node),
     ...moveDraft(node),
@@ -77,6 +78,20 @@ function reachDraft(node: NodeView): Draft[] {
   }
   const text = `Node ${name} is connected, but other nodes can't reach it at ${address}. Check that address, and port 9896 (UDP and TCP) in firewalls. Behind NAT, set gossip.advertise in its agent.yaml`;
   return [{ code: 'node-unreachable', text }];
+}
+
+function expiryDraft(
+  { name, connected, certificateExpiresAt: at, isReadmitted }: NodeView,
+  now: number,
+): Draft[] {
+  if (connected || at >= now) return [];
+  const [code, expired] = ['node-certificate-expired', `The certificate of node ${name} has expired`];
+  if (isReadmitted) return [{ code, at, text: `${expired}. Its agent will renew it when it connects` }];
+  const command = `shoal node readmit ${name}`;
+  const actions = [
+    { code: 'readmit', text: 'If you still trust its host, let it back in', command, link: null },
+  ];
+  return [{ code, at, text: `${expired}, so it can't connect`, actions }];
 }
 
 function healthDraft(node: NodeView): Draft[] {

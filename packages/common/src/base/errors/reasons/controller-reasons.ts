@@ -209,6 +209,10 @@ export const controllerReasons = {
   /** a newer connection replaced this one */
   'agent-reconnected': 'unavailable',
   /** two hosts have the same identity */
+  /** an administrator runs `shoal node readmit` */
+  'node-readmission-needed': 'unauthenticated',
+  /** remove the node, and enroll it again */
+  'node-certificate-outdated': 'unauthenticated',
   'node-cloned': 'conflict',
   'node-unknown': 'not_found',
   'node-name-taken': 'already_exists',

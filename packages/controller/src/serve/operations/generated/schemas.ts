@@ -1114,6 +1114,10 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         format: 'epoch-ms',
         minimum: 0,
       },
+      isReadmitted: {
+        type: 'boolean',
+        description: 'It can renew its certificate even after that has expired, without `node.readmit`.',
+      },
       connected: { type: 'boolean', description: 'The controller has a connection to the agent.' },
       lastSeenAt: {
         anyOf: [
@@ -5689,6 +5693,29 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
       additionalProperties: false,
     },
     output: { $ref: '#/components/schemas/Node' },
+  },
+  'node.readmit': {
+    description:
+      "A node must still prove that it has the key of its newest certificate. Nodes that aren't locked out are skipped.",
+    input: {
+      type: 'object',
+      properties: {
+        names: {
+          type: 'array',
+          items: { type: 'string', minLength: 1, maxLength: 200 },
+          description: 'Default: all nodes.',
+          minItems: 1,
+          maxItems: 10000,
+        },
+      },
+      additionalProperties: false,
+    },
+    output: {
+      type: 'object',
+      properties: { readmitted: { type: 'array', items: { type: 'string' } } },
+      required: ['readmitted'],
+      additionalProperties: false,
+    },
   },
   'node.check-removal': {
     input: {
