@@ -19,6 +19,7 @@ import { LocalApi } from './local-api/local-api.js';
 import { metricsSnapshot } from './local-api/snapshot.js';
 import type { AgentStatus } from './local-api/status.js';
 import { addressHints, ownAddress } from './membership/own-address.js';
+import { recoverFiles } from './recover-files.js';
 import { IdentityKeeper } from './trust/enrol/identity-keeper.js';
 import { SecretStore } from './trust/secrets/secret-store.js';
 import { confirmSharedUpgrade } from './upkeep/upgrade/shared-host.js';
@@ -76,11 +77,15 @@ export class Agent {
     const running = new Parts(logger);
     running.add('lock', () => lock.release());
     try {
+      const damagedFiles = await recoverFiles(dataDir, logger);
       const identity = await IdentityKeeper.open(dataDir, config.cluster, logger);
       const address = await ownAddress(addressHints(config, identity.current));
       const facts = await hostFacts(config.supervisor);
       const healthAddress = (): string => agent.#ports.localHealthAddress;
-      const parts = createParts({ config, logger, secrets, identity, address, facts, healthAddress }, seams);
+      const parts = createParts(
+        { config, logger, secrets, identity, address, facts, damagedFiles, healthAddress },
+        seams,
+      );
       const agent: Agent = new Agent(config, logger, parts, running);
       await agent.#start();
       return agent;
@@ -140,6 +145,7 @@ export class Agent {
     running.add('samples', () => telemetry.stopSampling());
     telemetry.startSampling();
     await running.start(source.mode, source);
+    if (source.mode !== 'standalone') await running.start('recent members', this.#parts.recentMembers);
     const works = () => source.mode === 'standalone' || source.connection?.link.state === 'connected';
     running.add('upgrade', confirmSharedUpgrade(works, this.#logger));
     this.#logger.info({ node: node.name, version, mode: source.mode }, 'agent started');

@@ -8,6 +8,7 @@ import { Standalone } from './cluster/standalone/standalone.js';
 import type { Converger } from './converge/converger.js';
 import { createConverger } from './converge/create-converger.js';
 import { gossipFacts, healthFacts, templateFacts } from './facts.js';
+import { followMembers } from './follow-members.js';
 import type { AgentConfig } from './host/config.js';
 import { Membership } from './membership/membership.js';
 import { Telemetry } from './observe/telemetry.js';
@@ -26,6 +27,8 @@ export interface AgentBasis {
   readonly address: string;
   /** Facts about this host. */
   readonly facts: Readonly<Record<string, string>>;
+  /** What was wrong with the agent's own files at its start, for people. */
+  readonly damagedFiles: readonly string[];
   /** The host:port at which this host reaches the agent's health address; empty if there is none. */
   readonly healthAddress: () => string;
 }
@@ -120,13 +123,14 @@ export function createParts(basis: AgentBasis, seams: AgentSeams): AgentParts {
   });
   const workers = { node, bans, hostNames, identity, lease, membership, telemetry, converger };
   const source: ClusterNode | Standalone = createSource(basis, workers, seams.backoff);
-  const parts: AgentParts = { ...workers, source };
+  const recentMembers = followMembers(workers, config, logger);
+  const parts: AgentParts = { ...workers, source, recentMembers };
   return parts;
 }
 
 function createSource(
   basis: AgentBasis,
-  parts: Omit<AgentParts, 'source'>,
+  parts: Omit<AgentParts, 'source' | 'recentMembers'>,
   backoff: () => Backoff = () => new Backoff(),
 ): ClusterNode | Standalone {
   const { cluster, standalone, blueprints } = basis.config;

@@ -7,13 +7,15 @@ import type { NodeFacts } from './membership/tags.js';
 
 /** What templates know about this node and its cluster. `facts`: about the host. */
 export function templateFacts(
-  { node, lease, membership }: AgentParts,
+  { node, lease, membership, recentMembers }: AgentParts,
   facts: Readonly<Record<string, string>>,
 ): TemplateFacts {
+  const members = membership.pool.nodes();
   return {
     node: { ...node, address: parseAddress(membership.address, 0).host },
     facts,
-    members: membership.pool.nodes(),
+    members,
+    recentMembers: recentMembers.of(members),
     enrolled: membership.pool.nodeList.nodes,
     membersFrozen: lease.demands.pools === 'frozen',
     isRejoining: membership.pool.isRejoining,

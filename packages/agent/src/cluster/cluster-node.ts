@@ -1,8 +1,10 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { ShoalError } from '@shoal/common';
+import { runCommand } from '../host/command.js';
 import { OpenProblem } from '../host/open-problem.js';
 import { AddressWatch } from '../membership/address-watch.js';
 import { addressHints } from '../membership/own-address.js';
+import { isShuttingDown } from '../supervise/systemctl.js';
 import { readableToken } from '../trust/enrol/configured-token.js';
 import { receiveLease } from '../trust/lease/lease-contact.js';
 import { AddressChoice } from '../upkeep/names/address-choice.js';
@@ -95,6 +97,11 @@ export class ClusterNode {
     this.#addressChoice.stop();
     this.#abort.abort();
     await this.#work;
+    const { config, identity, membership } = this.#options;
+    const isMember = this.#connection !== undefined && !this.#isRemoved;
+    // Units outlive the agent, so load balancers should keep them while their ports accept connections.
+    if (isMember && config.supervisor === 'systemd' && !(await isShuttingDown(runCommand)))
+      membership.leaveWith({ next: identity.enrolled.node });
     await this.#connection?.close();
   }
 

@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { type Hello, type NodeReport, Parts, version } from '@shoal/common';
+import { memberAnswer } from '../membership/ask-member.js';
 import { KeyChanges } from '../membership/key-changes.js';
 import { Presence } from '../membership/presence.js';
 import { CheckpointFiles } from '../trust/enrol/checkpoint-files.js';
@@ -101,7 +102,11 @@ export class Connection {
     for (const shipper of this.#shippers) this.#parts.add('shipper', () => shipper.stop());
     this.#parts.add('certificate renewal', () => this.#renewal.stop());
     this.#parts.add('claims', () => membership.claims.answerWith(undefined));
-    membership.claims.answerWith(async (request) => controller.answer(request));
+    membership.claims.answerWith(async (request) =>
+      request.member === undefined
+        ? controller.answer(request)
+        : memberAnswer(request, membership.pool.self, entry().keys),
+    );
     this.#parts.add('maintenance', () => this.#maintenance.stop());
     this.link.start();
     this.#renewal.start();
@@ -167,7 +172,8 @@ export class Connection {
         if (isFirst && list !== null) this.link.reportChanged();
       },
       ended: (error) => {
-        if (error.reason === 'node-renamed') this.#renewal.renewNow();
+        if (error.reason === 'node-renamed' || error.reason === 'certificate-expired')
+          this.#renewal.renewNow();
         this.#enrollAgain.linkEnded(error, controller.address);
       },
       copied: () => this.#presence.copy(true),
@@ -208,6 +214,7 @@ export class Connection {
     }
     if (!isOpen) return;
     this.#hasConnected = true;
+    this.#renewal.retryNow();
     this.#presence.copy(false);
   }
 }

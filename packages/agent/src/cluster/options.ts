@@ -22,6 +22,8 @@ export interface ClusterOptions {
   readonly secrets: Pick<SecretStore, 'redactor'>;
   /** Facts about this host. */
   readonly facts: Readonly<Record<string, string>>;
+  /** What was wrong with the agent's own files at its start, for people. */
+  readonly damagedFiles: readonly string[];
   /** Waits between attempts to reach the controller. */
   readonly backoff: () => Backoff;
 }

@@ -48,7 +48,8 @@ function usableServices({ tags }: MemberView): string[] {
   return services.filter(([, health]) => health !== 'unhealthy').map(([service]) => service);
 }
 
-function hasNoLease({ tags }: MemberView): boolean {
+/** Whether a member has left the gossip for lack of a lease, or is about to. */
+export function hasNoLease({ tags }: MemberView): boolean {
   const lease = parseLeaseTag(tags['lease'])?.state;
   return lease === 'expired' || lease === 'degraded';
 }

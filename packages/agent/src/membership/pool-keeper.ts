@@ -100,6 +100,11 @@ export class PoolKeeper {
     return this.#offline.ports;
   }
 
+  /** This node, also outside the gossip. */
+  get self(): MemberView {
+    return this.serviceNames.complete(this.#self());
+  }
+
   /** The nodes that templates see, including this one, sorted by name. */
   nodes(): readonly MemberView[] {
     return poolNodes(this.#poolQuestion());
@@ -129,7 +134,7 @@ export class PoolKeeper {
     const list = this.nodeList.nodes;
     const members = this.#gossip?.members().map((member) => this.serviceNames.complete(memberView(member)));
     return {
-      self: this.serviceNames.complete(this.#self()),
+      self: this.self,
       members: members && enrolledMembers(members, list),
       hasMet: this.#hasMet,
       known: stillEnrolled(this.#known.members, list),

@@ -62,7 +62,7 @@ function chosen(question: PoolQuestion): readonly MemberView[] {
 
 /**
  * Nodes that this node's load balancers may have used when their agents went offline: dead in the gossip,
- * about to rejoin it with another name or address, or not known there (any more). Another node that is alive
+ * stopped or about to rejoin it with another name or address, or not known there (any more). Another node that is alive
  * at the same address has replaced them.
  */
 export function offlineNodes({ self, members = [], known }: PoolQuestion): readonly MemberView[] {

@@ -9,7 +9,7 @@ import {
 } from '@shoal/common';
 import { type PrimaryClaim, primaryTag } from './primary-tag.js';
 
-/** Tags of a leaving node. `next`: it rejoins immediately with this name. `removed`: it won't return. */
+/** Tags of a leaving node. `next`: its services keep running, and it will rejoin with this name. `removed`: it won't return. */
 export type Farewell = { readonly next: string } | { readonly removed: '1' };
 
 /** Facts that a node gossips about itself. */

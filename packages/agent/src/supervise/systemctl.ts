@@ -52,6 +52,12 @@ export function showActivity(run: RunCommand, unit: string): Promise<UnitActivit
   return ask(run, unit, activity);
 }
 
+/** Whether systemd is stopping all units. In doubt, it is. */
+export async function isShuttingDown(run: RunCommand): Promise<boolean> {
+  const result = await run(['systemctl', 'is-system-running'], { timeoutMs: 2000 }).catch(() => undefined);
+  return !['running', 'degraded', 'starting'].includes(result?.lines[0] ?? '');
+}
+
 async function ask(run: RunCommand, unit: string, wanted: WantedProperties): Promise<UnitState> {
   const state = isReal(run) ? await askSocket(unit, wanted) : undefined;
   return state ?? askSystemctl(run, unit);

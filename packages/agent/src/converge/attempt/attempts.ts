@@ -30,6 +30,7 @@ import { decideKeptOut, keepOutAfterFailure, withKeptOut } from './keep-out.js';
 import { newState } from './new-state.js';
 import { ObservedChanges } from './observed-changes.js';
 import { waitForOrphan } from './orphan.js';
+import { recallStopped } from './recall-stopped.js';
 import { isLater } from './selection.js';
 import { undoAttempt } from './undo.js';
 
@@ -141,6 +142,7 @@ export class Attempts {
     await this.#recallWritten();
     await decideKeptOut(attempt);
     const held = await HeldRendering.create(begin.manifest, rendering);
+    await recallStopped(held.current.services, host);
     supply.applying(held.current.services);
     const evidence = redactTexts(await runAttempt(held, attempt), this.#options.secrets.redactor);
     const before = host.state.current;
@@ -209,6 +211,7 @@ export class Attempts {
       ahead,
       traffic,
       tried: this.#tried,
+      supply: this.#options.supply.services,
       observed: new ObservedChanges(host.state, listener),
       redactor: () => this.#options.secrets.redactor,
       facts,

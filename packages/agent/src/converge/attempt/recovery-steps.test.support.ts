@@ -84,7 +84,7 @@ export async function killedInTheMiddle(t: Test, root: string, name: string, kin
       const waited = seen();
       const host = await startHost(t, { dataDir });
       const outcome = await until('the end', () => ended(host));
-      t.same(readdirSync(join(dataDir, 'converge')), ['state.json']);
+      t.same(readdirSync(join(dataDir, 'converge')), ['state.json', 'state.json.copy']);
       if (way === 'undone') {
         t.equal(outcome, 'FAILED');
         t.match(host.converger.report().failure, { step: 'guard', undone: true });

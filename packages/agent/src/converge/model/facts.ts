@@ -14,6 +14,8 @@ export interface TemplateFacts {
   readonly facts: Readonly<Record<string, string>>;
   /** Living members including this node, sorted by name; never empty. */
   readonly members: readonly MemberView[];
+  /** For addresses and tasks: `members`, with the present state of those outside the gossip. Default: `members`. */
+  readonly recentMembers?: readonly MemberView[];
   /** Limits remembered pools and proxies. Absent: this node has no list. */
   readonly enrolled?: Enrolled | undefined;
   /** The members are from when this node left the gossip. Default: they are current. */

@@ -1,4 +1,5 @@
-import { readIfExists, redactTexts, SerialQueue, ShoalError, writeFileAtomic } from '@shoal/common';
+import { readIfExists, redactTexts, SerialQueue, ShoalError } from '@shoal/common';
+import { writeMirrored } from '../../host/mirrored-file.js';
 import { type Discretion, openly } from './discretion.js';
 import type { ConvergeState, ServiceInForce } from './state.js';
 
@@ -17,6 +18,9 @@ const nothing: ConvergeState = {
   endedAttempt: '',
 };
 
+/** The content that replaces a file that can't be read. */
+export const lostState: string = JSON.stringify({ ...nothing, isLost: true });
+
 /** A service with secrets, as stored in the file. */
 interface SealedService {
   readonly name: string;
@@ -26,6 +30,8 @@ interface SealedService {
 /** The state as stored in the file. */
 type StoredState = Omit<ConvergeState, 'services'> & {
   readonly services: readonly (ServiceInForce | SealedService)[];
+  /** Rises with each save. Absent in files of earlier versions. */
+  readonly serial?: number;
 };
 
 /** Keeps the state in memory and on disk (mode 0600). Parts that may contain secrets are encrypted. */
@@ -35,6 +41,7 @@ export class StateFile {
   /** Drains and fetched images are noted while an attempt runs. */
   readonly #updates = new SerialQueue();
   #state: ConvergeState = nothing;
+  #serial = 0;
 
   constructor(path: string, discretion: Discretion = openly) {
     this.#path = path;
@@ -47,7 +54,10 @@ export class StateFile {
 
   async load(): Promise<void> {
     const text = await readIfExists(this.#path);
-    if (text !== undefined) this.#state = this.#open(parseState(text, this.#path));
+    if (text === undefined) return;
+    const { serial = 0, ...stored } = parseState(text, this.#path);
+    this.#state = this.#open(stored);
+    this.#serial = serial;
   }
 
   /** Saved when it resolves. On failure the old state stays, also in memory. */
@@ -77,7 +87,8 @@ export class StateFile {
   }
 
   async #save(next: ConvergeState): Promise<void> {
-    await writeFileAtomic(this.#path, JSON.stringify(this.#sealed(next)), { mode: 0o600 });
+    this.#serial += 1;
+    await writeMirrored(this.#path, JSON.stringify({ ...this.#sealed(next), serial: this.#serial }));
     this.#state = next;
   }
 
@@ -113,7 +124,7 @@ function parseState(text: string, path: string): StoredState {
     const { members: _, ...state } = JSON.parse(text) as StoredState & { readonly members?: unknown };
     if (state.format === 1) return { ...nothing, ...state };
   } catch {
-    // Invalid JSON is handled like a format of a later version.
+    // An agent has repaired invalid JSON before it gets here.
   }
   throw new ShoalError('converge-state-unreadable', `this version of Shoal can't read ${path}`, {
     hint: 'restore it from a backup, or delete it; the agent then applies the configuration again',

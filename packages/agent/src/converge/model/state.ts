@@ -164,6 +164,8 @@ export interface ConvergeState {
   readonly claims?: Readonly<Record<string, readonly Claim[]>>;
   /** Of the services that changed when the manifest in force was applied. Absent in files of earlier versions. */
   readonly evidence?: readonly ServiceEvidence__Output[];
+  /** The file was damaged, and it isn't known yet which services were stopped. */
+  readonly isLost?: boolean;
   /** Id of the last finished attempt. If its files still exist, they only have to be deleted. */
   readonly endedAttempt: string;
 }

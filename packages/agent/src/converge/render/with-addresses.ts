@@ -2,6 +2,7 @@ import { isIPv6 } from 'node:net';
 import { enclosingJoin, type ManifestService, type PoolMemory, ShoalError } from '@shoal/common';
 import { withTexts } from '../../trust/secrets/with-values.js';
 import type { TemplateFacts } from '../model/facts.js';
+import type { ConvergeState } from '../model/state.js';
 import { templateMember } from '../template/context.js';
 import { chooseMember } from './choose-member.js';
 
@@ -16,7 +17,7 @@ export function withAddresses(
 ): ManifestService {
   const { addresses, joins = [] } = service;
   if (addresses === undefined) return service;
-  const members = facts.members.map(templateMember);
+  const members = (facts.recentMembers ?? facts.members).map(templateMember);
   const texts = addresses.map((address) => {
     const { path, port, service: name } = address;
     const member = chooseMember({
@@ -37,6 +38,11 @@ export function withAddresses(
     return { path, text: port === undefined ? host : `${host}:${port}`, what: `the address of "${name}"` };
   });
   return withTexts(service, texts);
+}
+
+/** The name of the node that `withAddresses` chose for the address of a service. */
+export function chosenNode(service: string, pools: ConvergeState['pools']): string | undefined {
+  return pools[poolName(service)]?.[0]?.name;
 }
 
 /** The primaries that `withAddresses` chose for a service, as one text; undefined if it uses none. */

@@ -11,12 +11,22 @@ import { templateMember } from '../template/context.js';
  */
 export function isChosen(
   task: TaskName,
-  { members, node, isRejoining }: Pick<TemplateFacts, 'members' | 'node' | 'isRejoining'>,
+  {
+    members,
+    recentMembers = members,
+    node,
+    isRejoining,
+  }: Pick<TemplateFacts, 'members' | 'recentMembers' | 'node' | 'isRejoining'>,
 ): boolean {
+  return isRejoining !== true && taskNode(task, recentMembers) === node.name;
+}
+
+/** The name of the member that should run such a task. */
+export function taskNode(task: TaskName, members: TemplateFacts['members']): string | undefined {
   const ranks = servingMembers(members.map(templateMember), task.service).map(
     ({ name }) => `${sha256(`${taskKey(task)} ${name}`)} ${name}`,
   );
-  return isRejoining !== true && ranks.sort()[0]?.endsWith(` ${node.name}`) === true;
+  return ranks.sort()[0]?.split(' ')[1];
 }
 
 /** Tells the task's recorder whether this node is chosen. That expires, because others take over if this agent dies. */

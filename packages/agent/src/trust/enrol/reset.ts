@@ -8,6 +8,8 @@ import { IdentityFile } from './stored-identity.js';
 /** The agent's files that belong to its cluster. Services aren't affected. */
 const ofTheCluster = [
   'identity.json',
+  'identity.json.copy',
+  'identity.json.damaged',
   'identity.json.left',
   'enrolling.json',
   'removed.json',

@@ -1,7 +1,8 @@
 import { X509Certificate } from 'node:crypto';
 import { rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type Identity__Output, readIfExists, SerialQueue, ShoalError, writeFileAtomic } from '@shoal/common';
+import { type Identity__Output, readIfExists, SerialQueue, ShoalError } from '@shoal/common';
+import { mirrorOf, writeMirrored } from '../../host/mirrored-file.js';
 
 /** This node's identity in its cluster: the result of enrollment, and the key that never leaves the host. */
 export interface NodeIdentity {
@@ -61,6 +62,7 @@ export class IdentityFile {
   /** Keeps the identity for when the node returns to the same cluster. */
   async putAside(): Promise<void> {
     await this.#saving.idle();
+    await rm(mirrorOf(this.#path), { force: true });
     await rename(this.#path, this.#asidePath);
   }
 
@@ -84,13 +86,13 @@ export class IdentityFile {
   /** Saves the identity; the last of several calls wins. */
   save(identity: NodeIdentity): Promise<void> {
     const text = `${JSON.stringify(identity, null, 2)}\n`;
-    return this.#saving.run(() => writeFileAtomic(this.#path, text, { mode: 0o600 }));
+    return this.#saving.run(() => writeMirrored(this.#path, text));
   }
 
   /** Deletes the identity. */
   async remove(): Promise<void> {
     await this.#saving.idle();
-    await rm(this.#path, { force: true });
+    for (const path of [mirrorOf(this.#path), this.#path]) await rm(path, { force: true });
   }
 }
 

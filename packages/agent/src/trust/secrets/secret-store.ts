@@ -11,8 +11,8 @@ import {
   readIfExists,
   ShoalError,
   sealText,
-  writeFileAtomic,
 } from '@shoal/common';
+import { writeMirrored } from '../../host/mirrored-file.js';
 import { bothRedactors, keyRedactor } from './key-redactor.js';
 import { keyedDigest, type NodeKey, openNodeKey } from './node-key.js';
 import { withValues } from './with-values.js';
@@ -133,7 +133,7 @@ export class SecretStore {
       sealed: sealText(value, sealing, atRest('agent', name, version)).toString('base64'),
     }));
     const stored: StoredValues = { format: 1, values };
-    await writeFileAtomic(this.#path, JSON.stringify(stored), { mode: 0o600 });
+    await writeMirrored(this.#path, JSON.stringify(stored));
     this.#saved = ids;
   }
 

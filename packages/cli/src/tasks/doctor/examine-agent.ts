@@ -2,6 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import type { AgentStatus, InspectedAgent } from '@shoal/agent';
 import { certificateFingerprint, listed, type MemberView, version } from '@shoal/common';
 import { askAgent } from '../../client/agent-socket.js';
+import { outageForecast } from '../../terminal/output/outage-forecast.js';
 import { type Check, type Examination, failed, ok, problem, skipped, warning } from './check.js';
 import { checkDataDirectory, checkSecretFiles } from './files.js';
 import { judgeCertificate, judgeVersion } from './judge.js';
@@ -58,6 +59,7 @@ function processChecks(status: AgentStatus | undefined): Check[] {
   return [
     ok('process', `The agent of ${status.node} is running (${status.mode})`),
     ...status.problems.map((text) => problem('status', text, seeLog)),
+    ...outageForecast(status, Date.now()).map((text) => ok('outage', `Without the controller, ${text}`)),
     judgeVersion(
       'The agent',
       status.version,
@@ -94,7 +96,7 @@ function identityCheck({ identity, tokenCa, problem: unreadable }: InspectedAgen
   if (unreadable !== undefined) return failed('enrollment', unreadable, newToken);
   if (identity !== undefined) {
     const remedy =
-      'A connected agent renews it. After it has expired, enroll the node again with a new join token';
+      'A connected agent renews it. If it expired while the controller was running, run `shoal node readmit` for this node';
     return judgeCertificate("This node's certificate", { until: identity.expiresAt }, Date.now(), remedy);
   }
   if (tokenCa === undefined)

@@ -1,5 +1,6 @@
 import type { AgentStatus } from '@shoal/agent';
 import { counted, retryText } from '@shoal/common';
+import { outageForecast } from './outage-forecast.js';
 import { lasting, left, localTime, type Palette, printable, shortHash } from './text.js';
 
 /**
@@ -19,9 +20,12 @@ export function localStatusText(status: AgentStatus, paint: Palette, now: number
     ...retryLine(status, now),
     ...membersLines(status, paint),
     ...servicesLines(status, paint),
+    ...outageForecast(status, now).map(
+      (text, at) => [at === 0 ? 'outage' : '', `without the controller, ${text}`] as const,
+    ),
   ];
   for (const problem of status.problems) lines.push(['problem', printable(problem)]);
-  for (const warning of warningsOf(status)) lines.push(['warning', printable(warning)]);
+  for (const warning of warningsOf(status, now)) lines.push(['warning', printable(warning)]);
   return lines
     .map(
       ([name, text]) =>
@@ -120,7 +124,7 @@ function servicesLines({ report }: AgentStatus, paint: Palette): [string, string
   });
 }
 
-function warningsOf({ lease, report, spool }: AgentStatus): string[] {
+function warningsOf({ lease, report, spool }: AgentStatus, now: number): string[] {
   const warnings = [...lease.warnings];
   const { failure, failedRevision = 0, services = [] } = report;
   if (Number(failedRevision) > 0 && failure)
@@ -132,6 +136,9 @@ function warningsOf({ lease, report, spool }: AgentStatus): string[] {
   const drifts = report.drifts?.found?.length ?? 0;
   if (drifts > 0)
     warnings.push(`configuration drift in ${counted(drifts, 'step')}. For details: shoal drift`);
+  for (const { name = '', notAfterMs = 0 } of report.supply?.certificates ?? [])
+    if (Number(notAfterMs) <= now)
+      warnings.push(`certificate ${name} has expired; only the controller can replace it`);
   if (spool?.hasRoom === false)
     warnings.push('the log spool is full: reading logs is paused until the controller accepts some');
   return warnings;

@@ -13,6 +13,8 @@ export interface ClaimMessage {
   readonly claim?: string | undefined;
   /** From controllers: a signed statement about the running process. */
   readonly sender?: string | undefined;
+  /** Between nodes, instead of a claim. In a request: a nonce. In its answer: the node's tags, encrypted. */
+  readonly member?: string | undefined;
 }
 
 /** Answers a request; undefined closes the connection without an answer. */
@@ -80,8 +82,13 @@ function readMessage(socket: Socket, first: Uint8Array): Promise<ClaimMessage | 
 function parseMessage(line: string): ClaimMessage | undefined {
   const text = (value: unknown) => (typeof value === 'string' ? value : undefined);
   try {
-    const { clusterId, claim, sender } = JSON.parse(line) as Record<string, unknown>;
-    return { clusterId: text(clusterId) ?? '', claim: text(claim), sender: text(sender) };
+    const { clusterId, claim, sender, member } = JSON.parse(line) as Record<string, unknown>;
+    return {
+      clusterId: text(clusterId) ?? '',
+      claim: text(claim),
+      sender: text(sender),
+      ...(typeof member === 'string' && { member }),
+    };
   } catch {
     return undefined;
   }

@@ -13,6 +13,8 @@ export interface HostCondition {
   readonly tcpOnly: readonly string[];
   /** Why /etc/hosts isn't up to date. Absent: it is. */
   readonly hostsProblem?: string;
+  /** What its agent found wrong with its own files. Absent: nothing. */
+  readonly damagedFiles?: readonly string[];
   /** Why its pools take any gossip member. Absent: it has the list of nodes, or has only just connected. */
   readonly noNodeList?: 'too-old' | 'not-received';
 }
@@ -67,7 +69,7 @@ export class HostReports {
     return [...this.#reports]
       .sort(([a], [b]) => (a < b ? -1 : 1))
       .map(([name, { latest, earlier }]) => {
-        const { dataDir, totalBytes, freeBytes, tcpOnly, naming, nodeList } = latest.state;
+        const { dataDir, totalBytes, freeBytes, tcpOnly, naming, nodeList, damagedFiles } = latest.state;
         // A delayed report looks like a clock that is behind, so the better of two counts.
         const aheadMs = earlier && nearerToZero(ahead(latest), ahead(earlier));
         return {
@@ -77,6 +79,7 @@ export class HostReports {
           disk: totalBytes === 0 ? undefined : { totalBytes, freeBytes },
           tcpOnly,
           ...(naming?.hostsProblem ? { hostsProblem: naming.hostsProblem } : {}),
+          ...(damagedFiles.length > 0 && { damagedFiles }),
           ...(nodeList === undefined && { noNodeList: 'too-old' as const }),
           ...(nodeList === '' && earlier && { noNodeList: 'not-received' as const }),
         };

@@ -27,7 +27,15 @@ t.test('late reports are no wrong clock, and a corrected clock counts at once', 
   const reports = new HostReports(() => now);
   const report = (arrives: number, clockMs: number): number => {
     now = arrives;
-    reports.reported('a', { clockMs, dataDir: '', totalBytes: 0, freeBytes: 0, tcpOnly: [], nodeList: 'a1' });
+    reports.reported('a', {
+      clockMs,
+      dataDir: '',
+      totalBytes: 0,
+      freeBytes: 0,
+      tcpOnly: [],
+      damagedFiles: [],
+      nodeList: 'a1',
+    });
     return hostNotices(reports.conditions(now)).length;
   };
   t.same([report(60_000, 0), report(60_001, 1), report(90_000, 90_000)], [0, 0, 0], 'a slow start');

@@ -13,10 +13,11 @@ import type { Member } from '../../base/roster/roster.js';
 import type { HostCondition } from '../../fleet/nodes/host-reports.js';
 import { controllerName } from '../../records/cluster/node-record.js';
 
-/** Full disks, wrong clocks, blocked UDP, outdated hosts files, and nodes without the list of nodes. */
+/** Full disks, wrong clocks, damaged files, blocked UDP, outdated hosts files, and nodes without the list of nodes. */
 export function hostNotices(hosts: readonly HostCondition[]): Notice[] {
   return [
     ...hosts.flatMap(diskNotices),
+    ...hosts.flatMap(damageNotices),
     ...clockNotices(hosts),
     ...udpNotices(hosts),
     ...hostsFileNotices(hosts),
@@ -30,6 +31,16 @@ function subjectOf(name: string): NoticeSubject {
 
 function check(text: string): NoticeAction {
   return { code: 'doctor', text, command: 'shoal doctor', link: null };
+}
+
+function damageNotices({ name, damagedFiles = [] }: HostCondition): Notice[] {
+  return damagedFiles.slice(0, 3).map((text) =>
+    createNotice({
+      code: 'agent-file-damaged',
+      subject: subjectOf(name),
+      text: `On node ${name}, ${plainText(text, 300)}. Check that host's disk`,
+    }),
+  );
 }
 
 function hostsFileNotices(hosts: readonly HostCondition[]): Notice[] {

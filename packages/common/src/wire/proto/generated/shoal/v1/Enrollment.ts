@@ -54,6 +54,7 @@ export interface EnrollmentClient extends grpc.Client {
   
   /**
    * A fresh certificate for the node that the caller's present certificate names. Needs that certificate.
+   * An expired one will do if it is the node's newest, and it ended during an outage or the node was readmitted.
    * After a rename it has the new name; `Link.Control` refuses the old one with the reason `node-renamed`.
    */
   Renew(argument: _shoal_v1_RenewRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_shoal_v1_Identity__Output>): grpc.ClientUnaryCall;
@@ -62,6 +63,7 @@ export interface EnrollmentClient extends grpc.Client {
   Renew(argument: _shoal_v1_RenewRequest, callback: grpc.requestCallback<_shoal_v1_Identity__Output>): grpc.ClientUnaryCall;
   /**
    * A fresh certificate for the node that the caller's present certificate names. Needs that certificate.
+   * An expired one will do if it is the node's newest, and it ended during an outage or the node was readmitted.
    * After a rename it has the new name; `Link.Control` refuses the old one with the reason `node-renamed`.
    */
   renew(argument: _shoal_v1_RenewRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_shoal_v1_Identity__Output>): grpc.ClientUnaryCall;
@@ -94,6 +96,7 @@ export interface EnrollmentHandlers extends grpc.UntypedServiceImplementation {
   
   /**
    * A fresh certificate for the node that the caller's present certificate names. Needs that certificate.
+   * An expired one will do if it is the node's newest, and it ended during an outage or the node was readmitted.
    * After a rename it has the new name; `Link.Control` refuses the old one with the reason `node-renamed`.
    */
   Renew: grpc.handleUnaryCall<_shoal_v1_RenewRequest__Output, _shoal_v1_Identity>;

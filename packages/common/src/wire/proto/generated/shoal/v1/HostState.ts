@@ -33,6 +33,10 @@ export interface HostState {
    * Where its gossip can be reached now. It replaces `Hello.gossip_address`, in which a name may not be resolved yet.
    */
   'gossipAddress'?: (string);
+  /**
+   * What was wrong with the agent's own files at its start, for people.
+   */
+  'damagedFiles'?: (string)[];
   '_naming'?: "naming";
   '_nodeList'?: "nodeList";
   '_gossipAddress'?: "gossipAddress";
@@ -68,6 +72,10 @@ export interface HostState__Output {
    * Where its gossip can be reached now. It replaces `Hello.gossip_address`, in which a name may not be resolved yet.
    */
   'gossipAddress'?: (string);
+  /**
+   * What was wrong with the agent's own files at its start, for people.
+   */
+  'damagedFiles': (string)[];
   '_naming'?: "naming";
   '_nodeList'?: "nodeList";
   '_gossipAddress'?: "gossipAddress";
