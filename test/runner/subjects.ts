@@ -88,7 +88,7 @@ export const subjects: readonly Subject[] = [
     ],
     [
       lab('converge/blueprint.'),
-      integration('blueprint. bad-input. schemas. mixed-versions. demo. first-steps.'),
+      integration('blueprint. bad-input. guards-specs. schemas. mixed-versions. demo. first-steps.'),
     ],
   ),
   subject(
@@ -317,6 +317,13 @@ export const subjects: readonly Subject[] = [
       blueprints('haproxy/ shared/balancers/ shared/web/'),
     ],
     [lab('guards/'), ['test/browser/guards-tabs.']],
+  ),
+  subject(
+    [
+      agent('membership/ follow-members. recover-files. host/mirrored-file. converge/certificates/ trust/'),
+      blueprints('postgresql/ shared/python/'),
+    ],
+    [lab('outage/'), integration('outage-return.')],
   ),
   subject(
     [

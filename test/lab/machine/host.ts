@@ -145,6 +145,11 @@ export class Host {
     return await run([...this.enter(), ...argv], { env: {}, ...options });
   }
 
+  /** Where this machine sees the host's files, while it runs. */
+  get root(): string {
+    return `/proc/${this.#require().leader}/root`;
+  }
+
   /** The start of a command line that runs a command on the host. */
   enter(): string[] {
     const path = 'PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
