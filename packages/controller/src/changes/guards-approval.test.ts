@@ -147,6 +147,7 @@ t.test('an edit is refused if its values or its result are too large for a spec'
     call(admin, 'spec.edit', { edits: [{ op: 'set', path: ['services', 'web', 'params', key], value }] });
   await t.rejects(edit('list', Array(500_000).fill('a')), refusal('spec-too-large'));
   await call(admin, 'spec.apply', { spec: specOf('a'.repeat(500_000)) });
+  await ended(controller, 1);
   await t.rejects(edit('other', 'b'.repeat(500_000)), refusal('spec-too-large'));
   await t.resolves(edit('body', 'b'.repeat(500_000)));
 });
