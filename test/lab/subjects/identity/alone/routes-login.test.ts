@@ -3,6 +3,7 @@ import type { Page } from 'playwright-core';
 import { type Test, t } from 'tap';
 import { openPage } from '../../../../browser/browser.js';
 import { serveFolder } from '../../../cluster/identity.js';
+import { oauth2ProxyPackage } from '../../../cluster/oauth2-proxy.js';
 import {
   type Additions,
   entries,
@@ -141,13 +142,11 @@ async function leftGroup(_: Test, scene: Scene): Promise<void> {
   await page.context().close();
 }
 
-/** The same Keycloak as a foreign provider, with the program from an archive on lb1 and from the host on lb2. */
+/** The same Keycloak as a foreign provider, with the program from conda-forge's package on lb1, and from the host on lb2. */
 async function otherProvider({ cluster }: Scene): Promise<object> {
   const [lb1, lb2] = [cluster.lab.host('lb1'), cluster.lab.host('lb2')];
   await lb2.exec('cp /opt/shoal-oauth2-proxy/sso/*/bin/oauth2-proxy /usr/local/bin/');
-  const pack =
-    'mkdir /srv/releases && cd /opt/shoal-oauth2-proxy/sso/*/ && tar -c bin | gzip -1 > /srv/releases/a.tar.gz';
-  const { stdout } = await lb1.exec(`${pack} && sha256sum /srv/releases/a.tar.gz`);
+  await lb1.copyIn(oauth2ProxyPackage(), '/srv/releases/a.conda');
   const params = {
     issuer: 'https://id.example/realms/staff',
     clientId: 'by-hand',
@@ -158,7 +157,7 @@ async function otherProvider({ cluster }: Scene): Promise<object> {
     metricsPort: 4191,
   };
   const perNode = {
-    lb1: { url: `${await serveFolder(lb1, '/srv/releases', 8002)}/a.tar.gz`, sha256: stdout.slice(0, 64) },
+    lb1: { url: `${await serveFolder(lb1, '/srv/releases', 8002)}/a.conda` },
     lb2: { binary: '/usr/local/bin/oauth2-proxy' },
   };
   return { blueprint: 'oauth2-proxy', nodes: ['lb1', 'lb2'], params, perNode };
@@ -296,7 +295,7 @@ const steps = {
   "a load balancer's host loses power": powerCut,
 };
 
-const options = { skip: needs('chromium', 'go'), timeout: 1_800_000 };
+const options = { skip: needs('chromium', 'go', 'oauth2-proxy'), timeout: 1_800_000 };
 t.setTimeout(options.timeout);
 t.test('a login protects routes of haproxy and nginx-lb', options, async (t) => {
   const scene = await startScene(t);
