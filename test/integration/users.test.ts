@@ -54,6 +54,11 @@ t.test('users and their sessions are managed on the command line', async (t) => 
     code: 2,
     stderr: 'empty or invalid location',
   });
+  t.match(
+    (await shoal('user set-role zoë viewer --site paris --service web --replace-scope')).stdout,
+    /paris.*web/,
+  );
+  t.match((await shoal('user set-role zoë operator --site berlin')).stdout, /berlin.*web/);
   t.match((await shoal('user disable zoë')).stdout, 'disabled Zoë');
   t.match((await shoal('user enable zoë')).stdout, 'enabled Zoë');
   t.match((await shoal('user set-role zoë admin')).stdout, 'Zoë is now admin');

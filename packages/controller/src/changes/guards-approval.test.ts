@@ -99,9 +99,17 @@ t.test("another role leaves a user's scope as it is", async (t) => {
   const [name, scope] = ['bea', { sites: ['berlin'], services: ['web'] }];
   await call(admin, 'user.add', { name, role: 'viewer', scope });
   t.hasStrict(await call(admin, 'user.set-role', { name, role: 'operator' }), { role: 'operator', scope });
-  const moved = await call(admin, 'user.set-role', { name, role: 'operator', scope: { sites: ['paris'] } });
+  const moved = await call(admin, 'user.set-role', {
+    name,
+    role: 'operator',
+    scope: { sites: ['paris'] },
+    replaceScope: false,
+  });
   t.strictSame(moved.scope, { sites: ['paris'], services: ['web'] });
-  await t.rejects(call(admin, 'user.set-role', { name, role: 'admin' }), refusal('scope-invalid'));
+  await t.rejects(
+    call(admin, 'user.set-role', { name, role: 'admin', replaceScope: false }),
+    refusal('scope-invalid'),
+  );
   t.equal(
     (await call(admin, 'user.set-role', { name, role: 'viewer', replaceScope: true })).scope,
     undefined,

@@ -88,7 +88,7 @@ async function setRole(
     return client.call('user.set-role', {
       name,
       ...rights,
-      ...(flags.replaceScope && { replaceScope: true }),
+      ...((flags.replaceScope || rights.scope) && { replaceScope: flags.replaceScope === true }),
     });
   });
   context.show(user, () => `${user.name} is now ${user.role} (${scopeText(user.scope)})\n`);

@@ -28,9 +28,9 @@ export interface UserOperations {
     input: {
       name: Name;
       role: Role;
-      /** A list that it omits stays as it is. */
+      /** Absent: it stays, except for an admin, who has none. */
       scope?: Scope;
-      /** Drop the limits that `scope` doesn't name. */
+      /** Whether to drop the limits that `scope` doesn't name. Default: only if `scope` is given. */
       replaceScope?: boolean;
     };
     output: UserView;

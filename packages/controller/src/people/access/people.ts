@@ -58,7 +58,9 @@ export class People {
   async setRole(input: OperationInput<'user.set-role'>, actor: Actor): Promise<UserView> {
     const { users } = this.#parts;
     const before = requireLocal(await users.require(input.name), 'role');
-    const user = await users.update(before, (present) => withRights(present, updatedRights(present, input)));
+    // A scope, or the role admin, states all of the user's rights.
+    const update = { replaceScope: input.scope !== undefined || input.role === 'admin', ...input };
+    const user = await users.update(before, (present) => withRights(present, updatedRights(present, update)));
     if (!sameRights(before, user))
       this.#report(
         actor,

@@ -8649,9 +8649,13 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
             services: { type: 'array', items: { type: 'string' }, minItems: 1, maxItems: 100 },
           },
           additionalProperties: false,
-          description: 'A list that it omits stays as it is.',
+          description: 'Absent: it stays, except for an admin, who has none.',
         },
-        replaceScope: { type: 'boolean', description: "Drop the limits that `scope` doesn't name." },
+        replaceScope: {
+          type: 'boolean',
+          description:
+            "Whether to drop the limits that `scope` doesn't name. Default: only if `scope` is given.",
+        },
       },
       required: ['name', 'role'],
       additionalProperties: false,
