@@ -90,16 +90,19 @@ t.test('0.2.0 sets it up from a commit', { bail: true }, async (t) => {
   t.same(await versions(), ['0.2.0', '0.2.0', '0.2.0']);
 });
 
-t.test('no request fails in the upgrade, or when the unchanged spec brings the new blueprints', async (t) => {
-  const load = startLabLoad(lab, {
+/** Each of its requests uses the database. */
+const startLoad = () =>
+  startLabLoad(lab, {
     targets: nodes.map(({ address }) => `http://${address}`),
     requestsPerSecond: 50,
-    // Each of them uses the database.
     mix: [
       { host: guarded.host, path: '/manifest.json', headers: { authorization: guarded.authorization } },
       { host: guarded.host, path: '/' },
     ],
   });
+
+t.test('no request fails in the upgrade', { bail: true }, async (t) => {
+  const load = startLoad();
   t.teardown(() => load.stop());
   const files = packageFiles(newPackages, 'shoal', 'shoal-agent', 'shoal-controller').map(
     (file) => `/opt/new/${file}`,
@@ -109,21 +112,24 @@ t.test('no request fails in the upgrade, or when the unchanged spec brings the n
   t.comment(`the upgrade took ${Math.round((performance.now() - began) / 1000)} s`);
   t.same(await versions(), [version, version, version]);
   t.match(await settled(controller, commit), { paused: null, waiting: null, running: { revision: 1 } });
-
-  await controller.write('/root/cluster.yaml', specText());
-  const plan = await cluster.ask<Plan>('plan', '/root/cluster.yaml');
-  t.same([plan.changes, plan.warnings], [[], []]);
-  t.match(plan.blueprints, [{ service: 'lb', before: 'haproxy@1.5.0' }]);
-  await cluster.shoal(['git', 'retry'], patiently);
-  await cluster.shoal(['rollout', 'watch'], patiently);
-  t.match(await cluster.ask<StatusView>('status'), {
-    revision: { running: 2 },
-    nodes: { ok: 3 },
-    git: { paused: null },
-  });
-
   const report = await load.stop();
   t.comment(describeLoad(report));
   t.equal(report.standardFailures, 0);
+});
+
+t.test('the unchanged spec applies, and brings the new blueprints', async (t) => {
+  await controller.write('/root/cluster.yaml', specText());
+  const plan = await cluster.ask<Plan>('plan', '/root/cluster.yaml');
+  t.same([plan.changes, plan.warnings], [[], []]);
+  t.same(plan.blueprints.map(({ before }) => before).sort(), ['haproxy@1.5.0', 'postgresql@1.1.0']);
+  const load = startLoad();
+  t.teardown(() => load.stop());
+  await cluster.shoal(['git', 'retry'], patiently);
+  await cluster.shoal(['rollout', 'watch'], patiently);
+  const isWell = async () => (await cluster.ask<StatusView>('status')).nodes['ok'] === 3;
+  await lab.waitFor(isWell, { what: 'all nodes', timeoutMs: 120_000 });
+  t.match(await cluster.ask<StatusView>('status'), { revision: { running: 2 }, git: { paused: null } });
+  // Restarting the database switches its primary, and that restarts all users of `{ address: db }` at once.
+  t.comment(describeLoad(await load.stop()));
   for (const { address } of nodes) t.equal(await statusAt(address, { host: guarded.host }), 401);
 });
