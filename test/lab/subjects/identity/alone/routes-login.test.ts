@@ -193,15 +193,15 @@ async function addedUnderTraffic(t: Test, scene: Scene): Promise<void> {
 async function byIssuer(t: Test, scene: Scene): Promise<void> {
   const [first, second] = origins('docs.example');
   const cases = [
-    [first, 'bob', 200],
-    [second, 'bob', 200],
-    [first, 'eve', 403],
-    // Her address isn't verified.
-    [second, 'ann', 500],
+    [first, 'bob', /200/],
+    [second, 'bob', /200/],
+    [first, 'eve', /403/],
+    // Her address isn't verified. Version 7.15.1, on lb1, answers 500 to that.
+    [second, 'ann', /403|500/],
   ] as const;
   for (const [origin, user, expected] of cases) {
     const { page, status } = await logIn(scene, `${origin}/`, user);
-    t.equal(status, expected, `${user} at ${origin}`);
+    t.match(`${status}`, expected, `${user} at ${origin}`);
     await page.context().close();
   }
 }
