@@ -132,7 +132,7 @@ t.test('open sessions follow their user', async (t) => {
   const team = new Team();
   const first = await team.logIn('bo');
   for (const rights of [{ scope: { sites: ['a'] } }, {}]) {
-    await team.people.setRole({ ...bo, ...rights }, root);
+    await team.people.setRole({ ...bo, ...rights, replaceScope: true }, root);
     const { user } = await team.sessions.ofActor(first);
     t.same([user.role, user.scope], ['operator', rights.scope]);
   }

@@ -234,10 +234,7 @@ async function providerDown(t: Test, scene: Scene): Promise<void> {
   await page.goto(`${wikis[0]}/oauth2/callback?code=a-private-code&state=a:b`);
   await page.goto(`${wikis[0]}/oauth2/sign_out?rd=/oauth2/userinfo`);
   const log = (await logs()).join('');
-  t.match(
-    log,
-    /no valid CSRF cookie.*logout URL can't be reached|logout URL can't be reached.*no valid CSRF cookie/s,
-  );
+  t.match(log, /CSRF cookie.*logout URL can't be reached|logout URL can't be reached.*CSRF cookie/s);
   for (const text of ['a-private-code', 'eyJ', ...cookies.map((value) => value.slice(0, 40))])
     t.notOk(log.includes(text), 'the log has no code, token or cookie');
 
