@@ -129,10 +129,14 @@ class Folders(OnNodes):
         self.until(lambda: new.files() == FILES)
         self.assertEqual(old.files(), FILES)
         self.assertIn("already exists on", self.refused(late.command("prepare")))
-        versions = {row["peer"]: row["version"] for row in json.loads(new.command("peers", "--json").stdout)}
-        self.assertIn(
-            f"syncthing v{versions['old']}.", run("syncthing", "--version", env={"HOME": "/run"}).stdout
-        )
+
+        def version():
+            rows = json.loads(new.command("peers", "--json").stdout)
+            return next(row["version"] for row in rows if row["peer"] == "old")
+
+        # The monitor gets it with its next question to that peer.
+        self.until(version)
+        self.assertIn(f"syncthing v{version()}.", run("syncthing", "--version", env={"HOME": "/run"}).stdout)
 
 
 if __name__ == "__main__":
