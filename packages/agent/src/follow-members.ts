@@ -13,6 +13,7 @@ import type { AgentConfig } from './host/config.js';
 import { askMember } from './membership/ask-member.js';
 import { hasNoLease } from './membership/kept-members.js';
 import { RecentMembers } from './membership/recent-members.js';
+import { gossipKeysOf } from './trust/enrol/stored-identity.js';
 
 type Parts = Pick<AgentParts, 'node' | 'identity' | 'lease' | 'membership' | 'converger'>;
 
@@ -28,9 +29,12 @@ export function followMembers(parts: Parts, { gossip }: AgentConfig, logger: Log
     isOutside,
     wanted: () => wantedNodes(parts, recent.of(membership.pool.nodes())),
     ask: (place) => {
-      const { clusterId, gossipKeys } = identity.enrolled;
-      const keys = gossipKeys.map((key) => Buffer.from(key, 'base64'));
-      return askMember(place, { clusterId, keys, listen: gossip.listen });
+      const { enrolled } = identity;
+      return askMember(place, {
+        clusterId: enrolled.clusterId,
+        keys: gossipKeysOf(enrolled),
+        listen: gossip.listen,
+      });
     },
     changed: () => converger.factsChanged(),
     logger,

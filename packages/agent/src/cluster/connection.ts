@@ -5,7 +5,7 @@ import { KeyChanges } from '../membership/key-changes.js';
 import { Presence } from '../membership/presence.js';
 import { CheckpointFiles } from '../trust/enrol/checkpoint-files.js';
 import { CertificateRenewal } from '../trust/enrol/renew.js';
-import type { NodeIdentity } from '../trust/enrol/stored-identity.js';
+import { gossipKeysOf, type NodeIdentity } from '../trust/enrol/stored-identity.js';
 import { leaseReport, longestWait, receiveLease, whyNoManifests } from '../trust/lease/lease-contact.js';
 import type { LeaseAction } from '../trust/lease/lease-keeper.js';
 import { EnrollAgain } from './enroll-again.js';
@@ -220,9 +220,9 @@ export class Connection {
 }
 
 /** Where this node joins the gossip, and with which keys. */
-function gossipEntry({ gossipSeeds, gossipKeys }: NodeIdentity): {
+function gossipEntry(identity: NodeIdentity): {
   readonly seeds: readonly string[];
   readonly keys: readonly Buffer[];
 } {
-  return { seeds: gossipSeeds, keys: gossipKeys.map((key) => Buffer.from(key, 'base64')) };
+  return { seeds: identity.gossipSeeds, keys: gossipKeysOf(identity) };
 }

@@ -40,7 +40,7 @@ export class CertificateRenewal {
   /** Renews the certificate before it is due. */
   renewNow(): void {
     this.#isRequested = true;
-    if (!this.#isRenewing) this.#schedule(0);
+    this.retryNow();
   }
 
   /** The controller is back, so a renewal that is due needn't wait for its next try. */

@@ -140,6 +140,11 @@ function certificateOf(pem: string): X509Certificate {
   }
 }
 
+/** The gossip keys as bytes, the primary first. */
+export function gossipKeysOf({ gossipKeys }: NodeIdentity): Buffer[] {
+  return gossipKeys.map((key) => Buffer.from(key, 'base64'));
+}
+
 /** When to renew the certificate: after two thirds of its lifetime, milliseconds since the epoch. */
 export function renewalDue(identity: Pick<NodeIdentity, 'issuedAt' | 'expiresAt'>): number {
   return identity.issuedAt + ((identity.expiresAt - identity.issuedAt) * 2) / 3;
