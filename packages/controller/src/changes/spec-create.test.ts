@@ -99,7 +99,7 @@ t.test('an apply creates what is missing, audits it, and shows no value', async 
   t.match(await certificates.get('inner'), {
     source: 'cluster',
     hosts: ['db.internal'],
-    days: 30,
+    days: 400,
     updatedBy: 'ann',
   });
   const offer = agent?.received.findLast((message) => message.offer !== null)?.offer;

@@ -128,7 +128,7 @@ function addChangeCommands(certificate: Command): void {
     .option('--cluster', "Let the cluster's CA issue it to each node that uses it")
     .option(
       '--days <days>',
-      "With --cluster: the lifetime of each node's certificate (default: 30)",
+      "With --cluster: the lifetime of each node's certificate (default: 400)",
       positiveIntegerOf('--days'),
     )
     .option(

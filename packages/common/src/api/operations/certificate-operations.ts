@@ -33,7 +33,7 @@ export interface CertificateOperations {
       name: CertificateName;
       /** Host names and IP addresses, besides each node's own. @maxItems 100 */
       hosts: readonly Host[];
-      /** The lifetime of each node's certificate. @asType integer @minimum 1 @maximum 825 @default 30 */
+      /** The lifetime of each node's certificate. @asType integer @minimum 1 @maximum 825 @default 400 */
       days?: Integer;
     };
     output: CertificateView;

@@ -41,7 +41,7 @@ export interface DraftProps {
 export const emptyDraft: Draft = {
   ...{ source: 'imported', name: '', hosts: '', files: [], pasted: '', password: '' },
   ...{ ca: 'letsencrypt', directory: '', directoryCa: '', email: '', agreeTerms: false, keyType: 'ecdsa' },
-  ...{ dnsProvider: '', eabKeyId: '', eabKey: '', days: '30' },
+  ...{ dnsProvider: '', eabKeyId: '', eabKey: '', days: '400' },
 };
 
 /** Whether there is something to send. The controller checks the content. */

@@ -7270,7 +7270,7 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
           type: 'integer',
           minimum: 1,
           maximum: 825,
-          default: 30,
+          default: 400,
         },
       },
       required: ['name', 'hosts'],
