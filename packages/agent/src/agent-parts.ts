@@ -3,7 +3,6 @@ import type { ClusterNode } from './cluster/cluster-node.js';
 import type { Standalone } from './cluster/standalone/standalone.js';
 import type { Converger } from './converge/converger.js';
 import type { Membership } from './membership/membership.js';
-import type { RecentMembers } from './membership/recent-members.js';
 import type { Telemetry } from './observe/telemetry.js';
 import type { IdentityKeeper } from './trust/enrol/identity-keeper.js';
 import type { LeaseKeeper } from './trust/lease/lease-keeper.js';
@@ -26,8 +25,6 @@ export interface AgentParts {
   readonly lease: LeaseKeeper;
   /** The other nodes. */
   readonly membership: Membership;
-  /** Some of them, while there is no gossip. */
-  readonly recentMembers: RecentMembers;
   /** The clients that the cluster blocks. */
   readonly bans: BanStore;
   /** The nodes' names in /etc/hosts. */

@@ -10,6 +10,7 @@ import {
 import type { AgentParts } from './agent-parts.js';
 import { agentStatus } from './agent-status.js';
 import { type AgentSeams, createParts } from './create-parts.js';
+import { followMembers } from './follow-members.js';
 import type { AgentConfig } from './host/config.js';
 import { hostFacts } from './host/host-facts.js';
 import { banRoutes } from './local-api/ban-routes.js';
@@ -130,6 +131,7 @@ export class Agent {
       await membership.pool.load();
       running.add('node list', () => membership.pool.nodeList.saved());
       if (identity.current !== undefined) await membership.pool.nodeList.load(identity.current.clusterId);
+      running.add('pool', () => membership.pool.stop());
       membership.pool.usePools(lease.demands.pools);
       running.add('logs', () => telemetry.close());
       await telemetry.open();
@@ -145,7 +147,8 @@ export class Agent {
     running.add('samples', () => telemetry.stopSampling());
     telemetry.startSampling();
     await running.start(source.mode, source);
-    if (source.mode !== 'standalone') await running.start('recent members', this.#parts.recentMembers);
+    if (source.mode !== 'standalone') membership.pool.poller.start(followMembers(this.#parts, this.config));
+    running.add('member poller', () => membership.pool.poller.stop());
     const works = () => source.mode === 'standalone' || source.connection?.link.state === 'connected';
     running.add('upgrade', confirmSharedUpgrade(works, this.#logger));
     this.#logger.info({ node: node.name, version, mode: source.mode }, 'agent started');

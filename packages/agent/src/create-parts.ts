@@ -8,7 +8,6 @@ import { Standalone } from './cluster/standalone/standalone.js';
 import type { Converger } from './converge/converger.js';
 import { createConverger } from './converge/create-converger.js';
 import { gossipFacts, healthFacts, templateFacts } from './facts.js';
-import { followMembers } from './follow-members.js';
 import type { AgentConfig } from './host/config.js';
 import { Membership } from './membership/membership.js';
 import { Telemetry } from './observe/telemetry.js';
@@ -123,14 +122,13 @@ export function createParts(basis: AgentBasis, seams: AgentSeams): AgentParts {
   });
   const workers = { node, bans, hostNames, identity, lease, membership, telemetry, converger };
   const source: ClusterNode | Standalone = createSource(basis, workers, seams.backoff);
-  const recentMembers = followMembers(workers, config, logger);
-  const parts: AgentParts = { ...workers, source, recentMembers };
+  const parts: AgentParts = { ...workers, source };
   return parts;
 }
 
 function createSource(
   basis: AgentBasis,
-  parts: Omit<AgentParts, 'source' | 'recentMembers'>,
+  parts: Omit<AgentParts, 'source'>,
   backoff: () => Backoff = () => new Backoff(),
 ): ClusterNode | Standalone {
   const { cluster, standalone, blueprints } = basis.config;

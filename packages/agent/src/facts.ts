@@ -7,15 +7,13 @@ import type { NodeFacts } from './membership/tags.js';
 
 /** What templates know about this node and its cluster. `facts`: about the host. */
 export function templateFacts(
-  { node, lease, membership, recentMembers }: AgentParts,
+  { node, lease, membership }: AgentParts,
   facts: Readonly<Record<string, string>>,
 ): TemplateFacts {
-  const members = membership.pool.nodes();
   return {
     node: { ...node, address: parseAddress(membership.address, 0).host },
     facts,
-    members,
-    recentMembers: recentMembers.of(members),
+    members: membership.pool.nodes(),
     enrolled: membership.pool.nodeList.nodes,
     membersFrozen: lease.demands.pools === 'frozen',
     isRejoining: membership.pool.isRejoining,

@@ -1,74 +1,51 @@
-import {
-  formatAddress,
-  type Logger,
-  type MemberView,
-  parseAddress,
-  runsOn,
-  servicesOfTags,
-} from '@shoal/common';
+import { type MemberView, runsOn, servicesOfTags } from '@shoal/common';
 import type { AgentParts } from './agent-parts.js';
+import type { Converger } from './converge/converger.js';
 import { chosenNode } from './converge/render/with-addresses.js';
 import { taskNode } from './converge/tasks/turns.js';
 import type { AgentConfig } from './host/config.js';
 import { askMember } from './membership/ask-member.js';
-import { hasNoLease } from './membership/kept-members.js';
-import { RecentMembers } from './membership/recent-members.js';
+import type { PollPriority, PollSource } from './membership/member-poller.js';
 import { gossipKeysOf } from './trust/enrol/stored-identity.js';
 
-type Parts = Pick<AgentParts, 'node' | 'identity' | 'lease' | 'membership' | 'converger'>;
-
-/** Lets addresses and scheduled tasks follow failovers while nodes have no lease. */
-export function followMembers(parts: Parts, { gossip }: AgentConfig, logger: Logger): RecentMembers {
-  const { node, identity, lease, membership, converger } = parts;
-  const isOutside = (member?: MemberView): boolean =>
-    identity.current !== undefined &&
-    member?.name !== node.name &&
-    (lease.demands.pools === 'frozen' || (member !== undefined && hasNoLease(member)));
-  const recent: RecentMembers = new RecentMembers({
-    pool: () => membership.pool.nodes(),
-    isOutside,
-    wanted: () => wantedNodes(parts, recent.of(membership.pool.nodes())),
-    ask: (place) => {
+/** How this agent follows the nodes that are outside the gossip. */
+export function followMembers({ identity, converger }: AgentParts, { gossip }: AgentConfig): PollSource {
+  return {
+    priorities: (pool) => identity.current && pollPriorities(converger.inForce(), pool),
+    ask: (node) => {
       const { enrolled } = identity;
-      return askMember(place, {
+      return askMember(node, {
         clusterId: enrolled.clusterId,
         keys: gossipKeysOf(enrolled),
         listen: gossip.listen,
       });
     },
-    changed: () => converger.factsChanged(),
-    logger,
-  });
-  return recent;
+  };
 }
 
-/** Each node that may become a primary, and the present choice for other addresses and for tasks. */
-function wantedNodes(
-  { membership, converger }: Parts,
-  members: readonly MemberView[],
-): Pick<MemberView, 'name' | 'address'>[] {
-  const { manifest, services, pools = {} } = converger.inForce();
+/**
+ * Urgent: peers, nodes that may become a primary, and the present choices for addresses and tasks. Used: backends,
+ * and the other nodes of this node's services.
+ */
+export function pollPriorities(
+  { manifest, services, pools = {} }: ReturnType<Converger['inForce']>,
+  pool: readonly MemberView[],
+): (node: MemberView) => PollPriority {
   const addresses = manifest?.services.flatMap((service) => service.addresses ?? []) ?? [];
   const primaries = addresses.filter(({ primary }) => primary);
-  const chosen = new Set([
+  const urgent = new Set([
+    ...(manifest?.services.flatMap(({ peers = [] }) => peers) ?? []),
     ...addresses.map(({ service }) => chosenNode(service, pools)),
     ...services.flatMap(({ name: service, tasks = [] }) =>
       tasks
         .filter(({ scheduledOn }) => scheduledOn === 'one')
-        .map(({ name: task }) => taskNode({ service, task }, members)),
+        .map(({ name: task }) => taskNode({ service, task }, pool)),
     ),
   ]);
-  const known = members.filter(
-    ({ name, tags }) =>
-      chosen.has(name) || primaries.some(({ service }) => Object.hasOwn(servicesOfTags(tags), service)),
-  );
-  // A node that was down when the pool froze isn't in it. Nodes usually have the same gossip port.
-  const { port } = parseAddress(membership.address, 0);
-  const missing = [...(membership.pool.nodeList.nodes ?? [])]
-    .filter(
-      ([name, { site, host }]) => host !== '' && primaries.some((address) => runsOn(address, { name, site })),
-    )
-    .filter(([name]) => members.every((member) => member.name !== name))
-    .map(([name, { host }]) => ({ name, address: formatAddress({ host, port }) }));
-  return [...known, ...missing];
+  const used = new Set([...Object.keys(pools), ...services.map(({ name }) => name)]);
+  return ({ name, tags }) => {
+    const place = { name, site: tags['site'] ?? '' };
+    if (urgent.has(name) || primaries.some((address) => runsOn(address, place))) return 'urgent';
+    return Object.keys(servicesOfTags(tags)).some((service) => used.has(service)) ? 'used' : 'other';
+  };
 }

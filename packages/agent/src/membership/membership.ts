@@ -204,14 +204,14 @@ export class Membership {
     if (this.keyState()?.primary !== before && isAlone(this.#gossip)) void this.#search.start();
   }
 
-  /** Publishes this node's facts if they changed. */
+  /** Publishes this node's facts if they changed. A node that has left the gossip still uses them in its own pools. */
   factsChanged(): void {
-    if (this.#gossip === undefined) return;
+    if (this.#gossip === undefined && this.pool.known.members.length === 0) return;
     const tags = this.#ownTags(this.#farewell);
     const text = JSON.stringify(tags);
     if (text === this.#tags) return;
     this.#tags = text;
-    this.#gossip.setTags(tags);
+    this.#gossip?.setTags(tags);
     this.pool.notifyIfChanged();
   }
 

@@ -3,9 +3,11 @@ import type { Gossip } from '@shoal/gossip';
 import type { Pools } from '../trust/lease/lease-states.js';
 import { enrolledMembers, stillEnrolled } from './enrolled.js';
 import { type KnownMembers, loadKnownMembers, saveKnownMembers } from './known-members.js';
+import { MemberPoller } from './member-poller.js';
 import { NodeListKeeper } from './node-list-keeper.js';
 import { type BackendPorts, OfflineBackends } from './offline-backends.js';
-import { isRejoining, offlineNodes, type PoolQuestion, poolNodes } from './pool.js';
+import { lastOfEach, nodesToPoll, withAnswers } from './polled-members.js';
+import { isRejoining, offlineNodes, type PoolMember, type PoolQuestion, poolNodes } from './pool.js';
 import { ServiceNames } from './service-names.js';
 
 /** Changes within this time are saved together, milliseconds. */
@@ -25,6 +27,7 @@ export interface PoolOptions {
  */
 export class PoolKeeper {
   readonly nodeList: NodeListKeeper;
+  readonly poller: MemberPoller;
   readonly serviceNames: ServiceNames = new ServiceNames(() => this.#poolChanged());
   /** This node's name before its last rename. */
   formerName: string | undefined;
@@ -48,6 +51,10 @@ export class PoolKeeper {
   constructor(options: PoolOptions, self: () => MemberView) {
     this.#options = options;
     this.#self = self;
+    this.poller = new MemberPoller(() => {
+      this.#watchOffline();
+      this.#poolChanged();
+    }, options.logger);
     this.nodeList = new NodeListKeeper(options.dataDir, options.logger, () => {
       if (this.#gossip !== undefined) this.#watchOffline();
       // Templates also get remembered pools, which can change although the present nodes don't.
@@ -73,12 +80,13 @@ export class PoolKeeper {
       this.#changes.add(type);
     });
     if (gossip !== undefined) return;
-    this.#offline.watch([]);
+    this.#offline.watch(this.#silent());
     this.#hasMet = false;
   }
 
   /** Saves pending changes, and ends all checks. */
   async stop(): Promise<void> {
+    this.poller.stop();
     if (this.#save !== undefined) await this.saveNow();
     this.use(undefined);
     await this.#offline.stop();
@@ -106,7 +114,7 @@ export class PoolKeeper {
   }
 
   /** The nodes that templates see, including this one, sorted by name. */
-  nodes(): readonly MemberView[] {
+  nodes(): readonly PoolMember[] {
     return poolNodes(this.#poolQuestion());
   }
 
@@ -131,6 +139,10 @@ export class PoolKeeper {
   }
 
   #poolQuestion(): PoolQuestion {
+    return withAnswers(this.#gossipQuestion(), stillEnrolled(this.poller.answers, this.nodeList.nodes));
+  }
+
+  #gossipQuestion(): PoolQuestion {
     const list = this.nodeList.nodes;
     const members = this.#gossip?.members().map((member) => this.serviceNames.complete(memberView(member)));
     return {
@@ -143,6 +155,10 @@ export class PoolKeeper {
       pools: this.#pools,
       frozen: this.#frozen && stillEnrolled(this.#frozen, list),
     };
+  }
+
+  #silent(): MemberView[] {
+    return this.poller.answers.filter(({ state }) => state === 'dead');
   }
 
   #membersChanged(): void {
@@ -170,7 +186,13 @@ export class PoolKeeper {
 
   /** Calls `changed` if the nodes differ from those at its last call. */
   notifyIfChanged(): void {
-    const shown = JSON.stringify(this.nodes().map(({ name, address, tags }) => [name, address, tags]));
+    const list = this.nodeList.nodes;
+    const question = this.#gossipQuestion();
+    const answers = stillEnrolled(this.poller.answers, list);
+    const pool = poolNodes(withAnswers(question, answers));
+    const lost = stillEnrolled(this.#known.lost ?? [], list);
+    this.poller.watch(nodesToPoll(question, { pool, answers, lost, list }), pool);
+    const shown = JSON.stringify(pool.map(({ name, address, tags }) => [name, address, tags]));
     if (shown === this.#lastNodes) return;
     this.#lastNodes = shown;
     this.#options.changed();
@@ -182,18 +204,20 @@ export class PoolKeeper {
     this.#save.unref();
   }
 
-  /** Does nothing outside the gossip, and before this node has met another member. */
+  /** Does nothing before this node has met or asked another member. */
   async saveNow(): Promise<void> {
     clearTimeout(this.#save);
     this.#save = undefined;
     const gossip = this.#gossip;
-    if (gossip === undefined || !this.#hasMet) return;
+    if ((gossip === undefined || !this.#hasMet) && this.poller.answers.length === 0) return;
     this.#watchOffline();
-    const peers = gossip.peers();
+    const peers = (this.#hasMet && gossip?.peers()) || [];
+    const lost = this.#pools === 'live' ? [] : lastOfEach([...(this.#known.lost ?? []), ...this.#silent()]);
     this.#known = {
       peers: peers.length > 0 ? peers : this.#known.peers,
-      incarnation: gossip.self.incarnation,
+      incarnation: gossip?.self.incarnation ?? this.#known.incarnation,
       members: this.nodes(),
+      ...(lost.length > 0 && { lost }),
     };
     const known = this.#known;
     // Save one after the other. If two overlapped, the older one could finish last.

@@ -2,6 +2,12 @@ import { type MemberView, parseAddress } from '@shoal/common';
 import type { Pools } from '../trust/lease/lease-states.js';
 import { keptMembers, neededMembers } from './kept-members.js';
 
+/** A node that templates see. */
+export interface PoolMember extends MemberView {
+  /** Its services accept connections, but its agent is offline. */
+  readonly isOffline?: boolean;
+}
+
 /** Everything that decides which nodes templates see. With the controller's list, it only has nodes on that. */
 export interface PoolQuestion {
   readonly self: MemberView;
@@ -17,7 +23,7 @@ export interface PoolQuestion {
   readonly serves: (offline: MemberView) => boolean;
   /** What the lease requires. */
   readonly pools: Pools;
-  /** The nodes at the time when the lease froze the pools; undefined: the pools aren't frozen. */
+  /** The nodes when the lease ended, and their answers since (see `withAnswers`); undefined: it hasn't ended. */
   readonly frozen: readonly MemberView[] | undefined;
 }
 
@@ -25,7 +31,7 @@ export interface PoolQuestion {
  * The only place that decides which nodes templates see. The result includes this node, so it is never empty,
  * and is sorted by name. The first rule that applies decides:
  *
- * 1. Frozen pools don't change.
+ * 1. Frozen pools ignore the gossip. They only lose nodes whose agent and services are both silent.
  * 2. Outside of the gossip, and while this node is rejoining, the last known nodes count as alive. Otherwise
  *    a load balancer would empty its pool whenever its own agent restarts.
  * 3. Otherwise the living nodes are used, and two kinds of others:
@@ -33,7 +39,7 @@ export interface PoolQuestion {
  *    - Nodes that left the gossip only for lack of a lease: all of them while this node's own lease is
  *      uncertain, otherwise those that the services need.
  */
-export function poolNodes(question: PoolQuestion): readonly MemberView[] {
+export function poolNodes(question: PoolQuestion): readonly PoolMember[] {
   const { self, formerName } = question;
   const isFormerSelf = (node: MemberView) =>
     node !== self && node.name === formerName && node.address === self.address;
@@ -49,13 +55,18 @@ export function isRejoining({ members, hasMet, known, frozen }: PoolQuestion): b
 
 function chosen(question: PoolQuestion): readonly MemberView[] {
   const { self, members, known, pools, frozen } = question;
-  if (frozen !== undefined) return withSelf(frozen, self);
+  const offline = (): PoolMember[] =>
+    offlineNodes(question)
+      .filter(question.serves)
+      .map((node) => ({ ...asAlive(node), isOffline: true }));
+  if (frozen !== undefined)
+    return withSelf([...frozen.filter(({ state }) => state !== 'dead'), ...offline()], self);
   if (members === undefined || isRejoining(question)) return withSelf(known, self);
   const living = withSelf(
     members.filter((member) => isServing(member) && !hasSuccessor(member, members)).map(asAlive),
     self,
   );
-  const present = [...living, ...offlineNodes(question).filter(question.serves).map(asAlive)];
+  const present = [...living, ...offline()];
   const kept = pools === 'live' ? neededMembers : keptMembers;
   return [...present, ...kept(present, known, members)];
 }
@@ -65,7 +76,8 @@ function chosen(question: PoolQuestion): readonly MemberView[] {
  * stopped or about to rejoin it with another name or address, or not known there (any more). Another node that is alive
  * at the same address has replaced them.
  */
-export function offlineNodes({ self, members = [], known }: PoolQuestion): readonly MemberView[] {
+export function offlineNodes({ self, members = [], known, frozen }: PoolQuestion): readonly MemberView[] {
+  if (frozen !== undefined) return frozen.filter(({ state }) => state === 'dead');
   const inGossip = new Set([self.name, ...members.map(({ name }) => name)]);
   const dead = members
     .filter(({ state, tags }) => state === 'dead' || (state === 'left' && tags['next'] !== undefined))
@@ -91,7 +103,7 @@ function hostOf({ address }: MemberView): string {
 }
 
 /** A suspected member may still answer, so it stays until it is declared dead. */
-function isServing({ state, tags }: MemberView): boolean {
+export function isServing({ state, tags }: MemberView): boolean {
   return tags['role'] === 'agent' && (state === 'alive' || state === 'suspect');
 }
 

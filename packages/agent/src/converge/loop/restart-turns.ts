@@ -8,7 +8,7 @@ const turnMs = 5000;
 /** Longest wait for each node before this one, in milliseconds. */
 const longestTurnMs = 30_000;
 /**
- * Delay per node outside of the gossip, in milliseconds: such nodes can't see whether the previous one is
+ * Delay per node outside of the gossip, in milliseconds: such nodes may not see whether the previous one is
  * back.
  */
 const degradedTurnMs = 10_000;
@@ -21,7 +21,7 @@ export interface TurnQuestion {
   readonly node: string;
   /** The members that templates see. */
   readonly members: readonly Pick<MemberView, 'name' | 'tags'>[];
-  /** The members are from when this node left the gossip, so their tags are outdated. */
+  /** This node has left the gossip, so the members' tags may be outdated. */
   readonly membersFrozen: boolean;
   /** By `Clock.elapsed`. */
   readonly now: number;

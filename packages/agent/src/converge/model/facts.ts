@@ -1,5 +1,5 @@
-import type { MemberView } from '@shoal/common';
 import type { Enrolled } from '../../membership/enrolled.js';
+import type { PoolMember } from '../../membership/pool.js';
 import type { Grant } from '../../trust/lease/lease-states.js';
 
 /**
@@ -13,12 +13,10 @@ export interface TemplateFacts {
   };
   readonly facts: Readonly<Record<string, string>>;
   /** Living members including this node, sorted by name; never empty. */
-  readonly members: readonly MemberView[];
-  /** For addresses and tasks: `members`, with the present state of those outside the gossip. Default: `members`. */
-  readonly recentMembers?: readonly MemberView[];
+  readonly members: readonly PoolMember[];
   /** Limits remembered pools and proxies. Absent: this node has no list. */
   readonly enrolled?: Enrolled | undefined;
-  /** The members are from when this node left the gossip. Default: they are current. */
+  /** This node has left the gossip, so the members' tags may be outdated. Default false. */
   readonly membersFrozen?: boolean;
   /** This node has started and hasn't found any of the members yet that it knew before. Default false. */
   readonly isRejoining?: boolean;

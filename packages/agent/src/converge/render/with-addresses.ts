@@ -17,7 +17,7 @@ export function withAddresses(
 ): ManifestService {
   const { addresses, joins = [] } = service;
   if (addresses === undefined) return service;
-  const members = (facts.recentMembers ?? facts.members).map(templateMember);
+  const members = facts.members.map(templateMember);
   const texts = addresses.map((address) => {
     const { path, port, service: name } = address;
     const member = chooseMember({

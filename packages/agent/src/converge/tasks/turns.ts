@@ -11,19 +11,15 @@ import { templateMember } from '../template/context.js';
  */
 export function isChosen(
   task: TaskName,
-  {
-    members,
-    recentMembers = members,
-    node,
-    isRejoining,
-  }: Pick<TemplateFacts, 'members' | 'recentMembers' | 'node' | 'isRejoining'>,
+  { members, node, isRejoining }: Pick<TemplateFacts, 'members' | 'node' | 'isRejoining'>,
 ): boolean {
-  return isRejoining !== true && taskNode(task, recentMembers) === node.name;
+  return isRejoining !== true && taskNode(task, members) === node.name;
 }
 
-/** The name of the member that should run such a task. */
+/** The name of the member that should run such a task. That takes its agent. */
 export function taskNode(task: TaskName, members: TemplateFacts['members']): string | undefined {
-  const ranks = servingMembers(members.map(templateMember), task.service).map(
+  const online = members.filter(({ isOffline }) => !isOffline);
+  const ranks = servingMembers(online.map(templateMember), task.service).map(
     ({ name }) => `${sha256(`${taskKey(task)} ${name}`)} ${name}`,
   );
   return ranks.sort()[0]?.split(' ')[1];
