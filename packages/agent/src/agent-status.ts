@@ -1,4 +1,5 @@
-import { version } from '@shoal/common';
+import { X509Certificate } from 'node:crypto';
+import { splitPem, version } from '@shoal/common';
 import type { AgentParts } from './agent-parts.js';
 import type { ControllerLink } from './cluster/link/link.js';
 import type { AgentConfig } from './host/config.js';
@@ -25,7 +26,7 @@ export function agentStatus(parts: AgentParts, config: AgentConfig, startedAt: n
     pools: { state: lease.demands.pools, nodes: membership.pool.nodes().length },
     report: converger.report(),
     problems: source.problems.map(({ text }) => text).filter((text) => text !== ''),
-    spool: telemetry.waiting,
+    spool: telemetry.waiting && { ...telemetry.waiting, maxBytes: config.spool.maxBytes },
   };
 }
 
@@ -42,5 +43,8 @@ function clusterStatus(
     link: link?.state ?? 'stopped',
     lastError: link?.lastError ?? '',
     certificateExpiresAt: identity.expiresAt,
+    caExpiresAt: Math.max(
+      ...splitPem(identity.caPem).map((pem) => Date.parse(new X509Certificate(pem).validTo)),
+    ),
   };
 }

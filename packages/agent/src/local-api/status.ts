@@ -19,6 +19,8 @@ export interface AgentStatus {
     /** Why the last attempt failed; empty if it didn't. */
     readonly lastError: string;
     readonly certificateExpiresAt: number;
+    /** Older agents don't report it. */
+    readonly caExpiresAt?: number;
   } | null;
   readonly tier: string;
   readonly lease: LeaseSummary;
@@ -39,5 +41,11 @@ export interface AgentStatus {
   readonly report: NodeReport;
   /** What prevents this node from using its local spec or joining its cluster; empty if nothing. */
   readonly problems: readonly string[];
-  readonly spool: { readonly bytes: number; readonly waiting: number; readonly hasRoom: boolean } | null;
+  readonly spool: {
+    readonly bytes: number;
+    readonly waiting: number;
+    readonly hasRoom: boolean;
+    /** Older agents don't report it. */
+    readonly maxBytes?: number;
+  } | null;
 }

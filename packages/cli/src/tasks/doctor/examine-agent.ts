@@ -2,7 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import type { AgentStatus, InspectedAgent } from '@shoal/agent';
 import { certificateFingerprint, listed, type MemberView, version } from '@shoal/common';
 import { askAgent } from '../../client/agent-socket.js';
-import { outageForecast } from '../../terminal/output/outage-forecast.js';
+import { expiredCertificates, outageForecast } from '../../terminal/output/outage-forecast.js';
 import { type Check, type Examination, failed, ok, problem, skipped, warning } from './check.js';
 import { checkDataDirectory, checkSecretFiles } from './files.js';
 import { judgeCertificate, judgeVersion } from './judge.js';
@@ -59,13 +59,28 @@ function processChecks(status: AgentStatus | undefined): Check[] {
   return [
     ok('process', `The agent of ${status.node} is running (${status.mode})`),
     ...status.problems.map((text) => problem('status', text, seeLog)),
-    ...outageForecast(status, Date.now()).map((text) => ok('outage', `Without the controller, ${text}`)),
+    ...outageChecks(status, Date.now()),
     judgeVersion(
       'The agent',
       status.version,
       version,
       'Upgrade the package shoal-agent, and restart the agent',
     ),
+  ];
+}
+
+function outageChecks(status: AgentStatus, now: number): Check[] {
+  const remedy = 'Make sure that this node reaches the controller, then run `shoal status`';
+  const hasEnded = status.mode === 'clustered' && status.lease.state === 'degraded';
+  return [
+    ...expiredCertificates(status, now).map((name) =>
+      problem('outage', `Certificate ${name} has expired`, remedy),
+    ),
+    ...(hasEnded
+      ? [warning('outage', "This node has no lease, so the free tier's limits apply", remedy)]
+      : []),
+    ...(status.spool?.hasRoom === false ? [warning('outage', 'The log spool is full', remedy)] : []),
+    ...outageForecast(status, now).map((text) => ok('outage', `Without the controller, ${text}`)),
   ];
 }
 
@@ -80,8 +95,10 @@ async function clusterChecks(
   const ca = identity === undefined ? tokenCa : certificateFingerprint(new X509Certificate(identity.caPem));
   const alive = members.filter(({ name, state }) => state === 'alive' && name !== status?.node);
   const peers = alive.length > 0 ? alive.map(({ address }) => address) : (identity?.gossipSeeds ?? []);
+  // Without a lease, the agent still answers other nodes on that port.
+  const listens = members.length > 0 || (status?.mode === 'clustered' && status.lease.state === 'degraded');
   const checks = await Promise.all([
-    checkPort('gossip.listen', config.gossip.listen, members.length > 0),
+    checkPort('gossip.listen', config.gossip.listen, listens),
     identityCheck(agent),
     checkReach(controller, ca),
     linkChecks(status),

@@ -88,7 +88,7 @@ test('the problems of a disconnected node are described', async (t) => {
     /^lease {7}degraded, expired /m,
     /^limits {6}requestsPerSecond 100 \(per service\), 12 requests refused since \S/m,
     /^revision {4}12 \(abcdef012345\), revision 13 failed$/m,
-    /^members {5}not in the gossip cluster\npools {7}frozen: load balancers here keep the last known 8 nodes$/m,
+    /^members {5}not in the gossip cluster\npools {7}frozen: no new node can enter; known ones are asked directly, 8 nodes in use$/m,
     /^services {4}web running, unhealthy, draining$/m,
     /^warning {5}it is over\nwarning {5}revision 13 failed at web\/check: port is taken\nwarning {5}web is unhealthy: HTTP 500$/m,
     /^warning {5}configuration drift in 1 step\. For details: shoal drift$/m,
@@ -105,6 +105,27 @@ test('the problems of a disconnected node are described', async (t) => {
     textOf({ report: { ...report, state: 'CONVERGING', convergingHash: '0123456789abcdef' } }),
     /^revision .*, converging \(0123456789ab\)$/m,
   );
+});
+
+test('what would end without the controller is listed by its date', async (t) => {
+  const certificates = Object.entries({ db: 390, gone: -1, shop: 3, blog: 40 }).map(([name, days]) => ({
+    name,
+    notAfterMs: now + days * day,
+  }));
+  const text = textOf({
+    cluster: { ...cluster, link: 'connected', caExpiresAt: now + 200 * day },
+    report: { supply: { certificates, keySets: [{ name: 'login' }] } },
+    spool: { bytes: 1000, waiting: 0, hasRoom: true, maxBytes: 256 * 1024 ** 2 },
+  });
+  t.same(text.replace(/ on .* \(/g, ' (').match(/(?<=without the controller, ).*/g), [
+    'certificate shop expires (in 3d)',
+    "the free tier's limits begin and bans stop spreading (in 7d)",
+    'certificate blog expires (in 40d)',
+    "the cluster's CA expires (in 200d)",
+    'logs are collected until 256.0 MiB are waiting',
+    "signing keys stay valid, but aren't rotated",
+  ]);
+  t.match(text, /^warning {5}certificate gone has expired/m);
 });
 
 test('a host outside of a cluster has no missing parts', async (t) => {

@@ -1,6 +1,6 @@
 import type { AgentStatus } from '@shoal/agent';
 import { counted, retryText } from '@shoal/common';
-import { outageForecast } from './outage-forecast.js';
+import { expiredCertificates, outageForecast } from './outage-forecast.js';
 import { lasting, left, localTime, type Palette, printable, shortHash } from './text.js';
 
 /**
@@ -108,7 +108,7 @@ function membersLines({ mode, members, pools }: AgentStatus, paint: Palette): [s
   const nodes = counted(pools.nodes, 'node');
   const kept =
     pools.state === 'frozen'
-      ? paint.warn(`frozen: load balancers here keep the last known ${nodes}`)
+      ? paint.warn(`frozen: no new node can enter; known ones are asked directly, ${nodes} in use`)
       : `load balancers here also keep nodes that left because their lease expired, ${nodes} in total`;
   return [['members', gossip], ...(pools.state === 'live' ? [] : [['pools', kept] as [string, string]])];
 }
@@ -124,7 +124,8 @@ function servicesLines({ report }: AgentStatus, paint: Palette): [string, string
   });
 }
 
-function warningsOf({ lease, report, spool }: AgentStatus, now: number): string[] {
+function warningsOf(status: AgentStatus, now: number): string[] {
+  const { lease, report, spool } = status;
   const warnings = [...lease.warnings];
   const { failure, failedRevision = 0, services = [] } = report;
   if (Number(failedRevision) > 0 && failure)
@@ -136,9 +137,8 @@ function warningsOf({ lease, report, spool }: AgentStatus, now: number): string[
   const drifts = report.drifts?.found?.length ?? 0;
   if (drifts > 0)
     warnings.push(`configuration drift in ${counted(drifts, 'step')}. For details: shoal drift`);
-  for (const { name = '', notAfterMs = 0 } of report.supply?.certificates ?? [])
-    if (Number(notAfterMs) <= now)
-      warnings.push(`certificate ${name} has expired; only the controller can replace it`);
+  for (const name of expiredCertificates(status, now))
+    warnings.push(`certificate ${name} has expired; only the controller can replace it`);
   if (spool?.hasRoom === false)
     warnings.push('the log spool is full: reading logs is paused until the controller accepts some');
   return warnings;
