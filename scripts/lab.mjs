@@ -32,14 +32,14 @@ const slowParts = {
     (await lab('cluster/postgresql-layer.js')).ensurePostgresqlLayers(),
   'directory-|truth-logs|safety-redis|apps-actions': async () =>
     (await lab('subjects/directory/directory-lab.js')).ensureDirectoryLayers(),
-  'safety-postgresql': async () =>
+  'safety-postgresql|outage-switchover': async () =>
     (await lab('cluster/postgresql-layer.js')).ensurePostgresqlLayers('trixie'),
   'safety-redis': async () =>
     (await lab('subjects/directory/directory-lab.js')).ensureDirectoryLayers('trixie'),
   'protection-|truth-logs': async () =>
     (await lab('subjects/protection/protection-layer.js')).ensureProtectionLayers(),
   'truth-': async () => (await lab('subjects/truth/truth-scene.js')).ensureCaddyLayer(),
-  'containers-|truth-|outside-debian|guards-container': async () =>
+  'containers-|truth-|outside-debian|guards-container|outage-switchover': async () =>
     (await lab('subjects/containers/containers-images.js')).buildImage({ version: '1' }),
   'routes-login': () => script('programs/oauth2-proxy.mjs', '--install'),
   'routes-login|guards-directory': async () => {

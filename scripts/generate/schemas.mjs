@@ -236,6 +236,15 @@ async function clusterSchema(converter) {
       host: 'The service whose host is wanted.',
     },
   );
+  defs.address.properties.via = {
+    enum: ['proxy'],
+    description:
+      'Use a local proxy that follows the primary. Its address never changes, so a failover restarts nothing.',
+  };
+  Object.assign(defs.address, {
+    maxProperties: 2,
+    oneOf: [{ required: ['address'] }, { required: ['host'] }],
+  });
   const parts = { type: 'array', items: { anyOf: [{ type: 'string' }, ...refs('secret', 'address')] } };
   defs.joined = oneKey('A text that is joined from texts, secrets and addresses.', parts, {
     url: 'The parts of a URL. Secrets are percent-encoded.',

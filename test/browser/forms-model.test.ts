@@ -52,6 +52,7 @@ const references = [
   { secret: 'a' },
   { certificate: '1' },
   { address: 'db' },
+  { address: 'db', via: 'proxy' },
   { url: ['x', { secret: 'b' }] },
 ];
 

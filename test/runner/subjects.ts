@@ -312,7 +312,7 @@ export const subjects: readonly Subject[] = [
   ),
   subject(
     [
-      agent('converge/render/firewall. converge/attempt/retire-firewall. converge/commands/'),
+      agent('converge/render/firewall. converge/attempt/retire-units. converge/commands/'),
       common('model/manifest/reachability. model/routing/ api/recipe'),
       blueprints('haproxy/ shared/balancers/ shared/web/'),
     ],
@@ -321,6 +321,7 @@ export const subjects: readonly Subject[] = [
   subject(
     [
       agent('membership/ follow-members. recover-files. host/mirrored-file. converge/certificates/ trust/'),
+      agent('converge/proxy/ converge/attempt/await-proxy.'),
       blueprints('postgresql/ shared/python/'),
     ],
     [lab('outage/'), integration('outage-return.')],

@@ -19,11 +19,20 @@ def metrics(monitor: Monitor) -> str:
     return "".join(f"postgresql_{name} {value}\n" for name, value in figures.items())
 
 
+def is_accepting() -> bool:
+    """The server writes its state here as soon as it begins to shut down. The monitor's next sample would be too late."""
+    try:
+        return (host.HOME / "data/postmaster.pid").read_text().split()[-1:] == ["ready"]
+    except FileNotFoundError:
+        return False
+
+
 def answer(monitor: Monitor, path: str) -> tuple[bool, str] | None:
     if path == "/health":
         return monitor.health()
     if path == "/primary":
-        return monitor.is_primary(), "primary" if monitor.is_primary() else "not the primary"
+        is_primary = monitor.is_primary() and is_accepting()
+        return is_primary, "primary" if is_primary else "not the primary"
     if path == "/metrics":
         return True, metrics(monitor)
     if path.startswith("/provided/"):
@@ -60,6 +69,7 @@ def serve() -> None:
 
     class Listener(ThreadingHTTPServer):
         address_family = socket.AF_INET6 if ":" in host.ADDRESS else socket.AF_INET
+        request_queue_size = 1024
 
         def server_bind(self) -> None:
             """Without the lookup of this host's name, which can take long."""

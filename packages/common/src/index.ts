@@ -160,6 +160,7 @@ export * from './model/ports/probe-host.js';
 export { type NodeWithAddress, SpecPorts } from './model/ports/spec-ports.js';
 export { addressReferences, withImpliedNeeds } from './model/references/address-references.js';
 export { enclosingJoin, encodeSecret, withJoined } from './model/references/joined-texts.js';
+export { proxyTarget } from './model/references/local-proxy.js';
 export * from './model/routing/balancers.js';
 export * from './model/routing/intended-changes.js';
 export { readBalancerParams } from './model/routing/read-params.js';

@@ -173,7 +173,9 @@ const application: Recipe = {
           ...(command && { command: command.split(/\s+/) }),
           port,
           environment: {
-            DATABASE_URL: { url: [`postgres://${user}:`, { secret }, '@', { address: db }, `/${user}`] },
+            DATABASE_URL: {
+              url: [`postgres://${user}:`, { secret }, '@', { address: db, via: 'proxy' }, `/${user}`],
+            },
             ...variables(environment),
             ...(password && { ADMIN_PASSWORD: { secret: admin } }),
           },

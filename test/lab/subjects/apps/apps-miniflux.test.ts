@@ -67,6 +67,7 @@ const query = async (node: Host, statement: string) =>
   (await node.exec(['runuser', '-u', 'postgres', '--', 'psql', '-Atc', statement, 'feeds'])).stdout.trim();
 const migrations = async () =>
   (await cluster.ask<TaskRunView[]>('task', 'runs', 'feeds', 'migrate')).map(({ result }) => result);
+const pids = () => Promise.all(nodes.map((node) => node.mainPid('shoal-app-feeds')));
 const running = () => nodes.filter((node) => node.running);
 
 const primary = (): Promise<Host> =>
@@ -103,6 +104,8 @@ async function failuresDuring(t: Test, work: () => Promise<unknown>, balancers =
   const load = startLabLoad(lab, {
     targets: balancers.map(({ address }) => `http://${address}`),
     requestsPerSecond: 100,
+    // Requests wait for a new primary.
+    timeoutMs: 30_000,
     mix: [
       { path: '/unread', headers: { cookie: session }, weight: 2 },
       { path: '/manifest.json', headers: { cookie: session }, weight: 7 },
@@ -156,7 +159,6 @@ t.test('a broken release', async (t) => {
 });
 
 t.test('a rolling restart', async (t) => {
-  const pids = () => Promise.all(nodes.map((node) => node.mainPid('shoal-app-feeds')));
   const before = await pids();
   t.equal(await failuresDuring(t, () => cluster.shoal(['service', 'restart', 'feeds'], patiently)), 0);
   for (const [at, pid] of (await pids()).entries()) t.not(pid, before[at]);
@@ -164,10 +166,15 @@ t.test('a rolling restart', async (t) => {
 
 t.test('a switchover', async (t) => {
   const former = await primary();
-  await failuresDuring(t, async () => {
+  const before = await pids();
+  let open = 0;
+  const failures = await failuresDuring(t, async () => {
+    open = Number(await query(former, "select count(*) from pg_stat_activity where usename = 'feeds'"));
     await cluster.shoal(['service', 'run', 'db', 'switchover'], patiently);
     await followsFrom(t, former);
   });
+  t.ok(failures <= open, `at most one failure for each of ${open} open connections`);
+  t.same(await pids(), before, 'nothing has restarted');
 });
 
 t.test('a failover without the controller', async (t) => {

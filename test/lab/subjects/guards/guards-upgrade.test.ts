@@ -56,7 +56,9 @@ async function statusAt(address: string, headers: Record<string, string>): Promi
 
 /** The example, with a virtual host in place of its load balancer's `service`. */
 function specText(): string {
-  const spec = parse(readFileSync(join(root, 'examples/miniflux/cluster.yaml'), 'utf8'));
+  const example = readFileSync(join(root, 'examples/miniflux/cluster.yaml'), 'utf8');
+  // 0.2.0 has no local proxy.
+  const spec = parse(example.replace(', via: proxy', ''));
   Object.assign(spec.services.feeds.params, {
     url: `http://${controller.address}:8000/feeds`,
     sha256: sha256(program),

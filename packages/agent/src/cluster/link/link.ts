@@ -279,6 +279,7 @@ export class ControllerLink {
         runsContainers: true,
         takesLongSecrets: true,
         runsApplications: true,
+        runsLocalProxies: true,
         claim: controller.claim ?? '',
       },
       report: () => this.#report(),

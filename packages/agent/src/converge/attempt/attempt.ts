@@ -16,6 +16,7 @@ import { notifyingFiles } from '../steps/service-action.js';
 import { recordClaims } from '../written/claims.js';
 import { keepEdits } from '../written/edits.js';
 import type { AttemptContext } from './attempt-context.js';
+import { awaitProxy } from './await-proxy.js';
 import { disturbs } from './disturbs.js';
 import { forgetIfDrifted } from './forget-if-drifted.js';
 import { passGate } from './gate.js';
@@ -27,8 +28,8 @@ import { gateStep } from './observe.js';
 import { preflight } from './preflight.js';
 import { noteOldAnswers } from './rehearse.js';
 import { removeService } from './remove-service.js';
-import { retireFirewall } from './retire-firewall.js';
 import { retireTasks } from './retire-tasks.js';
+import { retireUnits } from './retire-units.js';
 import { runBeforeRollout } from './run-task.js';
 import { servicesToApply, servicesToRemove, stepsToApply } from './selection.js';
 import { ServiceChange } from './service-change.js';
@@ -134,12 +135,13 @@ async function runService(change: ServiceChange, before: ConvergeState, judgment
   for (const step of steps) {
     throwIfStopped(signals);
     await runStep(step, change, judgments);
+    if (change.purpose === 'manifest') await awaitProxy(step, service, attempt).catch(failAt(step.id));
     const task = service.tasks?.find(({ name }) => taskStep(name) === step.id);
     if (task && change.purpose === 'manifest') await runBeforeRollout(task, change).catch(failAt(step.id));
   }
   if (change.purpose === 'manifest') {
     await retireTasks(service, attempt).catch(failAt('task'));
-    await retireFirewall(service, attempt).catch(failAt('firewall'));
+    await retireUnits(service, attempt).catch(failAt('remove'));
   }
   const changed = steps.filter(({ id }) => journal.hasBegun(service.name, id));
   const isChanged = journal.hasBegun(service.name) || !isInForce(service, before);

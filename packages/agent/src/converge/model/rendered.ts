@@ -145,6 +145,17 @@ export interface RenderedWait extends RenderedBase {
   readonly timeoutMs: number;
 }
 
+/** What the agent needs to check a local proxy. */
+export interface WatchedProxy {
+  /** The service that it leads to. */
+  readonly service: string;
+  readonly checkPort: number;
+  /** The name of its units, without their type. */
+  readonly unit: string;
+  /** `host:port`, where HTTP answers 200 while there is a primary. */
+  readonly status: string;
+}
+
 /** What a wait step checks. */
 export type WaitFor =
   | { readonly kind: 'port'; readonly host: string; readonly port: number }
@@ -341,6 +352,8 @@ export interface RenderedService {
   readonly followed?: NotifyingFiles;
   /** The hosts of the primaries whose addresses it uses; absent: none. */
   readonly primaries?: string;
+  /** Absent: none. */
+  readonly localProxies?: readonly WatchedProxy[];
   /** The certificates and challenges that it was rendered with; absent: none. */
   readonly supplied?: SuppliedVersions;
   /** Absent: nothing. */

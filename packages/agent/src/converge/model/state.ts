@@ -59,6 +59,7 @@ export interface ServiceInForce {
   readonly supplied?: SuppliedVersions;
   /** `RenderedService.primaries` */
   readonly primaries?: string;
+  readonly localProxies?: RenderedService['localProxies'];
   readonly publishes?: readonly Published[];
   /** Where it serves HTTP; absent: nowhere, or unknown. */
   readonly origins?: readonly Origin[];

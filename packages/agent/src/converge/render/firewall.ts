@@ -18,7 +18,7 @@ export const firewallUnit = (service: string): string => `shoal-firewall-${servi
  * load balancer out. A node that the spec no longer names stays while it still runs one.
  */
 export function admittedAddresses(
-  { nodes, services }: ManifestFirewall,
+  { nodes, services }: Pick<ManifestFirewall, 'nodes' | 'services'>,
   members: readonly Pick<TemplateMember, 'name' | 'site' | 'host' | 'services'>[],
   enrolled: Enrolled = new Map(),
 ): string[] {

@@ -7,6 +7,7 @@ import type { DigestOf } from '../files/file-digest.js';
 import type { TemplateFacts } from '../model/facts.js';
 import type { RenderedService } from '../model/rendered.js';
 import { StepFailed } from '../model/step-failed.js';
+import { withProxySteps } from '../proxy/proxy-steps.js';
 import { type ProxiesOn, type SizeOf, templateContext, templateMember } from '../template/context.js';
 import { admittedAddresses, firewallSteps } from './firewall.js';
 import { RenderError, renderService } from './render-service.js';
@@ -39,15 +40,27 @@ export async function renderManifest(
     const pools = withOwnNode(options.pools, facts, services);
     const context = templateContext(supplied?.service ?? service, facts, { ...options, directory, pools });
     try {
-      services.push(
-        await renderService(withFirewall(service, facts), context, supplied, options.runsDirectory),
-      );
+      const whole = withFirewall(withProxies(service, facts, options.supervisor), facts);
+      services.push(await renderService(whole, context, supplied, options.runsDirectory));
       await mkdir(directory, { recursive: true, mode: 0o700 });
     } catch (thrown) {
       throw StepFailed.of(service.name, thrown instanceof RenderError ? thrown.step : 'render', thrown);
     }
   }
   return services;
+}
+
+/** A proxy also asks nodes that are offline, so that it needs no agent when they return. Throws StepError. */
+function withProxies(
+  service: ManifestService,
+  { members, enrolled }: TemplateFacts,
+  supervisor: SupervisorKind,
+): ManifestService {
+  return withProxySteps(service, ({ service: name, nodes }) => {
+    if (supervisor !== 'systemd')
+      throw new StepError('"via: proxy" needs systemd, but this agent has "supervisor: process"');
+    return admittedAddresses({ nodes: [nodes], services: [name] }, members.map(templateMember), enrolled);
+  });
 }
 
 /** The rules come first, so that the port is never open. Throws StepError on a host that can't enforce them. */

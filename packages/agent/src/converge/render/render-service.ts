@@ -34,6 +34,7 @@ import type {
   RenderedService,
   RenderedStep,
 } from '../model/rendered.js';
+import { localProxies } from '../proxy/local-proxy.js';
 import { outerWaitOf, type TemplateContext } from '../template/context.js';
 import { Renderer } from '../template/renderer.js';
 import { renderDrain } from './render-drain.js';
@@ -110,8 +111,10 @@ export async function renderService(
   const ports = await attributed('ports', () => renderPorts(service.ports, renderer, container?.published));
   const replaces = await attributed('replaces', () => renderReplaced(service.replaces, renderer));
   const actions = await attributed('actions', () => renderActions(service.actions ?? [], renderer));
+  const proxies = localProxies(service);
   return {
     ...parts,
+    ...(proxies.length === 0 ? {} : { localProxies: proxies }),
     ...(actions.length === 0 ? {} : { actions }),
     ...(ports === undefined ? {} : { ports }),
     ...(replaces === undefined ? {} : { replaces }),

@@ -3,6 +3,7 @@ import { enclosingJoin, type ManifestService, type PoolMemory, ShoalError } from
 import { withTexts } from '../../trust/secrets/with-values.js';
 import type { TemplateFacts } from '../model/facts.js';
 import type { ConvergeState } from '../model/state.js';
+import { localProxies, proxyPort } from '../proxy/local-proxy.js';
 import { templateMember } from '../template/context.js';
 import { chooseMember } from './choose-member.js';
 
@@ -20,6 +21,9 @@ export function withAddresses(
   const members = facts.members.map(templateMember);
   const texts = addresses.map((address) => {
     const { path, port, service: name } = address;
+    const what = `the address of "${name}"`;
+    const proxy = address.proxy && localProxies(service).find((one) => one.service === name);
+    if (proxy) return { path, text: port === undefined ? proxy.host : `${proxy.host}:${proxyPort}`, what };
     const member = chooseMember({
       address,
       members,
@@ -35,7 +39,7 @@ export function withAddresses(
     pools.took(poolName(name), [member]);
     const isInUrl = port !== undefined || enclosingJoin(joins, path)?.encoding === 'url';
     const host = isInUrl && isIPv6(member.host) ? `[${member.host}]` : member.host;
-    return { path, text: port === undefined ? host : `${host}:${port}`, what: `the address of "${name}"` };
+    return { path, text: port === undefined ? host : `${host}:${port}`, what };
   });
   return withTexts(service, texts);
 }

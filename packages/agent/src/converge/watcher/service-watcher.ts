@@ -7,12 +7,16 @@ import type { HealthResult, Probe } from '../context/health.js';
 import type { ConvergeListener } from '../context/listener.js';
 import { outerDrainMs } from '../drain/guards.js';
 import type { ServiceInForce } from '../model/state.js';
+import { proxyProblem } from '../proxy/local-proxy.js';
 
 /** How often to check a service's process if no event arrives, in milliseconds. */
 const processIntervalMs = 15_000;
 
 /** How often to ask a service whether it is the primary, in milliseconds. Its users wait that long after a failover. */
 const primaryIntervalMs = 1000;
+
+/** How often to check local proxies, in milliseconds, and how many checks in a row must fail. A failover takes fewer. */
+const [proxyIntervalMs, proxyMisses] = [5000, 5];
 
 /** How often to check whether all services are healthy while somebody waits for it, in milliseconds. */
 const lookForHealthMs = 50;
@@ -24,6 +28,8 @@ interface Watched {
   health: HealthResult | undefined;
   /** Since when it is the primary, in ms since the epoch. */
   primarySince?: number | undefined;
+  /** Why a local proxy has failed its checks, and how often in a row. */
+  proxy?: { readonly problem: string; readonly misses: number } | undefined;
   /** The service is changing, so its old health check doesn't apply. */
   changing: boolean;
 }
@@ -84,9 +90,10 @@ export class ServiceWatcher {
         const known = before.get(service.name);
         const { status = unknownStatus, health } = known ?? {};
         const primarySince = service.health?.primary === undefined ? undefined : known?.primarySince;
+        const proxy = service.localProxies && known?.proxy;
         return [
           service.name,
-          { service, stop: new AbortController(), status, health, primarySince, changing: false },
+          { service, stop: new AbortController(), status, health, primarySince, proxy, changing: false },
         ];
       }),
     );
@@ -94,6 +101,7 @@ export class ServiceWatcher {
     for (const watched of this.#watched.values()) {
       void this.#watchHealth(watched);
       void this.#watchPrimary(watched);
+      void this.#watchProxies(watched);
       void this.#watchProcess(watched);
     }
   }
@@ -151,13 +159,14 @@ export class ServiceWatcher {
       const ms = outerDrainMs(service, services);
       return ms === undefined ? {} : { outerDrainMs: ms };
     };
-    return [...this.#watched.values()].map(({ service, status, health, primarySince }) => ({
+    return [...this.#watched.values()].map(({ service, status, health, primarySince, proxy }) => ({
       service: service.name,
       process: status.state,
       health: health === undefined ? 'unknown' : health.healthy ? 'healthy' : 'unhealthy',
       detail: [health?.detail, status.detail].filter(Boolean).join('; '),
       ...(status.warning === undefined ? {} : { warning: status.warning }),
       ...(health?.warning === undefined ? {} : { warning: health.warning }),
+      ...(proxy && proxy.misses >= proxyMisses && { warning: proxy.problem }),
       startedAtMs: status.startedAt ?? 0,
       restarts: status.restarts,
       ...(status.exit === undefined ? {} : { exit: status.exit }),
@@ -191,6 +200,22 @@ export class ServiceWatcher {
         this.#listener.reportChanged();
       }
       await this.#clock.sleep(untilNextRound(primaryIntervalMs, this.#clock.elapsed()), stop.signal);
+    }
+  }
+
+  async #watchProxies(watched: Watched): Promise<void> {
+    const { service, stop } = watched;
+    while (service.localProxies !== undefined && !stop.signal.aborted) {
+      let problem: string | undefined;
+      for (const proxy of service.localProxies) {
+        const { healthy, detail } = await this.#probe({ url: `http://${proxy.status}/`, timeoutMs: 2000 });
+        if (!healthy) problem = proxyProblem(proxy, detail);
+      }
+      const misses = (watched.proxy?.misses ?? 0) + 1;
+      const isNews = misses === proxyMisses || (misses > proxyMisses && problem !== watched.proxy?.problem);
+      watched.proxy = problem === undefined ? undefined : { problem, misses };
+      if (isNews) this.#listener.reportChanged();
+      await this.#clock.sleep(untilNextRound(proxyIntervalMs, this.#clock.elapsed()), stop.signal);
     }
   }
 

@@ -1,4 +1,5 @@
 import {
+  addressReferences,
   type Blueprint,
   evaluateCondition,
   type PackageStep,
@@ -17,6 +18,7 @@ export async function neededPackages(blueprint: Blueprint, service: ServiceSpec)
     names.map((name) => resolveParams(blueprint, service, { name, site })),
   );
   const words: string[] = service.reachableFrom === 'balancers' ? ['nftables'] : [];
+  if (addressReferences(service, { get: () => blueprint }).some(({ via }) => via)) words.push('haproxy');
   for (const step of blueprint.steps) {
     if (step.type !== 'package' || (step.manager ?? 'apt') !== 'apt') continue;
     for (const params of variants) {

@@ -39,6 +39,6 @@ function isShort(value: unknown): boolean {
   if (Array.isArray(value)) return inlineYaml(value).length <= longestInline;
   return (
     members.length === 0 ||
-    /^(secret|certificate|signingKey|address|host|site)$/.test(Object.keys(value).join())
+    /^(secret|certificate|signingKey|(address|host)(,via)?|site)$/.test(Object.keys(value).join())
   );
 }

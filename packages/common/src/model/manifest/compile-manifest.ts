@@ -7,6 +7,7 @@ import { parameterPlaces, type SchemaPlace } from '../blueprint/schema-places.js
 import { certificateReferences } from '../certificates/certificate-references.js';
 import { addressesAmong } from '../references/address-references.js';
 import { joinedTextsAmong } from '../references/joined-texts.js';
+import { isBridged, proxyTarget } from '../references/local-proxy.js';
 import { secretReferences } from '../secrets/references.js';
 import { signingKeyReferences } from '../signing-keys/key-references.js';
 import { orderServices } from '../spec/service-order.js';
@@ -60,7 +61,7 @@ export function compileManifest(sources: ManifestSources): Manifest {
     const firewall = firewallOf(name, spec, blueprints);
     services.push({
       ...compileService(name, service, blueprint, { params, secrets: placed, proxies }),
-      ...placeTexts(parameterPlaces(blueprint, params), sources),
+      ...placeTexts(parameterPlaces(blueprint, params), sources, isBridged(blueprint, params)),
       ...(images === undefined ? {} : { images }),
       ...(firewall && { firewall }),
       ...(tasks.length > 0 && { tasks, ...(blueprint.tasks && { taskRunner: blueprint.tasks }) }),
@@ -99,13 +100,17 @@ function placeSecrets(
 function placeTexts(
   places: readonly SchemaPlace[],
   { spec, blueprints }: ManifestSources,
+  bridged: boolean,
 ): Pick<ManifestService, 'joins' | 'addresses'> {
   const joins = joinedTextsAmong(places).map(({ path, encoding }) => ({ path, encoding }));
-  const addresses = addressesAmong(places).map(({ path, name, key }): ManifestAddress => {
+  const addresses = addressesAmong(places).map(({ path, name, key, via }): ManifestAddress => {
     const { nodes = [], blueprint = '' } = spec.services[name] ?? {};
     const port = key === 'address' ? mainPort(spec, name, blueprints) : undefined;
     const hasPrimary = blueprints.get(blueprint)?.health?.primary !== undefined;
-    return { path, service: name, nodes, ...(port && { port }), ...(hasPrimary && { primary: true }) };
+    const address = { path, service: name, nodes, ...(port && { port }) };
+    const target = via === undefined ? undefined : proxyTarget(spec, name, blueprints);
+    if (target) return { ...address, proxy: { ...target, ...(bridged && { bridged }) } };
+    return { ...address, ...(hasPrimary && { primary: true }) };
   });
   return { ...(joins.length > 0 && { joins }), ...(addresses.length > 0 && { addresses }) };
 }

@@ -54,6 +54,15 @@ export interface ManifestAddress {
   readonly port?: number;
   /** Only the service's primary will do. */
   readonly primary?: true;
+  /** In place of `primary`: the address is that of a local proxy. `bridged`: for a container with its own network. */
+  readonly proxy?: ProxyTarget & { readonly bridged?: true };
+}
+
+/** The port of a service, and where each of its nodes answers over HTTP whether it is the primary. */
+export interface ProxyTarget {
+  readonly port: number;
+  readonly checkPort: number;
+  readonly checkPath: string;
 }
 
 /** A task of a service, with its defaults. */

@@ -67,7 +67,9 @@ export function reachabilityMistakes(
     const clients = Object.entries(spec.services)
       .filter(([name]) => !admitted.includes(name))
       .filter(([, other]) =>
-        addressReferences(other, blueprints).some(({ key, name }) => key === 'address' && name === service),
+        addressReferences(other, blueprints).some(
+          ({ key, name, via }) => (key === 'address' || via) && name === service,
+        ),
       );
     const messages = [
       ports.length === 0 &&

@@ -1,5 +1,6 @@
 import { isMapping } from '../../base/config/is-mapping.js';
 import type { DocumentPath } from '../../base/config/yaml-document.js';
+import type { Blueprint } from '../blueprint/blueprint.js';
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
 import { parameterPlaces, type SchemaPlace } from '../blueprint/schema-places.js';
 import { resolveEachLayer } from '../manifest/resolve-params.js';
@@ -11,14 +12,25 @@ export interface AddressReference {
   readonly path: DocumentPath;
   readonly name: string;
   readonly key: 'address' | 'host';
+  /** `proxy` in a valid spec. Absent: it leads directly to a node. */
+  readonly via?: string;
 }
 
 /** The reference that a value is, if its place allows one. */
 export function addressReference(value: unknown, path: DocumentPath): AddressReference | undefined {
-  const [[key, name] = [''], ...others] = isMapping(value) ? Object.entries(value) : [];
+  if (!isMapping(value)) return undefined;
+  const { via, ...rest } = value;
+  const [[key, name] = [''], ...others] = Object.entries(rest);
   const isReference =
     (key === 'address' || key === 'host') && others.length === 0 && typeof name === 'string';
-  return isReference ? { path, name, key } : undefined;
+  return isReference
+    ? {
+        path,
+        name,
+        key,
+        ...(via !== undefined && { via: typeof via === 'string' ? via : JSON.stringify(via) }),
+      }
+    : undefined;
 }
 
 /** The references among these places: where the schema expects text, and in the parts of joined texts. */
@@ -34,7 +46,10 @@ export function addressesAmong(places: readonly SchemaPlace[]): AddressReference
 }
 
 /** The references of a service, once each, with their paths within the service: `['perNode', 'n1', 'url']`. */
-export function addressReferences(service: ServiceSpec, blueprints: BlueprintSet): AddressReference[] {
+export function addressReferences(
+  service: ServiceSpec,
+  blueprints: { get(reference: string): Blueprint | undefined },
+): AddressReference[] {
   const blueprint = blueprints.get(service.blueprint);
   if (blueprint === undefined) return [];
   const found = resolveEachLayer(blueprint, service).flatMap(({ params, sourceOf }) =>

@@ -5,6 +5,7 @@ import { mainPort } from '../manifest/backend-ports.js';
 import { paramLayers } from '../manifest/resolve-params.js';
 import type { ServiceSpec, Spec } from '../spec/spec.js';
 import { addressReferences } from './address-references.js';
+import { proxyTarget } from './local-proxy.js';
 
 /** A problem at a path within a service. */
 export interface ReferenceFinding {
@@ -18,8 +19,8 @@ export function addressMistakes(
   spec: Spec,
   blueprints: BlueprintSet,
 ): ReferenceFinding[] {
-  return addressReferences(service, blueprints).flatMap(({ path, name, key }) => {
-    const found = (message: string) => [{ path: [...path, key], message }];
+  return addressReferences(service, blueprints).flatMap(({ path, name, key, via }) => {
+    const found = (message: string, at: string = key) => [{ path: [...path, at], message }];
     if (!Object.hasOwn(spec.services, name))
       return found(`unknown service "${name}"${meantOrKnown(name, Object.keys(spec.services))}`);
     const pinned = spec.services[name]?.blueprint ?? '';
@@ -28,6 +29,15 @@ export function addressMistakes(
       return found(
         `${pinned} doesn't report its primary; give service "${name}" the blueprint ${newest.name}@${newest.version}`,
       );
+    if (via !== undefined) {
+      if (via !== 'proxy') return found(`expected "via: proxy", found "via: ${via}"`, 'via');
+      if (proxyTarget(spec, name, blueprints) !== undefined) return [];
+      const message =
+        blueprints.get(pinned)?.health?.primary === undefined
+          ? `service "${name}" has no primary for a proxy to follow; remove "via", or refer to a load balancer in front of it`
+          : `a proxy needs service "${name}" to have the same port on all its nodes, and the same http://HOST:PORT/PATH in health.primary; remove the overrides of its ports, or "via"`;
+      return found(message, 'via');
+    }
     if (key === 'host' || mainPort(spec, name, blueprints) !== undefined) return [];
     return found(
       `service "${name}" has no parameter listenPort or port that is the same on all its nodes; use { host: ${name} }, and add the port`,
@@ -35,7 +45,7 @@ export function addressMistakes(
   });
 }
 
-const referenceInText = /\{ ?(secret|address|host): ?([a-z0-9._-]{1,63}) ?\}/g;
+const referenceInText = /\{ ?(secret|address|host): ?([a-z0-9._-]{1,63})(, ?via: ?proxy)? ?\}/g;
 
 /** Texts that look as if they referred to one of these secrets or services. They are passed on as they are. */
 export function literalReferences(
@@ -47,12 +57,12 @@ export function literalReferences(
       return Object.entries(value).flatMap(([key, part]) =>
         search(part, [...path, Array.isArray(value) ? Number(key) : key]),
       );
-    const [text, key, found] =
+    const [text, key, found, via] =
       [...String(value).matchAll(referenceInText)].find(([, kind, name = '']) =>
         known[kind === 'secret' ? kind : 'address'].includes(name),
       ) ?? [];
     if (text === undefined) return [];
-    const advice = `write the text in parts: { url: ["before", { ${key}: ${found} }, "after"] }, or with "text" for no encoding`;
+    const advice = `write the text in parts: { url: ["before", { ${key}: ${found}${via ? ', via: proxy' : ''} }, "after"] }, or with "text" for no encoding`;
     return [{ path, message: `"${text}" is inside a text, so it isn't replaced; ${advice}` }];
   };
   return paramLayers(service).flatMap(({ params, path }) => search(params, path));

@@ -38,8 +38,12 @@ const app = blueprint('app', {
   },
 });
 const database = blueprint('database', {
-  parameters: { listenPort: { type: 'integer', default: 5432, description: 'Port' } },
-  health: { url: 'http://localhost/health', primary: 'http://localhost/primary' },
+  parameters: {
+    listenPort: { type: 'integer', default: 5432, description: 'Port' },
+    healthPort: { type: 'integer', default: 8009, description: 'Port' },
+  },
+  variables: { monitor: 'http://{{ node.address }}:{{ params.healthPort }}' },
+  health: { url: 'http://localhost/health', primary: '{{ monitor }}/primary' },
 });
 const blueprints = createBlueprintSet([
   app,
@@ -86,6 +90,24 @@ t.test(
     ]);
   },
 );
+
+t.test('a local proxy gets the ports of the service, which must have a primary', async (t) => {
+  const { app, order } = await checked('url: { via: proxy, host: db }', 'params: { healthPort: 9009 }');
+  const proxy = { port: 5432, checkPort: 9009, checkPath: '/primary' };
+  t.strictSame(app?.addresses, [{ path: ['url'], service: 'db', nodes: ['n1'], proxy }]);
+  t.equal(order[0], 'db');
+  for (const [reference, message, ofDatabase] of [
+    ['{ address: db, via: lb }', /^s.yaml:3:73: expected "via: proxy", found "via: lb"/],
+    ['{ url: [{ address: db, via: [proxy] }] }', /expected "via: proxy"/],
+    ['{ host: worker, via: proxy }', /"worker" has no primary/],
+    ['{ host: db, via: proxy }', /the same port on all/, 'perNode: { n1: { healthPort: 1 } }'],
+    ['{ host: db, via: proxy }', /would lock out app/, 'reachableFrom: balancers'],
+  ] as const)
+    await t.rejects(checked(`url: ${reference}`, ofDatabase), { message }, reference);
+  t.match((await checked('free: { a: "x{ address: db, via: proxy }" }')).warnings, [
+    /"before", { address: db, via: proxy },/,
+  ]);
+});
 
 t.test('where a mapping was allowed before, it keeps its meaning', async (t) => {
   const { app, order } = await checked(

@@ -25,7 +25,7 @@ export function renderedText(value: unknown): string {
     Map(_key, mapping: YAMLMap) {
       const keys = mapping.items.map(({ key }) => key).join();
       mapping.flow =
-        /^(secret|certificate|signingKey|address|host|site)$/.test(keys) &&
+        /^(secret|certificate|signingKey|(address|host)(,via)?|site)$/.test(keys) &&
         isShort([mapping.items[0]?.value]);
     },
     Scalar(_key, scalar) {

@@ -20,7 +20,8 @@ export type Member = readonly [key: string, input: Input | undefined];
 export type Create = (kind: Reference['kind'], path: readonly string[], hosts: readonly string[]) => string;
 
 /** References that people type into text fields, as they would in a spec. */
-const typedReference = /^\{ *(secret|certificate|signingKey|address|host): +([\w.-]+) *\}$/;
+const typedReference =
+  /^\{ *(secret|certificate|signingKey|address|host): +([\w.-]+)(?: *, *via: +(\w+))? *\}$/;
 
 /** The schemas of a mapping's fixed keys. */
 export function properties(schema: JsonSchema): Readonly<Record<string, JsonSchema>> {
@@ -69,10 +70,13 @@ export function toInput(schema: JsonSchema, value: unknown): Input | undefined {
 function textInput(value: unknown): Input | undefined {
   if (typeof value === 'string')
     return typedReference.test(value) ? undefined : { kind: 'text', text: value };
-  const [[key, name] = [], ...others] = isMapping(value) ? Object.entries(value) : [];
-  if (typeof name !== 'string' || others.length > 0) return undefined;
-  if (key === 'secret' || key === 'certificate') return { kind: key, name };
-  const text = `{ ${key}: ${name} }`;
+  if (!isMapping(value)) return undefined;
+  const { via, ...rest } = value;
+  const [[key, name] = [], ...others] = Object.entries(rest);
+  if (typeof name !== 'string' || others.length > 0 || (via !== undefined && via !== 'proxy'))
+    return undefined;
+  if (!via && (key === 'secret' || key === 'certificate')) return { kind: key, name };
+  const text = `{ ${key}: ${name}${via ? ', via: proxy' : ''} }`;
   return typedReference.test(text) ? { kind: 'text', text } : undefined;
 }
 
@@ -88,8 +92,8 @@ export function toValue(
     case undefined:
       return undefined;
     case 'text': {
-      const [, key, name] = typedReference.exec(input.text) ?? [];
-      return key === undefined ? input.text : { [key]: name };
+      const [, key, name, via] = typedReference.exec(input.text) ?? [];
+      return key === undefined ? input.text : { [key]: name, ...(via && { via }) };
     }
     case 'number':
     case 'json':

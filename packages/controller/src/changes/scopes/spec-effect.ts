@@ -7,6 +7,7 @@ import {
   mainPort,
   orderServices,
   proxiesOf,
+  proxyTarget,
   resolveParams,
   runsOn,
   type Scope,
@@ -119,9 +120,10 @@ function effectsOf(content: RevisionContent, name: string): (place: NodePlace) =
   const blueprint = service && content.blueprints.get(service.blueprint);
   if (service === undefined || blueprint === undefined) return () => ({});
   const { nodes: _nodes, params: _params, perSite: _perSite, perNode: _perNode, ...settings } = service;
-  const ports = addressReferences(service, content.blueprints).map(({ key, name: other }) =>
-    key === 'address' ? mainPort(content.spec, other, content.blueprints) : undefined,
-  );
+  const ports = addressReferences(service, content.blueprints).map(({ key, name: other, via }) => {
+    if (via) return JSON.stringify(proxyTarget(content.spec, other, content.blueprints));
+    return key === 'address' ? mainPort(content.spec, other, content.blueprints) : undefined;
+  });
   const everywhere = {
     addresses: ports.join(),
     settings: hashOf(settings),

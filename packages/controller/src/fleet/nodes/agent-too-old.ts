@@ -11,6 +11,7 @@ const needed = [
   'runsContainers',
   'takesLongSecrets',
   'runsApplications',
+  'runsLocalProxies',
 ] as const;
 
 /**
@@ -37,6 +38,8 @@ export function agentTooOld(
       return new ShoalError('container-agent-too-old', text('container', name));
     if (!session.can('runsApplications') && needsApplications(service))
       return new ShoalError('application-agent-too-old', text('blueprint or parameters', name));
+    if (!session.can('runsLocalProxies') && service.addresses?.some(({ proxy }) => proxy))
+      return new ShoalError('application-agent-too-old', text('local proxy', name));
     const long = secrets?.find((one) => vault.sealedBytes(one.name, one.version) > longestForOlder);
     if (long !== undefined && !session.can('takesLongSecrets'))
       return new ShoalError('secret-agent-too-old', text(`large secret "${long.name}"`, name));

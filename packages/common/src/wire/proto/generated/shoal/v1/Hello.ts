@@ -82,6 +82,10 @@ export interface Hello {
    * The agent understands `CheckRequest.fetch_ahead`.
    */
   'fetchesAhead'?: (boolean);
+  /**
+   * The agent understands `proxy` in the `addresses` of manifests.
+   */
+  'runsLocalProxies'?: (boolean);
   '_probes'?: "probes";
   '_adopts'?: "adopts";
   '_makesReports'?: "makesReports";
@@ -91,6 +95,7 @@ export interface Hello {
   '_runsContainers'?: "runsContainers";
   '_takesLongSecrets'?: "takesLongSecrets";
   '_runsApplications'?: "runsApplications";
+  '_runsLocalProxies'?: "runsLocalProxies";
   '_compressedManifests'?: "compressedManifests";
   '_sharedHeads'?: "sharedHeads";
   '_fetchesAhead'?: "fetchesAhead";
@@ -176,6 +181,10 @@ export interface Hello__Output {
    * The agent understands `CheckRequest.fetch_ahead`.
    */
   'fetchesAhead'?: (boolean);
+  /**
+   * The agent understands `proxy` in the `addresses` of manifests.
+   */
+  'runsLocalProxies'?: (boolean);
   '_probes'?: "probes";
   '_adopts'?: "adopts";
   '_makesReports'?: "makesReports";
@@ -185,6 +194,7 @@ export interface Hello__Output {
   '_runsContainers'?: "runsContainers";
   '_takesLongSecrets'?: "takesLongSecrets";
   '_runsApplications'?: "runsApplications";
+  '_runsLocalProxies'?: "runsLocalProxies";
   '_compressedManifests'?: "compressedManifests";
   '_sharedHeads'?: "sharedHeads";
   '_fetchesAhead'?: "fetchesAhead";

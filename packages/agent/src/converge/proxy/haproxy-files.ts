@@ -1,0 +1,155 @@
+import type { ProxyTarget } from '@shoal/common';
+import { noPrimary } from './local-proxy.js';
+
+/** How long a new connection waits for a primary: longer than a failover with default settings. */
+const holdSeconds = 20;
+
+/** The file `members`, which the proxy reads while it runs. */
+export function membersFile({ port, checkPort, checkPath }: ProxyTarget, hosts: readonly string[]): string {
+  return hosts.map((host) => `${host} ${port} ${checkPort} ${checkPath}\n`).join('');
+}
+
+/**
+ * The file `haproxy.cfg`. HAProxy must start in its directory, with the sockets for clients and for its status as
+ * descriptors 3 and 4. `clients`: a file with the networks that may connect; default all.
+ */
+export function haproxyConfig(clients?: string): string {
+  const admit = clients === undefined ? '' : `  tcp-request connection reject unless { src -f ${clients} }\n`;
+  return `# Written by Shoal. Changes are overwritten.
+global
+  nbthread 1
+  maxconn 8000
+  no strict-limits
+  lua-load follow-primary.lua
+
+defaults
+  timeout connect 3s
+  timeout client 24d
+  timeout server 24d
+  timeout client-fin 30s
+  option tcpka
+
+listen primary
+  bind fd@3
+${admit}  tcp-request inspect-delay ${holdSeconds + 5}s
+  tcp-request content lua.await-primary
+  tcp-request content reject unless { lua.primary -m str usable }
+  server primary 127.0.0.1:1
+
+frontend status
+  mode http
+  bind fd@4
+  timeout client 10s
+  http-request return status 200 if { lua.primary -m str usable }
+  http-request return status 503 hdr Shoal-Reason "${noPrimary}"
+`;
+}
+
+/** The file `follow-primary.lua`. The decision "local proxy" explains why it replaces HAProxy's own checks. */
+export const followPrimary: string = String.raw`-- Written by Shoal. Changes are overwritten.
+-- A member is a line of the file "members": its host and port, and the port and path of its check.
+
+local members, watchers = {}, {}
+-- is_confirmed: it is a member, and its check succeeds. is_usable: connections go there.
+local primary, is_confirmed, is_usable = nil, false, false
+local checks_begun, checks_done, checked_at, seconds = 0, 0, 0, 0
+
+local function now()
+    local time = core.now()
+    return time.sec + time.usec / 1e6
+end
+
+local function read_members()
+    local file = io.open("members")
+    if not file then return end
+    local found = {}
+    for line in file:read("a"):gmatch("(%S+ %d+ %d+ %S+)\n") do found[line] = true end
+    file:close()
+    if next(found) then members = found end
+end
+
+local function fields(member)
+    return member:match("(%S+) (%d+) (%d+) (%S+)")
+end
+
+-- The first line of the answer to a request. Without a request: whether the port accepts a connection.
+local function exchange(host, port, request)
+    local socket = core.tcp()
+    socket:settimeout(1)
+    local is_done, answer = pcall(function()
+        return socket:connect(host .. ":" .. port) and (not request or socket:send(request) and socket:receive("*l"))
+    end)
+    socket:close()
+    return is_done and answer
+end
+
+-- nil: it doesn't answer.
+local function is_primary(member)
+    local host, _, port, path = fields(member)
+    local line = exchange(host, port, "GET " .. path .. " HTTP/1.0\r\n\r\n")
+    local status = line and line:match("^HTTP/%S+ (%d)")
+    if status then return status == "2" or status == "3" end
+end
+
+local function use(member)
+    local host, port = fields(member)
+    local server = core.backends.primary.servers.primary
+    if not primary or primary:match("%S+ %d+") ~= member:match("%S+ %d+") then
+        -- Clients of a lost host would wait for minutes.
+        server:shut_sess()
+        server:set_addr(host, port)
+    end
+    core.Info("the primary is " .. host)
+    primary, is_confirmed, is_usable, checks_done = member, true, true, checks_begun
+end
+
+local function check()
+    checks_begun = checks_begun + 1
+    local number, host, port = checks_begun, fields(primary)
+    local answer = is_primary(primary)
+    -- Only the program that answers checks may be down.
+    local serves = answer or (answer == nil and exchange(host, port))
+    if number <= checks_done or not is_usable then return end
+    if not serves then core.Warning(host .. " is no longer the primary, or doesn't answer") end
+    is_confirmed, is_usable, checks_done, checked_at = answer and members[primary], serves, number, now()
+end
+
+-- Each member has a task, so that a silent one delays no other.
+local function watch(member)
+    local watcher = { seen = seconds }
+    watchers[member] = watcher
+    core.register_task(function()
+        while watchers[member] == watcher and (members[member] or member == primary and is_usable) do
+            watcher.seen = seconds
+            if member == primary and is_usable then
+                if math.abs(now() - checked_at) > 0.9 then check() end
+            elseif not is_confirmed and is_primary(member) and not is_confirmed then
+                use(member)
+            end
+            core.msleep(200)
+        end
+    end)
+end
+
+core.register_task(function()
+    while true do
+        seconds = seconds + 1
+        pcall(read_members)
+        for member in pairs(members) do
+            -- This also replaces a task that has failed or is stuck.
+            if not watchers[member] or seconds - watchers[member].seen > 5 then watch(member) end
+        end
+        core.msleep(1000)
+    end
+end)
+
+-- Clients reconnect as soon as a primary shuts down, so a new connection needs a fresh check.
+core.register_action("await-primary", { "tcp-req" }, function()
+    local deadline = seconds + ${holdSeconds}
+    if is_confirmed and math.abs(now() - checked_at) > 0.01 then check() end
+    -- HAProxy 2.6 can miss the end of a very short sleep, and then waits for the inspect-delay.
+    while not is_usable and seconds < deadline do core.msleep(150) end
+end)
+
+core.register_fetches("primary", function() return is_usable and "usable" or "none" end)
+`;
