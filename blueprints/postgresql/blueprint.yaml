@@ -326,6 +326,8 @@ steps:
       User=postgres
       ExecStart={{ command }} run-etcd
       SyslogIdentifier={{ unit }}-etcd
+      # If it loses its majority while it stops, it can hang, and the others need its next start. Its log is on disk.
+      TimeoutStopSec=5
       # It ends with 0 when it was removed from the members.
       Restart=on-failure
       RestartSec=2
