@@ -11,6 +11,7 @@ import { formatAddress, parseAddress, ShoalError, toServiceError } from '@shoal/
 import { listenFailure } from '../../records/cluster/listen-failure.js';
 import { AcceptedSockets } from './accepted-sockets.js';
 import { decodeLogBatch } from './decode-log-batch.js';
+import { showExpiredCertificates } from './expired-certificates.js';
 import type { MutualTlsCredentials } from './mutual-tls.js';
 
 /** Largest message that is received, in bytes. */
@@ -77,7 +78,7 @@ export async function startGrpcServer(options: {
   // grpc-js writes errors to stderr that are also thrown here. Setting its environment variable still enables
   // that.
   if (process.env['GRPC_VERBOSITY'] === undefined) setLogVerbosity(logVerbosity.NONE);
-  const server = new Server({ ...channelOptions, interceptors });
+  const server = new Server({ ...channelOptions, interceptors: [showExpiredCertificates, ...interceptors] });
   for (const { definition, handlers } of services) server.addService(withOwnDecoders(definition), handlers);
   const { host } = parseAddress(listen);
   const port = await bind(server, listen, credentials);
