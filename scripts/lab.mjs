@@ -38,6 +38,9 @@ const slowParts = {
     (await lab('subjects/directory/directory-lab.js')).ensureDirectoryLayers('trixie'),
   'protection-|truth-logs': async () =>
     (await lab('subjects/protection/protection-layer.js')).ensureProtectionLayers(),
+  'outage-year|outage-identity': async () =>
+    (await lab('subjects/outage/outage-aging.js')).ensureOutageLayers(),
+  'outage-identity': () => script('programs/keycloak.mjs', '--install'),
   'truth-': async () => (await lab('subjects/truth/truth-scene.js')).ensureCaddyLayer(),
   'containers-|truth-|outside-debian|guards-container|outage-switchover': async () =>
     (await lab('subjects/containers/containers-images.js')).buildImage({ version: '1' }),

@@ -322,6 +322,8 @@ export const subjects: readonly Subject[] = [
     [
       agent('membership/ follow-members. recover-files. host/mirrored-file. converge/certificates/ trust/'),
       agent('converge/proxy/ converge/attempt/await-proxy.'),
+      controller('serve/link/expired-certificates. people/enrol/readmissions.'),
+      ['test/lab/subjects/outage/outage-shop.py'],
       blueprints('postgresql/ shared/python/'),
     ],
     [lab('outage/'), integration('outage-return.')],

@@ -23,6 +23,8 @@ export interface ClusterOptions {
   containers?: boolean;
   /** The cluster's license; `null`: none, the free tier. Default: enterprise, without limits. */
   license?: TestLicense | null;
+  /** Runs for the controller's host and each node, before Shoal starts there. */
+  prepare?: (host: Host) => Promise<void>;
 }
 
 /** A controller and its nodes, each on its own host, installed from packages and joined by token. */
@@ -62,6 +64,7 @@ export async function createCluster(options: ClusterOptions = {}): Promise<Clust
     containers: options.containers ?? false,
     layers: await layersOf(names, options.layers ?? {}),
   });
+  for (const name of ['controller', ...names]) await options.prepare?.(lab.host(name));
   return await form(clusterOf(lab, 'controller', names), options.license);
 }
 

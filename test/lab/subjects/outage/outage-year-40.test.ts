@@ -1,0 +1,4 @@
+import t from 'tap';
+import { testShopOutage } from './outage-shop.js';
+
+await testShopOutage(t, 40);
