@@ -320,13 +320,16 @@ export const subjects: readonly Subject[] = [
   ),
   subject(
     [
-      agent('membership/ follow-members. recover-files. host/mirrored-file. converge/certificates/ trust/'),
       agent('converge/proxy/ converge/attempt/await-proxy.'),
       controller('serve/link/expired-certificates. people/enrol/readmissions.'),
       ['test/lab/subjects/outage/outage-shop.py'],
+      agent('membership/ follow-members. converge/certificates/ trust/'),
+      agent(
+        'recover-files. replace-lost-files. host/mirrored-file. converge/attempt/rediscover. converge/model/',
+      ),
       blueprints('postgresql/ shared/python/'),
     ],
-    [lab('outage/'), integration('outage-return.')],
+    [lab('outage/'), integration('outage-')],
   ),
   subject(
     [

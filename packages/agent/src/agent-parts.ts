@@ -2,6 +2,7 @@ import type { BanStore } from '@shoal/common';
 import type { ClusterNode } from './cluster/cluster-node.js';
 import type { Standalone } from './cluster/standalone/standalone.js';
 import type { Converger } from './converge/converger.js';
+import type { DamageReport } from './host/damage-report.js';
 import type { Membership } from './membership/membership.js';
 import type { Telemetry } from './observe/telemetry.js';
 import type { IdentityKeeper } from './trust/enrol/identity-keeper.js';
@@ -31,6 +32,7 @@ export interface AgentParts {
   readonly hostNames: HostNames;
   readonly telemetry: Telemetry;
   /** Applies the configuration to the host. */
+  readonly damage: DamageReport;
   readonly converger: Converger;
   /** Where the configuration comes from: the cluster, or a local spec. */
   readonly source: ClusterNode | Standalone;

@@ -25,9 +25,25 @@ export function agentStatus(parts: AgentParts, config: AgentConfig, startedAt: n
     tcpOnly: membership.stats()?.tcpOnly ?? [],
     pools: { state: lease.demands.pools, nodes: membership.pool.nodes().length },
     report: converger.report(),
-    problems: source.problems.map(({ text }) => text).filter((text) => text !== ''),
     spool: telemetry.waiting && { ...telemetry.waiting, maxBytes: config.spool.maxBytes },
+    problems: [
+      ...lossProblems(parts),
+      ...source.problems.map(({ text }) => text).filter((text) => text !== ''),
+    ],
+    damagedFiles: parts.damage.sentences,
   };
+}
+
+function lossProblems({ identity, converger, node, source }: AgentParts): string[] {
+  if (source.mode === 'enrolling' && identity.isLost)
+    return [
+      `this node has lost its identity, and leaves its services as they are. Run \`shoal node rm ${node.name}\`, configure a new join token, and restart the agent`,
+    ];
+  return converger.inForce().isLost
+    ? [
+        'a file of the agent was lost, so services are left as they are until the configuration is applied again',
+      ]
+    : [];
 }
 
 function clusterStatus(

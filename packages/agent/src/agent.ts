@@ -12,6 +12,7 @@ import { agentStatus } from './agent-status.js';
 import { type AgentSeams, createParts } from './create-parts.js';
 import { followMembers } from './follow-members.js';
 import type { AgentConfig } from './host/config.js';
+import { DamageReport } from './host/damage-report.js';
 import { hostFacts } from './host/host-facts.js';
 import { banRoutes } from './local-api/ban-routes.js';
 import { HealthAnswers } from './local-api/health-answers.js';
@@ -21,6 +22,7 @@ import { metricsSnapshot } from './local-api/snapshot.js';
 import type { AgentStatus } from './local-api/status.js';
 import { addressHints, ownAddress } from './membership/own-address.js';
 import { recoverFiles } from './recover-files.js';
+import { replaceLostFiles } from './replace-lost-files.js';
 import { IdentityKeeper } from './trust/enrol/identity-keeper.js';
 import { SecretStore } from './trust/secrets/secret-store.js';
 import { confirmSharedUpgrade } from './upkeep/upgrade/shared-host.js';
@@ -78,15 +80,15 @@ export class Agent {
     const running = new Parts(logger);
     running.add('lock', () => lock.release());
     try {
-      const damagedFiles = await recoverFiles(dataDir, logger);
+      const serials = await recoverFiles(dataDir, secrets);
       const identity = await IdentityKeeper.open(dataDir, config.cluster, logger);
       const address = await ownAddress(addressHints(config, identity.current));
       const facts = await hostFacts(config.supervisor);
       const healthAddress = (): string => agent.#ports.localHealthAddress;
-      const parts = createParts(
-        { config, logger, secrets, identity, address, facts, damagedFiles, healthAddress },
-        seams,
-      );
+      const damage = new DamageReport(logger);
+      const basis = { config, logger, secrets, identity, address, facts, damage, healthAddress };
+      await replaceLostFiles(basis, serials);
+      const parts = createParts(basis, seams);
       const agent: Agent = new Agent(config, logger, parts, running);
       await agent.#start();
       return agent;
@@ -135,9 +137,10 @@ export class Agent {
       membership.pool.usePools(lease.demands.pools);
       running.add('logs', () => telemetry.close());
       await telemetry.open();
+      await this.#parts.damage.scan(Object.values(telemetry.directories));
     }
     running.add('host names', () => hostNames.stop());
-    await hostNames.start(identity.current !== undefined);
+    await hostNames.start(identity.current !== undefined || identity.isLost);
     await running.start('bans', this.#parts.bans);
     await running.start('local API', this.#localApi);
     await running.start('metrics', this.#ports.metrics);

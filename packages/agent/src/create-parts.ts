@@ -9,6 +9,8 @@ import type { Converger } from './converge/converger.js';
 import { createConverger } from './converge/create-converger.js';
 import { gossipFacts, healthFacts, templateFacts } from './facts.js';
 import type { AgentConfig } from './host/config.js';
+import type { DamageReport } from './host/damage-report.js';
+import { writeMirrored } from './host/mirrored-file.js';
 import { Membership } from './membership/membership.js';
 import { Telemetry } from './observe/telemetry.js';
 import type { IdentityKeeper } from './trust/enrol/identity-keeper.js';
@@ -26,8 +28,7 @@ export interface AgentBasis {
   readonly address: string;
   /** Facts about this host. */
   readonly facts: Readonly<Record<string, string>>;
-  /** What was wrong with the agent's own files at its start, for people. */
-  readonly damagedFiles: readonly string[];
+  readonly damage: DamageReport;
   /** The host:port at which this host reaches the agent's health address; empty if there is none. */
   readonly healthAddress: () => string;
 }
@@ -42,7 +43,7 @@ export interface AgentSeams {
 
 /** Creates the parts of an agent, and connects them with each other. None of them runs yet. */
 export function createParts(basis: AgentBasis, seams: AgentSeams): AgentParts {
-  const { config, logger, secrets, identity, address, facts } = basis;
+  const { config, logger, secrets, identity, address, facts, damage } = basis;
   const { dataDir } = config;
   const node = {
     get name() {
@@ -67,7 +68,7 @@ export function createParts(basis: AgentBasis, seams: AgentSeams): AgentParts {
       converger.factsChanged();
     },
   });
-  const bans = new BanStore(dataDir, logger);
+  const bans = new BanStore(dataDir, logger, Date.now, writeMirrored);
   const membership: Membership = new Membership({
     bans: new BanGossip(bans),
     node: node.name,
@@ -120,7 +121,7 @@ export function createParts(basis: AgentBasis, seams: AgentSeams): AgentParts {
     members: () => membership.members(),
     problemChanged: () => source.connection?.link.reportChanged(),
   });
-  const workers = { node, bans, hostNames, identity, lease, membership, telemetry, converger };
+  const workers = { node, bans, hostNames, identity, lease, membership, telemetry, converger, damage };
   const source: ClusterNode | Standalone = createSource(basis, workers, seams.backoff);
   const parts: AgentParts = { ...workers, source };
   return parts;

@@ -1,69 +1,69 @@
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { createLogger } from '@shoal/common';
-import t, { type Test } from 'tap';
-import { StateFile } from './converge/model/state-file.js';
-import { writeMirrored } from './host/mirrored-file.js';
+import t from 'tap';
+import { DamageReport } from './host/damage-report.js';
+import { dataFile } from './host/data-files.js';
+import { isLost, writeMirrored } from './host/mirrored-file.js';
 import { recoverFiles } from './recover-files.js';
+import { isRemovedWithToken } from './trust/enrol/removed-mark.js';
+import { SecretStore } from './trust/secrets/secret-store.js';
+import { TaskRecord } from './upkeep/maintenance/task-record.js';
 
-const logger = createLogger({ name: 'agent', level: 'silent' });
+// test/integration/outage-state.test.ts damages the files of a running node. These are the other files and cases.
 
-/** A data directory in which a service was stopped after an earlier save. */
-async function scene(t: Test) {
-  const dataDir = t.testdir();
-  mkdirSync(join(dataDir, 'converge'));
-  const path = join(dataDir, 'converge/state.json');
-  const state = new StateFile(path);
-  await state.update({ stopped: [] });
-  const earlier = readFileSync(path, 'utf8');
-  await state.update({ stopped: ['shop'] });
-  const start = async () => {
-    const found = await recoverFiles(dataDir, logger);
-    const next = new StateFile(path);
-    await next.load();
-    return { found, state: next.current };
-  };
-  return { dataDir, path, earlier, start };
+const read = (path: string): string => readFileSync(path, 'utf8');
+
+async function recover(dataDir: string): Promise<string[]> {
+  await recoverFiles(dataDir, new SecretStore(dataDir));
+  const report = new DamageReport(createLogger({ name: 'agent', level: 'silent' }));
+  await report.scan([dataDir]);
+  return report.sentences;
 }
 
-for (const [kind, damage] of Object.entries({
-  empty: () => '',
-  'cut short': (text: string) => text.slice(0, -9),
-  'full of zeros': (text: string) => '\0'.repeat(text.length),
-  outdated: (text: string) => text,
-})) {
-  t.test(`a state that is ${kind} is set aside, restored and reported`, async (t) => {
-    const { path, earlier, start } = await scene(t);
-    writeFileSync(path, damage(earlier));
-    t.match(await start(), { found: [/state.json was damaged or outdated/], state: { stopped: ['shop'] } });
-    t.equal(readFileSync(`${path}.damaged`, 'utf8'), damage(earlier));
-    t.same((await start()).found, []);
+for (const [file, field] of [
+  ['pendingKey', 'keyPem'],
+  ['removedMark', 'tokenId'],
+  ['hostNames', 'addresses'],
+] as const) {
+  t.test(`the file ${file} is restored if it is empty, cut short, zeroed, foreign or outdated`, async (t) => {
+    const dataDir = t.testdir();
+    const path = dataFile(dataDir, file);
+    await writeMirrored(path, { [field]: 'old' });
+    const old = read(path);
+    await writeMirrored(path, { [field]: 'new' });
+    for (const bad of ['', old.slice(0, -9), '\0'.repeat(old.length), '{}', old]) {
+      writeFileSync(path, bad);
+      t.match(await recover(dataDir), [/was restored from its copy/]);
+      t.same([JSON.parse(read(path))[field], read(`${path}.damaged`)], ['new', bad]);
+    }
+    utimesSync(`${path}.damaged`, 0, 0);
+    t.same(await recover(dataDir), [], 'the report ends');
   });
 }
 
-t.test('a damaged copy is written again, so that it helps the next time', async (t) => {
-  const { path, start } = await scene(t);
-  writeFileSync(`${path}.copy`, '');
-  t.same((await start()).found, []);
-  writeFileSync(path, '');
-  t.same((await start()).state.stopped, ['shop']);
+t.test('a copy replaces neither the file of an earlier agent, nor a deleted one', async (t) => {
+  const dataDir = t.testdir();
+  const path = dataFile(dataDir, 'task');
+  await writeMirrored(path, { id: 'before the downgrade' });
+  writeFileSync(path, '{"id":"after"}');
+  t.same([await recover(dataDir), read(`${path}.copy`)], [[], '{"id":"after"}']);
+  rmSync(path);
+  await recover(dataDir);
+  t.same(
+    readdirSync(dataDir).filter((name) => name.startsWith('task')),
+    [],
+  );
 });
 
-t.test('without a copy the agent starts, and knows that its state is lost', async (t) => {
-  const { path, start } = await scene(t);
-  for (const file of [path, `${path}.copy`]) writeFileSync(file, '');
-  t.match(await start(), { found: [/had no copy/], state: { isLost: true, manifest: null } });
+t.test('the state of a later version is not taken for damage', async (t) => {
+  const dataDir = t.testdir({ converge: { 'state.json': '{"format":2}' } });
+  await recover(dataDir);
+  t.notOk(isLost(dataFile(dataDir, 'state')));
 });
 
-t.test('the identity and the secrets are restored too, unless somebody has deleted them', async (t) => {
-  const { dataDir, start } = await scene(t);
-  for (const path of ['identity.json', 'converge/secrets.json'].map((name) => join(dataDir, name))) {
-    await writeMirrored(path, '{"a":1}');
-    writeFileSync(path, '{"a');
-    await start();
-    t.equal(readFileSync(path, 'utf8'), '{"a":1}');
-    rmSync(path);
-    await start();
-    t.same([path, `${path}.copy`].filter(existsSync), []);
-  }
+t.test('lost records neither repeat a maintenance task, nor bring a removed node back', async (t) => {
+  const dataDir = t.testdir({ 'task.json': '', 'removed.json': '' });
+  t.match(await recover(dataDir), [/had no usable copy/, /had no usable copy/]);
+  await t.rejects(TaskRecord.open(dataDir, 'reboot', false), /can't continue/);
+  t.ok(await isRemovedWithToken(dataDir, 'its old token'));
 });

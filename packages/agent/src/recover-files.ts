@@ -1,24 +1,78 @@
+import assert from 'node:assert';
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Logger } from '@shoal/common';
+import { jsonObject, listIfExists } from '@shoal/common';
+import { journalFiles, parseEntries } from './converge/attempt/journal.js';
 import { convergePaths } from './converge/context/paths.js';
-import { lostState } from './converge/model/state-file.js';
-import { recoverFile, replaceDamaged } from './host/mirrored-file.js';
+import { openServices } from './converge/model/state-file.js';
+import { type DataFile, dataFile } from './host/data-files.js';
+import { markLost, recoverFile, type VersionOf } from './host/mirrored-file.js';
+import { noteVersion } from './supervise/launch.js';
+import { isWholePosition } from './supervise/output-file.js';
+import { isWholeMark } from './trust/enrol/checkpoint-files.js';
+import { parseIdentity } from './trust/enrol/stored-identity.js';
+import { parseNodeKey } from './trust/secrets/node-key.js';
+import type { SecretStore } from './trust/secrets/secret-store.js';
 
-/**
- * Repairs the files that an agent needs to start. Returns a sentence for each one that was damaged. An identity or
- * secrets that are lost stay as they are, and their readers explain what to do.
- */
-export async function recoverFiles(dataDir: string, logger: Logger): Promise<string[]> {
-  const { state } = convergePaths(dataDir);
-  const found: string[] = [];
-  for (const path of [join(dataDir, 'identity.json'), join(dataDir, 'converge', 'secrets.json'), state]) {
-    const recovery = await recoverFile(path);
-    if (recovery === 'restored')
-      found.push(`${path} was damaged or outdated, and was restored from its copy`);
-    if (recovery !== 'lost' || path !== state) continue;
-    await replaceDamaged(path, lostState);
-    found.push(`${path} was damaged and had no copy, so the configuration is applied again`);
+/** The controller sends these again, so they have no copy. */
+const unmirrored = {
+  checkpointMark: isWholeMark,
+  checkpointCopy: (bytes: Buffer) => bytes.length > 0,
+} as const;
+
+type MirroredFile = Exclude<DataFile, 'secretsKey' | keyof typeof unmirrored>;
+
+/** The serial of each file; NaN: unknown. */
+export type Serials = ReadonlyMap<DataFile, number>;
+
+/** A JSON object with this field. `check` throws if it is unusable. A later format is left to the file's reader. */
+function json(field: string, check?: (text: string) => unknown): VersionOf {
+  return (text) => {
+    const content = jsonObject(text);
+    assert(content !== undefined && field in content);
+    if ((content['format'] ?? 1) === 1) check?.(text);
+    return Number(content['serial']);
+  };
+}
+
+function mirrored(secrets: SecretStore): Record<MirroredFile, VersionOf> {
+  return {
+    identity: json('keyPem', parseIdentity),
+    pendingKey: json('keyPem'),
+    removedMark: json('tokenId'),
+    lease: json('format'),
+    members: json('peers'),
+    nodeList: json('nodes'),
+    hostNames: json('addresses'),
+    bans: json('records'),
+    task: json('id'),
+    secrets: json('format', (text) => secrets.valuesIn(text)),
+    certificates: (text) => json('older')(secrets.open(text, 'the certificates')),
+    state: json('format', (text) => openServices(JSON.parse(text), secrets)),
+    drift: json('format'),
+  };
+}
+
+/** Checks each of the agent's files before anything reads it. Afterwards, it is either usable or set aside. */
+export async function recoverFiles(dataDir: string, secrets: SecretStore): Promise<Serials> {
+  const { attempt, run } = convergePaths(dataDir);
+  // The key never changes. If it is lost, so are the files that it has encrypted.
+  await recoverFile(dataFile(dataDir, 'secretsKey'), (text) => parseNodeKey(text).length);
+  await secrets.loadKey();
+  const serials = new Map<DataFile, number>();
+  for (const [file, versionOf] of Object.entries(mirrored(secrets)) as [DataFile, VersionOf][])
+    serials.set(file, await recoverFile(dataFile(dataDir, file), versionOf));
+  await recoverFile(journalFiles(attempt).begin, json('manifest'));
+  await recoverFile(journalFiles(attempt).entries, (text) => parseEntries(text, secrets).length);
+  for (const name of await listIfExists(run)) {
+    if (name.endsWith('.pid')) await recoverFile(join(run, name), noteVersion);
+    if (name.endsWith('.position')) await checkFile(join(run, name), isWholePosition);
   }
-  for (const text of found) logger.error(text);
-  return found;
+  for (const [file, isWhole] of Object.entries(unmirrored))
+    await checkFile(dataFile(dataDir, file as DataFile), isWhole);
+  return serials;
+}
+
+async function checkFile(path: string, isWhole: (bytes: Buffer) => boolean): Promise<void> {
+  if (!(await readFile(path).then(isWhole, () => true))) await markLost(path);
 }

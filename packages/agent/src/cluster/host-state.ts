@@ -1,16 +1,13 @@
 import { diskSpace, type NodeReport } from '@shoal/common';
 import type { ClusterOptions } from './options.js';
 
-/** Damaged files are repaired at the start, so their notice ends by itself. */
-const reportDamageS = 86_400;
-
 /** Measures clock, disk and UDP for a report to the controller. */
 export function hostState({
   config: { dataDir },
   membership,
   identity,
   hostNames,
-  damagedFiles,
+  damage,
 }: ClusterOptions): NonNullable<NodeReport['host']> {
   return {
     clockMs: Date.now(),
@@ -20,6 +17,6 @@ export function hostState({
     naming: { chosenAddress: identity.current?.chosenAddress ?? '', ...hostNames.report() },
     nodeList: membership.pool.nodeList.digest,
     gossipAddress: membership.address,
-    damagedFiles: process.uptime() < reportDamageS ? [...damagedFiles] : [],
+    damagedFiles: damage.sentences,
   };
 }

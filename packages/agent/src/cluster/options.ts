@@ -1,6 +1,7 @@
 import type { Backoff, Logger } from '@shoal/common';
 import type { Converger } from '../converge/converger.js';
 import type { AgentConfig, ClusterConfig } from '../host/config.js';
+import type { DamageReport } from '../host/damage-report.js';
 import type { Membership } from '../membership/membership.js';
 import type { Telemetry } from '../observe/telemetry.js';
 import type { IdentityKeeper } from '../trust/enrol/identity-keeper.js';
@@ -22,8 +23,7 @@ export interface ClusterOptions {
   readonly secrets: Pick<SecretStore, 'redactor'>;
   /** Facts about this host. */
   readonly facts: Readonly<Record<string, string>>;
-  /** What was wrong with the agent's own files at its start, for people. */
-  readonly damagedFiles: readonly string[];
+  readonly damage: DamageReport;
   /** Waits between attempts to reach the controller. */
   readonly backoff: () => Backoff;
 }

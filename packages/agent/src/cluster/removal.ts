@@ -1,4 +1,5 @@
 import { readableToken } from '../trust/enrol/configured-token.js';
+import { clearPendingKey } from '../trust/enrol/pending-key.js';
 import { isRemovedWithToken, writeRemovedMark } from '../trust/enrol/removed-mark.js';
 import type { Connection } from './connection.js';
 import type { ClusterOptions } from './options.js';
@@ -39,6 +40,7 @@ export async function leaveCluster(options: ClusterOptions, connection: Connecti
       await identity.remove();
     },
     () => connection.close(),
+    () => clearPendingKey(config.dataDir),
     () => options.hostNames.clear(),
     () => connection.checkpoint.delete(),
     () => telemetry.delete(),

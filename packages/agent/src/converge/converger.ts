@@ -80,7 +80,8 @@ export interface Converger {
   /** The full report of the present state, `full: true`. */
   report(): NodeReport;
   /** What runs on this host. */
-  inForce(): Pick<ConvergeState, 'manifest' | 'services' | 'stopped'> & Partial<Pick<ConvergeState, 'pools'>>;
+  inForce(): Pick<ConvergeState, 'manifest' | 'services' | 'stopped'> &
+    Partial<Pick<ConvergeState, 'pools' | 'isLost'>>;
   /** The packages whose versions the manifest in force sets. Rejects if it can't be rendered. */
   pinnedPackages(): Promise<readonly string[]>;
   observed(): readonly ObservedService[];

@@ -48,4 +48,6 @@ export interface AgentStatus {
     /** Older agents don't report it. */
     readonly maxBytes?: number;
   } | null;
+  /** The agent's own files that were set aside in the last day, for people. Older agents don't report it. */
+  readonly damagedFiles?: readonly string[];
 }

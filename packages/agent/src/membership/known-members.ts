@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
-import { join } from 'node:path';
-import { addressPattern, type MemberView, writeFileAtomic } from '@shoal/common';
+import { addressPattern, type MemberView } from '@shoal/common';
+import { dataFile } from '../host/data-files.js';
+import { writeMirrored } from '../host/mirrored-file.js';
 
 /** What an agent remembers about its cluster, to find it again without the controller. */
 export interface KnownMembers {
@@ -21,7 +22,10 @@ const nothing: KnownMembers = { peers: [], incarnation: 0, members: [] };
 /** Loads what an earlier run saved; nothing if the file is missing or can't be read. */
 export async function loadKnownMembers(dataDir: string): Promise<KnownMembers> {
   try {
-    const known = { ...nothing, ...(JSON.parse(await readFile(pathOf(dataDir), 'utf8')) as KnownMembers) };
+    const known = {
+      ...nothing,
+      ...(JSON.parse(await readFile(dataFile(dataDir, 'members'), 'utf8')) as KnownMembers),
+    };
     // An invalid address would make joining fail for all others too.
     return { ...known, peers: known.peers.filter((peer) => address.test(peer)) };
   } catch {
@@ -30,9 +34,5 @@ export async function loadKnownMembers(dataDir: string): Promise<KnownMembers> {
 }
 
 export async function saveKnownMembers(dataDir: string, known: KnownMembers): Promise<void> {
-  await writeFileAtomic(pathOf(dataDir), `${JSON.stringify(known)}\n`, { mode: 0o600 });
-}
-
-function pathOf(dataDir: string): string {
-  return join(dataDir, 'members.json');
+  await writeMirrored(dataFile(dataDir, 'members'), known);
 }

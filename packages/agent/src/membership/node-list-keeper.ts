@@ -1,5 +1,3 @@
-import { rm } from 'node:fs/promises';
-import { join } from 'node:path';
 import {
   type ListedNode,
   type Logger,
@@ -7,14 +5,19 @@ import {
   SerialQueue,
   type SignedNodeList,
   verifyNodeList,
-  writeFileAtomic,
 } from '@shoal/common';
+import { dataFile } from '../host/data-files.js';
+import { removeMirrored, writeMirrored } from '../host/mirrored-file.js';
 import { type Enrolled, withChange } from './enrolled.js';
 
 interface HeldList {
   readonly clusterId: string;
   readonly digest: string;
   readonly nodes: Enrolled;
+}
+
+export function saveNodeList(path: string, list: HeldList): Promise<void> {
+  return writeMirrored(path, { ...list, nodes: [...list.nodes] });
 }
 
 /** Keeps the controller's list of nodes, also on disk. It never expires, so an outage takes no node out of a pool. */
@@ -26,7 +29,7 @@ export class NodeListKeeper {
   readonly #saving = new SerialQueue();
 
   constructor(dataDir: string, logger: Logger, changed: () => void) {
-    this.#path = join(dataDir, 'node-list.json');
+    this.#path = dataFile(dataDir, 'nodeList');
     this.#logger = logger;
     this.#changed = changed;
   }
@@ -87,11 +90,8 @@ export class NodeListKeeper {
     void this.#saving
       .run(async () => {
         if (held !== this.#held) return;
-        if (held === undefined) await rm(this.#path, { force: true });
-        else
-          await writeFileAtomic(this.#path, JSON.stringify({ ...held, nodes: [...held.nodes] }), {
-            mode: 0o600,
-          });
+        if (held === undefined) await removeMirrored(this.#path);
+        else await saveNodeList(this.#path, held);
       })
       .catch((err: unknown) => this.#logger.warn({ err }, 'saving the node list failed'));
     this.#changed();

@@ -52,16 +52,20 @@ export class Telemetry {
     this.traffic = new Traffic(Date.now, (name) => redactedName(name, options.redactor()));
   }
 
+  get directories(): Readonly<Record<keyof Spools, string>> {
+    return { logs: join(this.#directory, 'logs'), stats: join(this.#directory, 'stats') };
+  }
+
   /** Opens the spools. From then on, logs are collected. */
   async open(): Promise<void> {
     const { maxBytes, logger, redactor } = this.#options;
     const logs = await Spool.open<SpooledLine>({
-      directory: join(this.#directory, 'logs'),
+      directory: this.directories.logs,
       maxBytes,
       logger,
     });
     const stats = await Spool.open<SpooledSample>({
-      directory: join(this.#directory, 'stats'),
+      directory: this.directories.stats,
       maxBytes: Math.min(maxBytes, statSpoolBytes),
       syncIntervalMs: statSyncMs,
       logger,

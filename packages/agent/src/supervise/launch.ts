@@ -3,7 +3,8 @@ import { existsSync, readFileSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
 import { commandEnvironment } from '../host/command.js';
-import { type ProcessIdentity, parseStat } from '../host/proc-stat.js';
+import { mirrorOf } from '../host/mirrored-file.js';
+import { isAlive, type ProcessIdentity, parseStat } from '../host/proc-stat.js';
 import { StepError } from '../host/step-error.js';
 import type { ProcessSpec } from './supervisor.js';
 
@@ -13,8 +14,8 @@ import type { ProcessSpec } from './supervisor.js';
  * in between. The program also starts if the file can't be written.
  */
 const noteAndBecome =
-  'note=$1; shift; IFS= read -r boot </proc/sys/kernel/random/boot_id; IFS= read -r stat </proc/$$/stat; ' +
-  '(umask 077; printf "%s %s\\n" "$boot" "$stat" >"$note"); exec "$@"';
+  'note=$1 copy=$2; shift 2; IFS= read -r boot </proc/sys/kernel/random/boot_id; IFS= read -r stat </proc/$$/stat; ' +
+  '(umask 077; for file in "$note" "$copy"; do printf "%s %s\\n" "$boot" "$stat" >"$file"; done); exec "$@"';
 
 /** Creates the working directory, and reports a missing program more clearly than a shell would. */
 export async function prepareLaunch(spec: ProcessSpec): Promise<void> {
@@ -34,7 +35,7 @@ function isInstalled(program: string): boolean {
 
 /** Starts a service's program in its own session. Both outputs go to the given file descriptor. */
 export function launch(spec: ProcessSpec, note: string, output: number): ChildProcess {
-  return spawn('/bin/sh', ['-c', noteAndBecome, 'shoal', note, ...(spec.command ?? [])], {
+  return spawn('/bin/sh', ['-c', noteAndBecome, 'shoal', note, mirrorOf(note), ...(spec.command ?? [])], {
     cwd: spec.directory,
     env: commandEnvironment(spec.environment),
     stdio: ['ignore', output, output],
@@ -50,12 +51,22 @@ export function noteOf(directory: string, service: string): string {
 /** The process in this file; undefined if there is none. */
 export function readNote(path: string): ProcessIdentity | undefined {
   try {
-    const [bootId = '', ...rest] = readFileSync(path, 'utf8').trim().split(' ');
-    const stat = parseStat(rest.join(' '));
-    const pid = Number(rest[0]);
-    if (stat === undefined || !Number.isInteger(pid)) return undefined;
-    return { pid, startTicks: stat.startTicks, bootId };
+    return parseNote(readFileSync(path, 'utf8'));
   } catch {
     return undefined;
   }
+}
+
+/** For `recoverFile`: of two notes, the one whose process runs is the newer one. */
+export function noteVersion(text: string): number {
+  return Number(isAlive(parseNote(text)));
+}
+
+function parseNote(text: string): ProcessIdentity {
+  const [bootId = '', ...rest] = text.trim().split(' ');
+  const stat = parseStat(rest.join(' '));
+  const pid = Number(rest[0]);
+  if (stat === undefined || !Number.isInteger(pid) || !text.endsWith('\n'))
+    throw new Error('the note is incomplete');
+  return { pid, startTicks: stat.startTicks, bootId };
 }

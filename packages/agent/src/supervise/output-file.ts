@@ -14,10 +14,12 @@ import {
 import { dirname } from 'node:path';
 import { noRedactor, type Redactor } from '@shoal/common';
 import { LineSplitter } from '../host/line-splitter.js';
+import { isLost } from '../host/mirrored-file.js';
 
 /** Disk space is released after reading this many bytes. */
 const releaseBytes = 4 * 1024 * 1024;
 const blockBytes = 4096;
+const positionBytes = 20;
 /** Wait to read several lines together, in milliseconds. */
 const gatherMs = 50;
 const keptLines = 40;
@@ -47,9 +49,16 @@ export class OutputFile {
   constructor(path: string, onLine: (line: string) => void, redactor: () => Redactor = () => noRedactor) {
     mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
     this.#fd = openSync(path, constants.O_RDWR | constants.O_APPEND | constants.O_CREAT, 0o600);
+    // Reading from the start would repeat every line, and all the space that was released.
+    const isSkipped = isLost(`${path}.position`);
     this.#positionFd = openSync(`${path}.position`, constants.O_RDWR | constants.O_CREAT, 0o600);
-    const noted = Number(readFileSync(this.#positionFd, 'utf8'));
+    const noted = isSkipped ? fstatSync(this.#fd).size : Number(readFileSync(this.#positionFd, 'utf8'));
     this.#position = Number.isInteger(noted) && noted <= fstatSync(this.#fd).size ? noted : 0;
+    try {
+      this.#note(this.#position);
+    } catch {
+      // A full disk must not keep the service from starting.
+    }
     this.#splitter = new LineSplitter({ splitBetween: redactor });
     this.#onLine = onLine;
     this.#stopWatching = watchFile(path, () => this.#schedule());
@@ -76,7 +85,7 @@ export class OutputFile {
       this.#position += read;
       for (const { text } of this.#splitter.push(this.#buffer.subarray(0, read))) this.#take(text);
     } while (read > 0);
-    writeSync(this.#positionFd, `${this.#position - this.#splitter.pendingBytes}`.padEnd(20), 0);
+    this.#note(this.#position - this.#splitter.pendingBytes);
     this.#release();
   }
 
@@ -89,7 +98,7 @@ export class OutputFile {
     this.#position = 0;
     this.#released = 0;
     ftruncateSync(this.#fd);
-    writeSync(this.#positionFd, '0'.padEnd(20), 0);
+    this.#note(0);
   }
 
   close(): void {
@@ -100,6 +109,10 @@ export class OutputFile {
     this.#stopWatching();
     closeSync(this.#fd);
     closeSync(this.#positionFd);
+  }
+
+  #note(position: number): void {
+    writeSync(this.#positionFd, `${position}`.padEnd(positionBytes), 0);
   }
 
   #take(line: string): void {
@@ -154,4 +167,9 @@ function watchFile(path: string, changed: () => void): () => void {
   } catch {
     return poll();
   }
+}
+
+/** Whether this is the whole content of a file `NAME.out.position`. */
+export function isWholePosition(bytes: Buffer): boolean {
+  return bytes.length === positionBytes && /^\d+ *$/.test(bytes.toString());
 }

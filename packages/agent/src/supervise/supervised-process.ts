@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { doubledWait, type Redactor } from '@shoal/common';
 import type { Clock } from '../host/clock.js';
 import { killGroup } from '../host/command.js';
+import { mirrorOf } from '../host/mirrored-file.js';
 import type { ProcessIdentity } from '../host/proc-stat.js';
 import { groupLives, identifyProcess, isAlive, isEndedBy, isReused } from '../host/proc-stat.js';
 import { StepError } from '../host/step-error.js';
@@ -154,7 +155,7 @@ export class SupervisedProcess {
       await this.#endGroup(running.identity);
       this.#listener.processChanged(this.#service);
     }
-    await rm(this.#note, { force: true });
+    for (const path of [this.#note, mirrorOf(this.#note)]) await rm(path, { force: true });
     this.#output.drain();
   }
 

@@ -11,21 +11,32 @@ import { digestOfBans, recordsOf, rowsOf } from './ban-wire.js';
 /** Changes from other nodes within this time are saved together, milliseconds. */
 const saveAfterMs = 2000;
 
+export const bansFile = 'bans.json';
+
+type WriteJson = (path: string, content: object) => Promise<void>;
+
 /** This host's copy of the cluster's bans, in `bans.json`. Emits `news` with the records that changed it. */
 export class BanStore extends EventEmitter<{ news: [readonly BanRecord[]] }> {
   readonly now: () => number;
   readonly #file: string;
   readonly #logger: Logger;
+  readonly #write: WriteJson;
   #list = new BanList();
   #clusterId = '';
   #digest: { readonly count: number; readonly text: string } | undefined;
   #timer: NodeJS.Timeout | undefined;
   readonly #saving = new SerialQueue();
 
-  constructor(dataDir: string, logger: Logger, now: () => number = Date.now) {
+  constructor(
+    dataDir: string,
+    logger: Logger,
+    now: () => number = Date.now,
+    write: WriteJson = (path, content) => writeFileAtomic(path, JSON.stringify(content)),
+  ) {
     super();
     this.setMaxListeners(0);
-    this.#file = join(dataDir, 'bans.json');
+    this.#file = join(dataDir, bansFile);
+    this.#write = write;
     this.#logger = logger;
     this.now = now;
   }
@@ -87,14 +98,13 @@ export class BanStore extends EventEmitter<{ news: [readonly BanRecord[]] }> {
   save(): Promise<void> {
     clearTimeout(this.#timer);
     this.#timer = undefined;
-    const text = (): string =>
-      JSON.stringify({
-        format: 1,
-        clusterId: this.#clusterId,
-        records: rowsOf(this.#list.records(this.now())),
-      });
+    const content = (): object => ({
+      format: 1,
+      clusterId: this.#clusterId,
+      records: rowsOf(this.#list.records(this.now())),
+    });
     return this.#saving
-      .run(() => writeFileAtomic(this.#file, text()))
+      .run(() => this.#write(this.#file, content()))
       .catch((err: unknown) => this.#logger.warn({ err }, "bans.json can't be saved"));
   }
 }

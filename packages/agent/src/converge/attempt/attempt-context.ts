@@ -21,7 +21,7 @@ export interface AttemptContext {
   readonly signals: AttemptSignals;
   readonly progress: AttemptProgress;
   /** Ignores a service while it changes; the gate reports its health instead. */
-  readonly watcher: Pick<ServiceWatcher, 'changing' | 'gateSaw' | 'introduce'>;
+  readonly watcher: Pick<ServiceWatcher, 'changing' | 'gateSaw' | 'introduce' | 'watch'>;
   readonly drains: Drains;
   readonly tasks: NodeTasks;
   readonly ahead: Pick<FetchAhead, 'finish'>;

@@ -30,7 +30,7 @@ import { decideKeptOut, keepOutAfterFailure, withKeptOut } from './keep-out.js';
 import { newState } from './new-state.js';
 import { ObservedChanges } from './observed-changes.js';
 import { waitForOrphan } from './orphan.js';
-import { recallStopped } from './recall-stopped.js';
+import { rediscoverServices } from './rediscover.js';
 import { isLater } from './selection.js';
 import { undoAttempt } from './undo.js';
 
@@ -142,7 +142,7 @@ export class Attempts {
     await this.#recallWritten();
     await decideKeptOut(attempt);
     const held = await HeldRendering.create(begin.manifest, rendering);
-    await recallStopped(held.current.services, host);
+    await rediscoverServices(held.current.services, attempt);
     supply.applying(held.current.services);
     const evidence = redactTexts(await runAttempt(held, attempt), this.#options.secrets.redactor);
     const before = host.state.current;

@@ -8,9 +8,9 @@ import {
   redactTexts,
   syncDirectory,
   type TrafficWindow,
-  writeFileAtomic,
 } from '@shoal/common';
 import { bucketCount } from '@shoal/common/latency-buckets';
+import { mirror, writeMirrored } from '../../host/mirrored-file.js';
 import type { ProcessIdentity } from '../../host/proc-stat.js';
 import { type Discretion, isConfidential, openly } from '../model/discretion.js';
 import type { Purpose } from '../model/outcome.js';
@@ -130,8 +130,8 @@ export class Journal {
     let file: FileHandle | undefined;
     try {
       await mkdir(directory, { recursive: true, mode: 0o700 });
-      file = await open(join(directory, 'journal'), 'a', 0o600);
-      await writeFileAtomic(join(directory, 'attempt.json'), JSON.stringify(begin));
+      file = await open(journalFiles(directory).entries, 'a', 0o600);
+      await writeMirrored(journalFiles(directory).begin, begin);
       await syncDirectory(dirname(directory));
       return new Journal(begin, directory, file, [], privacy);
     } catch (thrown) {
@@ -145,12 +145,15 @@ export class Journal {
     directory: string,
     privacyOf: (begin: AttemptBegin) => JournalPrivacy = () => nothingPrivate,
   ): Promise<Journal | undefined> {
-    const text = await readIfExists(join(directory, 'attempt.json'));
+    const text = await readIfExists(journalFiles(directory).begin);
     if (text === undefined) return undefined;
     const begin = JSON.parse(text) as AttemptBegin;
     const privacy = privacyOf(begin);
-    const entries = parseEntries((await readIfExists(join(directory, 'journal'))) ?? '', privacy.discretion);
-    const file = await open(join(directory, 'journal'), 'a', 0o600);
+    const entries = parseEntries(
+      (await readIfExists(journalFiles(directory).entries)) ?? '',
+      privacy.discretion,
+    );
+    const file = await open(journalFiles(directory).entries, 'a', 0o600);
     const journal = new Journal(begin, directory, file, entries, privacy);
     // The next entry ends a torn last line, which is then ignored.
     journal.#torn = true;
@@ -159,15 +162,18 @@ export class Journal {
 
   async append(given: Entry): Promise<void> {
     const entry = redactedFailure(given, this.#privacy.discretion);
+    const path = journalFiles(this.directory).entries;
+    const text = `${this.#torn ? '\n' : ''}${lineOf(entry, this.#privacy)}\n`;
     try {
-      await this.#file.appendFile(`${this.#torn ? '\n' : ''}${lineOf(entry, this.#privacy)}\n`);
+      await this.#file.appendFile(text);
       await this.#file.datasync();
       this.#torn = false;
     } catch (thrown) {
       this.#torn = true;
-      throw diskError(thrown, join(this.directory, 'journal'));
+      throw diskError(thrown, path);
     }
     this.#entries.push(entry);
+    await mirror(path, text, 'a');
   }
 
   /** The started steps in their order, each once, with the data to undo the first start. */
@@ -268,7 +274,13 @@ interface SealedEntry {
   readonly sealed: string;
 }
 
-function parseEntries(text: string, discretion: Discretion): Entry[] {
+/** The paths of a journal's two files. */
+export function journalFiles(directory: string): { readonly begin: string; readonly entries: string } {
+  return { begin: join(directory, 'attempt.json'), entries: join(directory, 'journal') };
+}
+
+/** Skips torn lines. Throws if an entry can't be decrypted. */
+export function parseEntries(text: string, discretion: Discretion): Entry[] {
   return text.split('\n').flatMap((line) => {
     const entry = parseLine(line);
     if (entry?.kind !== 'sealed') return entry === undefined ? [] : [entry];

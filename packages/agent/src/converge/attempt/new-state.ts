@@ -18,6 +18,7 @@ export function newState(
   return {
     running: { hash: begin.hash, revision: begin.revision },
     ...(begin.purpose === 'manifest' ? { failed: null } : {}),
+    ...(before.isLost && { isLost: false }),
     manifest: begin.manifest,
     services: services.flatMap((service) =>
       isLater(service, begin) ? (known(service) ?? []) : serviceInForce(service),

@@ -50,7 +50,11 @@ export class ServiceCommands {
   async #attempt(service: string, command: ServiceCommand, superseded: AbortSignal): Promise<Outcome> {
     const { host, attempts, drains, watcher } = this.#options;
     const { manifest, running } = host.state.current;
-    if (manifest === null || running === null) throw new ShoalError('internal', 'nothing is in force');
+    if (manifest === null || running === null)
+      throw new ShoalError(
+        'service-request-failed',
+        'the agent has lost a file, and must apply the configuration again first',
+      );
     if (command === 'start') {
       // Load balancers must wait until it has passed its gate.
       drains.begin(service);

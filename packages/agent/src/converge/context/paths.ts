@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import type { SupervisorKind } from '../../host/config.js';
+import { dataFile } from '../../host/data-files.js';
 import type { PathGuard } from '../files/safe-path.js';
 
 /** Where the converger keeps its own files, below the agent's data directory. */
@@ -7,7 +8,7 @@ export interface ConvergePaths {
   readonly state: string;
   /** The current attempt: journal and backups. */
   readonly attempt: string;
-  /** The last attempt whose rollback failed in part; kept for people. */
+  /** The last attempt whose rollback failed in part, or that lost files kept from resuming; kept for people. */
   readonly unfinished: string;
   /** Staged copies of dry runs, for files whose directory doesn't exist yet. */
   readonly dryRun: string;
@@ -34,14 +35,14 @@ export function convergePaths(dataDir: string, supervisor: SupervisorKind = 'pro
   const own = join(dataDir, 'converge');
   const service = (name: string): string => join(dataDir, 'services', name);
   return {
-    state: join(own, 'state.json'),
+    state: dataFile(dataDir, 'state'),
     attempt: join(own, 'attempt'),
     unfinished: join(own, 'unfinished'),
     dryRun: join(own, 'dry-run'),
     images: join(own, 'images'),
     ahead: join(own, 'ahead'),
     run: join(dataDir, 'run'),
-    drift: join(own, 'drift.json'),
+    drift: dataFile(dataDir, 'drift'),
     certificates,
     taskRuns: join(dataDir, 'task-runs'),
     service,

@@ -1,5 +1,6 @@
 import { readFile } from 'node:fs/promises';
-import { type Logger, SerialQueue, writeFileAtomic } from '@shoal/common';
+import { type Logger, SerialQueue } from '@shoal/common';
+import { writeMirrored } from '../../host/mirrored-file.js';
 import type { StateFile } from '../model/state-file.js';
 import type { KnownDrift } from './drift-ledger.js';
 
@@ -45,14 +46,14 @@ export class DriftMemory {
     const text = JSON.stringify(kept);
     if (text !== this.#written && (found.length > 0 || this.#written !== '')) {
       this.#written = text;
-      void this.#writing.run(() => this.#write(text));
+      void this.#writing.run(() => this.#write(kept));
     }
     return this.#writing.idle();
   }
 
-  async #write(text: string): Promise<void> {
+  async #write(kept: KeptDrift): Promise<void> {
     try {
-      await writeFileAtomic(this.#path, text, { mode: 0o600 });
+      await writeMirrored(this.#path, kept);
     } catch (thrown) {
       this.#logger.warn({ err: thrown }, 'the detected drift could not be saved');
     }

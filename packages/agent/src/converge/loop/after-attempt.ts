@@ -43,7 +43,7 @@ export async function afterAttempt(
   drains.endAll();
   drains.stop(host.state.current.stopped ?? []);
   parts.tasks.watch();
-  await deleteSecrets(parts, offered);
+  if (!host.state.current.isLost) await deleteSecrets(parts, offered);
   if (outcome?.kind === 'done') await forgetMissingClaims(host, true);
   if (outcome?.kind === 'failed') {
     logger.warn(redactTexts(outcome.failure, secrets.redactor), 'applying the configuration failed');

@@ -18,9 +18,6 @@ const nothing: ConvergeState = {
   endedAttempt: '',
 };
 
-/** The content that replaces a file that can't be read. */
-export const lostState: string = JSON.stringify({ ...nothing, isLost: true });
-
 /** A service with secrets, as stored in the file. */
 interface SealedService {
   readonly name: string;
@@ -41,7 +38,6 @@ export class StateFile {
   /** Drains and fetched images are noted while an attempt runs. */
   readonly #updates = new SerialQueue();
   #state: ConvergeState = nothing;
-  #serial = 0;
 
   constructor(path: string, discretion: Discretion = openly) {
     this.#path = path;
@@ -55,9 +51,8 @@ export class StateFile {
   async load(): Promise<void> {
     const text = await readIfExists(this.#path);
     if (text === undefined) return;
-    const { serial = 0, ...stored } = parseState(text, this.#path);
-    this.#state = this.#open(stored);
-    this.#serial = serial;
+    const { serial: _, ...stored } = parseState(text, this.#path);
+    this.#state = openServices(stored, this.#discretion);
   }
 
   /** Saved when it resolves. On failure the old state stays, also in memory. */
@@ -87,8 +82,7 @@ export class StateFile {
   }
 
   async #save(next: ConvergeState): Promise<void> {
-    this.#serial += 1;
-    await writeMirrored(this.#path, JSON.stringify({ ...this.#sealed(next), serial: this.#serial }));
+    await writeMirrored(this.#path, this.#sealed(next));
     this.#state = next;
   }
 
@@ -100,15 +94,17 @@ export class StateFile {
     );
     return { ...state, services };
   }
+}
 
-  #open(stored: StoredState): ConvergeState {
-    const services = stored.services.map((service) => {
-      if (!('sealed' in service)) return service;
-      const what = `service "${service.name}" in ${this.#path}`;
-      return JSON.parse(this.#discretion.open(service.sealed, what)) as ServiceInForce;
-    });
-    return { ...stored, services };
-  }
+/** Throws if a service can't be decrypted. */
+export function openServices(stored: StoredState, discretion: Discretion): ConvergeState {
+  const services = stored.services.map((service) => {
+    if (!('sealed' in service)) return service;
+    return JSON.parse(
+      discretion.open(service.sealed, `service "${service.name}" in the agent's state`),
+    ) as ServiceInForce;
+  });
+  return { ...stored, services };
 }
 
 function redactedFailure(

@@ -4,6 +4,7 @@ import type {
   Manifest,
   MetricSource,
   ServiceEvidence__Output,
+  ServiceStatus,
   TemplateMember,
 } from '@shoal/common';
 import type { BackendPorts } from '../../membership/offline-backends.js';
@@ -165,8 +166,10 @@ export interface ConvergeState {
   readonly claims?: Readonly<Record<string, readonly Claim[]>>;
   /** Of the services that changed when the manifest in force was applied. Absent in files of earlier versions. */
   readonly evidence?: readonly ServiceEvidence__Output[];
-  /** The file was damaged, and it isn't known yet which services were stopped. */
+  /** The manifest was lost, or a file that it needs. Services are left alone until one is applied again. */
   readonly isLost?: boolean;
+  /** Reported instead of `services` after those were lost, until they are found on the host again. */
+  readonly recalled?: readonly ServiceStatus[] | undefined;
   /** Id of the last finished attempt. If its files still exist, they only have to be deleted. */
   readonly endedAttempt: string;
 }

@@ -28,7 +28,7 @@ const names = { converging: 'CONVERGING', gating: 'GATING', undoing: 'UNDOING' }
 /** The node's full report, without secrets. */
 export function buildReport(parts: ReportParts): NodeReport {
   const { host, secrets, progress, loop, watcher, drains, drift, follow, supply } = parts;
-  const { running, failed, evidence = [], services } = host.state.current;
+  const { running, failed, evidence = [], services, recalled } = host.state.current;
   const { awaits, completes, lastOffer, postponed } = loop;
   // With work waiting, the node isn't idle: that work may replace what is running.
   const phase =
@@ -49,7 +49,7 @@ export function buildReport(parts: ReportParts): NodeReport {
     attempt: loop.processedAttempt,
     failure: failed?.failure ?? null,
     state: phase !== 'idle' ? names[phase] : lastFailed ? 'FAILED' : 'IDLE',
-    services: watcher.statuses(),
+    services: recalled === undefined ? watcher.statuses() : [...recalled],
     evidence: [...evidence],
     convergingHash: phase === 'idle' ? '' : (awaits ?? progress.hash),
     draining: drains.names.includes(everyService) ? services.map(({ name }) => name) : [...drains.names],

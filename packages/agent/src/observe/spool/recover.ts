@@ -1,6 +1,7 @@
-import { type FileHandle, open, readdir, rename, stat, unlink } from 'node:fs/promises';
+import { type FileHandle, open, readdir, stat, unlink } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import type { Logger } from 'pino';
+import { markLost } from '../../host/mirrored-file.js';
 import type { Position, SpoolHeader } from './entry.js';
 import { isSegmentName, recoverSegment, type Segment, type SegmentState, segmentPath } from './segment.js';
 import { newSpoolId, type SpoolId } from './spool-ids.js';
@@ -31,7 +32,7 @@ export async function openSpoolFiles(directory: string, now: number, logger: Log
     const state = await recoverSegment(newest);
     if (state !== undefined) return await reopen(directory, names, state);
     logger.error({ file: newest }, 'a spool segment cannot be read and was renamed');
-    await rename(newest, `${newest}.damaged`);
+    await markLost(newest);
     names.pop();
   }
   const id = newSpoolId(now);

@@ -127,7 +127,7 @@ t.test('what a crash left half written is cut off; what came before is kept', as
   await truncate(path, 3);
   const fresh = await openSpool(directory);
   t.not(fresh.id, first.id, 'a spool whose header is gone begins anew');
-  t.equal((await readdir(directory)).filter((found) => found.endsWith('.damaged')).length, 1);
+  t.equal((await readdir(directory)).filter((found) => found.endsWith('.lost')).length, 1);
   await fresh.close();
 });
 

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
-import { join } from 'node:path';
-import { type Challenges, type Logger, readIfExists, SerialQueue, writeFileAtomic } from '@shoal/common';
+import { type Challenges, type Logger, readIfExists, SerialQueue } from '@shoal/common';
+import { dataFile } from '../../host/data-files.js';
+import { writeMirrored } from '../../host/mirrored-file.js';
 import type { SecretStore } from '../secrets/secret-store.js';
 import {
   type CertificateFile,
@@ -62,7 +63,7 @@ export class CertificateKeeper {
   constructor(options: KeeperOptions) {
     this.#options = options;
     this.directory = options.directory;
-    this.#path = join(options.dataDir, 'converge', 'certificates');
+    this.#path = dataFile(options.dataDir, 'certificates');
   }
 
   /** Call this after loading the secrets. A damaged file is only logged: the controller sends all again. */
@@ -152,7 +153,7 @@ export class CertificateKeeper {
     return this.#writes.run(async () => {
       const kept = this.#kept;
       if (kept === this.#saved) return;
-      await writeFileAtomic(this.#path, this.#options.secrets.seal(JSON.stringify(kept)));
+      await writeMirrored(this.#path, kept, (content) => this.#options.secrets.seal(JSON.stringify(content)));
       this.#saved = kept;
     });
   }

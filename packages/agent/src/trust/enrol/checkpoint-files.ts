@@ -1,18 +1,22 @@
 import { existsSync } from 'node:fs';
 import { readFile, rm } from 'node:fs/promises';
-import { join } from 'node:path';
 import {
   type Checkpoint__Output,
+  jsonObject,
   type KeptCheckpoint,
   type Logger,
   SerialQueue,
   writeFileAtomic,
 } from '@shoal/common';
+import { dataFile } from '../../host/data-files.js';
+import { removeMirrored } from '../../host/mirrored-file.js';
 
-/** Names of the files in the data directory. */
-export const checkpointFiles = { mark: 'checkpoint.mark', copy: 'checkpoint.copy' } as const;
 /** The mark's file starts with its Ed25519 signature. */
 const signatureBytes = 64;
+
+export function isWholeMark(bytes: Buffer): boolean {
+  return jsonObject(bytes.toString('utf8', signatureBytes)) !== undefined;
+}
 
 /**
  * Keeps the controller's last checkpoint, which it needs after a restore from a backup. The controller checks
@@ -26,8 +30,8 @@ export class CheckpointFiles {
   readonly #saving = new SerialQueue();
 
   constructor(dataDir: string, logger: Logger) {
-    this.#markPath = join(dataDir, checkpointFiles.mark);
-    this.#copyPath = join(dataDir, checkpointFiles.copy);
+    this.#markPath = dataFile(dataDir, 'checkpointMark');
+    this.#copyPath = dataFile(dataDir, 'checkpointCopy');
     this.#logger = logger;
   }
 
@@ -73,6 +77,6 @@ export class CheckpointFiles {
 
   async delete(): Promise<void> {
     await this.#saving.idle();
-    for (const path of [this.#markPath, this.#copyPath]) await rm(path, { force: true });
+    for (const path of [this.#markPath, this.#copyPath]) await removeMirrored(path);
   }
 }

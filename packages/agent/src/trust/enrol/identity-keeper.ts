@@ -59,6 +59,11 @@ export class IdentityKeeper {
     return this.#current;
   }
 
+  /** Whether the node has no identity because its file was damaged. */
+  get isLost(): boolean {
+    return this.#file.isLost;
+  }
+
   /** The identity of a node that is known to be enrolled. */
   get enrolled(): NodeIdentity {
     if (this.#current === undefined) throw new ShoalError('internal', 'this node has no identity yet');

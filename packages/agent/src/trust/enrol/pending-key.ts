@@ -1,6 +1,6 @@
-import { rm } from 'node:fs/promises';
-import { join } from 'node:path';
-import { createKeyAndCsr, type KeyAndCsr, readIfExists, writeFileAtomic } from '@shoal/common';
+import { createKeyAndCsr, type KeyAndCsr, readIfExists } from '@shoal/common';
+import { dataFile } from '../../host/data-files.js';
+import { removeMirrored, writeMirrored } from '../../host/mirrored-file.js';
 
 /**
  * The key for the enrollment, which stays the same until the node has an identity. It is saved before the
@@ -13,13 +13,13 @@ export async function pendingKey(dataDir: string): Promise<KeyAndCsr> {
   const known = await readPendingKey(dataDir);
   if (known !== undefined) return known;
   const fresh = await createKeyAndCsr();
-  await writeFileAtomic(pathOf(dataDir), `${JSON.stringify(fresh)}\n`, { mode: 0o600 });
+  await writeMirrored(pathOf(dataDir), fresh);
   return fresh;
 }
 
 /** Call this when the identity is saved: the next enrollment uses a new key. */
 export async function clearPendingKey(dataDir: string): Promise<void> {
-  await rm(pathOf(dataDir), { force: true });
+  await removeMirrored(pathOf(dataDir));
 }
 
 async function readPendingKey(dataDir: string): Promise<KeyAndCsr | undefined> {
@@ -34,5 +34,5 @@ async function readPendingKey(dataDir: string): Promise<KeyAndCsr | undefined> {
 }
 
 function pathOf(dataDir: string): string {
-  return join(dataDir, 'enrolling.json');
+  return dataFile(dataDir, 'pendingKey');
 }

@@ -1,6 +1,6 @@
-import { readFile, rm } from 'node:fs/promises';
-import { join } from 'node:path';
-import { writeFileAtomic } from '@shoal/common';
+import { readFile } from 'node:fs/promises';
+import { dataFile } from '../../host/data-files.js';
+import { isLost, removeMirrored, writeMirrored } from '../../host/mirrored-file.js';
 
 /** Records that the controller removed this node, and its join token at that time. */
 export interface RemovedMark {
@@ -9,18 +9,18 @@ export interface RemovedMark {
   readonly tokenId: string;
 }
 
-/** Whether this node was removed while it had this join token (empty: none). */
+/** Whether this node was removed while it had this join token (empty: none). A lost mark counts for every token. */
 export async function isRemovedWithToken(dataDir: string, tokenId: string): Promise<boolean> {
   const mark = await readRemovedMark(dataDir);
-  return mark?.tokenId === tokenId;
+  return mark?.tokenId === tokenId || isLost(pathOf(dataDir));
 }
 
 export async function writeRemovedMark(dataDir: string, mark: RemovedMark): Promise<void> {
-  await writeFileAtomic(pathOf(dataDir), `${JSON.stringify(mark)}\n`, { mode: 0o600 });
+  await writeMirrored(pathOf(dataDir), mark);
 }
 
 export async function clearRemovedMark(dataDir: string): Promise<void> {
-  await rm(pathOf(dataDir), { force: true });
+  await removeMirrored(pathOf(dataDir));
 }
 
 async function readRemovedMark(dataDir: string): Promise<RemovedMark | undefined> {
@@ -32,5 +32,5 @@ async function readRemovedMark(dataDir: string): Promise<RemovedMark | undefined
 }
 
 function pathOf(dataDir: string): string {
-  return join(dataDir, 'removed.json');
+  return dataFile(dataDir, 'removedMark');
 }

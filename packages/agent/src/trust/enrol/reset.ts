@@ -2,22 +2,20 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { lockDirectory } from '@shoal/common';
 import { type AgentConfigSources, readAgentConfig } from '../../host/config.js';
-import { checkpointFiles } from './checkpoint-files.js';
+import { type DataFile, dataFile } from '../../host/data-files.js';
+import { removeMirrored } from '../../host/mirrored-file.js';
 import { IdentityFile } from './stored-identity.js';
 
 /** The agent's files that belong to its cluster. Services aren't affected. */
-const ofTheCluster = [
-  'identity.json',
-  'identity.json.copy',
-  'identity.json.damaged',
-  'identity.json.left',
-  'enrolling.json',
-  'removed.json',
-  'members.json',
-  'node-list.json',
-  'lease.json',
-  'spool',
-  ...Object.values(checkpointFiles),
+const ofTheCluster: readonly DataFile[] = [
+  'identity',
+  'pendingKey',
+  'removedMark',
+  'members',
+  'nodeList',
+  'lease',
+  'checkpointMark',
+  'checkpointCopy',
 ];
 
 /**
@@ -33,7 +31,8 @@ export async function resetAgent(
   const lock = await lockDirectory(dataDir);
   try {
     const identity = await new IdentityFile(dataDir).load().catch(() => undefined);
-    for (const name of ofTheCluster) await rm(join(dataDir, name), { recursive: true, force: true });
+    for (const file of ofTheCluster) await removeMirrored(dataFile(dataDir, file));
+    await rm(join(dataDir, 'spool'), { recursive: true, force: true });
     return { node: identity?.node };
   } finally {
     await lock.release();

@@ -1,8 +1,8 @@
-import { X509Certificate } from 'node:crypto';
+import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { rename, rm } from 'node:fs/promises';
-import { join } from 'node:path';
 import { type Identity__Output, readIfExists, SerialQueue, ShoalError } from '@shoal/common';
-import { mirrorOf, writeMirrored } from '../../host/mirrored-file.js';
+import { dataFile } from '../../host/data-files.js';
+import { isLost, mirrorOf, removeMirrored, writeMirrored } from '../../host/mirrored-file.js';
 
 /** This node's identity in its cluster: the result of enrollment, and the key that never leaves the host. */
 export interface NodeIdentity {
@@ -50,13 +50,17 @@ export class IdentityFile {
   readonly #saving = new SerialQueue();
 
   constructor(dataDir: string) {
-    this.#path = join(dataDir, 'identity.json');
+    this.#path = dataFile(dataDir, 'identity');
     this.#asidePath = `${this.#path}.left`;
   }
 
   /** The identity; undefined if this node never enrolled. Throws `failed_precondition` for a damaged file. */
   async load(): Promise<NodeIdentity | undefined> {
     return await read(this.#path);
+  }
+
+  get isLost(): boolean {
+    return isLost(this.#path);
   }
 
   /** Keeps the identity for when the node returns to the same cluster. */
@@ -85,27 +89,33 @@ export class IdentityFile {
 
   /** Saves the identity; the last of several calls wins. */
   save(identity: NodeIdentity): Promise<void> {
-    const text = `${JSON.stringify(identity, null, 2)}\n`;
-    return this.#saving.run(() => writeMirrored(this.#path, text));
+    const encode = (content: object): string => `${JSON.stringify(content, null, 2)}\n`;
+    return this.#saving.run(() => writeMirrored(this.#path, identity, encode));
   }
 
-  /** Deletes the identity. */
+  /** Deletes the identity, and every file with an earlier key. */
   async remove(): Promise<void> {
     await this.#saving.idle();
-    for (const path of [mirrorOf(this.#path), this.#path]) await rm(path, { force: true });
+    await removeMirrored(this.#path);
   }
+}
+
+/** Throws for a damaged file. */
+export function parseIdentity(text: string): NodeIdentity {
+  const { serial: _, ...identity } = JSON.parse(text) as NodeIdentity & { readonly serial?: number };
+  new X509Certificate(identity.certificatePem);
+  createPrivateKey(identity.keyPem);
+  return identity;
 }
 
 async function read(path: string): Promise<NodeIdentity | undefined> {
   const text = await readIfExists(path);
   if (text === undefined) return undefined;
   try {
-    const identity = JSON.parse(text) as NodeIdentity;
-    new X509Certificate(identity.certificatePem);
-    return identity;
+    return parseIdentity(text);
   } catch (cause) {
     throw new ShoalError('node-identity-damaged', `${path} is damaged`, {
-      hint: 'remove the node from the cluster (`shoal node rm`), delete the file, and enroll again with a new join token',
+      hint: 'restart the agent, which restores it from its copy or says what else to do',
       cause,
     });
   }

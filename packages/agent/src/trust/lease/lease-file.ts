@@ -1,13 +1,7 @@
 import { readFile } from 'node:fs/promises';
-import { join } from 'node:path';
-import {
-  type Lease,
-  type Logger,
-  SerialQueue,
-  ShoalError,
-  type SignedDocument__Output,
-  writeFileAtomic,
-} from '@shoal/common';
+import { type Lease, type Logger, SerialQueue, ShoalError, type SignedDocument__Output } from '@shoal/common';
+import { dataFile } from '../../host/data-files.js';
+import { writeMirrored } from '../../host/mirrored-file.js';
 import type { HeldTerm } from './held-term.js';
 import type { BookEntries } from './lease-book.js';
 import { type LeaseTrust, verifyLease } from './verify-lease.js';
@@ -34,7 +28,7 @@ export class LeaseFile {
   readonly #writing = new SerialQueue();
 
   constructor(dataDir: string, logger: Logger) {
-    this.#path = join(dataDir, 'lease.json');
+    this.#path = dataFile(dataDir, 'lease');
     this.#logger = logger;
   }
 
@@ -72,8 +66,7 @@ export class LeaseFile {
       serials: { clusterId, last: serial },
       clock,
     };
-    const text = `${JSON.stringify(stored)}\n`;
-    await this.#writing.run(() => this.#put(text));
+    await this.#writing.run(() => this.#put(stored));
   }
 
   #entries({ document, term, serials, clock }: Stored, trust: LeaseTrust | undefined): KeptLease {
@@ -99,8 +92,8 @@ export class LeaseFile {
     this.#logger.warn({ reason: ShoalError.from(thrown).message }, 'the stored lease cannot be used');
   }
 
-  async #put(text: string): Promise<void> {
-    await writeFileAtomic(this.#path, text, { mode: 0o600 }).catch((error: unknown) => {
+  async #put(stored: Stored): Promise<void> {
+    await writeMirrored(this.#path, stored).catch((error: unknown) => {
       this.#logger.warn({ reason: ShoalError.from(error).message }, 'saving the lease failed');
     });
   }

@@ -1,5 +1,6 @@
 import { createHmac, hkdfSync, randomBytes } from 'node:crypto';
 import { readIfExists, ShoalError, sealKeyBytes, writeFileAtomic } from '@shoal/common';
+import { mirror } from '../../host/mirrored-file.js';
 
 /** This host's keys, derived from one random key. They never leave the host. */
 export interface NodeKey {
@@ -15,14 +16,26 @@ export interface NodeKey {
  */
 export async function openNodeKey(path: string): Promise<NodeKey> {
   const text = await readIfExists(path);
-  const key = text === undefined ? randomBytes(sealKeyBytes) : Buffer.from(text.trim(), 'base64');
-  if (key.length !== sealKeyBytes) {
-    throw new ShoalError('node-key-damaged', `${path} is damaged: expected ${sealKeyBytes} bytes as base64`, {
-      hint: 'restore it from a backup, or delete it together with the directory "converge" next to it; the agent then applies the configuration again',
-    });
+  const key = text === undefined ? randomBytes(sealKeyBytes) : parseNodeKey(text);
+  if (text === undefined) {
+    const line = `${key.toString('base64')}\n`;
+    await writeFileAtomic(path, line);
+    await mirror(path, line);
   }
-  if (text === undefined) await writeFileAtomic(path, `${key.toString('base64')}\n`, { mode: 0o600 });
   return { sealing: derived(key, 'sealing'), digests: derived(key, 'digests') };
+}
+
+/** Throws `failed_precondition` for a damaged file. */
+export function parseNodeKey(text: string): Buffer {
+  const key = Buffer.from(text.trim(), 'base64');
+  if (key.length === sealKeyBytes) return key;
+  throw new ShoalError(
+    'node-key-damaged',
+    `secrets.key is damaged: expected ${sealKeyBytes} bytes as base64`,
+    {
+      hint: 'start the agent, which restores or replaces it',
+    },
+  );
 }
 
 /** Keyed SHA-256 of a text, hex. */

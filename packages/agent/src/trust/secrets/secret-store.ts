@@ -1,4 +1,3 @@
-import { join } from 'node:path';
 import {
   atRest,
   createRedactor,
@@ -12,6 +11,7 @@ import {
   ShoalError,
   sealText,
 } from '@shoal/common';
+import { dataFile } from '../../host/data-files.js';
 import { writeMirrored } from '../../host/mirrored-file.js';
 import { bothRedactors, keyRedactor } from './key-redactor.js';
 import { keyedDigest, type NodeKey, openNodeKey } from './node-key.js';
@@ -48,11 +48,12 @@ export class SecretStore {
   #redactor: Redactor = noRedactor;
   #keyRedactor: Redactor = noRedactor;
   #saved = '';
+  #isLoaded = false;
 
   /** `dataDir`: the agent's. Nothing is read before `load`. */
   constructor(dataDir: string) {
-    this.#keyPath = join(dataDir, 'secrets.key');
-    this.#path = join(dataDir, 'converge', 'secrets.json');
+    this.#keyPath = dataFile(dataDir, 'secretsKey');
+    this.#path = dataFile(dataDir, 'secrets');
   }
 
   /** Removes the values from texts. Get it again for each use, because it changes with the values. */
@@ -65,22 +66,35 @@ export class SecretStore {
    * the key can't decrypt the values.
    */
   async load(): Promise<void> {
-    if (this.#key !== undefined) return;
-    const key = await openNodeKey(this.#keyPath);
-    const stored = await this.#read();
-    for (const { name, version, sealed } of stored) {
-      const what = `the value of secret "${name}" in ${this.#path}`;
-      const value = openText(
-        Buffer.from(sealed, 'base64'),
-        key.sealing,
-        atRest('agent', name, version),
-        what,
-      );
-      this.#values.set(idOf(name, version), { name, version, value });
-    }
-    this.#key = key;
+    if (this.#isLoaded) return;
+    await this.loadKey();
+    const text = await readIfExists(this.#path);
+    this.accept(text === undefined ? [] : this.valuesIn(text));
     this.#saved = [...this.#values.keys()].sort().join();
-    this.#changed();
+    this.#isLoaded = true;
+  }
+
+  /** The part of `load` that is enough to encrypt and decrypt. */
+  async loadKey(): Promise<void> {
+    this.#key ??= await openNodeKey(this.#keyPath);
+  }
+
+  /** Decrypts the content of the file. Throws like `load`. */
+  valuesIn(text: string): SecretValue[] {
+    return this.#parse(text).map(({ name, version, sealed }) => {
+      const what = `the value of secret "${name}" in ${this.#path}`;
+      const context = atRest('agent', name, version);
+      return {
+        name,
+        version,
+        value: openText(Buffer.from(sealed, 'base64'), this.#known().sealing, context, what),
+      };
+    });
+  }
+
+  /** Whether it has every value that the manifest needs. */
+  covers(manifest: Manifest | null): boolean {
+    return neededIds(manifest).every((id) => this.#values.has(id));
   }
 
   /** Adds values in memory; `save` stores them. */
@@ -103,13 +117,7 @@ export class SecretStore {
 
   /** Drops all values that these manifests don't need. Dropped ones are still removed from texts. */
   keepFor(manifests: readonly (Manifest | null | undefined)[]): void {
-    const needed = new Set(
-      manifests.flatMap((manifest) =>
-        (manifest?.services ?? []).flatMap(({ secrets = [] }) =>
-          secrets.map(({ name, version }) => idOf(name, version)),
-        ),
-      ),
-    );
+    const needed = new Set(manifests.flatMap(neededIds));
     for (const [id, value] of this.#values) {
       if (needed.has(id)) continue;
       this.#values.delete(id);
@@ -133,7 +141,7 @@ export class SecretStore {
       sealed: sealText(value, sealing, atRest('agent', name, version)).toString('base64'),
     }));
     const stored: StoredValues = { format: 1, values };
-    await writeMirrored(this.#path, JSON.stringify(stored));
+    await writeMirrored(this.#path, stored);
     this.#saved = ids;
   }
 
@@ -181,9 +189,7 @@ export class SecretStore {
     this.#redactor = bothRedactors(this.#keyRedactor, values);
   }
 
-  async #read(): Promise<StoredValues['values']> {
-    const text = await readIfExists(this.#path);
-    if (text === undefined) return [];
+  #parse(text: string): StoredValues['values'] {
     try {
       const stored = JSON.parse(text) as StoredValues;
       if (stored.format === 1) return stored.values;
@@ -194,6 +200,12 @@ export class SecretStore {
       hint: 'restore it from a backup, or delete it together with state.json; the agent then applies the configuration again',
     });
   }
+}
+
+function neededIds(manifest: Manifest | null | undefined): string[] {
+  return (manifest?.services ?? []).flatMap(({ secrets = [] }) =>
+    secrets.map(({ name, version }) => idOf(name, version)),
+  );
 }
 
 function idOf(name: string, version: string): string {

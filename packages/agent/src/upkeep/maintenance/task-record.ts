@@ -1,5 +1,6 @@
-import { join } from 'node:path';
-import { readIfExists, writeFileAtomic } from '@shoal/common';
+import { readIfExists } from '@shoal/common';
+import { dataFile } from '../../host/data-files.js';
+import { isLost, writeMirrored } from '../../host/mirrored-file.js';
 import type { Baseline } from './service-checks.js';
 
 /** How far a task has come. Agents of the previous and the next release read it too. */
@@ -24,10 +25,10 @@ export class TaskRecord {
 
   /** Continues the task's record, or starts a new one. `isNew`: nothing has to be known of it yet. */
   static async open(dataDir: string, id: string, isNew: boolean): Promise<TaskRecord> {
-    const file = join(dataDir, 'task.json');
+    const file = dataFile(dataDir, 'task');
     let stored: Progress | null = null;
     try {
-      stored = JSON.parse((await readIfExists(file)) ?? 'null');
+      stored = JSON.parse(isLost(file) ? '' : ((await readIfExists(file)) ?? 'null'));
     } catch (cause) {
       if (!isNew) throw new Error(`${file} can't be read, so the task can't continue`, { cause });
     }
@@ -41,6 +42,6 @@ export class TaskRecord {
   /** Resolves when the change is on disk. */
   async save(change: Partial<Progress>): Promise<void> {
     this.#progress = { ...this.#progress, ...change };
-    await writeFileAtomic(this.#file, JSON.stringify(this.#progress));
+    await writeMirrored(this.#file, this.#progress);
   }
 }

@@ -1,5 +1,3 @@
-import { rm } from 'node:fs/promises';
-import { join } from 'node:path';
 import {
   type HostNames__Output,
   type Logger,
@@ -8,9 +6,10 @@ import {
   parseAddress,
   readIfExists,
   SerialQueue,
-  writeFileAtomic,
 } from '@shoal/common';
 import { editHosts } from '../../converge/steps/edit-hosts.js';
+import { dataFile } from '../../host/data-files.js';
+import { isLost, removeMirrored, writeMirrored } from '../../host/mirrored-file.js';
 import { hasSuccessor } from '../../membership/pool.js';
 import { withHostsBlock } from './hosts-block.js';
 
@@ -52,7 +51,7 @@ export class HostNames {
 
   constructor(options: HostNamesOptions) {
     this.#options = options;
-    this.#stateFile = join(options.dataDir, 'host-names.json');
+    this.#stateFile = dataFile(options.dataDir, 'hostNames');
   }
 
   get isOn(): boolean {
@@ -61,7 +60,7 @@ export class HostNames {
 
   /** Restores the block of an earlier run, or removes it if this host has left its cluster. */
   async start(isEnrolled: boolean): Promise<void> {
-    this.#saved = await readIfExists(this.#stateFile);
+    this.#saved = isLost(this.#stateFile) ? '' : await readIfExists(this.#stateFile);
     if (this.#saved === undefined) return;
     if (!isEnrolled) return this.clear();
     try {
@@ -71,6 +70,7 @@ export class HostNames {
       };
       this.#addresses = new Map(addresses);
       this.#digest = digest;
+      this.#saved = JSON.stringify({ digest, addresses });
       await this.#update();
     } catch {
       // The block stays as it is until the controller sends the list again.
@@ -140,14 +140,15 @@ export class HostNames {
   async #write(): Promise<void> {
     const addresses = this.#addresses;
     if (addresses !== undefined) {
-      const state = JSON.stringify({ digest: this.#digest, addresses: [...addresses] });
-      if (state !== this.#saved) await writeFileAtomic(this.#stateFile, state, { mode: 0o600 });
+      const content = { digest: this.#digest, addresses: [...addresses] };
+      const state = JSON.stringify(content);
+      if (state !== this.#saved) await writeMirrored(this.#stateFile, content);
       this.#saved = state;
     }
     if (this.#saved === undefined) return;
     await editHosts((text) => withHostsBlock(text, addresses), this.#options.path);
     if (addresses !== undefined) return;
-    await rm(this.#stateFile, { force: true });
+    await removeMirrored(this.#stateFile);
     this.#saved = undefined;
   }
 }

@@ -125,8 +125,8 @@ function servicesLines({ report }: AgentStatus, paint: Palette): [string, string
 }
 
 function warningsOf(status: AgentStatus, now: number): string[] {
-  const { lease, report, spool } = status;
-  const warnings = [...lease.warnings];
+  const { lease, report, spool, damagedFiles = [] } = status;
+  const warnings = [...lease.warnings, ...damagedFiles];
   const { failure, failedRevision = 0, services = [] } = report;
   if (Number(failedRevision) > 0 && failure)
     warnings.push(
