@@ -42,6 +42,8 @@ export interface ClusterOptions {
   readonly trustedLicenseKeys?: TrustedLicenseKeys;
   /** Further keys of controller.yaml. */
   readonly settings?: ControllerSettings;
+  /** The controller's clock. */
+  readonly now?: () => number;
 }
 
 /** Starts a controller. Everything stops at the end of the test. */
@@ -65,6 +67,7 @@ export async function startCluster(t: Test, options: ClusterOptions = {}): Promi
       },
       logger: createLogger({ name: 'controller', level: 'silent' }),
       env: {},
+      ...(options.now && { now: options.now }),
       // Read at each start: tests change it.
       ...(options.trustedLicenseKeys && { trustedLicenseKeys: options.trustedLicenseKeys }),
     });

@@ -167,7 +167,7 @@ export function watchWords(
   if (watch === undefined) return undefined;
   const left = Math.ceil(Math.max(1, watch.until - now) / 1000) * 1000;
   return {
-    watching: `The changed services are watched for another ${duration(left)}`,
+    watching: `The changed services are watched for another ${duration(left)}${watch.text === '' ? '' : `. ${watch.text}`}`,
     passed: `The watch after the rollout found nothing wrong${watch.text === '' ? '' : `, but ${watch.text}`}`,
     restored: `It went bad afterwards, so revision ${from} was restored. ${watch.text}`,
     alerted: `It went bad afterwards. ${watch.text}`,

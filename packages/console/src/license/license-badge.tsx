@@ -36,7 +36,7 @@ const leaseLooks: Readonly<Record<NodeLeaseView['state'], Look>> = {
     'bad',
     'alert',
     'expired',
-    'The lease has expired, but its limits still apply during the grace period',
+    'The lease has expired, but its limits apply until its grace period ends',
   ),
   degraded: look(
     'bad',

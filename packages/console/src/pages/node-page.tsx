@@ -14,6 +14,7 @@ import { Drifts } from '../nodes/drifts.js';
 import { Facts, Hashes, Services } from '../nodes/node-details.js';
 import { ReaddressNode, RenameNode } from '../nodes/node-names.js';
 import { NodeSteps } from '../nodes/node-steps.js';
+import { ExpiryNotice } from '../nodes/readmit.js';
 import { RemoveNode } from '../nodes/remove-node.js';
 import { ChartPanel } from '../observe/charts/chart-panel.js';
 import { NodeLogs } from '../observe/logs/node-logs.js';
@@ -133,6 +134,7 @@ function NodeContent({ node, isAdmin, mayOperate, onRename }: NodeContentProps):
           where={<>Revision {node.failed.revision}</>}
         />
       )}
+      <ExpiryNotice node={node} isAdmin={isAdmin} />
       <LeaseNotice node={node} />
       <DrainNotice node={node} mayDrain={mayOperate} />
       <Drifts node={node} mayRepair={mayOperate} />

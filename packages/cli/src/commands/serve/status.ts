@@ -47,6 +47,8 @@ function statusText(s: StatusView, paint: Palette): string {
       `rollout     revision ${s.rollout.revision}: ${s.rollout.status}, ${done} of ${s.rollout.nodes.length} nodes done`,
     );
     if (s.rollout.message !== '') lines.push(`            ${printable(s.rollout.message)}`);
+    const { watch } = s.rollout;
+    if (watch?.status === 'watching' && watch.text !== '') lines.push(`            ${printable(watch.text)}`);
   }
   // Older controllers send only texts.
   const notices = s.notices === undefined ? undefined : [...s.license.warnings, ...s.notices];

@@ -31,6 +31,7 @@ export const eventKinds: readonly EventKind[] = Object.keys({
   'rollout-ended': true,
   'service-healthy': true,
   'service-restarted': true,
+  'service-switchover': true,
   'service-unhealthy': true,
   'signing-key': true,
   'under-attack': true,

@@ -31,6 +31,7 @@ export type EventKind =
   | 'rollout-ended'
   | 'service-healthy'
   | 'service-restarted'
+  | 'service-switchover'
   | 'service-unhealthy'
   | 'signing-key'
   | 'under-attack';

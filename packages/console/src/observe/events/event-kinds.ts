@@ -34,7 +34,10 @@ export const eventTopics = {
       'drain-ended',
     ],
   },
-  services: { name: 'Services', kinds: ['service-unhealthy', 'service-restarted', 'service-healthy'] },
+  services: {
+    name: 'Services',
+    kinds: ['service-unhealthy', 'service-restarted', 'service-switchover', 'service-healthy'],
+  },
   access: { name: 'Users and logins', kinds: ['user', 'login', 'login-failed'] },
   cluster: { name: 'Other', kinds: ['backup', 'controller-changed', 'controller-started', 'license'] },
 } as const satisfies Readonly<Record<string, { name: string; kinds: readonly EventKind[] }>>;

@@ -208,6 +208,7 @@ export abstract class NodeDirectory {
       lastSeenAt: entry.lastSeenAt,
       member: this.#parts.membership.member(entry.record.name)?.state ?? null,
       desired,
+      now: this.#parts.now(),
     });
   }
 

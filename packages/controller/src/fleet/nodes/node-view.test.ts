@@ -13,6 +13,7 @@ function failedAtThree(desired: KnownNode['desired']): KnownNode {
     drainAsked: [],
     connected: true,
     lastSeenAt: 1,
+    now: 1,
     member: 'alive',
     measured: {
       runningHash: 'good',
@@ -57,4 +58,15 @@ t.test('a change that was rejected before it started does not affect the status'
   t.equal(nodeView({ ...rejected, desired: { hash: 'bad', revision: 3 } }).status, 'behind');
   const empty = { ...measured, runningHash: '' };
   t.equal(nodeView({ ...rejected, measured: empty }).status, 'failed', 'it runs nothing');
+});
+
+t.test("an offline node's lease counts as expired once it has ended", async (t) => {
+  const node = failedAtThree(null);
+  const measured = {
+    ...node.measured,
+    lease: { tier: 'premium', state: 'active', expiresAt: 100 },
+  } as MeasuredState;
+  const state = (connected: boolean, now: number) =>
+    nodeView({ ...node, measured, connected, now }).lease?.state;
+  t.same([state(false, 99), state(false, 100), state(true, 100)], ['active', 'expired', 'active']);
 });

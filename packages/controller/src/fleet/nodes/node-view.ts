@@ -1,5 +1,5 @@
 import type { DriftView, HashView, MemberState, NodeView } from '@shoal/common';
-import { certificateExpiry, type NodeRecord } from '../../records/cluster/node-record.js';
+import { certificateExpiry, isReadmitted, type NodeRecord } from '../../records/cluster/node-record.js';
 import { isHealthy, isSettled, type MeasuredState } from './report.js';
 import type { Writable } from './writable.js';
 
@@ -22,6 +22,8 @@ export interface KnownNode {
   readonly lastSeenAt: number | null;
   readonly member: MemberState | null;
   readonly desired: HashView | null;
+  /** Wall clock, ms since the epoch. */
+  readonly now: number;
 }
 
 /** The node's status in one word. The most important condition is checked first. */
@@ -38,6 +40,13 @@ function statusOf({ measured, connected, member, desired }: KnownNode): NodeView
   if (member === 'dead') return 'unreachable';
   if (desired !== null && desired.hash !== measured.runningHash) return 'behind';
   return (measured.drifts ?? []).length > 0 ? 'drifted' : 'ok';
+}
+
+/** An offline node can't report that its lease has ended. */
+function leaseOf({ measured, connected, now }: KnownNode): NodeView['lease'] {
+  const lease = measured?.lease ?? null;
+  if (connected || lease?.expiresAt == null || lease.state === 'degraded') return lease;
+  return lease.expiresAt <= now ? { ...lease, state: 'expired' } : lease;
 }
 
 /** The node as operations return it. */
@@ -64,12 +73,12 @@ export function nodeView(node: KnownNode): NodeView {
     draining: measured?.draining ?? [],
     drainAsked: node.drainAsked,
     drifts: measured?.drifts ?? [],
-    lease: measured?.lease ?? null,
+    lease: leaseOf(node),
     status: statusOf(node),
   };
   if (node.chosenAddress) view.chosenAddress = node.chosenAddress;
   if (record.pendingSite) view.pendingSite = record.pendingSite;
-  if ((record.readmittedUntil ?? -1) >= view.certificateExpiresAt) view.isReadmitted = true;
+  if (isReadmitted(record, view.certificateExpiresAt)) view.isReadmitted = true;
   if (record.formerNames) view.formerNames = record.formerNames.map(({ name }) => name);
   if (measured?.updates !== undefined) view.updates = measured.updates.found;
   if (measured?.retry !== undefined) view.retry = measured.retry;

@@ -9,6 +9,7 @@ import { NodeDirectory, type NodesComponents } from './node-directory.js';
 import { type Entry, newEntry } from './node-entry.js';
 import type { NextEntries } from './offers.js';
 import { Places } from './places.js';
+import { Primaries } from './primaries.js';
 import { mergeReport } from './report.js';
 import type { Session } from './session.js';
 import { readNodes, storeReports } from './stored-nodes.js';
@@ -34,6 +35,7 @@ export class Nodes extends NodeDirectory {
   readonly certificates: NodeCertificates;
   readonly copies: Copies = new Copies(() => this.monotonic());
   readonly holds: Holds = new Holds();
+  readonly primaries: Primaries = new Primaries();
   #timers: readonly NodeJS.Timeout[] = [];
 
   constructor(parts: NodesComponents) {
@@ -53,6 +55,7 @@ export class Nodes extends NodeDirectory {
     this.placed = new Places([...this.entries.values()].map(({ record }) => record));
     await this.certificates.load();
     for (const { record } of this.entries.values()) this.certificates.track(record);
+    for (const [name, { measured }] of this.entries) this.primaries.reported(name, measured, measured, 0);
     membership.onChange((member) => {
       this.#parts.events.publish({ type: 'member', member });
       if (this.entries.has(member.name)) this.#changed(member.name, ['presence']);
@@ -198,6 +201,7 @@ export class Nodes extends NodeDirectory {
     if (address && entry.facts !== null) entry.facts = { ...entry.facts, address };
     if (report.host) this.hosts.reported(name, report.host);
     entry.measured = mergeReport(entry.measured, report);
+    this.primaries.reported(name, before.measured, entry.measured, this.#parts.now());
     entry.dirty = true;
     if (hello !== undefined) this.offers.prepareBase(entry.measured.runningRevision);
     this.reconcile(name);

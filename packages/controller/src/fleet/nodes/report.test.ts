@@ -226,6 +226,7 @@ t.test('the status of a node', async (t) => {
       certificates: [{ serial: 's', notAfter: 9 }],
     },
     facts: null,
+    now: 0,
     drainAsked: [],
     measured,
     connected: true,

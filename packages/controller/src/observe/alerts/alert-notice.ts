@@ -11,12 +11,9 @@ import type { Alert } from './track-alerts.js';
 
 /** The alert as people and programs see it. */
 export function alertNotice(alert: Alert): Notice {
-  const { code, subject, text, since, revision, expiry } = alert;
+  const { code, subject, text, since, expiry } = alert;
   if (expiry !== undefined) return expiryNotice(alert, expiry);
-  const more =
-    revision === null
-      ? (alert.details ?? '')
-      : `Revision ${revision.revision} was rolled out there ${lengthOfTime(since - revision.at)} before`;
+  const more = causeOf(alert);
   return createNotice({
     code,
     severity: alertSeverities[code],
@@ -26,6 +23,12 @@ export function alertNotice(alert: Alert): Notice {
     at: since,
     actions: actionsOf(alert),
   });
+}
+
+function causeOf({ switchover, revision, since, details = '' }: Alert): string {
+  if (switchover !== undefined) return `Likely cause: ${switchover}`;
+  if (revision === null) return details;
+  return `Revision ${revision.revision} was rolled out there ${lengthOfTime(since - revision.at)} before`;
 }
 
 function expiryNotice(alert: Alert, { at, days, isImported }: NonNullable<Alert['expiry']>): Notice {
@@ -46,7 +49,7 @@ function expiryNotice(alert: Alert, { at, days, isImported }: NonNullable<Alert[
   });
 }
 
-function actionsOf({ code, subject, nodes, revision, undo }: Alert): readonly NoticeAction[] {
+function actionsOf({ code, subject, nodes, revision, switchover, undo }: Alert): readonly NoticeAction[] {
   const { kind, name } = subject;
   if (undo !== undefined) {
     const command = `shoal revision restore ${undo}`;
@@ -66,7 +69,7 @@ function actionsOf({ code, subject, nodes, revision, undo }: Alert): readonly No
     kind === 'node'
       ? seeAction(`shoal node show ${name}`, `/nodes/${name}`)
       : seeAction(`shoal logs --service ${name}${on}`, `/services/${name}`);
-  if (revision === null || revision.from === 0) return [see];
+  if (revision === null || revision.from === 0 || switchover !== undefined) return [see];
   const change: NoticeAction = {
     code: 'revision-diff',
     text: 'See the change',

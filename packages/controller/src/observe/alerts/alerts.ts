@@ -13,6 +13,7 @@ import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
 import type { Condition } from '../../records/feature/condition.js';
 import type { RecentTraffic, StatStorage, TrafficStorage } from '../telemetry/storage.js';
+import type { Watcher } from '../watch/watcher.js';
 import { alertNotice } from './alert-notice.js';
 import { type AlertState, AlertStore } from './alert-store.js';
 import { allConditions } from './conditions/all-conditions.js';
@@ -42,6 +43,12 @@ const latencyMs = 30_000;
 const defaultIntervalMs = 2_000;
 /** Newest rollouts that are considered as the cause of an alert. */
 const recentRollouts = 5;
+const switchoverSymptoms: readonly Alert['code'][] = [
+  'errors-high',
+  'latency-high',
+  'backend-down',
+  'node-unhealthy',
+];
 
 export interface AlertsComponents {
   readonly settings: AlertSettings;
@@ -59,6 +66,7 @@ export interface AlertsComponents {
   /** What load balancers did with this traffic. Default: there are none. */
   readonly balancing?: (traffic: readonly RecentTraffic[]) => Promise<Balancing | undefined>;
   readonly rollouts: Pick<Rollouts, 'list'> & Partial<Pick<Rollouts, 'newest'>>;
+  readonly watcher?: Pick<Watcher, 'switchover'>;
   readonly store: Store;
   /** While true, nothing is checked or sent. Default: never. */
   readonly isMuted?: () => boolean;
@@ -178,7 +186,9 @@ export class Alerts {
       ];
       const before = this.#alerts;
       const after = trackAlerts(before, conditions, { now: facts.now, afterMs: settings.afterMs });
-      this.#alerts = await this.#withRevisions(before, after);
+      this.#alerts = await Promise.all(
+        (await this.#withRevisions(before, after)).map((alert) => this.#withSwitchover(alert, facts)),
+      );
       this.#checkedAt = facts.now;
       this.#record(before);
       for (const courier of this.#couriers) courier.deliver(this.#alerts);
@@ -225,6 +235,16 @@ export class Alerts {
       const nodes = [...alert.nodes, ...(alert.backendNodes ?? [])];
       return { ...alert, revision: recentRevision(rollouts, nodes, alert.since) };
     });
+  }
+
+  /** Asked at each check, because requests fail before a failover is known. */
+  async #withSwitchover(alert: Alert, { nodes }: Facts): Promise<Alert> {
+    if (!isActive(alert) || !switchoverSymptoms.includes(alert.code)) return alert;
+    const { kind, name } = alert.subject;
+    const onNode = kind === 'node' ? nodes.find((node) => node.name === name)?.services : undefined;
+    const service = onNode?.find(({ health }) => health === 'unhealthy')?.service ?? name;
+    const switchover = await this.#parts.watcher?.switchover(service, alert.since).catch(() => undefined);
+    return switchover === undefined ? alert : { ...alert, switchover };
   }
 
   /** Adds alerts that began or ended to the log and the timeline. */

@@ -25,6 +25,8 @@ export interface Alert extends Condition {
   /** How often it has ended and begun again. */
   readonly returns: number;
   readonly revision: RecentRevision | null;
+  /** The switchover that explains it better than `revision` does. */
+  readonly switchover?: string;
 }
 
 /** An alert ends when its condition hasn't held for this long, ms. */
@@ -64,8 +66,18 @@ function updated(
   afterMs: number,
 ): Alert {
   const isDue = alert.isDue || now - alert.since >= afterMs;
-  const { since, endedAt, returns, revision } = alert;
-  return { ...condition, since, endedAt, returns, revision, seenAt: now, isDue, isConsequence };
+  const { since, endedAt, returns, revision, switchover } = alert;
+  return {
+    ...condition,
+    since,
+    endedAt,
+    returns,
+    revision,
+    seenAt: now,
+    isDue,
+    isConsequence,
+    ...(switchover && { switchover }),
+  };
 }
 
 function rested(alert: Alert, now: number): Alert {

@@ -72,7 +72,9 @@ export function nextWatch(
   obstacle: () => string | undefined,
 ): WatchView {
   const having = (state: Finding['state']) => all.filter(({ finding }) => finding.state === state);
-  const [worst = having('doubt')[0]] = having('bad');
+  const [worst = having('doubt').find(({ finding }) => finding.switchover === undefined)] = having('bad');
+  const switchover = all.find(({ finding }) => finding.switchover !== undefined)?.finding.switchover;
+  if (worst === undefined && switchover !== undefined) return duringSwitchover(watch, at, switchover);
   const isSuspected = having('suspect').length > 0;
   if (worst === undefined) {
     if (at < watch.until + (isSuspected ? overtimeMs : 0)) return watch;
@@ -96,4 +98,12 @@ export function nextWatch(
   if (why === undefined) return { ...watch, status: 'restored', service, text };
   const isKnown = watch.status === 'alerted' && watch.service === service;
   return isKnown ? watch : { ...watch, status: 'alerted', service, text: `${text}. Not restored: ${why}` };
+}
+
+/** The change is judged afterwards. An alert is withdrawn, because requests fail before a failover is known. */
+function duringSwitchover(watch: WatchView, at: number, switchover: string): WatchView {
+  if (at >= watch.until + overtimeMs) return watch;
+  const text = `Recent failures don't count against this revision, because ${switchover}`;
+  if (watch.text === text && at < watch.until) return watch;
+  return { status: 'watching', until: Math.max(watch.until, at + overtimeMs), service: '', text };
 }

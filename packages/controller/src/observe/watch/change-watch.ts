@@ -28,7 +28,7 @@ import { evidenceOf } from './node-result.js';
 import type { Topology } from './topology.js';
 
 export interface ChangeWatchComponents {
-  readonly nodes: Pick<Nodes, 'places' | 'place' | 'view' | 'measured' | 'connection'>;
+  readonly nodes: Pick<Nodes, 'places' | 'place' | 'view' | 'measured' | 'connection' | 'primaries'>;
   readonly manifests: Pick<Manifests, 'at'>;
   readonly questions: NodeQuestions;
   readonly old: Topology | undefined;

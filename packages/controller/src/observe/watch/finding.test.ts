@@ -142,3 +142,19 @@ t.test('a restore must be able to undo everything, and must leave services, secr
   t.equal(obstacle({ after: [db, container([{ tmpfs: '1MiB', path: '/d' }])] }), undefined);
   t.end();
 });
+
+t.test('an alert is withdrawn when a switchover explains it, and the watch passes after that', async (t) => {
+  const switchover = 'db switched over from a to b';
+  const look = (finding: Finding) => [
+    { node: 'n', service: 'app', finding, hasBaseline: true, isBusy: true },
+  ];
+  const seen = { problem: 'errors', cause: 'db on a has restarted', after: undefined, isFresh: false };
+  const excused = nextFinding({ state: 'bad', since: 0, text: '' }, { ...seen, at: 9000, switchover });
+  const alerted = { status: 'alerted', until: 10_000, service: 'app', text: 'errors' } as const;
+  const waiting = nextWatch(alerted, 9000, look(excused), () => undefined);
+  t.match(waiting, { status: 'watching', until: 39_000, text: switchover });
+  const later = nextFinding(excused, { ...seen, at: 30_000 });
+  t.match(later, { state: 'suspect', since: 35_000 }, 'only new requests count');
+  const fine = nextFinding(later, { ...seen, at: 60_000, problem: undefined });
+  t.equal(nextWatch(waiting, 60_000, look(fine), () => undefined).status, 'passed');
+});

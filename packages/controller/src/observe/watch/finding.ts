@@ -13,6 +13,8 @@ export interface Finding {
   readonly text: string;
   /** Since when it hasn't been fine. */
   readonly troubleAt?: number;
+  /** The cause of a `doubt`, if it is a switchover, whose effects will pass. */
+  readonly switchover?: string;
 }
 
 /** One look at it. */
@@ -22,6 +24,8 @@ export interface Sight {
   readonly problem: string | undefined;
   /** What else could cause that problem; undefined: nothing. */
   readonly cause: string | undefined;
+  /** See `findSwitchover`. */
+  readonly switchover?: string | undefined;
   /** Its requests since `Finding.since`; undefined: unknown. */
   readonly after: TrafficWindow | undefined;
   /** It has just changed, so a problem needs no confirmation. */
@@ -75,7 +79,10 @@ export function trafficProblem(
 }
 
 /** The finding after another look. */
-export function nextFinding(finding: Finding, { at, problem, cause, after, isFresh }: Sight): Finding {
+export function nextFinding(
+  finding: Finding,
+  { at, problem, cause, switchover, after, isFresh }: Sight,
+): Finding {
   const { state, since, troubleAt = at } = finding;
   if (state === 'suspect' && at < since) return finding;
   if (problem === undefined) {
@@ -83,7 +90,11 @@ export function nextFinding(finding: Finding, { at, problem, cause, after, isFre
     const isOpen = state === 'suspect' && at < since + waitMs;
     return isOpen || state === 'fine' ? finding : { state: 'fine', since, text: '' };
   }
-  if (cause !== undefined) return { state: 'doubt', since, text: `${problem}; but ${cause}`, troubleAt };
+  if (switchover !== undefined)
+    return { state: 'doubt', since, text: `${problem}; but ${switchover}`, troubleAt, switchover };
+  // The requests so far, and what else seems wrong in them, belong to the switchover.
+  if (cause !== undefined && finding.switchover === undefined)
+    return { state: 'doubt', since, text: `${problem}; but ${cause}`, troubleAt };
   const isConfirmed = state === 'suspect' || state === 'bad' || (state === 'fine' && isFresh);
   return isConfirmed
     ? { state: 'bad', since, text: problem, troubleAt }

@@ -18,6 +18,7 @@ import {
   type Witnesses,
 } from './finding.js';
 import type { Known } from './node-result.js';
+import { findSwitchover } from './switchover.js';
 import type { Topology } from './topology.js';
 
 /** A changed service on one node. */
@@ -43,11 +44,13 @@ export interface Instance {
 }
 
 export interface LookComponents {
-  readonly nodes: Pick<Nodes, 'places' | 'view' | 'measured' | 'connection'>;
+  readonly nodes: Pick<Nodes, 'places' | 'view' | 'measured' | 'connection' | 'place' | 'primaries'>;
   readonly questions: NodeQuestions;
   /** Undefined: there was no revision. */
   readonly old: Topology | undefined;
   readonly topology: Topology;
+  /** The services that the rollout changes on some node. */
+  readonly changed: ReadonlySet<string>;
   readonly isUnchanged: (node: string) => boolean;
   readonly now: () => number;
 }
@@ -77,6 +80,8 @@ export async function lookAt(
   const isPooled = pooled !== undefined && pooled.seenBy !== '';
   const reading = isPooled ? pooled : await questions.atNodes(service, periods);
   await askBaselines(service, instances, isPooled, parts);
+  // A switchover that the rollout itself causes is no excuse.
+  const needed = topology.needs(service).filter((name) => !parts.changed.has(name));
   const causes: (string | undefined)[] = [];
   for (const instance of instances) {
     const { node, before, isFresh } = instance;
@@ -98,8 +103,16 @@ export async function lookAt(
       };
       causes.push(await findCause(trouble, parts));
     }
+    const switchover = problem && findSwitchover(needed, parts.nodes, instance.finding.troubleAt ?? at, at);
     instance.after = after;
-    instance.finding = nextFinding(instance.finding, { at, problem, cause: causes.at(-1), after, isFresh });
+    instance.finding = nextFinding(instance.finding, {
+      at,
+      problem,
+      cause: causes.at(-1),
+      switchover,
+      after,
+      isFresh,
+    });
     instance.pooled = pooled && {
       ...pooled,
       before,

@@ -21,6 +21,7 @@ import { alertMs, nextWatch, restoreObstacle } from './after-end.js';
 import { NodeQuestions } from './ask-nodes.js';
 import { ChangeWatch } from './change-watch.js';
 import { askAboutClients, planRehearsal } from './rehearsal-plan.js';
+import { findSwitchover } from './switchover.js';
 import { Topology } from './topology.js';
 
 export interface WatcherComponents {
@@ -51,6 +52,7 @@ export class Watcher {
   readonly #parts: WatcherComponents;
   readonly #questions: NodeQuestions;
   #watch: ChangeWatch | undefined;
+  #newest: { readonly revision: number; readonly topology: Topology | undefined } | undefined;
   #goodUntil = new Map<string, number>();
   #undoneAt = 0;
   /** Revisions that were replaced lately, and until when they may have answered. */
@@ -138,6 +140,20 @@ export class Watcher {
     if (newest?.revision !== revision || this.#watch?.revision !== revision) return undefined;
     const names = services.map(({ name }) => name);
     return this.#watch.gate(newest, node, batch, names);
+  }
+
+  /** The switchover of a service, or of one that it needs, that explains its trouble since then (ms since the epoch). */
+  async switchover(service: string, troubleAt: number): Promise<string | undefined> {
+    const { nodes, rollouts, now } = this.#parts;
+    const revision = rollouts.newest?.revision ?? 0;
+    if (this.#newest?.revision !== revision)
+      this.#newest = { revision, topology: await this.#topology(revision) };
+    return findSwitchover(
+      [service, ...(this.#newest.topology?.needs(service) ?? [])],
+      nodes,
+      troubleAt,
+      now(),
+    );
   }
 
   async #topology(revision: number): Promise<Topology | undefined> {

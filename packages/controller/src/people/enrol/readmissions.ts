@@ -3,7 +3,12 @@ import { getJson, putJson, updateJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import type { Store } from '../../base/store/store.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
-import { certificateExpiry, isLockedOut, type NodeRecord } from '../../records/cluster/node-record.js';
+import {
+  certificateExpiry,
+  isLockedOut,
+  isReadmitted,
+  type NodeRecord,
+} from '../../records/cluster/node-record.js';
 
 export interface ReadmissionsDeps {
   readonly store: Store;
@@ -101,7 +106,7 @@ export class Readmissions {
           hint: `If this host is that node, enroll it again: shoal node rm ${name}, and shoal agent reset on the host.`,
         },
       );
-    if (notAfter > (record.readmittedUntil ?? 0))
+    if (!isReadmitted(record, notAfter))
       throw new ShoalError(
         'node-readmission-needed',
         `The certificate of node ${name} expired while the controller was running`,

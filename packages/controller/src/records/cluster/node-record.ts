@@ -50,10 +50,15 @@ export function certificateExpiry(record: NodeRecord): number {
   return Math.max(0, ...record.certificates.map(({ notAfter }) => notAfter));
 }
 
+/** Whether the node can renew a certificate that has expired at this time, ms since the epoch. */
+export function isReadmitted({ readmittedUntil }: NodeRecord, expiry: number): boolean {
+  return readmittedUntil !== undefined && expiry <= readmittedUntil;
+}
+
 /** Whether the node can't renew its certificate without `node.readmit`. */
 export function isLockedOut(record: NodeRecord, now: number): boolean {
   const expiry = certificateExpiry(record);
-  return expiry < now && expiry > (record.readmittedUntil ?? 0);
+  return expiry < now && !isReadmitted(record, expiry);
 }
 
 /** The error for a name that can't be used. */

@@ -79,14 +79,12 @@ export class ClusterStatus {
     };
     const refusals = (await optional('refused requests', () => refusedRequests(stats, now()))) ?? [];
     const git = await optional('which commit runs', () => this.#parts.gitSource.view());
-    const data =
-      (await optional('the backups of services', async () => {
-        const { active } = rollouts.head;
-        return active === 0
-          ? []
-          : dataBackups(await manifests.content(active), nodes.views(), stats.latest(), now());
-      })) ?? [];
+    const { active } = rollouts.head;
+    const backups = 'the backups of services';
+    const content = active === 0 ? undefined : await optional(backups, () => manifests.content(active));
     const views = nodes.views();
+    const data =
+      (content && (await optional(backups, () => dataBackups(content, views, stats.latest(), now())))) ?? [];
     const licensed = license.view();
     const { newest, head } = rollouts;
     const listed = this.#parts.listControllers();

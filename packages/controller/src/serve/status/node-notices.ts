@@ -32,8 +32,9 @@ function show({ name }: NodeView): NoticeAction {
   return seeAction(`shoal node show ${name}`, `/nodes/${name}`);
 }
 
-function leaseDraft({ name, lease }: NodeView): Draft[] {
-  if (lease?.state === 'expired') {
+function leaseDraft({ name, lease, connected }: NodeView): Draft[] {
+  // An offline node has a notice of its own, and its grace period may be over.
+  if (lease?.state === 'expired' && connected) {
     const text = `The lease of node ${name} has expired and wasn't renewed. It still applies for a grace period`;
     return [{ code: 'lease-expired', text, at: lease.expiresAt }];
   }
@@ -89,7 +90,7 @@ function expiryDraft(
   if (isReadmitted) return [{ code, at, text: `${expired}. Its agent will renew it when it connects` }];
   const command = `shoal node readmit ${name}`;
   const actions = [
-    { code: 'readmit', text: 'If you still trust its host, let it back in', command, link: null },
+    { code: 'readmit', text: 'If you still trust its host, let it back in', command, link: `/nodes/${name}` },
   ];
   return [{ code, at, text: `${expired}, so it can't connect`, actions }];
 }
