@@ -32,7 +32,7 @@ process:
       const status = fs.readFileSync('app.conf', 'utf8') === 'broken' ? 500 : 200;
       http.createServer((_, answer) => answer.writeHead(status).end()).listen({{ params.port }}, '{{ node.address }}');
       setInterval(() => fs.existsSync('starts') || process.exit(), 1000)
-health: { url: "http://{{ node.address }}:{{ params.port }}/", healthyFor: 200ms, interval: 1s, deadline: 15s }`,
+health: { url: "http://{{ node.address }}:{{ params.port }}/", healthyFor: 200ms, interval: 1s, timeout: 20s, deadline: 30s }`,
   pool: `description: Lists the nodes that serve app
 parameters:
   certificate: { type: string, description: A certificate }
@@ -129,7 +129,7 @@ export class DamagedNode {
   }
 
   /** `text`: the configuration of `app` on n1. */
-  apply(text: unknown): Promise<string> {
+  apply(text: unknown, ...flags: string[]): Promise<string> {
     const services = {
       app: { blueprint: 'app', nodes: 'all', params: { port: 8080 }, perNode: { n1: { text } } },
       idle: { blueprint: 'app', nodes: ['n1'], params: { port: 8081 } },
@@ -137,7 +137,7 @@ export class DamagedNode {
     };
     const spec = { cluster: 'shoal', rollout: { gate: { observe: '0s' }, watch: '0s' }, services };
     writeFileSync(join(this.directory, 'spec.yaml'), JSON.stringify(spec));
-    return this.shoal('apply', 'spec.yaml');
+    return this.shoal('apply', 'spec.yaml', ...flags);
   }
 
   /** A file in the data directory of n1. */

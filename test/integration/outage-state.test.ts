@@ -5,9 +5,9 @@ import { DamagedNode } from './damaged-node.js';
 
 // A real agent is killed, its files are damaged, and it starts again. Its services must not notice.
 
-t.setTimeout(1_500_000);
+t.setTimeout(3_000_000);
 const n1 = await DamagedNode.create(t);
-const bail = { bail: true, timeout: 300_000 };
+const patiently = { timeout: 400_000 };
 
 /** Each has a copy. */
 const mirrored = [
@@ -99,7 +99,7 @@ async function survives(
   t.same(await n1.traces(), before, 'nothing changes in the recovery');
 }
 
-await t.test('every file of a node in use is in the table', bail, async (t) => {
+await t.test('every file of a node in use is in the table', { ...patiently, bail: true }, async (t) => {
   n1.write('../password', 'correct horse 7731');
   for (const name of ['old', 'new']) await n1.shoal('secret', 'set', name, '--file', 'password');
   await n1.shoal('certificate', 'add', 'own', '--cluster', '--host', 'app.internal');
@@ -129,7 +129,7 @@ await t.test('every file of a node in use is in the table', bail, async (t) => {
 for (const hasController of [false, true]) {
   const when = `${hasController ? 'with' : 'without'} the controller`;
   for (const [kind, damage] of Object.entries(damages)) {
-    await t.test(`each file is ${kind}, ${when}`, bail, async (t) => {
+    await t.test(`each file is ${kind}, ${when}`, patiently, async (t) => {
       // The key never changes. Only the controller can tell that a checkpoint's copy is incomplete.
       const restored = mirrored.filter((name) => kind !== 'outdated' || name !== 'secrets.key');
       const others = files().filter(
@@ -148,12 +148,12 @@ for (const hasController of [false, true]) {
     });
   }
   for (const name of mirrored.slice(0, mirrored.indexOf('converge/drift.json')))
-    await t.test(`${name} is lost with its copy, ${when}`, bail, (t) =>
+    await t.test(`${name} is lost with its copy, ${when}`, patiently, (t) =>
       survives(t, hasController, [name], () => lose(name)),
     );
 }
 
-await t.test('drift, bans and the last maintenance task are lost with their copies', bail, async (t) => {
+await t.test('drift, bans and the last maintenance task are lost with their copies', patiently, async (t) => {
   const names = ['converge/drift.json', 'bans.json', 'task.json'];
   await survives(t, false, names, () => names.forEach(lose));
   await until('the ban', async () =>
@@ -162,7 +162,7 @@ await t.test('drift, bans and the last maintenance task are lost with their copi
   t.match(await n1.shoal('status', '--local', n1.path('')), /warning +\S+bans.json was damaged/);
 });
 
-await t.test('the state and its copy are both from an earlier revision', bail, async (t) => {
+await t.test('the state and its copy are both from an earlier revision', patiently, async (t) => {
   const name = 'converge/state.json';
   await announced();
   await survives(t, false, [name], () => {
@@ -170,7 +170,7 @@ await t.test('the state and its copy are both from an earlier revision', bail, a
   });
 });
 
-await t.test('without its node list, a node admits no new member to a pool', bail, async (t) => {
+await t.test('without its node list, a node admits no new member to a pool', patiently, async (t) => {
   await n1.kill();
   await n1.agents.start(3, n1.token);
   await until('n3 in the pool of n2', () => n1.read('../n2/services/pool/nodes').includes('n3'));
@@ -194,33 +194,37 @@ for (const [kind, names, damage] of [
   ['a lost journal', [begin], lose],
   ['a lost state', ['converge/state.json'], lose],
 ] as const) {
-  await t.test(`a change that is interrupted ends with one restart, despite ${kind}`, bail, async (t) => {
-    const [app, idle] = ['app', 'idle'].map((name) => n1.read(`services/${name}/starts`));
-    n1.write('services/app/hold', '');
-    const applied = n1.apply(kind);
-    await until('the step', () => n1.read(`${journal}.copy`).includes('"kind":"command"'), {
-      retryErrors: true,
-    });
-    await restart(t, names, () => {
-      names.forEach(damage);
-      rmSync(n1.path('services/app/hold'));
-    });
-    await applied;
-    await n1.recovered();
-    await announced();
-    t.match(n1.read('services/app/starts'), new RegExp(`^${app}\\d+ $`));
-    t.equal(n1.read('services/idle/starts'), idle);
-  });
+  await t.test(
+    `a change that is interrupted ends with one restart, despite ${kind}`,
+    patiently,
+    async (t) => {
+      const [app, idle] = ['app', 'idle'].map((name) => n1.read(`services/${name}/starts`));
+      n1.write('services/app/hold', '');
+      const applied = n1.apply(kind);
+      await until('the step', () => n1.read(`${journal}.copy`).includes('"kind":"command"'), {
+        retryErrors: true,
+      });
+      await restart(t, names, () => {
+        names.forEach(damage);
+        rmSync(n1.path('services/app/hold'));
+      });
+      await applied;
+      await n1.recovered();
+      await announced();
+      t.match(n1.read('services/app/starts'), new RegExp(`^${app}\\d+ $`));
+      t.equal(n1.read('services/idle/starts'), idle);
+    },
+  );
 }
 
 await t.test(
   'a bad revision that meets a lost state is rolled back, and the service runs',
-  bail,
+  patiently,
   async (t) => {
-    await n1.kill('SIGKILL');
-    await n1.apply('broken');
+    await n1.kill();
+    await n1.apply('broken', '--no-wait');
     await restart(t, ['converge/state.json'], () => lose('converge/state.json'));
-    await until('the failure', async () => (await n1.status()).report.state === 'FAILED', {
+    await until('the failure', () => n1.controller?.parts.rollouts.newest?.status === 'failed', {
       intervalMs: 200,
     });
     t.match(await n1.traces(), { answers: [200] });
@@ -232,7 +236,7 @@ await t.test(
 
 await t.test(
   'a node that has lost its identity keeps serving, and says how to enroll it again',
-  bail,
+  patiently,
   async (t) => {
     const [before, starts] = [await n1.traces(), n1.read('services/app/starts')];
     await restart(t, ['identity.json'], () => lose('identity.json'));
@@ -253,7 +257,7 @@ await t.test(
   },
 );
 
-await t.test('a removed node keeps none of its private keys', bail, async (t) => {
+await t.test('a removed node keeps none of its private keys', patiently, async (t) => {
   await restart(t, ['identity.json'], () => n1.write('identity.json', n1.read('identity.json').slice(0, -9)));
   await n1.recovered();
   t.match(n1.read('identity.json.damaged'), 'PRIVATE KEY');

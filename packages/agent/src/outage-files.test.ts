@@ -31,7 +31,14 @@ for (const [file, field] of [
     await writeMirrored(path, { [field]: 'old' });
     const old = read(path);
     await writeMirrored(path, { [field]: 'new' });
-    for (const bad of ['', old.slice(0, -9), '\0'.repeat(old.length), '{}', old]) {
+    for (const bad of [
+      '',
+      old.slice(0, -9),
+      '\0'.repeat(old.length),
+      '{}',
+      `{"${field}":1,"format":"1"}`,
+      old,
+    ]) {
       writeFileSync(path, bad);
       t.match(await recover(dataDir), [/was restored from its copy/]);
       t.same([JSON.parse(read(path))[field], read(`${path}.damaged`)], ['new', bad]);

@@ -30,8 +30,10 @@ function json(field: string, check?: (text: string) => unknown): VersionOf {
   return (text) => {
     const content = jsonObject(text);
     assert(content !== undefined && field in content);
-    if ((content['format'] ?? 1) === 1) check?.(text);
-    return Number(content['serial']);
+    const { format = 1, serial = Number.NaN } = content;
+    assert(typeof format === 'number' && typeof serial === 'number');
+    if (format === 1) check?.(text);
+    return serial;
   };
 }
 

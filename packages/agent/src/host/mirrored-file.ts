@@ -54,7 +54,10 @@ export function isLost(path: string): boolean {
  * deleted. Returns the version that is there now; NaN if there is none.
  */
 export async function recoverFile(path: string, versionOf: VersionOf): Promise<number> {
-  const [text, copy] = [await readIfExists(path), await readIfExists(mirrorOf(path))];
+  // Errors other than a bad block say nothing about the content, and the file's reader reports them.
+  const text = await readIfExists(path).catch(({ code }) => (code === 'EIO' ? '' : null));
+  if (text === null) return Number.NaN;
+  const copy = await readIfExists(mirrorOf(path)).catch(() => undefined);
   if (text === undefined) {
     await rm(mirrorOf(path), { force: true });
     return Number.NaN;
