@@ -41,7 +41,7 @@ const app = {
 /** Changes if the application restarts, or its migration runs. */
 const appTraces = async (host: typeof lb) => [
   await host.mainPid('shoal-app-app'),
-  (await host.exec(`ls ${data}/task-runs/*.run`)).stdout,
+  (await host.exec(`find ${data}/task-runs -name '*.run'`)).stdout,
 ];
 
 /** The backends that answer a few requests. */
@@ -96,9 +96,7 @@ t.test(
     ];
     const before = await traces();
     await controller.exec('systemctl stop shoal-controller');
-    await web1.exec(
-      `mkdir -p ${data}/../upgrade && truncate -s 0 ${data}/../upgrade/state ${data}/task-runs/*.run`,
-    );
+    await web1.exec(`mkdir -p ${data}/../upgrade && truncate -s 0 ${data}/../upgrade/state`);
     await lose(web1, state, `${data}/secrets.key`);
     await says(web1, /services are left as they are.*state.json was damaged/s);
     t.comment((await web1.exec('shoal status --local', { check: false })).stdout);
@@ -113,17 +111,22 @@ t.test(
     for (const host of [web1, lb]) await says(host, /converged/);
     await until('both backends', async () => (await backends()) === 'web1,web2');
     t.same(await traces(), before);
-    t.match(await cluster.ask('task', 'runs', 'app'), [{ result: 'succeeded' }]);
   },
 );
 
 t.test('without a copy of the state, a stopped service stays stopped', async (t) => {
   await until('all nodes', async () => (await status()).nodes['ok'] === 3);
   await cluster.shoal(['service', 'stop', 'web', 'web1']);
+  await web1.exec(`truncate -s 0 ${data}/task-runs/*.run`);
   await lose(web1, state);
   await warned(/state.json was damaged or outdated, had no usable copy/);
   await says(web1, /converged/);
   t.equal(await web1.mainPid('nginx'), 0);
+  t.match(
+    await cluster.ask('task', 'runs', 'app', 'migrate'),
+    [{ result: 'succeeded' }],
+    'an empty record changes no result',
+  );
 });
 
 t.test('a node that is removed while its agent is stopped leaves the pool', async (t) => {
