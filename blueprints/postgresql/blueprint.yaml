@@ -209,7 +209,7 @@ steps:
   - { id: config, type: directory, path: "{{ config }}" }
   - { id: program, type: directory, path: "{{ program }}" }
   #program judge.py host.py api.py database.py backups.py first_data.py membership.py switchover.py
-  #program postmaster.py monitor.py serve.py start.py commands.py main.py
+  #program postmaster.py reverts.py etcd_process.py monitor.py serve.py start.py commands.py main.py
   - { id: command, type: file, path: "{{ command }}", template: command.sh.liquid, mode: "0755" }
 
   - id: certificate

@@ -9,8 +9,10 @@ from judge import (
     Refused,
     Sample,
     Succession,
+    covers,
     disk_problem,
     due_backup,
+    etcd_failure,
     failover_loss,
     keeps_majority,
     major_version,
@@ -24,6 +26,17 @@ REPLICA = Sample("b", "7", False, 0, 100)
 
 
 class Judge(unittest.TestCase):
+    def test_marks_cover_only_their_own_past(self) -> None:
+        self.assertTrue(covers({"a": 5, "b": 7}, {"a": 5, "b": 2}))
+        self.assertFalse(covers({"a": 5, "b": 7}, {"a": 1, "b": 8}))
+        self.assertFalse(covers({"a": 5}, {"c": 1}))
+
+    def test_only_the_end_of_etcd_is_a_failure(self) -> None:
+        self.assertEqual(etcd_failure('{"level":"fatal","msg":"failed to read WAL","error":"EOF"}'), "failed to read WAL: EOF")
+        self.assertEqual(etcd_failure("panic: invalid page\n"), "panic: invalid page")
+        for line in ('{"level":"warn","msg":"slow"}', "goroutine 1", "7", "{}", ""):
+            self.assertIsNone(etcd_failure(line))
+
     def test_only_a_replica_with_the_same_data_takes_over(self) -> None:
         self.assertIsNone(takeover_problem(REPLICA, PRIMARY))
         self.assertEqual(takeover_problem(replace(REPLICA, position=90), PRIMARY), "is 10 bytes behind a")

@@ -8,7 +8,7 @@ from typing import Any
 from urllib.parse import urlsplit
 
 import host
-from judge import Refused
+from judge import Marks, Refused
 
 
 class Unreachable(Refused):
@@ -64,12 +64,13 @@ class Member:
 class Etcd:
     """One member of the service's own etcd."""
 
-    def __init__(self, address: str = host.ADDRESS) -> None:
+    def __init__(self, address: str = host.ADDRESS, timeout: float = 5) -> None:
         self.address = address
+        self._timeout = timeout
 
     def call(self, path: str, **body: Any) -> Any:
         url = host.url(self.address, host.settings["etcdPort"])
-        status, text = request("POST", f"{url}/v3/{path}", body)
+        status, text = request("POST", f"{url}/v3/{path}", body, self._timeout)
         if status != 200:
             raise Refused(f"etcd at {self.address}: {json.loads(text)['message'] if text[:1] == '{' else text.strip()}")
         return json.loads(text)
@@ -91,6 +92,16 @@ class Etcd:
     def delete_if(self, key: str, value: str) -> None:
         is_same = {"key": self._key(key), "target": "VALUE", "result": "EQUAL", "value": encode(value)}
         self.call("kv/txn", compare=[is_same], success=[{"request_delete_range": {"key": self._key(key)}}])
+
+    def marks(self) -> Marks:
+        found = self.call("kv/range", key=self._key("shoal-mark/"), range_end=self._key("shoal-mark0")).get("kvs", [])
+        return {b64decode(one["key"]).decode().rpartition("/")[2]: int(b64decode(one["value"])) for one in found}
+
+    def replace_mark(self, before: int, mark: int) -> None:
+        """Only if it is still `before`, because a request that timed out can arrive after the next one."""
+        key = self._key(f"shoal-mark/{host.NAME}")
+        is_same = {"target": "VALUE", "value": encode(str(before))} if before else {"target": "VERSION", "version": 0}
+        self.call("kv/txn", compare=[{"key": key, "result": "EQUAL", **is_same}], success=[{"request_put": {"key": key, "value": encode(str(mark))}}])
 
     def is_up(self) -> bool:
         try:

@@ -1,11 +1,16 @@
 """The commands for operators."""
 
 import json
+import shutil
 import sys
+from contextlib import suppress
 from datetime import datetime, timezone
 
 import backups
 import host
+import membership
+import postmaster
+import reverts
 import switchover
 from api import Etcd, patroni
 from database import Server
@@ -24,11 +29,12 @@ def show(rows: list[dict], as_json: bool) -> None:
 
 def status(as_json: bool) -> int:
     """Exits with 1 if any node has a problem, or if there is no failover."""
-    nodes = switchover.servers()
+    etcd = Etcd() if Etcd().is_up() else membership.find(membership.other_hosts()) or Etcd()
+    nodes = switchover.servers(etcd)
     samples = {name: server.try_sample() for name, server in sorted(nodes.items())}
     primary = primary_of([sample for sample in samples.values() if sample is not None])
     try:
-        recorded, note = switchover.succession(Etcd()), None
+        recorded, note = switchover.succession(etcd), None
     except Refused as error:
         recorded, note = Succession(False, "", []), f"there is no failover, because etcd has no majority ({error})"
     successors = [] if primary is None else recorded.successors(primary)
@@ -45,6 +51,8 @@ def status(as_json: bool) -> int:
             problem = link_problem(sample, primary) or switchover.problem_of(nodes[name], nodes[primary.name])
             behind = None if primary is None else max(0, primary.position - sample.position)
             row |= {"role": "synchronous" if name in successors else "replica", "system": sample.system_id, "behind": behind, "problem": problem}
+        if name == host.NAME and etcd.address != host.ADDRESS:
+            row["problem"] = reverts.problem() or host.state().get("etcdProblem") or "its etcd doesn't answer"
         rows.append(row)
     show(rows, as_json)
     if note is not None:
@@ -77,9 +85,29 @@ def back_up(is_full: bool) -> None:
     print(f"Made the backup {backups.stored()[-1]['label']}.")
 
 
+def start_afresh() -> None:
+    """Discards the data of PostgreSQL and etcd. It needs neither this node's etcd nor its Patroni."""
+    etcd = membership.find(membership.other_hosts() + membership.peer_addresses())
+    primary = etcd and primary_of(switchover.samples_of(switchover.servers(etcd)))
+    if not primary or primary.name == host.NAME or etcd.get("leader") != primary.name:
+        raise Refused(f"No other node is the primary, so {host.NAME} may have the last good copy. Nothing was changed")
+    host.REJOIN.touch()
+    with suppress(Refused, OSError):
+        postmaster.kill_patroni()
+    discarded = host.HOME / "data.discarded"
+    shutil.rmtree(discarded, ignore_errors=True)
+    with suppress(FileNotFoundError):
+        host.DATA.rename(discarded)
+    membership.forget_marks()
+    shutil.rmtree(discarded, ignore_errors=True)
+
+
 def rebuild() -> None:
     """Patroni refuses this on the primary, and while there is none."""
-    code, text = patroni(host.ADDRESS, "POST", "/reinitialize", {"force": True})
-    if code != 200:
-        raise Refused(f"Patroni refused to rebuild {host.NAME}: {text}")
+    if reverts.problem() or not Etcd().is_up():
+        start_afresh()
+    else:
+        code, text = patroni(host.ADDRESS, "POST", "/reinitialize", {"force": True})
+        if code != 200:
+            raise Refused(f"Patroni refused to rebuild {host.NAME}: {text}")
     print(f"{host.NAME} is copying the data from the primary. To see when it is done: {host.COMMAND} status")

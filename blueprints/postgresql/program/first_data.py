@@ -2,6 +2,7 @@
 
 import os
 import shutil
+import signal
 import subprocess
 import time
 from collections.abc import Iterator
@@ -18,8 +19,12 @@ STAGED = host.HOME / "data.partial"
 
 
 def system_id() -> str:
+    return control("Database system identifier")
+
+
+def control(name: str) -> str:
     lines = host.run(host.programs() / "pg_controldata", host.DATA, env={"LC_ALL": "C"}).splitlines()
-    return next(line.split(":")[1].strip() for line in lines if line.startswith("Database system identifier"))
+    return next(line.split(":")[1].strip() for line in lines if line.startswith(name))
 
 
 def create(password: str) -> None:
@@ -59,7 +64,8 @@ def offline_server(data: Path, *settings: str) -> Iterator[database.Server]:
         yield local
     finally:
         local.close()
-        server.terminate()
+        # With SIGTERM, it would wait for the monitor's connections to end.
+        server.send_signal(signal.SIGINT)
         server.wait()
 
 
@@ -85,8 +91,12 @@ def copy(primary: str, address: str) -> None:
     options = ["--wal-method=stream", "--checkpoint=fast", "--no-password"]
     environment = os.environ | {"PGPASSWORD": host.state()["password"]}
     host.run(programs / "pg_basebackup", "-D", STAGED, "-d", where, *options, env=environment)
-    (STAGED / "standby.signal").touch()
-    # Patroni would take a copy that has never run for a crashed primary, and repair it so that it can't stream.
-    with offline_server(STAGED):
-        pass
+    make_standby(STAGED)
     STAGED.rename(host.DATA)
+
+
+def make_standby(data: Path) -> None:
+    (data / "standby.signal").touch()
+    # Patroni would take a copy that has never run for a crashed primary, and repair it so that it can't stream.
+    with offline_server(data):
+        pass

@@ -27,6 +27,8 @@ COMMAND = f"postgresql-{SERVICE}"
 HOME = Path(settings["home"])
 DATA = HOME / "data"
 ETCD_DATA = HOME / "etcd"
+# Flags: this node was reverted to older data; the others were; its etcd must start again without its data.
+REVERTED, AHEAD, REJOIN = HOME / "reverted", HOME / "ahead", HOME / "rejoin"
 PROGRAMS = Path("/usr/lib/postgresql")
 CERTIFICATE = str(CONFIG / "node.pem")
 AUTHORITY = str(CONFIG / "ca.pem")
@@ -38,7 +40,7 @@ def state() -> dict[str, Any]:
 
     membership: "first", "joined" or "left"; password: the superuser's; hosts: where to find the others;
     configured: the shared settings that it published last; peers: the nodes in the spec when it last tidied up;
-    version: the major version of the service's data.
+    version: the major version of the service's data; marks and sent: see reverts.py; etcdProblem: why etcd doesn't run.
     """
     try:
         return json.loads((HOME / "state.json").read_text())
@@ -57,6 +59,12 @@ def remember(**changes: Any) -> None:
             file.flush()
             os.fsync(file.fileno())
         (HOME / "state.partial").replace(HOME / "state.json")
+        # A rename that is lost in a power cut would look like a revert.
+        directory = os.open(HOME, os.O_RDONLY)
+        try:
+            os.fsync(directory)
+        finally:
+            os.close(directory)
 
 
 def url(address: str, port: int) -> str:

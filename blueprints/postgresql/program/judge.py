@@ -1,10 +1,14 @@
 """Decisions about replication and backups. Nothing here reads a clock, a file or the network."""
 
+import json
 from collections import deque
 from collections.abc import Collection
 from dataclasses import dataclass, field
 
 WAL_FILE_BYTES = 16 * 2**20
+
+# By node. See reverts.py.
+Marks = dict[str, int]
 
 
 class Refused(Exception):
@@ -154,6 +158,22 @@ class Lasting:
 def keeps_majority(voters: int, others_up: int) -> bool:
     """Whether etcd can decide while this node is stopped. With one or two members it never can."""
     return voters <= 2 or others_up > voters // 2
+
+
+def covers(ours: Marks, theirs: Marks) -> bool:
+    """Whether they have seen nothing that we haven't."""
+    return all(mark <= ours.get(name, 0) for name, mark in theirs.items())
+
+
+def etcd_failure(line: str) -> str | None:
+    """Why etcd ends, if this line of its log says so."""
+    if line.startswith(("panic: ", "fatal error: ")):
+        return line.strip()
+    try:
+        entry = json.loads(line)
+        return ": ".join(entry[key] for key in ("msg", "error") if key in entry) if entry["level"] in ("panic", "fatal") else None
+    except (ValueError, KeyError, TypeError):
+        return None
 
 
 def due_backup(now: float, backups: list[tuple[str, float]], every: float, full_every: float) -> str | None:

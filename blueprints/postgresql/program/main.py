@@ -7,6 +7,7 @@ from argparse import ArgumentParser
 import commands
 import host
 import membership
+import reverts
 import serve
 import start
 import switchover
@@ -25,6 +26,7 @@ INTERNAL = {
     "load": membership.check_start,
     "is-member": lambda: int(not membership.is_member()),
     "is-tidy": lambda: int(not membership.is_tidy()),
+    "may-rewind": lambda: int(reverts.is_ahead()),
     "prepare": membership.prepare,
     "tidy": membership.tidy,
     "leave": membership.leave,

@@ -3,17 +3,46 @@
 import secrets
 import shutil
 import time
+from concurrent.futures import ThreadPoolExecutor, as_completed
+from contextlib import suppress
 
 import first_data
 import host
+import postmaster
 from api import Etcd, Member, Unreachable
 from database import Server
 from judge import Refused, primary_of
 
 
-def find(addresses: list[str]) -> Etcd | None:
+def find(addresses: list[str], timeout: float = 5) -> Etcd | None:
     """Another member that has a majority."""
-    return next((etcd for etcd in map(Etcd, addresses) if etcd.address != host.ADDRESS and etcd.is_up()), None)
+    pool = ThreadPoolExecutor(len(addresses) + 1)
+    asked = {pool.submit(Etcd(address, timeout).is_up): address for address in {*addresses} - {host.ADDRESS}}
+    pool.shutdown(wait=False)
+    return next((Etcd(asked[answer]) for answer in as_completed(asked) if answer.result()), None)
+
+
+def other_hosts() -> list[str]:
+    """The other members of etcd, when this node last saw them."""
+    return [address for address in host.state().get("hosts", []) if address != host.ADDRESS]
+
+
+def is_alone() -> bool:
+    return is_member() and not other_hosts() and host.read("current.json")["all"] == [host.NAME]
+
+
+def forget_marks() -> None:
+    host.remember(marks={})
+    host.AHEAD.unlink(missing_ok=True)
+
+
+def set_etcd_aside() -> None:
+    """At its next start, etcd joins as a new member."""
+    if host.ETCD_DATA.exists():
+        aside = host.ETCD_DATA.with_suffix(".damaged")
+        print(f"moving etcd's data to {aside}", flush=True)
+        shutil.rmtree(aside, ignore_errors=True)
+        host.ETCD_DATA.rename(aside)
 
 
 def peer_addresses() -> list[str]:
@@ -26,6 +55,7 @@ def is_member() -> bool:
 
 def prepare() -> None:
     """Gets the data and the password. The node joins etcd when that starts."""
+    forget_marks()
     etcd = find(peer_addresses())
     if etcd is None:
         require_first()
@@ -117,11 +147,18 @@ def change(etcd: Etcd, verb: str, **body: object) -> dict:
 
 def etcd_options() -> list[str]:
     """What etcd needs at its first start. Adds this node to the others as a learner, which has no vote yet."""
-    if (host.ETCD_DATA / "member").exists():
+    # Without a log, etcd would start a cluster of its own.
+    if any(host.ETCD_DATA.glob("member/wal/*.wal")):
         return []
+    set_etcd_aside()
     if "membership" not in host.state():
         raise Refused("this node hasn't been prepared yet")
     own = host.url(host.ADDRESS, host.settings["etcdPeerPort"])
+    if is_alone():
+        # Patroni's next start fills the new etcd.
+        host.remember(membership="first", configured=None, marks={})
+        with suppress(Refused, OSError):
+            postmaster.kill_patroni()
     if host.state().get("membership") == "first":
         return [f"--initial-cluster={host.NAME}={own}", f"--initial-cluster-token={secrets.token_hex(8)}"]
     etcd = find(host.state().get("hosts", []) + peer_addresses())
@@ -135,18 +172,22 @@ def etcd_options() -> list[str]:
     return [f"--initial-cluster={','.join(members)}", "--initial-cluster-state=existing"]
 
 
+def promote() -> None:
+    etcd = find(other_hosts())
+    try:
+        for member in [] if etcd is None else etcd.members():
+            if member.address == host.ADDRESS and member.is_learner:
+                etcd.call("cluster/member/promote", ID=member.id)
+    except Refused:
+        pass  # It hasn't caught up yet.
+
+
 def become_voter() -> Etcd:
     """Waits until this node's etcd answers, and has it promoted if it is a learner."""
     own = Etcd()
     while not own.is_up():
         time.sleep(1)
-        etcd = find(host.state().get("hosts", []))
-        try:
-            for member in [] if etcd is None else etcd.members():
-                if member.address == host.ADDRESS and member.is_learner:
-                    etcd.call("cluster/member/promote", ID=member.id)
-        except Refused:
-            pass  # It hasn't caught up yet.
+        promote()
     if host.state()["membership"] == "first":
         own.put("shoal-password", host.state()["password"])
     host.remember(membership="joined")

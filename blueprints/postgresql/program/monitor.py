@@ -1,12 +1,15 @@
 """Measures this node all the time, and does what the primary has to do."""
 
+import os
 import time
 from collections.abc import Callable
 from threading import Thread
 
 import backups
 import host
+import membership
 import postmaster
+import reverts
 import switchover
 from api import Etcd, patroni, versions
 from database import Server
@@ -46,19 +49,21 @@ class Monitor:
         self._local, self._admin, self._inspector = Server(), Server(patience=60), Server()
         self._remote: dict[tuple[str, str], Server] = {}
         self._primary = ""
-        self._confirmed_at = 0.0
+        self._confirmed_at = self._sampled_at = self._standby_at = 0.0
         self._published_drain: bool | None = None
         self._lasting = Lasting()
         self._logged = ""
         # New connections in a row that the server didn't accept.
         self._hangs = 0
+        self._witness: Etcd | None = None
 
     def start(self) -> None:
         jobs = [
-            ("the server", 0.5, self._sample),
+            ("the server", 0.05, self._sample),
             ("new connections", 1, self._connect_anew),
             ("replication", 1, self._compare),
             ("etcd", 1, self._follow_members),
+            ("marks", 1, self._write_mark),
             ("drain", 1, self._drain),
             ("databases", 0.5, self._provide),
             ("the checks", 5, self._inspect),
@@ -71,7 +76,7 @@ class Monitor:
         """A primary's health doesn't depend on its replicas: load balancers would stop using it."""
         own = self.own
         if own is None:
-            return False, f"PostgreSQL doesn't answer: {host.disk() or self.problems.get('etcd', self.silence)}"
+            return False, f"PostgreSQL doesn't answer: {host.disk() or reverts.problem() or self.problems.get('etcd', self.silence)}"
         if self._hangs > 1:
             return False, "PostgreSQL accepts no new connections"
         if own.is_primary:
@@ -99,6 +104,13 @@ class Monitor:
             time.sleep(pause or seconds)
 
     def _sample(self) -> None:
+        """Twice a second, and in each round for a moment after a promotion, for which clients are waiting."""
+        now, is_standby = time.monotonic(), os.path.exists(host.DATA / "standby.signal")
+        self._standby_at = now if is_standby else self._standby_at
+        is_promoting = not is_standby and not self.is_leader and now - self._standby_at < 3
+        if not is_promoting and now - self._sampled_at < 0.5:
+            return
+        self._sampled_at = now
         try:
             own = self._local.sample()
         except Refused as error:
@@ -163,10 +175,27 @@ class Monitor:
 
     def _follow_members(self) -> float:
         etcd = Etcd()
-        self.members = {member.name: member.address for member in etcd.members() if member.name}
-        host.remember(hosts=sorted(self.members.values()))
-        # Members are listed even without a majority.
-        etcd.get("initialize")
+        try:
+            self.members = {member.name: member.address for member in etcd.members() if member.name}
+            host.remember(hosts=sorted(self.members.values()))
+            # Members are listed even without a majority.
+            etcd.get("initialize")
+        except Refused as error:
+            # It may have joined again while Patroni kept running.
+            membership.promote()
+            raise Refused(host.state().get("etcdProblem") or str(error)) from error
+        host.remember(etcdProblem=None)
+        return 5
+
+    def _write_mark(self) -> float | None:
+        """Through another member, because this node's own can't show what the others have lost."""
+        if not membership.is_member() or host.AHEAD.exists():
+            return None
+        witness, self._witness = self._witness or membership.find(membership.other_hosts()), None
+        if witness is None:
+            return None
+        reverts.write_mark(witness)
+        self._witness = witness
         return 5
 
     def _drain(self) -> None:

@@ -34,12 +34,17 @@ def is_hanging() -> bool:
     return False
 
 
-def end() -> None:
-    """Kills Patroni, so that systemd kills the server and starts both again. A primary gives up its role."""
+def kill_patroni() -> None:
+    """systemd then kills the server, and starts both again."""
     pid = int((host.HOME / "patroni.pid").read_text())
     if f"/{host.COMMAND}.service" not in Path(f"/proc/{pid}/cgroup").read_text():
         raise Refused(f"process {pid} isn't Patroni")
     os.kill(pid, signal.SIGKILL)
+
+
+def end() -> None:
+    """Restarts the server. A primary gives up its role."""
+    kill_patroni()
     etcd = Etcd()
     recorded = switchover.succession(etcd)
     # Once that replica is promoted, nothing that is left here can confirm a write.

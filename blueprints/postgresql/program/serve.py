@@ -1,10 +1,12 @@
 """What the monitor has measured, over HTTP, for the agent and for load balancers."""
 
+import json
 import socket
 import time
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 import host
+import reverts
 from monitor import Monitor
 
 
@@ -33,6 +35,8 @@ def answer(monitor: Monitor, path: str) -> tuple[bool, str] | None:
     if path == "/primary":
         is_primary = monitor.is_primary() and is_accepting()
         return is_primary, "primary" if is_primary else "not the primary"
+    if path == "/marks":
+        return True, json.dumps(reverts.remembered())
     if path == "/metrics":
         return True, metrics(monitor)
     if path.startswith("/provided/"):

@@ -2,17 +2,21 @@
 
 import json
 import os
+import shutil
 import signal
+from pathlib import Path
 
+import etcd_process
 import host
 import membership
+import reverts
 from judge import seconds_of
 
 # etcd demands a port even here.
 SOCKET = "etcd.sock:0"
 
 
-def etcd() -> None:
+def etcd() -> int:
     client, peer = (host.url(host.ADDRESS, host.settings[key]) for key in ("etcdPort", "etcdPeerPort"))
     options = {
         "name": host.NAME,
@@ -39,7 +43,7 @@ def etcd() -> None:
     os.chdir(host.HOME)
     # After a crash it is still there, and etcd wouldn't start.
     (host.HOME / SOCKET).unlink(missing_ok=True)
-    os.execvp("etcd", ["etcd", *(f"--{key}={value}" for key, value in options.items()), *membership.etcd_options()])
+    return etcd_process.run(["etcd", *(f"--{key}={value}" for key, value in options.items())])
 
 
 def shared_settings() -> dict:
@@ -60,10 +64,27 @@ def shared_settings() -> dict:
     }
 
 
+def guarded_programs() -> Path:
+    """PostgreSQL's programs, with a pg_rewind that refuses to follow a reverted majority. Patroni has no hook for that."""
+    folder, real = host.HOME / "bin", host.programs()
+    script = f'#!/bin/sh\n[ "$1" = --help ] || /usr/local/sbin/{host.COMMAND} may-rewind || exit\nexec {real}/pg_rewind "$@"\n'
+    rewind = folder / "pg_rewind"
+    if not os.access(rewind, os.X_OK) or rewind.read_text() != script:
+        shutil.rmtree(folder, ignore_errors=True)
+        folder.mkdir()
+        for program in {*real.iterdir()} - {real / rewind.name}:
+            (folder / program.name).symlink_to(program)
+        rewind.write_text(script)
+        rewind.chmod(0o700)
+    return folder
+
+
 def patroni() -> None:
     # A reload for a new certificate must not end the wait for etcd. Patroni sets its own handler.
     signal.signal(signal.SIGHUP, signal.SIG_IGN)
+    (host.HOME / "patroni.pid").unlink(missing_ok=True)
     own = membership.become_voter()
+    reverts.wait_until_replaced(own)
     # Only after a change here. Otherwise a node that reboots during a rollout would restore the old settings.
     if host.state().get("configured") != shared_settings():
         own.put("config", json.dumps(shared_settings()))
@@ -71,6 +92,6 @@ def patroni() -> None:
     host.remember(version=host.version())
     password = host.state()["password"]
     environment = {f"PATRONI_{part}_PASSWORD": password for part in ("SUPERUSER", "REPLICATION", "RESTAPI")}
-    environment |= {"PATRONI_RESTAPI_USERNAME": "shoal", "PATRONI_POSTGRESQL_BIN_DIR": str(host.programs())}
+    environment |= {"PATRONI_RESTAPI_USERNAME": "shoal", "PATRONI_POSTGRESQL_BIN_DIR": str(guarded_programs())}
     (host.HOME / "patroni.pid").write_text(str(os.getpid()))
     os.execvpe("patroni", ["patroni", str(host.CONFIG / "patroni.yaml")], os.environ | environment)

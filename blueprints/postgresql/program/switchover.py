@@ -10,8 +10,8 @@ from database import Server
 from judge import Refused, Sample, Succession, failover_loss, keeps_majority, primary_of, takeover_problem
 
 
-def servers() -> dict[str, Server]:
-    return {member.name: Server(member.name, member.address) for member in Etcd().members() if member.name}
+def servers(etcd: Etcd | None = None) -> dict[str, Server]:
+    return {member.name: Server(member.name, member.address) for member in (etcd or Etcd()).members() if member.name}
 
 
 def succession(etcd: Etcd) -> Succession:

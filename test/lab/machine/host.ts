@@ -133,6 +133,18 @@ export class Host {
     await this.boot();
   }
 
+  /** Copies these directories while the host is off. Returns what restores them, also while it is off. */
+  async snapshot(...directories: string[]): Promise<() => Promise<void>> {
+    const root = diskMount(this.#record, this.name);
+    const archive = join(this.#record.workDir, this.name, `${randomBytes(4).toString('hex')}.tar`);
+    const tar = ['tar', '--numeric-owner', '-C', root, '-f', archive];
+    await run([...tar, '-c', ...directories.map((path) => `.${path}`)]);
+    return async () => {
+      await run(['rm', '-r', ...directories.map((path) => join(root, path))]);
+      await run([...tar, '-x']);
+    };
+  }
+
   /** Disconnects the network, or (false) connects it again. */
   async isolate(isolated: boolean): Promise<void> {
     this.#isolated = isolated;
