@@ -300,7 +300,7 @@ steps:
       e {{ logDirectory }} - - - 14d
       x {{ logDirectory }}/access.log
   #program admin.py adopt.py commands.py compare.py definition.py database.py directories.py directory_search.py host.py
-  #program judge.py keys.py logins.py main.py monitor.py peers.py provide.py realms.py serve.py server.py upgrade.py
+  #program judge.py keys.py kit_probe.py logins.py main.py monitor.py peers.py provide.py realms.py serve.py server.py upgrade.py
   - { id: command, type: file, path: "{{ command }}", template: command.sh.liquid, mode: "0755" }
 
   # Keycloak reads it again each minute.

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../docs/schemas/blueprint.schema.json
 name: openldap
-version: 1.1.0
+version: 1.2.0
 description: OpenLDAP servers that all take writes and replicate with each other, with TLS and backups
 checks: checks.liquid
 
@@ -225,7 +225,7 @@ steps:
   #program agreements.py cleaner.py commands.py compare.py conflicts.py contacts.py directory.py
   #program first_data.py foreign.py importing.py judge.py kit_backups.py kit_command.py kit_host.py
   #program kit_http.py kit_monitor.py kit_peers.py ldif_text.py main.py monitor.py node.py server.py
-  #program slapd_conf.py tools.py
+  #program kit_probe.py slapd_conf.py tools.py
 
   - id: certificate
     type: file

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../docs/schemas/blueprint.schema.json
 name: redis-client
-version: 1.1.0
+version: 1.2.0
 description: A local port that leads to the primary of a redis service, and files with its Sentinels and CA
 checks: checks.liquid
 
@@ -64,7 +64,7 @@ steps:
   - { id: user, type: user, name: redis-client, system: true }
   - { id: config, type: directory, path: "{{ config }}" }
   - { id: program, type: directory, path: "{{ program }}" }
-  #program kit_host.py kit_http.py kit_monitor.py redis_tunnel.py
+  #program kit_host.py kit_http.py kit_monitor.py kit_probe.py redis_tunnel.py
   - {
       id: authority,
       type: file,

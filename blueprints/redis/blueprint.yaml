@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../docs/schemas/blueprint.schema.json
 name: redis
-version: 1.1.0
+version: 1.2.0
 description: Redis with replicas, failover by Sentinel, TLS and backups
 checks: checks.liquid
 
@@ -157,7 +157,7 @@ steps:
     }
   - { id: config, type: directory, path: "{{ config }}" }
   - { id: program, type: directory, path: "{{ program }}" }
-  #program kit_backups.py kit_command.py kit_host.py kit_http.py kit_monitor.py kit_peers.py redis_tunnel.py
+  #program kit_backups.py kit_command.py kit_host.py kit_http.py kit_monitor.py kit_peers.py kit_probe.py redis_tunnel.py
   #program backups.py group.py judge.py local.py main.py monitor.py node.py sentinel.py start.py
   #program switchover.py
   - { id: command, type: file, path: "{{ command }}", template: command.sh.liquid, mode: "0755" }

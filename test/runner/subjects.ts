@@ -331,6 +331,7 @@ export const subjects: readonly Subject[] = [
     ],
     [lab('outage/'), integration('outage-')],
   ),
+  subject([blueprints('redis openldap keycloak/'), ['blueprint-kit/']], [lab('outage/outage-new-clients.')]),
   subject(
     [
       blueprints('keycloak/ jwks/ shared/python/'),

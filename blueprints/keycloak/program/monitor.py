@@ -16,6 +16,7 @@ import realms
 import server
 from admin import Admin, Port
 from judge import Refused
+from kit_probe import Probe
 
 
 class Monitor:
@@ -24,6 +25,7 @@ class Monitor:
         self.settings = host.read("settings.json")
         self.metadata = server.record(self.settings).get("metadata")
         self.management, self.lock = Port(self.settings, "http-management-port", 4), threading.Lock()
+        self.probe = Probe((self.settings["address"], self.settings["options"]["https-port"]), has_tls=True)
         self.not_ready: str | None = "Keycloak is starting"
         self.is_running = False
         self.others: dict[str, dict[str, Any]] = {}
@@ -36,7 +38,7 @@ class Monitor:
         self.due = 0.0
 
     def start(self) -> None:
-        for work, seconds in ((self.provide, 0.5), (self.watch_peers, 5), (self.watch_realms, 30)):
+        for work, seconds in ((self.provide, 0.5), (self.connect_anew, 2), (self.watch_peers, 5), (self.watch_realms, 30)):
             threading.Thread(target=self.repeat, args=(work, seconds), daemon=True).start()
 
     def repeat(self, work: Callable[[], None], seconds: float) -> None:
@@ -60,8 +62,14 @@ class Monitor:
                 self.is_running = False
             return self.not_ready
 
+    def connect_anew(self) -> None:
+        """The management port is another listener, and its connection is kept."""
+        if self.is_running:
+            self.probe.run()
+
     def health(self) -> str | None:
-        return self.readiness() or (self.clock[1] if self.clock and self.clock[0] else None)
+        hanging = "Keycloak accepts no new connections" if self.probe.is_failing else None
+        return self.readiness() or hanging or (self.clock[1] if self.clock and self.clock[0] else None)
 
     def warnings(self) -> list[str]:
         found = [self.clock[1]] if self.clock else []

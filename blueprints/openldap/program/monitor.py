@@ -23,6 +23,7 @@ from judge import Arrivals, State, Vector, View
 from kit_host import Refused, disk_problem, read, seconds_of
 from kit_monitor import Measurement, Watch, repeat, series, serve
 from kit_peers import CERTIFICATE
+from kit_probe import Probe
 
 MARK_EVERY = 3
 # Seconds in which the others must have noticed that this server is back, to find their conflicts with it.
@@ -72,6 +73,7 @@ class Monitor:
     def __init__(self) -> None:
         self._contacts = Contacts()
         self._measuring, self._configuring = LastingConnection(5), LastingConnection(60)
+        self._probes = [Probe((node.ADDRESS, node.SETTINGS[key]), has_tls=key == "tlsPort") for key in ("listenPort", "tlsPort")]
         self._view: View | None = None
         self._own: State | None = None
         self._providers: list[str] = []
@@ -191,6 +193,8 @@ class Monitor:
         if is_starting and not damage and not outdated:
             node.progress.remember(mayOpen=self._process)
         problem = damage or outdated or (judge.standstill(view) if own.phase == "open" else f"slapd is {own.phase}")
+        if own.phase == "open" and any(probe.is_failing for probe in self._probes):
+            problem = problem or "slapd accepts no new connections"
         self._own = replace(view.own, problem=problem)
         self._view = replace(view, own=self._own)
         if holders := judge.replacing(view):
@@ -211,6 +215,11 @@ class Monitor:
             node.memory.all().get("backupProblem"),
         ]
         return Measurement(problem, [text for text in warnings if text], figures)
+
+    def connect_anew(self) -> None:
+        for probe in self._probes:
+            if self._own and self._own.phase == "open":
+                probe.run()
 
     def configure(self) -> None:
         if not self._own or not (self._own.runs or self._own.vector):
@@ -281,7 +290,7 @@ def run() -> None:
     watch = Watch(monitor.measure)
     answers = {"state": monitor.state, "password": lambda _: node.identity()["password"], "delete": compare.delete, "leaving": server.note_leaving}
     node.calls.serve(node.ADDRESS, answers)
-    for job in (monitor.configure, monitor.clean, monitor.compare):
+    for job in (monitor.connect_anew, monitor.configure, monitor.clean, monitor.compare):
         repeat(job, 1)
     checks = {"provided": monitor.provided, "ready": lambda _: watch.latest().problem if node.SETTINGS["replication"] else IS_OFF}
     serve(node.ADDRESS, node.SETTINGS["healthPort"], "openldap", watch, checks)

@@ -1,6 +1,7 @@
 """This node's settings, and its Redis and Sentinel."""
 
 import hashlib
+import threading
 from contextlib import suppress
 from functools import cache
 from pathlib import Path
@@ -48,17 +49,23 @@ class Server:
 
     def __init__(self, title: str) -> None:
         self._title = title
+        self._lock = threading.Lock()
         self.socket = HOME / f"{title.lower()}.sock"
 
     @cache
-    def _client(self, password: str) -> Redis:
+    def _client(self, password: str, _is_kept: bool) -> Redis:
         return Redis(unix_socket_path=str(self.socket), username=USER, password=password, socket_timeout=2, decode_responses=True)
 
     def __call__(self, *words: object) -> Any:
+        # Threads share one kept connection, because a full Redis gives no other. Only after a slow call do they ask for more.
+        is_kept = self._lock.acquire(timeout=0.5)
         try:
-            return self._client(secret()).execute_command(*words)
+            return self._client(secret(), is_kept).execute_command(*words)
         except RedisError as error:
             raise Refused(f"{self._title} failed at {words[0]}: {error}") from error
+        finally:
+            if is_kept:
+                self._lock.release()
 
     def info(self) -> dict[str, Any]:
         """Empty if the server doesn't answer."""

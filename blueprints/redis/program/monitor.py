@@ -7,13 +7,15 @@ from typing import Any
 
 import backups
 import judge
+import sentinel
 import start
 import switchover
 from kit_host import Refused, disk_problem, read, seconds_of
 from kit_monitor import Measurement, Watch, repeat, serve
 from kit_peers import CERTIFICATE
+from kit_probe import TIMEOUT_SECONDS
 from local import ADDRESS, CALLS, HOME, MEMORY, NODE, REDIS, SENTINEL, SETTINGS, password_rules, sha256
-from node import Node
+from node import FAILOVER_AFTER, Node
 
 # Metrics by their names in INFO.
 FIGURES = {
@@ -52,6 +54,7 @@ class Monitor:
         self._backup_problem: str | None = None
         self._backed_up_at: float | None = None
         self._since: dict[str, float] = {}
+        self._choice_saved_at = 0
 
     def _provide(self) -> None:
         """Applies new passwords and certificates. Connections stay open."""
@@ -86,6 +89,24 @@ class Monitor:
         if NODE in node.group.draining and time.monotonic() < node.primary_until:
             if judge.heir(node.states, NODE, None, node.group.draining).name not in node.group.draining:
                 switchover.switch(node, None)
+
+    def _leave_if_hanging(self) -> None:
+        """The Sentinels keep their connections, so they only replace a primary that answers nobody."""
+        node = self._node
+        if node.is_switching or time.monotonic() < node.closed_until or not REDIS.info():
+            return
+        node.probe.run()
+        is_overdue = node.probe.is_failing and node.probe.failures * TIMEOUT_SECONDS >= FAILOVER_AFTER
+        if is_overdue and time.monotonic() < node.primary_until:
+            switchover.switch(node, None)
+
+    def _follow_sentinel(self) -> None:
+        """Sentinel saves each step of a failover, so /primary needn't wait for the next round."""
+        saved_at = sentinel.FILE.stat().st_mtime_ns if sentinel.FILE.exists() else 0
+        if saved_at != self._choice_saved_at:
+            self._choice_saved_at = saved_at
+            if self._node.states and sentinel.choice()["epoch"] > self._node.states[0].epoch:
+                self._node.steer()
 
     def _measure(self) -> Measurement:
         node = self._node
@@ -141,6 +162,8 @@ class Monitor:
         )
         repeat(self._provide, 1)
         repeat(self._leave_if_drained, 1)
+        repeat(self._leave_if_hanging, 1)
+        repeat(self._follow_sentinel, 0.1)
         repeat(self._back_up, 10)
         checks = {
             "primary": lambda _: None if time.monotonic() < node.primary_until else "not the primary",

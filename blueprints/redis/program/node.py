@@ -11,6 +11,7 @@ import start
 from group import Group
 from judge import Lag, State
 from kit_host import Refused, read, seconds_of
+from kit_probe import Probe
 from local import ADDRESS, MEMORY, NODE, OUTDATED, PORT, REDIS, SENTINEL, SERVICE, SETTINGS, USER, secret, sha256
 
 FAILOVER_AFTER: int = SETTINGS["failoverAfter"]
@@ -39,6 +40,7 @@ class Node:
         self.states: list[State] = []
         self.problem: str | None = "the monitor is starting"
         self.is_switching = False
+        self.probe = Probe((ADDRESS, PORT), has_tls=True)
         # These three are times of the monotonic clock.
         self.primary_until = 0.0
         self.closed_until = 0.0
@@ -123,6 +125,8 @@ class Node:
         # Sentinel also tells Redis whom to follow. Without the user's name, it can't log in there and copy.
         REDIS("CONFIG SET", "masteruser", "" if judge.copy_problem(primary, [own]) else USER)
         problem = self._lead(latest.epoch) if primary is own else self._follow(own, primary, latest.epoch)
+        if self.probe.is_failing:
+            return "Redis accepts no new connections"
         return problem or (None if own.has_sentinel else "Sentinel doesn't answer")
 
     def _note_agreement(self, states: list[State], members: int) -> None:
@@ -160,7 +164,7 @@ class Node:
                 self._note_current(info, epoch)
         lag = self._lag.seconds(now) if self._current and self._current[0] == info["run_id"] else None
         limit = max_lag()
-        is_fit = not own.is_leaving and not has_dropped_data(info) and not judge.copy_problem(own, self.states)
+        is_fit = not own.is_leaving and not self.probe.is_failing and not has_dropped_data(info) and not judge.copy_problem(own, self.states)
         REDIS("CONFIG SET", "replica-priority", 100 if is_fit and judge.is_promotable(self.states, lag, limit) else 0)
         if lag is not None and lag <= limit:
             return None

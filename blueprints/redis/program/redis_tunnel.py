@@ -1,1 +1,1 @@
-../../../blueprint-kit/1/redis_tunnel.py
+../../../blueprint-kit/3/redis_tunnel.py
