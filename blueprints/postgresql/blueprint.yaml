@@ -211,6 +211,14 @@ steps:
   #program judge.py host.py api.py database.py backups.py first_data.py membership.py switchover.py
   #program postmaster.py reverts.py etcd_process.py monitor.py serve.py start.py commands.py main.py
   - { id: command, type: file, path: "{{ command }}", template: command.sh.liquid, mode: "0755" }
+  - id: rewind
+    type: file
+    path: "{{ config }}/pg_rewind"
+    mode: "0755"
+    content: |
+      #!/bin/sh
+      [ "$1" = --help ] || {{ command }} may-rewind || exit
+      exec "$(dirname "$(readlink {{ home }}/bin/postgres)")/pg_rewind" "$@"
 
   - id: certificate
     type: file

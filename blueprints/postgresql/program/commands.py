@@ -29,7 +29,7 @@ def show(rows: list[dict], as_json: bool) -> None:
 
 def status(as_json: bool) -> int:
     """Exits with 1 if any node has a problem, or if there is no failover."""
-    etcd = Etcd() if Etcd().is_up() else membership.find(membership.other_hosts()) or Etcd()
+    etcd = Etcd() if Etcd().is_up() else membership.find(membership.other_hosts(), timeout=2) or Etcd()
     nodes = switchover.servers(etcd)
     samples = {name: server.try_sample() for name, server in sorted(nodes.items())}
     primary = primary_of([sample for sample in samples.values() if sample is not None])

@@ -2,7 +2,6 @@
 
 import json
 import os
-import shutil
 import signal
 from pathlib import Path
 
@@ -67,15 +66,10 @@ def shared_settings() -> dict:
 def guarded_programs() -> Path:
     """PostgreSQL's programs, with a pg_rewind that refuses to follow a reverted majority. Patroni has no hook for that."""
     folder, real = host.HOME / "bin", host.programs()
-    script = f'#!/bin/sh\n[ "$1" = --help ] || /usr/local/sbin/{host.COMMAND} may-rewind || exit\nexec {real}/pg_rewind "$@"\n'
-    rewind = folder / "pg_rewind"
-    if not os.access(rewind, os.X_OK) or rewind.read_text() != script:
-        shutil.rmtree(folder, ignore_errors=True)
-        folder.mkdir()
-        for program in {*real.iterdir()} - {real / rewind.name}:
-            (folder / program.name).symlink_to(program)
-        rewind.write_text(script)
-        rewind.chmod(0o700)
+    folder.mkdir(exist_ok=True)
+    for program in real.iterdir():
+        (folder / program.name).unlink(missing_ok=True)
+        (folder / program.name).symlink_to(host.CONFIG / program.name if program.name == "pg_rewind" else program)
     return folder
 
 
