@@ -52,15 +52,19 @@ class Monitor:
 
     def readiness(self) -> str | None:
         """Why Keycloak's management port says that it isn't ready. None if it is."""
-        with self.lock:
-            try:
-                status, text = self.management.send("GET", "/health/ready")
-                self.not_ready = None if status == 200 else judge.why_not_ready(json.loads(text))
-                self.is_running = True
-            except (Refused, ValueError) as error:
-                self.not_ready = f"{error}. See: shoal logs --service {host.SERVICE} --source keycloak"
-                self.is_running = False
+        # If callers queued for a frozen Keycloak, the agent would give up before it gets the reason.
+        if not self.lock.acquire(timeout=0.2):
             return self.not_ready
+        try:
+            status, text = self.management.send("GET", "/health/ready")
+            self.not_ready = None if status == 200 else judge.why_not_ready(json.loads(text))
+            self.is_running = True
+        except (Refused, ValueError) as error:
+            self.not_ready = f"{error}. See: shoal logs --service {host.SERVICE} --source keycloak"
+            self.is_running = False
+        finally:
+            self.lock.release()
+        return self.not_ready
 
     def connect_anew(self) -> None:
         """The management port is another listener, and its connection is kept."""
