@@ -36,7 +36,7 @@ parameters:
         type: string
         pattern: "^[0-9A-Fa-f:.]+$"
         expected: an IP address
-        description: Where that name leads, if DNS doesn't know it. 127.0.0.1 is a load balancer on the same node
+        description: "Where that name leads, if DNS doesn't know it. For a database in the cluster: { host: SERVICE, via: proxy }, with port 9893"
       port: { type: integer, minimum: 1, maximum: 65535, description: "Default: 5432" }
       name:
         type: string

@@ -26,10 +26,8 @@ services:
   lb:
     blueprint: haproxy
     nodes: *nodes
-    needs: [db]
     params:
       backends:
-        db: { service: db, port: 5432, checkPort: 8009, checkPath: /primary, primaryOnly: true }
         login:
           service: id
           port: 8443
@@ -39,17 +37,14 @@ services:
           tls: { serverName: keycloak.internal, ca: cluster, clientCertificate: { certificate: lb } }
       sites:
         - { hosts: [id.example.com], tls: { certificate: public }, backend: login }
-      tcp:
-        - { listenPort: 5000, backend: db }
 
   id:
     blueprint: keycloak
     nodes: *nodes
-    needs: [db, lb]
     params:
       publicUrl: https://id.example.com
       certificate: { certificate: keycloak }
-      database: { address: 127.0.0.1, port: 5000 }
+      database: { address: { host: db, via: proxy }, port: 9893 }
       databasePassword: { secret: db-password }
       adminPassword: { secret: admin-password }
       automationSecret: { secret: automation-secret }

@@ -58,9 +58,7 @@ async function ownHosts(t: Test, story: Story): Promise<void> {
     const { edits } = recipe.add({ name: 'new', nodes: ['node-1'], texts }, around);
     const { spec, ports = [] } = await post<EditedSpec>(story, '/spec/edit', { edits, check: true });
     await post(story, '/spec/plan', { spec });
-    const open = ports.filter(
-      ({ service, name, isLocal }) => service === 'new-lb' && name !== 'tcp' && !isLocal,
-    );
+    const open = ports.filter(({ service, isLocal }) => service === 'new-lb' && !isLocal);
     t.same(new Set(open.map(({ port }) => port)), new Set([80, 443]), recipe.title);
   }
 }
@@ -173,7 +171,7 @@ async function identity(t: Test, story: Story): Promise<void> {
   await field(page, 'Client secret for this console').fill('only-I-know-this');
   const yaml = await planned(page, 'id-ldap opens port 636');
   const blueprints = [...yaml.matchAll(/blueprint: ([a-z]+)/g)].map(([, name]) => name);
-  t.same(blueprints.sort(), ['files', 'haproxy', 'keycloak', 'openldap', 'postgresql', 'redis']);
+  t.same(blueprints.sort(), ['files', 'keycloak', 'openldap', 'postgresql', 'redis']);
   for (const text of ["NAME 'token'", '192.0.2.0/24', '/srv/metadata', '/api/v1/sso/callback'])
     t.match(yaml, text);
   t.notMatch(yaml, /only-I-know-this|version:/);

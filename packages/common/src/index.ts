@@ -161,6 +161,7 @@ export { type NodeWithAddress, SpecPorts } from './model/ports/spec-ports.js';
 export { addressReferences, withImpliedNeeds } from './model/references/address-references.js';
 export { enclosingJoin, encodeSecret, withJoined } from './model/references/joined-texts.js';
 export { proxyTarget } from './model/references/local-proxy.js';
+export { proxyPort } from './model/references/proxy-port.js';
 export * from './model/routing/balancers.js';
 export * from './model/routing/intended-changes.js';
 export { readBalancerParams } from './model/routing/read-params.js';

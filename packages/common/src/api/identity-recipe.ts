@@ -1,5 +1,6 @@
 /** The recipe "Identity cluster". This module works in browsers. */
 
+import { proxyPort } from '../model/references/proxy-port.js';
 import {
   type Answers,
   adminPort,
@@ -8,7 +9,6 @@ import {
   createCertificate,
   createSecrets,
   freeName,
-  freePort,
   hostQuestion,
   onlyForBalancers,
   type Question,
@@ -33,7 +33,7 @@ const entranceQuestions = (around: Surroundings): Question[] => [
     key: 'external',
     label: 'An external load balancer serves this name',
     kind: 'flag',
-    hint: 'HAProxy then only leads Keycloak to the database.',
+    hint: 'Shoal then adds no load balancer.',
   },
   {
     key: 'proxies',
@@ -198,33 +198,28 @@ class Credentials {
 interface Making extends Answers {
   readonly around: Surroundings;
   readonly create: Credentials;
-  /** Keycloak's, and that at which HAProxy leads to the primary database. */
-  readonly ports: { readonly login: number; readonly database: number };
+  /** Keycloak's. */
+  readonly port: number;
 }
 
-function haproxy({ name, nodes, texts, around, create, ports }: Making): SpecEdit {
-  const { external, host = '', certificate, httpPort, tlsPort } = texts;
-  const db = { service: `${name}-db`, port: 5432, checkPort: 8009, checkPath: '/primary', primaryOnly: true };
-  const tcp = [{ listenPort: ports.database, backend: 'db' }];
-  const service = (params: object) =>
-    setService(`${name}-lb`, 'haproxy', nodes, { ...params, tcp, ...adminPort(around) }, [db.service]);
-  // The blueprint always opens a port for HTTP.
-  if (external) return service({ listenPort: freePort(8880, around), backends: { db } });
+function haproxy({ name, nodes, texts, around, create, port }: Making): SpecEdit {
+  const { host = '', certificate, httpPort, tlsPort } = texts;
   const clientCertificate = create.certificate('-lb', `${name}-lb.internal`);
   const login = {
     service: name,
-    port: ports.login,
+    port,
     checkPort: 9000,
     checkPath: '/health/ready',
     sticky: 'cookie',
     tls: { serverName: `${name}.internal`, ca: 'cluster', clientCertificate },
   };
   const tls = certificate ? { certificate } : create.certificate('', host);
-  return service({
+  return setService(`${name}-lb`, 'haproxy', nodes, {
     listenPort: toPort(httpPort),
     tlsPort: toPort(tlsPort),
-    backends: { db, login },
+    backends: { login },
     sites: [{ hosts: [host], tls, backend: 'login' }],
+    ...adminPort(around),
   });
 }
 
@@ -249,7 +244,7 @@ function keycloak(
   password: object,
   directory?: { service: string },
 ): SpecEdit[] {
-  const { name, nodes, texts, around, create, ports } = making;
+  const { name, nodes, texts, around, create, port } = making;
   const {
     host,
     tlsPort = '443',
@@ -274,7 +269,7 @@ function keycloak(
     publicUrl: `https://${host}${tlsPort === '443' ? '' : `:${tlsPort}`}`,
     internalName: `${name}.internal`,
     certificate: create.certificate('-internal', `${name}.internal`),
-    listenPort: ports.login,
+    listenPort: port,
     ...(external && { trustedProxies: words(proxies) }),
     database,
     databasePassword: password,
@@ -285,9 +280,8 @@ function keycloak(
     ...(javaOptions && { javaOptions: words(javaOptions) }),
     realms: { [realm]: { signingKey: { signingKey }, ...(directory && { directory }), definition } },
   };
-  const needs = [`${name}-db`, `${name}-lb`, ...(directory ? [directory.service] : [])];
   return [
-    setService(name, 'keycloak', nodes, params, needs),
+    setService(name, 'keycloak', nodes, params, directory && [directory.service]),
     { op: 'set', path: ['signingKeys', signingKey], value: { rotateEvery: '30d', cacheTime: '5m' } },
   ];
 }
@@ -340,23 +334,22 @@ export const identityCluster: Recipe = {
   add(answers, around) {
     const { name, nodes, texts } = answers;
     const create = new Credentials(name, around);
-    const ports = { login: texts['tlsPort'] === '8443' ? 8444 : 8443, database: freePort(5000, around) };
-    const making = { ...answers, around, create, ports };
+    const port = texts['tlsPort'] === '8443' ? 8444 : 8443;
+    const making = { ...answers, around, create, port };
     const [db, password] = [create.peers('-db'), create.secret('-db-password')];
     const directory = texts['directory']
       ? { service: `${name}-ldap`, suffix: texts['suffix'], password: create.secret('-ldap-reader') }
       : undefined;
     const services = [
       setService(`${name}-db`, 'postgresql', nodes, { ...db, databases: { keycloak: { password } } }),
-      haproxy(making),
       ...(directory ? [openldap(making, directory.password)] : []),
       ...keycloak(
         making,
-        { host: db.hostname, address: '127.0.0.1', port: ports.database },
+        { host: db.hostname, address: { host: `${name}-db`, via: 'proxy' }, port: proxyPort },
         password,
         directory,
       ),
-      ...(texts['external'] ? [] : onlyForBalancers(answers, around)),
+      ...(texts['external'] ? [] : [haproxy(making), ...onlyForBalancers(answers, around)]),
       ...cacheAndFolders(making),
     ];
     // A bare host installs Java and builds Keycloak, which can take longer than the default.

@@ -1,8 +1,5 @@
-import { type ManifestAddress, type ManifestService, sha256 } from '@shoal/common';
+import { type ManifestAddress, type ManifestService, proxyPort, sha256 } from '@shoal/common';
 import type { WatchedProxy } from '../model/rendered.js';
-
-/** All local proxies listen on this port, each at its own address. A database's own port may be a load balancer's. */
-export const proxyPort = 9893;
 
 /** The start of the names of their units. */
 export const proxyUnitPrefix = 'shoal-proxy-';

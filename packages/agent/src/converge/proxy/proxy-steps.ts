@@ -1,7 +1,7 @@
-import { containerIdentifier, type ManifestService } from '@shoal/common';
+import { containerIdentifier, type ManifestService, proxyPort } from '@shoal/common';
 import { execLine } from '../container/exec-line.js';
 import { followPrimary, haproxyConfig, membersFile } from './haproxy-files.js';
-import { type LocalProxy, localProxies, proxyPort } from './local-proxy.js';
+import { type LocalProxy, localProxies } from './local-proxy.js';
 
 type Step = ManifestService['steps'][number];
 

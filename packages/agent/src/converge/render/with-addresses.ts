@@ -1,9 +1,9 @@
 import { isIPv6 } from 'node:net';
-import { enclosingJoin, type ManifestService, type PoolMemory, ShoalError } from '@shoal/common';
+import { enclosingJoin, type ManifestService, type PoolMemory, proxyPort, ShoalError } from '@shoal/common';
 import { withTexts } from '../../trust/secrets/with-values.js';
 import type { TemplateFacts } from '../model/facts.js';
 import type { ConvergeState } from '../model/state.js';
-import { localProxies, proxyPort } from '../proxy/local-proxy.js';
+import { localProxies } from '../proxy/local-proxy.js';
 import { templateMember } from '../template/context.js';
 import { chooseMember } from './choose-member.js';
 

@@ -1,0 +1,2 @@
+/** All local proxies listen on this port, each at its own address. A database's own port may be a load balancer's. */
+export const proxyPort = 9893;
