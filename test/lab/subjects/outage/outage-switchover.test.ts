@@ -219,6 +219,8 @@ t.test('a power cut, without controller and agents', async (t) => {
 });
 
 t.test('it starts at boot and after a crash, without the agent', async (t) => {
+  // Unlike a real host, one of the lab keeps its rules and routes.
+  await box.exec('nft flush ruleset && ip route flush table local root 247.0.0.0/8');
   for (const host of [app, box]) await host.powerCut();
   for (const host of cluster.nodes.filter(({ running }) => !running)) await host.boot();
   await containerReaches();
@@ -234,10 +236,6 @@ t.test('the status reports a frozen proxy', async (t) => {
   const pid = await app.mainPid('shoal-proxy-shop_db');
   await app.freeze(pid);
   await until('the warning', isReported);
-  console.error(
-    await shell(controller, 'shoal status; shoal drift'),
-    await shell(app, `shoal status --local; ps -o rss,time -p ${pid}`),
-  ); // DEBUG
   await app.thaw(pid);
   await t.resolves(until('its end', async () => !(await isReported())));
 });

@@ -1,6 +1,7 @@
 """Writes a row for each POST, with a pool of ten connections. It never retries, so each broken one fails a request."""
 
 import os
+from concurrent.futures import ThreadPoolExecutor
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from queue import Queue
 
@@ -38,5 +39,12 @@ class Handler(BaseHTTPRequestHandler):
         pass
 
 
-ThreadingHTTPServer.request_queue_size = 1024
-ThreadingHTTPServer(("", int(os.environ["PORT"])), Handler).serve_forever()
+class Server(ThreadingHTTPServer):
+    request_queue_size = 1024
+    workers = ThreadPoolExecutor(100)
+
+    def process_request(self, *request: object) -> None:
+        self.workers.submit(self.process_request_thread, *request)
+
+
+Server(("", int(os.environ["PORT"])), Handler).serve_forever()
