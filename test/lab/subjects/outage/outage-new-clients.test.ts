@@ -75,9 +75,9 @@ async function timed(what: string, work: Promise<unknown>): Promise<void> {
 /** Starts a fault of a unit, and returns what ends it. */
 type Fault = (host: Host, unit: string, port: number) => Promise<() => Promise<unknown>>;
 const freeze: Fault = async (host, unit) => {
-  const pid = await host.mainPid(unit);
-  await host.freeze(pid);
-  return () => host.thaw(pid);
+  // All its processes, because Keycloak's main one is only a shell.
+  await host.exec(`systemctl kill --signal=STOP ${unit}`);
+  return () => host.exec(`systemctl kill --signal=CONT ${unit}`);
 };
 /** As the kernel does when a listener's queue is full. */
 const dropNewConnections: Fault = async (host, _unit, port) => {
