@@ -10,41 +10,9 @@ import { type Actor, startController } from '@shoal/controller';
 import t from 'tap';
 import { Agents } from '../agents.js';
 import { temporaryDirectory } from '../demo.js';
+import { guardedBlueprint } from './guarded-blueprint.js';
 
 const admin: Actor = { name: 'ann', role: 'admin', door: 'grpc' };
-
-/** A real nginx that accepts only clients with a certificate from the cluster's CA. */
-const blueprint = `name: guarded
-version: 1.0.0
-description: Requires client certificates
-parameters:
-  certificate: { type: string, description: Its own certificate }
-steps:
-  - id: config
-    type: file
-    path: "{{ service.directory }}/nginx.conf"
-    content: |
-      daemon off; pid nginx.pid; error_log stderr; events {}
-      http {
-        access_log off;
-        server {
-          listen {{ node.address }}:8443 ssl;
-          ssl_certificate {{ params.certificate }};
-          ssl_certificate_key {{ params.certificate }};
-          ssl_client_certificate {{ certificates[params.certificate].caFile }};
-          ssl_verify_client on;
-          return 200 "hello $ssl_client_s_dn{% if acme %} {{ acme.thumbprint }}{% endif %}";
-        }
-        server { listen {{ node.address }}:8080; location = /{{ digest }} { return 200; } }
-      }
-    validate: [nginx, -t, -e, stderr, -p, "{{ service.directory }}", -c, "{{ staged }}"]
-    notify: reload
-  - { id: run, type: service }
-process:
-  command: [nginx, -e, stderr, -p, "{{ service.directory }}", -c, "{{ files.config.path }}"]
-  reloadSignal: SIGHUP
-health: { url: "http://{{ node.address }}:8080/{{ files.config.digest }}", interval: 100ms, healthyFor: 100ms }
-`;
 
 function specOf(certificate: string): string {
   const web = { blueprint: 'guarded', nodes: 'all', params: { certificate: { certificate } } };
@@ -56,7 +24,7 @@ const skip = needs('nginx');
 t.test('services get their certificates, and new versions without a rollout', { skip }, async (t) => {
   const [directory, network] = [await temporaryDirectory(t), await ownNetwork('127.119')];
   await mkdir(join(directory, 'blueprints/guarded'), { recursive: true });
-  await writeFile(join(directory, 'blueprints/guarded/blueprint.yaml'), blueprint);
+  await writeFile(join(directory, 'blueprints/guarded/blueprint.yaml'), guardedBlueprint);
   const logged: string[] = [];
   const controller = await startController({
     env: {},

@@ -261,7 +261,7 @@ export const cases: Readonly<Record<string, Case>> = {
   ...each('gossip-key.use gossip-key.remove', failing(/gossip|rotation/, { fingerprint: 'beef1234' })),
   'blueprint.add': failing(/^blueprint-/),
   'blueprint.remove': failing(/^blueprint-/, nobody),
-  ...each('controller.take-over controller.rotate-credentials', plain),
+  ...each('certificate.renew-ca controller.take-over controller.rotate-credentials', plain),
   'controller.step-down': failing(/^controller-no-successor/),
   'console.reset': { ...plain, logsOut: true },
 };

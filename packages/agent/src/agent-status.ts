@@ -1,5 +1,4 @@
-import { X509Certificate } from 'node:crypto';
-import { splitPem, version } from '@shoal/common';
+import { caExpiry, version } from '@shoal/common';
 import type { AgentParts } from './agent-parts.js';
 import type { ControllerLink } from './cluster/link/link.js';
 import type { AgentConfig } from './host/config.js';
@@ -59,8 +58,6 @@ function clusterStatus(
     link: link?.state ?? 'stopped',
     lastError: link?.lastError ?? '',
     certificateExpiresAt: identity.expiresAt,
-    caExpiresAt: Math.max(
-      ...splitPem(identity.caPem).map((pem) => Date.parse(new X509Certificate(pem).validTo)),
-    ),
+    caExpiresAt: caExpiry(identity.caPem),
   };
 }

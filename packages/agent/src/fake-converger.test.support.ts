@@ -32,6 +32,8 @@ export class FakeConverger implements Converger {
 
   supply(): void {}
 
+  retryCertificates(): void {}
+
   held(hash: string): Manifest | undefined {
     return this.offers.findLast((offer) => offer.hash === hash)?.manifest;
   }

@@ -36,6 +36,7 @@ export interface StoredCluster {
 /** What lives as long as the process, whether it leads or not. */
 export interface Foundation extends Setup, StoredCluster {
   readonly servers: Servers;
+  readonly serverCertificate: ServerCertificate;
   readonly history: History;
   readonly exports: Exports;
   /** Finds a node's site. It is set once the state is open. */
@@ -88,5 +89,5 @@ export async function openFoundation(base: Setup & StoredCluster, stops: Parts):
     peers && { peers, list: () => roster.members().filter(({ name }) => name !== roster.self.name) };
   const history = await openHistory({ ...base, others, siteOf: (node) => sites.of(node) }, stops);
   const exports = await openExports({ ...base, logs: history.own.logs }, stops);
-  return { ...base, servers, history, exports, sites };
+  return { ...base, servers, serverCertificate: certificate, history, exports, sites };
 }

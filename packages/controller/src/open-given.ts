@@ -65,6 +65,7 @@ export async function openGiven(
     readSettings: () => configFormat.written(options),
     packageDirectories: options.packageDirectories,
     consoleAddress: consoleAddressOf(config),
+    serverCertificate: foundation.serverCertificate,
     consoleCertificate: foundation.servers.consoleCertificate,
     startedAt,
     timeline,

@@ -127,7 +127,7 @@ async function openGrpcPort(
   stops: Parts,
 ): Promise<string> {
   const credentials = new MutualTlsCredentials(certificate.current, cluster.authority.certificatePem);
-  certificate.onRenewed((identity) => credentials.replace(identity));
+  certificate.onRenewed((identity) => credentials.replace(identity, cluster.authority.certificatePem));
   const interceptors = [typed.interceptor()];
   const server = await startGrpcServer({ listen: config.grpc.listen, credentials, services, interceptors });
   stops.add('gRPC port', () => server.stop());

@@ -19,6 +19,7 @@ import { ConsoleAddress } from './people/access/console-address.js';
 import { AdminCredentialsKeeper } from './people/cli-login/admin-credentials.js';
 import { CommandAddresses } from './people/cli-login/command-addresses.js';
 import { preloadBlueprints } from './records/blueprints/blueprint-library.js';
+import { loadCaRenewal } from './records/cluster/ca-renewal.js';
 import { prepareSharedStore } from './recovery/backup/shared-store.js';
 import { watchEtcd } from './serve/status/watch-etcd.js';
 import { serveAsFollower } from './serve-as-follower.js';
@@ -54,7 +55,7 @@ function describeSelf({ config, now }: Setup, name: string, id: string): MemberR
   };
 }
 
-/** Keeps `admin-credentials.json` valid while another controller leads. Returns its path. */
+/** Keeps the CA and `admin-credentials.json` valid while another controller leads. Returns its path. */
 async function keepCredentials(foundation: Foundation, election: Election, stops: Parts): Promise<string> {
   const { config, servers, logger } = foundation;
   const commandAddresses = new CommandAddresses({ ...config.grpc, listen: servers.addresses.grpc }, election);
@@ -63,7 +64,9 @@ async function keepCredentials(foundation: Foundation, election: Election, stops
   let keeping: Promise<unknown> | undefined;
   const timer = setInterval(() => {
     if (election.isLeading() || election.storeProblem() !== undefined) return;
-    keeping = keeper.keep().catch((err: unknown) => logger.error({ err }, 'admin credentials not renewed'));
+    keeping = loadCaRenewal(foundation)
+      .then(() => keeper.keep())
+      .catch((err: unknown) => logger.error({ err }, 'admin credentials not renewed'));
   }, credentialsMs);
   stops.add('admin credentials', async () => {
     clearInterval(timer);

@@ -215,6 +215,7 @@ export class Connection {
     if (!isOpen) return;
     this.#hasConnected = true;
     this.#renewal.retryNow();
+    this.#options.converger.retryCertificates();
     this.#presence.copy(false);
   }
 }

@@ -87,6 +87,7 @@ export function createConverger(options: ConvergerOptions): Converger {
   const loop: ConvergeLoop = new ConvergeLoop({
     ...base,
     attempts,
+    supply: supply.services,
     changedFacts: new ChangedFacts(parts),
     afterAttempt: (outcome, offered, postponed) =>
       afterAttempt({ ...parts, images }, outcome, offered, postponed),

@@ -121,6 +121,10 @@ export class HostConverger implements Converger {
     this.#parts.supply.accept(supply);
   }
 
+  retryCertificates(): void {
+    this.#parts.supply.retry();
+  }
+
   held(hash: string): Manifest | undefined {
     const { host, loop } = this.#parts;
     const { running, manifest } = host.state.current;

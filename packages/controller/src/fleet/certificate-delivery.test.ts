@@ -5,8 +5,10 @@ import { until } from '@shoal/common/testing/until';
 import t from 'tap';
 import type { RunningController } from '../controller.js';
 import { admin, agents, apply, ended, fixture, specOf, start } from '../controller.test.support.js';
+import { lifetimeNotices } from '../edge/certificates/lifetime-notices.js';
 import { refusal } from '../people/access/access.test.support.js';
 import type { FakeAgent } from '../serve/link/fake-agent.test.support.js';
+import { serialsOf } from './certificate-delivery/crl.js';
 
 const spec = specOf('{ certificate: db }').replace('nodes: all', 'nodes: [a]');
 
@@ -72,4 +74,23 @@ t.test('a node gets only certificates that it uses, and they open no port of Sho
   const next = await start(t, directory);
   await next.parts.certificates.renew({ name: 'db' }, admin);
   t.equal(await next.parts.certificateDelivery.authorityPem(), ca, 'the CA outlasts a restart');
+});
+
+t.test('the former default lifetime is reported until a user chooses one', async (t) => {
+  const { certificates, certificateStore } = (await start(t, fixture(t))).parts;
+  const db = { name: 'db', hosts: ['db.internal'] };
+  const commands = () => lifetimeNotices(certificateStore.list()).map(({ actions }) => actions[0]?.command);
+  await certificateStore.put({ ...db, source: 'cluster', days: 30, by: 'ann' });
+  t.strictSame(commands(), ["shoal certificate add db --cluster --host 'db.internal'"]);
+  await certificates.issue({ ...db, days: 30 }, admin);
+  t.strictSame([(await certificates.renew(db, admin)).days, commands()], [30, []]);
+});
+
+t.test("a full CRL keeps each node's newest certificate", async (t) => {
+  const node = (id: string, ...ends: number[]) => ({
+    id,
+    name: id,
+    certificates: ends.map((notAfter) => ({ serial: id + notAfter, notAfter })),
+  });
+  t.strictSame(serialsOf([node('a', 1, 3, 4), node('b', 8, 9)], 2), ['b9', 'a4', 'b8', 'a3']);
 });

@@ -1,11 +1,11 @@
 import { keys } from '../base/store/keys.js';
 import type { NodeRecord } from '../records/cluster/node-record.js';
+import { nodeId } from '../records/cluster/node-record.js';
 import type { Snapshot } from './snapshot.js';
 
 /** Whether two records come from the same enrollment, whatever the node is called in them. */
 export function isSameNode(a: NodeRecord, b: NodeRecord): boolean {
-  const firstName = ({ name, formerNames }: NodeRecord) => formerNames?.[0]?.name ?? name;
-  return a.enrolledAt === b.enrolledAt && firstName(a) === firstName(b);
+  return nodeId(a) === nodeId(b);
 }
 
 /**

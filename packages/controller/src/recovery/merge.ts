@@ -29,7 +29,7 @@ export function merge(local: Snapshot, { snapshot: copy, mark }: StateCopy): Mer
     for (const key of missing) next.set(key, copy.get(key));
     return missing.map((key) => key.slice(prefix.length));
   };
-  for (const prefix of [keys.blueprints, keys.revoked]) addMissing(prefix);
+  for (const prefix of [keys.blueprints, keys.revoked, keys.removedNodes]) addMissing(prefix);
   const withSecrets = hasSameSecretsKey(local, copy);
   if (withSecrets) addMissing(keys.secretValues);
   const numbers = new Map<number, number>();

@@ -134,6 +134,7 @@ export async function readSnapshot(
   const snapshot = await readOutline(store);
   await addUnder(snapshot, store, keys.targets);
   await addUnder(snapshot, store, keys.acmeRenewals);
+  await addUnder(snapshot, store, keys.removedNodes);
   const { latest, active } = snapshot.head;
   const numbers = [
     active,

@@ -134,7 +134,10 @@ async function runService(change: ServiceChange, before: ConvergeState, judgment
     Promise.reject(failed(service, step, thrown, attempt));
   for (const step of steps) {
     throwIfStopped(signals);
-    await runStep(step, change, judgments);
+    await runStep(step, change, judgments).catch((thrown: unknown) => {
+      if (step.type === 'file') throw thrown;
+      change.tolerate(step.id, thrown);
+    });
     if (change.purpose === 'manifest') await awaitProxy(step, service, attempt).catch(failAt(step.id));
     const task = service.tasks?.find(({ name }) => taskStep(name) === step.id);
     if (task && change.purpose === 'manifest') await runBeforeRollout(task, change).catch(failAt(step.id));
@@ -147,12 +150,11 @@ async function runService(change: ServiceChange, before: ConvergeState, judgment
   const isChanged = journal.hasBegun(service.name) || !isInForce(service, before);
   // Such files can't harm the process. If it is unhealthy, its gate would hold up all changes of members on this node.
   const isUnnoticed = change.purpose === 'facts' && changed.length > 0 && changed.every(isQuietFile);
-  // A failed gate would restore the expired certificate. And it may only pass once the service's peers have theirs.
-  const isRescue =
-    change.purpose === 'facts' && attempt.supply.replacesExpired(service.name, service.supplied);
   if (isChanged && isStopped(service.name, before))
     attempt.progress.event(service.name, 'health', 'output', 'not checked, because it is stopped');
-  else if (isChanged && !isUnnoticed && !isRescue) await gate(change);
+  // A rescued service may only be healthy once its peers have their certificates.
+  else if (isChanged && !isUnnoticed && !change.isRescue)
+    await gate(change).catch((thrown: unknown) => change.tolerate('health', thrown));
   await change.over();
 }
 
@@ -215,7 +217,7 @@ async function runStep(step: RenderedStep, change: ServiceChange, judgments: Jud
     }
     await forgetIfDrifted(step, service.name, host.state);
     if (!journal.hasBegun(service.name, step.id)) await getReady(step, change, context);
-    await change.before(step);
+    await change.before(step).catch((thrown: unknown) => change.tolerate(step.id, thrown));
     progress.event(service.name, step.id, 'started', before.difference);
     if (!journal.hasBegun(service.name, step.id)) {
       for (const text of await keepEdits(step, service.name, host))

@@ -1,5 +1,6 @@
-import { formatDuration, gateRules, isIdle, type ServiceEvidence__Output } from '@shoal/common';
+import { formatDuration, gateRules, isIdle, messageOf, type ServiceEvidence__Output } from '@shoal/common';
 import { isPreparation } from '../container/preparation.js';
+import { Interrupted, Superseded } from '../context/signals.js';
 import { guardsOf } from '../drain/guards.js';
 import type { Purpose } from '../model/outcome.js';
 import type { RenderedDrain, RenderedService, RenderedStep } from '../model/rendered.js';
@@ -59,6 +60,21 @@ export class ServiceChange implements BetweenChecks {
     this.purpose = purpose;
     this.#meanwhile = meanwhile;
     this.#evidence = new Evidence(service, attempt);
+  }
+
+  /** It replaces an expired certificate. Only a refused file stops that, because a rollback would restore the old one. */
+  get isRescue(): boolean {
+    return (
+      this.purpose !== 'manifest' &&
+      this.attempt.supply.replacesExpired(this.service.name, this.service.supplied)
+    );
+  }
+
+  /** Reports the failure of a rescue as a warning. Throws any other. */
+  tolerate(step: string, thrown: unknown): void {
+    if (!this.isRescue || thrown instanceof Interrupted || thrown instanceof Superseded) throw thrown;
+    const text = `${messageOf(thrown)}. The new certificate stays, because the old one has expired`;
+    this.attempt.progress.event(this.service.name, step, 'warning', text);
   }
 
   /** Call this before a step changes the host. */

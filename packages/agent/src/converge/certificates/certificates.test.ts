@@ -151,6 +151,70 @@ t.test('an expired version is replaced even if the service stays unhealthy', asy
   t.equal(inUse(host, 'a')?.version, valid.version, 'a valid one is still restored');
 });
 
+t.test('no rollback restores an expired version', async (t) => {
+  const isFirst = ['grep', '-q', '{{ params.a }}'];
+  const plain = writer('{{ params.a }}', ['a']);
+  /** With a last step that fails for any other certificate than the first. */
+  const failing = (name: string): ManifestService => {
+    const first = '{{ service.directory }}/first';
+    const command = ['cp', '{{ service.directory }}/out', first];
+    return {
+      ...plain,
+      name,
+      steps: [
+        ...plain.steps,
+        { type: 'exec', id: 'first', check: ['test', '-e', first], command },
+        { type: 'exec', id: 'peer', check: [...isFirst, first], command: ['false'] },
+      ],
+    };
+  };
+  const other = { ...failing('other'), certificates: [{ path: ['a'], name: 'b' }] };
+  const broken = {
+    ...plain,
+    steps: [...plain.steps, { type: 'exec', id: 'new', command: ['false'] } as const],
+  };
+  const cases: [string, ManifestService[], ManifestService?][] = [
+    ['a later step fails', [failing('writer')]],
+    ['another service fails', [plain, other]],
+    ['a revision that arrives with it fails', [plain], broken],
+  ];
+  for (const [what, services, next] of cases) {
+    const host = await startHost(t, { dataDir: dataDirectory(t) });
+    const supply = async (days: number) => {
+      const pairs = [await testPair('a', ['a'], days), await testPair('b', ['b'])] as const;
+      host.converger.supply({ pairs, orders: [], ca: '' });
+      return pairs[0];
+    };
+    await supply(-2);
+    t.equal((await host.converge(manifestOf(1, ...services))).failure, null);
+    const valid = await supply(30);
+    if (next) t.match((await host.converge(manifestOf(2, next))).failure, { step: 'new' });
+    await inForce(host, valid);
+    t.match(written(host), valid.version, what);
+    t.notOk(
+      host.events.some(({ service, step, kind }) => `${service}/${step} ${kind}` === 'writer/out undone'),
+    );
+  }
+});
+
+t.test('a refused CRL is reported, and does not hold back the members', async (t) => {
+  const host = await startHost(t, { dataDir: dataDirectory(t) });
+  const { ca, ...pair } = await host.supply.certificate('a', ['a']);
+  const supply = (crl: string) => host.converger.supply({ pairs: [pair], orders: [], ca, crl });
+  supply('first');
+  const validate = ['sh', '-c', '! grep refused "$0"', '{{ staged }}'];
+  await host.converge(
+    manifestOf(1, writer('{{ members.size }} {{ certificates[params.a].crl }}', ['a'], validate)),
+  );
+  supply('refused');
+  t.match(await until('the refusal', () => inUse(host, 'a')?.problem), 'is invalid');
+  host.members.push(member('two', '127.0.0.2'));
+  host.converger.factsChanged();
+  await until('the members', () => written(host) === '2 first');
+  supply('next');
+  await until('the next list', () => written(host) === '2 next' && !inUse(host, 'a')?.pending);
+});
+
 t.test('templates get the parts of a certificate, but no output shows its key', async (t) => {
   const host = await startHost(t, { dataDir: dataDirectory(t) });
   const first = await host.supply.certificate('a', ['a.example']);

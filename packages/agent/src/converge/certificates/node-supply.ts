@@ -1,4 +1,5 @@
 import type { Logger, SupplyReport } from '@shoal/common';
+import { crlFileName } from '../../trust/certificates/certificate-files.js';
 import { CertificateKeeper, type KeeperOptions } from '../../trust/certificates/certificate-keeper.js';
 import { Issuer, type SignCertificate } from '../../trust/certificates/issuer.js';
 import { heldOf, type Supply } from '../../trust/certificates/supply.js';
@@ -62,6 +63,11 @@ export class NodeSupply {
     if (isNew) this.#changed();
   }
 
+  /** Repeats failed renewals at once. */
+  retry(): void {
+    this.#parts.issuer.update();
+  }
+
   /** Runs a dry run with those of the certificates that the node doesn't have, and deletes them afterwards. */
   async borrowing<T>(
     { pairs, orders, ca, keySets = [] }: Supply,
@@ -103,8 +109,9 @@ export class NodeSupply {
     // Without a state, services of an earlier agent may be running with the files.
     if (manifest === null || this.#isHalfUndone) return;
     const used = services.flatMap(({ supplied }) => Object.entries(supplied?.certificates ?? {}));
+    const crls = services.flatMap(({ supplied }) => supplied?.trust?.crl ?? []).map(crlFileName);
     await this.#parts.keeper
-      .keepOnly(used.map(([name, id]) => ({ name, id })))
+      .keepOnly([...used.map(([name, id]) => ({ name, id })), ...crls])
       .catch(this.#log("unused certificates couldn't be deleted"));
   }
 

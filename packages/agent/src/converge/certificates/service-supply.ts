@@ -1,15 +1,18 @@
 import {
   answersChallenges,
+  caExpiry,
   challengesDigest,
+  contentHash,
   keySetNeeds,
   type ManifestService,
   messageOf,
+  usesCrl,
 } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
 import type { CertificateKeeper } from '../../trust/certificates/certificate-keeper.js';
 import { heldNameOf } from '../../trust/certificates/held-key-set.js';
 import type { Issuer } from '../../trust/certificates/issuer.js';
-import { type Held, isCertificate, isKeySet } from '../../trust/certificates/supply.js';
+import { type Held, isKeySet } from '../../trust/certificates/supply.js';
 import type { HostAccess } from '../context/host-access.js';
 import type { SuppliedVersions } from '../model/rendered.js';
 import type { Failure, ServiceInForce } from '../model/state.js';
@@ -31,6 +34,8 @@ export interface Borrowed {
 
 /** The name of the challenges among candidates. No certificate can have it. */
 const challengesName = '_acme';
+/** Likewise for the CA with its CRL. */
+export const trustName = '_ca';
 
 /** Chooses certificates, signing keys and challenges for each rendering: the newest that the service hasn't refused. */
 export class ServiceSupply {
@@ -53,9 +58,11 @@ export class ServiceSupply {
     const hasChallenges = (keeper.challenges ?? known?.supplied?.challenges) !== undefined;
     const answers = hasChallenges && answersChallenges(service);
     if (service.certificates === undefined && service.signingKeys === undefined && !answers) return undefined;
+    const ca = keeper.ca || (borrowed?.ca ?? '');
     const newest: Choice = {
       certificates: [...(await this.#newest(service, borrowed)), ...this.#newestKeySets(service, borrowed)],
-      ca: keeper.ca || (borrowed?.ca ?? ''),
+      ca,
+      trust: { ca, crl: usesCrl(service) ? keeper.crl : undefined },
       challenges: answers ? keeper.challenges : undefined,
     };
     const candidates = this.#candidates(
@@ -70,7 +77,8 @@ export class ServiceSupply {
         const used = isHeldBack(held.name) ? this.#used(service.name, held.name) : undefined;
         return used !== undefined && isEnoughFor(service, used) ? used : held;
       }),
-      ca: newest.ca,
+      ca,
+      trust: isHeldBack(trustName) ? known?.supplied?.trust : newest.trust,
       challenges: isHeldBack(challengesName) ? known?.supplied?.challenges : newest.challenges,
     };
     const supplied = suppliedWith(service, choice, keeper.directory);
@@ -88,21 +96,42 @@ export class ServiceSupply {
   failed({ service, step, message }: Failure, versions: SuppliedVersions): boolean {
     const { host, trials } = this.#options;
     const tried = this.#candidates(service, versions);
-    trials.failed(tried, `${service}/${step}: ${message}`, host.clock.elapsed());
+    const left = tried.map(({ name }) => this.#endOf(this.#used(service, name)) - host.clock.now());
+    const withinMs = Math.min(...left.filter((ms) => ms > 0));
+    trials.failed(tried, `${service}/${step}: ${message}`, host.clock.elapsed(), withinMs);
     return tried.length > 0;
   }
 
-  /** Whether these versions replace an expired certificate of the service with a valid one. */
+  /** Whether a service in force has an expired or revoked certificate. */
+  hasExpired(): boolean {
+    const { services } = this.#options.host.state.current;
+    return services.some(({ supplied }) => this.#expired(supplied).length > 0);
+  }
+
+  /** Whether these versions replace an expired or revoked certificate of the service with a valid one. */
   replacesExpired(service: string, versions: SuppliedVersions | undefined): boolean {
-    const { host, keeper } = this.#options;
-    const isOver = (held: Held | undefined) => (endOf(held) ?? Number.POSITIVE_INFINITY) <= host.clock.now();
-    return Object.entries(versions?.certificates ?? {}).some(
-      ([name, id]) => isOver(this.#used(service, name)) && !isOver(keeper.find(name, id)),
+    return this.#expired(this.#inForce(service)?.supplied).some(
+      (name) => !this.#expired(versions).includes(name),
     );
   }
 
+  #expired({ certificates, trust }: SuppliedVersions = { certificates: {} }): string[] {
+    const { host, keeper } = this.#options;
+    const now = host.clock.now();
+    const names = Object.keys(certificates).filter(
+      (name) => this.#endOf(keeper.find(name, certificates[name])) <= now,
+    );
+    return trust && caExpiry(trust.ca) <= now ? [...names, trustName] : names;
+  }
+
+  /** Until when it can be used, ms since the epoch. */
+  #endOf(held: Held | undefined): number {
+    if (held === undefined || isKeySet(held)) return Number.POSITIVE_INFINITY;
+    return this.#options.keeper.isRevoked(held) ? 0 : held.notAfter;
+  }
+
   /** Those of the versions that would replace one in force. */
-  #candidates(service: string, { certificates, challenges }: SuppliedVersions): Candidate[] {
+  #candidates(service: string, { certificates, challenges, trust }: SuppliedVersions): Candidate[] {
     const known = this.#inForce(service);
     if (known === undefined) return [];
     const replacing = Object.entries(certificates).filter(
@@ -110,6 +139,10 @@ export class ServiceSupply {
     );
     const digest = challengesDigest(challenges);
     if (digest !== challengesDigest(known.supplied?.challenges)) replacing.push([challengesName, digest]);
+    const old = known.supplied?.trust;
+    // A CA with another key can't be held back: the new certificates need it.
+    if (old && trust && (old.ca !== trust.ca || old.crl !== trust.crl) && this.#options.keeper.hasCa(old.ca))
+      replacing.push([trustName, trustId(trust)]);
     return replacing.map(([name, id]) => ({ service, name, id }));
   }
 
@@ -118,8 +151,8 @@ export class ServiceSupply {
     const { host, keeper, trials } = this.#options;
     return candidates.filter((candidate) => {
       const { service, name, id } = candidate;
-      const end = endOf(keeper.find(name, id)) ?? Number.POSITIVE_INFINITY;
-      if (end > host.clock.now() || end >= (endOf(this.#used(service, name)) ?? 0)) return true;
+      const end = this.#endOf(keeper.find(name, id));
+      if (end > host.clock.now() || end >= this.#endOf(this.#used(service, name))) return true;
       trials.failed([candidate], `it expired on ${new Date(end).toISOString()}`, host.clock.elapsed());
       return false;
     });
@@ -169,9 +202,9 @@ export class ServiceSupply {
   }
 }
 
-/** Signing keys don't expire. */
-function endOf(held: Held | undefined): number | undefined {
-  return held !== undefined && isCertificate(held) ? held.notAfter : undefined;
+/** Identifies a CA with its CRL among candidates. */
+export function trustId({ ca, crl = '' }: NonNullable<SuppliedVersions['trust']>): string {
+  return contentHash(ca + crl);
 }
 
 /** False for public keys, if the service signs with that set. */

@@ -1,5 +1,10 @@
 import { type Challenges, keySetNeeds, type ManifestService } from '@shoal/common';
-import { type CertificateFile, caFileOf, fileOf } from '../../trust/certificates/certificate-files.js';
+import {
+  type CertificateFile,
+  caFileOf,
+  crlFileOf,
+  fileOf,
+} from '../../trust/certificates/certificate-files.js';
 import { heldNameOf } from '../../trust/certificates/held-key-set.js';
 import { type Held, isCertificate, isKeySet } from '../../trust/certificates/supply.js';
 import { withTexts } from '../../trust/secrets/with-values.js';
@@ -12,6 +17,8 @@ export interface Choice {
   readonly certificates: readonly Held[];
   /** The cluster's CA for services, as PEM; empty: unknown. */
   readonly ca: string;
+  /** What templates get. It is older than `ca` while the service refuses the change. */
+  readonly trust?: SuppliedVersions['trust'];
   readonly challenges: Challenges | undefined;
 }
 
@@ -39,15 +46,16 @@ export function withoutSupplied(service: RenderedService): RenderedService {
 
 /** Prepares a service for rendering. `directory`: where the files of certificates are. */
 export function suppliedWith(service: ManifestService, choice: Choice, directory: string): Supplied {
-  const { certificates, ca, challenges } = choice;
+  const { certificates, ca, trust, challenges } = choice;
   const caFile = ca === '' || !certificates.some(isCertificate) ? undefined : caFileOf(directory, ca);
+  const crlFile = trust?.crl === undefined ? undefined : crlFileOf(directory, trust.crl);
   const files = certificates.map((held) => ({ held, file: fileOf(directory, held) }));
   const pathOf = (name: string): string => files.find(({ held }) => held.name === name)?.file.path ?? '';
   const byPath = certificates
     .filter(isCertificate)
     .map(({ name, hosts, chain, key }) => [
       pathOf(name),
-      { name, hosts, chain, key, ca, caFile: caFile?.path ?? '' },
+      { name, hosts, chain, key, ca, ...trust, caFile: caFile?.path ?? '', crlFile: crlFile?.path },
     ]);
   const keySets = certificates.filter(isKeySet);
   const needs = keySetNeeds(service.signingKeys ?? []);
@@ -78,11 +86,13 @@ export function suppliedWith(service: ManifestService, choice: Choice, directory
     steps: [
       ...files.map(({ held, file }) => stepOf(held.name, file)),
       ...(caFile === undefined ? [] : [stepOf('_ca', caFile)]),
+      ...(crlFile === undefined ? [] : [stepOf('_crl', crlFile)]),
     ],
     keySets: new Map(keySets.map(({ name, set }) => [pathOf(name), set])),
     versions: {
       certificates: Object.fromEntries(certificates.map(({ name, id }) => [name, id])),
       ...(challenges === undefined ? {} : { challenges }),
+      ...(caFile && { trust }),
     },
   };
 }

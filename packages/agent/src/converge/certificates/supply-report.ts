@@ -1,7 +1,8 @@
 import { answersChallenges, challengesDigest, type Manifest, type SupplyReport } from '@shoal/common';
 import { isKeySet } from '../../trust/certificates/supply.js';
+import type { SuppliedVersions } from '../model/rendered.js';
 import type { ServiceInForce } from '../model/state.js';
-import type { ServiceSupplyOptions } from './service-supply.js';
+import { type ServiceSupplyOptions, trustId, trustName } from './service-supply.js';
 import type { Candidate } from './trials.js';
 
 type CertificateInUse = NonNullable<SupplyReport['certificates']>[number];
@@ -11,8 +12,9 @@ export function supplyReport(parts: ServiceSupplyOptions): SupplyReport | null {
   const { services, manifest } = parts.host.state.current;
   const byName = new Map<string, CertificateInUse>();
   for (const { name: service, supplied } of services) {
+    const trust = pendingTrust(service, supplied?.trust, parts);
     for (const [name, id] of Object.entries(supplied?.certificates ?? {})) {
-      const used = inUse({ service, name, id }, parts);
+      const used = inUse({ service, name, id }, trust, parts);
       if (used !== undefined && rankOf(used) >= rankOf(byName.get(name))) byName.set(name, used);
     }
   }
@@ -22,8 +24,20 @@ export function supplyReport(parts: ServiceSupplyOptions): SupplyReport | null {
   return byName.size === 0 && challenges === '' ? null : { certificates: [...byName.values()], challenges };
 }
 
+/** The CA and CRL that the service has yet to take. */
+function pendingTrust(
+  service: string,
+  used: SuppliedVersions['trust'],
+  { keeper }: ServiceSupplyOptions,
+): Candidate | undefined {
+  const newest = { ca: keeper.ca, crl: used?.crl && keeper.crl };
+  if (used === undefined || (used.ca === newest.ca && used.crl === newest.crl)) return undefined;
+  return { service, name: trustName, id: trustId(newest) };
+}
+
 function inUse(
   used: Candidate,
+  trust: Candidate | undefined,
   { keeper, issuer, trials }: ServiceSupplyOptions,
 ): CertificateInUse | undefined {
   const { name, id } = used;
@@ -34,14 +48,15 @@ function inUse(
     name,
     version: held.version,
     notAfterMs: held.notAfter,
-    pending: newest !== held || issuer.isDue(name),
+    pending: newest !== held || issuer.isDue(name) || trust !== undefined,
   };
   const unissued = issuer.problem(name);
   if (unissued !== '') {
     const problemVersion = keeper.orders.find((order) => order.name === name)?.version ?? '';
     return { ...state, problem: unissued, problemVersion };
   }
-  const problem = newest === held ? '' : trials.problem({ ...used, id: newest.id });
+  const candidate = newest === held ? trust : { ...used, id: newest.id };
+  const problem = candidate === undefined ? '' : trials.problem(candidate);
   return { ...state, problem, problemVersion: newest.version };
 }
 

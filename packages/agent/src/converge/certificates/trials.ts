@@ -38,12 +38,19 @@ export class Trials {
     return { chosen: untried.length > 0 ? untried : due.slice(0, 1), againInMs };
   }
 
-  /** A service failed with these candidates. */
-  failed(tried: readonly Candidate[], problem: string, now: number): void {
+  /** A service failed with these candidates. `withinMs`: retry by then, because the version in force expires. */
+  failed(
+    tried: readonly Candidate[],
+    problem: string,
+    now: number,
+    withinMs: number = Number.POSITIVE_INFINITY,
+  ): void {
     for (const candidate of tried) {
       const backoff = this.#suspect(candidate)?.backoff ?? new Backoff({ first: 60_000, longest: 3_600_000 });
       const verdict =
-        tried.length === 1 ? { problem, retryAt: now + backoff.next() } : { problem: '', retryAt: now };
+        tried.length === 1
+          ? { problem, retryAt: now + Math.min(backoff.next(), withinMs) }
+          : { problem: '', retryAt: now };
       this.#suspects.set(keyOf(candidate), { id: candidate.id, backoff, ...verdict });
     }
   }

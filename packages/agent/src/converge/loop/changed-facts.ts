@@ -1,5 +1,6 @@
 import type { Logger, Manifest } from '@shoal/common';
 import { disturbs } from '../attempt/disturbs.js';
+import type { NodeSupply } from '../certificates/node-supply.js';
 import type { HostAccess } from '../context/host-access.js';
 import type { ConvergeListener } from '../context/listener.js';
 import { inPlace } from '../drain/guards.js';
@@ -16,6 +17,8 @@ export interface FactsChange {
   readonly isDue: boolean;
   /** Services that would restart and have to wait for their turn. */
   readonly later: readonly string[];
+  /** One service replaces an expired certificate. All others are `later`, so that their failure can't undo that. */
+  readonly isRescue?: boolean;
   /** See `Rendering.changesInMs`. Absent if the manifest couldn't be rendered. */
   readonly changesInMs?: number;
 }
@@ -23,6 +26,7 @@ export interface FactsChange {
 export interface ChangedFactsOptions {
   readonly host: HostAccess;
   readonly rendering: HostRendering;
+  readonly supply: Pick<NodeSupply, 'services'>;
   readonly facts: () => TemplateFacts;
   readonly logger: Logger;
   readonly listener: Pick<ConvergeListener, 'backendPorts'>;
@@ -56,7 +60,7 @@ export class ChangedFacts {
   }
 
   async #compare(services: readonly RenderedService[]): Promise<FactsChange> {
-    const { host, facts } = this.#options;
+    const { host, facts, supply } = this.#options;
     const inForce = new Set(host.state.current.services.map(({ digest }) => digest));
     const changed = services.filter(({ digest }) => !inForce.has(digest));
     const { node, members, membersFrozen = false } = facts();
@@ -69,6 +73,14 @@ export class ChangedFacts {
       if (!this.#turns.mayRestartNow({ ...asked, service: name })) later.push(name);
     }
     this.#turns.keep(later);
-    return { isDue: changed.length > later.length, later };
+    const rescued = changed.find(
+      ({ name, supplied }) => !later.includes(name) && supply.services.replacesExpired(name, supplied),
+    );
+    if (rescued === undefined) return { isDue: changed.length > later.length, later };
+    return {
+      isDue: true,
+      isRescue: true,
+      later: services.filter((one) => one !== rescued).map(({ name }) => name),
+    };
   }
 }

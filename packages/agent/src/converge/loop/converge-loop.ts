@@ -1,7 +1,9 @@
 import type { BackoffLimits, Logger, Manifest } from '@shoal/common';
 import { type Attempts, cleanUpAfter } from '../attempt/attempts.js';
 import { confidentialServices, Journal } from '../attempt/journal.js';
+import type { ServiceSupply } from '../certificates/service-supply.js';
 import type { HostAccess } from '../context/host-access.js';
+import { neverSuperseded } from '../context/signals.js';
 import type { Discretion } from '../model/discretion.js';
 import type { Outcome } from '../model/outcome.js';
 import { StepFailed } from '../model/step-failed.js';
@@ -19,6 +21,7 @@ export interface LoopOptions {
   /** How long to collect changed facts, in milliseconds. */
   readonly factsDelayMs: number;
   readonly attempts: Pick<Attempts, 'begin' | 'resume'>;
+  readonly supply: Pick<ServiceSupply, 'hasExpired'>;
   readonly changedFacts: Pick<ChangedFacts, 'effectOn'>;
   readonly afterAttempt: (outcome?: Outcome, offered?: Manifest, postponed?: Postponed) => Promise<void>;
 }
@@ -276,11 +279,21 @@ export class ConvergeLoop {
       if (err !== undefined) this.#options.logger.warn({ err }, 'the revision could not be saved');
       return undefined;
     }
+    if ((await this.#replaceExpired())?.kind === 'interrupted') return { kind: 'interrupted' };
     const { retryFailed: _, ...given } = offer;
     const begin = { ...given, purpose: 'manifest', revision: offer.manifest.revision } as const;
     const outcome = await attempts.begin(begin, superseded);
     this.#completes = outcome.kind === 'done';
     return this.#ended(offer, outcome);
+  }
+
+  /** Comes before a manifest, whose rollback would restore the expired certificates. */
+  async #replaceExpired(): Promise<Outcome | undefined> {
+    while (this.#options.supply.hasExpired()) {
+      const outcome = await this.#followFacts(neverSuperseded, { onlyRescue: true });
+      if (outcome?.kind !== 'done') return outcome;
+    }
+    return undefined;
   }
 
   /** Schedules a retry for a temporary failure. Any other outcome cancels it. */
@@ -290,15 +303,18 @@ export class ConvergeLoop {
     return outcome;
   }
 
-  async #followFacts(superseded: AbortSignal): Promise<Outcome | undefined> {
+  async #followFacts(superseded: AbortSignal, { onlyRescue = false } = {}): Promise<Outcome | undefined> {
     const { host, changedFacts, attempts } = this.#options;
     const { manifest, running } = host.state.current;
     if (manifest === null || running === null) return undefined;
-    const { isDue, later, changesInMs } = await changedFacts.effectOn(manifest);
+    const { isDue, isRescue, later, changesInMs } = await changedFacts.effectOn(manifest);
     if (changesInMs !== undefined) this.#factsSchedule.lookAgainIn(changesInMs);
     if (later.length > 0) this.#factsSchedule.lookIn(turnIntervalMs);
-    if (!isDue) return undefined;
-    const outcome = await attempts.begin({ purpose: 'facts', ...running, manifest, later }, superseded);
+    if (!isDue || (onlyRescue && !isRescue)) return undefined;
+    const outcome = await attempts.begin(
+      { purpose: 'facts', ...running, manifest, later },
+      isRescue ? neverSuperseded : superseded,
+    );
     // Changed members aren't reported twice, so nothing else would repeat this attempt.
     if (outcome.kind === 'failed' && fullDisk.test(`${outcome.failure.message} ${outcome.failure.output}`)) {
       this.#factsSchedule.lookIn(fullDiskRetryMs);

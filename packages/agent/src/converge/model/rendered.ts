@@ -333,6 +333,8 @@ export interface SuppliedVersions {
   /** `Held.id` by `Held.name`. */
   readonly certificates: Readonly<Record<string, string>>;
   readonly challenges?: Challenges;
+  /** The CA and its CRL, as PEM. Absent without certificates, and before 0.3.0. */
+  readonly trust?: { readonly ca: string; readonly crl?: string | undefined } | undefined;
 }
 
 /** A service that is ready to be applied. */

@@ -107,7 +107,9 @@ export async function renderService(
     ...(publishes.length === 0 ? {} : { publishes }),
   };
   const follows = await attributed('follows', () => renderFollows(service.follows, renderer, steps, managed));
-  const digest = renderer.digestOf(canonicalJson(JSON.parse(JSON.stringify(parts))));
+  // CA and CRL are in steps, and a service that an earlier agent applied must keep its digest.
+  const withoutTrust = { ...parts, supplied: supplied && { ...supplied.versions, trust: undefined } };
+  const digest = renderer.digestOf(canonicalJson(JSON.parse(JSON.stringify(withoutTrust))));
   const ports = await attributed('ports', () => renderPorts(service.ports, renderer, container?.published));
   const replaces = await attributed('replaces', () => renderReplaced(service.replaces, renderer));
   const actions = await attributed('actions', () => renderActions(service.actions ?? [], renderer));

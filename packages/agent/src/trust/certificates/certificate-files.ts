@@ -1,6 +1,6 @@
 import { chmod, mkdir, readdir, readFile, rm, rmdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { jwksOf, writeFileAtomic } from '@shoal/common';
+import { contentHash, jwksOf, writeFileAtomic } from '@shoal/common';
 import { heldNameOf } from './held-key-set.js';
 import { type Held, isKeySet } from './supply.js';
 
@@ -29,6 +29,15 @@ export function fileOf(directory: string, held: Held): CertificateFile {
 /** The file of the cluster's CA for services. No certificate's name begins with `_`. */
 export function caFileOf(directory: string, ca: string): CertificateFile {
   return { path: join(directory, '_ca.pem'), content: ca, mode: 0o644 };
+}
+
+/** Each version of the CRL has its own file, like those of a certificate. */
+export function crlFileName(crl: string): FileName {
+  return { name: '_crl', id: contentHash(crl).slice(0, 16) };
+}
+
+export function crlFileOf(directory: string, crl: string): CertificateFile {
+  return { path: pathOf(directory, crlFileName(crl)), content: crl, mode: 0o644 };
 }
 
 /** Writes the file unless it has this content. New files get the SELinux label of their directory. */

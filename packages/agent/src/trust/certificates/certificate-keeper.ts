@@ -1,5 +1,6 @@
+import { X509Certificate } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { type Challenges, type Logger, readIfExists, SerialQueue } from '@shoal/common';
+import { type Challenges, isSameCa, type Logger, readIfExists, SerialQueue } from '@shoal/common';
 import { dataFile } from '../../host/data-files.js';
 import { writeMirrored } from '../../host/mirrored-file.js';
 import type { SecretStore } from '../secrets/secret-store.js';
@@ -39,6 +40,7 @@ interface Kept {
   readonly older: readonly Held[];
   readonly orders: readonly NamedVersion[];
   readonly ca: string;
+  readonly crl?: string | undefined;
   readonly challenges?: Challenges | undefined;
 }
 
@@ -89,6 +91,24 @@ export class CertificateKeeper {
     return this.#kept.ca;
   }
 
+  /** That CA's list of revoked certificates, as PEM; undefined: unknown. */
+  get crl(): string | undefined {
+    return this.#kept.crl;
+  }
+
+  /** Whether the CA in force has the key of this one. */
+  hasCa(pem: string): boolean {
+    if (pem === this.ca || pem === '' || this.ca === '') return pem === this.ca;
+    return isSameCa(new X509Certificate(pem), new X509Certificate(this.ca));
+  }
+
+  /** True for a certificate from before this host was removed and enrolled again. */
+  isRevoked({ id, issued }: HeldCertificate): boolean {
+    if (issued === undefined || this.crl === undefined) return false;
+    // Serials are 16 random bytes, so they can be found without parsing the list.
+    return Buffer.from(this.crl.replace(/-----.+/g, ''), 'base64').includes(Buffer.from(id, 'hex'));
+  }
+
   /** Undefined: there is nothing to answer. */
   get challenges(): Challenges | undefined {
     const { challenges } = this.#kept;
@@ -111,13 +131,14 @@ export class CertificateKeeper {
   }
 
   /** Replaces the last supply, in memory. Returns whether that changed anything. */
-  accept({ pairs, orders, ca, keySets = [], challenges = this.#kept.challenges }: Supply): boolean {
+  accept({ pairs, orders, ca, crl, keySets = [], challenges = this.#kept.challenges }: Supply): boolean {
     const newest = [
       ...pairs.map((pair) => this.find(pair.name, pair.version) ?? heldOf(pair)),
       ...orders.flatMap(({ name }) => this.newest(name) ?? []),
       ...keySets.map((set) => this.find(set.name, set.id) ?? set),
     ];
-    const next = { ...this.#with(newest), orders, ca: ca || this.ca, challenges };
+    const knownCrl = this.crl && (ca === '' || this.hasCa(ca)) ? this.crl : undefined;
+    const next = { ...this.#with(newest), orders, ca: ca || this.ca, crl: crl ?? knownCrl, challenges };
     if (JSON.stringify(next) === JSON.stringify(this.#kept)) return false;
     this.#change(next);
     return true;

@@ -59,7 +59,8 @@ export class Issuer {
     for (const order of keeper.orders) {
       const key = this.#keyOf(order);
       const renewal = known.get(order.name)?.order === key ? known.get(order.name) : undefined;
-      const dueAt = clock.elapsed() + leftMs(keeper.newest(order.name), key, clock.now());
+      const held = keeper.newest(order.name);
+      const dueAt = clock.elapsed() + (held && keeper.isRevoked(held) ? 0 : leftMs(held, key, clock.now()));
       if (renewal !== undefined) renewal.dueAt = renewal.problem === '' ? Math.min(renewal.dueAt, dueAt) : 0;
       const backoff = new Backoff({ first: 5000, longest: 600_000 });
       this.#renewals.set(
@@ -171,5 +172,7 @@ export class Issuer {
 /** Time until the renewal, in ms. If the clock was set back since the receipt, the age is unknown. */
 function leftMs(held: HeldCertificate | undefined, order: string, now: number): number {
   const issued = held?.issued;
-  return issued === undefined || issued.order !== order || now < issued.at ? 0 : issued.renewAt - now;
+  if (issued === undefined || issued.order !== order || now < issued.at) return 0;
+  // Agents before 0.3.0 planned it for two thirds of any lifetime.
+  return Math.min(issued.renewAt, issued.at + (longestCycleMs * 2) / 3) - now;
 }

@@ -33,6 +33,8 @@ export interface Supply {
   readonly orders: readonly NamedVersion[];
   /** The cluster's CA for services, as PEM. Empty: keep the known one. */
   readonly ca: string;
+  /** Its list of revoked certificates, as PEM. Absent: keep the known one. */
+  readonly crl?: string;
   /** Absent: keep the known ones. */
   readonly challenges?: Challenges | undefined;
   /** Default: none. */
@@ -72,7 +74,7 @@ export function heldOf(pair: KeyPair): HeldCertificate {
  * @throws ShoalError `permission_denied` if one was altered or is for another node, `invalid_input`
  */
 export function openSupply(
-  { certificates, caPem, challenges, keySets: sealedSets }: CertificateSupply__Output,
+  { certificates, caPem, crlPem, challenges, keySets: sealedSets }: CertificateSupply__Output,
   { clusterId, node, keyPem }: Pick<NodeIdentity, 'clusterId' | 'node' | 'keyPem'>,
 ): Supply {
   const pairs: KeyPair[] = [];
@@ -94,7 +96,13 @@ export function openSupply(
     const text = openWithKey(sealed, keyPem, keySetForNode(clusterId, node, name, version), what);
     return heldKeySetOf(name, version, JSON.parse(text) as KeySetContent);
   });
-  const opened = { pairs, orders, ca: caPem, ...(keySets.length === 0 ? {} : { keySets }) };
+  const opened = {
+    pairs,
+    orders,
+    ca: caPem,
+    ...(crlPem && { crl: crlPem }),
+    ...(keySets.length === 0 ? {} : { keySets }),
+  };
   if (!challenges) return opened;
   const { thumbprint, hosts } = challenges;
   // Templates write them into configuration files.

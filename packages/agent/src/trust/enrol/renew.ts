@@ -1,4 +1,15 @@
-import { Backoff, createKeyAndCsr, type Logger, ShoalError } from '@shoal/common';
+import { X509Certificate } from 'node:crypto';
+import {
+  Backoff,
+  caExpiry,
+  caRenewalMs,
+  certificateFingerprint,
+  createKeyAndCsr,
+  fetchCaByFingerprint,
+  type Logger,
+  parseAddress,
+  ShoalError,
+} from '@shoal/common';
 import { renewalClient, requestIdentity } from './channel.js';
 import { identityOf, type NodeIdentity, renewalDue } from './stored-identity.js';
 
@@ -18,7 +29,10 @@ const timeoutMs = 10_000;
 /** Longest timer, milliseconds: the clock may be changed meanwhile. */
 const longestWait = 3600_000;
 
-/** Renews the certificate with a new key after two thirds of its lifetime, and retries until it succeeds. */
+/**
+ * Renews the certificate with a new key after two thirds of its lifetime, and retries until it succeeds. If the CA
+ * expires soon, it does so as soon as that was renewed.
+ */
 export class CertificateRenewal {
   readonly #options: RenewalOptions;
   readonly #now: () => number;
@@ -34,7 +48,7 @@ export class CertificateRenewal {
   }
 
   start(): void {
-    this.#schedule(renewalDue(this.#options.identity()) - this.#now());
+    this.#schedule(0);
   }
 
   /** Renews the certificate before it is due. */
@@ -63,10 +77,11 @@ export class CertificateRenewal {
   async #due(): Promise<void> {
     const identity = this.#options.identity();
     const left = renewalDue(identity) - this.#now();
-    if (left > 0 && !this.#isRequested) return this.#schedule(left);
     this.#isRenewing = true;
     try {
-      const fresh = await renew(this.#options.controller(), identity, this.#now());
+      const caPem = await this.#renewedCa(identity.caPem);
+      if (left > 0 && !this.#isRequested && caPem === identity.caPem) return this.#schedule(left);
+      const fresh = await renew(this.#options.controller(), { ...identity, caPem }, this.#now());
       if (this.#stopped) return;
       await this.#options.renewed(fresh);
       this.#isRequested = false;
@@ -87,6 +102,16 @@ export class CertificateRenewal {
     } finally {
       this.#isRenewing = false;
     }
+  }
+
+  /** The CA's own key vouches for its renewal, so this also works after the known certificate has expired. */
+  async #renewedCa(known: string): Promise<string> {
+    const end = caExpiry(known);
+    if (end - this.#now() > caRenewalMs) return known;
+    const fingerprint = certificateFingerprint(new X509Certificate(known));
+    const controller = parseAddress(this.#options.controller());
+    const presented = await fetchCaByFingerprint({ ...controller, fingerprint, timeoutMs });
+    return caExpiry(presented) > end ? presented : known;
   }
 }
 

@@ -13,6 +13,7 @@ import {
   orderCertificate,
 } from './certificate-acme.js';
 import { importCertificate } from './certificate-import.js';
+import { addRenewCaCommand } from './certificate-renew-ca.js';
 import { findService, useCertificate } from './certificate-use.js';
 import { waitForNodes } from './certificate-wait.js';
 import { placesOf } from './place-certificate.js';
@@ -191,4 +192,5 @@ export function addCertificateCommands(program: Command): void {
       }),
     );
   addChangeCommands(certificate);
+  addRenewCaCommand(certificate);
 }

@@ -35,11 +35,13 @@ export async function checkReach(controller: string, ca: string | undefined): Pr
     const remedy = 'Correct the address, or use a token or credentials from that cluster';
     return [problem('certificate', `The server at ${address} isn't a controller of this cluster`, remedy)];
   }
-  const certificates = chain.map((certificate) => {
+  // A renewed CA comes after its first certificate.
+  const inForce = chain.filter((certificate) => !certificate.ca || certificate === chain.at(-1));
+  const certificates = inForce.map((certificate) => {
     const [what, remedy] = certificate.ca
       ? [
           "The cluster's CA",
-          "Check this host's clock. A CA can't be renewed: move the nodes to a new cluster",
+          "Check this host's clock. Restart the controller if the CA has expired, then run: shoal certificate renew-ca",
         ]
       : ["The controller's certificate", "Check both hosts' clocks, then restart the controller to renew it"];
     return judgeCertificate(what, validityOf(certificate), Date.now(), remedy);

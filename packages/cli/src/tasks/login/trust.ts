@@ -4,6 +4,7 @@ import {
   controllerServerName,
   handshake,
   hostAuthorities,
+  isSameCa,
   messageOf,
   parseAddress,
   ShoalError,
@@ -76,7 +77,7 @@ export async function trustConsole(url: URL, expected: string | undefined): Prom
   return {
     url,
     tls: {
-      ca: authority.toString(),
+      ca: chain.filter((other) => isSameCa(authority, other)).join(''),
       checkServerIdentity: (_host, certificate) => tls.checkServerIdentity(controllerServerName, certificate),
     },
   };

@@ -113,6 +113,7 @@ shoal secret rm api-key
 
 shoal certificate ls
 shoal certificate show shop
+shoal certificate renew-ca
 shoal certificate ca > cluster-ca.pem
 shoal certificate add shop --acme --host shop.example # Order it from Let's Encrypt, and renew it
 shoal certificate add shop fullchain.pem privkey.pem # Import it, or a new version of it

@@ -14,6 +14,14 @@ export interface CertificateOperations {
   'certificate.get': { input: { name: CertificateName }; output: CertificateView };
   /** The certificate of the cluster's CA for services, as PEM. */
   'certificate.ca': { input: NoInput; output: { pem: string } };
+  /** Extends the cluster's CA and the one for services to ten years from now. Their keys stay the same. */
+  'certificate.renew-ca': {
+    input: NoInput;
+    output: {
+      /** When they now expire, ms since the epoch. */
+      expiresAt: Integer;
+    };
+  };
   /** If the name exists, this is its new version. Nodes receive it without a new revision. */
   'certificate.add': {
     input: {

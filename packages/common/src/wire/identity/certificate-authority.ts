@@ -1,9 +1,10 @@
 import { createPrivateKey, randomBytes, webcrypto, X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
-import type { JsonGeneralName, PublicKey } from '@peculiar/x509';
+import type { JsonGeneralName, JsonName, PublicKey } from '@peculiar/x509';
 import { ShoalError } from '../../base/errors/shoal-error.js';
 import { controllerServerName } from '../rpc/server-name.js';
 import { toPem } from './certificate-request.js';
+import { der, derTime, ecdsaWithSha256, signed, tag } from './der.js';
 import { validateNodeName } from './node-name.js';
 import type { OperatorRole } from './principal.js';
 import {
@@ -12,6 +13,7 @@ import {
   generationUri,
   nodeUri,
   operatorUri,
+  splitPem,
   userUri,
 } from './principal.js';
 import { loadX509 } from './x509.js';
@@ -27,6 +29,8 @@ const wrongClockMs = 30 * dayMs;
 const caDays = 3650;
 /** Size limit of a signing request. One for a P-256 key has about 400 characters. */
 const maxRequestLength = 8192;
+/** The extensions of a CRL's entry: the reasonCode cessationOfOperation. Blueprints find entries by it. */
+const ceasedOperation = Buffer.from('300c300a0603551d1504030a0105', 'hex');
 const algorithm = { name: 'ECDSA', namedCurve: 'P-256' } as const;
 const signingAlgorithm = { name: 'ECDSA', hash: 'SHA-256' } as const;
 
@@ -55,18 +59,23 @@ interface Leaf {
 
 /** The cluster's own CA: ECDSA P-256, valid for ten years, signs only end-entity certificates. */
 export class CertificateAuthority {
-  readonly certificatePem: string;
+  #certificatePem: string;
   /** PKCS#8 PEM. A secret. */
   readonly keyPem: string;
-  /** SHA-256 of the certificate's DER, 64 hex digits. Join tokens contain it. */
+  /** SHA-256 of the first certificate's DER, 64 hex digits. Tokens contain it. */
   readonly fingerprint: string;
   /** Read on first use, which takes longer than issuing a certificate. */
   #issuer: Awaited<ReturnType<typeof readIssuer>> | undefined;
 
   private constructor(certificatePem: string, keyPem: string) {
-    this.certificatePem = certificatePem;
+    this.#certificatePem = certificatePem;
     this.keyPem = keyPem;
     this.fingerprint = certificateFingerprint(new X509Certificate(certificatePem));
+  }
+
+  /** Its first certificate, followed by the one from `useRenewal`, if any. */
+  get certificatePem(): string {
+    return this.#certificatePem;
   }
 
   /**
@@ -79,25 +88,11 @@ export class CertificateAuthority {
     forServices?: boolean;
   }): Promise<CertificateAuthority> {
     const { clusterName, now, forServices = false } = options;
-    const x509 = await loadX509();
     const keys = await generateKeys();
-    const { BasicConstraintsExtension, KeyUsagesExtension, SubjectKeyIdentifierExtension, KeyUsageFlags } =
-      x509;
-    const certificate = await x509.X509CertificateGenerator.createSelfSigned({
-      name: [{ CN: [`${plain(clusterName)} ${forServices ? 'services CA' : 'CA'}`] }],
-      serialNumber: newSerial(),
-      notBefore: new Date(now - (forServices ? wrongClockMs : backdateMs)),
-      notAfter: new Date(now + caDays * dayMs),
-      keys,
-      signingAlgorithm,
-      extensions: [
-        new BasicConstraintsExtension(true, 0, true),
-        new KeyUsagesExtension(KeyUsageFlags.keyCertSign | KeyUsageFlags.cRLSign, true),
-        await SubjectKeyIdentifierExtension.create(keys.publicKey),
-      ],
-    });
+    const name = [{ CN: [`${plain(clusterName)} ${forServices ? 'services CA' : 'CA'}`] }];
+    const notBefore = new Date(now - (forServices ? wrongClockMs : backdateMs));
     return new CertificateAuthority(
-      toPem('CERTIFICATE', new Uint8Array(certificate.rawData)),
+      await selfSigned(name, keys, notBefore, now),
       await keyToPem(keys.privateKey),
     );
   }
@@ -121,6 +116,42 @@ export class CertificateAuthority {
     }
     if (!matches) throw broken();
     return new CertificateAuthority(stored.certificatePem, stored.keyPem);
+  }
+
+  /**
+   * Issues the CA's own certificate again, until ten years after `now`. Name and key stay the same, so the old and
+   * the new one verify the same certificates.
+   */
+  async issueRenewal(now: number): Promise<string> {
+    const { ca, signingKey } = await readIssuer(this);
+    const keys = { privateKey: signingKey, publicKey: await ca.publicKey.export() };
+    return selfSigned(ca.subjectName.toJSON(), keys, ca.notBefore, now);
+  }
+
+  /** Adds a certificate from `issueRenewal` to `certificatePem`, in place of an earlier one. */
+  useRenewal(renewalPem: string): void {
+    this.#certificatePem = `${splitPem(this.#certificatePem)[0]?.trim()}\n${renewalPem}`;
+  }
+
+  /** Issues a CRL as PEM. It is valid as long as the CA, because programs refuse all clients once it has expired. */
+  async issueCrl(serials: readonly string[], now: number): Promise<string> {
+    // The library's generator compares each entry with all others, which takes 7 s for 5,000.
+    const { ca, keyIdentifier } = await readIssuer(this);
+    const at = derTime(new Date(now));
+    const entries = serials.map((serial) =>
+      der(tag.sequence, der(tag.integer, Buffer.from(serial, 'hex')), at, ceasedOperation),
+    );
+    const list = der(
+      tag.sequence,
+      der(tag.integer, Buffer.from([1])),
+      ecdsaWithSha256,
+      Buffer.from(ca.subjectName.toArrayBuffer()),
+      derTime(ca.notBefore),
+      derTime(ca.notAfter),
+      ...(entries.length === 0 ? [] : [der(tag.sequence, ...entries)]),
+      der(tag.context0, der(tag.sequence, Buffer.from(keyIdentifier.rawData))),
+    );
+    return toPem('X509 CRL', signed(list, this.keyPem));
   }
 
   /**
@@ -261,6 +292,31 @@ export class CertificateAuthority {
     });
     return { certificatePem: toPem('CERTIFICATE', new Uint8Array(certificate.rawData)), serial, notAfter };
   }
+}
+
+async function selfSigned(
+  name: JsonName,
+  keys: webcrypto.CryptoKeyPair,
+  notBefore: Date,
+  now: number,
+): Promise<string> {
+  const x509 = await loadX509();
+  const { BasicConstraintsExtension, KeyUsagesExtension, SubjectKeyIdentifierExtension, KeyUsageFlags } =
+    x509;
+  const certificate = await x509.X509CertificateGenerator.createSelfSigned({
+    name,
+    serialNumber: newSerial(),
+    notBefore,
+    notAfter: new Date(now + caDays * dayMs),
+    keys,
+    signingAlgorithm,
+    extensions: [
+      new BasicConstraintsExtension(true, 0, true),
+      new KeyUsagesExtension(KeyUsageFlags.keyCertSign | KeyUsageFlags.cRLSign, true),
+      await SubjectKeyIdentifierExtension.create(keys.publicKey),
+    ],
+  });
+  return toPem('CERTIFICATE', new Uint8Array(certificate.rawData));
 }
 
 async function readIssuer({ certificatePem, keyPem }: CertificateAuthority) {

@@ -1,5 +1,6 @@
-import { generateKeyPair, sign } from 'node:crypto';
+import { generateKeyPair } from 'node:crypto';
 import { promisify } from 'node:util';
+import { der, signed, tag } from './der.js';
 
 /** A new private key with a certificate request for it. */
 export interface KeyAndCsr {
@@ -14,12 +15,6 @@ export interface KeyAndCsr {
  * the key are constant, so the request is encoded here.
  */
 
-/** The DER tags (X.690) in a request. */
-const tag = { integer: 0x02, bitString: 0x03, sequence: 0x30, attributes: 0xa0 } as const;
-
-/** AlgorithmIdentifier ecdsa-with-SHA256, 1.2.840.10045.4.3.2 (RFC 5758, section 3.2). */
-const ecdsaWithSha256 = Buffer.from('300a06082a8648ce3d040302', 'hex');
-
 /**
  * Creates an ECDSA P-256 key and a certificate signing request for it (PKCS#10, RFC 2986). The subject is
  * empty, because the controller names the node.
@@ -31,25 +26,12 @@ export async function createKeyAndCsr(): Promise<KeyAndCsr> {
     der(tag.integer, Buffer.from([0])),
     der(tag.sequence),
     publicKey.export({ type: 'spki', format: 'der' }),
-    der(tag.attributes),
+    der(tag.context0),
   );
-  const signature = sign('sha256', info, privateKey);
-  const noUnusedBits = Buffer.from([0]);
-  const request = der(tag.sequence, info, ecdsaWithSha256, der(tag.bitString, noUnusedBits, signature));
   return {
     keyPem: privateKey.export({ type: 'pkcs8', format: 'pem' }).toString(),
-    csrPem: toPem('CERTIFICATE REQUEST', request),
+    csrPem: toPem('CERTIFICATE REQUEST', signed(info, privateKey)),
   };
-}
-
-/**
- * Encodes a DER element. All elements of a request are shorter than 64 KiB, so two length bytes are enough.
- */
-function der(type: number, ...contents: readonly Buffer[]): Buffer {
-  const content = Buffer.concat(contents);
-  const size = content.length;
-  const length = size < 0x80 ? [size] : size < 0x100 ? [0x81, size] : [0x82, size >> 8, size & 0xff];
-  return Buffer.concat([Buffer.from([type, ...length]), content]);
 }
 
 /** PEM text (RFC 7468) of DER bytes. */

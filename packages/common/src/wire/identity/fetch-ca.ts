@@ -1,12 +1,13 @@
 import { ShoalError } from '../../base/errors/shoal-error.js';
 import { formatAddress } from '../rpc/address.js';
 import { presentedChain } from '../rpc/presented-chain.js';
+import { isSameCa } from './ca-renewal.js';
 import { toPem } from './certificate-request.js';
 import { certificateFingerprint } from './principal.js';
 
 /**
  * Gets the CA certificate (PEM) that the server at host:port presents, if its SHA-256 fingerprint is
- * `fingerprint` (64 hex digits). Nothing is sent to the server before it is trusted. Throws
+ * `fingerprint` (64 hex digits), with its renewal. Nothing is sent to the server before it is trusted. Throws
  * `permission_denied` if it presents another CA, `unavailable` if it can't be reached, `deadline_exceeded`
  * after `timeoutMs`.
  */
@@ -38,5 +39,6 @@ export async function fetchCaByFingerprint(options: {
       hint: 'Create a new token on the controller: shoal token create',
     });
   }
-  return toPem('CERTIFICATE', ca.raw);
+  const renewals = chain.filter((other) => !other.raw.equals(ca.raw) && isSameCa(ca, other));
+  return [ca, ...renewals].map(({ raw }) => toPem('CERTIFICATE', raw)).join('');
 }

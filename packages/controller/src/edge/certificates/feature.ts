@@ -4,12 +4,18 @@ import { addSeries } from '../../base/metrics/metric-kinds.js';
 import type { CertificateDelivery } from '../../fleet/certificate-delivery/certificate-delivery.js';
 import { feature } from '../../records/feature/feature.js';
 import type { Acme } from '../acme/acme.js';
+import { Authorities, type AuthoritiesDeps } from './authorities.js';
 import { Certificates, type CertificatesComponents } from './certificates.js';
+import { lifetimeNotices } from './lifetime-notices.js';
 import { operations } from './operations.js';
 import { certificateProblems } from './problems.js';
+import { Revocations, type RevocationsDeps } from './revocations.js';
 import { type CertificateScopes, scopedCertificates } from './scoped.js';
 
-export interface Needs extends Omit<CertificatesComponents, 'delivery' | 'acme'> {
+export interface Needs
+  extends Omit<CertificatesComponents, 'delivery' | 'acme'>,
+    AuthoritiesDeps,
+    RevocationsDeps {
   readonly certificateDelivery: CertificateDelivery;
   readonly acme: Acme;
   readonly scopes: CertificateScopes;
@@ -18,11 +24,19 @@ export interface Needs extends Omit<CertificatesComponents, 'delivery' | 'acme'>
 export const certificates = feature({
   name: 'certificates',
   operations,
-  open(needs: Needs) {
+  async open(needs: Needs) {
     const { acme, certificateDelivery, now } = needs;
     const certificates = new Certificates({ ...needs, delivery: certificateDelivery });
+    const [authorities, revocations] = [new Authorities(needs), new Revocations(needs)];
+    await authorities.load();
     return {
-      parts: { certificates, acme, certificateDelivery },
+      parts: { certificates, authorities, acme, certificateDelivery },
+      running: revocations,
+      notices: async () => [
+        ...(await authorities.notices()),
+        ...(await revocations.notices()),
+        ...lifetimeNotices(needs.certificateStore.list()),
+      ],
       conditions: async () => certificateProblems(await certificates.list(), now()),
       metrics(registry) {
         const add = (

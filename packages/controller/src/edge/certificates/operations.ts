@@ -2,10 +2,12 @@ import type { AcmeOperations, CertificateOperations } from '@shoal/common';
 import type { CertificateDelivery } from '../../fleet/certificate-delivery/certificate-delivery.js';
 import type { Rows } from '../../records/feature/rows.js';
 import type { Acme } from '../acme/acme.js';
+import type { Authorities } from './authorities.js';
 import type { Certificates } from './certificates.js';
 
 export interface Used {
   readonly certificates: Pick<Certificates, keyof Certificates>;
+  readonly authorities: Pick<Authorities, 'renew'>;
   readonly acme: Pick<Acme, 'order' | 'follow'>;
   readonly certificateDelivery: Pick<CertificateDelivery, 'authorityPem'>;
 }
@@ -32,6 +34,13 @@ export const operations: Rows<CertificateOperations & AcmeOperations, Used> = {
     scope: 'open',
     http: { method: 'GET', path: '/certificate-authority' },
     run: async (_input, { parts }) => ({ pem: await parts.certificateDelivery.authorityPem() }),
+  },
+  'certificate.renew-ca': {
+    summary: "Renew the cluster's CA and the one for services",
+    role: 'admin',
+    http: { method: 'POST', path: '/certificate-authority/renew' },
+    audit: { input: () => ({}) },
+    run: async (_input, { parts }) => ({ expiresAt: await parts.authorities.renew() }),
   },
   'certificate.add': {
     summary: 'Import a certificate with its key, or a new version of one',

@@ -11,7 +11,13 @@ export interface CertificateScopes {
 
 /** The certificates that a caller with a scope may see and change. The rules are those of secrets. */
 export function scopedCertificates(
-  { certificates, acme, certificateDelivery, scopes }: Used & { readonly scopes: CertificateScopes },
+  {
+    certificates,
+    authorities,
+    acme,
+    certificateDelivery,
+    scopes,
+  }: Used & { readonly scopes: CertificateScopes },
   reach: Reach,
 ): Used {
   const { caller } = reach;
@@ -19,6 +25,7 @@ export function scopedCertificates(
   const check = (name: string, isRestore?: boolean) => (): Promise<void> =>
     scopes.checkCertificate(name, caller, isRestore);
   return {
+    authorities,
     certificateDelivery,
     certificates: {
       list: async () => (await scopes.usableCertificates(await certificates.list(), caller)).map(show),

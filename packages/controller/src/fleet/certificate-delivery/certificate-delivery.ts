@@ -12,6 +12,7 @@ import type { CertificateStore } from '../../records/certificates/certificate-st
 import type { ClusterCertificate } from '../../records/certificates/stored-certificate.js';
 import type { KeySetStore } from '../../records/signing-keys/key-set-store.js';
 import type { Nodes } from '../nodes/nodes.js';
+import { type RemovedNode, recordSerial } from '../nodes/service-serials.js';
 import type { Session } from '../nodes/session.js';
 import { KeySetSupply } from './key-set-supply.js';
 import { certificateNames, keySetsOf, NodeNeeds, type NodeNeedsComponents } from './node-needs.js';
@@ -95,6 +96,25 @@ export class CertificateDelivery {
     return this.#authority.certificatePem();
   }
 
+  /** See `ServiceAuthority.expiresAt`. */
+  authorityExpiresAt(): Promise<number | undefined> {
+    return this.#authority.expiresAt();
+  }
+
+  /** Renews the CA for services, and sends it to the nodes. */
+  async renewAuthority(): Promise<void> {
+    await this.#authority.renew();
+    this.#sender.forgetCa();
+    await this.#parts.nodes.repeatOffers();
+  }
+
+  /** Adds the certificates of these nodes to the CRL, and sends it. Returns the ids of all nodes in it. */
+  async revoke(removed: readonly RemovedNode[]): Promise<readonly string[]> {
+    const trust = await this.#authority.trust(removed);
+    await this.#sender.useTrust(trust);
+    return trust.revoked;
+  }
+
   /** The nodes that use a certificate or should use it, by name. */
   nodesOf(name: string): CertificateNodeView[] {
     const { nodes, certificateStore } = this.#parts;
@@ -119,7 +139,7 @@ export class CertificateDelivery {
    * `failed_precondition` during a hold that doesn't allow it
    */
   async sign(node: string, name: string, csrPem: string): Promise<SignedCertificate> {
-    const { nodes, certificateStore, logger, now } = this.#parts;
+    const { store, nodes, certificateStore, logger, now } = this.#parts;
     nodes.holds.check('node.sign');
     // A backup from before the CA must not get another one, which the nodes' peers wouldn't trust.
     if (nodes.holds.isHeld) await this.#authority.certificatePem();
@@ -139,6 +159,7 @@ export class CertificateDelivery {
     const request = { csrPem, commonName: node, hosts, days: isUsed ? stored.days : dryRunDays, now: now() };
     const authority = throwaway?.authority ?? (await this.#authority.open());
     const { certificatePem, serial, notAfter } = await authority.issueService(request);
+    if (isUsed) await recordSerial(store, node, { serial, notAfter }, request.now);
     logger.info({ node, certificate: name, serial, expiresAt: new Date(notAfter) }, 'certificate issued');
     return { certificatePem, lifetimeMs: notAfter - request.now };
   }

@@ -6,6 +6,7 @@ import {
   type Manifest,
   parseAddress,
   ShoalError,
+  usesCrl,
 } from '@shoal/common';
 import type { StoredCertificate } from '../../records/certificates/stored-certificate.js';
 import type { Membership } from '../../records/cluster/membership.js';
@@ -14,7 +15,7 @@ import type { Nodes } from '../nodes/nodes.js';
 import type { Targets } from '../nodes/targets.js';
 
 export interface NodeNeedsComponents {
-  readonly nodes: Pick<Nodes, 'place' | 'reportedAddress' | 'reconcile'>;
+  readonly nodes: Pick<Nodes, 'place' | 'reportedAddress' | 'reconcile' | 'certificates'>;
   readonly targets: Pick<Targets, 'get'>;
   readonly manifests: Pick<Manifests, 'at' | 'spec' | 'prepare'>;
   readonly membership: Pick<Membership, 'member'>;
@@ -70,6 +71,14 @@ export class NodeNeeds {
   /** Whether it has a service whose templates use `acme`. */
   answersChallenges(node: string): boolean {
     return this.#manifests(node).some(({ services }) => services.some(answersChallenges));
+  }
+
+  /** Whether it has a service whose templates use the CRL, or may find its own former certificates in it. */
+  needsCrl(node: string): boolean {
+    return (
+      this.#manifests(node).some(({ services }) => services.some(usesCrl)) ||
+      this.#parts.nodes.certificates.removed.some(({ name }) => name === node)
+    );
   }
 
   /** What a certificate is valid for on this node. */

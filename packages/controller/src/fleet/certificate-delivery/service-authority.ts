@@ -1,14 +1,17 @@
 import {
   CertificateAuthority,
+  caExpiry,
   type Logger,
   openBytes,
   SerialQueue,
   ShoalError,
   sealText,
 } from '@shoal/common';
-import { getJson, putJson } from '../../base/store/json.js';
+import { getJson, putJson, updateJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import type { Store } from '../../base/store/store.js';
+import type { RemovedNode } from '../nodes/service-serials.js';
+import { updateCrl } from './crl.js';
 
 /** Key `service-authority`. */
 interface StoredAuthority {
@@ -24,6 +27,14 @@ export interface ServiceAuthorityComponents {
   readonly clusterName: string;
   readonly logger: Logger;
   readonly now: () => number;
+}
+
+/** What services verify certificates with. */
+export interface Trust {
+  readonly caPem: string;
+  readonly crlPem: string;
+  /** The ids of the nodes in the CRL. */
+  readonly revoked: readonly string[];
 }
 
 const context = ['shoal CA for services'];
@@ -59,6 +70,40 @@ export class ServiceAuthority {
       throw new ShoalError('certificate-ca-missing', 'The cluster has no CA for services yet', {
         hint: 'It is created with its first certificate: shoal certificate add NAME --cluster',
       });
+    });
+  }
+
+  /** When it expires, ms since the epoch; undefined if it hasn't been used yet. */
+  async expiresAt(): Promise<number | undefined> {
+    const stored = await getJson<StoredAuthority>(this.#parts.store, keys.serviceAuthority);
+    return stored && caExpiry(stored.value.certificatePem);
+  }
+
+  /** Replaces its certificate with one for ten more years, if it has been used. Throws like `open`. */
+  renew(): Promise<void> {
+    const { store, now } = this.#parts;
+    return this.#queue.run(async () => {
+      if ((await this.expiresAt()) === undefined) return;
+      const certificatePem = await (await this.#open()).issueRenewal(now());
+      await updateJson<StoredAuthority>(
+        store,
+        keys.serviceAuthority,
+        (old) => old && { ...old, certificatePem },
+      );
+    });
+  }
+
+  /**
+   * Its certificate and its CRL, which also has the `removed` nodes from now on. The CRL is empty if it can't be
+   * stored. Throws like `open`.
+   */
+  trust(removed: readonly RemovedNode[] = []): Promise<Trust> {
+    return this.#queue.run(async () => {
+      const authority = await this.#open();
+      const crl = await updateCrl(this.#parts, authority, removed).catch((err: unknown) => {
+        this.#parts.logger.error({ err }, "the list of revoked certificates can't be updated");
+      });
+      return { caPem: authority.certificatePem, crlPem: crl?.pem ?? '', revoked: crl?.nodeIds ?? [] };
     });
   }
 

@@ -14,12 +14,12 @@ import type { Nodes } from '../nodes/nodes.js';
 import type { Session } from '../nodes/session.js';
 import type { KeySetSupply } from './key-set-supply.js';
 import type { NodeNeeds } from './node-needs.js';
-import type { ServiceAuthority } from './service-authority.js';
+import type { ServiceAuthority, Trust } from './service-authority.js';
 
 export interface SupplySenderComponents {
   readonly clusterId: string;
   readonly certificateStore: Pick<CertificateStore, 'get' | 'unseal'>;
-  readonly authority: Pick<ServiceAuthority, 'open'>;
+  readonly authority: Pick<ServiceAuthority, 'open' | 'trust'>;
   readonly needs: NodeNeeds;
   readonly keySets: Pick<KeySetSupply, 'describe' | 'sealed'>;
   readonly nodes: Pick<Nodes, 'repeatOffers'>;
@@ -42,8 +42,8 @@ export class SupplySender {
   readonly #sent = new WeakMap<Session, string>();
   /** Undefined: not known since the start, so nodes keep theirs. */
   challenges: Challenges | undefined;
-  /** The CA's certificate; empty: not read yet, or that failed. */
-  #caPem = '';
+  /** Undefined: not read yet, or that failed. */
+  #trust: Trust | undefined;
   #isReading = false;
   /** By `performance.now()`. */
   #failedAt = Number.NEGATIVE_INFINITY;
@@ -54,12 +54,18 @@ export class SupplySender {
 
   /** Reads the CA again before the next supply: the store may have been replaced. */
   forgetCa(): void {
-    this.#caPem = '';
+    this.#trust = undefined;
+  }
+
+  /** Sends a changed CA or CRL to the nodes. */
+  useTrust(trust: Trust): Promise<void> {
+    this.#trust = trust;
+    return this.#parts.nodes.repeatOffers();
   }
 
   /** Starts to read or create the CA if necessary. All nodes are looked at again when that has ended. */
   readCa(): void {
-    if (this.#caPem === '' && !this.#isReading) void this.#readCa();
+    if (this.#trust === undefined && !this.#isReading) void this.#readCa();
   }
 
   /** Sends the node's supply if it has changed. False: it isn't ready, so offers have to wait. */
@@ -71,18 +77,28 @@ export class SupplySender {
     const stored = this.#stored(needed.certificates);
     if (stored.length > 0 && !this.#hasTriedCa()) return false;
     const challenges = this.challenges && needs.answersChallenges(node) ? this.challenges : undefined;
-    const caPem = stored.length > 0 ? this.#caPem : '';
+    const trust = stored.length > 0 ? this.#trust : undefined;
+    const caPem = trust?.caPem ?? '';
+    const crlPem = trust && needs.needsCrl(node) ? trust.crlPem : '';
     const versions = stored.map((one) => [one.version, one.source === 'cluster' && needs.hosts(node, one)]);
     const sets = session.can('takesSigningKeys') ? needed.keySets : [];
     const isEmpty = stored.length === 0 && sets.length === 0 && challenges === undefined;
     const description = isEmpty
       ? ''
-      : JSON.stringify([versions, keySets.describe(sets), caPem, challenges && challengesDigest(challenges)]);
+      : JSON.stringify([
+          versions,
+          keySets.describe(sets),
+          caPem,
+          // The signature identifies it.
+          crlPem.slice(-100),
+          challenges && challengesDigest(challenges),
+        ]);
     if (this.#sent.get(session) === description) return true;
     this.#sent.set(session, description);
     const supply = {
       certificates: stored.length === 0 ? [] : this.#sealed(session, stored),
       caPem,
+      crlPem,
       ...(sets.length > 0 && { keySets: keySets.sealed(session, sets) }),
       ...(challenges && { challenges: { thumbprint: challenges.thumbprint, hosts: [...challenges.hosts] } }),
     };
@@ -109,7 +125,7 @@ export class SupplySender {
   }
 
   #hasTriedCa(): boolean {
-    if (this.#caPem !== '' || performance.now() - this.#failedAt < retryMs) return true;
+    if (this.#trust !== undefined || performance.now() - this.#failedAt < retryMs) return true;
     this.readCa();
     return false;
   }
@@ -118,7 +134,7 @@ export class SupplySender {
     const { authority, nodes, logger } = this.#parts;
     this.#isReading = true;
     try {
-      this.#caPem = (await authority.open()).certificatePem;
+      this.#trust = await authority.trust();
     } catch (err) {
       this.#failedAt = performance.now();
       logger.error({ err }, "the CA for services can't be used");

@@ -8,11 +8,13 @@ import {
   type NodeRecord,
 } from '../../records/cluster/node-record.js';
 import { revokeStored } from './revoke-stored.js';
+import type { RemovedNode } from './service-serials.js';
 
 /** The certificates of nodes that were removed or renamed, by their serials. */
 export class NodeCertificates {
   readonly #store: Store;
   #revoked = new Map<string, string>();
+  #removed: readonly RemovedNode[] = [];
   readonly #renamed = new Map<string, string>();
   /** The certificates that nodes have connected with, by name. */
   readonly #used = new Map<string, readonly NodeCertificate[]>();
@@ -25,6 +27,12 @@ export class NodeCertificates {
   async load(): Promise<void> {
     const revoked = await listJson<{ serial: string; node: string }>(this.#store, keys.revoked);
     this.#revoked = new Map(revoked.map(({ serial, node }) => [serial, node]));
+    this.#removed = await listJson<RemovedNode>(this.#store, keys.removedNodes);
+  }
+
+  /** The removed nodes whose services had certificates from the cluster's CA. */
+  get removed(): readonly RemovedNode[] {
+    return this.#removed;
   }
 
   /** Call this with every record that was read or stored. */
@@ -49,8 +57,9 @@ export class NodeCertificates {
 
   /** See `revokeStored`. */
   async revoke(node: string): Promise<void> {
-    for (const { serial } of await revokeStored(this.#store, node, this.#usedBy(node)))
-      this.#revoked.set(serial, node);
+    const { certificates, removed } = await revokeStored(this.#store, node, this.#usedBy(node));
+    this.#removed = [...this.#removed, ...removed];
+    for (const { serial } of certificates) this.#revoked.set(serial, node);
     this.#used.delete(node);
   }
 

@@ -193,6 +193,7 @@ export class CertificateStore {
       source: 'cluster',
       hosts: added.hosts,
       days: added.days,
+      ...(added.isLifetimeChosen && { isLifetimeChosen: true }),
       notAfter: null,
     };
   }

@@ -6,8 +6,15 @@ const defaultDays = 400;
 
 /** A new version that the cluster's CA issues to each node. `by`: who asks for it. */
 export function clusterCertificate(
-  { name, hosts, days = defaultDays }: OperationInput<'certificate.issue'>,
+  { name, hosts, days }: OperationInput<'certificate.issue'>,
   by: string,
 ): NewClusterCertificate {
-  return { name, source: 'cluster', hosts: [...new Set(hosts.map((host) => host.toLowerCase()))], days, by };
+  return {
+    name,
+    source: 'cluster',
+    hosts: [...new Set(hosts.map((host) => host.toLowerCase()))],
+    days: days ?? defaultDays,
+    isLifetimeChosen: days !== undefined,
+    by,
+  };
 }

@@ -29,6 +29,8 @@ export interface ClusterCertificate extends Version {
   readonly source: 'cluster';
   /** The lifetime of each node's certificate. */
   readonly days: number;
+  /** Whether a user gave `days`. Absent before 0.3.0. */
+  readonly isLifetimeChosen?: boolean;
   readonly notAfter: null;
 }
 
@@ -50,7 +52,7 @@ export type NewCertificate =
 
 /** A new version from the cluster's CA. */
 export interface NewClusterCertificate
-  extends Pick<ClusterCertificate, 'name' | 'source' | 'hosts' | 'days'> {
+  extends Pick<ClusterCertificate, 'name' | 'source' | 'hosts' | 'days' | 'isLifetimeChosen'> {
   readonly by: string;
 }
 

@@ -69,13 +69,16 @@ export async function openClusterIdentity(store: Store, name: string, now: numbe
       { hint: `Set cluster.name to "${stored.name}", or use another dataDir for the other cluster.` },
     );
   }
+  const authority = await CertificateAuthority.load({
+    certificatePem: stored.caCertificatePem,
+    keyPem: stored.caKeyPem,
+  });
+  const renewal = await getJson<string>(store, keys.caRenewal);
+  if (renewal !== undefined) authority.useRenewal(renewal.value);
   return {
     id: stored.id,
     name: stored.name,
-    authority: await CertificateAuthority.load({
-      certificatePem: stored.caCertificatePem,
-      keyPem: stored.caKeyPem,
-    }),
+    authority,
     signingKey: stored.signingKey,
     unconfirmed: stored.unconfirmed,
     changedAnswers: stored.changedAnswers,

@@ -31,6 +31,11 @@ export interface NodeRecord extends NamedNode {
   readonly readmittedUntil?: number;
 }
 
+/** Stays the same when the node is renamed, and differs for a later node with its name. */
+export function nodeId({ name, formerNames, enrolledAt }: NodeRecord): string {
+  return `${formerNames?.[0]?.name ?? name}@${enrolledAt}`;
+}
+
 /** Adds a certificate to the record and drops expired ones. */
 export function withCertificate(record: NodeRecord, certificate: NodeCertificate, now: number): NodeRecord {
   const valid = record.certificates.filter(({ notAfter }) => notAfter > now);

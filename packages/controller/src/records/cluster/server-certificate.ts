@@ -71,11 +71,12 @@ export class ServerCertificate {
   }
 
   /**
-   * Renews the certificate when a third of its lifetime or less is left. Errors are logged, and it is tried
-   * again an hour later.
+   * Renews the certificate when a third of its lifetime or less is left, or the CA was renewed. Errors are
+   * logged, and it is tried again an hour later.
    */
   async renewWhenDue(): Promise<void> {
-    if (this.#current.notAfter - this.#now() > this.#ttlMs / 3) return;
+    const hasCa = this.#current.certificatePem.endsWith(this.#authority.certificatePem);
+    if (hasCa && this.#current.notAfter - this.#now() > this.#ttlMs / 3) return;
     try {
       this.#current = await issue({
         authority: this.#authority,

@@ -7,20 +7,17 @@ import type { ServerIdentity } from '../../records/cluster/server-certificate.js
  * (`link/callers.ts`). Requires TLS 1.2 or newer.
  */
 export class MutualTlsCredentials extends ServerCredentials {
-  readonly #caPem: string;
-
   constructor(identity: ServerIdentity, caPem: string) {
     super(
       { requestCert: true, rejectUnauthorized: false, minVersion: 'TLSv1.2' },
       { ca: caPem, cert: identity.certificatePem, key: identity.keyPem },
     );
-    this.#caPem = caPem;
   }
 
-  /** Uses this certificate for new connections. */
-  replace(identity: ServerIdentity): void {
+  /** Uses these certificates for new connections. */
+  replace(identity: ServerIdentity, caPem: string): void {
     this.updateSecureContextOptions({
-      ca: this.#caPem,
+      ca: caPem,
       cert: identity.certificatePem,
       key: identity.keyPem,
     });

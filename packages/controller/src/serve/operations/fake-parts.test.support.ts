@@ -426,6 +426,7 @@ export function createFakeParts(store: Store = new MemoryStore()): FakeParts {
       remove: async ({ networks }) => ({ removed: networks, remaining: [] }),
     },
     routes: { test: async () => ({ revision: 1, balancers: [] }) },
+    authorities: { renew: async () => 2 },
     certificates: fakeCertificates,
     signingKeys: fakeSigningKeys,
     certificateDelivery: {

@@ -146,6 +146,7 @@ export const fieldNumbers: FieldNumbers = {
   'CertificatesOrderResponse': 'name',
   'CertificatesRemoveRequest': 'name force',
   'CertificatesRemoveResponse': 'name',
+  'CertificatesRenewCaResponse': 'expires_at',
   'CertificatesRenewRequest': 'name previous',
   'CertificatesWatchOrderRequest': 'name',
   'ChangedGossipKeys': 'encrypted members keys rotation fingerprint',

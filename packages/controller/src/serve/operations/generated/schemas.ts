@@ -7191,6 +7191,24 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
       additionalProperties: false,
     },
   },
+  'certificate.renew-ca': {
+    description:
+      "Extends the cluster's CA and the one for services to ten years from now. Their keys stay the same.",
+    input: {
+      type: 'object',
+      properties: {},
+      additionalProperties: false,
+      description: 'The input of an operation that needs none.',
+    },
+    output: {
+      type: 'object',
+      properties: {
+        expiresAt: { type: 'integer', description: 'When they now expire, ms since the epoch.' },
+      },
+      required: ['expiresAt'],
+      additionalProperties: false,
+    },
+  },
   'certificate.add': {
     description: 'If the name exists, this is its new version. Nodes receive it without a new revision.',
     input: {

@@ -18,6 +18,10 @@ export interface CertificateSupply {
    */
   'challenges'?: (_shoal_v1_Challenges | null);
   'keySets'?: (_shoal_v1_SuppliedKeySet)[];
+  /**
+   * That CA's list of revoked certificates, as PEM. Empty: keep the known one.
+   */
+  'crlPem'?: (string);
   '_challenges'?: "challenges";
 }
 
@@ -35,5 +39,9 @@ export interface CertificateSupply__Output {
    */
   'challenges'?: (_shoal_v1_Challenges__Output | null);
   'keySets': (_shoal_v1_SuppliedKeySet__Output)[];
+  /**
+   * That CA's list of revoked certificates, as PEM. Empty: keep the known one.
+   */
+  'crlPem': (string);
   '_challenges'?: "challenges";
 }
