@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../docs/schemas/blueprint.schema.json
 name: files
-version: 1.1.0
+version: 1.2.0
 description: Folders that are the same on all nodes, either from the spec or written on any node and replicated by Syncthing
 checks: checks.liquid
 
@@ -193,6 +193,10 @@ steps:
     }
 
   # These are read each time that they are needed.
+  - id: crl
+    type: file
+    path: "{{ config }}/crl.pem"
+    content: "{{ certificates[params.certificate].crl | default: '' }}"
   - id: certificate
     type: file
     path: "{{ config }}/node.pem"

@@ -222,11 +222,16 @@ steps:
   - { id: backups, type: directory, path: "{{ backups }}", mode: "0700", when: params.backupDirectory == '' }
   - { id: config, type: directory, path: "{{ config }}" }
   - { id: program, type: directory, path: "{{ program }}" }
+  #program kit_password.py
   #program agreements.py cleaner.py commands.py compare.py conflicts.py contacts.py directory.py
   #program first_data.py foreign.py importing.py judge.py kit_backups.py kit_command.py kit_host.py
   #program kit_http.py kit_monitor.py kit_peers.py ldif_text.py main.py monitor.py node.py server.py
   #program kit_probe.py slapd_conf.py tools.py
 
+  - id: crl
+    type: file
+    path: "{{ config }}/crl.pem"
+    content: "{{ certificates[params.certificate].crl | default: '' }}"
   - id: certificate
     type: file
     path: "{{ config }}/node.pem"

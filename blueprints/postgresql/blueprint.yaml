@@ -208,6 +208,7 @@ steps:
   - { id: home, type: directory, path: "{{ home }}", owner: postgres, group: postgres, mode: "0700" }
   - { id: config, type: directory, path: "{{ config }}" }
   - { id: program, type: directory, path: "{{ program }}" }
+  #program revocation.py
   #program judge.py host.py api.py database.py backups.py first_data.py membership.py switchover.py
   #program postmaster.py reverts.py etcd_process.py monitor.py serve.py start.py commands.py main.py
   - { id: command, type: file, path: "{{ command }}", template: command.sh.liquid, mode: "0755" }
@@ -234,6 +235,11 @@ steps:
       content: "{{ certificates[params.certificate].ca }}",
       notify: restart,
     }
+  - id: crl
+    type: file
+    path: "{{ config }}/crl.pem"
+    content: "{{ certificates[params.certificate].crl | default: '' }}"
+    notify: reload
   - id: postgresql-conf
     type: file
     path: "{{ config }}/postgresql.conf"
@@ -272,6 +278,7 @@ steps:
       connect = {{ home }}/etcd.sock:0
       cert = {{ config }}/node.pem
       CAfile = {{ config }}/ca.pem
+      {% if certificates[params.certificate].crl %}CRLfile = {{ config }}/crl.pem{% endif %}
       verifyChain = yes
       checkHost = {{ params.hostname }}
   - {

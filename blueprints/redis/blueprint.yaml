@@ -158,6 +158,7 @@ steps:
   - { id: config, type: directory, path: "{{ config }}" }
   - { id: program, type: directory, path: "{{ program }}" }
   #program kit_backups.py kit_command.py kit_host.py kit_http.py kit_monitor.py kit_peers.py kit_probe.py redis_tunnel.py
+  #program kit_password.py peer_password.py
   #program backups.py group.py judge.py local.py main.py monitor.py node.py sentinel.py start.py
   #program switchover.py
   - { id: command, type: file, path: "{{ command }}", template: command.sh.liquid, mode: "0755" }
@@ -209,6 +210,10 @@ steps:
         "healthPort": null
       }
   # The monitor applies changes of these.
+  - id: crl
+    type: file
+    path: "{{ config }}/crl.pem"
+    content: "{{ certificates[params.certificate].crl | default: '' }}"
   - id: certificate
     type: file
     path: "{{ config }}/node.pem"

@@ -34,6 +34,11 @@ t.test("the blueprint's program decides correctly", { skip: needs('python3') }, 
   t.equal(status, 0, stderr);
 });
 
+t.test('nodes replace their password without refusing each other', { skip: needs('python3') }, async (t) => {
+  const { status, stderr } = python([join(root, 'test/integration/peer-password.py')], 'redis');
+  t.equal(status, 0, stderr);
+});
+
 t.test('in simulated elections, an emptied node never leads', { skip: needs('python3') }, async (t) => {
   const simulation = join(root, 'test/integration/redis-elections.py');
   const { status, stdout, stderr } = python([simulation, '1', '20'], 'redis');

@@ -334,6 +334,14 @@ export const subjects: readonly Subject[] = [
   subject([blueprints('redis openldap keycloak/'), ['blueprint-kit/']], [lab('outage/outage-new-clients.')]),
   subject(
     [
+      agent('converge/certificates/ trust/'),
+      controller('edge/certificates/ fleet/certificate-delivery/'),
+      blueprints('redis/ openldap/ files/'),
+    ],
+    [lab('outage/outage-removed- outage/outage-expired.'), integration('outage-certificates.')],
+  ),
+  subject(
+    [
       blueprints('keycloak/ jwks/ shared/python/'),
       controller('records/signing-keys/ fleet/key-rotation/'),
       ['examples/identity-cluster/'],
@@ -362,7 +370,7 @@ export const subjects: readonly Subject[] = [
     ],
   ),
   subject(
-    [blueprints('redis shared/python/'), ['blueprint-kit/']],
+    [blueprints('redis shared/python/'), ['blueprint-kit/', 'test/integration/peer-password.py']],
     [
       lab('directory/directory-redis. directory/directory-cluster. outside/outside-redis.'),
       lab('safety/safety-redis. apps/apps-actions.'),

@@ -1,1 +1,1 @@
-../../../blueprint-kit/1/kit_peers.py
+../../../blueprint-kit/3/kit_peers.py

@@ -24,6 +24,8 @@ class Contact:
     clock: float = 0
     arrivals: Arrivals = field(default_factory=Arrivals)
     was_asked: bool = False
+    # It refuses this node's certificate. slapd can't close a consumer's connection, so this side must.
+    has_revoked: bool = False
     asking: Future | None = None
     # Monotonic times.
     alive_at: float = field(default_factory=time.monotonic)
@@ -41,17 +43,20 @@ class Contact:
         try:
             before = time.time()
             answer = node.calls.ask(self.address, "state", [node.NAME, node.ADDRESS], timeout=3)
+            self.has_revoked = False
             after, state = time.time(), node.state_from(answer)
             if state.name == self.name:
                 self.clock = answer["time"] - min(max(answer["time"], before), after)
                 self._answer = time.monotonic(), state
                 if state.runs:
                     self.alive_at = time.monotonic()
-        except (Refused, OSError):
+        except (Refused, OSError) as error:
+            self.has_revoked |= "ALERT_CERTIFICATE_REVOKED" in str(error)
             # Replication must continue while only the monitor is down.
             with suppress(OSError), socket.create_connection((self.address, node.SETTINGS["replicationPort"]), 2) as plain:
                 tls().wrap_socket(plain, server_hostname=node.SETTINGS["hostname"]).close()
-                self.alive_at = time.monotonic()
+                if not self.has_revoked:
+                    self.alive_at = time.monotonic()
         self.was_asked = True
 
 

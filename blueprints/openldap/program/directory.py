@@ -124,7 +124,7 @@ def connect(address: str | None = None, timeout: float = 60) -> Iterator[Directo
             connection.set_option(ldap.OPT_X_TLS_CACERTFILE, str(AUTHORITY))
             connection.set_option(ldap.OPT_X_TLS_REQUIRE_CERT, ldap.OPT_X_TLS_DEMAND)
             connection.set_option(ldap.OPT_X_TLS_NEWCTX, 0)
-            connection.simple_bind_s(REPLICATOR, node.calls.ask(address, "password"))
+            connection.simple_bind_s(REPLICATOR, node.password_at(address))
         else:
             # The bind stops all of Python's threads while it waits, so first see that the server answers.
             connection.whoami_s()

@@ -225,12 +225,13 @@ class Monitor:
         if not self._own or not (self._own.runs or self._own.vector):
             return
         admin = read("admin.json")
-        wanted = node.progress.all()["process"], admin["digest"], os.stat(CERTIFICATE).st_mtime_ns
+        wanted = node.progress.all()["process"], admin["digest"], os.stat(CERTIFICATE).st_mtime_ns, node.replicator_password.used()
         with self._configuring.use() as local:
             if self._view:
                 self._follow(local, self._view)
             if wanted != self._provided:
                 agreements.set_password(local, admin["password"])
+                agreements.set_replicator_password(local, wanted[3])
                 agreements.load_certificate(local)
                 self._provided = wanted
 
@@ -289,6 +290,8 @@ def run() -> None:
     monitor = Monitor()
     watch = Watch(monitor.measure)
     answers = {"state": monitor.state, "password": lambda _: node.identity()["password"], "delete": compare.delete, "leaving": server.note_leaving}
+    answers |= {"peer-password": node.replicator_password.answer, "replicator-password": lambda _: node.replicator_password.used()}
+    repeat(node.replicator_password.follow, 1)
     node.calls.serve(node.ADDRESS, answers)
     for job in (monitor.connect_anew, monitor.configure, monitor.clean, monitor.compare):
         repeat(job, 1)

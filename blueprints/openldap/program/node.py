@@ -11,6 +11,7 @@ from typing import Any
 
 from judge import State
 from kit_host import Memory, Refused, bracketed, read
+from kit_password import PeerPassword
 from kit_peers import Calls, peers
 
 SETTINGS = read("settings.json")
@@ -32,6 +33,7 @@ memory = Memory(HOME / "memory.json")
 # How the server's unit and the monitor talk to each other.
 progress = Memory(RUNTIME / "progress.json")
 calls = Calls(SETTINGS["hostname"], SETTINGS["peerPort"])
+replicator_password = PeerPassword(NAME, memory, calls, lambda: identity()["password"])
 
 
 def drop_root() -> None:
@@ -42,7 +44,7 @@ def drop_root() -> None:
 
 
 def identity() -> dict[str, Any]:
-    """The server's `id`, `suffix` and the replicator's `password`. They are stored with the data, and are lost with it."""
+    """The server's `id`, `suffix` and the replicator's first `password`. They are stored with the data, and are lost with it."""
     try:
         return json.loads((DATA / "identity.json").read_text())
     except FileNotFoundError:
@@ -58,6 +60,14 @@ def need_database() -> None:
 
 def origin() -> str:
     return hashlib.sha256(identity()["password"].encode()).hexdigest()[:16]
+
+
+def password_at(address: str) -> str:
+    """The replicator's password on another node, which may run an older version."""
+    try:
+        return calls.ask(address, "replicator-password")
+    except Refused:
+        return calls.ask(address, "password")
 
 
 def replication_url(address: str) -> str:

@@ -50,7 +50,7 @@ def configure() -> None:
     first_data.use_fresh()
     identity, definition = node.identity(), read("definition.json")
     node.need_database()
-    hashes = tools.hashed(read("admin.json")["password"]), tools.hashed(identity["password"])
+    hashes = tools.hashed(read("admin.json")["password"]), tools.hashed(node.replicator_password.used())
     is_frozen = not node.SETTINGS["replication"]
     library = "GnuTLS" if "libgnutls" in run("ldd", shutil.which("slapd")) else "OpenSSL"
     policies = node.HOME / "policies"

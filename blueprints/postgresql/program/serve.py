@@ -2,11 +2,13 @@
 
 import json
 import socket
+import threading
 import time
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 import host
 import reverts
+import revocation
 from monitor import Monitor
 
 
@@ -85,4 +87,5 @@ def serve() -> None:
 
     listener = Listener((host.ADDRESS, host.settings["healthPort"]), Handler)
     monitor.start()
+    threading.Thread(target=revocation.watch, daemon=True).start()
     listener.serve_forever()

@@ -9,6 +9,7 @@ import etcd_process
 import host
 import membership
 import reverts
+import revocation
 from judge import seconds_of
 
 # etcd demands a port even here.
@@ -42,7 +43,7 @@ def etcd() -> int:
     os.chdir(host.HOME)
     # After a crash it is still there, and etcd wouldn't start.
     (host.HOME / SOCKET).unlink(missing_ok=True)
-    return etcd_process.run(["etcd", *(f"--{key}={value}" for key, value in options.items())])
+    return etcd_process.run(["etcd", *(f"--{key}={value}" for key, value in options.items()), *revocation.etcd_options()])
 
 
 def shared_settings() -> dict:
@@ -88,4 +89,4 @@ def patroni() -> None:
     environment = {f"PATRONI_{part}_PASSWORD": password for part in ("SUPERUSER", "REPLICATION", "RESTAPI")}
     environment |= {"PATRONI_RESTAPI_USERNAME": "shoal", "PATRONI_POSTGRESQL_BIN_DIR": str(guarded_programs())}
     (host.HOME / "patroni.pid").write_text(str(os.getpid()))
-    os.execvpe("patroni", ["patroni", str(host.CONFIG / "patroni.yaml")], os.environ | environment)
+    os.execvpe("patroni", ["patroni", str(revocation.patroni_config())], os.environ | environment)

@@ -10,6 +10,7 @@ from typing import Any
 from redis import Redis, RedisError
 
 from kit_host import Memory, Refused, read
+from kit_password import PeerPassword
 from kit_peers import Calls
 
 SETTINGS = read("settings.json")
@@ -28,11 +29,20 @@ CALLS = Calls(SETTINGS["hostname"], SETTINGS["peerPort"])
 USER = "shoal"
 
 
-def secret() -> str:
-    """The password of USER."""
+def first_secret() -> str:
+    """Identifies the service. It is also the password of USER until a node is removed from the cluster."""
     if found := MEMORY.all().get("secret"):
         return found
     raise Refused("this node has lost its files, and waits for another node to join it again")
+
+
+PEER_PASSWORD = PeerPassword(NODE, MEMORY, CALLS, first_secret)
+secret = PEER_PASSWORD.used
+
+
+def peer_password_rules() -> list[str]:
+    """For USER."""
+    return ["resetpass", *(f"#{sha256(password)}" for password in PEER_PASSWORD.accepted())]
 
 
 def sha256(text: str) -> str:

@@ -7,6 +7,7 @@ from typing import Any
 
 import backups
 import judge
+import peer_password
 import sentinel
 import start
 import switchover
@@ -14,7 +15,7 @@ from kit_host import Refused, disk_problem, read, seconds_of
 from kit_monitor import Measurement, Watch, repeat, serve
 from kit_peers import CERTIFICATE
 from kit_probe import TIMEOUT_SECONDS
-from local import ADDRESS, CALLS, HOME, MEMORY, NODE, REDIS, SENTINEL, SETTINGS, password_rules, sha256
+from local import ADDRESS, CALLS, HOME, MEMORY, NODE, PEER_PASSWORD, REDIS, SENTINEL, SETTINGS, password_rules, sha256
 from node import FAILOVER_AFTER, Node
 
 # Metrics by their names in INFO.
@@ -150,6 +151,7 @@ class Monitor:
             ADDRESS,
             {
                 "invitation": lambda _: start.invitation(),
+                "peer-password": PEER_PASSWORD.answer,
                 "state": lambda _: asdict(node.state()),
                 "survey": lambda _: node.steer() or [asdict(state) for state in [node.state(), *node.states[1:]]],
                 "steer": lambda _: node.steer(),
@@ -164,6 +166,7 @@ class Monitor:
         repeat(self._leave_if_drained, 1)
         repeat(self._leave_if_hanging, 1)
         repeat(self._follow_sentinel, 0.1)
+        repeat(peer_password.follow, 1)
         repeat(self._back_up, 10)
         checks = {
             "primary": lambda _: None if time.monotonic() < node.primary_until else "not the primary",

@@ -12,7 +12,7 @@ from group import Group
 from judge import Lag, State
 from kit_host import Refused, read, seconds_of
 from kit_probe import Probe
-from local import ADDRESS, MEMORY, NODE, OUTDATED, PORT, REDIS, SENTINEL, SERVICE, SETTINGS, USER, secret, sha256
+from local import ADDRESS, MEMORY, NODE, OUTDATED, PORT, REDIS, SENTINEL, SERVICE, SETTINGS, USER, first_secret, sha256
 
 FAILOVER_AFTER: int = SETTINGS["failoverAfter"]
 
@@ -61,7 +61,7 @@ class Node:
         return State(
             name=NODE,
             address=ADDRESS,
-            lineage=sha256(f"lineage {secret()}"),
+            lineage=sha256(f"lineage {first_secret()}"),
             role=role_in(info),
             version=str(info.get("redis_version", "")),
             follows=info.get("master_host"),

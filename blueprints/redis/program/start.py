@@ -10,7 +10,7 @@ import sentinel
 from judge import is_recent, quorum
 from kit_host import CONFIG, Refused, publish, sync, wait_for, write
 from kit_peers import AUTHORITY, CERTIFICATE, peers
-from local import ADDRESS, CALLS, DATA, HOME, MEMORY, NODE, OUTDATED, PORT, REDIS, SENTINEL, SERVICE, SETTINGS, USER, password_rules, secret, sha256
+from local import ADDRESS, CALLS, DATA, HOME, MEMORY, NODE, OUTDATED, PORT, REDIS, SENTINEL, SERVICE, SETTINGS, USER, first_secret, password_rules, peer_password_rules, secret, sha256
 
 # The position of a new service, which has no files yet.
 NEW = [1, 0]
@@ -59,7 +59,7 @@ def join_in_rollout() -> None:
 def invitation() -> dict[str, object]:
     """What a node that joins must remember."""
     choice = sentinel.choice()
-    return {"secret": secret(), "choice": [choice["epoch"], choice["primary"]], "members": MEMORY.all().get("members", [])}
+    return {"secret": first_secret(), "choice": [choice["epoch"], choice["primary"]], "members": MEMORY.all().get("members", [])}
 
 
 def join(may_create: bool) -> None:
@@ -98,7 +98,7 @@ def run_server(file: Path, port: int, socket: Path, rights: str, lines: list[str
         f"unixsocket {socket}",
         "unixsocketperm 600",
         f"user default on {' '.join(password_rules())} {rights}",
-        f"user {USER} on #{sha256(secret())} ~* &* +@all",
+        f"user {USER} on {' '.join(peer_password_rules())} ~* &* +@all",
     ]
     write(file, "\n".join([*lines, *shared, ""]))
     os.execv("/usr/bin/redis-server", ["/usr/bin/redis-server", str(file), *options])

@@ -1,7 +1,7 @@
-import { join } from 'node:path';
 import type { StatusView } from '@shoal/common';
 import t from 'tap';
 import { DatabaseCluster, databaseSpec } from '../../cluster/database.js';
+import { setLifetime } from './outage-lifetime.js';
 
 // PostgreSQL with a frozen server, with expired certificates, and with an application on nodes without a lease.
 
@@ -30,24 +30,6 @@ const application = `  shop:
     tasks:
       report: { command: ["true"], schedule: "@yearly" }
 `;
-
-/** Changes the stored lifetime of the database's certificates, to less than the API allows. */
-async function setLifetime(days: number): Promise<void> {
-  const module = join(
-    import.meta.dirname,
-    '../../../../../packages/controller/dist/base/store/lmdb-store.js',
-  );
-  const store = await (await import(module)).LmdbStore.open(
-    `${controller.root}/var/lib/shoal/controller/store`,
-  );
-  const key = 'certificates/db';
-  const stored = JSON.parse(Buffer.from((await store.get(key)).value).toString());
-  const version = `${Date.now()}`.padStart(16, '0');
-  await store.transact({
-    writes: [{ type: 'put', key, value: Buffer.from(JSON.stringify({ ...stored, days, version })) }],
-  });
-  await store.close();
-}
 
 t.test('it is set up', { bail: true }, async (t) => {
   const spec = databaseSpec({ nodes: nodes.join(), params: '', more: application });
@@ -140,7 +122,7 @@ t.test('without a lease, an address follows the primary and a task moves', { bai
 });
 
 t.test('with the controller back, expired certificates are replaced, also after a reboot', async (t) => {
-  await setLifetime(40 / 86_400);
+  await setLifetime(controller, 'db', 40 / 86_400);
   await controller.exec('systemctl start shoal-controller');
   const isValid = async (node: string, seconds: number) =>
     (
@@ -159,7 +141,7 @@ t.test('with the controller back, expired certificates are replaced, also after 
       'certificate db has expired',
     ),
   );
-  await setLifetime(30);
+  await setLifetime(controller, 'db', 30);
   await controller.exec('systemctl start shoal-controller');
   const began = performance.now();
   await until('a write', () => database.query("insert into rows values (1, 'back') on conflict do nothing"));
