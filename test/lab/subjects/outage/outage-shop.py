@@ -1,4 +1,4 @@
-"""An application with PostgreSQL and Redis. `serve` answers HTTP, `report` is its task, and `order URL...` its client."""
+"""An application with PostgreSQL and Redis (`serve`), its task (`report`) and its client (`order URL...`)."""
 
 import json
 import os
@@ -16,7 +16,11 @@ import redis
 
 
 def sql(statement, *values):
-    with closing(psycopg2.connect(os.environ["DATABASE"], connect_timeout=3)) as connection, connection, connection.cursor() as cursor:
+    with (
+        closing(psycopg2.connect(os.environ["DATABASE"], connect_timeout=3)) as connection,
+        connection,
+        connection.cursor() as cursor,
+    ):
         cursor.execute(statement, values)
         return [row[0] for row in cursor] if cursor.description else []
 
@@ -28,7 +32,8 @@ class Shop(BaseHTTPRequestHandler):
         try:
             match self.path.split("/")[1:]:
                 case ["create"]:
-                    sql("create table if not exists orders (id bigint); create table if not exists reports (at float)")
+                    sql("create table if not exists orders (id bigint)")
+                    sql("create table if not exists reports (at float)")
                 case ["order", number]:
                     sql("insert into orders values (%s)", number)
                     cache.sadd("orders", number)
@@ -57,5 +62,16 @@ match sys.argv[1:]:
         for number, url in zip(count(1), cycle(urls)):
             sent = time.time() * 1000
             with suppress(OSError, HTTPException), urlopen(f"{url}/order/{number}", timeout=2) as answer:
-                print(json.dumps({"id": number, "url": url, "node": json.load(answer), "sent": sent, "confirmed": time.time() * 1000}), flush=True)
+                print(
+                    json.dumps(
+                        {
+                            "id": number,
+                            "url": url,
+                            "node": json.load(answer),
+                            "sent": sent,
+                            "confirmed": time.time() * 1000,
+                        }
+                    ),
+                    flush=True,
+                )
             time.sleep(0.2)

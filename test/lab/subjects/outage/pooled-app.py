@@ -1,4 +1,4 @@
-"""Writes a row for each POST, with a pool of ten connections. It never retries, so each broken one fails a request."""
+"""Writes a row for each POST, with ten connections. Each broken one fails a request: it never retries."""
 
 import os
 from concurrent.futures import ThreadPoolExecutor
