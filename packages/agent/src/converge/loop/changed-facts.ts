@@ -70,7 +70,10 @@ export class ChangedFacts {
       const { name, process, drain = inPlace } = service;
       const future = { name, process, drain, files: notifyingFiles(service) };
       if (hasNewPrimary(service, host.state.current) || !(await disturbs(future, undefined, host))) continue;
-      if (!this.#turns.mayRestartNow({ ...asked, service: name })) later.push(name);
+      const ca = host.state.current.services.find((one) => one.name === name)?.supplied?.trust?.ca;
+      const isCaRenewed = ca !== undefined && ca !== service.supplied?.trust?.ca;
+      const isSlow = isCaRenewed && drain.handOver !== undefined && !supply.services.hasExpired();
+      if (!this.#turns.mayRestartNow({ ...asked, service: name, isSlow })) later.push(name);
     }
     this.#turns.keep(later);
     const rescued = changed.find(

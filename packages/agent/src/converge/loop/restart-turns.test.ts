@@ -129,3 +129,11 @@ t.test('changed members restart a service in its turn, and what need not wait do
   const restarts = () => notesOf(s.directory).filter((note) => note === 'start').length;
   await until('the first in turn, whatever others told before', () => restarts() === 3);
 });
+
+t.test('a slow turn leaves the previous node time to hand over before its drain shows', async (t) => {
+  const turns = new RestartTurns();
+  const members = ['a', 'b'].map((name) => ({ name, tags: { svc: 'db:h' } }));
+  const question = { service: 'db', node: 'b', members, membersFrozen: false, isSlow: true };
+  const answers = [0, 30_000, 60_000].map((now) => turns.mayRestartNow({ ...question, now }));
+  t.strictSame(answers, [false, false, true]);
+});

@@ -5,6 +5,8 @@ import { drainingOfTags, type MemberView, servicesOfTags } from '@shoal/common';
  * its drain.
  */
 const turnMs = 5000;
+/** The same for a slow turn: a primary hands over before it announces its drain. */
+const slowTurnMs = 60_000;
 /** Longest wait for each node before this one, in milliseconds. */
 const longestTurnMs = 30_000;
 /**
@@ -23,6 +25,8 @@ export interface TurnQuestion {
   readonly members: readonly Pick<MemberView, 'name' | 'tags'>[];
   /** This node has left the gossip, so the members' tags may be outdated. */
   readonly membersFrozen: boolean;
+  /** The restart can wait, and two nodes must not be out together. */
+  readonly isSlow?: boolean;
   /** By `Clock.elapsed`. */
   readonly now: number;
 }
@@ -43,7 +47,7 @@ export class RestartTurns {
   readonly #waiting = new Map<string, Waiting>();
 
   /** Whether the service may restart now. */
-  mayRestartNow({ service, node, members, membersFrozen, now }: TurnQuestion): boolean {
+  mayRestartNow({ service, node, members, membersFrozen, isSlow, now }: TurnQuestion): boolean {
     const others = members.filter(
       ({ name, tags }) => name !== node && Object.hasOwn(servicesOfTags(tags), service),
     );
@@ -59,7 +63,8 @@ export class RestartTurns {
     const isBusy = others.some(isOut);
     if (isBusy) waiting.busyAt = now;
     const quietMs = now - Math.max(waiting.since, waiting.busyAt);
-    const hadTheirTurn = now - waiting.since >= (rank + 1) * longestTurnMs;
+    if (isSlow && now - waiting.since < rank * slowTurnMs) return false;
+    const hadTheirTurn = now - waiting.since >= (rank + 1) * (isSlow ? 3 * slowTurnMs : longestTurnMs);
     return others.length === 0 || (!isBusy && quietMs >= rank * turnMs) || hadTheirTurn;
   }
 
