@@ -9,10 +9,12 @@ import {
 } from '@shoal/common';
 import { connectionProblem } from '../host/connection-problem.js';
 
-/** `silent`: nothing listens. `unknown`: its agent is older, or has no gossip key in common with this one. */
+/** `silent`: nothing listens, or it hangs. `unknown`: its agent is older, or has no gossip key in common with this one. */
 export type MemberAnswer = MemberView['tags'] | 'silent' | 'unknown';
 
 const connectMs = 1000;
+/** An agent that doesn't understand the question closes the connection sooner. */
+const hangMs = 2500;
 
 /** The name keeps one node from answering for another, and the nonce an old answer from being replayed. */
 const contextOf = (name: string, nonce: string): string[] => ['shoal member tags', name, nonce];
@@ -23,7 +25,9 @@ export async function askMember(
   own: { readonly clusterId: string; readonly keys: readonly Uint8Array[]; readonly listen: string },
 ): Promise<MemberAnswer> {
   const nonce = randomBytes(16).toString('base64');
+  const began = performance.now();
   const answer = await exchangeClaims(address, { clusterId: own.clusterId, member: nonce }, own.listen);
+  if (answer === undefined && performance.now() - began >= hangMs) return 'silent';
   if (answer === undefined)
     return (await connectionProblem(parseAddress(address, 0), connectMs)) === undefined
       ? 'unknown'

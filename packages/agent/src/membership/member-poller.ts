@@ -19,7 +19,6 @@ interface Polled {
   round: number;
   /** Unanswered questions in a row. */
   misses: number;
-  hasAnswered?: boolean;
   isAsked?: boolean;
   /** It stays so, because a node that was passed over may take its task back. */
   isUrgent?: boolean;
@@ -112,10 +111,7 @@ export class MemberPoller {
     polled.isAsked = false;
     const { name } = polled.node;
     if (this.#source === undefined || this.#polled.get(name) !== polled) return;
-    polled.hasAnswered ||= typeof answer !== 'string';
-    // An agent that has answered before isn't too old for it: it hangs.
-    const isMissed = answer === 'silent' || (answer === 'unknown' && polled.hasAnswered);
-    polled.misses = isMissed ? polled.misses + 1 : 0;
+    polled.misses = answer === 'silent' ? polled.misses + 1 : 0;
     const view = viewAfter(answer, polled);
     if (view === undefined || JSON.stringify(view) === JSON.stringify(this.#answers.get(name))) return;
     this.#answers.set(name, view);

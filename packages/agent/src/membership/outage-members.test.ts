@@ -30,4 +30,6 @@ t.test('only the node itself, with a gossip key, can report its tags', async (t)
   t.equal(await ask([key], 'db2'), 'unknown');
   listener.answerWith(async () => undefined);
   t.equal(await ask([key]), 'unknown', 'an older agent is not taken for lost');
+  listener.answerWith(() => new Promise(() => undefined));
+  t.equal(await ask([key]), 'silent', 'one that hangs is');
 });

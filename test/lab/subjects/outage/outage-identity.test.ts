@@ -131,8 +131,8 @@ async function logins(t: Test): Promise<void> {
 
 t.test('it was set up a year ago', { bail: true }, async (t) => {
   await cluster.shoal(['secret', 'set', 'known'], { input: password });
-  await client.write('/root/ca.pem', (await cluster.shoal(['certificate', 'ca'])).stdout);
   await cluster.apply(spec, 'a test', { timeoutMs: 1_200_000 });
+  await client.write('/root/ca.pem', (await cluster.shoal(['certificate', 'ca'])).stdout);
   await logins(t);
   await aged.loseController(t, tlsPorts);
 });
