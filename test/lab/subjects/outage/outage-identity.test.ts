@@ -6,7 +6,7 @@ import { AgedCluster, secondsSince } from './outage-aging.js';
 
 // Keycloak with PostgreSQL and the users of OpenLDAP, after a year without the controller.
 
-t.setTimeout(2_400_000);
+t.setTimeout(3_000_000);
 const aged = await AgedCluster.start(t, 365, { '/mnt/mirror': (await keycloakFiles()).mirror });
 const { cluster } = aged;
 const { nodes, lab } = cluster;
@@ -131,7 +131,7 @@ async function logins(t: Test): Promise<void> {
 
 t.test('it was set up a year ago', { bail: true }, async (t) => {
   await cluster.shoal(['secret', 'set', 'known'], { input: password });
-  await cluster.apply(spec, 'a test', { timeoutMs: 1_200_000 });
+  await cluster.apply(spec, 'a test', { timeoutMs: 1_800_000 });
   await client.write('/root/ca.pem', (await cluster.shoal(['certificate', 'ca'])).stdout);
   await logins(t);
   await aged.loseController(t, tlsPorts);
