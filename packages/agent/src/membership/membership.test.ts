@@ -31,6 +31,9 @@ const facts: NodeFacts = {
   ],
 };
 
+// Unless a teardown is registered first, tap deletes the directory while nodes still write to it.
+t.beforeEach((t) => t.teardown(() => undefined));
+
 t.test('tags describe a node and fit into their limit', (t) => {
   t.strictSame(nodeTags(facts), {
     role: 'agent',
