@@ -134,6 +134,8 @@ end
 core.register_task(function()
     while true do
         seconds = seconds + 1
+        -- By itself, Lua collects closed sockets ever more rarely, and the process keeps growing.
+        collectgarbage()
         pcall(read_members)
         for member in pairs(members) do
             -- This also replaces a task that has failed or is stuck.
