@@ -6,6 +6,7 @@ import subprocess
 import sys
 import time
 from collections.abc import Callable
+from contextlib import suppress
 from threading import Thread
 
 import host
@@ -17,6 +18,8 @@ from judge import Refused, etcd_failure
 # With the longest timeout that etcd allows, a member votes, but doesn't stand for election for 50 s.
 PASSIVE_OPTIONS = ["--election-timeout=50000", "--initial-election-tick-advance=false"]
 PASSIVE_SECONDS = 40
+# A new member that has no vote by then starts over.
+JOIN_SECONDS = 60
 
 
 def run(command: list[str]) -> int:
@@ -36,8 +39,15 @@ def run(command: list[str]) -> int:
         command += PASSIVE_OPTIONS
         host.remember(etcdProblem="this node was reverted to older data, and its etcd waits for the others")
     passive_until = time.monotonic() + PASSIVE_SECONDS
+    is_joining = "--initial-cluster-state=existing" in command
+    joined_by = time.monotonic() + JOIN_SECONDS
 
     def must_restart() -> bool:
+        nonlocal is_joining
+        if is_joining and time.monotonic() > joined_by:
+            is_joining = False
+            if is_learner():
+                host.REJOIN.touch()
         if host.AHEAD.exists() or host.REJOIN.exists():
             return True
         if not newer:
@@ -46,7 +56,16 @@ def run(command: list[str]) -> int:
         return has_caught_up or time.monotonic() > passive_until
 
     failure = supervise(command, must_restart)
-    return 1 if failure is None else recover(failure)
+    return 1 if failure is None else recover(failure, is_joining)
+
+
+def is_learner() -> bool:
+    """Whether a majority of the others says so."""
+    others = membership.find(membership.other_hosts())
+    with suppress(Refused):
+        members = others.members() if others else []
+        return any(member.address == host.ADDRESS and member.is_learner for member in members)
+    return False
 
 
 def supervise(command: list[str], must_restart: Callable[[], bool]) -> str | None:
@@ -78,12 +97,13 @@ def supervise(command: list[str], must_restart: Callable[[], bool]) -> str | Non
     return None if code < 0 else [*failures, f"exit code {code}"][0]
 
 
-def recover(failure: str) -> int:
+def recover(failure: str, is_joining: bool) -> int:
     """etcd holds none of the users' data, and a majority without this member has all of its own."""
     host.remember(etcdProblem=f"its etcd ended: {failure}")
     others = membership.find(membership.other_hosts())
     is_removed = others and host.ADDRESS not in [member.address for member in others.members()]
-    if is_removed or not membership.is_member():
+    # The member that answers may not have heard of a new one yet.
+    if (is_removed and not is_joining) or not membership.is_member():
         host.remember(etcdProblem="this node was removed from the service's etcd")
         return 0
     is_host_problem = re.search("listen |no space left|read-only file system|out of memory", failure)

@@ -89,7 +89,8 @@ with psycopg2.connect(target_session_attrs="any") as connection, connection.curs
       const [primary, synchronous, replica] = ['primary', 'synchronous', 'replica'].map(
         (wanted) => nodes.find(({ role }) => role === wanted)?.node,
       );
-      return primary && synchronous && replica ? { primary, synchronous, replica } : undefined;
+      if (!primary || !synchronous || !replica) throw new Error(stdout);
+      return { primary, synchronous, replica };
     };
     return this.cluster.lab.waitFor(roles, {
       what: 'all nodes to be up to date',
