@@ -121,6 +121,8 @@ class Host:
             MEMORY=SimpleNamespace(all=lambda: self.memory, remember=self.memory.update),
             SETTINGS={"failoverAfter": FAILOVER_AFTER, "maxMemory": "1gb"},
             secret=lambda: "x",
+            first_secret=lambda: "x",
+            peer_password_rules=list,
             sha256=str,
         )
         sentinel = SimpleNamespace(choice=self.choice, facts=self.facts, adopt=self.adopt, set_quorum=int)

@@ -64,7 +64,7 @@ t.test('invalid keys are reported with their position', async (t) => {
     [
       'cluster',
       service({ params: { body: { secre: 'page' } } }),
-      ['type', 'required', 'additionalProperties', 'anyOf']
+      ['type', 'required', 'additionalProperties', 'oneOf', 'anyOf']
         .map((keyword) => `/services/web/params/body ${keyword}`)
         .concat('/services/web if'),
     ],
