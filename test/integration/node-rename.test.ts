@@ -47,7 +47,7 @@ t.test('an agent takes its new name, also if it crashed before it stored it', as
   await clusterIs('n2,shop');
 
   await agents.stop('n1');
-  await writeFile(file, before);
+  for (const path of [file, `${file}.copy`]) await writeFile(path, before);
   await agents.start(1);
   await clusterIs('n2,shop');
   t.match(JSON.parse(await readFile(file, 'utf8')), { node: 'shop' });

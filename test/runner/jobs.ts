@@ -19,7 +19,14 @@ export interface Parallelism {
  * Clusters of programs that give each other half a second, and loads at a constant rate. The replicated stores keep two
  * cores busy: side by side, each takes four times as long and runs out of time.
  */
-const alone = ['test/interop/', '/alone/', 'test/load/', 'test/lab/subjects/directory/', 'apps-miniflux'];
+const alone = [
+  'test/interop/',
+  '/alone/',
+  'test/load/',
+  'test/lab/subjects/directory/',
+  'apps-miniflux',
+  'outage-identity',
+];
 /** Loading a package costs about a second. Larger groups would save little, and leave a core idle at the end. */
 const groupSeconds = 20;
 
