@@ -3,6 +3,7 @@
 import socket
 import ssl
 import time
+from contextlib import suppress
 
 TIMEOUT_SECONDS = 2
 FAILURE_THRESHOLD = 3
@@ -43,7 +44,9 @@ class Probe:
                 connection.connect(self._address)
                 # The kernel completes a connection by itself, so wait for the server to react.
                 if self._has_tls:
-                    with TLS.wrap_socket(connection) as secured:
+                    with TLS.wrap_socket(connection) as secured, suppress(OSError):
+                        # An orderly end keeps the server's log quiet. Keycloak never answers it.
+                        secured.settimeout(0.2)
                         secured.unwrap()
                 else:
                     connection.shutdown(socket.SHUT_WR)
