@@ -151,6 +151,7 @@ export class FakeAgent {
       runsContainers: this.runsContainers,
       takesLongSecrets: this.takesLongSecrets,
       runsApplications: this.runsApplications,
+      runsLocalProxies: this.runsApplications,
       manifestDeltas: this.deltas !== 'none',
       sharedHeads: this.sharedHeads,
       fetchesAhead: this.fetchesAhead,
