@@ -4,7 +4,7 @@ version: 1.2.0
 description: Folders that are the same on all nodes, either from the spec or written on any node and replicated by Syncthing
 checks: checks.liquid
 
-peers: {}
+peers: { certificate: certificate }
 
 parameters:
   certificate:

@@ -4,7 +4,7 @@ version: 1.2.0
 description: OpenLDAP servers that all take writes and replicate with each other, with TLS and backups
 checks: checks.liquid
 
-peers: {}
+peers: { quorum: half, certificate: certificate }
 
 parameters:
   certificate:

@@ -7,6 +7,8 @@ checks: checks.liquid
 peers:
   # etcd needs a majority, so an even number survives no more losses than one node less.
   counts: [1, 3, 5, 7]
+  immutable: [hostname, listenPort, healthPort, patroniPort, etcdPort, etcdPeerPort]
+  certificate: certificate
 
 parameters:
   certificate:

@@ -4,7 +4,9 @@ version: 1.2.0
 description: Redis with replicas, failover by Sentinel, TLS and backups
 checks: checks.liquid
 
-peers: {}
+peers:
+  immutable: [hostname, listenPort, sentinelPort, healthPort, peerPort]
+  certificate: certificate
 
 parameters:
   certificate:

@@ -132,6 +132,8 @@ export * from './model/certificates/largest-files.js';
 export * from './model/certificates/uses-crl.js';
 export * from './model/containers/container.js';
 export { containerMistakes, containerSettingsSchema } from './model/containers/container-schema.js';
+export * from './model/disruption/check-peers.js';
+export * from './model/disruption/policy.js';
 export { mainPort } from './model/manifest/backend-ports.js';
 export * from './model/manifest/blueprint-checks.js';
 export * from './model/manifest/change-ranks.js';

@@ -236,13 +236,23 @@ export async function openState(parts: StateComponents, stops: Parts): Promise<C
     rollouts,
     manifests,
   });
-  const maintenance: Maintenance = new Maintenance({ ...parts, nodes, drains, rollouts, manifests, queue });
+  const changedAnswers = config.apply.changedAnswers ?? cluster.changedAnswers ?? 'warn';
+  const maintenance: Maintenance = new Maintenance({
+    ...parts,
+    nodes,
+    drains,
+    rollouts,
+    manifests,
+    queue,
+    changedAnswers,
+    askBalancers: (service, period) => watcher.atBalancers(rollouts.head.active, service, period),
+  });
   const watcher: Watcher = new Watcher({
     nodes,
     manifests,
     rollouts,
     queue,
-    changedAnswers: config.apply.changedAnswers ?? cluster.changedAnswers ?? 'warn',
+    changedAnswers,
     restore: (undo) => specChanges.undo(undo),
     wake: () => driver.wake(),
     logger,

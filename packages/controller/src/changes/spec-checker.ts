@@ -3,6 +3,7 @@ import {
   backendPortWarnings,
   certificateUses,
   checkFeatures,
+  checkImmutable,
   checkPorts,
   checkSpec,
   checkUnits,
@@ -22,6 +23,7 @@ import {
   ShoalError,
   type Spec,
   type SpecSurroundings,
+  sharedCertificateWarnings,
   specValidator,
   validate,
   withDefaultNodes,
@@ -112,11 +114,17 @@ export class SpecChecker {
     await runBlueprintChecks(spec, blueprints, nodes.places(), document);
     const withSystemd = nodes.places().filter(({ name }) => nodes.facts(name)['supervisor'] === 'systemd');
     checkUnits({ spec, blueprints }, running, withSystemd, document);
+    await this.#checkImmutable({ spec, blueprints }, document);
     await checkPorts(spec, blueprints, nodes.addressedPlaces(), document);
     await this.#checkFeatures({ spec, blueprints }, document);
     const texts = [...document.oddTexts(), ...warnings].map(formatProblem);
     const faults = faultNotices({ spec, blueprints }).map(noticeText);
-    const all = [...texts, ...faults, ...backendPortWarnings(spec, blueprints)];
+    const all = [
+      ...texts,
+      ...faults,
+      ...backendPortWarnings(spec, blueprints),
+      ...sharedCertificateWarnings({ spec, blueprints }),
+    ];
     return { spec, blueprints, warnings: all, document };
   }
 
@@ -185,6 +193,7 @@ export class SpecChecker {
     const surroundings = { ...this.#surroundings(await this.#running(), hidden), isStored: true };
     checkSpec(content.spec, content.blueprints, surroundings, document);
     await runBlueprintChecks(content.spec, content.blueprints, this.#parts.nodes.places(), document);
+    await this.#checkImmutable(content, document);
     await this.#checkFeatures(content, document);
   }
 
@@ -213,6 +222,15 @@ export class SpecChecker {
     const isRollingOut = newest !== undefined && !isRolloutEnded(newest.status);
     const revisions = [head.active, ...(isRollingOut ? [head.latest] : [])].filter((number) => number > 0);
     return Promise.all(revisions.map((revision) => manifests.content(revision)));
+  }
+
+  async #checkImmutable(
+    wanted: Pick<RevisionContent, 'spec' | 'blueprints'>,
+    document: YamlDocument,
+  ): Promise<void> {
+    const { manifests, rollouts, nodes } = this.#parts;
+    const { active } = rollouts.head;
+    if (active > 0) checkImmutable(wanted, await manifests.content(active), nodes.places(), document);
   }
 
   /** Features used by the running or the newest revision stay allowed. */

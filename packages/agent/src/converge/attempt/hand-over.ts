@@ -1,4 +1,4 @@
-import { failureOf } from '../../host/command.js';
+import { failureOf, type RunCommand } from '../../host/command.js';
 import { StepError } from '../../host/step-error.js';
 import { guardsOf, inPlace } from '../drain/guards.js';
 import type { RenderedDrain, RenderedStep } from '../model/rendered.js';
@@ -22,14 +22,22 @@ export async function handOver(
   if (command === undefined) return;
   const { progress } = attempt;
   progress.event(service, step, 'started', `preparing for the ${change}`);
-  const { run } = undoContext(service, step, attempt);
+  const refusal = await handOverRefusal(command, change, undoContext(service, step, attempt).run);
+  if (refusal !== undefined) throw refusal;
+  progress.event(service, step, 'done', `ready for the ${change}`);
+}
+
+/** Runs a command of `drain.handOver`. Undefined: it succeeded. */
+export async function handOverRefusal(
+  command: readonly string[],
+  change: 'restart' | 'removal',
+  run: RunCommand,
+): Promise<StepError | undefined> {
   const result = await run(command, { timeoutMs, environment: { SHOAL_CHANGE: change } });
   const failure = failureOf(command[0] ?? '', result, timeoutMs);
-  if (failure !== undefined) {
-    const reason = (result.code === null ? undefined : result.lines.at(-1)) ?? failure;
-    throw new StepError(`the ${change} was refused: ${reason}`, result.lines);
-  }
-  progress.event(service, step, 'done', `ready for the ${change}`);
+  if (failure === undefined) return undefined;
+  const reason = (result.code === null ? undefined : result.lines.at(-1)) ?? failure;
+  return new StepError(`the ${change} was refused: ${reason}`, result.lines);
 }
 
 /**

@@ -1,7 +1,7 @@
 import { formatDuration, gateRules, isIdle, messageOf, type ServiceEvidence__Output } from '@shoal/common';
 import { isPreparation } from '../container/preparation.js';
 import { Interrupted, Superseded } from '../context/signals.js';
-import { guardsOf } from '../drain/guards.js';
+import { guardsOf, inPlace } from '../drain/guards.js';
 import type { Purpose } from '../model/outcome.js';
 import type { RenderedDrain, RenderedService, RenderedStep } from '../model/rendered.js';
 import { hasNewPrimary } from '../model/state.js';
@@ -9,6 +9,7 @@ import type { RehearsalResult } from '../rehearsal/compare.js';
 import { notifyingFiles } from '../steps/service-action.js';
 import { stillAsked } from './asked.js';
 import type { AttemptContext } from './attempt-context.js';
+import { awaitDisruption } from './await-disruption.js';
 import { disturbs } from './disturbs.js';
 import { drainService, type Meanwhile, meanwhileEveryMs, undrainService, waitForReturn } from './drain.js';
 import { Evidence } from './evidence.js';
@@ -43,6 +44,7 @@ export class ServiceChange implements BetweenChecks {
   readonly #meanwhile: Meanwhile | undefined;
   readonly #evidence: Evidence;
   #isDrainDecided = false;
+  #isAllowed = false;
   #isGuarded = false;
   #isRestarted = false;
   #rehearsal: RehearsalResult | undefined;
@@ -87,10 +89,19 @@ export class ServiceChange implements BetweenChecks {
     if (this.purpose === 'manifest') await noteOldAnswers(this.service, this.attempt);
     if (this.#trustsTraffic) this.#evidence.expect();
     const drain = this.#drain();
-    // Hashing the files is only worth it if something may have to hand over.
-    if (drain === undefined && guardsOf(name, this.attempt.host.state.current.services).length === 0) return;
+    const isGuarded = guardsOf(name, this.attempt.host.state.current.services).length > 0;
+    // Hashing the files is only worth it if something may have to wait or hand over.
+    if (drain === undefined && !isGuarded && this.purpose === 'facts') return;
     const asked = stillAsked(name, this.attempt.host.state.current, this.attempt.journal.begin);
     const future = { name, process, files: notifyingFiles(this.service), asked };
+    if (
+      this.purpose !== 'facts' &&
+      !this.#isAllowed &&
+      (await disturbs({ ...future, drain: inPlace }, step, this.attempt.host))
+    ) {
+      await awaitDisruption(name, this.attempt);
+      this.#isAllowed = true;
+    }
     // A guard takes its clients back if the restart doesn't follow soon, so it hands over again just before.
     const isLast = step.type === 'service';
     if ((isLast || !this.#isGuarded) && (await handOverGuards(future, step, 'restart', this.attempt)))

@@ -160,7 +160,11 @@ t.test('nodes restart a service that drains one after another', async (t) => {
     'they run other services',
   );
   t.ok(mayRepairNow({ ...turn, steps: ['page'], node: 'c', now: 0 }), 'it disturbs nobody');
-  t.ok(mayRepairNow({ ...turn, service: serviceOf([step]), node: 'c', now: 0 }), 'it has no drain');
+  t.notOk(mayRepairNow({ ...turn, service: serviceOf([step]), node: 'c', now: 0 }), 'also without a drain');
+  t.ok(
+    mayRepairNow({ ...turn, service: serviceOf([{ ...step, notify: 'reload' }]), node: 'c', now: 0 }),
+    'a reload',
+  );
 });
 
 function serviceOf(steps: readonly RenderedStep[], drain?: RenderedService['drain']): RenderedService {

@@ -1,6 +1,7 @@
 import type { Logger } from '@shoal/common';
 import type { AgentStop } from '../context/agent-stop.js';
 import type { HostAccess } from '../context/host-access.js';
+import { disruptionOf } from '../drain/instances.js';
 import type { ConvergeLoop } from '../loop/converge-loop.js';
 import type { TemplateFacts } from '../model/facts.js';
 import type { RenderedService } from '../model/rendered.js';
@@ -32,6 +33,8 @@ const thoroughMs = 300_000;
  */
 export class DriftWatch {
   readonly #options: DriftWatchOptions;
+  /** By service with the policy `repair`: its other nodes, including those that were lost since the agent started. */
+  readonly #expected = new Map<string, readonly string[]>();
   #thoroughAt = 0;
   #looking: Promise<void> = Promise.resolve();
 
@@ -74,11 +77,26 @@ export class DriftWatch {
     // An attempt may have caused these differences, or the agent cut off checks while stopping.
     if (loop.quiet !== before || stop.stopping.aborted) return;
     drift.remember(found, services);
+    this.#noteNodes();
     for (const steps of byService(drift.due())) {
       const service = services.find(({ name }) => name === steps[0]?.service);
       if (service !== undefined && this.#mayRepair(service, steps)) repair.byPolicy(steps);
     }
     drift.publish();
+  }
+
+  #noteNodes(): void {
+    const { host, facts } = this.#options;
+    for (const { name: service, drift } of host.state.current.manifest?.services ?? []) {
+      if (drift !== 'repair') continue;
+      const { node, members, enrolled } = facts();
+      const expected = this.#expected.get(service)?.filter((name) => enrolled?.has(name) ?? true);
+      const { others } = disruptionOf({ service, node: node.name, members, expected }, 'drained');
+      this.#expected.set(
+        service,
+        others.map((other) => other.node),
+      );
+    }
   }
 
   /** If not, the next check asks again. */
@@ -87,6 +105,8 @@ export class DriftWatch {
     const { node, members } = facts();
     const since = Math.min(...drifts.map((drift) => drift.since));
     const steps = drifts.map(({ step }) => step);
-    return mayRepairNow({ service, steps, since, now: host.clock.now(), node: node.name, members });
+    const definition = host.state.current.manifest?.services.find(({ name }) => name === service.name);
+    const view = { node: node.name, members, definition, expected: this.#expected.get(service.name) };
+    return mayRepairNow({ ...view, service, steps, since, now: host.clock.now() });
   }
 }

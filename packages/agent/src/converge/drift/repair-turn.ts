@@ -1,44 +1,34 @@
-import { drainingOfTags, type MemberView, servicesOfTags } from '@shoal/common';
+import { disruptionObstacle } from '@shoal/common';
+import { disruptionOf, type GossipView, rankOf, turnMs } from '../drain/instances.js';
 import type { RenderedService, RenderedStep } from '../model/rendered.js';
 
-/**
- * Extra delay for each further node of a service, in milliseconds: enough for the previous node to announce
- * its drain.
- */
-const turnMs = 5000;
-
 /** What deciding about a repair needs. */
-export interface RepairTurn {
+export interface RepairTurn extends Omit<GossipView, 'service'> {
   readonly service: RenderedService;
   /** Ids of the drifted steps. */
   readonly steps: readonly string[];
   /** When the first drift was seen, and the present time; milliseconds since the epoch. */
   readonly since: number;
   readonly now: number;
-  /** This node's name. */
-  readonly node: string;
-  readonly members: readonly MemberView[];
 }
 
 /**
- * Whether a repair by policy may start now. The same drift may appear on all hosts at once, and they must not
- * all restart a service together. So services that drain are repaired in the order of node names, and only
- * while no other node drains them. Repairs that interrupt nothing start immediately.
+ * Whether a repair by policy may start now. The same drift may appear on all hosts at once, so they ask the disruption
+ * policy in the order of their names. Repairs that interrupt nothing start immediately.
  */
-export function mayRepairNow({ service, steps, since, now, node, members }: RepairTurn): boolean {
-  const { drain, name } = service;
-  if (drain === undefined) return true;
+export function mayRepairNow({ service, steps, since, now, ...view }: RepairTurn): boolean {
   const drifted = service.steps.filter(({ id }) => steps.includes(id));
-  if (drain.on !== 'change' && !drifted.some(mayDisturb)) return true;
-  const others = members.filter(
-    (member) => member.name !== node && Object.hasOwn(servicesOfTags(member.tags), name),
-  );
-  if (others.some(({ tags }) => drainingOfTags(tags).includes(name))) return false;
-  const rank = others.filter((member) => member.name < node).length;
-  return now - since >= rank * turnMs;
+  if (service.drain?.on !== 'change' && !drifted.some((step) => mayDisturb(step, service))) return true;
+  const disruption = disruptionOf({ ...view, service: service.name }, 'changing');
+  return disruptionObstacle(disruption) === undefined && now - since >= rankOf(disruption) * turnMs;
 }
 
-/** A stopped process (the service step's drift) has no requests to lose. */
-function mayDisturb(step: RenderedStep): boolean {
-  return step.type === 'package' || step.type === 'unit' || ('notify' in step && step.notify !== null);
+/** A stopped process (the service step's drift) has no requests to lose. A service that drains may be unable to reload. */
+function mayDisturb(step: RenderedStep, { drain }: RenderedService): boolean {
+  const notify = 'notify' in step ? step.notify : null;
+  return (
+    step.type === 'package' ||
+    notify === 'restart' ||
+    (drain !== undefined && (step.type === 'unit' || notify !== null))
+  );
 }

@@ -73,7 +73,8 @@ export class ChangedFacts {
       const ca = host.state.current.services.find((one) => one.name === name)?.supplied?.trust?.ca;
       const isCaRenewed = ca !== undefined && ca !== service.supplied?.trust?.ca;
       const isSlow = isCaRenewed && drain.handOver !== undefined && !supply.services.hasExpired();
-      if (!this.#turns.mayRestartNow({ ...asked, service: name, isSlow })) later.push(name);
+      const definition = host.state.current.manifest?.services.find((one) => one.name === name);
+      if (!this.#turns.mayRestartNow({ ...asked, service: name, definition, isSlow })) later.push(name);
     }
     this.#turns.keep(later);
     const rescued = changed.find(

@@ -1,11 +1,7 @@
-import { drainingOfTags, type MemberView, servicesOfTags } from '@shoal/common';
+import { disruptionObstacle } from '@shoal/common';
+import { disruptionOf, type GossipView, rankOf, turnMs } from '../drain/instances.js';
 
-/**
- * Extra delay for each further node of a service, in milliseconds: enough for the previous node to announce
- * its drain.
- */
-const turnMs = 5000;
-/** The same for a slow turn: a primary hands over before it announces its drain. */
+/** Delay for each further node in a slow turn, in milliseconds: a primary hands over before it announces its drain. */
 const slowTurnMs = 60_000;
 /** Longest wait for each node before this one, in milliseconds. */
 const longestTurnMs = 30_000;
@@ -17,12 +13,7 @@ const degradedTurnMs = 10_000;
 /** By then the last of such nodes starts, in milliseconds; if there are many, several start together. */
 export const degradedWithinMs: number = 60_000;
 /** What deciding about a restart for changed members or a changed lease needs. */
-export interface TurnQuestion {
-  readonly service: string;
-  /** This node's name. */
-  readonly node: string;
-  /** The members that templates see. */
-  readonly members: readonly Pick<MemberView, 'name' | 'tags'>[];
+export interface TurnQuestion extends GossipView {
   /** This node has left the gossip, so the members' tags may be outdated. */
   readonly membersFrozen: boolean;
   /** The restart can wait, and two nodes must not be out together. */
@@ -41,26 +32,26 @@ interface Waiting {
  * Decides when a service may restart here after members or the lease changed. That happens on all of its
  * nodes at once, and no node coordinates them. They take turns in the order of their names: each starts when
  * no other node is draining the service or unhealthy, and at the latest after half a minute for each node
- * before it. Nodes outside of the gossip only use the time.
+ * before it. Nodes outside of the gossip only use the time. A quorum always holds.
  */
 export class RestartTurns {
   readonly #waiting = new Map<string, Waiting>();
 
   /** Whether the service may restart now. */
-  mayRestartNow({ service, node, members, membersFrozen, isSlow, now }: TurnQuestion): boolean {
-    const others = members.filter(
-      ({ name, tags }) => name !== node && Object.hasOwn(servicesOfTags(tags), service),
-    );
+  mayRestartNow({ membersFrozen, isSlow, now, ...view }: TurnQuestion): boolean {
+    const { service } = view;
+    const living = disruptionOf({ ...view, definition: undefined }, 'changing');
+    const { others } = living;
     const waiting = this.#waiting.get(service) ?? { since: now, busyAt: Number.NEGATIVE_INFINITY };
     this.#waiting.set(service, waiting);
-    const rank = others.filter(({ name }) => name < node).length;
+    // The free tier's limits and new backends can't wait for another healthy node, which may never come.
+    if (disruptionObstacle({ ...disruptionOf(view, 'drained'), allowsDowntime: true })) return false;
+    const rank = rankOf(living);
     if (membersFrozen) {
       const eachMs = Math.min(degradedTurnMs, degradedWithinMs / (others.length + 1));
       return now - waiting.since >= rank * eachMs;
     }
-    const isOut = ({ tags }: (typeof others)[number]): boolean =>
-      drainingOfTags(tags).includes(service) || servicesOfTags(tags)[service] === 'unhealthy';
-    const isBusy = others.some(isOut);
+    const isBusy = others.some(({ state }) => state !== 'serving');
     if (isBusy) waiting.busyAt = now;
     const quietMs = now - Math.max(waiting.since, waiting.busyAt);
     if (isSlow && now - waiting.since < rank * slowTurnMs) return false;

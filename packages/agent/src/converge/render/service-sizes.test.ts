@@ -1,11 +1,11 @@
 import { t } from 'tap';
-import { type CountedMember, ServiceSizes, settleMs, staggerMs } from './service-sizes.js';
+import { ServiceSizes, type SizeQuestion, settleMs, staggerMs } from './service-sizes.js';
 
 /** Members that run the gateway; `d`: it is being drained there. */
-function members(names: string): CountedMember[] {
+function members(names: string): SizeQuestion['members'] {
   return names.split(' ').map((word) => {
     const [name = '', mark] = word.split(':');
-    return { name, services: { gateway: 'healthy' }, draining: mark === 'd' ? ['gateway'] : [] };
+    return { name, tags: { svc: 'gateway:h', drain: mark === 'd' ? 'gateway' : '' } };
   });
 }
 

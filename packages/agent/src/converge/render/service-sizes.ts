@@ -1,22 +1,15 @@
-import type { TemplateMember } from '@shoal/common';
-
-/** The fields of members that counting needs. */
-export type CountedMember = Pick<TemplateMember, 'name' | 'services' | 'draining'>;
+import { disruptionObstacle } from '@shoal/common';
+import { disruptionOf, type GossipView, rankOf } from '../drain/instances.js';
 
 /** How long a service must have a new number of nodes before templates see it, in milliseconds. */
 export const settleMs: number = 5 * 60_000;
 /** Extra delay for each further node of the service, in milliseconds: longer than a drained restart. */
 export const staggerMs: number = 60_000;
-/** When to check again while another node is drained, in milliseconds. */
+/** When to check again while the disruption policy objects, in milliseconds. */
 const retryMs = 5_000;
 
 /** What counting a service's nodes needs. */
-export interface SizeQuestion {
-  readonly service: string;
-  /** This node. It always counts, because it runs the service. */
-  readonly node: string;
-  /** The living members. */
-  readonly members: readonly CountedMember[];
+export interface SizeQuestion extends GossipView {
   /** The number that templates last received; undefined if none yet. */
   readonly known: number | undefined;
   readonly now: number;
@@ -32,22 +25,22 @@ export interface SizeAnswer {
 /**
  * Counts the nodes of a service, with a delay. Templates use the number for shares of a rate limit, so a new
  * one may require a restart. A change must last for five minutes. Then the nodes switch one by one in the
- * order of their names, each only while no other is drained. The first number is used immediately.
+ * order of their names, each when the disruption policy allows it. The first number is used immediately.
  */
 export class ServiceSizes {
   readonly #changed = new Map<string, { readonly size: number; readonly since: number }>();
 
-  ask({ service, node, members, known, now }: SizeQuestion): SizeAnswer {
-    const others = members.filter(({ name, services }) => name !== node && Object.hasOwn(services, service));
-    const size = others.length + 1;
+  ask({ known, now, ...view }: SizeQuestion): SizeAnswer {
+    const { service } = view;
+    const disruption = disruptionOf(view, 'changing');
+    const size = disruption.others.length + 1;
     if (known === undefined || known === size) {
       this.#changed.delete(service);
       return { size };
     }
-    const rank = others.filter(({ name }) => name < node).length;
-    const wait = this.#sinceWhen(service, size, now) + settleMs + rank * staggerMs - now;
+    const wait = this.#sinceWhen(service, size, now) + settleMs + rankOf(disruption) * staggerMs - now;
     if (wait > 0) return { size: known, againIn: wait };
-    if (others.some(({ draining }) => draining.includes(service))) return { size: known, againIn: retryMs };
+    if (disruptionObstacle(disruption)) return { size: known, againIn: retryMs };
     return { size };
   }
 

@@ -53,6 +53,11 @@ export class AnswerLog {
     this.#put(second, (backend << 16) | route, (status << 16) | bucket);
   }
 
+  /** Counts these routes even if they are never served. `at`: milliseconds since the epoch. */
+  expect(routes: readonly string[], at: number): void {
+    for (const route of routes) this.#routes.number(route, Math.floor(at / 1000), true);
+  }
+
   #put(second: number, names: number, answer: number): void {
     const { length } = this.#entries;
     if (this.#next === length) {

@@ -108,6 +108,14 @@ export class Traffic implements TrafficReader {
     return { ...observed.recent.window(since, until), ...(routes.length > 0 && { routes }) };
   }
 
+  /** Counts the routes of an earlier window again. A new agent doesn't know that they were served. */
+  expectRoutes(service: string, { routes = [] }: TrafficWindow): void {
+    this.#services.get(service)?.answers.expect(
+      routes.map(({ name }) => name),
+      this.#now(),
+    );
+  }
+
   /** What the controller asks about a service's requests. */
   answers({ id, service, periods, paths }: AnswersRequest__Output): AnswersResult {
     const observed = this.#services.get(service);

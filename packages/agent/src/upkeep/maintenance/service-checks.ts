@@ -1,16 +1,21 @@
 import { type GatePolicy, gateRules, judge, type TrafficWindow } from '@shoal/common';
+import { handOverRefusal } from '../../converge/attempt/hand-over.js';
 import type { Converger } from '../../converge/converger.js';
 import { drainProgress } from '../../converge/drain/progress.js';
 import type { RenderedDrain } from '../../converge/model/rendered.js';
 import type { ServiceInForce } from '../../converge/model/state.js';
 import type { Clock } from '../../host/clock.js';
+import { runCommand } from '../../host/command.js';
 import { StepError } from '../../host/step-error.js';
+import type { Traffic } from '../../observe/traffic/traffic.js';
 import type { TrafficReader } from '../../observe/traffic/window.js';
 import type { TaskContext } from './task-handler.js';
 
 const lookMs = 250;
 /** The period before a task with which traffic is compared, ms. */
 const beforeMs = 60_000;
+/** How long a drained primary gets to switch over by itself, ms. */
+const switchoverMs = 30_000;
 /** For services whose blueprint doesn't define a drain. */
 const usualDrain: RenderedDrain = { on: 'restart', quietMs: 2000, settleMs: 3000, timeoutMs: 30_000 };
 
@@ -22,7 +27,7 @@ type Waiting = Pick<TaskContext, 'signal' | 'progress'> & Partial<Pick<TaskConte
 
 export interface ServiceCheckParts {
   readonly converger: Pick<Converger, 'inForce' | 'report'>;
-  readonly traffic: Pick<TrafficReader, 'window' | 'lastSeen'>;
+  readonly traffic: Pick<TrafficReader, 'window' | 'lastSeen'> & Partial<Pick<Traffic, 'expectRoutes'>>;
   readonly clock: Clock;
 }
 
@@ -57,6 +62,25 @@ export class ServiceChecks {
     });
   }
 
+  /** Lets each service hand over, as before its own restart. Returns the first refusal. */
+  async handOver(task: Waiting): Promise<string | undefined> {
+    const { converger } = this.#parts;
+    for (const { name, drain } of this.#concerned(task)) {
+      if (drain?.handOver === undefined) continue;
+      task.progress(`${name} is handing over`);
+      const isPrimary = () =>
+        converger
+          .report()
+          .services?.some(({ service, primarySinceMs }) => service === name && primarySinceMs);
+      await this.#until(task, (ms) => !isPrimary() || ms >= switchoverMs || undefined);
+      const refusal = await handOverRefusal(drain.handOver, 'restart', (command, options) =>
+        runCommand(command, { ...options, signal: task.signal }),
+      );
+      if (refusal !== undefined) return `${name}: ${refusal.message}`;
+    }
+    return undefined;
+  }
+
   /** Waits until all services are healthy. The controller limits the time. */
   async health(task: Waiting): Promise<void> {
     await this.#until(task, () => {
@@ -80,6 +104,7 @@ export class ServiceChecks {
     const isLeftOut = (name: string) =>
       task.params?.['service'] !== undefined && !concerned.some((one) => one.name === name);
     if (task.params?.['service'] !== undefined && concerned.length === 0) return Promise.resolve('');
+    for (const [name, usual] of Object.entries(before)) if (usual) traffic.expectRoutes?.(name, usual);
     task.progress('watching health and traffic');
     return this.#until(task, (ms) => {
       const now = clock.now();

@@ -9,6 +9,7 @@ import { until } from '@shoal/common/testing/until';
 import { t } from 'tap';
 import type { ServiceInForce } from '../../converge/model/state.js';
 import { StepError } from '../../host/step-error.js';
+import { Traffic } from '../../observe/traffic/traffic.js';
 import { ServiceChecks } from './service-checks.js';
 import type { TaskHandler } from './task-handler.js';
 import { TaskRunner } from './task-runner.js';
@@ -28,7 +29,8 @@ const task: HostTask = {
 };
 
 /** An agent with one service, in virtual time. */
-function agent(dataDir: string, work: TaskHandler['work']) {
+function agent(dataDir: string, work: TaskHandler['work'], handOver?: readonly string[]) {
+  const drain = handOver && { handOver, on: 'restart', quietMs: 0, settleMs: 0, timeoutMs: 0 };
   const web = { health: 'healthy', errors: 0, isBusy: false };
   let now = 0;
   const sleep = (ms: number) => {
@@ -38,7 +40,7 @@ function agent(dataDir: string, work: TaskHandler['work']) {
   const checks = new ServiceChecks({
     clock: { now: () => now, elapsed: () => now, sleep },
     converger: {
-      inForce: () => ({ manifest: null, services: [{ name: 'web', health: {} } as ServiceInForce] }),
+      inForce: () => ({ manifest: null, services: [{ name: 'web', health: {}, drain } as ServiceInForce] }),
       report: () => ({ services: [{ service: 'web', health: web.health }] }),
     },
     traffic: {
@@ -119,4 +121,44 @@ t.test('withdrawn tasks, and those for another node or with another signature, c
   t.same(runner.report(), { kinds: ['test'] });
   await finish({ id: '2' });
   t.same(worked, ['2']);
+});
+
+t.test('a host is skipped if one of its services refuses to hand over', async (t) => {
+  const { finish } = agent(t.testdir(), async () => 'rebooted', [
+    'sh',
+    '-c',
+    'echo no replica for a $SHOAL_CHANGE; exit 1',
+  ]);
+  t.match(await finish(), {
+    state: 'skipped',
+    message: 'web: the restart was refused: no replica for a restart',
+  });
+});
+
+t.test('after a reboot, a page that was served before it and is now missing fails the gate', async (t) => {
+  let now = Date.now();
+  const source = { name: 'access', parser: 'json', traffic: { status: 'status', path: 'path' } } as const;
+  const boot = (status: number) => {
+    const traffic = new Traffic(() => now);
+    traffic.follow([{ service: 'web', logs: [source] } as never]);
+    const sleep = async (ms: number) => {
+      for (const end = now + ms; now < end; now += 50)
+        traffic.line('web', source as never, JSON.stringify({ status, path: '/sale' }));
+    };
+    const converger = {
+      inForce: () => ({ manifest: null, services: [{ name: 'web' } as ServiceInForce] }),
+      report: () => ({}),
+    };
+    return {
+      sleep,
+      checks: new ServiceChecks({ traffic, converger, clock: { now: () => now, elapsed: () => now, sleep } }),
+    };
+  };
+  const before = boot(200);
+  await before.sleep(60_000);
+  const context = { signal: new AbortController().signal, progress: () => {} };
+  await t.rejects(
+    boot(404).checks.compare(before.checks.baseline(), { changedAnswers: 'stop' }, true, context),
+    /sale were answered with 404/,
+  );
 });

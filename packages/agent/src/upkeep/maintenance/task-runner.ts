@@ -22,7 +22,7 @@ export interface TaskRunnerOptions {
   readonly dataDir: string;
   /** By kind of maintenance. */
   readonly handlers: Readonly<Record<string, TaskHandler>>;
-  readonly checks: Pick<ServiceChecks, 'baseline' | 'silence' | 'health' | 'compare'>;
+  readonly checks: Pick<ServiceChecks, 'baseline' | 'silence' | 'handOver' | 'health' | 'compare'>;
   readonly logger: Logger;
   /** Removes secrets from a text. */
   redact(text: string): string;
@@ -138,6 +138,9 @@ export class TaskRunner {
         const message = `${busy.join(', ')} still got requests while drained; send them elsewhere, or allow downtime`;
         return { state: 'skipped', message };
       }
+      const refusal = await checks.handOver(context);
+      if (refusal !== undefined && silence === 'required') return { state: 'skipped', message: refusal };
+      context.signal.throwIfAborted();
       await record.save({ hasBegun: true });
     }
     const message = await handler.work(context);

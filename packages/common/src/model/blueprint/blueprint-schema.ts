@@ -107,7 +107,12 @@ const drain: JsonSchema = {
 
 const peers: JsonSchema = {
   type: 'object',
-  properties: { counts: { type: 'array', items: { type: 'integer', minimum: 1 }, minItems: 1 } },
+  properties: {
+    counts: { type: 'array', items: { type: 'integer', minimum: 1 }, minItems: 1 },
+    quorum: { enum: ['majority', 'half'] },
+    immutable: { type: 'array', items: { type: 'string' } },
+    certificate: { type: 'string' },
+  },
   additionalProperties: false,
 };
 

@@ -147,7 +147,16 @@ export interface DrainDefinition {
 export interface PeersDefinition {
   /** The numbers of nodes that are allowed. Default: any. */
   readonly counts?: readonly number[];
+  /** Default: `majority` with `health.primary`, otherwise none. */
+  readonly quorum?: Quorum;
+  /** Parameters that can't be changed while the service runs. Default: none. */
+  readonly immutable?: readonly string[];
+  /** The parameter with the certificate by which the nodes recognize each other. Default: none. */
+  readonly certificate?: string;
 }
+
+/** How many of its nodes a service needs: more than half, or at least half. */
+export type Quorum = 'majority' | 'half';
 
 /** A port that the service listens on. Nothing else on the host can use it. */
 export interface PortDefinition {

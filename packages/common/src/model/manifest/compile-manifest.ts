@@ -142,6 +142,7 @@ function compileService(
     ...(blueprint.peers !== undefined && Array.isArray(service.nodes)
       ? { peers: service.nodes.toSorted() }
       : {}),
+    ...(blueprint.peers?.quorum && { quorum: blueprint.peers.quorum }),
     variables: blueprint.variables ?? {},
     steps: blueprint.steps,
     process: blueprint.process,

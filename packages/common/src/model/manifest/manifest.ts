@@ -8,6 +8,7 @@ import type {
   MetricSource,
   PortDefinition,
   ProcessDefinition,
+  Quorum,
   ReplacedDefinition,
   ReportDefinition,
   TaskRunner,
@@ -117,6 +118,8 @@ export interface ManifestService {
   readonly pooled?: true;
   /** The names of all nodes of the service, sorted; absent if its blueprint has no `peers`. */
   readonly peers?: readonly string[];
+  /** Absent if its blueprint names none; see `quorumOf`. */
+  readonly quorum?: Quorum;
   readonly variables: Readonly<Record<string, string>>;
   /** In order, with template files inlined as `TemplateSource`. */
   readonly steps: readonly Step[];

@@ -22,10 +22,15 @@ export function observationMs({ gate, nodeDeadline }: RolloutPolicy, batch: numb
   return Math.min(usual, Math.round(parseDuration(nodeDeadline ?? defaultNodeDeadline) / 10));
 }
 
-/** The gate for an offer. The agent fills in missing values. `batch`: see `observationMs`. */
-export function gateOf(policy: RolloutPolicy, batch?: number): GatePolicy {
-  const { observe, maxErrorRateIncrease, maxLatencyIncrease, minRequests } = policy.gate ?? {};
+/**
+ * The gate for a rollout, for a node that catches up, and for maintenance. The agent fills in missing values.
+ * `changedAnswers`: the controller's setting. `batch`: see `observationMs`.
+ */
+export function gateOf(policy: RolloutPolicy, changedAnswers: 'stop' | 'warn', batch?: number): GatePolicy {
+  const { accept = [], observe, maxErrorRateIncrease, maxLatencyIncrease, minRequests } = policy.gate ?? {};
   return {
+    changedAnswers,
+    accepted: [...accept],
     observeMs: observationMs(policy, batch),
     ...(observe === undefined ? { adapts: true } : {}),
     ...(maxErrorRateIncrease === undefined ? {} : { maxErrorRateIncrease }),

@@ -1,4 +1,4 @@
-import type { HashView, Logger, NodeView, NodeWithAddress } from '@shoal/common';
+import type { HashView, Logger, ManifestService, NodeView, NodeWithAddress } from '@shoal/common';
 import { nearest, parseAddress, ShoalError } from '@shoal/common';
 import type { Store } from '../../base/store/store.js';
 import type { Membership } from '../../records/cluster/membership.js';
@@ -143,9 +143,13 @@ export abstract class NodeDirectory {
 
   /** Services that the node should run. */
   desiredServices(name: string): readonly string[] {
+    return this.definitions(name).map((service) => service.name);
+  }
+
+  /** Those services, as its manifest has them. */
+  definitions(name: string): readonly ManifestService[] {
     const compiled = this.offers.desired(this.entry(name));
-    if (compiled === undefined || ShoalError.is(compiled)) return [];
-    return compiled.manifest.services.map((service) => service.name);
+    return compiled === undefined || ShoalError.is(compiled) ? [] : compiled.manifest.services;
   }
 
   /** Observes all nodes for a rollout, whose revisions must be prepared. */

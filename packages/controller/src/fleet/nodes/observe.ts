@@ -115,6 +115,8 @@ export function observeNode(known: KnownForRollout): ObservedNode {
     const waiting = { step: 'health', kind: 'started', text: '' };
     observed.lastEvent = isSilent ? { ...known.lastEvent, ...waiting } : known.lastEvent;
   }
+  if (drainAsked.length === 0 && measured?.draining?.some((name) => !isStopped(name)))
+    observed.drainsItself = true;
   if (known.instances !== undefined) observed.instances = known.instances;
   if (known.presence === 'offline' && onlyLoses(known)) observed.onlyLoses = true;
   if (servicesOf(next).some(hasPeers) || servicesOf(back).some(hasPeers)) {

@@ -57,6 +57,8 @@ export interface ObservedNode {
   readonly affected: boolean;
   /** Whether an operator has drained such a service on it. */
   readonly drained: boolean;
+  /** It drains a service although no operator asked for that, as for a refused version. Absent: false. */
+  readonly drainsItself?: true;
   /** Its services with `peers`, before or after the change. Absent: none. */
   readonly peerServices?: readonly string[];
   /** Absent: none. */

@@ -114,7 +114,8 @@ export class Offers {
   #gateAt(manifest: Manifest, target: Target | undefined): GatePolicy {
     if (target?.undo) return { observeMs: 0, ...(target.keepOut && { keepOut: [...target.keepOut] }) };
     const policy = this.#parts.manifests.spec(manifest.revision)?.rollout ?? {};
-    return (target && this.#gate(target, manifest)) ?? gateOf(policy, target?.batch);
+    // Outside of its rollout, the paths that were accepted for a revision are no longer known.
+    return (target && this.#gate(target, manifest)) ?? gateOf(policy, 'warn', target?.batch);
   }
 
   /** The signed manifest, as a delta if that is smaller. */

@@ -11,18 +11,21 @@ export function isTouched(seen: ObservedNode): boolean {
   return !(seen.running === seen.hash && seen.settled) || isHalfUndone(seen);
 }
 
-/** Sorts nodes by the policy's site order, then by dependencies between services, then by name. */
+/** Sorts nodes by the policy's site order, then by dependencies between services, then unhealthy ones first, then by name. */
 function inOrder(nodes: Iterable<Named>, { order, maxUnavailable }: Policy): Named[] {
   const place = new Map(order.map((site, index) => [site, index]));
   const siteOf = ([, { site }]: Named): number => place.get(site) ?? order.length;
   // Changing a node that is down costs no availability. Left for later, it could block the others forever.
   const isDown = ([, { healthy, drained }]: Named): number =>
     maxUnavailable !== null && (!healthy || drained) ? 0 : 1;
+  // The last node that serves can only restart once another one is back.
+  const serves = ([, { healthy, drainsItself }]: Named): number => Number(healthy && !drainsItself);
   return [...nodes].sort(
     (a, b) =>
       isDown(a) - isDown(b) ||
       siteOf(a) - siteOf(b) ||
       a[1].rank - b[1].rank ||
+      serves(a) - serves(b) ||
       (a[0] < b[0] ? -1 : Number(a[0] > b[0])),
   );
 }

@@ -1,22 +1,34 @@
+import { disruptionObstacle, type Instance } from '@shoal/common';
 import type { Observation } from './state.js';
 
-/** Lets the nodes of a service with `peers` change only one at a time, whatever the strategy. */
+/**
+ * Lets the nodes of a service with `peers` change only one at a time, whatever the strategy. Only an agent knows whether
+ * its change needs a restart, so it asks about the policy's other guards.
+ */
 export class PeerTurns {
   readonly #nodes: Observation['nodes'];
-  readonly #busy: Set<string>;
+  /** By service. */
+  readonly #changing = new Map<string, Instance[]>();
 
   /** `changing`: the nodes that are in progress. */
   constructor(nodes: Observation['nodes'], changing: Iterable<string>) {
     this.#nodes = nodes;
-    this.#busy = new Set([...changing].flatMap((node) => this.#servicesOf(node)));
+    for (const node of changing) this.#begin(node);
   }
 
   /** Whether the node can start now. If so, its peers can't. */
   take(node: string): boolean {
-    const services = this.#servicesOf(node);
-    if (services.some((service) => this.#busy.has(service))) return false;
-    for (const service of services) this.#busy.add(service);
-    return true;
+    const own: Instance = { node, state: 'serving' };
+    const isFree = this.#servicesOf(node).every(
+      (service) =>
+        !disruptionObstacle({ service, own, others: this.#changing.get(service) ?? [], takesTurns: true }),
+    );
+    if (isFree) this.#begin(node);
+    return isFree;
+  }
+
+  #begin(node: string): void {
+    for (const service of this.#servicesOf(node)) this.#changing.set(service, [{ node, state: 'changing' }]);
   }
 
   #servicesOf(node: string): readonly string[] {

@@ -77,16 +77,16 @@ export class ChangeWatch {
     const paths = intended.flatMap(({ sites }) => sites.flatMap((site) => site.paths));
     if (isOld && paths.some(({ added }) => added.includes('maintenance'))) return { observeMs: 0 };
     const rollout = topology.content.spec.rollout ?? {};
-    const gate = gateOf(rollout, batch);
+    const gate = gateOf(rollout, changedAnswers, batch);
     const mayDrain = gate.observeMs !== 0 && policy.strategy !== 'all-at-once';
     return {
-      changedAnswers,
-      accepted: [...(rollout.gate?.accept ?? []), ...(policy.accept ?? [])],
+      ...gate,
+      keepsAvailable: policy.strategy !== 'all-at-once',
+      accepted: [...(gate.accepted ?? []), ...(policy.accept ?? [])],
       intended: intended.map(intendedAnswers),
       rehearsals: rehearsals
         .filter(({ service }) => services.includes(service))
         .map((one) => ({ ...one, drains: one.drains && mayDrain })),
-      ...gate,
     };
   }
 

@@ -18,7 +18,7 @@ import type { RolloutState } from '../../fleet/rollout/state.js';
 import { rolloutWrites } from '../../fleet/rollout/stored.js';
 import type { Manifests, RevisionContent } from '../../records/manifests/manifests.js';
 import { alertMs, nextWatch, restoreObstacle } from './after-end.js';
-import { NodeQuestions } from './ask-nodes.js';
+import { NodeQuestions, type Period, type Reading } from './ask-nodes.js';
 import { ChangeWatch } from './change-watch.js';
 import { askAboutClients, planRehearsal } from './rehearsal-plan.js';
 import { findSwitchover } from './switchover.js';
@@ -154,6 +154,12 @@ export class Watcher {
       troubleAt,
       now(),
     );
+  }
+
+  /** What the load balancers of a revision saw of a service on one node; undefined if it has none. */
+  async atBalancers(revision: number, service: string, period: Period): Promise<Reading | undefined> {
+    const topology = await this.#topology(revision);
+    return topology && this.#questions.atBalancers(topology, service, [period]);
   }
 
   async #topology(revision: number): Promise<Topology | undefined> {

@@ -1,5 +1,5 @@
 import { formatDuration } from '@shoal/common';
-import { dependentService, exclusion, gateProblem } from './conditions.js';
+import { exclusion, gateProblem, hostObstacle } from './conditions.js';
 import { controllerObstacle } from './controller-hosts.js';
 import { isChanging, type Run, type RunNode, reportOf, type SeenNode, type Sight, stageOf } from './run.js';
 
@@ -93,6 +93,9 @@ function proceed(turn: Turn): RunNode {
   if (node.status === 'preparing') return startWork(turn);
   if (problem !== undefined) return wait(turn, problem);
   if (node.status === 'working') return enter(turn, 'checking', message);
+  const traffic = sight.trafficProblem(run, node);
+  if (traffic === null) return wait(turn, "its load balancers don't answer");
+  if (traffic !== '') return fail(turn, traffic, false);
   return end(turn, isUndoing ? 'undone' : 'done', [node.message, message].filter(Boolean).join('; '));
 }
 
@@ -106,12 +109,11 @@ function startWork(turn: Turn): RunNode {
   const obstacle = controllerObstacle(run, seen, sight);
   if (obstacle !== undefined)
     return obstacle.passes ? waitFor(obstacle.message) : end(turn, 'skipped', obstacle.message);
-  const service = dependentService(run, seen, sight);
-  if (service === undefined) return { ...enter(turn, 'working'), touched: true };
+  const disruption = hostObstacle(run, seen, sight);
+  if (disruption === undefined) return { ...enter(turn, 'working'), touched: true };
   const mayReturn =
     run.nodes.some(isChanging) || [...sight.nodes.values()].some(({ presence }) => presence === 'away');
-  if (!mayReturn) return end(turn, 'skipped', `it is the last healthy node of ${service}`);
-  return waitFor(`waiting for another node of ${service}`);
+  return mayReturn ? waitFor(`waiting, because ${disruption.text}`) : end(turn, 'skipped', disruption.text);
 }
 
 /** A fault that only shows after the gate must not reach all other hosts. */

@@ -1,4 +1,4 @@
-import type { NodeView } from '@shoal/common';
+import { disruptionObstacle, type Instance, type NodeView, type Obstacle, quorumOf } from '@shoal/common';
 import { isHealthy } from '../../fleet/nodes/report.js';
 import { controllerOn } from './controller-hosts.js';
 import { isChanging, type Run, type RunNode, type SeenNode, type Sight } from './run.js';
@@ -28,29 +28,43 @@ export function servedBy({ services, drainAsked }: NodeView): string[] {
   return services.flatMap(({ service, stopped }) => (stopped || drainAsked.includes(service) ? [] : service));
 }
 
-/** A service of the node for which none of the other nodes `counts`. */
-function serviceWithout(
-  { drains, allowDowntime }: Run,
-  { view }: SeenNode,
-  { nodes }: Sight,
-  counts: (other: SeenNode, service: string) => boolean,
-): string | undefined {
-  if (!drains || allowDowntime) return undefined;
-  const all = [...nodes.values()];
-  return servedBy(view).find(
-    (service) => !all.some((other) => other.view !== view && counts(other, service)),
+/** Why the disruption policy doesn't let the node's host be drained and rebooted now; undefined if it does. */
+export function hostObstacle(run: Run, { view }: SeenNode, sight: Sight): Obstacle | undefined {
+  if (!run.drains) return undefined;
+  const changing = new Set(run.nodes.filter(isChanging).map(({ node }) => node));
+  const definitions = sight.definitions(view.name);
+  for (const { service } of view.services) {
+    const definition = definitions.find(({ name }) => name === service);
+    const names = definition?.peers ?? nodesOf(service, sight);
+    const instanceOn = (node: string): Instance =>
+      changing.has(node) ? { node, state: 'changing' } : instanceOf(service, node, sight);
+    const obstacle = disruptionObstacle({
+      service,
+      own: instanceOn(view.name),
+      others: names.filter((name) => name !== view.name).map(instanceOn),
+      takesTurns: definition?.peers !== undefined,
+      quorum: definition && quorumOf(definition),
+      allowsDowntime: run.allowDowntime,
+    });
+    if (obstacle !== undefined) return obstacle;
+  }
+  return undefined;
+}
+
+function nodesOf(service: string, { nodes }: Sight): string[] {
+  return [...nodes].flatMap(([name, { view }]) =>
+    view.services.some((one) => one.service === service) ? name : [],
   );
 }
 
-/** A service that would have no healthy node if this one were drained now. */
-export function dependentService(run: Run, seen: SeenNode, sight: Sight): string | undefined {
-  const changing = new Set(run.nodes.filter(isChanging).map(({ node }) => node));
-  const serves = (other: SeenNode, service: string): boolean =>
-    !changing.has(other.view.name) &&
-    troubleOf(run, other, sight) === undefined &&
-    servedBy(other.view).includes(service) &&
-    !other.view.draining.includes(service);
-  return serviceWithout(run, seen, sight, serves);
+function instanceOf(service: string, node: string, { nodes }: Sight): Instance {
+  const { view, presence } = nodes.get(node) ?? {};
+  const status = view?.services.find((one) => one.service === service);
+  const isReachable = presence === 'connected' && view?.member !== 'dead' && view?.member !== 'left';
+  if (!view || !status || !isReachable || status.stopped || !isHealthy({ services: [status] }))
+    return { node, state: 'down' };
+  const isServing = servedBy(view).includes(service) && !view.draining.includes(service);
+  return { node, state: isServing ? 'serving' : 'drained', isPrimary: status.primary === true };
 }
 
 /** Why the node doesn't take part in the run; undefined if it does, or if it may reconnect soon. */
@@ -74,6 +88,10 @@ function unsuitable(run: Run, seen: SeenNode, sight: Sight): string | undefined 
       ? 'its agent is too old for this; upgrade it first: shoal upgrade'
       : "its agent wasn't installed from Shoal's packages";
   const runs = ({ view }: SeenNode, name: string) => view.services.some(({ service }) => service === name);
-  const only = serviceWithout(run, seen, sight, runs);
+  const others =
+    run.drains && !run.allowDowntime
+      ? [...sight.nodes.values()].filter((other) => other !== seen)
+      : undefined;
+  const only = others && servedBy(seen.view).find((name) => !others.some((other) => runs(other, name)));
   return only && `it is the only node of ${only}; allow downtime to include it`;
 }

@@ -37,7 +37,14 @@ class Scene {
       };
       this.nodes.set(name, { view: view as NodeView, presence: 'connected', tasks: idle });
     }
-    this.#sight = { at: 0, elapsed: 0, nodes: this.nodes, kind };
+    this.#sight = {
+      at: 0,
+      elapsed: 0,
+      nodes: this.nodes,
+      kind,
+      definitions: () => [],
+      trafficProblem: () => '',
+    };
     const basis = { id: 1, by: 'ann', kind: kind.name, title: 'Test', params: { version: '2' }, timeoutMs };
     this.run = beginRun({ ...basis, ...request }, this.#sight, () => 0);
     this.wait(0);
@@ -92,7 +99,7 @@ t.test('a service keeps a healthy node, whatever the batch', async (t) => {
   const last = new Scene('ab').set('b', unhealthy).answer('a');
   t.same(
     last.run.nodes.map(({ message }) => message),
-    ['it is the last healthy node of web', 'its service web is unhealthy'],
+    ['it is the last healthy node of web (b is down)', 'its service web is unhealthy'],
   );
   t.match(new Scene('a').run.nodes, [{ status: 'skipped', message: /only node of web/ }]);
   t.equal(new Scene('a', update, { allowDowntime: true }).pass('a').states, 'succeeded: done');

@@ -3,7 +3,7 @@ import { countOf } from '../../fleet/rollout/policy.js';
 import { advanceNode, hasRelapse, notReached } from './advance-node.js';
 import { exclusion } from './conditions.js';
 import type { MaintenanceRequest } from './kind.js';
-import { isChanging, type Run, type RunNode, type Sight, stageOf } from './run.js';
+import { isChanging, type Run, type RunNode, type SeenNode, type Sight, stageOf } from './run.js';
 
 /** A new run. `rank`: nodes with a lower one come first. */
 export function beginRun(
@@ -12,9 +12,13 @@ export function beginRun(
   rank: (node: string) => number,
 ): Run {
   const { id, by, kind, title, params, timeoutMs, batch = 1, allowDowntime = false } = request;
+  const isBroken = ({ view }: SeenNode): boolean =>
+    sight.kind.ignoresHealth === true && sight.kind.verify?.(view, params) !== undefined;
   const chosen = [...new Set(request.nodes ?? sight.nodes.keys())]
     .sort((a, b) => rank(a) - rank(b) || (a < b ? -1 : 1))
-    .flatMap((name) => sight.nodes.get(name) ?? []);
+    .flatMap((name) => sight.nodes.get(name) ?? [])
+    // The last healthy node can only restart once others are back.
+    .sort((a, b) => Number(isBroken(b)) - Number(isBroken(a)));
   const run: Run = {
     id,
     kind,

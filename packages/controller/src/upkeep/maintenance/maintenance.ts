@@ -1,5 +1,6 @@
 import { hostname } from 'node:os';
 import {
+  type GatePolicy,
   isRolloutEnded,
   type Logger,
   type MaintenanceRunView,
@@ -20,6 +21,7 @@ import type { Rollouts } from '../../fleet/rollout/rollouts.js';
 import { WakeUp } from '../../fleet/rollout/wake-up.js';
 import type { AuditRecord } from '../../records/audit/audit.js';
 import type { Manifests } from '../../records/manifests/manifests.js';
+import { type AskBalancers, BalancerGate } from './balancer-gate.js';
 import type { MaintenanceKind, MaintenanceRequest } from './kind.js';
 import { abort, abortNow, advance, beginRun, resume } from './machine.js';
 import { type RunEvent, runEvents, runNotices } from './messages.js';
@@ -42,6 +44,9 @@ export interface MaintenanceComponents extends TaskSenderComponents {
   readonly manifests: Pick<Manifests, 'spec'>;
   /** Shared with rollouts, so that the two never start at the same time. */
   readonly queue: SerialQueue;
+  /** The controller's setting `apply.changedAnswers`. */
+  readonly changedAnswers: 'stop' | 'warn';
+  readonly askBalancers: AskBalancers;
   readonly logger: Logger;
   readonly now: () => number;
 }
@@ -54,6 +59,7 @@ export class Maintenance {
   readonly #parts: MaintenanceComponents;
   readonly #kinds = new Map<string, MaintenanceKind>();
   readonly #sender: TaskSender;
+  readonly #balancers: BalancerGate;
   readonly #wakeUp: WakeUp;
   readonly #listeners: ((event: RunEvent) => void)[] = [];
   #run: Run | undefined;
@@ -61,7 +67,8 @@ export class Maintenance {
 
   constructor(parts: MaintenanceComponents) {
     this.#parts = parts;
-    this.#sender = new TaskSender(parts, (batch) => gateOf(this.#spec?.rollout ?? {}, batch));
+    this.#sender = new TaskSender(parts, (batch) => this.#gate(batch));
+    this.#balancers = new BalancerGate(parts.askBalancers, parts.now);
     this.#wakeUp = new WakeUp(() => parts.queue.run(() => this.#turn()));
   }
 
@@ -192,6 +199,10 @@ export class Maintenance {
     return this.#parts.manifests.spec(this.#parts.rollouts.head.active);
   }
 
+  #gate(batch: number): GatePolicy {
+    return gateOf(this.#spec?.rollout ?? {}, this.#parts.changedAnswers, batch);
+  }
+
   #view(run: Run): MaintenanceRunView {
     return runView(run, (name) => this.#parts.nodes.measured(name)?.tasks);
   }
@@ -223,7 +234,15 @@ export class Maintenance {
         tasks: nodes.measured(name)?.tasks,
       });
     }
-    return { at: now(), elapsed: performance.now(), nodes: seen, kind, controllers };
+    return {
+      at: now(),
+      elapsed: performance.now(),
+      nodes: seen,
+      kind,
+      controllers,
+      definitions: (name) => nodes.definitions(name),
+      trafficProblem: (run, node) => this.#balancers.problem(run, node, this.#gate(2)),
+    };
   }
 
   /** Returns the time spent on deciding, ms. */
@@ -268,6 +287,7 @@ export class Maintenance {
       nodes.drainChanged(node);
     }
     await storeRun(store, run, now(), before);
+    this.#balancers.follow(run, (name) => (nodes.has(name) ? nodes.desiredServices(name) : []));
     this.#use(run);
     for (const event of runEvents(before, run)) {
       logger[event.severity === 'info' ? 'info' : 'warn']({ maintenance: run.id }, event.text);

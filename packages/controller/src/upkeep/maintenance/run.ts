@@ -1,4 +1,10 @@
-import type { MaintenanceNodeView, MaintenanceRunView, NodeView, TaskStage } from '@shoal/common';
+import type {
+  MaintenanceNodeView,
+  MaintenanceRunView,
+  ManifestService,
+  NodeView,
+  TaskStage,
+} from '@shoal/common';
 import type { Member } from '../../base/roster/roster.js';
 import type { Presence } from '../../fleet/nodes/observed-node.js';
 import type { TaskReport } from '../../fleet/nodes/task-report.js';
@@ -42,6 +48,11 @@ export interface Sight {
   /** The controllers on etcd. */
   readonly controllers?: readonly Pick<Member, 'name' | 'host' | 'alive'>[];
   readonly kind: MaintenanceKind;
+  readonly definitions: (
+    node: string,
+  ) => readonly Pick<ManifestService, 'name' | 'peers' | 'quorum' | 'health'>[];
+  /** See `BalancerGate.problem`. */
+  readonly trafficProblem: (run: Run, node: RunNode) => string | null;
 }
 
 const stages: Partial<Record<RunNode['status'], TaskStage>> = {

@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { isRolloutEnded, type OperationOutput, ShoalError, validateNodeName } from '@shoal/common';
+import { isRolloutEnded, type OperationOutput, quorumOf, ShoalError, validateNodeName } from '@shoal/common';
 import type { Actor } from '../../base/callers/actor.js';
 import { getJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
@@ -99,6 +99,16 @@ export class NodeNames {
       throw new ShoalError('node-agent-outdated', `The agent of node "${name}" is too old for this`, {
         hint: 'Upgrade it first: shoal upgrade',
       });
+    }
+    const voter = nodes.definitions(name).find((service) => quorumOf(service) === 'majority');
+    if (voter !== undefined) {
+      throw new ShoalError(
+        'node-identity-fixed',
+        `Node "${name}" runs ${voter.name}, which knows its nodes by their names and addresses`,
+        {
+          hint: `First replace it with another node in services.${voter.name}.nodes.`,
+        },
+      );
     }
     maintenance.checkNoRun();
     const { newest } = rollouts;

@@ -226,6 +226,8 @@ export const controllerReasons = {
   'node-rename-blocked': 'failed_precondition',
   /** A rollout, rename or change of address is in progress. */
   'node-change-blocked': 'conflict',
+  /** Its peers in a database know it by its name and address. */
+  'node-identity-fixed': 'failed_precondition',
   /** It can't be renamed or readdressed. */
   'node-agent-outdated': 'failed_precondition',
   /** Nothing was changed. */

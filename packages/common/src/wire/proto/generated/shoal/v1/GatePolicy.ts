@@ -45,6 +45,10 @@ export interface GatePolicy {
    */
   'intended'?: (_shoal_v1_IntendedAnswers)[];
   /**
+   * A restart waits, and is then refused, while no other living node serves the service.
+   */
+  'keepsAvailable'?: (boolean);
+  /**
    * For a rollback: services whose task has run. They stay stopped instead of returning to another version.
    */
   'keepOut'?: (string)[];
@@ -95,6 +99,10 @@ export interface GatePolicy__Output {
    * Changes of load balancers' access rules and maintenance pages. A service can have several entries; each one counts.
    */
   'intended': (_shoal_v1_IntendedAnswers__Output)[];
+  /**
+   * A restart waits, and is then refused, while no other living node serves the service.
+   */
+  'keepsAvailable': (boolean);
   /**
    * For a rollback: services whose task has run. They stay stopped instead of returning to another version.
    */

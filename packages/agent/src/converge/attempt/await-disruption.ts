@@ -1,0 +1,57 @@
+import { disruptionObstacle, type Obstacle } from '@shoal/common';
+import { StepError } from '../../host/step-error.js';
+import { throwIfStopped } from '../context/signals.js';
+import { disruptionOf } from '../drain/instances.js';
+import { isStopped } from '../model/state.js';
+import type { AttemptContext } from './attempt-context.js';
+import { healthOf } from './gate.js';
+
+/** Name of the step in events. */
+const step = 'availability';
+/** Longer than other nodes usually need for a restart or a reboot, in milliseconds. */
+const longestWaitMs = 60_000;
+const lookMs = 500;
+
+type Waiting = Pick<AttemptContext, 'journal' | 'host' | 'signals' | 'progress' | 'drains' | 'facts'>;
+
+/**
+ * Waits until the disruption policy lets a rollout, a repair or an operator restart the service. Throws StepError if it
+ * still doesn't after a minute. Restarts for changed members have asked before their attempt.
+ */
+export async function awaitDisruption(service: string, attempt: Waiting): Promise<void> {
+  const { host, progress, signals } = attempt;
+  if (isStopped(service, host.state.current)) return;
+  const end = host.clock.elapsed() + longestWaitMs;
+  let obstacle = await obstacleNow(service, attempt);
+  if (obstacle === undefined) return;
+  progress.event(service, step, 'started', `waiting, because ${obstacle.text}`);
+  for (; obstacle !== undefined; obstacle = await obstacleNow(service, attempt)) {
+    if (host.clock.elapsed() >= end) {
+      const drain = `shoal node drain ${attempt.facts().node.name} --service ${service}`;
+      const override = obstacle.guard === 'last-instance' ? `, or accept the downtime: ${drain}` : '';
+      throw new StepError(
+        `the restart was refused, because ${obstacle.text}. Bring another node back first${override}`,
+      );
+    }
+    await host.clock.sleep(lookMs, signals.wakes);
+    throwIfStopped(signals);
+  }
+  progress.event(service, step, 'done', 'it can be restarted now');
+}
+
+async function obstacleNow(
+  service: string,
+  { host, journal, drains, facts }: Waiting,
+): Promise<Obstacle | undefined> {
+  const { purpose, gate, manifest } = journal.begin;
+  const { node, members } = facts();
+  const definition = manifest.services.find(({ name }) => name === service);
+  const obstacle = disruptionObstacle({
+    ...disruptionOf({ service, node: node.name, members, definition }, 'drained'),
+    own: { node: node.name, state: drains.has(service) ? 'drained' : 'serving' },
+    allowsDowntime: purpose === 'manifest' && gate?.keepsAvailable !== true,
+  });
+  const inForce = host.state.current.services.find(({ name }) => name === service);
+  // Its own tag doesn't follow its health during a change.
+  return obstacle && inForce && (await healthOf(inForce, host)).healthy ? obstacle : undefined;
+}
