@@ -28,8 +28,8 @@ const lab = (name) => import(join(root, 'test/dist/lab', name));
 /** What takes minutes is made here, because a test's time is limited. Keys are parts of the files' names. */
 const slowParts = {
   'hosts-rpm': async () => (await lab('cluster/rpm-layer.js')).ensureRpmLayer(),
-  'identity-|truth-logs|safety-postgresql|apps-miniflux|apps-actions|guards-upgrade|outage-': async () =>
-    (await lab('cluster/postgresql-layer.js')).ensurePostgresqlLayers(),
+  'identity-|truth-logs|safety-postgresql|apps-miniflux|apps-actions|guards-upgrade|outage-|together-policy':
+    async () => (await lab('cluster/postgresql-layer.js')).ensurePostgresqlLayers(),
   'directory-|truth-logs|safety-redis|apps-actions|outage-(removed|expired|new-clients)': async () =>
     (await lab('subjects/directory/directory-lab.js')).ensureDirectoryLayers(),
   'safety-postgresql|outage-switchover': async () =>
@@ -41,6 +41,7 @@ const slowParts = {
   'outage-year|outage-identity': async () =>
     (await lab('subjects/outage/outage-aging.js')).ensureOutageLayers(),
   'outage-identity|outage-expired|outage-new-clients': () => script('programs/keycloak.mjs', '--install'),
+  soak: async () => (await lab('subjects/soak/testbed.js')).ensureSoakLayers(),
   'truth-': async () => (await lab('subjects/truth/truth-scene.js')).ensureCaddyLayer(),
   'containers-|truth-|outside-debian|guards-container|outage-switchover': async () =>
     (await lab('subjects/containers/containers-images.js')).buildImage({ version: '1' }),

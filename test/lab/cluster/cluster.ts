@@ -21,6 +21,8 @@ export interface ClusterOptions {
   layers?: Readonly<Record<string, string>>;
   /** As in `createLab`. */
   containers?: boolean;
+  /** As in `createLab`. */
+  memoryDisks?: boolean;
   /** The cluster's license; `null`: none, the free tier. Default: enterprise, without limits. */
   license?: TestLicense | null;
   /** Runs for the controller's host and each node, before Shoal starts there. */
@@ -62,6 +64,7 @@ export async function createCluster(options: ClusterOptions = {}): Promise<Clust
     binds,
     shared: options.shared ?? {},
     containers: options.containers ?? false,
+    memoryDisks: options.memoryDisks ?? false,
     layers: await layersOf(names, options.layers ?? {}),
   });
   for (const name of ['controller', ...names]) await options.prepare?.(lab.host(name));

@@ -37,9 +37,12 @@ export class Fabric {
     await this.#ip('link', 'set', 'lo', 'up');
     await this.#nft(`table bridge lab {
       set broken { type ipv4_addr . ipv4_addr; }
+      set narrow { type ipv4_addr; }
       chain forward {
         type filter hook forward priority 0; policy accept;
         ip saddr . ip daddr @broken drop
+        ip saddr @narrow meta length > 1280 drop
+        ip daddr @narrow meta length > 1280 drop
       }
     }`);
   }
@@ -74,6 +77,11 @@ export class Fabric {
     // Adds it first, because nft can't delete missing elements.
     await this.#change('add', pairs(one, other, false));
     await this.#change('delete', pairs(one, other, false));
+  }
+
+  /** Silently drops packets of more than 1,280 bytes between this host and the others, or (false) ends that. */
+  async limitMtu({ address }: Host, isLimited: boolean): Promise<void> {
+    await this.#nft(`${isLimited ? 'add' : 'delete'} element bridge lab narrow { ${address} }`);
   }
 
   /** Undoes every `cut`. */

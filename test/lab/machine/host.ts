@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { createReadStream, mkdirSync, statSync, writeFileSync } from 'node:fs';
+import { createReadStream, mkdirSync, statfsSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type CommandOptions, type CommandResult, run } from './command.js';
 import type { Fabric } from './fabric.js';
@@ -16,7 +16,11 @@ export interface HostOptions {
   binds: Readonly<Record<string, string>>;
   /** Writable mounts. */
   shared: Readonly<Record<string, string>>;
+  /** See `LabOptions`. */
+  memoryDisks: boolean;
 }
+
+const memoryDiskBytes = 4 * 2 ** 30;
 
 /** podman's own default is above the hard limits of some machines, which a host can't raise. */
 const containersConf = '[containers]\ndefault_ulimits = ["nofile=4096:4096", "nproc=4096:4096"]\n';
@@ -52,6 +56,8 @@ export class Host {
   /** Creates the disk (a layer above the base) and connects the network. `etcHosts` becomes /etc/hosts. */
   async create(base: string, etcHosts: string): Promise<void> {
     const disk = join(this.#record.workDir, this.name);
+    if (this.#options.memoryDisks)
+      await run(['mount', '--mkdir', '-t', 'tmpfs', '-o', `size=${memoryDiskBytes}`, 'tmpfs', disk]);
     const [upper, work, root] = [join(disk, 'upper'), join(disk, 'work'), diskMount(this.#record, this.name)];
     for (const directory of [upper, work, root]) mkdirSync(directory, { recursive: true });
     const layers = `lowerdir=${base},upperdir=${upper},workdir=${work}`;
@@ -143,6 +149,18 @@ export class Host {
       await run(['rm', '-r', ...directories.map((path) => join(root, path))]);
       await run([...tar, '-x']);
     };
+  }
+
+  /** Takes away the disk's free space, or (false) gives it back. Needs `memoryDisks`. */
+  async fillDisk(isFull: boolean): Promise<void> {
+    const disk = join(this.#record.workDir, this.name);
+    const resize = (): Promise<CommandResult> => {
+      const { blocks, bfree, bsize } = statfsSync(disk);
+      const size = isFull ? (blocks - bfree) * bsize : memoryDiskBytes;
+      return run(['mount', '-o', `remount,size=${size}`, disk]);
+    };
+    // It fails if a file has grown meanwhile.
+    await waitFor(resize, { what: `the new size of ${this.name}'s disk` });
   }
 
   /** Disconnects the network, or (false) connects it again. */

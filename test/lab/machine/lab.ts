@@ -23,6 +23,8 @@ export interface LabOptions {
   layers?: Readonly<Record<string, string>>;
   /** Prepares all hosts for podman; `ensureContainersLayers` has its packages. Default: false. */
   containers?: boolean;
+  /** Gives each host a file system of its own in memory, so that `fillDisk` works. Default: false. */
+  memoryDisks?: boolean;
 }
 
 /** Real hosts in their own network on this machine, with methods to cause faults. */
@@ -62,8 +64,10 @@ export async function createLab(options: LabOptions): Promise<Lab> {
   const remove = onExit(() => removeRun(record));
   try {
     const fabric = new Fabric(record);
-    const { binds = {}, shared = {} } = options;
-    const hosts = names.map((name, index) => new Host(record, fabric, { name, index, binds, shared }));
+    const { binds = {}, shared = {}, memoryDisks = false } = options;
+    const hosts = names.map(
+      (name, index) => new Host(record, fabric, { name, index, binds, shared, memoryDisks }),
+    );
     await fabric.create();
     const etcHosts = [
       ...hosts.map(({ address, name }) => `${address} ${name}`),

@@ -60,6 +60,7 @@ export function removeRun(record: RunRecord): void {
   killCgroup(runCgroup(record), record.controllers);
   for (const host of record.hosts) {
     runSync('umount', '--lazy', diskMount(record, host));
+    runSync('umount', '--lazy', join(record.workDir, host));
     runSync('ip', 'netns', 'delete', ownName(record, host));
   }
   runSync('ip', 'netns', 'delete', ownName(record, 'fabric'));

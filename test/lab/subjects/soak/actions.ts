@@ -1,0 +1,213 @@
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import type { NodeView } from '@shoal/common';
+import { makePackages } from '../../cluster/shoal.js';
+import type { Host } from '../../machine/host.js';
+import { waitFor } from '../../machine/wait-for.js';
+import type { Impact } from './history.js';
+import type { Operator } from './operator.js';
+import type { Testbed } from './testbed.js';
+
+/** What an action works with. */
+export interface Context {
+  readonly testbed: Testbed;
+  readonly operator: Operator;
+  /** The host of a target such as `primary` or `primary/db`; otherwise the controller's. */
+  readonly host: Host;
+  /** The target's last word. */
+  readonly word: string;
+}
+
+/** An operation or a fault. If one fails, the operator repeats its `finish` once all faults have ended. */
+export interface Action {
+  readonly targets?: readonly string[];
+  /** Default: `none`. */
+  readonly impact?: Impact;
+  /** Begins a state that lasts for the step's time. */
+  begin?(context: Context): Promise<unknown>;
+  /** Ends that state, or does the whole operation. */
+  finish(context: Context): Promise<unknown>;
+}
+
+const dataNodes = ['primary', 'replica1', 'replica2'];
+const nodes = [...dataNodes, 'lb1', 'lb2'];
+const units: Readonly<Record<string, string>> = {
+  db: 'postgresql-db*',
+  cache: 'redis-cache*',
+  shop: 'shoal-app-shop*',
+  edge: 'haproxy*',
+  agent: 'shoal-agent*',
+};
+const stopController = 'systemctl kill --signal KILL shoal-controller; systemctl stop shoal-controller';
+const startController = 'systemctl reset-failed; systemctl restart shoal-controller';
+
+/** Everything that a soak draws from. */
+export const actions: Readonly<Record<string, Action>> = {
+  release: { finish: release },
+  'bad-release': {
+    targets: ['broken', 'without-sale'],
+    async begin({ operator, word }) {
+      await operator.publish(word);
+      // It should be refused. Clients find out if it isn't.
+      operator.deploy().catch(() => undefined);
+    },
+    finish: release,
+  },
+  git: {
+    async finish(context) {
+      await context.operator.follow();
+      await release(context).finally(() => context.operator.unfollow());
+    },
+  },
+  secret: { finish: ({ operator }) => operator.setSecret('api-key').then(() => operator.deploy()) },
+  'database-setting': {
+    finish({ operator }) {
+      operator.desired.maxConnections += 1;
+      return operator.deploy();
+    },
+  },
+  certificate: {
+    targets: ['db', 'cache'],
+    finish: ({ operator, word }) => operator.shoal(`certificate renew ${word}`),
+  },
+  restart: {
+    targets: ['shop', 'db', 'cache', 'edge'],
+    finish: ({ operator, word }) => operator.shoal(`service restart ${word}`),
+  },
+  drain: {
+    targets: nodes,
+    begin: ({ operator, host }) => operator.shoal(`node drain ${host.name}`),
+    finish: ({ operator, host }) => operator.shoal(`node undrain ${host.name}`),
+  },
+  switchover: {
+    targets: ['db', 'cache'],
+    finish: ({ operator, word }) => operator.shoal(`service run ${word} switchover --yes`),
+  },
+  'system-update': {
+    targets: nodes,
+    finish: ({ operator, host }) => operator.shoal(`system-update ${host.name} --reboot always --yes`),
+  },
+  'add-or-remove-host': { finish: addOrRemoveHost },
+  upgrade: { finish: upgrade },
+  restore: {
+    begin: ({ operator }) =>
+      operator.shoal('backup --output /root/backup.new && mv /root/backup.new /root/backup'),
+    finish: ({ operator }) => operator.shoal('restore /root/backup --yes'),
+  },
+
+  power: {
+    targets: nodes,
+    impact: 'failover',
+    begin: ({ testbed, host }) => testbed.exec(host, 'true').then(() => host.powerCut()),
+    finish: ({ testbed, host }) => testbed.boot(host),
+  },
+  isolate: {
+    targets: nodes,
+    impact: 'failover',
+    begin: ({ host }) => host.isolate(true),
+    finish: ({ host }) => host.isolate(false),
+  },
+  'cut-from-controller': {
+    targets: nodes,
+    begin: ({ testbed: { cluster }, host }) => cluster.lab.cut(host, cluster.controller),
+    finish: ({ testbed: { cluster }, host }) => cluster.lab.heal(host, cluster.controller),
+  },
+  freeze: {
+    targets: [
+      'primary/db',
+      'replica1/db',
+      'primary/cache',
+      'replica1/cache',
+      'replica1/shop',
+      'lb1/edge',
+      'lb2/edge',
+      'primary/agent',
+      'lb1/agent',
+    ],
+    impact: 'failover',
+    begin: ({ testbed, host, word }) =>
+      testbed.exec(host, `systemctl kill --signal STOP '${units[word]}.service'`),
+    finish: ({ testbed, host, word }) =>
+      testbed.exec(host, `systemctl kill --signal CONT '${units[word]}.service'`),
+  },
+  'full-disk': {
+    targets: nodes,
+    impact: 'outage',
+    begin: ({ host }) => host.fillDisk(true),
+    finish: ({ host }) => host.fillDisk(false),
+  },
+  'read-only-disk': {
+    targets: nodes,
+    impact: 'failover',
+    begin: ({ testbed, host }) =>
+      testbed.exec(host, 'for path in /var/lib/shoal /etc; do mount --bind -o ro $path $path; done'),
+    finish: ({ testbed, host }) => testbed.exec(host, 'umount --lazy /var/lib/shoal /etc; test -w /etc'),
+  },
+  'small-mtu': {
+    targets: nodes,
+    impact: 'outage',
+    begin: ({ testbed, host }) => testbed.cluster.lab.fabric.limitMtu(host, true),
+    finish: ({ testbed, host }) => testbed.cluster.lab.fabric.limitMtu(host, false),
+  },
+  'stop-agent': {
+    targets: nodes,
+    begin: ({ testbed, host }) => testbed.exec(host, 'systemctl stop shoal-agent'),
+    finish: ({ testbed, host }) => testbed.exec(host, 'systemctl start shoal-agent'),
+  },
+  'no-controller': {
+    begin: ({ testbed, host }) => testbed.exec(host, stopController),
+    finish: ({ testbed, host }) => testbed.exec(host, startController),
+  },
+  'end-leases': {
+    begin: endLeases,
+    finish: ({ testbed, host }) =>
+      testbed.exec(host, `sed -i /^leaseTtl/d /etc/shoal/controller.yaml; ${startController}`),
+  },
+};
+
+async function release({ operator }: Context): Promise<void> {
+  await operator.publish('good');
+  await operator.deploy();
+}
+
+async function addOrRemoveHost({ operator }: Context): Promise<void> {
+  const isNode = (await operator.shoal('node ls')).includes('extra');
+  if (!isNode) await operator.shoal('host add extra');
+  operator.desired.hasExtra = !isNode;
+  await operator.deploy();
+  if (isNode) await operator.shoal('host remove extra --yes');
+}
+
+/** To this checkout's build, under a higher version. */
+async function upgrade({ operator, host }: Context): Promise<void> {
+  const directory = mkdtempSync(join(tmpdir(), 'shoal-soak-'));
+  try {
+    makePackages(`9.0.${operator.next()}`, directory);
+    await host.exec('rm -f /root/*.deb');
+    for (const file of readdirSync(directory).filter((name) => name.endsWith('.deb')))
+      await host.copyIn(join(directory, file), `/root/${file}`);
+  } finally {
+    rmSync(directory, { recursive: true });
+  }
+  await operator.shoal('upgrade /root/*.deb --yes');
+}
+
+/** Grants short leases to the nodes that can connect, and lets them end. */
+async function endLeases({ testbed, host }: Context): Promise<void> {
+  const termMs = 60_000;
+  await testbed.exec(
+    host,
+    `sed -i '/^leaseTtl/d; 1i leaseTtl: ${termMs}ms' /etc/shoal/controller.yaml; ${startController}`,
+  );
+  const areShort = async (): Promise<boolean> =>
+    (await testbed.cluster.ask<NodeView[]>('node', 'ls')).every(
+      ({ lease }) => (lease?.expiresAt ?? Infinity) <= Date.now() + termMs,
+    );
+  await waitFor(areShort, { what: 'short leases', timeoutMs: 15_000, intervalMs: 2000 }).catch(
+    () => undefined,
+  );
+  await testbed.exec(host, stopController);
+  await delay((termMs * 8) / 7);
+}

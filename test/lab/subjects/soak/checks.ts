@@ -1,0 +1,94 @@
+import { type Finding, type History, type Request, type Span, type Stored, timeOfDay } from './history.js';
+
+/** Time for a failover, after a fault has begun or ended, ms. */
+const failoverMs = 45_000;
+/** Time to recover from what the layout doesn't tolerate, ms. */
+const recoveryMs = 120_000;
+/** The status must show an outage that has lasted this long, ms. */
+const detectionMs = 30_000;
+/** Redis's guide: the writes just before a fault can be lost, and those of a primary that is cut off; ms. */
+const cacheLoss = { beforeMs: 2000, afterMs: 10_000 };
+/** PostgreSQL's guide: a primary that is lost while no replica is synchronous isn't replaced, and the status reports it. */
+const withoutSuccessor = /no replica is known to have all its writes/;
+
+type Interval = Pick<Span, 'from' | 'to'>;
+
+const hasFailed = ({ error }: Request): boolean => error !== undefined;
+const isWrite = ({ order }: Request): boolean => order !== undefined;
+const isDuring = ({ sent, ended }: Request, intervals: readonly Interval[]): boolean =>
+  intervals.some(({ from, to }) => ended >= from && sent <= to);
+const faultsOf = ({ spans }: History): Span[] => spans.filter(({ impact }) => impact !== 'none');
+const isBalancer = ({ host }: Span): boolean => host.startsWith('lb');
+
+/** The times for which no service is promised. The layout tolerates the loss of one data node and one load balancer. */
+function outages(history: History): Interval[] {
+  const faults = faultsOf(history);
+  const doubleFaults = faults.flatMap((one) =>
+    faults
+      .filter((other) => other.host !== one.host && isBalancer(other) === isBalancer(one))
+      .filter((other) => other.from >= one.from && other.from <= one.to + failoverMs)
+      .map((other) => ({ from: other.from, to: Math.max(one.to, other.to) })),
+  );
+  const hasNoSuccessor = ({ from, to }: Span): boolean =>
+    history.statuses.some(
+      ({ at, problems }) => at >= from && at <= to && withoutSuccessor.test(problems.join()),
+    );
+  const others = faults.filter((fault) => fault.impact === 'outage' || hasNoSuccessor(fault));
+  return [...doubleFaults, ...others].map(({ from, to }) => ({ from, to: to + recoveryMs }));
+}
+
+/** A switchover ends PostgreSQL's open connections, so each writer can lose the one request between two primaries. */
+function isAtSwitchover(request: Request, { requests }: History): boolean {
+  if (!request.error?.includes('psycopg2')) return false;
+  const own = requests.filter(({ client }) => client === request.client);
+  const at = own.indexOf(request);
+  const [before, after] = [own[at - 1]?.primary, own[at + 1]?.primary];
+  return before !== undefined && after !== undefined && before !== after;
+}
+
+/** Operations alone fail no request, and service resumes after faults. */
+export function checkRequests(history: History): Finding[] {
+  const faults = faultsOf(history);
+  const failovers = faults
+    .flatMap(({ from, to }) => [from, to])
+    .map((from) => ({ from, to: from + failoverMs }));
+  const allowed = [...failovers, ...outages(history)];
+  const failed = history.requests.filter(
+    (one) => hasFailed(one) && !isDuring(one, allowed) && !isAtSwitchover(one, history),
+  );
+  const [first] = failed;
+  if (first === undefined) return [];
+  const check = faults.some(({ from }) => from < first.sent) ? 'not-resumed' : 'failed-request';
+  return [
+    { check, text: `${failed.length} requests failed, first at ${timeOfDay(first.sent)}: ${first.error}` },
+  ];
+}
+
+/** The status is never clean while all reads, or all writes, fail. */
+export function checkStatus({ requests, statuses }: History): Finding[] {
+  const kinds = [requests.filter(isWrite), requests.filter((request) => !isWrite(request))];
+  const isOutageAt = (at: number): boolean =>
+    kinds.some((kind) => {
+      const recent = kind.filter((request) => isDuring(request, [{ from: at - detectionMs, to: at }]));
+      return recent.length > 0 && recent.every(hasFailed);
+    });
+  const wrong = statuses.find(({ at, problems }) => problems.length === 0 && isOutageAt(at));
+  if (wrong === undefined) return [];
+  return [{ check: 'false-green', text: `the status was clean at ${timeOfDay(wrong.at)}, during an outage` }];
+}
+
+/** No confirmed write is lost, and nothing that was stored `before` the round. */
+export function checkWrites(history: History, before: Stored, after: Stored): Finding[] {
+  const confirmed = history.requests.filter((request) => isWrite(request) && !hasFailed(request));
+  const risky = faultsOf(history)
+    .filter((fault) => !isBalancer(fault))
+    .map(({ from }) => ({ from: from - cacheLoss.beforeMs, to: from + cacheLoss.afterMs }));
+  const expected = { database: confirmed, cache: confirmed.filter((request) => !isDuring(request, risky)) };
+  return (['database', 'cache'] as const).flatMap((store): Finding[] => {
+    const kept = new Set<number | undefined>(after[store]);
+    const orders = new Set([...before[store], ...expected[store].map(({ order }) => order)]);
+    const lost = [...orders].filter((order) => !kept.has(order));
+    const text = `the ${store} lost ${lost.length} confirmed writes: ${lost.slice(0, 10).join(', ')}`;
+    return lost.length === 0 ? [] : [{ check: 'lost-write', text }];
+  });
+}

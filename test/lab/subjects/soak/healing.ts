@@ -1,0 +1,58 @@
+import { isRolloutEnded, type RecoveryView, type StatusView } from '@shoal/common';
+import type { Operator } from './operator.js';
+import type { Testbed } from './testbed.js';
+
+/** Clients must have been served without an error for this long, ms. */
+const calmMs = 8000;
+/** The soak's cluster makes no backups, and its hosts share one machine's package lists. */
+const expectedNotices = /backup|^updates-|^security-updates/;
+
+/** Everything in a status that isn't as it should be. */
+export function problemsOf({ nodes, notices, license }: StatusView): string[] {
+  return [
+    ...Object.entries(nodes).flatMap(([status, count]) =>
+      status === 'ok' || status === 'converging' ? [] : `${count} ${status}`,
+    ),
+    ...[...license.warnings, ...notices]
+      .filter(({ severity, code }) => severity !== 'info' && !expectedNotices.test(code))
+      .map(({ code, text }) => `${code}: ${text}`),
+  ];
+}
+
+/** Takes the decisions that the guides leave to an operator, after a restore or an interrupted operation. */
+export async function takeDecisions({ cluster }: Testbed, operator: Operator): Promise<void> {
+  const { drained, rollout, git, notices } = await operator.status();
+  const commands = notices.flatMap(({ actions }) => actions.map(({ command }) => command));
+  if (commands.some((command) => command.startsWith('shoal recovery'))) {
+    const { newer } = await cluster.ask<RecoveryView>('recovery', 'show');
+    await operator.shoal(`recovery ${newer === null ? 'apply' : 'adopt'} --yes`);
+  }
+  if (git !== undefined) await operator.unfollow();
+  if (rollout?.status === 'paused') await operator.shoal('rollout resume');
+  for (const { node } of drained) await operator.shoal(`node undrain ${node}`);
+}
+
+/** @throws Error that says what is still wrong */
+export async function assertHealed(testbed: Testbed, operator: Operator): Promise<void> {
+  const status = await operator.status();
+  const { release, hasExtra } = operator.desired;
+  const now = Date.now();
+  const recent = testbed.requests.filter(({ ended }) => ended > now - calmMs);
+  const instances = [...new Set(recent.flatMap(({ node }) => node ?? []))].sort().join();
+  const { worker = 0, task = 0 } = await testbed.get<{ worker?: number; task?: number }>('/progress');
+  const problems = [
+    ...problemsOf(status),
+    status.rollout !== null &&
+      !isRolloutEnded(status.rollout.status) &&
+      `a rollout is ${status.rollout.status}: ${status.rollout.message}`,
+    status.nodes['converging'] && 'nodes are converging',
+    status.notices.find(({ code }) => code === 'maintenance-in-progress')?.text,
+    recent.find(({ error }) => error !== undefined)?.error,
+    new Set(recent.map(({ client }) => client)).size < 4 && 'a client gets no answer',
+    recent.some((request) => request.release !== release.name) && `not all answers come from ${release.name}`,
+    instances !== `${hasExtra ? 'extra,' : ''}n1,n2` && `the instances that serve are ${instances}`,
+    worker < now - calmMs && "the worker doesn't work",
+    task < now - 75_000 && "the scheduled task doesn't run",
+  ].filter(Boolean);
+  if (problems.length > 0) throw new Error(problems.join('; '));
+}

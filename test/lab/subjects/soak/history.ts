@@ -1,0 +1,61 @@
+// What a soak records. All times are milliseconds since the epoch.
+
+/** A request, as its client saw it. */
+export interface Request {
+  readonly client: string;
+  /** The number of a write. */
+  readonly order?: number;
+  readonly sent: number;
+  readonly ended: number;
+  /** Absent: it succeeded. */
+  readonly error?: string;
+  /** The instance that answered. */
+  readonly node?: string;
+  readonly release?: string;
+  /** The PostgreSQL server that took a write. */
+  readonly primary?: string;
+}
+
+/** One answer of `shoal status`. */
+export interface StatusSample {
+  readonly at: number;
+  /** Empty: the status is clean. */
+  readonly problems: readonly string[];
+}
+
+/**
+ * What an action may cost. `none`: no request fails. `failover`: service resumes on other hosts. `outage`: Shoal promises
+ * no service while it lasts.
+ */
+export type Impact = 'none' | 'failover' | 'outage';
+
+/** The time in which an action was in effect. */
+export interface Span {
+  readonly action: string;
+  readonly host: string;
+  readonly impact: Impact;
+  readonly from: number;
+  readonly to: number;
+}
+
+/** The records of one round. */
+export interface History {
+  /** In the order in which they ended. */
+  readonly requests: readonly Request[];
+  readonly statuses: readonly StatusSample[];
+  readonly spans: readonly Span[];
+}
+
+/** The numbers of the writes that each store has. */
+export type Stored = Readonly<Record<'database' | 'cache', readonly number[]>>;
+
+/** A promise that was broken. */
+export interface Finding {
+  readonly check: 'lost-write' | 'failed-request' | 'not-resumed' | 'false-green' | 'not-healed' | 'crash';
+  readonly text: string;
+}
+
+/** `13:05:59.120`, in UTC like the hosts' journals. */
+export function timeOfDay(at: number): string {
+  return new Date(at).toISOString().slice(11, 23);
+}

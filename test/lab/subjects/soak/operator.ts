@@ -1,0 +1,109 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { type GitSourceView, SerialQueue, type StatusView, sha256 } from '@shoal/common';
+import { fingerprintOf } from '../../machine/ssh.js';
+import { type Desired, specText } from './spec.js';
+import type { Testbed } from './testbed.js';
+
+const program = join(import.meta.dirname, '../../../../lab/subjects/soak/shop.py');
+const commandMs = 420_000;
+
+/** Works with the `shoal` command and Git, and never on a node. Its methods throw when a command fails. */
+export class Operator {
+  readonly desired: Desired = { release: { name: '', sha256: '' }, hasExtra: false, maxConnections: 100 };
+  /** The output of commands that ended with an unexpected error. */
+  readonly crashes: string[] = [];
+  readonly #testbed: Testbed;
+  readonly #log: (text: string) => void;
+  readonly #hasProxy: boolean;
+  readonly #pushes = new SerialQueue();
+  #isFollowing = false;
+  #serial = 0;
+
+  constructor(testbed: Testbed, hasProxy: boolean, log: (text: string) => void) {
+    this.#testbed = testbed;
+    this.#hasProxy = hasProxy;
+    this.#log = log;
+  }
+
+  /** A number that wasn't used before. */
+  next(): number {
+    return ++this.#serial;
+  }
+
+  /** Runs `shoal COMMAND` in a shell on the controller's host, and returns its output. */
+  async shoal(command: string, input = ''): Promise<string> {
+    this.#log(`$ shoal ${command}`);
+    const options = { check: false, input, timeoutMs: commandMs };
+    const { code, stdout, stderr } = await this.#testbed.cluster.controller.exec(
+      `SHOAL_VERBOSE= shoal ${command}`,
+      options,
+    );
+    if (code === 0) return stdout;
+    const text = `shoal ${command}: exit ${code}: ${`${stdout}${stderr}`.replace(/\s+/g, ' ').slice(-700)}`;
+    if (code === 1) this.crashes.push(text);
+    throw new Error(text);
+  }
+
+  status(): Promise<StatusView> {
+    return this.#testbed.cluster.ask<StatusView>('status');
+  }
+
+  /** Publishes a version of the application, and makes it the desired one. `shop.py` has the kinds. */
+  async publish(kind: string): Promise<void> {
+    const name = `${kind}-${this.next()}`;
+    const text = readFileSync(program, 'utf8').replace('@RELEASE@', name);
+    await this.#testbed.cluster.lab.host('forge').write(`/srv/${name}`, text);
+    this.desired.release = { name, sha256: sha256(text) };
+  }
+
+  /** Rolls the desired state out: through Git while the cluster follows it. */
+  async deploy(): Promise<void> {
+    if (!this.#isFollowing) return void (await this.shoal('apply - --yes', this.#spec()));
+    await this.#push();
+    await this.shoal('git sync');
+    for (const end = Date.now() + commandMs; Date.now() < end; await delay(3000)) {
+      const head = await this.#testbed.git.run('git rev-parse origin/main');
+      const { git } = await this.status();
+      if (git === undefined) break;
+      if (git.running?.commit.id === head) return;
+      if (git.waiting?.commit.id === head && git.waiting.reason !== 'busy') throw new Error(git.waiting.text);
+    }
+    throw new Error("the commit wasn't rolled out");
+  }
+
+  /** Gives a secret a new value. */
+  async setSecret(name: string): Promise<void> {
+    await this.shoal(`secret set ${name}`, `a-new-value-${this.next()}`);
+  }
+
+  async follow(): Promise<void> {
+    const forge = this.#testbed.cluster.lab.host('forge');
+    await this.#push();
+    const source = await this.shoal(
+      `git follow git@forge:ops/cluster.git --json --host-key ${await fingerprintOf(forge)}`,
+    );
+    this.#isFollowing = true;
+    await forge.exec('cat >> /home/git/.ssh/authorized_keys', {
+      input: `${(JSON.parse(source) as GitSourceView).deployKey}\n`,
+    });
+  }
+
+  async unfollow(): Promise<void> {
+    this.#isFollowing = false;
+    await this.shoal('git unfollow');
+  }
+
+  #push(): Promise<void> {
+    const { git } = this.#testbed;
+    return this.#pushes.run(async () => {
+      await git.write({ 'cluster.yaml': this.#spec() });
+      await git.run('git add -A; git commit -q --allow-empty -m Deploy; git push -q origin main');
+    });
+  }
+
+  #spec(): string {
+    return specText(this.desired, this.#testbed.address, this.#hasProxy);
+  }
+}

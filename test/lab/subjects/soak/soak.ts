@@ -1,0 +1,159 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import { messageOf } from '@shoal/common';
+import { waitFor } from '../../machine/wait-for.js';
+import { actions, type Context } from './actions.js';
+import { checkRequests, checkStatus, checkWrites } from './checks.js';
+import { assertHealed, problemsOf, takeDecisions } from './healing.js';
+import type { Finding, History, Span, StatusSample, Stored } from './history.js';
+import { Operator } from './operator.js';
+import type { Round, Step } from './schedule.js';
+import { Testbed } from './testbed.js';
+import { type Entry, timeline } from './timeline.js';
+
+const sampleMs = 5000;
+/** Time for the cluster to heal, and again after each operation that had to be repeated; ms. */
+const healing = { timeoutMs: 240_000, intervalMs: 4000 };
+
+/** The result of a round. */
+export interface Played extends History {
+  readonly findings: readonly Finding[];
+  readonly timeline: string;
+}
+
+/** A cluster under load, on which rounds are played one after another. */
+export class Soak {
+  readonly testbed: Testbed;
+  readonly #operator: Operator;
+  readonly #entries: Entry[] = [];
+  readonly #onEntry: (entry: Entry) => void;
+  /** The operations that failed in this round. */
+  readonly #repeats: (() => Promise<unknown>)[] = [];
+  #stored: Stored = { database: [], cache: [] };
+  /** The number of requests in former rounds. */
+  #judged = 0;
+
+  private constructor(testbed: Testbed, hasProxy: boolean, onEntry: (entry: Entry) => void) {
+    this.testbed = testbed;
+    this.#onEntry = onEntry;
+    this.#operator = new Operator(testbed, hasProxy, (text) => this.#log(text));
+  }
+
+  /** Returns once the application serves. `hasProxy`: see `specText`. */
+  static async start(hasProxy = true, onEntry: (entry: Entry) => void = () => {}): Promise<Soak> {
+    const soak = new Soak(await Testbed.create(), hasProxy, onEntry);
+    const [{ testbed }, operator] = [soak, soak.#operator];
+    await operator.publish('good');
+    await operator.deploy();
+    await operator.shoal('backup --output /root/backup');
+    await operator.shoal('task run shop report');
+    testbed.startClients();
+    await soak.#until('the first requests', () => assertHealed(testbed, operator));
+    soak.#judged = testbed.requests.length;
+    return soak;
+  }
+
+  /** Plays the steps, lets the cluster heal, and judges what the clients recorded. */
+  async play(round: Round): Promise<Played> {
+    const ended = new AbortController();
+    const sampling = this.#sample(ended.signal);
+    // The writes that the last round has counted must be older than what Redis may lose.
+    await delay(2500);
+    const spans = await this.#perform(round);
+    const findings: Finding[] = [];
+    await this.#heal().catch((error) => findings.push({ check: 'not-healed', text: messageOf(error) }));
+    ended.abort();
+    const history = { statuses: await sampling, spans, requests: this.testbed.requests.slice(this.#judged) };
+    this.#judged += history.requests.length;
+    findings.push(...checkRequests(history), ...checkStatus(history), ...(await this.#checkStores(history)));
+    findings.push(...this.#operator.crashes.splice(0).map((text): Finding => ({ check: 'crash', text })));
+    return { ...history, findings, timeline: timeline(history, this.#entries.splice(0)) };
+  }
+
+  async #perform(round: Round): Promise<Span[]> {
+    const { testbed } = this;
+    const roles = testbed.roles();
+    const spans: Promise<Span>[] = [];
+    for (const step of round) {
+      await delay(step.wait * 1000);
+      const [role = '', word = role] = step.target.split('/');
+      const context = {
+        testbed,
+        operator: this.#operator,
+        word,
+        host: roles[role] ?? testbed.cluster.controller,
+      };
+      const from = Date.now();
+      this.#log(`${step.action} ${step.target} begins on ${context.host.name}`);
+      await actions[step.action]?.begin?.(context).catch((error) => this.#log(messageOf(error)));
+      spans.push(this.#finish(step, context, from));
+    }
+    return Promise.all(spans);
+  }
+
+  async #finish({ action, seconds }: Step, context: Context, from: number): Promise<Span> {
+    const finish = async (): Promise<unknown> => actions[action]?.finish(context);
+    await delay(seconds * 1000);
+    await finish().catch((error) => {
+      this.#log(messageOf(error));
+      this.#repeats.push(finish);
+    });
+    this.#log(`${action} ends`);
+    return {
+      action,
+      host: context.host.name,
+      impact: actions[action]?.impact ?? 'none',
+      from,
+      to: Date.now(),
+    };
+  }
+
+  /** Operations may fail or be refused beside others. Alone, they must succeed. */
+  async #heal(): Promise<void> {
+    const [{ testbed }, operator] = [this, this.#operator];
+    const afterDecisions = (work: () => Promise<unknown>) => () =>
+      takeDecisions(testbed, operator).then(work);
+    for (const repeat of this.#repeats.splice(0))
+      await this.#until('an operation to succeed', afterDecisions(repeat));
+    await this.#until(
+      'the cluster to heal',
+      afterDecisions(() => assertHealed(testbed, operator)),
+    );
+  }
+
+  async #checkStores(history: History): Promise<Finding[]> {
+    const before = this.#stored;
+    try {
+      this.#stored = await this.testbed.get<Stored>('/stored');
+      return checkWrites(history, before, this.#stored);
+    } catch (error) {
+      return [{ check: 'not-healed', text: `the stores can't be read: ${messageOf(error)}` }];
+    }
+  }
+
+  /** A controller that doesn't answer reports nothing wrong. */
+  async #sample(signal: AbortSignal): Promise<StatusSample[]> {
+    const samples: StatusSample[] = [];
+    while (!signal.aborted) {
+      const at = Date.now();
+      samples.push({ at, problems: await this.#operator.status().then(problemsOf, () => ['no answer']) });
+      await delay(sampleMs, undefined, { signal }).catch(() => undefined);
+    }
+    return samples;
+  }
+
+  async #until(what: string, work: () => Promise<unknown>): Promise<void> {
+    let last = '';
+    const report = (error: unknown): never => {
+      if (messageOf(error) !== last) this.#log(`waiting for ${what}: ${messageOf(error)}`);
+      last = messageOf(error);
+      throw error;
+    };
+    await waitFor(() => work().then(() => true, report), { what, ...healing });
+  }
+
+  #log(text: string): void {
+    const entry = { at: Date.now(), text };
+    this.#entries.push(entry);
+    this.#onEntry(entry);
+  }
+}
